@@ -90,7 +90,7 @@ function createClusterAuthenticator(
       authenticate,
       bootstrapTokenAuthenticator(createObjectFinder(store), audiences, () => clock.now()),
     ],
-    onFailure: (why) => log.warn({ error: why }, "nobody is known by what a request shows"),
+    onFailure: (why) => log.warn({ error: why }, "failed to authenticate a request"),
   });
 }
 

@@ -92,7 +92,7 @@ export async function withCredentials(
   const clientCas = createClientCaProvider(
     provided ? "" : credentials.certificates.ca.cert,
     options.clientCaFile,
-    ({ message }) => log.error({ error: message }, "the authorities of client certificates stay as they were"),
+    ({ message }) => log.error({ error: message }, "failed to reload the client CAs; keeping the previous ones"),
   );
   const tokens = await tokenSettings(options, credentials.serviceAccountKey);
   const tls = { ...(options.certificate ?? withCaChain(credentials.certificates)), clients: clientCas };

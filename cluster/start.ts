@@ -240,7 +240,7 @@ async function createClock(
   if (option === "skipping") return skippingClock(Date.now() + Math.max((await savedClock?.ahead()) ?? 0, 0));
   if (saved > Date.now())
     throw new Error(
-      `it is ${new Date(saved).toISOString()} in this cluster, which is later than here: its clock was moved ahead. Start it with the clock "manual" or "skipping" (--clock)`,
+      `this cluster's time is ${new Date(saved).toISOString()}, which is in the future: its clock was advanced. Start it with the clock "manual" or "skipping" (--clock)`,
     );
   return steadyClock();
 }

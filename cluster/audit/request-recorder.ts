@@ -79,7 +79,7 @@ export function recordRequests(
   const ask = (selection: RequestSelection = {}): AuditEvent[] => {
     if (!recording)
       throw badRequest(
-        "the requests of this cluster are not recorded: clear() begins with it, or POST /mockube/requests/recorded",
+        "this cluster is not recording requests: to start, call clear() or POST /mockube/requests/recorded",
       );
     checkOptionNames(selection, SELECTION);
     return latest.all.filter(createRequestFilter(selection, kinds)).map(toAuditEvent);

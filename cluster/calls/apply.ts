@@ -36,7 +36,7 @@ function resolveObjectKind({ kinds }: CallContext, { apiVersion = "", kind = "" 
   const elsewhere = kinds.all.filter((one) => one.kind === kind).map(apiVersionOf);
   const near = didYouMean(kind, new Set(kinds.all.map((one) => one.kind)));
   const hint =
-    elsewhere.length > 0 ? ` It is in ${elsewhere.join(", ")}.` : near || " Its definition has to be applied, too.";
+    elsewhere.length > 0 ? ` It is in ${elsewhere.join(", ")}.` : near || " Apply its CustomResourceDefinition first.";
   throw badRequest(`no matches for kind ${JSON.stringify(kind)} in version ${JSON.stringify(apiVersion)}.${hint}`);
 }
 

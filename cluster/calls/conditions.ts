@@ -53,7 +53,7 @@ const condition =
     if (!found) return notYet(`it has no condition ${type}`);
     const { generation = 0 } = object.metadata;
     if ((found.observedGeneration ?? object.status.observedGeneration ?? generation) < generation)
-      return notYet(`${type} was last judged before the object changed`);
+      return notYet(`${type} has not been updated since the object changed`);
     return found.status?.toLowerCase() === status.toLowerCase() || notYet(describeCondition(found));
   };
 
@@ -82,7 +82,7 @@ const deployment = observed((object) => {
   const { replicas = 0, updatedReplicas = 0, availableReplicas } = status;
   return all(
     pods(updatedReplicas, spec.replicas ?? 1, "updated"),
-    replicas <= updatedReplicas || notYet(`${replicas - updatedReplicas} old pods are there still`),
+    replicas <= updatedReplicas || notYet(`${replicas - updatedReplicas} old pods are pending termination`),
     pods(availableReplicas, updatedReplicas, "available"),
   );
 });
@@ -153,7 +153,7 @@ const GENERIC_CHECKS: Readonly<Record<string, WaitCheck>> = {
   complete: condition("Complete"),
   failed: condition("Failed"),
   created: exists,
-  deleted: () => notYet("it is there still"),
+  deleted: () => notYet("it still exists"),
 };
 
 /** The states that a test can wait for with this kind. */
@@ -176,6 +176,6 @@ export function createWaitCheck(kind: Kind, word: string): WaitCheck {
   if (found) return found;
   const known = [...Object.keys(words), "condition=TYPE"];
   throw badRequest(
-    `cannot wait for a ${kind.kind} to be ${JSON.stringify(word)}. It can be ${known.join(", ")}, or what a function says.${didYouMean(word, known)}`,
+    `cannot wait for a ${kind.kind} to be ${JSON.stringify(word)}. Use ${known.join(", ")}, or a predicate function.${didYouMean(word, known)}`,
   );
 }

@@ -36,7 +36,7 @@ export type Exec = (
 
 const MAX_OUTPUT = 256 * 1024 * 1024;
 const STDIN: OptionRule = {
-  expected: "a text or bytes",
+  expected: "a string or bytes",
   isValid: (value) => ["string", "object"].includes(typeof value),
 };
 
@@ -44,11 +44,11 @@ export const createExecCall = (parts: CallContext): Exec =>
   async function exec(text, command, options = {}) {
     validateCallOptions("exec", options, { ...NAMESPACE_RULES, container: CONTAINER_RULE, stdin: STDIN });
     if (!Array.isArray(command) || command.length === 0)
-      throw badRequest('exec: the command is a list of words: ["ls", "/"], or ["sh", "-c", "ls | wc -l"]');
+      throw badRequest('exec: the command must be an array of strings: ["ls", "/"], or ["sh", "-c", "ls | wc -l"]');
     if (!parts.pods) throw badRequest("exec: no kubelet runs in this cluster");
     const { pod, target } = await findContainer(parts, text, options.namespace, options.container);
     if (!isRunning(pod, target.container))
-      throw badRequest(`container ${target.container} of pod ${target.pod} does not run`);
+      throw badRequest(`container ${target.container} of pod ${target.pod} is not running`);
     const overflow = createDeferred();
     const [stdout, stderr] = [collectOutput(MAX_OUTPUT, overflow.fulfill), collectOutput(MAX_OUTPUT, overflow.fulfill)];
     const stdin = options.stdin === undefined ? undefined : Readable.from([Buffer.from(options.stdin)]);

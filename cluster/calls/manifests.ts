@@ -12,7 +12,7 @@ import { type ManifestObject, readObjects, readPath } from "../copies/import-exp
 export const isManifestText = (given: string): boolean => /[\r\n]/.test(given) || /^\s*[[{]/.test(given);
 
 async function fromPath(place: string): Promise<ManifestObject[]> {
-  if (/^https?:/.test(place)) throw badRequest(`apply: ${place} is not on this machine. Save it to a file first`);
+  if (/^https?:/.test(place)) throw badRequest(`apply: ${place} is not a local path. Save it to a file first`);
   try {
     return await readPath(place);
   } catch (error) {

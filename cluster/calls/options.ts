@@ -3,7 +3,7 @@ import { flag, isNonEmptyString, isObject, type OptionRule, text } from "../opti
 import type { NamespacedOptions } from "./types.js";
 
 export const NAMESPACE_RULES: Readonly<Record<keyof NamespacedOptions, OptionRule>> = {
-  namespace: { ...text, expected: "the name of a namespace" },
+  namespace: { ...text, expected: "a namespace name" },
 };
 
 /** Accepts any value as a boolean, except for non-empty text. */
@@ -12,7 +12,7 @@ export const LINE_COUNT_RULE: OptionRule = {
   expected: "a number of lines",
   isValid: (value) => Number.isInteger(Number(value)) && typeof value !== "boolean",
 };
-export const CONTAINER_RULE: OptionRule = { ...text, expected: "the name of a container" };
+export const CONTAINER_RULE: OptionRule = { ...text, expected: "a container name" };
 
 /** The longest time for a timer in Node: longer ones fire at once. */
 const MAX_TIMER_MS = 2 ** 31 - 1;

@@ -18,7 +18,7 @@ export function notFoundHint({ informers }: CallContext, target: ObjectTarget): 
     .filter(({ metadata }) => (metadata.namespace ?? "") === namespace)
     .map(({ metadata }) => metadata.name);
   if (here.length === 0) return `There is no ${kind.singular}${namespace ? ` in namespace ${namespace}` : ""} at all`;
-  return `There is ${here.slice(0, 5).join(", ")}${here.length > 5 ? " …" : ""}`;
+  return `Found: ${here.slice(0, 5).join(", ")}${here.length > 5 ? " …" : ""}`;
 }
 
 const LOG_TAIL_LINES = 5;
@@ -73,8 +73,7 @@ async function explainTarget(parts: CallContext, target: ObjectTarget): Promise<
 export const describeFailure = async (
   parts: CallContext,
   target: ObjectTarget,
-  wanted: string,
-  when: string,
+  failure: string,
   because: string,
 ): Promise<string> =>
-  `${formatTarget(target)} is not ${wanted} ${when}${because ? `: ${because}` : ""}${await explainTarget(parts, target)}`;
+  `${formatTarget(target)} ${failure}${because ? `: ${because}` : ""}${await explainTarget(parts, target)}`;

@@ -12,6 +12,6 @@ export function parseTargetArguments(words: readonly string[]): string[] {
       "there is no need to specify a resource type as a separate argument when passing arguments in resource/name form (e.g. 'mockube why resource/<resource_name>' instead of 'mockube why resource resource/<resource_name>'",
     );
   const [type, ...names] = words;
-  if (names.length === 0) throw new UserError(`which one? say TYPE/NAME, such as pod/web-0`);
+  if (names.length === 0) throw new UserError(`specify the object as TYPE/NAME, such as pod/web-0`);
   return names.map((name) => `${type}/${name}`);
 }

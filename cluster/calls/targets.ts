@@ -47,7 +47,7 @@ function targetFromObject(
 ): ObjectTarget {
   const kind = kinds.all.find((one) => one.kind === named && apiVersionOf(one) === apiVersion);
   if (!kind || !metadata?.name)
-    throw badRequest("an object that stands for itself has an apiVersion, a kind that the cluster serves, and a name");
+    throw badRequest("the object must have an apiVersion, a kind that the cluster serves, and a name");
   return createTarget(kind, metadata.namespace || inNamespace, metadata.name);
 }
 

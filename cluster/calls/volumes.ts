@@ -33,8 +33,8 @@ export async function explainMissingClass(
     if (!spec || spec.storageClassName !== undefined || spec.volumeName) continue;
     const [first] = classes;
     return (
-      `claim ${claim.name} names no StorageClass, and this cluster has no default one. Start it with one that has: startCluster({ environment: "kind" }), or --environment kind` +
-      (first ? `. Or write storageClassName: ${first.metadata.name}` : "")
+      `claim ${claim.name} specifies no StorageClass, and this cluster has no default. Use an environment that has one: startCluster({ environment: "kind" }), or --environment kind` +
+      (first ? `. Or set storageClassName: ${first.metadata.name}` : "")
     );
   }
   return undefined;

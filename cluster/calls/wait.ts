@@ -94,10 +94,12 @@ export function createWaitCall(parts: CallContext): Wait {
       findPermanentBlocker: isHasty ? findPermanentBlocker : undefined,
     });
     if (reached) return expectsDeletion ? undefined : cloneJson(reached.object);
-    const wanted = isFunction ? "as the function wants it" : until;
     const when = verdict !== true && verdict.never ? "and will not be" : `after ${timeoutMs / 1000} s`;
+    const failure = isFunction
+      ? `did not satisfy the predicate within ${timeoutMs / 1000} s`
+      : `is not ${until} ${when}`;
     const because = verdict === true ? "" : verdict.because;
-    throw new WaitError(await describeFailure(parts, target, wanted, when, (await findPermanentBlocker()) ?? because));
+    throw new WaitError(await describeFailure(parts, target, failure, (await findPermanentBlocker()) ?? because));
   }) as Wait;
 }
 

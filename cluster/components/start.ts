@@ -35,7 +35,7 @@ export async function startComponentsAndDns(
       activity: context.activity,
       store,
       keep: onClockMoved,
-      onError: (error) => config.log.error({ error: String(error) }, "where the clock stands was not written down"),
+      onError: (error) => config.log.error({ error: String(error) }, "failed to save the cluster's time"),
     });
     shutdown.add(() => skipping.stop());
   }

@@ -9,7 +9,7 @@ import { durationParameter, parseDurationMs } from "./parameters.js";
 export function clockRoutes({ clock, time }: Pick<ControlPlane, "clock" | "time">): ControlRoutes {
   const kind = isSkipping(clock) ? "skipping" : time ? "manual" : "real";
   const manual = (): ManualTime => {
-    if (!time) throw badRequest("the clock of this cluster is the machine's: start it with --clock manual to move it");
+    if (!time) throw badRequest("this cluster uses the real clock: start it with --clock manual to advance time");
     return time;
   };
   const stand = (more: object = {}): object => ({ now: new Date(clock.now()).toISOString(), clock: kind, ...more });

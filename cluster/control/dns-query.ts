@@ -94,9 +94,9 @@ export async function dnsQuery(
   const name = query.get("name") ?? "";
   const type = typeNumber(query.get("type") ?? "A");
   if (name === "") throw badRequest("parameter name is required");
-  if (type === undefined) throw badRequest(`there is no type ${query.get("type")}`);
+  if (type === undefined) throw badRequest(`unknown record type ${query.get("type")}`);
   if (labelsOf(name).some(({ length }) => length > 63) || /\.\.|^\../.test(name) || name.length > 254)
-    throw badRequest(`${name} is no name`);
+    throw badRequest(`${name} is not a valid DNS name`);
   const [namespace, pod] = (query.get("from") || "default").split("/");
   const spec = pod ? ((await client.resource(PODS).get(namespace, pod)).spec as PodDns) : undefined;
   const stub = stubOf(namespace, domain, spec);
@@ -110,7 +110,7 @@ export async function dnsQuery(
   }
   const from = { namespace, pod, ...stub };
   if (!last) {
-    const rule = "this pod asks the resolver of its node (dnsPolicy), and not the cluster's DNS";
+    const rule = "this pod uses its node's resolver (dnsPolicy), not the cluster DNS";
     return {
       from,
       tried,

@@ -74,9 +74,9 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
     "GET forks": () => ({ forks: [...forks.values()].map(({ info }) => info) }),
     "POST forks"(query) {
       const idleMs = durationParameter(query, "idle") ?? IDLE_MS;
-      if (idleMs === 0) throw badRequest("a fork must be kept for some time");
+      if (idleMs === 0) throw badRequest("a fork's lifetime must be greater than zero");
       if (family.size >= MAX_FORKS) {
-        const why = `there are ${family.size} forks already, and no more are possible at a time: end some with DELETE /mockube/forks?id=ID`;
+        const why = `the limit of ${family.size} forks has been reached: delete some with DELETE /mockube/forks?id=ID`;
         throw customError(429, "TooManyRequests", why);
       }
       return make(idleMs, parseViaParameter(query));

@@ -6,7 +6,7 @@ import { badRequest } from "../../server/errors.js";
 export function parseDurationMs(text: string): number {
   try {
     const ms = parseDuration(text);
-    if (ms < 0) throw badRequest(`time does not go back: ${text}`);
+    if (ms < 0) throw badRequest(`time cannot move backwards: ${text}`);
     return Math.round(ms);
   } catch (error) {
     if (error instanceof TimeError) throw badRequest(error.message);

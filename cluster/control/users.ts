@@ -6,7 +6,7 @@ import { durationParameter } from "./parameters.js";
 export const userRoutes = (make: (options: UserOptions) => UserCredential): ControlRoutes => ({
   "POST users": (query) => {
     const lifetime = durationParameter(query, "for");
-    if (lifetime === 0) throw badRequest("a certificate must count for some time");
+    if (lifetime === 0) throw badRequest("a certificate's lifetime must be greater than zero");
     return make({
       name: requiredParameter(query, "name"),
       groups: query.getAll("group"),

@@ -31,7 +31,7 @@ export function normalizeHost(text: string): string {
   const name =
     URL.canParse(`http://${text}`) && !/[^\p{L}\p{M}\p{N}.*_-]/u.test(text) ? new URL(`http://${text}`).hostname : "";
   if (/^(\*\.)?[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*$/.test(name)) return name;
-  throw new Error(`"${text}" is neither an IP address nor the name of a host`);
+  throw new Error(`"${text}" is neither an IP address nor a host name`);
 }
 
 /** Whether a server that listens at this address can be reached at every address of the machine. */

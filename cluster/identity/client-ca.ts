@@ -42,7 +42,7 @@ export function createClientCaProvider(
       const others = readAuthorities(decodeText(readFileSync(file)));
       return { certificates: [...ours.certificates, ...others.certificates], pem: ours.pem + others.pem };
     } catch (error) {
-      throw new Error(`${file} has no authorities for client certificates: ${(error as Error).message}`);
+      throw new Error(`${file} contains no client CA certificates: ${(error as Error).message}`);
     }
   };
   let mark = fileFingerprint(file);

@@ -37,7 +37,7 @@ const OPTIONS: Readonly<Record<keyof UserOptions, OptionRule>> = {
 /** Throws a TypeError for an option that would have no effect. */
 export function validateUserOptions(options: UserOptions): UserOptions {
   validateCallOptions("user", options ?? {}, OPTIONS);
-  if (options?.name === undefined) throw new TypeError('user: who is it? Write user({ name: "jane" })');
+  if (options?.name === undefined) throw new TypeError('user: a name is required, as in user({ name: "jane" })');
   return options;
 }
 

@@ -108,7 +108,7 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
     if (open.has(key)) return;
     const { namespace, name } = service.metadata;
     const failed = ({ code, message }: NodeJS.ErrnoException): undefined => {
-      const why = code === "EADDRINUSE" ? "another program of this machine has it" : message;
+      const why = code === "EADDRINUSE" ? "it is in use by another program" : message;
       warn(`the node port ${nodePort} of service ${namespace}/${name} is not open on ${LOOPBACK}: ${why}`);
     };
     const opening =

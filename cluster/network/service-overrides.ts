@@ -10,9 +10,11 @@ export function parseServiceOverrides(
   return new Map(
     Object.entries(services).map(([name, address]) => {
       if (!SERVICE_KEY_PATTERN.test(name))
-        throw new Error(`"${name}" is no Service: write NAME.NAMESPACE, or NAME.NAMESPACE:PORT for one of its ports`);
+        throw new Error(
+          `"${name}" is not a Service name: use NAME.NAMESPACE, or NAME.NAMESPACE:PORT for one of its ports`,
+        );
       const program = parseProgramAddress(address);
-      if (!program) throw new Error(`"${address}" is no address of a program: write HOST:PORT, such as 127.0.0.1:9443`);
+      if (!program) throw new Error(`"${address}" is not a valid address: use HOST:PORT, such as 127.0.0.1:9443`);
       return [name, program];
     }),
   );

@@ -28,10 +28,10 @@ const FIELDS: Readonly<Record<keyof NodePool, OptionRule>> = {
     expected: `a whole number from 0 to ${MAX_NODES}`,
     isValid: (value) => typeof value === "number" && isNonNegativeInteger(value) && value <= MAX_NODES,
   },
-  machineType: { expected: "a text, such as m5.large", isValid: isNonEmptyString },
+  machineType: { expected: "a string, such as m5.large", isValid: isNonEmptyString },
   capacity: { expected: "an object of resources: { cpu: 4, memory: 16Gi }", isValid: isObject },
   labels: {
-    expected: "an object of labels, whose values are texts; write true and numbers in quotes",
+    expected: "an object of labels, with string values; quote booleans and numbers",
     isValid: isTextMap,
   },
   taints: {
@@ -76,9 +76,9 @@ export function* validateCapacity(capacity: PoolFields, at: string): Iterable<st
     if (!RESOURCES.includes(name) && !isHugePageName(name) && !isExtendedResource(name))
       yield `${place}: nodes have ${RESOURCES.join(", ")}, hugepages-… and resources with a domain, such as nvidia.com/gpu.${didYouMean(name, RESOURCES)}`;
     else if (!["string", "number"].includes(typeof amount) || !isQuantity(String(amount)))
-      yield `${place} is a quantity such as 4, 500m or 16Gi, not ${formatOptionValue(amount)}`;
+      yield `${place} must be a quantity such as 4, 500m or 16Gi, not ${formatOptionValue(amount)}`;
     else if (["memory", "ephemeral-storage"].includes(name) && compareQuantity(String(amount), "1Mi") < 0)
-      yield `${place}: ${formatOptionValue(amount)} is less than a megabyte. Write the unit, as in 16Gi`;
+      yield `${place}: ${formatOptionValue(amount)} is less than a megabyte. Add a unit, as in 16Gi`;
   }
 }
 
@@ -98,14 +98,14 @@ function* validatePoolNode(pool: NodePool, at: string): Iterable<string> {
 
 function* validateNodePool(pool: unknown, at: string): Iterable<string> {
   if (!isObject(pool))
-    return yield `${at} is an object: { ${Object.keys(FIELDS).join(", ")} }, not ${formatOptionValue(pool)}`;
+    return yield `${at} must be an object: { ${Object.keys(FIELDS).join(", ")} }, not ${formatOptionValue(pool)}`;
   const fields = pool as PoolFields;
   let sound = true;
   for (const [name, value] of Object.entries(fields)) {
     const rule = Object.hasOwn(FIELDS, name) ? FIELDS[name as keyof NodePool] : undefined;
     if (rule?.isValid(value)) continue;
     sound = false;
-    if (rule) yield `${at}.${name} is ${rule.expected}, not ${formatOptionValue(value)}`;
+    if (rule) yield `${at}.${name} must be ${rule.expected}, not ${formatOptionValue(value)}`;
     else if (Object.hasOwn(FIELD_SUGGESTIONS, name)) yield `${at}.${name}: write this as ${FIELD_SUGGESTIONS[name]}`;
     else
       yield `${at} has no field ${JSON.stringify(name)}. It has ${Object.keys(FIELDS).join(", ")}.${didYouMean(name, Object.keys(FIELDS))}`;
@@ -121,14 +121,14 @@ function* validateNodePool(pool: unknown, at: string): Iterable<string> {
 
 /** What is wrong with the pools, each with its place: `nodePools[1].capacity.cpu`. */
 export function validateNodePools(pools: unknown): string[] {
-  if (!Array.isArray(pools)) return [`nodePools is a list of pools, not ${formatOptionValue(pools)}`];
+  if (!Array.isArray(pools)) return [`nodePools must be a list of pools, not ${formatOptionValue(pools)}`];
   const found = pools.flatMap((pool, i) => [...validateNodePool(pool, `nodePools[${i}]`)]);
   if (found.length > 0) return found;
   const names = (pools as NodePool[]).map(({ name }) => name);
   const again = names.findIndex((name, i) => names.indexOf(name) < i);
-  if (again >= 0) return [`nodePools[${again}].name: there are two pools ${names[again]}`];
+  if (again >= 0) return [`nodePools[${again}].name: duplicate pool name ${names[again]}`];
   const count = countNodes(pools);
-  return count > MAX_NODES ? [`nodePools: these are ${count} nodes, and a cluster has at most ${MAX_NODES}`] : [];
+  return count > MAX_NODES ? [`nodePools: ${count} nodes exceed the limit of ${MAX_NODES}`] : [];
 }
 
 export const countNodes = (pools: readonly NodePool[]): number => pools.reduce((sum, { count = 1 }) => sum + count, 0);
@@ -137,10 +137,8 @@ export const countNodes = (pools: readonly NodePool[]): number => pools.reduce((
 export async function readNodePools(file: string): Promise<readonly NodePool[]> {
   const value = await readYamlFile(file);
   const { nodePools, ...others } = (isObject(value) ? value : {}) as PoolFields;
-  if (nodePools === undefined) throw new Error(`${file}: this file has no list \`nodePools\` at its beginning`);
-  const foreign = Object.keys(others).map(
-    (name) => `${file}: beside nodePools, there is no field ${JSON.stringify(name)}`,
-  );
+  if (nodePools === undefined) throw new Error(`${file}: expected a top-level list \`nodePools\``);
+  const foreign = Object.keys(others).map((name) => `${file}: unknown top-level field ${JSON.stringify(name)}`);
   const problems = [...foreign, ...validateNodePools(nodePools).map((one) => `${file}: ${one}`)];
   if (problems.length > 0) throw new LinesError(problems.slice(0, 10));
   return nodePools as readonly NodePool[];

@@ -41,7 +41,7 @@ export const oneOf = (words: readonly string[], isTolerated?: OptionPredicate): 
   isValid: (value) => words.includes(value as string),
   isTolerated,
 });
-export const text: OptionRule = { expected: "a text", isValid: (value) => typeof value === "string" };
+export const text: OptionRule = { expected: "a string", isValid: (value) => typeof value === "string" };
 export const stringList = (what: string): OptionRule => ({ expected: `a list of ${what}`, isValid: isStringList });
 export const flag: OptionRule = { expected: "true or false", isValid: (value) => typeof value === "boolean" };
 export const port: OptionRule = { expected: "a port from 0 to 65535", isValid: isPort };
@@ -112,7 +112,7 @@ export function* findOptionProblems(
       yield {
         path,
         isTolerated: isTolerated?.(value) ?? false,
-        text: `${path} is ${expected}, not ${formatOptionValue(value)}${hint?.(value) ?? ""}`,
+        text: `${path} must be ${expected}, not ${formatOptionValue(value)}${hint?.(value) ?? ""}`,
       };
     else if (within && isObject(value)) yield* findOptionProblems(value as object, within, owner, `${path}.`);
   }
@@ -121,7 +121,7 @@ export function* findOptionProblems(
 /** Throws if a call without options gets an object. Other arguments, such as the index from `map`, are ignored. */
 export function assertNoOptions(call: string, [given]: readonly unknown[]): void {
   if (isObject(given) && Object.getPrototypeOf(given) === Object.prototype && Object.keys(given as object).length > 0)
-    throw new TypeError(`${call} has no options, and so no ${Object.keys(given as object).join(", ")}`);
+    throw new TypeError(`${call} takes no options, but got ${Object.keys(given as object).join(", ")}`);
 }
 
 /**
@@ -132,7 +132,7 @@ export function validateCallOptions(call: string, given: unknown, rules: OptionR
   if (given === undefined) return;
   if (!isObject(given))
     throw new TypeError(
-      `${call}: options are an object: { ${Object.keys(rules).join(", ")} }, not ${formatOptionValue(given)}`,
+      `${call}: options must be an object: { ${Object.keys(rules).join(", ")} }, not ${formatOptionValue(given)}`,
     );
   for (const { text, isForeign } of findOptionProblems(given as object, rules, call)) {
     if (!isForeign || !isOld) throw new TypeError(isForeign === undefined ? `${call}: ${text}` : text);

@@ -50,7 +50,7 @@ import {
  */
 const isFalsy: OptionPredicate = (value) => !value;
 const anyValue: OptionPredicate = () => true;
-const file: OptionRule = { expected: "the path of a file", isValid: isNonEmptyString };
+const file: OptionRule = { expected: "a file path", isValid: isNonEmptyString };
 
 const DNS: Readonly<Record<keyof DnsSettings, OptionRule>> = {
   corefile: { ...text, expected: "the text of a Corefile" },
@@ -112,10 +112,10 @@ const TRUTHY_VALUES: readonly unknown[] = [1, "1", "true", "yes", "on", "all"];
 
 /** The type requires a rule for each option. */
 const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
-  state: { expected: "the path of a folder", isValid: (value) => typeof value === "string" },
+  state: { expected: "a folder path", isValid: (value) => typeof value === "string" },
   fsync: flag,
   host: {
-    expected: "an address or the name of a host",
+    expected: "an address or a host name",
     isValid: isNonEmptyString,
     isTolerated: (value) => value === "",
     treatAsUnset: true,
@@ -131,7 +131,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   etcd: within({ port }),
   fromSnapshot: file,
   publishNodePorts: {
-    expected: "true, false or a function that hears warnings",
+    expected: "true, false or a function that receives warnings",
     isValid: (value) => typeof value === "boolean" || typeof value === "function",
   },
   dns: { ...within(DNS), isTolerated: isFalsy },
@@ -153,7 +153,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   pace: oneOf(PACES, isFalsy),
   images: oneOf(IMAGE_MODES),
   programs: {
-    expected: "an object of programs by the names of images: functions, or objects with a function `fetch`",
+    expected: "an object that maps image names to programs: functions, or objects with a function `fetch`",
     isValid: (value) =>
       isObject(value) &&
       Object.values(value as object).every(
@@ -167,7 +167,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
     isValid: (value) => Number(value) >= 0,
     isTolerated: isFalsy,
   },
-  from: { expected: "the path of a file or folder", isValid: isNonEmptyString },
+  from: { expected: "a file or folder path", isValid: isNonEmptyString },
   kubeconfig: { ...file, isTolerated: (value) => !value, treatAsUnset: true },
   controllers: {
     expected: "true, false or a list of controllers",
@@ -176,7 +176,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
     treatAsUnset: true,
   },
   tokens: {
-    expected: 'a Map of users by their tokens: new Map([["secret", { name: "jane", groups: [] }]])',
+    expected: 'a Map from tokens to users: new Map([["secret", { name: "jane", groups: [] }]])',
     isValid: (value) =>
       isObject(value) && Symbol.iterator in (value as object) && [...(value as Iterable<unknown>)].every(isTokenEntry),
   },
@@ -209,7 +209,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   page: { expected: "a function", isValid: (value) => typeof value === "function" },
   seed: { expected: "a number", isValid: (value) => !Number.isNaN(Number(value)), isTolerated: anyValue },
   log: {
-    expected: "a log with debug, info, warn and error",
+    expected: "a logger with debug, info, warn and error",
     isValid: hasMethods("debug", "info", "warn", "error"),
     isTolerated: isObject,
   },

@@ -58,7 +58,7 @@ function webhookTokenAuthenticator(client: Client, now: () => number): TokenAuth
   };
   return async (token, audiences) => {
     const user = await known.getOrLoad(token, () => ask(token), TOKEN_TTL_MS);
-    if (!user) throw new InvalidCredentialsError("the API server does not know the token");
+    if (!user) throw new InvalidCredentialsError("the API server rejected the token");
     return { user, audiences };
   };
 }
@@ -103,7 +103,7 @@ export async function createKubeletAuth(client: Client, clock: Clock, log: Logge
     } catch (error) {
       // network errors are reported once for all requests, as an outage
       const level = found === undefined && !hasServerStatus(error) ? "debug" : "warn";
-      log[level]({ error: errorMessage(error) }, "cannot update the authorities of client certificates");
+      log[level]({ error: errorMessage(error) }, "cannot update the client CAs");
     }
   };
   await read();
@@ -116,7 +116,7 @@ export async function createKubeletAuth(client: Client, clock: Clock, log: Logge
     audiences: DEFAULT_AUDIENCES,
     requests: [clientCertificateAuthenticator(() => clients, now)],
     tokens: [webhookTokenAuthenticator(client, now)],
-    onFailure: (why) => log.warn({ error: why }, "a kubelet does not know its client"),
+    onFailure: (why) => log.warn({ error: why }, "a kubelet failed to authenticate a client"),
   });
   return {
     authenticator,

@@ -66,7 +66,7 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
         throw customError(
           409,
           "Conflict",
-          `another mockube run stands for container ${quote(container)} of ${word} already`,
+          `another mockube run is already attached to container ${quote(container)} of ${word}`,
         );
       const isMeant = ({ metadata }: Pod): boolean =>
         metadata.namespace === namespace && matchesLabelSelector(selector, metadata.labels);
@@ -95,7 +95,7 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
 
     "POST run/accept"(query) {
       const take = requireSession(query).accepted(Number(requiredParameter(query, "connection")));
-      if (!take) throw badRequest("no client waits for this connection");
+      if (!take) throw badRequest("no client is waiting for this connection");
       return new ConnectionHijack(take);
     },
 

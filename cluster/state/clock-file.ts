@@ -22,7 +22,7 @@ export function clockFile(folder: string): ClockFile {
     const now = Date.parse(text.trim());
     if (Number.isNaN(now))
       throw new Error(
-        `${file} is damaged: it holds no time, but ${JSON.stringify(text.slice(0, 40))}. Write the cluster's time into it, as in ${new Date().toISOString()}, or delete it`,
+        `${file} is damaged: expected a timestamp, found ${JSON.stringify(text.slice(0, 40))}. Write the cluster's time into it, as in ${new Date().toISOString()}, or delete it`,
       );
     return now;
   };

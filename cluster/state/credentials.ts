@@ -103,7 +103,7 @@ async function readCredentialsFile(file: string): Promise<CredentialsFile | unde
     };
   } catch (error) {
     throw new Error(
-      `${file} is damaged (${(error as Error).message}). Put a copy of it back, or delete it: the cluster stays, and gets a new certificate authority and a new token, so that copies of its kubeconfig must be made anew`,
+      `${file} is damaged (${(error as Error).message}). Restore it from a backup, or delete it: the cluster keeps its data but gets a new certificate authority and token, so copies of its kubeconfig stop working`,
     );
   }
 }

@@ -16,7 +16,7 @@ export async function makeFolder(folder: string): Promise<readonly string[]> {
   if (found) throw new UserError(`${folder} is not a folder`);
   const above = path.dirname(folder) === folder ? [] : await makeFolder(path.dirname(folder));
   await mkdir(folder).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") throw new UserError(`cannot write ${folder}: the system lets nobody create it`);
+    if (error.code === "ENOENT") throw new UserError(`cannot write ${folder}: the system does not allow creating it`);
     if (error.code !== "EEXIST") throw error;
   });
   return [folder, ...above];

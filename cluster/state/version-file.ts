@@ -18,7 +18,7 @@ export function resolveKubernetesVersion(folder: string | undefined, wanted: str
   if (wanted === undefined) return kept;
   if (KUBERNETES_VERSIONS.indexOf(version) >= KUBERNETES_VERSIONS.indexOf(kept)) return version;
   throw new Error(
-    `the cluster in ${folder} is Kubernetes ${kept}, and no cluster can go back to ${version}. For a new cluster, name another folder (--state)`,
+    `the cluster in ${folder} is Kubernetes ${kept} and cannot be downgraded to ${version}. For a new cluster, use another folder (--state)`,
   );
 }
 

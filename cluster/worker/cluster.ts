@@ -167,7 +167,7 @@ export function createThreadClusterProxy(
     },
     async restore(snapshot) {
       const number = snapshots.get(snapshot);
-      if (number === undefined) throw new TypeError("restore takes what snapshot() of the same cluster gave");
+      if (number === undefined) throw new TypeError("restore expects a snapshot taken from the same cluster");
       await ask("restore", number);
     },
     stop,

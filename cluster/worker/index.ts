@@ -51,7 +51,7 @@ export async function startClusterInThread(options: ThreadOptions = {}): Promise
   } catch (error) {
     await thread.end();
     if ((error as Error).name === "DataCloneError")
-      throw new TypeError("startClusterInThread: functions, and clocks of your own, cannot go to another thread");
+      throw new TypeError("startClusterInThread: functions and custom clocks cannot be passed to another thread");
     throw error;
   }
 }

@@ -83,7 +83,7 @@ export class WorkerThread {
   }
 
   #exitMessage(): string {
-    return `the thread of this cluster has ended${this.#why ? `: ${this.#why}` : ""}`;
+    return `the cluster's thread has exited${this.#why ? `: ${this.#why}` : ""}`;
   }
 
   #createCall(
@@ -132,7 +132,7 @@ export class WorkerThread {
       return (value === undefined ? undefined : JSON.parse(value)) as T;
     }
     throw deserializeError(
-      { name: "Error", message: this.hasEnded ? this.#exitMessage() : "the thread of this cluster does not answer" },
+      { name: "Error", message: this.hasEnded ? this.#exitMessage() : "the cluster's thread is not responding" },
       caller,
     );
   }

@@ -126,9 +126,9 @@ describe("CLI: mistakes get one clear line", () => {
     ],
     [
       ["up", "--service", "hook=127.0.0.1:1"],
-      /"hook" is no Service: write NAME\.NAMESPACE, or NAME\.NAMESPACE:PORT for one of its ports/,
+      /"hook" is not a Service name: use NAME\.NAMESPACE, or NAME\.NAMESPACE:PORT for one of its ports/,
     ],
-    [["up", "--service", "a.b=:1"], /":1" is no address of a program: write HOST:PORT, such as 127\.0\.0\.1:9443/],
+    [["up", "--service", "a.b=:1"], /":1" is not a valid address: use HOST:PORT, such as 127\.0\.0\.1:9443/],
     [["up", "--service", "a.b=localhost:1", "--service", "a.b=localhost:2"], /a\.b is named twice/],
     [["exec"], /missing required argument 'command'/],
     [["up", "extra"], /too many arguments/],
@@ -173,7 +173,7 @@ describe("CLI: mistakes get one clear line", () => {
       async (state) => {
         expectLine(
           await run(["up", ...FREE, "--state", state]),
-          /^mockube: cannot write \/proc\/mockube: the system lets nobody create it/,
+          /^mockube: cannot write \/proc\/mockube: the system does not allow creating it/,
         );
       },
     );

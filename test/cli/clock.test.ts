@@ -57,9 +57,7 @@ describe("mockube clock", () => {
     expect(Date.parse(readFileSync(path.join(state(), "clock"), "utf8").trim())).toBe(at);
     const real = await up().ended;
     expect(real.code).toBe(1);
-    expect(real.stderr).toContain(
-      'its clock was moved ahead. Start it with the clock "manual" or "skipping" (--clock)',
-    );
+    expect(real.stderr).toContain('its clock was advanced. Start it with the clock "manual" or "skipping" (--clock)');
     cluster = up("--clock", "manual");
     await cluster.shows(/export KUBECONFIG=/);
     expect((await says("now")).at).toBe(at);

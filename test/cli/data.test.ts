@@ -57,7 +57,7 @@ describe("mockube up --from, export and import", () => {
   });
   it("a template is no file with objects", async () => {
     expect((await call(["import", "-"], config("{{ .Release.Name }}"))).stderr).toContain(
-      "standard input, line 4: this still holds {{ … }}",
+      "standard input, line 4: this is a template: it contains {{ … }}",
     );
   });
   it("leaves the objects behind when it stops", async () => {

@@ -49,7 +49,7 @@ describe("mockube snapshot", () => {
       stderr: 'mockube: snapshots.mockube.dev "none" not found\n',
     });
     expect((await ask("save", "Lesson 1")).stderr).toMatch(
-      /^mockube: a snapshot cannot be called "Lesson 1": a lowercase RFC 1123 label must/,
+      /^mockube: invalid snapshot name "Lesson 1": a lowercase RFC 1123 label must/,
     );
   });
   it("leaves no half snapshot when it is killed, wherever it is", async () => {

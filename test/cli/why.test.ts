@@ -144,7 +144,7 @@ describe("mockube why", () => {
     [["foo/bar"], 'the server doesn\'t have a resource type "foo"'],
     [["a/b/c"], "arguments in resource/name form may not have more than one slash"],
     [["pod/"], "arguments in resource/name form must have a single resource and name"],
-    [["pod"], "which one? say TYPE/NAME, such as pod/web-0"],
+    [["pod"], "specify the object as TYPE/NAME, such as pod/web-0"],
   ])("%j is refused in one line", async (args, text) => {
     expect(await why(...args)).toMatchObject({ code: 1, stdout: "", stderr: `mockube: ${text}\n` });
   });

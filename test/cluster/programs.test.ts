@@ -146,10 +146,10 @@ describe("a user's own program", () => {
   it.each([
     [
       { shop: "shop.js" },
-      /^programs is an object of programs by the names of images: functions, or objects with a function `fetch`, not /,
+      /^programs must be an object that maps image names to programs: functions, or objects with a function `fetch`, not /,
     ],
-    [[], /^programs is /],
-    [{ shop: null }, /^programs is /],
+    [[], /^programs must be /],
+    [{ shop: null }, /^programs must be /],
   ])("%j is none", async (wrong, message) => {
     await expect(startCluster({ programs: wrong as unknown as Programs })).rejects.toThrow(message);
   });

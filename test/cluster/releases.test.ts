@@ -265,7 +265,7 @@ describe("a state folder", () => {
         "1.36",
         "1.36",
       ]);
-      await expect(start("1.35")).rejects.toThrow("is Kubernetes 1.36, and no cluster can go back to 1.35");
+      await expect(start("1.35")).rejects.toThrow("is Kubernetes 1.36 and cannot be downgraded to 1.35");
     } finally {
       folder.remove();
     }

@@ -53,7 +53,7 @@ function connect(etcd: string): Promise<Socket> {
     request(etcd, { headers: { connection: "upgrade", upgrade: PROTOCOL } })
       .on("upgrade", (_response, connection) => resolve(connection))
       .on("response", () =>
-        reject(new Error("this is no etcd of mockube, and the API server of mockube keeps its objects nowhere else")),
+        reject(new Error("this is not mockube's etcd, and mockube's API server works with no other")),
       )
       .on("error", reject)
       .end();

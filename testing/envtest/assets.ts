@@ -23,7 +23,9 @@ export async function writeAssets(folder: string, { main, kubernetesVersion, war
     (file) => existsSync(file) && !isOurs(readHead(file)),
   );
   if (theirs)
-    throw new UserError(`${theirs} is there already, and is not mockube's: choose another folder, or delete it first`);
+    throw new UserError(
+      `${theirs} already exists and was not created by mockube: choose another folder, or delete it first`,
+    );
   const paths = { node: process.execPath, main };
   const kubectl = findKubectl(process.env.PATH);
   if (!kubectl) warn("there is no kubectl on the PATH: suites that call it will fail");

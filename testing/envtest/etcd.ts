@@ -50,7 +50,7 @@ export async function beginEtcd(words: readonly string[], printError: (line: str
 /** Listens at the address in the flags. Errors are those of the system. */
 async function startEtcd(words: readonly string[]): Promise<Etcd> {
   const url = new URL(flagValue(words, "listen-client-urls", "http://localhost:2379").split(",")[0]);
-  if (url.protocol !== "http:") throw new Error(`it listens without TLS only, and not at ${url}`);
+  if (url.protocol !== "http:") throw new Error(`TLS is not supported, so it cannot listen at ${url}`);
   const waiting: Socket[] = [];
   let serve = (connection: Socket): void => void waiting.push(connection);
   const server = createServer((request, response) => {

@@ -33,7 +33,7 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
     connection.on("error", () => {}).on("end", () => connections.delete(connection));
     hear(connection, (line) => {
       if (connections.size > 1)
-        return refuse(connection, "mockube has one API server for each etcd, and this one has its own already");
+        return refuse(connection, "mockube supports one API server per etcd, and this etcd already has one");
       // the API server before may still be stopping
       last = last.then(() => run(connection, line as EnvtestStart, { dataDir: etcd.dataDir, folders, warn }));
     });

@@ -74,7 +74,7 @@ export async function describeLoad(
       .replace(/^-|-$/g, "") ||
       "load");
   if (typeof name !== "string" || !/^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$/.test(name))
-    throw new Error("name: must be small letters, digits and -, 50 at most");
+    throw new Error("name: must be at most 50 lowercase letters, digits and dashes");
   const objects = listOf(all.objects, "objects");
   if (objects.length === 0) throw new Error("objects: name at least one template");
   return {
@@ -92,13 +92,13 @@ function rateOf({ rate, burst, stages }: LoadFields): LoadRate {
     const place = `stages[${i}]`;
     const { duration, target } = fieldsOf(stage, place, ["duration", "target"]);
     const seconds = typeof duration === "string" ? parseDuration(duration) / 1000 : Number.NaN;
-    if (!(seconds > 0)) throw new Error(`${place}.duration: write a time such as 30s or 5m`);
+    if (!(seconds > 0)) throw new Error(`${place}.duration: must be a duration such as 30s or 5m`);
     return { seconds, target: numberOf(target, `${place}.target`, [0, MOST]) };
   });
   // k6 begins its ramps at 0, too
   const first = rate ?? (ramps.length > 0 ? 0 : 10);
   if (typeof first !== "number" || !(first >= 0 && first <= MOST) || (first === 0 && ramps.length === 0))
-    throw new Error("rate: write requests per second");
+    throw new Error("rate: must be a number of requests per second");
   return { rate: first, burst: numberOf(burst ?? 1, "burst", [1, MOST]), stages: ramps };
 }
 
@@ -121,7 +121,7 @@ async function objectsOf(
   const { namespace: _, ownerReferences: __, ...metadata } = kept as LoadFields;
   const base = String(metadata.name ?? kind.toLowerCase());
   const remove = shareOf(all.delete, `${place}.delete`);
-  if (remove > 1) throw new Error(`${place}.delete: an object can be deleted only once: write 100% or less`);
+  if (remove > 1) throw new Error(`${place}.delete: an object can be deleted only once: use 100% or less`);
   const labels = { ...fieldsOf(metadata.labels ?? {}, `${place}.template.metadata.labels`), [LOAD_LABEL]: name };
   return {
     apiVersion,
@@ -166,7 +166,7 @@ function fieldsOf(value: unknown, place: string, known?: readonly string[]): Loa
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw new Error(`${place}: needs fields, such as ${known?.at(-1) ?? "kind"}`);
   const other = known && Object.keys(value).find((key) => !known.includes(key));
-  if (other !== undefined) throw new Error(`${place}: there is no field ${other}, only ${known?.join(", ")}`);
+  if (other !== undefined) throw new Error(`${place}: unknown field ${other}; valid fields: ${known?.join(", ")}`);
   return value as LoadFields;
 }
 
@@ -184,6 +184,6 @@ function numberOf(value: unknown, place: string, [least, most]: readonly [number
 function shareOf(value: unknown, place: string): number {
   if (value === undefined) return 0;
   const [, percent] = (typeof value === "string" && /^(\d{1,5}(?:\.\d+)?)%$/.exec(value)) || [];
-  if (percent === undefined) throw new Error(`${place}: write a share of the objects, such as 30%`);
+  if (percent === undefined) throw new Error(`${place}: must be a percentage of the objects, such as 30%`);
   return Number(percent) / 100;
 }

@@ -54,7 +54,7 @@ export async function* replay(
         `${file}, line ${number}: this line has more than ${MAX_LINE_LENGTH / 1e6} million characters`,
       );
     const event = eventIn(line);
-    if (!event) throw new UserError(`${file}, line ${number}: this is no event of an audit log in JSON`);
+    if (!event) throw new UserError(`${file}, line ${number}: not a JSON audit event`);
     if (!isPlayable(event)) continue;
     const time = Date.parse(event.requestReceivedTimestamp ?? "");
     first ??= time;

@@ -39,7 +39,7 @@ export async function describedSource(
   const left = await owned();
   if (left.length > 0 && !isCleaned)
     throw new UserError(
-      `an earlier run of ${name} has left ${left[0].path.split("/").slice(-2).join("/")}: --clean deletes what it made, before this run and after it`,
+      `an earlier run of ${name} left ${left[0].path.split("/").slice(-2).join("/")} behind: --clean deletes such objects before and after this run`,
     );
   await removeOwned(api, left, signal);
   const namespaces = Array.from(
@@ -54,7 +54,7 @@ export async function describedSource(
     else {
       await removeOwned(api, made, signal);
       throw new UserError(
-        `there is a namespace ${namespace} that mockube load has not made: give the description another name, as in \`name: ${name}-load\``,
+        `namespace ${namespace} exists and was not created by mockube load: give the description another name, as in \`name: ${name}-load\``,
       );
     }
   }
@@ -110,7 +110,7 @@ export function recordedSource(file: string, speed: number, { api, isCleaned, si
     notes() {
       if (counts.incomplete > 0)
         return [
-          `passed over ${counts.incomplete} writes: the log does not have their objects, which an audit policy with level Request adds`,
+          `skipped ${counts.incomplete} writes: the log has no request bodies for them; use an audit policy with level Request`,
         ];
       return counts.playable === 0 && !signal.aborted
         ? [`nothing to replay: ${file} has no successful writes from clients outside the control plane`]

@@ -26,7 +26,7 @@ function fillerOf(words: string): ((index: number, random: Random) => number | s
   if (choices.length > 1 && choices.every((word) => /^\w[^"'`$()]*$/.test(word)))
     return (_, random) => choices[between(random, 0, choices.length - 1)];
   if (from !== undefined || (/^\w*$/.test(words) && !["else", "end"].includes(words)))
-    throw new Error(`{{${words}}} is not known: write {{index}}, {{1..5}} or {{small|large}}`);
+    throw new Error(`{{${words}}} is not a valid placeholder: use {{index}}, {{1..5}} or {{small|large}}`);
   return undefined;
 }
 

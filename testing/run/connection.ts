@@ -17,7 +17,7 @@ async function throwResponseError(response: IncomingMessage, url: string): Promi
   const body = await text(response);
   if (body.startsWith("{"))
     await requireSuccess(Promise.resolve({ code: response.statusCode ?? 500, body: JSON.parse(body) }));
-  throw new UserError(`${url} is not a cluster of mockube's: it says ${JSON.stringify(body.trim().slice(0, 80))}`);
+  throw new UserError(`${url} is not a mockube cluster: it responded with ${JSON.stringify(body.trim().slice(0, 80))}`);
 }
 
 export function upgradeConnector(access: ServerAccess): OpenConnection {
@@ -26,7 +26,7 @@ export function upgradeConnector(access: ServerAccess): OpenConnection {
   return async (route, query) => {
     const socket = await server.connect().catch((error: NodeJS.ErrnoException) => {
       throw new UserError(
-        `nobody answers at ${access.url} (${error.code ?? error.message}), where the kubeconfig says that the cluster is`,
+        `cannot connect to ${access.url} (${error.code ?? error.message}), the server in the kubeconfig`,
       );
     });
     const given = Object.entries(query).flatMap(([name, value]): [string, string][] =>

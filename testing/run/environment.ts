@@ -63,7 +63,7 @@ async function takenPorts({ ports }: RunContainer, { options, warn }: RunSetting
   const taken = (await Promise.all(ports.map(async (port) => ((await isTaken(port)) ? [port] : [])))).flat();
   for (const port of taken)
     warn(
-      `port ${options.port?.get(port) ?? port} is in use on this machine. Use --network pod, or let the program listen elsewhere and say --port ${port}=PORT`,
+      `port ${options.port?.get(port) ?? port} is in use on this machine. Use --network pod, or let the program listen on another port and pass --port ${port}=PORT`,
     );
   return taken;
 }
@@ -85,9 +85,9 @@ async function openNamespaces(
   const hasNetwork = options.network === "pod";
   if (!options.mounts) return undefined;
   try {
-    if (process.platform !== "linux") throw new Error("only Linux has them");
+    if (process.platform !== "linux") throw new Error("namespaces require Linux");
     const tools = findTools(hasNetwork ? ["ip"] : []);
-    if (typeof tools === "string") throw new Error(`these programs of util-linux and iproute2 are missing: ${tools}`);
+    if (typeof tools === "string") throw new Error(`these programs from util-linux and iproute2 are missing: ${tools}`);
     const holder = await openMounts(tools, folder, volumes, hasNetwork ? container.hostname : undefined);
     undo.add(() => holder.close());
     const words = wordsToJoin(tools, Number(holder.line), hasNetwork);
@@ -96,9 +96,9 @@ async function openNamespaces(
     undo.add(() => network.close());
     return { words, network };
   } catch (error) {
-    const why = `this machine lets you make no namespaces (${(error as Error).message})`;
+    const why = `this machine does not allow you to create namespaces (${(error as Error).message})`;
     if (hasNetwork) throw new UserError(`--network pod does not work here: ${why}`);
-    warn(`the volumes are not at their paths but in $MOCKUBE_ROOT: ${why}`);
+    warn(`the volumes are under $MOCKUBE_ROOT instead of their mount paths: ${why}`);
     return undefined;
   }
 }

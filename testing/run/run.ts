@@ -163,7 +163,7 @@ class WorkloadRun {
     this.send({ type: "exit", start: run.start, code, isLast });
     if (!isLast)
       return this.settings.warn(
-        `the program has ended with code ${code}. It starts again when the kubelet starts a container of the workload`,
+        `the program exited with code ${code}. It restarts when the kubelet starts a container of the workload`,
       );
     this.isEnding = true;
     this.finish(this.failure ?? code);
@@ -181,7 +181,9 @@ export async function runWorkload(
   if (options.network === "pod" && !options.mounts)
     throw new UserError("--network pod needs the pod's /etc/resolv.conf, so it does not work with --no-mounts");
   if (!workload.includes("/"))
-    throw new UserError(`write the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`);
+    throw new UserError(
+      `specify the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`,
+    );
   const words = withProgram(command);
   const api = await connect(kubeconfig);
   const namespace = options.namespace || api.namespace;

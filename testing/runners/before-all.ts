@@ -41,7 +41,7 @@ const given = (name: FixtureName, cluster: Cluster | ThreadCluster): Partial<Fix
     get(lent, wanted) {
       if (wanted === name) return lent[name];
       throw new Error(
-        `test.beforeAll: a hook that takes ${name} cannot take ${String(wanted)}, too: write another hook for it`,
+        `test.beforeAll: a hook that takes ${name} cannot also take ${String(wanted)}: use a separate hook`,
       );
     },
   });

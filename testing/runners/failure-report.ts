@@ -41,7 +41,7 @@ export async function describeUnreadyObjects(cluster: Pick<Cluster, "list" | "wh
   const lines = found.slice(0, MAX_REPORTED).flatMap(({ text }) => text.split("\n"));
   const short = lines.map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)} …` : line));
   if (found.length > MAX_REPORTED) short.push(`and ${found.length - MAX_REPORTED} more`);
-  return ["Not ready in the cluster of this test:", ...short.map((line) => `  ${line}`)].join("\n");
+  return ["Not ready in this test's cluster:", ...short.map((line) => `  ${line}`)].join("\n");
 }
 
 /** The error of a test, as runners keep it until they print it. */

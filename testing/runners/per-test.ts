@@ -35,7 +35,7 @@ export interface RunnerHooks<T> {
 }
 
 const CONCURRENT_TESTS_MESSAGE =
-  "tests that run at the same time cannot share what clusterPerTest gives: start one with startCluster() before them, and let each take `await cluster.fork()`";
+  "concurrent tests cannot share the cluster from clusterPerTest: start one with startCluster() before them, and have each test call `await cluster.fork()`";
 
 /**
  * Methods that can be called while the cluster starts: node:test does not wait for a file's first hook before it calls

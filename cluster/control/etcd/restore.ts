@@ -32,7 +32,9 @@ function decodeAll(store: Store, saved: SavedKeys): Promise<(readonly [string, W
  */
 export async function restoreSnapshot(store: Store, file: string): Promise<void> {
   if (store.count("") > 0)
-    throw new Error("there is a cluster in the state folder already: a snapshot needs a new one (--state DIR)");
+    throw new Error(
+      "the state folder already contains a cluster: restore the snapshot into a new folder (--state DIR)",
+    );
   const saved = readSnapshot(await readFile(file)).filter(({ key }) => !APISERVER_INTERNAL_KEYS.test(key));
   // custom objects can only be decoded with their definitions, so these go into a scratch store first
   const definitions = saved.filter(({ key }) => key.startsWith(storagePrefix(customResourceDefinition)));

@@ -103,7 +103,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
       await startComponentsAndDns(plane, options.dnsPort === false ? false : 0, shutdown);
     } catch (error) {
       plane.halted = error as Error;
-      log.error({ error: String(error) }, "not all of a fork has begun");
+      log.error({ error: String(error) }, "part of a fork failed to start");
     } finally {
       context.activity.end();
     }

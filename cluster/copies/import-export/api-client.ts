@@ -46,7 +46,7 @@ export function createJsonApiClient(access: ServerAccess): JsonApiClient {
     try {
       answer = parseJson(text);
     } catch {
-      throw new ApiResponseError(code, text.trim().slice(0, 200) || `the server answers ${code}`);
+      throw new ApiResponseError(code, text.trim().slice(0, 200) || `the server responded with ${code}`);
     }
     if (code >= 300) throw new ApiResponseError(code, answer?.message ?? text, answer?.reason);
     return answer;

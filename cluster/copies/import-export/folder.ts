@@ -44,7 +44,7 @@ export async function syncExportFolder(
     if (there !== undefined && !ledger.has(place)) {
       if (there !== text)
         throw new Error(
-          `${path.join(folder, place)} is there already, and was not written by an export: move it away, or export into another folder`,
+          `${path.join(folder, place)} already exists and was not written by an export: move it away, or export into another folder`,
         );
       continue;
     }

@@ -42,12 +42,12 @@ async function listManifestFiles(place: string, above: ReadonlySet<string>): Pro
 }
 
 const kustomization = (place: string): string =>
-  `what kustomize makes objects of, not the objects; write them to a file: kubectl kustomize ${place} > all.yaml`;
+  `a kustomization, not plain manifests; render it to a file first: kubectl kustomize ${place} > all.yaml`;
 
 /** Files from which other programs generate manifests, and the advice for each. */
 const GENERATOR_FILES: Readonly<Record<string, (place: string) => string>> = {
   "Chart.yaml": (place) =>
-    `a Helm chart, not the objects that Helm makes of it; write them to a file: helm template ${place} > all.yaml`,
+    `a Helm chart, not plain manifests; render it to a file first: helm template ${place} > all.yaml`,
   "kustomization.yaml": kustomization,
   "kustomization.yml": kustomization,
   Kustomization: kustomization,
@@ -75,8 +75,7 @@ export async function readObjects(content: string | Uint8Array, source: string):
   return found;
 }
 
-const TEMPLATE =
-  "this still holds {{ … }}: it is a template. Fill it in first, for example with `helm template`, and take what comes out";
+const TEMPLATE = "this is a template: it contains {{ … }}. Render it first, for example with `helm template`";
 
 const parseManifest = (document: SourceDocument, source: string): Promise<unknown> =>
   parseDocument(document, source).catch((error: Error) => {
@@ -91,14 +90,13 @@ const isFields = (value: unknown): value is ManifestFields =>
 
 function extractObjects(value: unknown, source: string): KubeObject[] {
   if (Array.isArray(value)) return value.flatMap((item) => extractObjects(item, source));
-  if (!isFields(value)) throw new Error(`${source}: this is no object of Kubernetes`);
+  if (!isFields(value)) throw new Error(`${source}: not a Kubernetes object`);
   const { apiVersion, kind, items, metadata } = value;
   const missing = [
     typeof apiVersion === "string" && apiVersion ? "" : "apiVersion",
     typeof kind === "string" && kind ? "" : "kind",
   ].filter(Boolean);
-  if (missing.length > 0)
-    throw new Error(`${source}: this is no object of Kubernetes: it has no ${missing.join(" and no ")}`);
+  if (missing.length > 0) throw new Error(`${source}: not a Kubernetes object: it has no ${missing.join(" and no ")}`);
   if (Array.isArray(items) && String(kind).endsWith("List")) {
     // the items of a list such as ConfigMapList may lack apiVersion and kind
     const of = kind === "List" ? {} : { apiVersion, kind: String(kind).slice(0, -"List".length) };

@@ -48,7 +48,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
           .map((name) => rm(path.join(folder, name), { recursive: true })),
       ),
     )
-    .catch((error) => plane.config.log.warn({ error: String(error) }, "what is left of a snapshot cannot be removed"));
+    .catch((error) => plane.config.log.warn({ error: String(error) }, "failed to remove a snapshot's leftover files"));
 
   return {
     async list() {

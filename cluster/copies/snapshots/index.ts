@@ -37,7 +37,7 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
     save: (name) =>
       inTurn(async () => {
         const [fault] = isDNS1123Label(name);
-        if (fault !== undefined) throw badRequest(`a snapshot cannot be called ${JSON.stringify(name)}: ${fault}`);
+        if (fault !== undefined) throw badRequest(`invalid snapshot name ${JSON.stringify(name)}: ${fault}`);
         if (await find(name)) throw alreadyExists(SNAPSHOTS, name);
         while (plane.pendingRestore) await plane.pendingRestore;
         const summary = { name, revision: plane.store.revision, created: new Date().toISOString() };

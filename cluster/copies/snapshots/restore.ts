@@ -16,7 +16,7 @@ export const restore = (plane: ControlPlane, snapshot: Snapshot): Promise<void> 
   plane.restoreLock(() => restoreNow(plane, snapshot as SnapshotContent));
 
 async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promise<void> {
-  if (!snapshot?.store) throw new TypeError("restore takes what snapshot() of the same cluster gave");
+  if (!snapshot?.store) throw new TypeError("restore expects a snapshot taken from the same cluster");
   const { folder, store, context, config, childForks } = plane;
   await context.activity.idle();
   if (childForks.isClosed) throw clusterStoppedError();

@@ -79,7 +79,7 @@ def test_errors_name_file_and_line(cluster, tmp_path):
     [
         ("missing.yaml", "there is no file or folder 'missing.yaml' in "),
         (7, "apply takes text, files, folders and objects, not int"),
-        ("kind: ConfigMap\nmetadata: {}", "the text: this is no object of Kubernetes: it has no apiVersion"),
+        ("kind: ConfigMap\nmetadata: {}", "the text: not a Kubernetes object: it has no apiVersion"),
     ],
 )
 def test_what_cannot_be_applied(cluster, given, says):

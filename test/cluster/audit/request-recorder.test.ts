@@ -143,7 +143,7 @@ describe("requests so far: none", () => {
 
   it("asking for them is an error, until they are recorded", async () => {
     const { cluster, request } = server.now;
-    expect(() => cluster.requests()).toThrow("the requests of this cluster are not recorded: clear() begins with it");
+    expect(() => cluster.requests()).toThrow("this cluster is not recording requests: to start, call clear()");
     const recorded = (method: "get" | "post", query = "") => request(method, `/mockube/requests/recorded${query}`);
     expect((await recorded("get")).status).toBe(400);
     await recorded("post");

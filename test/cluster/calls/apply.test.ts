@@ -91,7 +91,7 @@ describe("apply", () => {
     for (const object of applied) await cluster.wait(object, "ready");
     expect((await cluster.get(applied[0])).status.readyReplicas).toBe(2);
     expect((await cluster.exec(applied[0], ["true"])).code).toBe(0);
-    await expect(cluster.get({ kind: "StatefulSet", metadata: { name: "db" } })).rejects.toThrow("has an apiVersion");
+    await expect(cluster.get({ kind: "StatefulSet", metadata: { name: "db" } })).rejects.toThrow("have an apiVersion");
   });
   it("takes over what others have set", async () => {
     await cluster.apply(SET);
@@ -182,7 +182,7 @@ describe("apply says what is wrong, and where", () => {
     [
       "a template",
       () => file("chart.yaml", SET.replace("name: db", "name: {{ .Release.Name }}")),
-      /chart\.yaml, line 5: this still holds \{\{/,
+      /chart\.yaml, line 5: this is a template: it contains \{\{/,
     ],
     ["a refusal", () => SET.replaceAll("app: db }", "app: -db }"), /^the text.*: StatefulSet\.apps "db" is invalid/],
     ["no such file", () => "no/such/file.yaml", 'there is no file or folder "no/such/file.yaml"'],
@@ -192,7 +192,7 @@ describe("apply says what is wrong, and where", () => {
       () => path.dirname(file("notes/read.me", "hello")),
       /no objects passed to apply: there are none in .*notes$/,
     ],
-    ["an address", () => "https://example.com/app.yaml", "is not on this machine"],
+    ["an address", () => "https://example.com/app.yaml", "is not a local path"],
     ["what is no manifest", () => 7 as unknown as string, "apply takes text, files, folders and objects, not number"],
   ];
   it.each(cases)("%s", async (_name, given, message) => {

@@ -33,7 +33,7 @@ describe("get, list, logs, exec and events", () => {
     expect((await cluster.get("namespace/default")).status?.phase).toBe("Active");
     await expect(cluster.get("pod/none")).rejects.toMatchObject({
       code: 404,
-      message: 'pods "none" not found. There is api-0, web-0',
+      message: 'pods "none" not found. Found: api-0, web-0',
     });
     await expect(cluster.get("pod/agent")).rejects.toThrow(
       'pods "agent" not found. There is one in namespace kube-system',
@@ -68,7 +68,7 @@ describe("get, list, logs, exec and events", () => {
     });
     expect(await cluster.exec("pod/web-0", ["cat"], { stdin: "typed" })).toMatchObject({ stdout: "typed", code: 0 });
     expect((await cluster.exec("pod/web-0", ["no-such-command"])).code).toBe(127);
-    await expect(cluster.exec("pod/web-0", "ls /" as unknown as string[])).rejects.toThrow("a list of words");
+    await expect(cluster.exec("pod/web-0", "ls /" as unknown as string[])).rejects.toThrow("an array of strings");
   });
   it("events are those about the object, in the order of time", async () => {
     await cluster.settle();

@@ -47,7 +47,7 @@ describe("wait", () => {
     const running = async () => (await cluster.list("pods", { fields: "status.phase=Running" })).length > 0;
     expect((await cluster.wait("deployment/web", running)).metadata.name).toBe("web");
     await expect(cluster.wait("deployment/web", async () => false, { timeoutMs: 20 })).rejects.toThrow(
-      "is not as the function wants it after 0.02 s",
+      "did not satisfy the predicate within 0.02 s",
     );
     await expect(cluster.wait("deployment/web", () => Promise.reject(new Error("mine")))).rejects.toThrow("mine");
   });
@@ -95,7 +95,7 @@ describe("wait", () => {
       "There is one in namespace default",
     );
     await expect(cluster.wait("sts/bd", "ready", { timeoutMs: 1 })).rejects.toThrow(
-      "there is no such object. There is db",
+      "there is no such object. Found: db",
     );
   });
   it("does not wait for what cannot come any more", async () => {
@@ -128,7 +128,7 @@ describe("wait", () => {
         spec: { ...web.spec, serviceName: "volumes", volumeClaimTemplates: [claim] },
       });
       await expect(bare.wait("sts/volumes", "ready")).rejects.toThrow(
-        /^statefulset\/volumes in namespace default is not ready and will not be: claim data-volumes-0 names no StorageClass, .* startCluster\(\{ environment: "kind" \}\), .*storageClassName: gp2\n/,
+        /^statefulset\/volumes in namespace default is not ready and will not be: claim data-volumes-0 specifies no StorageClass, .* startCluster\(\{ environment: "kind" \}\), .*storageClassName: gp2\n/,
       );
     } finally {
       await bare.stop();
@@ -136,7 +136,7 @@ describe("wait", () => {
   });
   it("names what is allowed where a word is wrong", async () => {
     await expect(cluster.wait("sts/db", "raedy" as "ready")).rejects.toThrow(
-      'It can be ready, available, created, deleted, condition=TYPE, or what a function says. Did you mean "ready"?',
+      'Use ready, available, created, deleted, condition=TYPE, or a predicate function. Did you mean "ready"?',
     );
     await expect(cluster.wait("statefulst/db", "ready")).rejects.toThrow(
       'doesn\'t have a resource type "statefulst". Did you mean "statefulset"?',
@@ -208,7 +208,7 @@ describe("what can be waited for", () => {
       "its controller has not seen the latest change yet",
     ],
     ["Deployment", "ready", { spec, status: { ...rolled, updatedReplicas: 1 } }, "1 of 2 pods are updated"],
-    ["Deployment", "ready", { spec, status: { ...rolled, replicas: 3 } }, "1 old pods are there still"],
+    ["Deployment", "ready", { spec, status: { ...rolled, replicas: 3 } }, "1 old pods are pending termination"],
     ["Deployment", "ready", { spec, status: { ...rolled, availableReplicas: 0 } }, "0 of 2 pods are available"],
     ["StatefulSet", "ready", { spec, status: rolled }, true],
     [
@@ -262,7 +262,7 @@ describe("what can be waited for", () => {
       "Node",
       "condition=Ready",
       { status: { observedGeneration: 1, conditions: [{ type: "Ready", status: "True" }] } },
-      "Ready was last judged before the object changed",
+      "Ready has not been updated since the object changed",
     ],
   ])("%s %s %j: %s", (kind, word, object, wanted) => {
     const verdict = judge(kind, word, object);

@@ -46,7 +46,7 @@ describe("manifests over HTTP", () => {
   it.each([
     ["", /^no objects passed to apply/],
     ["apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\ndate: {}\n", /unknown field "date"/],
-    ["name: {{ .Values.name }}\n", /this still holds \{\{ … \}\}: it is a template/],
+    ["name: {{ .Values.name }}\n", /this is a template: it contains \{\{ … \}\}/],
     ["a: [", /^the text: yaml: /],
   ])("%j is refused", async (text, message) => {
     expect((await post("load", text)).body).toMatchObject({
@@ -85,7 +85,7 @@ describe("waiting over HTTP", () => {
   it.each([
     ["object=pod/a", "parameter for is required"],
     ["object=pod&for=ready", "arguments in resource/name form must have a single resource and name"],
-    ["object=pod/a&for=happy", /^cannot wait for a Pod to be "happy". It can be ready, /],
+    ["object=pod/a&for=happy", /^cannot wait for a Pod to be "happy". Use ready, /],
     ["object=pod/a&for=ready&within=soon", 'time: invalid duration "soon"'],
   ])("POST wait?%s is refused", async (query, message) => {
     expect((await post(`wait?${query}`)).body).toMatchObject({

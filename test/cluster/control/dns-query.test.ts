@@ -87,12 +87,12 @@ describe("DNS: mockube dns query", () => {
   it("a pod that asks its node does not ask the cluster", async () => {
     const found = await ask({ name: "nginx", from: "default/outside" });
     expect(found).toMatchObject({ from: { cluster: false, search: [], ndots: 1 }, tried: [], answers: [] });
-    expect(found.rule).toMatch(/asks the resolver of its node/);
+    expect(found.rule).toMatch(/uses its node's resolver/);
   });
 
   it.each([
-    [{ name: "nginx", type: "NOPE" }, 400, "there is no type NOPE"],
-    [{ name: "a..b" }, 400, "a..b is no name"],
+    [{ name: "nginx", type: "NOPE" }, 400, "unknown record type NOPE"],
+    [{ name: "a..b" }, 400, "a..b is not a valid DNS name"],
     [{ type: "A" }, 400, "parameter name is required"],
     [{ name: "nginx", from: "default/gone" }, 404, 'pods "gone" not found'],
   ])("%j is %i: %s", async (query, code, message) => {

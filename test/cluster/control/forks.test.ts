@@ -125,7 +125,7 @@ describe("forks over HTTP", () => {
       expect(codes.filter(({ id }) => id)).toHaveLength(200);
       expect(codes.find(({ id }) => !id)).toMatchObject({
         code: 429,
-        message: expect.stringMatching(/^there are 200 forks already, .*DELETE \/mockube\/forks/),
+        message: expect.stringMatching(/^the limit of 200 forks has been reached: .*DELETE \/mockube\/forks/),
       });
       const { body } = await other.api.get("/mockube/forks");
       await other.api.ask("DELETE", `/mockube/forks?id=${body.forks[0].id}`);
@@ -135,7 +135,7 @@ describe("forks over HTTP", () => {
     }
   });
   it.each([
-    ["?idle=0s", "a fork must be kept for some time"],
+    ["?idle=0s", "a fork's lifetime must be greater than zero"],
     ["?idle=soon", 'time: invalid duration "soon"'],
     ["?via=localhost", "via must be the URL of this cluster, such as https://localhost:6443, and not localhost"],
   ])("POST forks%s is refused", async (query, message) => {

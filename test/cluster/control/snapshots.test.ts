@@ -109,7 +109,7 @@ describe.each<[string, () => ClusterOptions]>([
   it.each([
     ["POST", "", 400, "parameter name is required"],
     ["POST", "?name=lesson-1", 409, 'snapshots.mockube.dev "lesson-1" already exists'],
-    ["POST", "?name=../other", 400, /^a snapshot cannot be called "..\/other": a lowercase RFC 1123 label must/],
+    ["POST", "?name=../other", 400, /^invalid snapshot name "..\/other": a lowercase RFC 1123 label must/],
     ["POST", "/restore?name=none", 404, 'snapshots.mockube.dev "none" not found'],
     ["DELETE", "?name=none", 404, 'snapshots.mockube.dev "none" not found'],
   ])("%s snapshots%s is refused", async (method, query, code, message) => {

@@ -33,7 +33,7 @@ describe("authorities of client certificates", () => {
     expect([count(), count(), errors]).toEqual([
       3,
       3,
-      [`${file} has no authorities for client certificates: data does not contain any valid RSA or ECDSA certificates`],
+      [`${file} contains no client CA certificates: data does not contain any valid RSA or ECDSA certificates`],
     ]);
     rmSync(file);
     expect([count(), errors.length]).toEqual([3, 2]);
@@ -46,7 +46,7 @@ describe("authorities of client certificates", () => {
     [
       "a certificate that is cut off",
       one.replace(/\n.*\n-----END/, "\n-----END"),
-      "has no authorities for client certificates",
+      "contains no client CA certificates",
     ],
   ])("a cluster does not start with %s in the file", (_, text, message) => {
     writeFileSync(file, text);

@@ -104,7 +104,7 @@ describe("node ports on the machine", () => {
       (count) => count > 0,
     );
     expect(warnings).toEqual([
-      `the node port ${SECOND} of service default/late is not open on 127.0.0.1: another program of this machine has it`,
+      `the node port ${SECOND} of service default/late is not open on 127.0.0.1: it is in use by another program`,
     ]);
     expect(await ask(SECOND)).toBe("a stranger");
   });

@@ -93,19 +93,19 @@ describe("node pools", () => {
   });
 
   it.each<[unknown, string]>([
-    ["gpu", 'nodePools is a list of pools, not "gpu"'],
-    [["gpu"], "nodePools[0] is an object: { name, count, "],
+    ["gpu", 'nodePools must be a list of pools, not "gpu"'],
+    [["gpu"], "nodePools[0] must be an object: { name, count, "],
     [[{ count: 1 }], "nodePools[0] has no name"],
-    [[{ name: "a" }, { name: "a" }], "nodePools[1].name: there are two pools a"],
+    [[{ name: "a" }, { name: "a" }], "nodePools[1].name: duplicate pool name a"],
     [[{ name: "A" }], 'nodePools[0].name: "A": a lowercase RFC 1123 label must'],
     [[{ name: "a".repeat(59) }], "nodePools[0].name: must be no more than 58 bytes"],
-    [[{ name: "a", count: "2" }], 'nodePools[0].count is a whole number from 0 to 5000, not "2"'],
+    [[{ name: "a", count: "2" }], 'nodePools[0].count must be a whole number from 0 to 5000, not "2"'],
     [
       [
         { name: "a", count: 3000 },
         { name: "b", count: 3000 },
       ],
-      "nodePools: these are 6000 nodes, and a cluster has at most 5000",
+      "nodePools: 6000 nodes exceed the limit of 5000",
     ],
     [[{ name: "a", replicas: 2 }], "nodePools[0].replicas: write this as count"],
     [
@@ -116,18 +116,21 @@ describe("node pools", () => {
     [[{ name: "a", machineType: "a b" }], "nodePools[0].machineType: Invalid value"],
     [
       [{ name: "a", labels: { gpu: true } }],
-      "nodePools[0].labels is an object of labels, whose values are texts; write true and numbers in quotes",
+      "nodePools[0].labels must be an object of labels, with string values; quote booleans and numbers",
     ],
     [[{ name: "a", labels: { "a b": "c" } }], 'nodePools[0].labels: Invalid value: "a b"'],
-    [[{ name: "a", taints: ["a=b:NoSchedule"] }], "nodePools[0].taints is a list of taints: { key, value, effect }"],
+    [
+      [{ name: "a", taints: ["a=b:NoSchedule"] }],
+      "nodePools[0].taints must be a list of taints: { key, value, effect }",
+    ],
     [[{ name: "a", taints: [{ key: "a", effect: "No" }] }], 'nodePools[0].taints[0].effect: Unsupported value: "No"'],
     [
       [{ name: "a", capacity: { cpu: "4 cores" } }],
-      'nodePools[0].capacity.cpu is a quantity such as 4, 500m or 16Gi, not "4 cores"',
+      'nodePools[0].capacity.cpu must be a quantity such as 4, 500m or 16Gi, not "4 cores"',
     ],
     [
       [{ name: "a", capacity: { memory: 16 } }],
-      "nodePools[0].capacity.memory: 16 is less than a megabyte. Write the unit, as in 16Gi",
+      "nodePools[0].capacity.memory: 16 is less than a megabyte. Add a unit, as in 16Gi",
     ],
     [
       [{ name: "a", capacity: { gpu: 1 } }],
@@ -140,13 +143,11 @@ describe("node pools", () => {
 
   it("a file is refused with its name", async () => {
     await expect(read("nodePools: [")).rejects.toThrow(/pools\.yaml: yaml: line 1/);
-    await expect(read("- name: a")).rejects.toThrow(/pools\.yaml: this file has no list `nodePools`/);
-    await expect(read("nodePools: []\nkind: x")).rejects.toThrow(
-      /pools\.yaml: beside nodePools, there is no field "kind"/,
-    );
+    await expect(read("- name: a")).rejects.toThrow(/pools\.yaml: expected a top-level list `nodePools`/);
+    await expect(read("nodePools: []\nkind: x")).rejects.toThrow(/pools\.yaml: unknown top-level field "kind"/);
     await expect(read("nodePools: [{name: a, name: b}]")).rejects.toThrow(/pools\.yaml: .*key "name" already set/);
     await expect(startCluster({ nodePools: [{ name: "A" }] })).rejects.toThrow(
-      /^nodePools is a list of node pools, not .*nodePools\[0\]\.name: "A"/,
+      /^nodePools must be a list of node pools, not .*nodePools\[0\]\.name: "A"/,
     );
   });
 });

@@ -10,10 +10,10 @@ describe("options of startCluster", () => {
   it.each<[object, string]>([
     [{ thread: true }, 'startCluster has no option "thread". It has state, fsync, '],
     [{ dns: { colour: "blue" } }, 'startCluster has no option "dns.colour". It has corefile, pods, '],
-    [{ pace: "" }, 'pace is "instant", "brisk" or "real", not ""'],
-    [{ clock: false }, 'clock is "real", "manual", "skipping" or a clock, not false'],
-    [{ controllers: "yes" }, 'controllers is true, false or a list of controllers, not "yes"'],
-    [{ seed: "mine" }, 'seed is a number, not "mine"'],
+    [{ pace: "" }, 'pace must be "instant", "brisk" or "real", not ""'],
+    [{ clock: false }, 'clock must be "real", "manual", "skipping" or a clock, not false'],
+    [{ controllers: "yes" }, 'controllers must be true, false or a list of controllers, not "yes"'],
+    [{ seed: "mine" }, 'seed must be a number, not "mine"'],
     [
       { admission: { enable: ["AlwaysPullImages"] } },
       "admission.enable: mockube has no plugin AlwaysPullImages, so it does nothing",
@@ -24,13 +24,13 @@ describe("options of startCluster", () => {
   });
   it.each<[object, string]>([
     [{ clok: "manual" }, 'startCluster has no option "clok". Did you mean "clock"?'],
-    [{ clock: "fast" }, 'clock is "real", "manual", "skipping" or a clock, not "fast"'],
-    [{ pace: "fast" }, 'pace is "instant", "brisk" or "real", not "fast"'],
-    [{ authorization: "ABAC" }, 'authorization is "RBAC" or "AlwaysAllow", not "ABAC"'],
-    [{ nodes: -1 }, "nodes is a whole number up to 50000, not -1"],
-    [{ nodes: 1e9 }, "nodes is a whole number up to 50000, not 1000000000"],
-    [{ controllers: "false" }, 'controllers is true, false or a list of controllers, not "false"'],
-    [{ dns: { pods: "all" } }, 'dns.pods is "insecure", "verified" or "disabled", not "all"'],
+    [{ clock: "fast" }, 'clock must be "real", "manual", "skipping" or a clock, not "fast"'],
+    [{ pace: "fast" }, 'pace must be "instant", "brisk" or "real", not "fast"'],
+    [{ authorization: "ABAC" }, 'authorization must be "RBAC" or "AlwaysAllow", not "ABAC"'],
+    [{ nodes: -1 }, "nodes must be a whole number up to 50000, not -1"],
+    [{ nodes: 1e9 }, "nodes must be a whole number up to 50000, not 1000000000"],
+    [{ controllers: "false" }, 'controllers must be true, false or a list of controllers, not "false"'],
+    [{ dns: { pods: "all" } }, 'dns.pods must be "insecure", "verified" or "disabled", not "all"'],
     [
       { dns: { upstreams: "10.0.0.1" } },
       'startCluster has no option "dns.upstreams". It has corefile, pods, upstream, print, extra, grpc. Did you mean "upstream"?',
@@ -41,11 +41,11 @@ describe("options of startCluster", () => {
     ],
     [
       { admission: { enable: "PodSecurity" } },
-      'admission.enable is a list of kube-apiserver\'s admission plugins, not "PodSecurity"',
+      'admission.enable must be a list of kube-apiserver\'s admission plugins, not "PodSecurity"',
     ],
     [
       { admission: { disable: ["PodSecurty"] } },
-      'admission.disable is a list of kube-apiserver\'s admission plugins, not ["PodSecurty"]. Did you mean "PodSecurity"?',
+      'admission.disable must be a list of kube-apiserver\'s admission plugins, not ["PodSecurty"]. Did you mean "PodSecurity"?',
     ],
     [
       { audit: { onEvnt() {} } },
@@ -53,23 +53,23 @@ describe("options of startCluster", () => {
     ],
     [
       { tokens: new Map([["secret", "jane"]]) },
-      'tokens is a Map of users by their tokens: new Map([["secret", { name: "jane", groups: [] }]]), not {}',
+      'tokens must be a Map from tokens to users: new Map([["secret", { name: "jane", groups: [] }]]), not {}',
     ],
   ])("%j is an error: nobody got what they wanted", async (options, text) => {
     await expect(startCluster(options as ClusterOptions)).rejects.toThrow(new TypeError(text));
   });
   it.each<[object, string]>([
-    [{ environment: "EKS" }, 'environment is "eks", "gke", "aks", "kind", "minikube", "k3s" or "none", not "EKS"'],
-    [{ clock: {} }, 'clock is "real", "manual", "skipping" or a clock, not {}'],
-    [{ port: 70_000 }, "port is a port from 0 to 65535, not 70000"],
-    [{ state: null }, "state is the path of a folder, not null"],
-    [{ images: "all" }, 'images is "known" or "any", not "all"'],
-    [{ from: ["a"] }, 'from is the path of a file or folder, not ["a"]'],
+    [{ environment: "EKS" }, 'environment must be "eks", "gke", "aks", "kind", "minikube", "k3s" or "none", not "EKS"'],
+    [{ clock: {} }, 'clock must be "real", "manual", "skipping" or a clock, not {}'],
+    [{ port: 70_000 }, "port must be a port from 0 to 65535, not 70000"],
+    [{ state: null }, "state must be a folder path, not null"],
+    [{ images: "all" }, 'images must be "known" or "any", not "all"'],
+    [{ from: ["a"] }, 'from must be a file or folder path, not ["a"]'],
     [
       { requests: { kep: 5 } },
       'startCluster has no option "requests.kep". It has keep, objects, controllers, calls. Did you mean "keep"?',
     ],
-    [{ onProgress: "x" }, 'onProgress is a function, not "x"'],
+    [{ onProgress: "x" }, 'onProgress must be a function, not "x"'],
   ])("%j is an error: it never worked", async (options, text) => {
     await expect(startCluster(options as ClusterOptions)).rejects.toThrow(new TypeError(text));
     expect(told()).toEqual([]);
@@ -107,7 +107,7 @@ describe("options of startCluster", () => {
   });
   it("newer calls take no wrong ones", () => {
     expect(() => validateOptionsStrictly("clusterPerTest", { clock: "skiping" })).toThrow(
-      'clock is "real", "manual", "skipping" or a clock, not "skiping"',
+      'clock must be "real", "manual", "skipping" or a clock, not "skiping"',
     );
     expect(() => validateOptionsStrictly("startClusterInThread", { log: console }, ["log"])).toThrow(
       /^startClusterInThread has no option "log"/,

@@ -58,7 +58,7 @@ it("a network error while reading the authorities adds no warning to those of th
   await start(() => Promise.reject(new Error("timeout")));
   expect(warnings).toEqual([]);
   await start(async () => ({ data: { "client-ca-file": "not a certificate" } }));
-  expect(warnings).toEqual(["cannot update the authorities of client certificates"]);
+  expect(warnings).toEqual(["cannot update the client CAs"]);
 });
 
 it("remembers a limited number of answers, and no failures", async () => {

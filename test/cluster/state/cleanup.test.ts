@@ -87,7 +87,7 @@ describe("an upgrade that fails", () => {
     const state = path.join(home, `upgrade, ${what}`);
     cpSync(path.join(home, "1.33"), state, { recursive: true });
     const before = await objectsIn(state);
-    const error = options().fromSnapshot ? "there is a cluster in the state folder already" : why;
+    const error = options().fromSnapshot ? "the state folder already contains a cluster" : why;
     await expect(startCluster({ state, kubernetesVersion: "1.36", ...options() })).rejects.toThrow(error);
     expect(await objectsIn(state)).toEqual(before);
     await (await startCluster({ state, kubernetesVersion: "1.33" })).stop();

@@ -70,7 +70,7 @@ describe("the server's names", () => {
   ])("%s is written %s", (text, host) => expect(normalizeHost(text)).toBe(host));
   it.each(["", "http://localhost", "localhost:6443", "a b", "1.2.3.4.5", "-x", "a..b", "a/b", "[::1]:6443"])(
     "%j is none",
-    (text) => expect(() => normalizeHost(text)).toThrow(`"${text}" is neither an IP address nor the name of a host`),
+    (text) => expect(() => normalizeHost(text)).toThrow(`"${text}" is neither an IP address nor a host name`),
   );
   it.each([
     ["0.0.0.0", "127.0.0.1"],

@@ -102,7 +102,7 @@ describe("a cluster in a thread", () => {
     expect((await copy.get("configmap/settings")).data).toEqual({ colour: "blue" });
     await cluster.restore(red);
     expect((await cluster.get("configmap/settings")).data).toEqual({ colour: "red" });
-    await expect(copy.restore(red)).rejects.toThrow("restore takes what snapshot() of the same cluster gave");
+    await expect(copy.restore(red)).rejects.toThrow("restore expects a snapshot taken from the same cluster");
     const fault = cluster.fault({ verb: "get", error: 500 });
     await cluster.stop();
     await fault.end();
@@ -110,7 +110,7 @@ describe("a cluster in a thread", () => {
   });
   it("refuses options where there are none", async () => {
     const fork: (...given: unknown[]) => Promise<unknown> = origin.fork;
-    await expect(fork({ clock: "manual" })).rejects.toThrow("fork has no options, and so no clock");
+    await expect(fork({ clock: "manual" })).rejects.toThrow("fork takes no options, but got clock");
   });
   it("its forks end with it, and the thread with the last of them", async () => {
     const cluster = await library.startClusterInThread({ nodes: 0, dnsPort: false });
@@ -123,7 +123,7 @@ describe("a cluster in a thread", () => {
     await expect(fork.fork()).rejects.toThrow("this cluster has stopped");
     const last = await cluster.fork();
     await Promise.all([cluster.stop(), cluster.stop()]);
-    await expect(last.list("pods")).rejects.toThrow("the thread of this cluster has ended");
+    await expect(last.list("pods")).rejects.toThrow("the cluster's thread has exited");
     await last.stop();
   });
   it("applies what other clusters do: files, URLs, bytes and objects with ways of their own", async () => {
@@ -163,7 +163,7 @@ describe("a cluster in a thread", () => {
   it("takes no functions, and no wrong options", async () => {
     const clock = library.manualClock(0) as unknown as "manual";
     await expect(library.startClusterInThread({ clock })).rejects.toThrow(
-      "clocks of your own, cannot go to another thread",
+      "custom clocks cannot be passed to another thread",
     );
     await expect(library.startClusterInThread({ nods: 1 } as object)).rejects.toThrow(
       'startClusterInThread has no option "nods". Did you mean "nodes"?',
@@ -195,7 +195,7 @@ describe("a cluster in a thread", () => {
   it("one that dies tells those who wait, and those who ask afterwards", async () => {
     const folder = path.dirname(origin.volumesDir);
     const waiting = origin.wait("pod/none", "ready");
-    const ended = "the thread of this cluster has ended";
+    const ended = "the cluster's thread has exited";
     await Promise.all([expect(waiting).rejects.toThrow(ended), worker.terminate()]);
     await expect(origin.list("pods")).rejects.toThrow(ended);
     expect(() => origin.requests()).toThrow(ended);

@@ -88,7 +88,7 @@ describe("a clock that is moved by hand", () => {
   it.each([
     ["/mockube/clock/advance", "parameter by is required"],
     ["/mockube/clock/advance?by=soon", 'time: invalid duration "soon"'],
-    ["/mockube/clock/advance?by=-1h", "time does not go back: -1h"],
+    ["/mockube/clock/advance?by=-1h", "time cannot move backwards: -1h"],
   ])("POST %s is refused: %s", async (path, message) => {
     const { status, body } = await wired.request("post", path);
     expect([status, body.message]).toEqual([400, message]);
@@ -107,7 +107,7 @@ it("the machine's clock is not moved by anybody", async () => {
     const { status, body } = await wired.request("post", "/mockube/clock/advance?by=1h");
     expect([status, body.message]).toEqual([
       400,
-      "the clock of this cluster is the machine's: start it with --clock manual to move it",
+      "this cluster uses the real clock: start it with --clock manual to advance time",
     ]);
   } finally {
     await wired.stop();

@@ -238,7 +238,7 @@ describe("certificates that the cluster signs", () => {
       'forbidden: User "jane" cannot post path "/mockube/users"',
     );
     expect((await make("group=x")).body.message).toBe("parameter name is required");
-    expect((await make("name=x&for=0s")).body.message).toBe("a certificate must count for some time");
+    expect((await make("name=x&for=0s")).body.message).toBe("a certificate's lifetime must be greater than zero");
     expect((await make("name=x&for=1h&group=a&group=b")).body).toMatchObject({ name: "x", groups: ["a", "b"] });
   });
 });

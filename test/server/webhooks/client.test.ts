@@ -323,11 +323,15 @@ describe("services with simulated pods", () => {
   });
 
   it.each([
-    ["hook", "127.0.0.1:1", '"hook" is no Service: write NAME.NAMESPACE, or NAME.NAMESPACE:PORT for one of its ports'],
+    [
+      "hook",
+      "127.0.0.1:1",
+      '"hook" is not a Service name: use NAME.NAMESPACE, or NAME.NAMESPACE:PORT for one of its ports',
+    ],
     [
       "hook.default.svc",
       "127.0.0.1:1",
-      '"hook.default.svc" is no Service: write NAME.NAMESPACE, or NAME.NAMESPACE:PORT for one of its ports',
+      '"hook.default.svc" is not a Service name: use NAME.NAMESPACE, or NAME.NAMESPACE:PORT for one of its ports',
     ],
     ...[
       "9443",
@@ -340,7 +344,7 @@ describe("services with simulated pods", () => {
     ].map((address) => [
       "hook.default",
       address,
-      `"${address}" is no address of a program: write HOST:PORT, such as 127.0.0.1:9443`,
+      `"${address}" is not a valid address: use HOST:PORT, such as 127.0.0.1:9443`,
     ]),
   ])("%s cannot be at %s", (name, address, expected) => {
     expect(() => parseServiceOverrides({ [name as string]: address as string })).toThrow(expected as string);

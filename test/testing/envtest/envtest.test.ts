@@ -62,7 +62,7 @@ describe("mockube envtest-assets", () => {
     const { code, stderr } = await run(["envtest-assets", "downloaded"], { cwd: dir });
     expect([code, stderr]).toEqual([
       1,
-      `mockube: ${kubectl} is there already, and is not mockube's: choose another folder, or delete it first\n`,
+      `mockube: ${kubectl} already exists and was not created by mockube: choose another folder, or delete it first\n`,
     ]);
     expect([readdirSync(path.dirname(kubectl)), readFileSync(kubectl, "utf8")]).toEqual([["kubectl"], "real"]);
   });

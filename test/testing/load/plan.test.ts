@@ -179,7 +179,7 @@ describe("placeholders", () => {
     expect(fill("{{ .Value }} of {{index}}")).toBe("{{ .Value }} of 4");
   });
   it.each(["{{name}}", "{{5..1}}", "{{}}"])("%s is refused", (text) =>
-    expect(() => fill(text)).toThrow(/is not known: write \{\{index\}\}/),
+    expect(() => fill(text)).toThrow(/is not a valid placeholder: use \{\{index\}\}/),
   );
 });
 
@@ -204,14 +204,14 @@ describe("a description with a mistake", () => {
   it.each<[given: unknown, message: string]>([
     [[], "the description: needs fields"],
     [{ objects: [] }, "objects: name at least one template"],
-    [{ rat: 3, objects: [one] }, "the description: there is no field rat, only name, seed,"],
-    [{ rate: 0, objects: [one] }, "rate: write requests per second"],
-    [{ stages: [{ duration: 30, target: 5 }], objects: [one] }, "stages[0].duration: write a time such as 30s"],
-    [{ objects: [{ ...one, scale: 30 }] }, "objects[0].scale: write a share of the objects, such as 30%"],
+    [{ rat: 3, objects: [one] }, "the description: unknown field rat; valid fields: name, seed,"],
+    [{ rate: 0, objects: [one] }, "rate: must be a number of requests per second"],
+    [{ stages: [{ duration: 30, target: 5 }], objects: [one] }, "stages[0].duration: must be a duration such as 30s"],
+    [{ objects: [{ ...one, scale: 30 }] }, "objects[0].scale: must be a percentage of the objects, such as 30%"],
     [{ objects: [{ ...one, delete: "200%" }] }, "objects[0].delete: an object can be deleted only once"],
     [{ objects: [{ template: { kind: "Pod" } }] }, "objects[0].template: needs an apiVersion and a kind"],
-    [{ objects: [{ template: { ...DEPLOYMENT, spec: "{{x}}" } }] }, "objects[0]: {{x}} is not known"],
-    [{ name: "Shop", objects: [one] }, "name: must be small letters"],
+    [{ objects: [{ template: { ...DEPLOYMENT, spec: "{{x}}" } }] }, "objects[0]: {{x}} is not a valid placeholder"],
+    [{ name: "Shop", objects: [one] }, "name: must be at most 50 lowercase letters"],
   ])("%j", async (given, message) => {
     await expect(describeLoad(given, AT)).rejects.toThrow(message);
   });

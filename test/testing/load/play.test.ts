@@ -101,7 +101,7 @@ describe("mockube load on a cluster", () => {
   it("does not begin on what an earlier run has left, unless it may delete that", async () => {
     const description = await describeLoad(DESCRIPTION, { folder, name: "" });
     await expect(describedSource(description, { ...target, isCleaned: false })).rejects.toThrow(
-      /an earlier run of shop has left namespaces\/shop-1: --clean/,
+      /an earlier run of shop left namespaces\/shop-1 behind: --clean/,
     );
     const source = await describedSource(description, target);
     expect(await namesOf("deployments", "shop-1")).toEqual([]);
@@ -112,7 +112,7 @@ describe("mockube load on a cluster", () => {
     await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop-2" } });
     const description = await describeLoad(DESCRIPTION, { folder, name: "" });
     await expect(describedSource(description, target)).rejects.toThrow(
-      "there is a namespace shop-2 that mockube load has not made",
+      "namespace shop-2 exists and was not created by mockube load",
     );
     const names = await namesOf("namespaces");
     expect(names).toContain("shop-2");

@@ -136,7 +136,7 @@ describe("mockube run", () => {
   it.each([
     [["deploy/missing", "--", "true"], 1, 'deployments.apps "missing" not found'],
     [["service/kubernetes", "--", "true"], 1, "service/kubernetes is a Service: name a Deployment"],
-    [["deployment", "web", "--", "true"], 1, "write the workload as TYPE/NAME"],
+    [["deployment", "web", "--", "true"], 1, "specify the workload as TYPE/NAME"],
     [["deploy/missing", "--", "./operator.mjs"], 126, "./operator.mjs: permission denied"],
     [["deploy/missing", "--", "no-such-program"], 127, "no-such-program: command not found"],
   ])("refuses %j", async (words, code, said) => {
@@ -167,7 +167,7 @@ describe("mockube run", () => {
       (await api.get(`/api/v1/namespaces/default/pods/${pod}:${new URL(cluster.url).port}/proxy/`)).text,
     ).toContain("connection refused");
     expect((await run("deploy/plain", "--", "true").ended).stderr).toContain(
-      'another mockube run stands for container "manager"',
+      'another mockube run is already attached to container "manager"',
     );
 
     await api.ask("DELETE", `/api/v1/namespaces/default/pods/${pod}`);

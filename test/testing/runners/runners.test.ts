@@ -79,7 +79,7 @@ describe("clusterPerTest", () => {
       like("mocha.mjs"),
     );
     expect(output).toMatch(
-      /^passed writes *\npassed sees nothing of others *\nfailed fails Error: broken\n\nNot ready in the cluster of this test:\n/,
+      /^passed writes *\npassed sees nothing of others *\nfailed fails Error: broken\n\nNot ready in this test's cluster:\n/,
     );
     expect(output).toMatch(new RegExp(`${TROUBLE}.*\\n(.*\\n)* +at `));
   });
@@ -109,7 +109,7 @@ describe("clusterPerTest", () => {
       "--test-reporter=tap",
     );
     expect(output).toMatch(/^ok 1 - steps\n/m);
-    expect(output).toContain("tests that run at the same time cannot share what clusterPerTest gives");
+    expect(output).toContain("concurrent tests cannot share the cluster from clusterPerTest");
   });
   it("outside of tests it says when there is one", () => {
     const output = run("early.mjs", 'import { clusterPerTest } from "mockube/node-test";\nclusterPerTest().url;');
@@ -131,7 +131,7 @@ describe("clusterPerTest", () => {
         execFileSync(process.execPath, ["-e", ask], { timeout: 4000, env: { NODE_TLS_REJECT_UNAUTHORIZED: "0" } });
       });`;
     const output = run("vitest.test.mjs", text, ...VITEST);
-    expect(output).toContain(`Error: broken\n\nNot ready in the cluster of this test:\n  ${TROUBLE}`);
+    expect(output).toContain(`Error: broken\n\nNot ready in this test's cluster:\n  ${TROUBLE}`);
     expect(output).toMatch(/1 failed \| 2 passed/);
   });
   it("hooks, and tests that ask for no cluster, find none", () => {

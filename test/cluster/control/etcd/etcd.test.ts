@@ -219,7 +219,7 @@ describe("etcd's API: backup and restore", () => {
       await restored.stop();
     }
     await expect(startCluster({ fromSnapshot: file, state: path.join(folder, "state") })).rejects.toThrow(
-      "there is a cluster in the state folder already",
+      "the state folder already contains a cluster",
     );
     // a start that fails leaves nothing in the way of the next
     const taken = { fromSnapshot: file, state: path.join(folder, "second"), port: cluster.port };

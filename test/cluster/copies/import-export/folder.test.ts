@@ -55,7 +55,7 @@ describe("a folder that is written again and again", () => {
   it("nothing is written where somebody else's file is in the way", async () => {
     await put("b.yaml", "mine\n");
     await expect(write({ "a.yaml": "1\n", "b.yaml": "2\n" })).rejects.toThrow(
-      `${path.join(folder, "b.yaml")} is there already, and was not written by an export`,
+      `${path.join(folder, "b.yaml")} already exists and was not written by an export`,
     );
     expect(await files()).toEqual(["b.yaml"]);
   });

@@ -88,8 +88,7 @@ describe("files with objects, as people save them", () => {
     expect(found.object).toEqual({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "a" } });
   });
 
-  const template =
-    "this still holds {{ … }}: it is a template. Fill it in first, for example with `helm template`, and take what comes out";
+  const template = "this is a template: it contains {{ … }}. Render it first, for example with `helm template`";
   it.each<[string, string | Uint8Array, string]>([
     ["a name in braces", config("{{ .Values.name }}"), `a.yaml, line 4: ${template}`],
     ["a name that ends in braces", config("web-{{ .Release.Name }}"), `a.yaml, line 4: ${template}`],
@@ -110,13 +109,13 @@ describe("files with objects, as people save them", () => {
       `${config("a")}---\n${config("b")}kind: Pod\n`,
       'a.yaml: yaml: line 10: key "kind" already set in map',
     ],
-    ["no kind", "replicas: 3\n", "a.yaml: this is no object of Kubernetes: it has no apiVersion and no kind"],
+    ["no kind", "replicas: 3\n", "a.yaml: not a Kubernetes object: it has no apiVersion and no kind"],
     [
       "no kind in one of them",
       `${config("a")}---\napiVersion: v1\n`,
-      "a.yaml, line 6: this is no object of Kubernetes: it has no kind",
+      "a.yaml, line 6: not a Kubernetes object: it has no kind",
     ],
-    ["a text", "hello\n", "a.yaml: this is no object of Kubernetes"],
+    ["a text", "hello\n", "a.yaml: not a Kubernetes object"],
     ["no metadata", "apiVersion: v1\nkind: Pod\n", "a.yaml: Pod has no metadata"],
     [
       "the code page of Western Europe",

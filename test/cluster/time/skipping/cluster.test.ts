@@ -157,7 +157,7 @@ describe("a cluster whose time skips", () => {
       ended.push(cluster.clock.now());
       await stop();
     }
-    await expect(wire({ state })).rejects.toThrow("its clock was moved ahead");
+    await expect(wire({ state })).rejects.toThrow("its clock was advanced");
     await rm(state, { recursive: true });
     expect((ended[1] as number) - (ended[0] as number)).toBeGreaterThan(HOUR - SECOND);
   });
