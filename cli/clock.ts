@@ -46,6 +46,6 @@ async function tell(command: Command, flags: TargetFlags, method: string, route:
   const how =
     movedMs === undefined
       ? `the clock is ${clock}`
-      : `${movedMs / 1000} s passed, ${pending ? "something is left to do later" : "nothing is left to do"}`;
+      : `${movedMs / 1000} s passed, ${pending ? "more work is scheduled for later" : "nothing is left to do"}`;
   print(`${now} (${how})`);
 }

@@ -30,7 +30,7 @@ export function execCommand(): Command {
         write(
           isOurs
             ? text
-            : `error: ${unknown[0]}. Write -- before the command, and its options are left to it: mockube exec -- kubectl get pods -o wide\n`,
+            : `error: ${unknown[0]}. Put the command and its options after --: mockube exec -- kubectl get pods -o wide\n`,
         );
       },
     });

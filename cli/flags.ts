@@ -54,7 +54,7 @@ export function host(text: string): string {
   try {
     return normalizeHost(text);
   } catch {
-    throw new InvalidArgumentError("write an IP address or the name of a host, without https:// and without a port.");
+    throw new InvalidArgumentError("must be an IP address or a host name, without https:// or a port.");
   }
 }
 /** A host, for a flag that can be repeated. */
@@ -66,7 +66,7 @@ export const kubernetesVersionOption = (): Option =>
     `Kubernetes version, from ${KUBERNETES_VERSIONS[0]} to ${NEWEST.version} (default: ${NEWEST.version})`,
   ).argParser((text) => {
     const release = findRelease(text);
-    if (!release) throw new InvalidArgumentError(`mockube has the versions ${KUBERNETES_VERSIONS.join(", ")}.`);
+    if (!release) throw new InvalidArgumentError(`supported versions: ${KUBERNETES_VERSIONS.join(", ")}.`);
     return release.version;
   });
 
@@ -145,8 +145,8 @@ function extraPorts(text: string): Partial<Record<PodsMode, number>> {
   for (const part of text.split(",")) {
     const [mode, port] = part.split("=") as [PodsMode, string | undefined];
     if (!PODS_MODES.includes(mode) || port === undefined)
-      throw new InvalidArgumentError(`write it as MODE=PORT, with ${PODS_MODES.join(", ")} for MODE.`);
-    if (ports[mode] !== undefined) throw new InvalidArgumentError(`${mode} is named twice.`);
+      throw new InvalidArgumentError(`expected MODE=PORT, with ${PODS_MODES.join(", ")} for MODE.`);
+    if (ports[mode] !== undefined) throw new InvalidArgumentError(`${mode} is given twice.`);
     ports[mode] = number(65535)(port);
   }
   return ports;
@@ -160,8 +160,7 @@ export function dnsSettings({
   grpcPort,
   grpcPlaintext,
 }: DnsFlags): NonNullable<ClusterOptions["dns"]> {
-  if (grpcPlaintext && grpcPort === undefined)
-    throw new UserError("--grpc-plaintext is about --grpc-port, which is not given");
+  if (grpcPlaintext && grpcPort === undefined) throw new UserError("--grpc-plaintext requires --grpc-port");
   const grpc = grpcPort === undefined ? undefined : { port: grpcPort, plaintext: grpcPlaintext };
   return { corefile, pods: dnsPods, upstream: dnsUpstream, grpc, extra: dnsExtra };
 }

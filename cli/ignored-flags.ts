@@ -22,14 +22,14 @@ export async function ignoredByOld(
   if (given("nodes")) {
     const { items } = await client.resource({ group: "", version: "v1", resource: "nodes" }).list("");
     if (items.length !== flags.nodes)
-      found.push(`--nodes ${flags.nodes} has no effect: the cluster is there already, and has ${items.length} nodes`);
+      found.push(`--nodes ${flags.nodes} has no effect: the cluster already exists and has ${items.length} nodes`);
   }
   if (given("nodePools")) {
     const { items } = await client.resource({ group: "", version: "v1", resource: "nodes" }).list("");
     const there = (pool: string): number => items.filter(({ metadata }) => metadata.labels?.[POOL] === pool).length;
     if (flags.pools?.some(({ name, count = 1 }) => there(name) !== count))
       found.push(
-        `--node-pools ${flags.nodePools} has no effect: the cluster is there already, and keeps its nodes. \`mockube node add\` adds some`,
+        `--node-pools ${flags.nodePools} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more`,
       );
   }
   if (given("environment")) {
@@ -42,9 +42,9 @@ export async function ignoredByOld(
     );
     if (!there || (wanted.length === 0 && items.length > 0))
       found.push(
-        `--environment ${flags.environment} has no effect on storage classes: the cluster is there already, and keeps its own`,
+        `--environment ${flags.environment} has no effect on storage classes: the cluster already exists and keeps its own`,
       );
   }
-  if (found.length > 0) found.push("for a new cluster, name another folder: --state DIR");
+  if (found.length > 0) found.push("for a new cluster, use another folder: --state DIR");
   return found;
 }

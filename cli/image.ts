@@ -59,7 +59,7 @@ const listOf = async <T>(api: ClusterApi, path: string): Promise<readonly T[]> =
 async function loadImages(names: string[], flags: LoadFlags, self: Command): Promise<void> {
   for (const name of names) {
     const reference = parseReference(name);
-    if (typeof reference === "string") throw new UserError(`${name} is no name of an image: ${reference}`);
+    if (typeof reference === "string") throw new UserError(`${name} is not a valid image name: ${reference}`);
   }
   const api = await connect(kubeconfigOf(self, flags));
   const there = (await listOf<ImageNode>(api, NODES)).filter(

@@ -19,7 +19,7 @@ export interface ImageFlags {
 
 function imageFlag(text: string, before: ImageModules = {}): ImageModules {
   const [, name, file] = /^([^=]+)=(.+)$/.exec(text) ?? [];
-  if (!name) throw new InvalidArgumentError("write it as NAME=FILE: --image example.com/shop=shop.js");
+  if (!name) throw new InvalidArgumentError("expected NAME=FILE: --image example.com/shop=shop.js");
   const full = path.resolve(file);
   if (!existsSync(full)) throw new InvalidArgumentError(`there is no file ${full}`);
   return { ...before, [name]: pathToFileURL(full).href };
@@ -74,7 +74,7 @@ function programOf(file: string): PodProgram {
       // loaded here, so that --help does not wait for it
       if (isWeb(given)) return (await import("../containers/own/run.js")).serving(given)(process, pod);
       throw new TypeError(
-        `the default export of ${fileURLToPath(file)} is neither a function nor an object with a function fetch`,
+        `the default export of ${fileURLToPath(file)} is neither a function nor an object with a fetch function`,
       );
     };
     try {

@@ -39,7 +39,7 @@ Examples:
 }
 
 async function show({ state, path: where, kubeconfig }: KubeconfigFlags): Promise<void> {
-  if (kubeconfig !== undefined) throw new UserError("--kubeconfig is about --remove, which is not given");
+  if (kubeconfig !== undefined) throw new UserError("--kubeconfig requires --remove");
   const file = path.resolve(state, "kubeconfig");
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "ENOENT" && error.code !== "ENOTDIR") throw error;
@@ -56,7 +56,7 @@ const isOwn = (file: string): boolean =>
   path.basename(file) === "kubeconfig" && existsSync(path.join(path.dirname(file), "store.db"));
 
 async function remove({ state, path: where, kubeconfig }: KubeconfigFlags, command: Command): Promise<void> {
-  if (where) throw new UserError("--path and --remove do not go together");
+  if (where) throw new UserError("--path and --remove cannot be used together");
   const only = command.getOptionValueSource("state") === "cli" ? path.resolve(state) : undefined;
   const { cleanKubeconfig } = await import("../client/kubeconfig/index.js");
   if (kubeconfig !== undefined && isOwn(kubeconfig))
@@ -69,9 +69,7 @@ async function remove({ state, path: where, kubeconfig }: KubeconfigFlags, comma
     const { contexts, current } = await cleanKubeconfig(file, only);
     const now = current ? `the current context is ${current}` : "there is no current context";
     print(
-      contexts.length > 0
-        ? `removed ${contexts.join(", ")} from ${file}; ${now}`
-        : `no cluster of mockube's in ${file}`,
+      contexts.length > 0 ? `removed ${contexts.join(", ")} from ${file}; ${now}` : `no mockube cluster in ${file}`,
     );
   }
 }

@@ -22,7 +22,7 @@ interface AddNodeFlags extends TargetFlags {
 function amounts(text: string): Record<string, string> {
   const pairs = text.split(",").map((pair) => pair.split("="));
   if (pairs.some((pair) => pair.length !== 2 || pair.includes("")))
-    throw new InvalidArgumentError("write it as cpu=4,memory=16Gi.");
+    throw new InvalidArgumentError("expected a list such as cpu=4,memory=16Gi.");
   return Object.fromEntries(pairs);
 }
 
@@ -88,7 +88,7 @@ async function poolInFile(file: string, pool: string | undefined): Promise<NodeT
   const there = pools.map(({ name }) => name).join(", ");
   throw new UserError(
     pool === undefined
-      ? `say which pool of ${file} with --pool: ${there}`
+      ? `choose a pool from ${file} with --pool: ${there}`
       : `${file} has no pool ${pool}; it has ${there || "none"}`,
   );
 }

@@ -67,7 +67,7 @@ async function change(command: Command, flags: TargetFlags, names: readonly stri
         ),
       );
     }
-    const said = stopped ? (is ? "is stopped already" : "stopped") : is ? "started" : "is not stopped";
+    const said = stopped ? (is ? "is already stopped" : "stopped") : is ? "started" : "is not stopped";
     print(`node/${metadata.name} ${said}`);
   }
 }
@@ -94,7 +94,7 @@ async function find(api: ClusterApi, name: string): Promise<NodeSummary> {
   const node = (await requireSuccess(Promise.resolve(answer))) as NodeSummary;
   const image = node.status?.nodeInfo?.osImage;
   if (image !== undefined && image !== "mockube")
-    throw new UserError(`node ${name} is not simulated by mockube (it runs ${image}): it would not listen`);
+    throw new UserError(`node ${name} is not simulated by mockube (it runs ${image}), so mockube cannot control it`);
   return node;
 }
 

@@ -10,8 +10,7 @@ type RunFlags = TargetFlags & WorkloadRunOptions;
 /** `9443=19443`, or `6060` for the same number on both sides. */
 function ports(text: string, before: ReadonlyMap<number, number> = new Map()): ReadonlyMap<number, number> {
   const [, ofPod, ofMachine = ofPod] = /^([1-9]\d*)(?:=([1-9]\d*))?$/.exec(text) ?? [];
-  if (ofPod === undefined)
-    throw new InvalidArgumentError("write it as PORT, or as PORT-OF-THE-POD=PORT-OF-THE-PROCESS.");
+  if (ofPod === undefined) throw new InvalidArgumentError("expected PORT or POD_PORT=PROCESS_PORT.");
   return new Map([...before, [number(65535)(ofPod), number(65535)(ofMachine)]]);
 }
 
@@ -55,7 +54,7 @@ Examples:
     .action(async (workload: string, words: string[], flags: RunFlags, self: Command) => {
       // options of the program would count as ours
       if (!process.argv.includes("--"))
-        throw new UserError(`write -- before the command: mockube run ${workload} -- COMMAND`);
+        throw new UserError(`put the command after --: mockube run ${workload} -- COMMAND`);
       const { runWorkload } = await import("../testing/run/run.js");
       process.exitCode = await runWorkload(kubeconfigOf(self, flags), workload, words, flags, warn);
     });

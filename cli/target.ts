@@ -55,7 +55,7 @@ export function kubeconfigOf(command: Command, { kubeconfig, state = DEFAULT_STA
   const files = (given.length > 0 ? given : [path.join(state, "kubeconfig")]).map((file) => path.resolve(file));
   if (!files.some((file) => existsSync(file)))
     throw new UserError(
-      `no kubeconfig ${given.length > 0 ? `at ${files.join(" or ")}` : `in ${path.dirname(files[0])}`}: start a cluster with \`mockube up\`, or say where it is with --kubeconfig or --state`,
+      `no kubeconfig ${given.length > 0 ? `at ${files.join(" or ")}` : `in ${path.dirname(files[0])}`}: start a cluster with \`mockube up\`, or specify one with --kubeconfig or --state`,
     );
   return files;
 }

@@ -233,7 +233,7 @@ async function up(given: UpFlags, command: Command): Promise<void> {
     await removeEmpty(made);
     if (error instanceof StorageError && error.code === "locked")
       throw new UserError(
-        `${flags.state} is in use by another mockube: stop that one, or give this one a folder and ports of its own: mockube up --state DIR --port 0 --dns-port 0`,
+        `${flags.state} is in use by another mockube: stop that one, or give this one its own folder and ports: mockube up --state DIR --port 0 --dns-port 0`,
       );
     throw error;
   }
@@ -262,8 +262,7 @@ async function up(given: UpFlags, command: Command): Promise<void> {
 
 function ingressOf({ publishIngress: port, publishIngressTls: tlsPort }: UpFlags): ClusterOptions["publishIngress"] {
   if (port !== undefined) return { port, tlsPort };
-  if (tlsPort !== undefined)
-    throw new UserError("--publish-ingress-tls goes with --publish-ingress, which is not given");
+  if (tlsPort !== undefined) throw new UserError("--publish-ingress-tls requires --publish-ingress");
   return undefined;
 }
 
@@ -291,7 +290,7 @@ async function summary(cluster: Cluster, flags: UpFlags, page: ClusterPage | und
     line("state", where),
     ...(flags.auditLogPath && flags.auditLogPath !== "-" ? [line("audit log", flags.auditLogPath)] : []),
     ...(!flags.memory && sqliteName() === "node:sqlite"
-      ? [line("", "in the SQLite of Node, as better-sqlite3 does not run here")]
+      ? [line("", "using Node's built-in SQLite, because better-sqlite3 does not run here")]
       : []),
     line("cluster", `${await contents(cluster, flags)}, pace ${flags.pace}`),
     ...kubeconfigLines(cluster, flags, line),
@@ -304,7 +303,7 @@ function kubeconfigLines(
   flags: UpFlags,
   line: (name: string, value: string) => string,
 ): string[] {
-  if (!context) return ["", "  no kubeconfig was written: say where with --kubeconfig FILE"];
+  if (!context) return ["", "  no kubeconfig was written: specify a path with --kubeconfig FILE"];
   const file = path.resolve(flags.kubeconfig || path.join(flags.state, "kubeconfig"));
   const { context: name, previous } = context;
   // next to another mockube cluster, the command must name this one

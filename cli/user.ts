@@ -52,7 +52,7 @@ Examples:
 `;
 
 async function addUser(name: string, flags: AddFlags, command: Command): Promise<void> {
-  if (flags.merge && flags.output !== undefined) throw new UserError("--merge and --output do not go together");
+  if (flags.merge && flags.output !== undefined) throw new UserError("--merge and --output cannot be used together");
   const output = flags.output ?? `${name.replace(/[^\p{L}\p{N}@._-]+/gu, "-")}.kubeconfig`;
   const files = kubeconfigOf(command, flags);
   const api = await connect(files);
@@ -93,9 +93,7 @@ async function mayReplace(file: string, name: string): Promise<void> {
     throw error;
   });
   if (text.trim() !== "" && !text.includes(`\ncurrent-context: ${JSON.stringify(contextOf(name, "mockube"))}\n`))
-    throw new UserError(
-      `${file} is there already and holds something else: choose another file with --output, or --merge`,
-    );
+    throw new UserError(`${file} already exists with different content: choose another file with --output, or --merge`);
 }
 
 async function write(file: string, { access }: ClusterApi, user: UserCredential, namespace: string): Promise<string> {
@@ -135,7 +133,7 @@ async function rightsOf(api: ClusterApi, { name, groups }: UserCredential): Prom
     resourceAttributes: { verb: "*", group: "*", resource: "*" },
   };
   const review = await requireSuccess(api.ask("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec }));
-  if (review.status.allowed) return `${name} may do everything`;
+  if (review.status.allowed) return `${name} has full access`;
   const lists = await Promise.all(
     ["clusterrolebindings", "rolebindings"].map((list) => requireSuccess(api.ask("GET", `${RBAC}/${list}`))),
   );
@@ -147,5 +145,5 @@ async function rightsOf(api: ClusterApi, { name, groups }: UserCredential): Prom
     .map(({ metadata, roleRef }) => `${roleRef.name}${metadata.namespace ? ` in ${metadata.namespace}` : ""}`);
   if (roles.length > 0) return `${name} has these roles: ${roles.join(", ")}`;
   const [whom, kind] = groups[0] === undefined ? [name, "user"] : [groups[0], "group"];
-  return `${name} has no rights yet. To give some: kubectl create rolebinding ${quote(bindingName(whom))} --clusterrole=edit --${kind}=${quote(whom)}`;
+  return `${name} has no permissions yet. To grant some: kubectl create rolebinding ${quote(bindingName(whom))} --clusterrole=edit --${kind}=${quote(whom)}`;
 }

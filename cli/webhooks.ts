@@ -28,8 +28,8 @@ export function addWebhookFlags(command: Command): Command {
 function service(text: string, before: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> {
   const [name = "", address, ...more] = text.split("=");
   if (address === undefined || more.length > 0)
-    throw new InvalidArgumentError("write it as NAME.NAMESPACE=HOST:PORT, such as webhook.default=127.0.0.1:9443.");
-  if (Object.hasOwn(before, name)) throw new InvalidArgumentError(`${name} is named twice.`);
+    throw new InvalidArgumentError("expected NAME.NAMESPACE=HOST:PORT, such as webhook.default=127.0.0.1:9443.");
+  if (Object.hasOwn(before, name)) throw new InvalidArgumentError(`${name} is given twice.`);
   try {
     parseServiceOverrides({ [name]: address });
   } catch (error) {

@@ -34,7 +34,7 @@ export function describeError(error: unknown): string {
   if (code === "EACCES" && port !== undefined) return `not allowed to listen on port ${port}; choose one above 1023`;
   if (code === "EADDRNOTAVAIL") return `${address} is not an address of this machine`;
   if (hostname !== undefined)
-    return `this machine knows no host "${hostname}" (${code}); say where to listen as an address, such as --host 127.0.0.1`;
+    return `cannot resolve host "${hostname}" (${code}); specify an address to listen on, such as --host 127.0.0.1`;
   if (code === "ENOENT" && path !== undefined) return `there is no ${path}`;
   if (code === "EISDIR" && path !== undefined) return `${path} is a folder`;
   if (path !== undefined && (code === "EACCES" || code === "EPERM" || code === "EROFS"))

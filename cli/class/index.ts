@@ -9,7 +9,7 @@ const MOST = 200;
 
 function learners(text: string): number {
   const count = number(MOST)(text);
-  if (count === 0) throw new InvalidArgumentError("somebody has to learn.");
+  if (count === 0) throw new InvalidArgumentError("there must be at least one learner.");
   return count;
 }
 

@@ -44,8 +44,8 @@ async function importCluster(paths: readonly string[], flags: ImportFlags, comma
     const { created, changed, unchanged, namespaces, refused } = await importInto(wire, found.flat(), {
       namespace: flags.namespace || api.namespace,
     });
-    for (const name of namespaces) print(`made the namespace ${name}, which no file brings`);
-    print(`${formatCount(created, "object")} created, ${changed} changed, ${unchanged} there already`);
+    for (const name of namespaces) print(`created namespace ${name}, which no file defines`);
+    print(`${formatCount(created, "object")} created, ${changed} changed, ${unchanged} unchanged`);
     if (refused.length > 0) throw new UserError([`${formatCount(refused.length, "object")} refused:`, ...refused]);
   } finally {
     wire.close();

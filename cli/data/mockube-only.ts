@@ -5,7 +5,7 @@ import { UserError } from "../../client/user-error.js";
 export async function isMockube(api: ClusterApi): Promise<boolean> {
   // other servers do not have this path, and refuse it in different ways
   const answer = await api.ask("GET", "/mockube/clock").catch((error: Error) => {
-    if (error instanceof UserError && error.message.includes("nobody answers")) throw error;
+    if (error instanceof UserError && error.message.includes("cannot connect to")) throw error;
     return undefined;
   });
   return answer !== undefined && answer.code !== 404;
@@ -17,5 +17,5 @@ export async function isMockube(api: ClusterApi): Promise<boolean> {
  */
 export async function mustBeMockube(api: ClusterApi, instead: string): Promise<void> {
   if (!(await isMockube(api)))
-    throw new UserError(`${api.access.url} is not a cluster of mockube's. For others: ${instead}`);
+    throw new UserError(`${api.access.url} is not a mockube cluster. For other clusters: ${instead}`);
 }

@@ -57,7 +57,7 @@ async function record(folder: string, flags: RecordFlags): Promise<void> {
       secrets: flags.secrets === true,
       namespaces: flags.namespace,
     });
-    print(...describeExport(done), ...(flags.secrets ? [] : ["without Secrets: --secrets takes them, too"]));
+    print(...describeExport(done), ...(flags.secrets ? [] : ["Secrets were skipped: use --secrets to include them"]));
   } finally {
     wire.close();
   }

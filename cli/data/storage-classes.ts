@@ -37,7 +37,7 @@ export function missingClasses({ claims, sets, volumes, classes }: StorageObject
     .filter(([name]) => !there.has(name))
     .map(
       ([name, who]) =>
-        `${who} waits for the storage class ${name}, which is not here: ${choice}. --environment chooses others`,
+        `${who} is waiting for storage class ${name}, which does not exist: ${choice}. Use --environment for other classes`,
     );
 }
 

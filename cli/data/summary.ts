@@ -7,7 +7,7 @@ export const formatCount = (count: number, one: string, many = `${one}s`): strin
 export function describeExport({ files, changed, removed, kept, unread }: ExportResult): readonly string[] {
   return [
     `${formatCount(files, "object")}: ${formatCount(changed, "file")} written, ${removed} removed`,
-    ...kept.map((place) => `kept ${place}: its object is gone, but somebody has changed the file`),
-    ...unread.map(({ what, why }) => `passed over ${what}: ${why}`),
+    ...kept.map((place) => `kept ${place}: its object is gone, but the file was edited`),
+    ...unread.map(({ what, why }) => `skipped ${what}: ${why}`),
   ];
 }

@@ -31,7 +31,7 @@ export function wayOf(resolver: ResolverName, files: MachineFiles): ResolverChoi
   if (folder !== undefined) return { way: "dnsmasq", folder };
   return {
     fault:
-      "dnsmasq reads no folder: add the line conf-dir=/etc/dnsmasq.d/,*.conf to /etc/dnsmasq.conf, and run this again",
+      "dnsmasq has no configuration folder: add the line conf-dir=/etc/dnsmasq.d/,*.conf to /etc/dnsmasq.conf, and run this again",
   };
 }
 

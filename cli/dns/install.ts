@@ -42,7 +42,7 @@ export function machineAt(root: string): ResolverMachine {
       const { error, status, stderr } = spawnSync(command, args, { encoding: "utf8" });
       if (error)
         throw new Error((error as NodeJS.ErrnoException).code === "ENOENT" ? "command not found" : error.message);
-      if (status !== 0) throw new Error(stderr.trim() || `it ended with exit code ${status}`);
+      if (status !== 0) throw new Error(stderr.trim() || `it exited with code ${status}`);
     },
   };
 }
@@ -82,7 +82,7 @@ export function refuseForeign(machine: ResolverMachine, { files }: Pick<Resolver
     if (there === undefined || isOurs(there)) continue;
     const lines = text.split("\n").slice(1).filter(Boolean);
     throw new UserError(
-      `${file} is there and is not mockube's: it stays as it is; move it away, or put into it yourself: ${lines.join("; ")}`,
+      `${file} was not created by mockube and is left unchanged; move it away, or add these lines yourself: ${lines.join("; ")}`,
     );
   }
 }
@@ -94,10 +94,10 @@ export function install(machine: ResolverMachine, setup: ResolverSetup, again: s
   const { files, commands } = setup;
   refuseForeign(machine, setup);
   const missing = files.filter(({ file, text }) => machine.read(file) !== text);
-  if (missing.length === 0) return files.map(({ file }) => `${file} is as it should be`);
+  if (missing.length === 0) return files.map(({ file }) => `${file} is up to date`);
   for (const { file, text } of missing) change("write", file, again, () => machine.write(file, text));
   const written = missing.map(({ file }) => file).join(" and ");
-  return [...missing.map(({ file }) => `wrote ${file}`), ...runAll(machine, commands, `${written} is written`)];
+  return [...missing.map(({ file }) => `wrote ${file}`), ...runAll(machine, commands, `wrote ${written}`)];
 }
 
 /** The places that hold files of mockube's, with these files only. */
@@ -117,11 +117,11 @@ export function remove(
   { files, stop, removed }: Omit<ResolverRemoval, "resolver">,
   again: string,
 ): string[] {
-  const stopped = runAll(machine, stop, `nothing is removed (it may take sudo: sudo ${again})`);
+  const stopped = runAll(machine, stop, `nothing was removed (this may need sudo: sudo ${again})`);
   for (const file of files) change("remove", file, again, () => machine.remove(file));
   return [
     ...stopped,
     ...files.map((file) => `removed ${file}`),
-    ...runAll(machine, removed, `${files.join(" and ")} is removed`),
+    ...runAll(machine, removed, `removed ${files.join(" and ")}`),
   ];
 }

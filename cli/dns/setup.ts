@@ -86,7 +86,7 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   const resolver = flags.for ?? resolverOf(process.platform, machine);
   if (!resolver) {
     throw new UserError(
-      `neither systemd-resolved nor dnsmasq is found here: say which resolver it is with --for, or let yours ask ${at.address} port ${at.port} for ${at.domain}`,
+      `found neither systemd-resolved nor dnsmasq: specify the resolver with --for, or configure yours to query ${at.address} port ${at.port} for ${at.domain}`,
     );
   }
   const chosen = wayOf(resolver, machine);
@@ -114,7 +114,7 @@ async function responderOf(command: Command, flags: InstallFlags): Promise<Respo
     const api = await connect(kubeconfigOf(command, flags));
     return (await requireSuccess(api.ask("GET", "/mockube/dns"))) as Responder;
   } catch (error) {
-    throw new UserError(`${(error as Error).message}; or say where its DNS listens with --dns-port`);
+    throw new UserError(`${(error as Error).message}; or specify its DNS port with --dns-port`);
   }
 }
 
@@ -125,7 +125,7 @@ function doRemove(flags: SetupFlags): void {
     ({ resolver }) => !flags.for || resolver === flags.for,
   );
   for (const file of places.flatMap(({ files }) => files))
-    if (!isOurs(machine.read(file) ?? "# mockube:")) tell(`${file} is not mockube's: it stays`);
+    if (!isOurs(machine.read(file) ?? "# mockube:")) tell(`${file} was not created by mockube and is left unchanged`);
   const ours = oursAmong(machine, places);
   if (ours.length === 0) tell("there is nothing to remove");
   for (const place of ours) {

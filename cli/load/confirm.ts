@@ -11,6 +11,6 @@ export async function confirmTarget(
 ): Promise<void> {
   if (isConfirmed || (await isMockube(api))) return;
   const { url } = api.access;
-  if (!hasTerminal) throw new UserError(`${url} is not a cluster of mockube's: add --yes to write to it`);
-  await confirm(`${url} is not a cluster of mockube's. Write to it?`);
+  if (!hasTerminal) throw new UserError(`${url} is not a mockube cluster: add --yes to write to it`);
+  await confirm(`${url} is not a mockube cluster. Write to it?`);
 }

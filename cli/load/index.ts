@@ -55,9 +55,8 @@ function factor(text: string): number {
 async function load(file: string | undefined, flags: LoadRunFlags, command: Command): Promise<void> {
   const { auditLog, speed } = flags;
   if ((file === undefined) === (auditLog === undefined))
-    throw new UserError("name either a file that describes the load, or an audit log with --audit-log");
-  if (speed !== undefined && auditLog === undefined)
-    throw new UserError("--speed is about --audit-log, which is not given");
+    throw new UserError("specify either a file that describes the load, or an audit log with --audit-log");
+  if (speed !== undefined && auditLog === undefined) throw new UserError("--speed requires --audit-log");
   const description =
     file === undefined ? undefined : await (await import("../../testing/load/description.js")).readDescription(file);
   const api = await connect(kubeconfigOf(command, flags));
@@ -116,7 +115,7 @@ async function run(
     clearInterval(showing);
     progress();
     if (clean) {
-      progress("deleting what this run has made");
+      progress("deleting the objects that this run created");
       // Ctrl-C may have ended the run: then only a second one ends the clean-up
       const count = await removeOwned(
         api,
@@ -124,7 +123,7 @@ async function run(
         signal.aborted ? new AbortController().signal : signal,
       );
       progress();
-      tell(`deleted ${formatCount(count, "object")} that this run has made, and all that was in its namespaces`);
+      tell(`deleted ${formatCount(count, "object")} that this run created, and everything in its namespaces`);
     }
     server.close();
   }

@@ -23,7 +23,7 @@ export function formatSummary({ seconds, requests, errors, pods }: LoadSummary):
       ...requests.map((row) => [...cells([row.verb, row.resource], row), String(row.errors)]),
     ]),
     ...(podRows.length > 0 ? ["", ...table([["PODS", "COUNT", "P50", "P99"], ...podRows])] : []),
-    ...(pods && pods.waiting > 0 ? [`${pods.waiting} pods do not run yet`] : []),
+    ...(pods && pods.waiting > 0 ? [`${pods.waiting} pods are not running yet`] : []),
     ...(errors.length > 0
       ? ["", ...errors.map(({ reason, count, message }) => `${count} × ${reason}: ${message}`)]
       : []),

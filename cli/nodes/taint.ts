@@ -8,6 +8,6 @@ export function taintFlag(text: string, before: readonly Taint[] = []): readonly
   if (text === "") return before;
   const [, key, value, effect = ""] = /^([^=:]+)(?:=([^:]*))?:([^:]+)$/.exec(text) ?? [];
   if (!key || !EFFECTS.includes(effect))
-    throw new InvalidArgumentError(`write it as key=value:effect, with ${EFFECTS.join(", ")} for the effect.`);
+    throw new InvalidArgumentError(`expected key=value:effect, with ${EFFECTS.join(", ")} for the effect.`);
   return [...before, { key, ...(value ? { value } : {}), effect }];
 }

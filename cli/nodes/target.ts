@@ -25,7 +25,7 @@ export async function connectTo(kubeconfig: string | undefined, context: string 
       ? variable
       : [path.join(homedir(), ".kube/config")];
   if (!files.some((file) => existsSync(file)))
-    throw new UserError(`no kubeconfig at ${files.join(" or ")}: say where it is with --kubeconfig`);
+    throw new UserError(`no kubeconfig at ${files.join(" or ")}: specify one with --kubeconfig`);
   const api = await connect(files, false, context);
   // the usual identity of a cluster, as it has none of its own
   const { metadata } = await requireSuccess(api.ask("GET", "/api/v1/namespaces/kube-system"));
@@ -58,7 +58,8 @@ export async function removeNodes({ ask, nodes }: NodesTarget): Promise<number> 
   await forAll(ours, async ({ metadata }) => {
     const { code, body } = await ask("DELETE", `${NODES}/${metadata.name}`);
     // a gateway's 404 does not mean that the node is gone
-    if (code >= 300 && body?.reason !== "NotFound") throw new UserError(body?.message ?? `the server answers ${code}`);
+    if (code >= 300 && body?.reason !== "NotFound")
+      throw new UserError(body?.message ?? `the server responded with ${code}`);
   });
   return ours.length;
 }

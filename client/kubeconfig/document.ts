@@ -22,9 +22,10 @@ export function openKubeconfig(text: string): KubeconfigDocument {
   if (reason) throw new KubeconfigError(reason);
   document.contents ??= document.createNode({ apiVersion: "v1", kind: "Config" }) as never;
   const root = document.contents as Node;
-  if (!isMap(root)) throw new KubeconfigError("it holds no fields");
+  if (!isMap(root)) throw new KubeconfigError("it is not a YAML mapping");
   const kind = root.get("kind");
-  if (kind !== undefined && kind !== "Config") throw new KubeconfigError(`it holds an object of kind ${String(kind)}`);
+  if (kind !== undefined && kind !== "Config")
+    throw new KubeconfigError(`it contains an object of kind ${String(kind)}`);
   const json = root.flow === true;
   const node = (value: unknown): Node => quoteAmbiguousScalars(document.createNode(value, { flow: json }));
   const list = (name: KubeconfigSection): YAMLSeq => {

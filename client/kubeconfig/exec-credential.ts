@@ -155,6 +155,6 @@ async function parseExecCredential(
   if (!cert !== !key) throw new CredentialError("exec plugin returned only certificate or key, not both");
   const expires = expirationTimestamp ? Date.parse(expirationTimestamp) : Number.POSITIVE_INFINITY;
   if (Number.isNaN(expires))
-    throw new CredentialError(`decoding stdout: expirationTimestamp is no time: ${expirationTimestamp}`);
+    throw new CredentialError(`decoding stdout: expirationTimestamp is not a valid time: ${expirationTimestamp}`);
   return { token, cert, key, expires };
 }

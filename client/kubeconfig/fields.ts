@@ -148,7 +148,9 @@ export type Kubeconfig = FieldValue<typeof CONFIG>;
 /** Reads a parsed document as a kubeconfig. Throws KubeconfigError. */
 export function decodeKubeconfig(value: unknown): Kubeconfig {
   if (value !== null && !isMap(value))
-    throw new KubeconfigError(`it holds ${jsonTypeName(value) === "array" ? "a list" : "no fields"}, not a kubeconfig`);
+    throw new KubeconfigError(
+      `it contains ${jsonTypeName(value) === "array" ? "a list" : "a scalar"}, not a kubeconfig`,
+    );
   const { kind, apiVersion } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if ((kind || "Config") !== "Config" || (apiVersion || "v1") !== "v1")
     throw new KubeconfigError(

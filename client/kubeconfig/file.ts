@@ -46,7 +46,7 @@ function decodeKubeconfigText(file: string, bytes: Buffer): string {
   try {
     return decodeText(bytes, true);
   } catch {
-    throw new KubeconfigError(`${file} is left as it is: it is no text in UTF-8 or UTF-16`);
+    throw new KubeconfigError(`${file} was left unchanged: it is not UTF-8 or UTF-16 text`);
   }
 }
 

@@ -88,7 +88,7 @@ function withFileInError<T>(file: string, action: () => T): T {
   } catch (error) {
     if (!(error instanceof KubeconfigError)) throw error;
     throw new KubeconfigError(
-      `${file} is left as it is, for it cannot be read as a kubeconfig: ${error.message}. Correct it, or choose another file`,
+      `${file} was left unchanged because it cannot be read as a kubeconfig: ${error.message}. Fix it, or choose another file`,
     );
   }
 }

@@ -30,7 +30,7 @@ export async function loadKubeconfigs(files: readonly string[]): Promise<MergedK
   const broken = failed.filter(({ code }) => code !== "ENOENT");
   if (broken.length > 0)
     throw broken.length === 1 ? broken[0] : new KubeconfigError(`[${broken.map(({ message }) => message).join(", ")}]`);
-  if (failed.length === files.length) throw failed[0] ?? new KubeconfigError("no kubeconfig is named");
+  if (failed.length === files.length) throw failed[0] ?? new KubeconfigError("no kubeconfig was specified");
   return merge(read.flatMap((one) => (one.status === "fulfilled" ? [one.value] : [])));
 }
 

@@ -39,9 +39,7 @@ export async function connect(
   const send = (...args: Parameters<RestTransport["request"]>): ReturnType<RestTransport["request"]> =>
     server.request(...args).catch((error: NodeJS.ErrnoException) => {
       if (error instanceof LinesError) throw new UserError(error.lines);
-      throw new UserError(
-        `nobody answers at ${access.url} (${error.code ?? error.message}), where ${file} says that the cluster is`,
-      );
+      throw new UserError(`cannot connect to ${access.url} (${error.code ?? error.message}), the server in ${file}`);
     });
   return {
     namespace: access.namespace ?? "default",
@@ -96,9 +94,9 @@ async function ask(
     // another API server has no such path
     const what =
       response.statusCode === 404 && route.startsWith("/mockube/")
-        ? "is not a cluster of mockube's"
-        : "is no API server";
-    throw new UserError(`${url} ${what}: it says ${JSON.stringify(text.trim().slice(0, 80))}`);
+        ? "is not a mockube cluster"
+        : "is not an API server";
+    throw new UserError(`${url} ${what}: it responded with ${JSON.stringify(text.trim().slice(0, 80))}`);
   }
 }
 
@@ -108,6 +106,6 @@ export async function requireSuccess(response: Promise<ApiResponse>): Promise<Ap
   // the current context belongs to a user without this permission
   if (code === 403 && body?.message?.includes('path "/mockube/'))
     throw new UserError(`${body.message}: choose the context of an administrator with \`kubectl config use-context\``);
-  if (code >= 300) throw new UserError(body?.message ?? `the server answers ${code}`);
+  if (code >= 300) throw new UserError(body?.message ?? `the server responded with ${code}`);
   return body;
 }

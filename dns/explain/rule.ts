@@ -35,29 +35,26 @@ function serviceRule(base: readonly string[], answer: DnsAnswer, zone: ZoneView)
   const place = { namespace, service };
   if (!found) return { rule: `there is no service ${namespace}/${service}`, place };
   if (found.kind === "ExternalName")
-    return { rule: `an ExternalName service stands for another name: ${found.externalName}`, place };
+    return { rule: `an ExternalName service is an alias for another name: ${found.externalName}`, place };
   const ready = zone.endpoints(namespace, service).length;
-  const what = found.kind === "Headless" ? "a headless service" : "a service with an address of its own";
+  const what = found.kind === "Headless" ? "a headless service" : "a service with a cluster IP";
   if (left.length === 1) {
     const there = zone.endpoints(namespace, service, left[0]).length > 0;
-    if (!there) return { rule: `none of the ${ready} endpoints that count is called ${left[0]}`, place };
+    if (!there) return { rule: `none of the ${ready} published endpoints is named ${left[0]}`, place };
     const rule = "one endpoint by its hostname, or by its address with dashes";
     return {
-      rule: answer.answers.length > 0 ? rule : `${rule}: the name is there, with no record of this type`,
+      rule: answer.answers.length > 0 ? rule : `${rule}: the name exists, but has no record of this type`,
       place: { ...place, endpoint: left[0] },
     };
   }
   if (answer.rcode === RCODE.NXDOMAIN) {
     if (found.kind === "Headless" && ready === 0)
-      return { rule: "a headless service that no endpoint stands behind that counts: its name is not there", place };
+      return { rule: "a headless service without published endpoints: its name does not exist", place };
     return { rule: `${what}, which has no such port`, place };
   }
-  if (answer.answers.length === 0) return { rule: `${what}: the name is there, with no record of this type`, place };
+  if (answer.answers.length === 0) return { rule: `${what}: the name exists, but has no record of this type`, place };
   return {
-    rule:
-      found.kind === "Headless"
-        ? "a headless service: what stands behind it, endpoint by endpoint"
-        : `${what}: that address`,
+    rule: found.kind === "Headless" ? "a headless service: one record per endpoint" : `${what}: that address`,
     place,
   };
 }
@@ -65,19 +62,18 @@ function serviceRule(base: readonly string[], answer: DnsAnswer, zone: ZoneView)
 function kubernetesRule(base: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
   const kind = base.at(-1);
   if (kind === undefined) return nowhere("the cluster's domain itself");
-  if (base[0] === "dns-version" && base.length === 1)
-    return nowhere("the version of the specification that is followed");
+  if (base[0] === "dns-version" && base.length === 1) return nowhere("the version of the DNS specification");
   if (kind !== "svc" && kind !== "pod") return nowhere(`below the domain there are svc and pod, and no ${kind}`);
-  if (base.length === 1) return nowhere("a level between: there are names below it, and it stands for nothing itself");
+  if (base.length === 1) return nowhere("an intermediate level: it has names below it, but no records of its own");
   const namespace = base.length === 2 ? base[0] : base[base.length - 2];
   if (!zone.hasNamespace(namespace)) return nowhere(`there is no namespace ${namespace}`);
-  if (base.length === 2) return nowhere("a namespace: there are names below it, and it stands for nothing itself");
+  if (base.length === 2) return nowhere("a namespace: it has names below it, but no records of its own");
   if (kind === "svc")
-    return base.length > 5 ? nowhere("no name of a service has that many parts") : serviceRule(base, answer, zone);
+    return base.length > 5 ? nowhere("no service name has that many labels") : serviceRule(base, answer, zone);
   return nowhere(
     answer.answers.length > 0
-      ? "the name of a pod says its address"
-      : "no address can be read from the name, or there is no pod that has it, or these names are disabled",
+      ? "a pod's name encodes its address"
+      : "the name encodes no address, no pod has that address, or pod names are disabled",
   );
 }
 
@@ -88,14 +84,14 @@ export function explain(name: string, type: number, answer: DnsAnswer, zone: Zon
   if (answer.by === undefined)
     return nowhere(
       answer.rcode === RCODE.REFUSED
-        ? "no server block of the Corefile is for this name"
+        ? "no server block in the Corefile matches this name"
         : (answer.error ?? "no plugin had an answer"),
     );
   if (answer.by !== "kubernetes")
     return nowhere(`the plugin ${answer.by} answered${answer.error ? `: ${answer.error}` : ""}`);
   const base = baseOf(name, domain);
   if (base) return kubernetesRule(base, answer, zone);
-  if (type !== TYPE.PTR) return nowhere("a zone of addresses");
+  if (type !== TYPE.PTR) return nowhere("a reverse zone");
   const target = answer.answers[0]?.data;
   if (target?.type !== TYPE.PTR) return nowhere("no service and no endpoint has this address");
   const named = baseOf(target.target, domain) ?? [];

@@ -71,7 +71,7 @@ async function chooseLab(wanted: string | undefined, known: Roster | undefined, 
   const current = await findAgain(known.lab).catch(() => undefined);
   if (current?.folder === lab.folder) return lab;
   throw new UserError(
-    `this class works at ${known.lab}. --again begins ${lab.name} instead, and removes what learners have done; another --state is another class`,
+    `this class is working on ${known.lab}. Use --again to start ${lab.name} instead and discard the learners' work, or another --state for a separate class`,
   );
 }
 
@@ -92,7 +92,7 @@ export async function openClass({
   const known = await readRoster(folder);
   const names = wanted ?? known?.names ?? [];
   if (names.length === 0)
-    throw new UserError("who learns? Say how many, as in --learners 30, or who, as in --names ana,ben");
+    throw new UserError("specify the learners by number, as in --learners 30, or by name, as in --names ana,ben");
   const all = learnersOf(names);
   const lab = await chooseLab(wantedLab, known, again);
   const lesson: Lesson = {

@@ -54,13 +54,13 @@ export function learnersOf(names: readonly string[]): readonly LearnerName[] {
   const known = new Map<string, string>();
   return names.map((name) => {
     const id = idOf(name);
-    if (id === "") throw new UserError(`${JSON.stringify(name)} is no name: it needs a letter or a digit`);
+    if (id === "") throw new UserError(`${JSON.stringify(name)} is not a valid name: it needs a letter or a digit`);
     if ([...name].length > LONGEST)
-      throw new UserError(`${JSON.stringify(name)} is too long for a name: ${LONGEST} characters are the most`);
+      throw new UserError(`${JSON.stringify(name)} is too long for a name: the limit is ${LONGEST} characters`);
     const other = known.get(id);
     if (other !== undefined)
       throw new UserError(
-        `${JSON.stringify(other)} and ${JSON.stringify(name)} are too much alike: each learner needs a name of his own`,
+        `${JSON.stringify(other)} and ${JSON.stringify(name)} are too similar: each learner needs a distinct name`,
       );
     known.set(id, name);
     return { name, id };

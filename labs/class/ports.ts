@@ -29,7 +29,7 @@ export async function portsFor(
   const pages = wanted ?? known?.port ?? FIRST;
   if (pages !== 0 && !(await isFree(host, pages)))
     throw new UserError(
-      `port ${pages} is in use: perhaps this class runs already. Otherwise choose another with --port (0 takes any free one)`,
+      `port ${pages} is in use: this class may already be running. Otherwise choose another with --port (0 takes any free one)`,
     );
   const taken = new Map(known?.ports.map(({ id, port }) => [id, port]));
   const used = new Set(taken.values());
@@ -37,7 +37,7 @@ export async function portsFor(
   let next = pages + 1;
   for (const { id } of learners) {
     while (pages !== 0 && !taken.has(id) && (used.has(next) || !(await isFree(host, next)))) next++;
-    if (next > 65535) throw new UserError(`above port ${pages} there are not enough free ones: choose a lower --port`);
+    if (next > 65535) throw new UserError(`there are not enough free ports above ${pages}: choose a lower --port`);
     clusters.push(taken.get(id) ?? (pages === 0 ? 0 : next++));
   }
   return { pages, clusters };

@@ -81,7 +81,7 @@ export function run(script: string, { folder, env }: CommandEnvironment, limitMs
     });
     child.on("close", (code) => {
       isOver();
-      if (isCutOff) said.stderr += `the command did not end within ${limitMs / 1000} s, and was stopped\n`;
+      if (isCutOff) said.stderr += `the command timed out after ${limitMs / 1000} s\n`;
       resolve({ code: code ?? 1, ...said, isCutOff });
     });
   });

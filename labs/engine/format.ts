@@ -71,35 +71,36 @@ const isFields = (value: unknown): value is LabFields =>
 /** The mistakes in the steps, one sentence each. */
 function* mistakesOf(lab: LabFields): Generator<string> {
   const { level, minutes, exam, steps } = lab;
-  for (const key of Object.keys(lab)) if (!LAB.has(key)) yield `${key} is not known; there are ${[...LAB].join(", ")}`;
+  for (const key of Object.keys(lab))
+    if (!LAB.has(key)) yield `${key} is not a known field; valid fields: ${[...LAB].join(", ")}`;
   if (exam !== undefined && !(isFields(exam) && Number(exam.pass) > 0 && Number(exam.pass) <= 100))
-    yield "exam.pass is the percentage of points that is enough";
-  if (!LEVELS.includes(level as string)) yield `level is one of ${LEVELS.join(", ")}`;
-  if (!(Number(minutes) > 0)) yield "minutes is a number";
-  if (lab.order !== undefined && !(Number(lab.order) > 0)) yield "order is a number";
-  if (!Array.isArray(steps) || steps.length === 0) return yield "steps is a list of steps";
+    yield "exam.pass must be the percentage of points needed to pass";
+  if (!LEVELS.includes(level as string)) yield `level must be one of ${LEVELS.join(", ")}`;
+  if (!(Number(minutes) > 0)) yield "minutes must be a number";
+  if (lab.order !== undefined && !(Number(lab.order) > 0)) yield "order must be a number";
+  if (!Array.isArray(steps) || steps.length === 0) return yield "steps must be a list of steps";
   for (const [i, step] of steps.entries()) {
     const where = `steps[${i}]`;
-    if (!isFields(step)) return yield `${where} has fields`;
+    if (!isFields(step)) return yield `${where} must be a mapping`;
     for (const key of Object.keys(step))
-      if (!STEP.has(key)) yield `${where}.${key} is not known; there are ${[...STEP].join(", ")}`;
-    if (step.points !== undefined && !(Number(step.points) > 0)) yield `${where}.points is a number`;
+      if (!STEP.has(key)) yield `${where}.${key} is not a known field; valid fields: ${[...STEP].join(", ")}`;
+    if (step.points !== undefined && !(Number(step.points) > 0)) yield `${where}.points must be a number`;
     if (step.namespace !== undefined && !/^[a-z0-9-]{1,63}$/.test(String(step.namespace)))
-      yield `${where}.namespace is the name of a namespace`;
-    if (!isText(step.solution)) yield `${where}.solution has the commands that solve it`;
+      yield `${where}.namespace must be a namespace name`;
+    if (!isText(step.solution)) yield `${where}.solution must contain the commands that solve the step`;
     for (const key of ["also", "wrong"])
       if (step[key] !== undefined && !(Array.isArray(step[key]) && step[key].every(isText)))
-        yield `${where}.${key} is a list of commands`;
-    if (!Array.isArray(step.checks) || step.checks.length === 0) yield `${where}.checks is a list of checks`;
+        yield `${where}.${key} must be a list of commands`;
+    if (!Array.isArray(step.checks) || step.checks.length === 0) yield `${where}.checks must be a list of checks`;
     for (const [j, check] of (Array.isArray(step.checks) ? step.checks : []).entries()) {
       const at = `${where}.checks[${j}]`;
-      if (!isFields(check)) return yield `${at} has fields`;
+      if (!isFields(check)) return yield `${at} must be a mapping`;
       for (const key of Object.keys(check))
-        if (!CHECK.has(key)) yield `${at}.${key} is not known; there are ${[...CHECK].join(", ")}`;
+        if (!CHECK.has(key)) yield `${at}.${key} is not a known field; valid fields: ${[...CHECK].join(", ")}`;
       if (!isText(check.name)) yield `${at}.name is missing`;
-      if (isText(check.get) === isText(check.run)) yield `${at} has either get, with holds, or run, with prints`;
+      if (isText(check.get) === isText(check.run)) yield `${at} must have either get and holds, or run and prints`;
       else if (isText(check.get) ? !isText(check.holds) : check.prints === undefined)
-        yield `${at} does not say what is right: ${check.get ? "holds" : "prints"} is missing`;
+        yield `${at} has no expected result: ${check.get ? "holds" : "prints"} is missing`;
     }
   }
 }
@@ -122,19 +123,19 @@ export async function readLab(folder: string): Promise<Lab> {
   const fields = parse(text) as unknown;
   const mistakes = isFields(fields)
     ? [...mistakesOf(fields)].map((mistake) => `lab.yaml: ${mistake}`)
-    : ["lab.yaml: it has no fields"];
+    : ["lab.yaml: must be a mapping"];
   const lab = fields as Pick<Lab, "level" | "minutes" | "order" | "exam" | "steps">;
   const words = new Map<string, LabWords>();
   for (const file of (await readdir(folder)).sort()) {
     const language = /^([a-z]{2})\.md$/.exec(file)?.[1];
     if (language) words.set(language, wordsOf(await readTextFile(path.join(folder, file))));
   }
-  if (words.size === 0) mistakes.push("there is no en.md with the words");
+  if (words.size === 0) mistakes.push("en.md is missing");
   if (mistakes.length === 0)
     for (const [language, one] of words)
       for (const missing of missingIn(lab, one)) mistakes.push(`${language}.md: ${missing}`);
   if (mistakes.length > 0)
-    throw new UserError([`${folder} is no lab yet:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
+    throw new UserError([`${folder} is not a valid lab:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
   const { level, minutes, order, exam, steps } = lab;
   return { name: path.basename(folder), folder, level, minutes, order, exam, steps, words };
 }

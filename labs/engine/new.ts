@@ -33,7 +33,7 @@ The Deployment \`web\` does not have two ready replicas.
 
 export async function createLab(folder: string): Promise<void> {
   await mkdir(folder).catch((error: NodeJS.ErrnoException) => {
-    throw error.code === "EEXIST" ? new UserError(`${folder} is there already`) : error;
+    throw error.code === "EEXIST" ? new UserError(`${folder} already exists`) : error;
   });
   await mkdir(path.join(folder, "files"));
   for (const [name, text] of Object.entries(FILES)) await writeFile(path.join(folder, name), text);

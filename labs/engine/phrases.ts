@@ -3,25 +3,24 @@
 const en = {
   notDone: "this step is not done yet",
   done: "done",
-  goOn: "done: `mockube lab next` goes on",
+  goOn: "done: continue with `mockube lab next`",
   allDone: "all steps are done",
   lastHint: "(the last hint: `mockube lab solution` shows the commands)",
   noHint: "there is no hint for this step: see `mockube lab solution`",
   solvedBy: "mockube has solved this step with these commands:",
-  cannotSolve: (error: string) => `the solution of this step does not work with what is there: ${error}`,
+  cannotSolve: (error: string) => `the solution of this step does not work in the cluster's current state: ${error}`,
   nextLab: (name: string, title: string) =>
     `The next lab of the course is "${title}". Ctrl-D ends this one, then \`mockube lab start ${name}\` begins it.`,
-  again: (name: string) => `To begin this lab again: \`mockube lab start ${name} --again\``,
-  isReset:
-    "The step begins again. All containers have started anew: files that were written in them, and not in a volume, are gone.",
-  noTasks: "the steps of a lab build on each other: `mockube lab next` goes on",
-  tasksAre: (count: number) => `the tasks have the numbers 1 to ${count}`,
-  noExam: "this is no exam: `mockube lab check` says how far you are",
+  again: (name: string) => `To restart this lab: \`mockube lab start ${name} --again\``,
+  isReset: "The step was reset. All containers have restarted, so files written outside volumes are gone.",
+  noTasks: "the steps of a lab build on each other: continue with `mockube lab next`",
+  tasksAre: (count: number) => `the tasks are numbered 1 to ${count}`,
+  noExam: "this lab is not an exam: `mockube lab check` shows your progress",
   inExam: "this is an exam: `mockube lab finish` ends it and counts the points, and then shows what was missing",
   lastTask:
     "This was the last task. `mockube lab step NUMBER` goes back to another, and `mockube lab finish` ends the exam and counts your points.",
-  neverBegun: (numbers: string) => `Tasks that you have not begun: ${numbers}`,
-  notBegun: "You did not begin this task.",
+  neverBegun: (numbers: string) => `Tasks you have not started: ${numbers}`,
+  notBegun: "You did not start this task.",
   isOver: "the exam is over",
   over: "The exam is over, and this result stays. `mockube lab solution` shows how the tasks could be solved.",
   examAgain: (name: string) =>
@@ -30,7 +29,7 @@ const en = {
   passed: "passed",
   notPassed: "not passed",
   points: (points: number, all: number, took: number, minutes: number, pass: number) =>
-    `${points} of ${all} points in ${took} of ${minutes} minutes; ${pass} % are enough`,
+    `${points} of ${all} points in ${took} of ${minutes} minutes; ${pass}% needed to pass`,
 };
 
 export type LabPhrases = typeof en;

@@ -46,18 +46,18 @@ export async function playLab(
     for (const [i, step] of lab.steps.entries()) {
       session = await begin(session, i);
       const report = (what: string): number => problems.push(`${lab.name}, step ${i + 1}: ${what}`);
-      if (await isDone(step, session)) report("its checks hold before anything is done");
+      if (await isDone(step, session)) report("its checks pass before anything is done");
       for (const commands of isQuick ? [] : (step.wrong ?? [])) {
         await run(commands, session.desk);
         if ((await waitForStep(session, NEAR_MISS_MS)).length === 0)
-          report(`its checks accept what is wrong: ${commands.trim()}`);
+          report(`its checks accept a wrong answer: ${commands.trim()}`);
         await backToStep(api);
       }
       for (const commands of isQuick ? [] : (step.also ?? [])) {
         const { code, stderr } = await run(commands, session.desk);
         const [failure] = await waitForStep(session, patienceMs);
         if (code !== 0 || failure)
-          report(`it refuses what is right (${failure?.check.name ?? stderr.trim()}): ${commands.trim()}`);
+          report(`its checks reject a correct answer (${failure?.check.name ?? stderr.trim()}): ${commands.trim()}`);
         await backToStep(api);
       }
       const { code, stderr } = await run(step.solution, session.desk);

@@ -60,7 +60,7 @@ export async function progressOf(api: ClusterApi): Promise<Progress> {
   const { code, body } = await api.ask("GET", `${PLACE}/${NAME}`);
   if (code === 404)
     throw new UserError(
-      "no lab has begun in this cluster: see `mockube lab list`, and begin with `mockube lab start NAME`",
+      "no lab has been started in this cluster: see `mockube lab list`, and start one with `mockube lab start NAME`",
     );
   const { data } = await requireSuccess(Promise.resolve({ code, body }));
   return {

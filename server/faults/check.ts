@@ -51,7 +51,7 @@ export function checkStrings(given: Readonly<Record<string, unknown>>, names: re
     const value = given[name];
     if (value === undefined || typeof value === "string") continue;
     if (!Array.isArray(value) || value.length === 0 || !value.every((text) => typeof text === "string"))
-      throw invalidFault(`${name} must be a text, or a list of texts`);
+      throw invalidFault(`${name} must be a string or a list of strings`);
   }
 }
 

@@ -68,7 +68,7 @@ export interface ClaimReference {
 export function claimRule(fault: ClaimFaultOptions): FaultRule<ClaimReference, string> {
   const given = checkOptionNames(fault, ["claim", "namespace", "message", ...HOW_OFTEN]);
   checkStrings(given, ["claim", "namespace"]);
-  if ("message" in given && typeof given.message !== "string") throw invalidFault("message must be a text");
+  if ("message" in given && typeof given.message !== "string") throw invalidFault("message must be a string");
   checkFrequency(fault);
   const [name, namespace] = [anyOf(fault.claim, compilePattern), anyOf(fault.namespace, compilePattern)];
   return {

@@ -161,7 +161,7 @@ export function withoutUnits<F extends object>(fault: F): F {
   const given = { ...fault } as Record<string, unknown>;
   for (const [name, plain] of Object.entries(UNITS)) {
     if (given[name] === undefined) continue;
-    if (given[plain] !== undefined) throw invalidFault(`${name} and ${plain} say the same: choose one`);
+    if (given[plain] !== undefined) throw invalidFault(`${name} and ${plain} are equivalent: use only one`);
     if (!Number.isFinite(given[name])) throw invalidFault(`${name} must be a number`);
     given[plain] = given[name];
     delete given[name];
@@ -177,7 +177,7 @@ export function checkFault(fault: RequestFault, resources: ServedKinds): void {
     throw invalidFault(`a fault needs one of ${oneOf([...REQUEST_FAULT_TYPES, ...OTHER_FAULT_TYPES])}`);
   const isDeferrable = effects.every((name) => DEFERRABLE.includes(name));
   const [one, other] = effects.filter((name) => name !== "delay" || !isDeferrable);
-  if (other) throw invalidFault(`${one} and ${other} do not go together`);
+  if (other) throw invalidFault(`${one} and ${other} cannot be used together`);
   checkSelection(fault, resources);
   checkFrequency(fault);
   checkInteger("error", fault.error, 400, 599);
@@ -191,10 +191,10 @@ export function checkFault(fault: RequestFault, resources: ServedKinds): void {
   if ("committed" in given && typeof given.committed !== "boolean")
     throw invalidFault("committed must be true or false");
   for (const name of OF_ERRORS)
-    if (name in given && !("error" in given)) throw invalidFault(`${name} goes with error only`);
+    if (name in given && !("error" in given)) throw invalidFault(`${name} applies only to error`);
   for (const name of ["reason", "message"])
-    if (name in given && typeof given[name] !== "string") throw invalidFault(`${name} must be a text`);
-  if ("committed" in given && !isDeferrable) throw invalidFault(`committed goes with ${oneOf(DEFERRABLE)} only`);
+    if (name in given && typeof given[name] !== "string") throw invalidFault(`${name} must be a string`);
+  if ("committed" in given && !isDeferrable) throw invalidFault(`committed applies only to ${oneOf(DEFERRABLE)}`);
   const possible = possibleVerbs(fault);
   for (const verb of [fault.verb ?? []].flat())
     if (!possible.includes(verb)) throw invalidFault(`this fault can hit ${oneOf(possible)}, and not ${verb}`);
@@ -209,7 +209,7 @@ export function parseDelay(delay: number | string): number {
     // the error is thrown below
   }
   if (!(ms >= 0 && ms <= LONGEST_MS))
-    throw invalidFault("delay must be milliseconds, or a text such as 500ms, 2s or 1m30s; a day at most");
+    throw invalidFault("delay must be milliseconds, or a duration such as 500ms, 2s or 1m30s; a day at most");
   return ms;
 }
 

@@ -28,10 +28,7 @@ export const invalidUtf8Key = (): EtcdError => invalid("mockube: a key must be t
 export const invalidValue = (key: string, why: string): EtcdError =>
   invalid(`mockube: ${key} cannot hold this value: ${why}`);
 export const leasesUnsupported = (): EtcdError =>
-  new EtcdError(
-    status.UNIMPLEMENTED,
-    "mockube: ignore_value and ignore_lease are of use with leases, which are not here",
-  );
+  new EtcdError(status.UNIMPLEMENTED, "mockube: ignore_value and ignore_lease require leases, which are not supported");
 
 export function asEtcdError(error: unknown): EtcdError {
   if (error instanceof EtcdError) return error;

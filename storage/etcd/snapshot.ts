@@ -58,7 +58,7 @@ export function readSnapshot(file: Buffer): readonly SnapshotKeyValue[] {
   const isSigned = file.length % SECTOR === CHECKSUM_BYTES;
   const data = isSigned ? file.subarray(0, -CHECKSUM_BYTES) : file;
   if (isSigned && !snapshotChecksum(data).equals(file.subarray(-CHECKSUM_BYTES)))
-    throw new Error("the snapshot is damaged: its checksum is another one");
+    throw new Error("the snapshot is damaged: its checksum does not match");
   const last = new Map<string, SnapshotKeyValue>();
   for (const { key: revision, value } of readBolt(data, "key")) {
     const { key: bytes, value: content } = fromBinary(KeyValueSchema, value);

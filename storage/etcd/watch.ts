@@ -37,7 +37,7 @@ const watchHandler =
     const send = (fields: WatchFields, revision = store.revision): void => {
       if (call.writableLength > MAX_BUFFERED_RESPONSES) {
         end();
-        call.emit("error", new EtcdError(8, "mockube: the client does not read what it is told"));
+        call.emit("error", new EtcdError(8, "mockube: the client is not reading its watch events"));
         return;
       }
       call.write({ header: responseHeader(revision), ...fields });

@@ -18,9 +18,7 @@ export function checkCopiedFile(
   const notices =
     aside === undefined
       ? []
-      : [
-          `${file} was put in the place of another file: what ${path.basename(file)}-wal had for that one is in ${aside} now`,
-        ];
+      : [`${file} replaced another database file: the old ${path.basename(file)}-wal was moved to ${aside}`];
   const seal = readSeal(db);
   const isAlone = !isThere && seal !== undefined && !seal.isWhole;
   if (!isAlone && !isUnsealed) return notices;
@@ -28,14 +26,14 @@ export function checkCopiedFile(
   if (fault !== "ok")
     throw new StorageError(
       "corrupt",
-      `${file} is damaged: ${String(fault).replaceAll("\n", " ")}. Put a copy of it back: ${COPY_ADVICE}. Or begin anew with another folder`,
+      `${file} is damaged: ${String(fault).replaceAll("\n", " ")}. Restore it from a backup (to make one, ${COPY_ADVICE}), or start over with another folder`,
     );
   if (!isAlone) return notices;
-  const without = `${file} was copied while mockube ran, without ${path.basename(file)}-wal`;
+  const without = `${file} was copied while mockube was running, without ${path.basename(file)}-wal`;
   if (db.prepare("SELECT count(*) FROM log").pluck().get() === 0)
-    throw new StorageError("corrupt", `${without}, and nothing is in it: ${COPY_ADVICE}`);
+    throw new StorageError("corrupt", `${without}, and is empty: ${COPY_ADVICE}`);
   return [
     ...notices,
-    `${without}: what was written after ${new Date(seal.made).toISOString()} is missing. To have all of it, ${COPY_ADVICE}`,
+    `${without}: writes after ${new Date(seal.made).toISOString()} are missing. For a complete copy, ${COPY_ADVICE}`,
   ];
 }

@@ -61,7 +61,7 @@ export function chooseDriver(among: readonly DriverCandidate[] = candidates): Sq
   const why = (missing as Error).message.replace(/\n.*/s, "");
   throw new StorageError(
     "no-sqlite",
-    `there is no SQLite here: use Node 22.13 or newer, which has its own, or install mockube again with its optional packages (${why})`,
+    `SQLite is not available: use Node 22.13 or newer, which includes it, or reinstall mockube with its optional packages (${why})`,
     missing,
   );
 }

@@ -59,7 +59,7 @@ export function checkVersion(file: string, version: number, schema: SqliteSchema
   if (version >= 1 && version <= schema.version) return;
   throw new StorageError(
     "unknown-version",
-    `${file} has schema version ${version}, and this mockube knows versions up to ${schema.version}: the file is left as it is, use the mockube that wrote it`,
+    `${file} has schema version ${version}, and this mockube knows versions up to ${schema.version}: the file was left unchanged; use the mockube version that wrote it`,
   );
 }
 
@@ -74,7 +74,7 @@ export function lockedError(file: string, cause?: unknown): StorageError {
 export function foreignFileError(file: string, cause?: unknown): StorageError {
   return new StorageError(
     "not-ours",
-    `${file} was not written by mockube: the file is left as it is, choose another one`,
+    `${file} was not written by mockube: the file was left unchanged; choose another one`,
     cause,
   );
 }

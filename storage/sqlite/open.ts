@@ -186,7 +186,7 @@ export function toStorageError(file: string, error: unknown): unknown {
   if (code.startsWith("SQLITE_CORRUPT") || code === "SQLITE_ERROR")
     return new StorageError(
       "corrupt",
-      `${file} is damaged: ${(error as Error).message}. Put a copy of it back, or begin anew with another folder`,
+      `${file} is damaged: ${(error as Error).message}. Restore it from a backup, or start over with another folder`,
       error,
     );
   if (/^SQLITE_(CANTOPEN|READONLY|PERM|AUTH|FULL|IOERR)/.test(code)) return unwritableError(file, error);

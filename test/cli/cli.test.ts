@@ -106,11 +106,11 @@ describe("CLI: mistakes get one clear line", () => {
     [["upp"], /unknown command 'upp'/],
     [["up", "--port", "x"], /'--port <port>' argument 'x' is invalid\. must be a whole number from 0 to 65535/],
     [["up", "--port", "65536"], /whole number from 0 to 65535/],
-    [["up", "--dns-extra", "verified"], /write it as MODE=PORT, with insecure, verified, disabled for MODE/],
-    [["up", "--dns-extra", "verified=1,verified=2"], /verified is named twice/],
+    [["up", "--dns-extra", "verified"], /expected MODE=PORT, with insecure, verified, disabled for MODE/],
+    [["up", "--dns-extra", "verified=1,verified=2"], /verified is given twice/],
     [["up", "--dns-extra", "verified=x"], /whole number from 0 to 65535/],
     [["up", "--dns-pods", "maybe"], /Allowed choices are insecure, verified, disabled/],
-    [["up", "--memory", "--grpc-plaintext"], /--grpc-plaintext is about --grpc-port, which is not given/],
+    [["up", "--memory", "--grpc-plaintext"], /--grpc-plaintext requires --grpc-port/],
     [["up", "--dns-port", "-1"], /whole number from 0 to 65535/],
     [["up", "--nodes", "1.5"], /'--nodes <count>' argument '1\.5' is invalid/],
     [
@@ -122,14 +122,14 @@ describe("CLI: mistakes get one clear line", () => {
     [["up", "--environment", "moon"], /Allowed choices are eks, gke, aks, kind, minikube, k3s, none/],
     [
       ["up", "--service", "hook.default"],
-      /write it as NAME\.NAMESPACE=HOST:PORT, such as webhook\.default=127\.0\.0\.1:9443/,
+      /expected NAME\.NAMESPACE=HOST:PORT, such as webhook\.default=127\.0\.0\.1:9443/,
     ],
     [
       ["up", "--service", "hook=127.0.0.1:1"],
       /"hook" is not a Service name: use NAME\.NAMESPACE, or NAME\.NAMESPACE:PORT for one of its ports/,
     ],
     [["up", "--service", "a.b=:1"], /":1" is not a valid address: use HOST:PORT, such as 127\.0\.0\.1:9443/],
-    [["up", "--service", "a.b=localhost:1", "--service", "a.b=localhost:2"], /a\.b is named twice/],
+    [["up", "--service", "a.b=localhost:1", "--service", "a.b=localhost:2"], /a\.b is given twice/],
     [["exec"], /missing required argument 'command'/],
     [["up", "extra"], /too many arguments/],
   ])("%j", async (args, text) => expectLine(await run(args), text));

@@ -46,13 +46,13 @@ describe("mockube up --from, export and import", () => {
   it("takes the standard input, and makes the namespace", async () => {
     expect(await call(["import", "-", "-n", "shop"], config("second"))).toEqual({
       code: 0,
-      stdout: "made the namespace shop, which no file brings\n1 object created, 0 changed, 0 there already\n",
+      stdout: "created namespace shop, which no file defines\n1 object created, 0 changed, 0 unchanged\n",
       stderr: "",
     });
   });
   it("says what is refused, and takes the rest", async () => {
     const { code, stdout, stderr } = await call(["import", "-", "a.yaml"], config("third", "dato: {}\n"));
-    expect([code, stdout]).toEqual([1, "0 objects created, 0 changed, 1 there already\n"]);
+    expect([code, stdout]).toEqual([1, "0 objects created, 0 changed, 1 unchanged\n"]);
     expect(stderr).toMatch(/^mockube: 1 object refused:\nstandard input: ConfigMap third: .*unknown field "dato"\n$/);
   });
   it("a template is no file with objects", async () => {

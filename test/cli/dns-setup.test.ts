@@ -107,7 +107,7 @@ describe("dns install: what a resolver is told", () => {
   });
   const UNREAD = {
     fault:
-      "dnsmasq reads no folder: add the line conf-dir=/etc/dnsmasq.d/,*.conf to /etc/dnsmasq.conf, and run this again",
+      "dnsmasq has no configuration folder: add the line conf-dir=/etc/dnsmasq.d/,*.conf to /etc/dnsmasq.conf, and run this again",
   };
   it.each<[ResolverName, Record<string, string>, object]>([
     ["systemd-resolved", { "/usr/lib/systemd/libsystemd-shared-258.1-1.so": "" }, { way: "delegate" }],
@@ -191,7 +191,7 @@ describe("dns install --yes: the machine", () => {
   it("writes, restarts, and a second time has nothing to do", () => {
     const m = machine();
     expect(install(m, setup, "")).toEqual([`wrote ${file}`, "ran systemctl restart systemd-resolved"]);
-    expect(install(m, setup, "")).toEqual([`${file} is as it should be`]);
+    expect(install(m, setup, "")).toEqual([`${file} is up to date`]);
     expect([m.texts, m.ran]).toEqual([{ [file]: setup.files[0]?.text }, ["systemctl restart systemd-resolved"]]);
   });
   it("replaces its own file of another port", () => {
@@ -202,7 +202,7 @@ describe("dns install --yes: the machine", () => {
   it("leaves a file alone that is not its own", () => {
     const m = machine({ [file]: "[Delegate]\nDNS=192.0.2.1\n" });
     expect(() => install(m, setup, "")).toThrow(
-      `${file} is there and is not mockube's: it stays as it is; move it away, or put into it yourself: [Delegate]; DNS=127.0.0.1:10053; Domains=~cluster.local`,
+      `${file} was not created by mockube and is left unchanged; move it away, or add these lines yourself: [Delegate]; DNS=127.0.0.1:10053; Domains=~cluster.local`,
     );
     expect([m.texts, m.ran]).toEqual([{ [file]: "[Delegate]\nDNS=192.0.2.1\n" }, []]);
   });
@@ -238,13 +238,13 @@ describe("dns install --yes: the machine", () => {
     expect(() =>
       install(machine({}, { run: new Error("Unit dnsmasq.service not found.") }), setupOf({ way: "dnsmasq" }, AT), ""),
     ).toThrow(
-      "/etc/dnsmasq.d/mockube.conf is written, but `systemctl restart dnsmasq` failed: Unit dnsmasq.service not found.",
+      "wrote /etc/dnsmasq.d/mockube.conf, but `systemctl restart dnsmasq` failed: Unit dnsmasq.service not found.",
     );
   });
   it("runs commands on the machine itself, and none below another root", () => {
     const here = machineAt("/");
     expect(() => here.run(["sh", "-c", "echo no such unit >&2; exit 5"])).toThrow("no such unit");
-    expect(() => here.run(["sh", "-c", "exit 5"])).toThrow("it ended with exit code 5");
+    expect(() => here.run(["sh", "-c", "exit 5"])).toThrow("it exited with code 5");
     expect(() => here.run(["mockube-has-no-such-command"])).toThrow("command not found");
     expect(() => machineAt(dir).run(["sh", "-c", "exit 5"])).not.toThrow();
   });
@@ -327,7 +327,7 @@ systemctl restart systemd-resolved
     expect(await dns("install", "--root", fresh())).toMatchObject({
       code: 1,
       stdout: "",
-      stderr: `mockube: neither systemd-resolved nor dnsmasq is found here: say which resolver it is with --for, or let yours ask 127.0.0.1 port ${port} for cluster.local\n`,
+      stderr: `mockube: found neither systemd-resolved nor dnsmasq: specify the resolver with --for, or configure yours to query 127.0.0.1 port ${port} for cluster.local\n`,
     });
   });
   it("leaves what others wrote", async () => {
@@ -338,18 +338,19 @@ systemctl restart systemd-resolved
     for (const yes of [[], ["--yes"]]) {
       const refused = await dns("install", ...yes, "--root", root, "--for", "dnsmasq");
       expect(refused).toMatchObject({ code: 1, stdout: "" });
-      expect(refused.stderr).toMatch(/is not mockube's: it stays as it is/);
+      expect(refused.stderr).toMatch(/was not created by mockube and is left unchanged; move it away/);
     }
     expect(await dns("remove", "--yes", "--root", root)).toMatchObject({
       code: 0,
       stdout: "",
-      stderr: "/etc/dnsmasq.d/mockube.conf is not mockube's: it stays\nthere is nothing to remove\n",
+      stderr:
+        "/etc/dnsmasq.d/mockube.conf was not created by mockube and is left unchanged\nthere is nothing to remove\n",
     });
     expect(readFileSync(file, "utf8")).toBe("server=/cluster.local/192.0.2.1\n");
   });
   it("without a cluster asks for the port", async () => {
     const { code, stderr } = await dns("install", "--for", "macos", "--state", path.join(dir, "nowhere"));
     expect(code).toBe(1);
-    expect(stderr).toMatch(/^mockube: no kubeconfig in .*; or say where its DNS listens with --dns-port\n$/);
+    expect(stderr).toMatch(/^mockube: no kubeconfig in .*; or specify its DNS port with --dns-port\n$/);
   });
 });

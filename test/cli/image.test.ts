@@ -63,7 +63,7 @@ describe("mockube image", () => {
     });
   });
   it.each([
-    [["load", "My App"], "My App is no name of an image: invalid reference format"],
+    [["load", "My App"], "My App is not a valid image name: invalid reference format"],
     [["load", "a", "--nodes", "node-0,nope"], "no simulated node nope"],
     [["load"], "missing required argument 'name'"],
   ])("%j: %s", async (args, text) => {

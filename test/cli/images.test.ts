@@ -53,7 +53,7 @@ describe("mockube exec --image", () => {
     expect(stdout).toMatch(/^hello\nError: late\n +at .*own\.[cm]js.*\n0$/);
   });
   it("says what is wrong with the flag", async () => {
-    expect((await run(["exec", "--image", "shop", "--", "true"])).stderr).toContain("write it as NAME=FILE");
+    expect((await run(["exec", "--image", "shop", "--", "true"])).stderr).toContain("expected NAME=FILE");
     expect((await run(["exec", "--image", "shop=/nowhere.js", "--", "true"])).stderr).toContain(
       "there is no file /nowhere.js",
     );

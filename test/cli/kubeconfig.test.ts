@@ -92,7 +92,7 @@ describe("mockube up --kubeconfig ~/.kube/config", () => {
       `mockube: ${own} belongs to the cluster itself; to remove both, delete ${here(".mockube")}\n`,
     );
     expect((await run(["kubeconfig", "--remove"], { env: { HOME: here("empty"), KUBECONFIG: own } })).stdout).toMatch(
-      /^no cluster of mockube's in .*empty/,
+      /^no mockube cluster in .*empty/,
     );
     expect(readFileSync(own, "utf8")).toBe(text);
 
@@ -106,14 +106,16 @@ describe("mockube up --kubeconfig ~/.kube/config", () => {
     });
     expect(readFileSync(file, "utf8")).toBe(MINE);
     expect((await run(["kubeconfig", "--remove"], { env: { HOME: home } })).stdout).toBe(
-      `no cluster of mockube's in ${file}\n`,
+      `no mockube cluster in ${file}\n`,
     );
   });
   it("leaves one alone that it cannot read, and says so in one line", async () => {
     const file = here("broken");
     writeFileSync(file, "clusters: [\n");
     const end = await run(["up", "--memory", "--port", "0", "--dns-port", "0", "--kubeconfig", file]);
-    expect(end.stderr).toMatch(/^mockube: .*broken is left as it is, for it cannot be read as a kubeconfig: .*\n$/);
+    expect(end.stderr).toMatch(
+      /^mockube: .*broken was left unchanged because it cannot be read as a kubeconfig: .*\n$/,
+    );
     expect([end.code, readFileSync(file, "utf8")]).toEqual([1, "clusters: [\n"]);
   });
   it.each([

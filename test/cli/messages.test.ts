@@ -45,7 +45,7 @@ describe("flags that have no effect", () => {
       /^mockube: .*state is in use by another mockube: .* mockube up --state DIR --port 0 --dns-port 0\n$/,
     );
     expect(await stopped(third)).toBe(
-      "mockube: --nodes 5 has no effect: the cluster is there already, and has 2 nodes\nmockube: --environment gke has no effect on storage classes: the cluster is there already, and keeps its own\nmockube: for a new cluster, name another folder: --state DIR\n\nStopping\n",
+      "mockube: --nodes 5 has no effect: the cluster already exists and has 2 nodes\nmockube: --environment gke has no effect on storage classes: the cluster already exists and keeps its own\nmockube: for a new cluster, use another folder: --state DIR\n\nStopping\n",
     );
   });
   it("a file of node pools is one of them, unless the cluster has such pools", async () => {
@@ -58,7 +58,7 @@ describe("flags that have no effect", () => {
     expect(await stopped(await up("--state", state, "--node-pools", file))).toBe("\nStopping\n");
     writeFileSync(file, "nodePools: [{ name: gpu, count: 3 }]");
     expect(await stopped(await up("--state", state, "--node-pools", file))).toBe(
-      `mockube: --node-pools ${file} has no effect: the cluster is there already, and keeps its nodes. \`mockube node add\` adds some\nmockube: for a new cluster, name another folder: --state DIR\n\nStopping\n`,
+      `mockube: --node-pools ${file} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more\nmockube: for a new cluster, use another folder: --state DIR\n\nStopping\n`,
     );
   });
   it("with --memory are named", async () => {
@@ -90,7 +90,7 @@ describe("mistakes are explained", () => {
   it("exec without --", async () => {
     const end = await run(["exec", "kubectl", "get", "nodes", "-o", "wide"]);
     expect(end.stderr).toMatch(
-      /^error: unknown option '-o'\. Write -- before the command, and its options are left to it: mockube exec -- /,
+      /^error: unknown option '-o'\. Put the command and its options after --: mockube exec -- /,
     );
     expect((await run(["exec", "--nodez", "1", "--", "true"])).stderr).toMatch(/^error: unknown option '--nodez'\n/);
   });
@@ -107,12 +107,12 @@ describe("mistakes are explained", () => {
   });
   it.each(["http://localhost", "localhost:6443"])("--host %s", async (host) => {
     expect((await run([...UP, "--memory", "--host", host])).stderr).toContain(
-      "write an IP address or the name of a host, without https:// and without a port.",
+      "must be an IP address or a host name, without https:// or a port.",
     );
   });
   it("a host that nobody knows", () => {
     expect(describeError(Object.assign(new Error("getaddrinfo"), { code: "ENOTFOUND", hostname: "box" }))).toMatch(
-      /^this machine knows no host "box"/,
+      /^cannot resolve host "box"/,
     );
   });
 });

@@ -56,7 +56,7 @@ describe("mockube node", () => {
   it("stops nodes and starts them, and says where there was nothing to do", async () => {
     expect(await says(["stop", "node-0", "node-1"])).toBe("node/node-0 stopped\nnode/node-1 stopped\n");
     expect(await annotation("node-0")).toBe("true");
-    expect(await says(["stop", "node-1", "node-2"])).toBe("node/node-1 is stopped already\nnode/node-2 stopped\n");
+    expect(await says(["stop", "node-1", "node-2"])).toBe("node/node-1 is already stopped\nnode/node-2 stopped\n");
     expect(await says(["start", "node-0", "node-1", "node-2"])).toBe(
       "node/node-0 started\nnode/node-1 started\nnode/node-2 started\n",
     );
@@ -114,7 +114,7 @@ describe("mockube node", () => {
     );
     expect(await annotation("node-0")).toBeUndefined();
     expect(await complains(["stop", "node-0", "--kubeconfig", "/none"])).toMatch(
-      /^mockube: no kubeconfig at \/none: start a cluster with `mockube up`, or say where it is with --kubeconfig or --state\n$/,
+      /^mockube: no kubeconfig at \/none: start a cluster with `mockube up`, or specify one with --kubeconfig or --state\n$/,
     );
     const broken = path.join(home, "broken");
     writeFileSync(broken, "clusters: []\n");
@@ -123,7 +123,7 @@ describe("mockube node", () => {
     );
     writeFileSync(broken, readFileSync(config, "utf8").replace(/(server: https:\/\/127\.0\.0\.1):\d+/, "$1:1"));
     expect(await complains(["stop", "node-0", "--kubeconfig", broken])).toMatch(
-      /^mockube: nobody answers at https:\/\/127\.0\.0\.1:1 \(ECONNREFUSED\), where \S+ says that the cluster is\n$/,
+      /^mockube: cannot connect to https:\/\/127\.0\.0\.1:1 \(ECONNREFUSED\), the server in \S+\n$/,
     );
     writeFileSync(broken, readFileSync(config, "utf8").replace(/token: .*/, "token: wrong"));
     expect(await complains(["stop", "node-0", "--kubeconfig", broken])).toBe("mockube: Unauthorized\n");
@@ -137,7 +137,7 @@ describe("mockube node", () => {
     const status = { status: { nodeInfo: { osImage: "Debian GNU/Linux 12" } } };
     await api.ask("PATCH", "/api/v1/nodes/real/status", status, "application/merge-patch+json");
     expect(await complains(["start", "real"])).toBe(
-      "mockube: node real is not simulated by mockube (it runs Debian GNU/Linux 12): it would not listen\n",
+      "mockube: node real is not simulated by mockube (it runs Debian GNU/Linux 12), so mockube cannot control it\n",
     );
     await api.ask("DELETE", "/api/v1/nodes/real");
   });
@@ -174,7 +174,7 @@ describe("mockube node", () => {
     expect(status.capacity).toMatchObject({ cpu: "4", memory: "16Gi", "nvidia.com/gpu": "1" });
     expect(await complains(["add", "--pool", "cpu"])).toContain("no node is in a pool cpu; there are gpu.");
     expect(await complains(["add", "--capacity", "gpu=1"])).toContain("--capacity gpu: nodes have cpu, memory, ");
-    expect(await complains(["add", "--node-pools", file])).toContain("say which pool of ");
+    expect(await complains(["add", "--node-pools", file])).toContain("choose a pool from ");
   });
 
   it("removes nodes, or none if one is not there; a name is free again when the pods of the old node are gone", async () => {

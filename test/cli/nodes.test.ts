@@ -125,11 +125,11 @@ it("does not write to a cluster with real nodes unless the user agrees, and remo
 
 it("complains in one line of what cannot work", async () => {
   expect((await nodes("--taint", "a=b")).stderr).toContain(
-    "write it as key=value:effect, with NoSchedule, PreferNoSchedule, NoExecute for the effect.",
+    "expected key=value:effect, with NoSchedule, PreferNoSchedule, NoExecute for the effect.",
   );
   expect((await nodes("--name-prefix", "A")).stderr).toContain("must be lower case letters, digits and -");
   expect((await nodes("--context", "nope")).stderr).toMatch(/^mockube: .*nope.*\n$/);
   expect((await run(["nodes", "--kubeconfig", "/none"], { env: { HOME: home } })).stderr).toBe(
-    "mockube: no kubeconfig at /none: say where it is with --kubeconfig\n",
+    "mockube: no kubeconfig at /none: specify one with --kubeconfig\n",
   );
 });

@@ -132,9 +132,9 @@ describe("mockube record", () => {
     expect(stdout.split("\n").sort()).toEqual([
       "",
       "4 objects: 4 files written, 0 removed",
-      "passed over metrics.k8s.io/v1: service unavailable",
-      'passed over nodes: nodes is forbidden: User "jane" cannot list resource "nodes"',
-      "without Secrets: --secrets takes them, too",
+      "Secrets were skipped: use --secrets to include them",
+      "skipped metrics.k8s.io/v1: service unavailable",
+      'skipped nodes: nodes is forbidden: User "jane" cannot list resource "nodes"',
     ]);
     expect(asked.length).toBeGreaterThan(8);
     expect(asked.filter((line) => !/^GET .* Bearer jane-b as bob$/.test(line))).toEqual([]);

@@ -24,8 +24,8 @@ it("imported claims that want a class of another cluster are told which ones are
   ];
   const volumes = [{ metadata: { name: "own" }, spec: { storageClassName: "manual" } }];
   expect(missingClasses({ claims, sets, volumes, classes: [gp2, standard] })).toEqual([
-    "claim shop/c waits for the storage class fast, which is not here: there are gp2, standard (default). --environment chooses others",
-    "StatefulSet shop/db waits for the storage class ssd, which is not here: there are gp2, standard (default). --environment chooses others",
+    "claim shop/c is waiting for storage class fast, which does not exist: there are gp2, standard (default). Use --environment for other classes",
+    "StatefulSet shop/db is waiting for storage class ssd, which does not exist: there are gp2, standard (default). Use --environment for other classes",
   ]);
   expect(missingClasses({ claims, sets: [], volumes, classes: [standard] })).toHaveLength(1);
   expect(missingClasses({ claims: [claim("c", "fast")], sets: [], volumes, classes: [] })[0]).toMatch(

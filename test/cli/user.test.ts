@@ -49,7 +49,7 @@ describe("mockube user", () => {
     expect([code, stdout]).toEqual([
       0,
       expect.stringMatching(
-        /^jane can log in until \d{4}-\d\d-\d\d \d\d:\d\d UTC: kubectl --kubeconfig jane.kubeconfig\njane has no rights yet. To give some: kubectl create rolebinding developers --clusterrole=edit --group=developers\n$/,
+        /^jane can log in until \d{4}-\d\d-\d\d \d\d:\d\d UTC: kubectl --kubeconfig jane.kubeconfig\njane has no permissions yet\. To grant some: kubectl create rolebinding developers --clusterrole=edit --group=developers\n$/,
       ),
     ]);
     expect(await whoIs(here("jane.kubeconfig"))).toBe("jane: ops developers system:authenticated; shop");
@@ -84,7 +84,7 @@ describe("mockube user", () => {
 
     const before = readFileSync(config, "utf8");
     expect((await user("root", "-g", "system:masters", "--merge")).stdout).toMatch(
-      /: kubectl --context root@mockube\nroot may do everything\n$/,
+      /: kubectl --context root@mockube\nroot has full access\n$/,
     );
     expect(await whoIs(config)).toBe("admin: system:masters system:authenticated; default");
     writeFileSync(
@@ -133,9 +133,9 @@ describe("mockube user", () => {
   it.each<[string[], string]>([
     [
       ["taken"],
-      "taken.kubeconfig is there already and holds something else: choose another file with --output, or --merge",
+      "taken.kubeconfig already exists with different content: choose another file with --output, or --merge",
     ],
-    [["x", "--merge", "-o", "y"], "--merge and --output do not go together"],
+    [["x", "--merge", "-o", "y"], "--merge and --output cannot be used together"],
     [["x", "--role", "king"], 'clusterroles.rbac.authorization.k8s.io "king" not found'],
     [["x", "--role", "view", "-n", "nowhere"], 'namespaces "nowhere" not found'],
     [["x", "--for", "soon"], 'time: invalid duration "soon"'],

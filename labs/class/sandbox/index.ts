@@ -30,7 +30,7 @@ async function tryOnce(tools: SandboxTools, kubectl: string): Promise<string | u
     ]);
     // nsenter found the file, but the loader or the interpreter that it names is not there
     if (code === 127)
-      return `${kubectl} needs other files of the machine: get the kubectl that https://kubernetes.io/docs/tasks/tools/ offers`;
+      return `${kubectl} depends on other files on this machine: install kubectl from https://kubernetes.io/docs/tasks/tools/`;
     return code === 0 ? undefined : `${kubectl} does not run in a sandbox: ${complaint.trim()}`;
   } catch (error) {
     // Ubuntu does so by default since 24.04
@@ -38,9 +38,9 @@ async function tryOnce(tools: SandboxTools, kubectl: string): Promise<string | u
       await readFile("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "utf8").catch(() => "")
     ).startsWith("1");
     const remedy = isForbidden
-      ? "; `sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0` allows it until the machine starts again"
+      ? "; `sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0` allows it until the next reboot"
       : "";
-    return `this machine lets you make no namespaces${remedy} (${(error as Error).message})`;
+    return `this machine does not allow you to create namespaces${remedy} (${(error as Error).message})`;
   } finally {
     await sandbox.close();
     await removeFolder(folder);

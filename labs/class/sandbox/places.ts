@@ -32,12 +32,10 @@ export function createPlaces(
     return {
       take() {
         if (own >= MOST_OF_LEARNER)
-          throw new SandboxBusy(
-            `${own} kubectl commands of yours are still running: end one of them first, with Ctrl-C`,
-          );
+          throw new SandboxBusy(`${own} kubectl commands of yours are still running: stop one with Ctrl-C first`);
         if (all >= mostOfAll)
           throw new SandboxBusy(
-            `the class runs ${all} kubectl commands now, and the machine has no room for more: try again soon`,
+            `the class is running ${all} kubectl commands, the limit for this machine: try again soon`,
           );
         own++;
         all++;

@@ -1,6 +1,6 @@
 import { checksum, FLAG, IS_BUCKET, MAGIC, SIZE, VERSION } from "./format.js";
 
-const invalidDatabase = (why: string): Error => new Error(`it is no database of etcd: ${why}`);
+const invalidDatabase = (why: string): Error => new Error(`not an etcd database: ${why}`);
 
 /** The newer of the valid meta pages. One may be invalid if the file was copied during a write. */
 function readMeta(file: Buffer): { readonly pageSize: number; readonly root: number } {

@@ -234,15 +234,15 @@ describe("a kubeconfig as people save it", () => {
   it.each([
     ["a: b: c", /Nested mappings/],
     ["clusters:\n- name: a\n  cluster: *there\n", /there/],
-    ["hello", /it holds no fields/],
-    ["apiVersion: v1\nkind: Pod\n", /it holds an object of kind Pod/],
+    ["hello", /it is not a YAML mapping/],
+    ["apiVersion: v1\nkind: Pod\n", /it contains an object of kind Pod/],
     ["clusters: prod\n", /clusters is not a list/],
     ["a: 1\n---\nb: 2\n", /multiple documents/],
-    [Buffer.from("# caf\xe9\n", "latin1"), /no text in UTF-8/],
+    [Buffer.from("# caf\xe9\n", "latin1"), /not UTF-8/],
   ])("that cannot be read stays as it is: %j", async (bytes, reason) => {
     const name = file(bytes);
     const refused = writeKubeconfig(name, at(1), state());
-    await expect(refused).rejects.toThrow(`${name} is left as it is`);
+    await expect(refused).rejects.toThrow(`${name} was left unchanged`);
     await expect(refused).rejects.toThrow(reason);
     expect(readFileSync(name)).toEqual(Buffer.from(bytes));
     expect(readdirSync(path.dirname(name))).toEqual(["config"]);

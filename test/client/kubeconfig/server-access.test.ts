@@ -179,7 +179,7 @@ describe("a kubeconfig is read as client-go reads it", () => {
     [CONTEXT, 'invalid configuration: cluster "k" was not found for context "c"'],
     ["apiVersion: v1\nkind: Pod", 'error loading config file FILE: no kind "Pod" is registered for version "v1"'],
     ["apiVersion: v2\nkind: Config", 'error loading config file FILE: no kind "Config" is registered for version "v2"'],
-    ["hello", "error loading config file FILE: it holds no fields, not a kubeconfig"],
+    ["hello", "error loading config file FILE: it contains a scalar, not a kubeconfig"],
     ["a: b: c", "error loading config file FILE: yaml: mapping values are not allowed in this context"],
     [
       "clusters: prod",
@@ -215,7 +215,7 @@ describe("a kubeconfig is read as client-go reads it", () => {
     });
     const broken = [file("a: b: c"), file("hello")];
     await expect(readKubeconfig([first, ...broken])).rejects.toThrow(
-      `[error loading config file "${broken[0]}": yaml: mapping values are not allowed in this context, error loading config file "${broken[1]}": it holds`,
+      `[error loading config file "${broken[0]}": yaml: mapping values are not allowed in this context, error loading config file "${broken[1]}": it contains`,
     );
   });
 });

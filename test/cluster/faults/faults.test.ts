@@ -112,7 +112,7 @@ describe("faults: over HTTP, for any language", () => {
     ["?dns=slow", "dns must be SERVFAIL, NXDOMAIN, REFUSED or silent"],
     ["?claim=a&error=500", "there is no option error, only claim, namespace, message, times, skip or chance"],
     ["?node=a&times=1", "there is no option times, only node"],
-    ["?delay=5&delayMs=5", "delayMs and delay say the same: choose one"],
+    ["?delay=5&delayMs=5", "delayMs and delay are equivalent: use only one"],
     ["?delayMs=2s", "delayMs must be a number"],
     ["?erorr=500", "there is no option erorr, only verb, "],
   ])("%s is refused: %s", async (query, message) => {

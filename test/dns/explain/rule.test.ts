@@ -30,13 +30,10 @@ function why(text: string, more: Partial<DnsAnswer> = {}): string {
 
 describe("DNS: why an answer is this one", () => {
   it.each([
-    [
-      "nginx.default.svc.cluster.local",
-      "a headless service: what stands behind it, endpoint by endpoint [default/nginx]",
-    ],
+    ["nginx.default.svc.cluster.local", "a headless service: one record per endpoint [default/nginx]"],
     [
       "nginx.default.svc.cluster.local AAAA",
-      "a headless service: the name is there, with no record of this type [default/nginx]",
+      "a headless service: the name exists, but has no record of this type [default/nginx]",
     ],
     [
       "web-0.nginx.default.svc.cluster.local",
@@ -44,34 +41,34 @@ describe("DNS: why an answer is this one", () => {
     ],
     [
       "web-0.nginx.default.svc.cluster.local AAAA",
-      "one endpoint by its hostname, or by its address with dashes: the name is there, with no record of this type [default/nginx web-0]",
+      "one endpoint by its hostname, or by its address with dashes: the name exists, but has no record of this type [default/nginx web-0]",
     ],
-    ["web-1.nginx.default.svc.cluster.local", "none of the 1 endpoints that count is called web-1 [default/nginx]"],
+    ["web-1.nginx.default.svc.cluster.local", "none of the 1 published endpoints is named web-1 [default/nginx]"],
     [
       "empty.default.svc.cluster.local",
-      "a headless service that no endpoint stands behind that counts: its name is not there [default/empty]",
+      "a headless service without published endpoints: its name does not exist [default/empty]",
     ],
-    ["API.default.svc.cluster.local", "a service with an address of its own: that address [default/api]"],
-    [
-      "_http._tcp.api.default.svc.cluster.local SRV",
-      "a service with an address of its own: that address [default/api]",
-    ],
+    ["API.default.svc.cluster.local", "a service with a cluster IP: that address [default/api]"],
+    ["_http._tcp.api.default.svc.cluster.local SRV", "a service with a cluster IP: that address [default/api]"],
     [
       "_ftp._tcp.api.default.svc.cluster.local SRV",
-      "a service with an address of its own, which has no such port [default/api]",
+      "a service with a cluster IP, which has no such port [default/api]",
     ],
-    ["out.default.svc.cluster.local", "an ExternalName service stands for another name: www.example.com [default/out]"],
+    [
+      "out.default.svc.cluster.local",
+      "an ExternalName service is an alias for another name: www.example.com [default/out]",
+    ],
     ["gone.default.svc.cluster.local", "there is no service default/gone [default/gone]"],
     ["nginx.gone.svc.cluster.local", "there is no namespace gone"],
-    ["default.svc.cluster.local", "a namespace: there are names below it, and it stands for nothing itself"],
-    ["svc.cluster.local", "a level between: there are names below it, and it stands for nothing itself"],
+    ["default.svc.cluster.local", "a namespace: it has names below it, but no records of its own"],
+    ["svc.cluster.local", "an intermediate level: it has names below it, but no records of its own"],
     ["nginx.cluster.local", "below the domain there are svc and pod, and no nginx"],
     ["cluster.local SOA", "the cluster's domain itself"],
-    ["dns-version.cluster.local TXT", "the version of the specification that is followed"],
-    ["10-244-0-5.default.pod.cluster.local", "the name of a pod says its address"],
+    ["dns-version.cluster.local TXT", "the version of the DNS specification"],
+    ["10-244-0-5.default.pod.cluster.local", "a pod's name encodes its address"],
     [
       "nothing.default.pod.cluster.local",
-      "no address can be read from the name, or there is no pod that has it, or these names are disabled",
+      "the name encodes no address, no pod has that address, or pod names are disabled",
     ],
     ["5.0.244.10.in-addr.arpa PTR", "the address of an endpoint [default/nginx web-0]"],
     ["9.0.96.10.in-addr.arpa PTR", "the address of a service [default/api]"],
@@ -82,7 +79,7 @@ describe("DNS: why an answer is this one", () => {
 
   it("other plugins, and nobody", () => {
     const asked = (found: DnsAnswer): string => explain("example.org", 1, found, zone, "cluster.local").rule;
-    expect(asked(answerOf({ rcode: RCODE.REFUSED }))).toBe("no server block of the Corefile is for this name");
+    expect(asked(answerOf({ rcode: RCODE.REFUSED }))).toBe("no server block in the Corefile matches this name");
     expect(asked(answerOf({ rcode: RCODE.SERVFAIL, error: "no next plugin found" }))).toBe("no next plugin found");
     expect(asked(answerOf({ rcode: RCODE.SERVFAIL, by: "forward", error: "i/o timeout" }))).toBe(
       "the plugin forward answered: i/o timeout",

@@ -237,9 +237,9 @@ describe("mockube class", () => {
   it("throws away what learners have done only with --again, and never their links", async () => {
     const state = path.join(folder, "killed");
     const settings = { address: { listen: "127.0.0.1", host: "127.0.0.1" }, language: "en", pace: "instant" } as const;
-    await expect(openClass({ ...settings, folder: path.join(folder, "none") })).rejects.toThrow(/who learns\?/);
+    await expect(openClass({ ...settings, folder: path.join(folder, "none") })).rejects.toThrow(/specify the learners/);
     await expect(openClass({ ...settings, folder: state, lab: "volumes" })).rejects.toThrow(
-      /--again begins volumes instead/,
+      /--again to start volumes instead/,
     );
     const anew = await openClass({ ...settings, folder: state, lab: "volumes", again: true });
     expect(readFileSync(path.join(state, "links.txt"), "utf8")).toContain(anew.learners[0].link);

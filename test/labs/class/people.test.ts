@@ -25,9 +25,9 @@ describe("who learns", () => {
     expect(learnersOf(["../../etc", "a/b", ".x"]).map(({ id }) => id)).toEqual(["etc", "a-b", "x"]);
   });
   it.each([
-    [["..."], '"..." is no name'],
+    [["..."], '"..." is not a valid name'],
     [["x".repeat(61)], "is too long for a name"],
-    [["Ana", "ben", "ana "], '"Ana" and "ana " are too much alike'],
+    [["Ana", "ben", "ana "], '"Ana" and "ana " are too similar'],
   ])("refuses %j", (names, why) => {
     expect(() => learnersOf(names)).toThrow(why);
   });

@@ -327,7 +327,7 @@ describe("a class", () => {
     const placesOf = createPlaces(3);
     const [ana, ben] = [placesOf(), placesOf()];
     const leave = [ana.take(), ana.take(), ben.take()];
-    expect(() => ben.take()).toThrow("the class runs 3 kubectl commands now");
+    expect(() => ben.take()).toThrow("the class is running 3 kubectl commands");
     leave[0]?.();
     ben.take();
     expect(() => ana.take()).toThrow("try again soon");
@@ -352,7 +352,7 @@ describeSandboxed("a machine with another kubectl", () => {
     const script = path.join(folder, "kubectl");
     writeFileSync(script, "#!/bin/sh\nexec kubectl\n", { mode: 0o755 });
     expect(await sandboxFor(script)).toBe(
-      `${script} needs other files of the machine: get the kubectl that https://kubernetes.io/docs/tasks/tools/ offers`,
+      `${script} depends on other files on this machine: install kubectl from https://kubernetes.io/docs/tasks/tools/`,
     );
   });
 });

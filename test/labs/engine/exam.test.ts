@@ -49,7 +49,7 @@ describe("an exam", () => {
       mockube lab next; kubectl create configmap b; mockube lab step 1; mockube lab finish
       mockube lab solution; kubectl create configmap a; mockube lab check; mockube lab reset; mockube lab finish`);
     const results = first.stdout.match(
-      /✗ 0\/1 {2}The first\n {7}no a\n✓ 1\/1 {2}The second\n✗ 0\/1 {2}The third\n {7}You did not begin this task\./g,
+      /✗ 0\/1 {2}The first\n {7}no a\n✓ 1\/1 {2}The second\n✗ 0\/1 {2}The third\n {7}You did not start this task\./g,
     );
     expect(results).toHaveLength(2);
     expect(first.stdout.match(/not passed: 1 of 3 points/g)).toHaveLength(2);
@@ -74,7 +74,7 @@ describe("an exam", () => {
   it("says at its last task that it was the last, and which ones were not begun", async () => {
     const { stdout } = await play("mockube lab step 3; mockube lab next", "--again");
     expect(stdout).toMatch(
-      /3\/3, 5 min The third[\s\S]*This was the last task\.[^\n]*\nTasks that you have not begun: 2\n$/,
+      /3\/3, 5 min The third[\s\S]*This was the last task\.[^\n]*\nTasks you have not started: 2\n$/,
     );
   });
 });

@@ -90,7 +90,7 @@ describe("mockube lab", () => {
       /1\/3 Pods without names of their own[\s\S]*✗ The Deployment db does not have two ready pods\.\n {4}Error from server \(NotFound\)/,
     );
     expect(stdout).toMatch(
-      /kubectl get pods shows the names[\s\S]*If the pods do not come up, ask why[\s\S]*✓ done[\s\S]*2\/3 A mistake[\s\S]*configmap\/extra created[\s\S]*All containers have started anew[\s\S]*2\/3 A mistake/,
+      /kubectl get pods shows the names[\s\S]*If the pods do not come up, ask why[\s\S]*✓ done[\s\S]*2\/3 A mistake[\s\S]*configmap\/extra created[\s\S]*All containers have restarted[\s\S]*2\/3 A mistake/,
     );
     expect(stderr).toContain('configmaps "extra" not found');
     expect([code, stderr]).toEqual([1, expect.stringMatching(/this step is not done yet\n$/)]);
@@ -155,7 +155,7 @@ POD
       script,
     ]).ended;
     expect(stderr.match(/this is an exam/g)).toHaveLength(2);
-    expect(stderr).toContain("the tasks have the numbers 1 to 8");
+    expect(stderr).toContain("the tasks are numbered 1 to 8");
     expect(stdout).toMatch(/1\/8, 45 min[\s\S]*2\/8, 4\d min Settings from outside[\s\S]*6\/8, 4\d min Every night/);
     // the task that began again is empty, and the work on the other is there
     expect(stdout).toMatch(/6\/8, 4\d min Every night[^/]*\n(?:mockube[^\n]*\n)?pod\/painter\n/);
@@ -170,7 +170,7 @@ describe("commands of a lab", () => {
   it("are ended at a limit, with all that they have started", async () => {
     const desk = { folder, env: process.env };
     // its output is only over when the last one that could write there has gone
-    const cutOff = { stdout: "", stderr: "the command did not end within 0.3 s, and was stopped\n", isCutOff: true };
+    const cutOff = { stdout: "", stderr: "the command timed out after 0.3 s\n", isCutOff: true };
     expect(await run("sleep 60 & sleep 60", desk, 300)).toMatchObject(cutOff);
     const listeners = process.listenerCount("SIGINT");
     const many = Array.from({ length: 12 }, () => run("true", desk));
@@ -257,7 +257,7 @@ describe("labs of others", () => {
     const own = path.join(folder, "mine");
     expect((await mockube(["lab", "new", own]).ended).code).toBe(0);
     expect(await playLab(await readLab(own))).toEqual([]);
-    expect((await mockube(["lab", "new", own]).ended).stderr).toBe(`mockube: ${own} is there already\n`);
+    expect((await mockube(["lab", "new", own]).ended).stderr).toBe(`mockube: ${own} already exists\n`);
   });
   it("are told what is wrong with them, all at once", async () => {
     const own = path.join(folder, "own");
@@ -267,7 +267,7 @@ describe("labs of others", () => {
       "level: easy\nminutes: 5\nsteps:\n- checks:\n  - name: a\n    get: pod/a\n  - name: b\n    run: date\n    get: pod/b\n  hint: x\n  solution: 'true'\n",
     );
     await expect(readLab(own)).rejects.toThrow(
-      /level is one of beginner.*\n.*steps\[0\]\.hint is not known.*\n.*holds is missing\n.*either get, with holds, or run, with prints\n.*there is no en\.md/,
+      /level must be one of beginner.*\n.*steps\[0\]\.hint is not a known field.*\n.*holds is missing\n.*either get and holds, or run and prints\n.*en\.md is missing/,
     );
   });
   it("fail where a check proves nothing, or the solution does not solve it", async () => {
@@ -317,8 +317,8 @@ describe("labs of others", () => {
     expect(await playLab(await readLab(own), { patienceMs: 2000 })).toEqual([]);
     writeFileSync(path.join(own, "lab.yaml"), lab("int(object.data.count) < 3"));
     expect(await playLab(await readLab(own), { patienceMs: 2000 })).toEqual([
-      `tried, step 1: its checks accept what is wrong: ${create(1)}`,
-      `tried, step 1: it refuses what is right (count): ${create(3)}`,
+      `tried, step 1: its checks accept a wrong answer: ${create(1)}`,
+      `tried, step 1: its checks reject a correct answer (count): ${create(3)}`,
     ]);
   });
   it.each([

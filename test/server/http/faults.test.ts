@@ -346,7 +346,7 @@ describe("faults: what is not possible is said", () => {
 
   it.each([
     [{}, "a fault needs one of error, reset, delay, watch, stale, dns, claim or node"],
-    [{ error: 500, reset: true }, "error and reset do not go together"],
+    [{ error: 500, reset: true }, "error and reset cannot be used together"],
     [{ error: 200 }, "error must be a whole number, from 400 to 599"],
     [
       { error: 500, time: 3 },
@@ -358,15 +358,15 @@ describe("faults: what is not possible is said", () => {
       { error: 500, verb: "read" },
       "there is no verb read, only get, list, watch, create, update, patch, delete or deletecollection",
     ],
-    [{ error: 500, name: 3 }, "name must be a text, or a list of texts"],
-    [{ delay: "soon" }, "delay must be milliseconds, or a text such as 500ms, 2s or 1m30s; a day at most"],
+    [{ error: 500, name: 3 }, "name must be a string or a list of strings"],
+    [{ delay: "soon" }, "delay must be milliseconds, or a duration such as 500ms, 2s or 1m30s; a day at most"],
     [{ watch: "slow" }, "watch must be cut, gone or silent"],
     [{ watch: "cut", verb: "get" }, "this fault can hit watch, and not get"],
     [
       { error: 504, committed: true, verb: "get" },
       "this fault can hit create, update, patch, delete or deletecollection, and not get",
     ],
-    [{ reset: true, message: "x" }, "message goes with error only"],
+    [{ reset: true, message: "x" }, "message applies only to error"],
   ])("%j", (options, why) => {
     const refused = (() => {
       try {

@@ -26,7 +26,7 @@ describe("files of bbolt", () => {
     file.fill(0, 4096, 4196);
     expect(read(file, "key")).toHaveLength(3);
     file.fill(0, 0, 100);
-    expect(() => read(file, "key")).toThrow("it is no database of etcd: it has no valid first page");
+    expect(() => read(file, "key")).toThrow("not an etcd database: it has no valid first page");
   });
   it.each([
     ["text", Buffer.from("kind: Pod\n".repeat(2000)), "it has no valid first page"],

@@ -61,7 +61,7 @@ describe("storage: a copy is put in the place of a file whose process was killed
     const { store: back, notices } = open(left);
     expect(stateOf(back)).toEqual(["/a=v@2"]);
     expect(notices).toEqual([
-      `${left} was put in the place of another file: what store.db-wal had for that one is in ${left}-wal-old now`,
+      `${left} replaced another database file: the old store.db-wal was moved to ${left}-wal-old`,
     ]);
     await put(back, "/b");
     await back.close();
@@ -86,7 +86,7 @@ describe("storage: a copy is put in the place of a file whose process was killed
       copyFileSync(copy, left);
       const { store: back, notices } = open(left);
       expect(stateOf(back)).toEqual(expected);
-      expect(notices[0]).toContain("was put in the place of another file");
+      expect(notices[0]).toContain("replaced another database file");
     }
   });
 });
@@ -107,7 +107,7 @@ describe("storage: a file that was copied alone while it was in use", () => {
     expect(stateOf(copy)).toEqual(["/a=v@2"]);
     expect(notices).toEqual([
       expect.stringMatching(
-        /copy\.db was copied while mockube ran, without copy\.db-wal: what was written after 20.*Z is missing\. /,
+        /copy\.db was copied while mockube was running, without copy\.db-wal: writes after 20.*Z are missing\. /,
       ),
     ]);
     await put(copy, "/c");
@@ -121,11 +121,11 @@ describe("storage: a file that was copied alone while it was in use", () => {
     const copy = alone("copy.db");
     const before = readFileSync(copy);
     expect(() => open(copy)).toThrow(
-      /copy\.db was copied while mockube ran, without copy\.db-wal, and nothing is in it: copy the whole folder while mockube is stopped/,
+      /copy\.db was copied while mockube was running, without copy\.db-wal, and is empty: copy the whole folder while mockube is stopped/,
     );
     // SQLite's header can say that the file was closed
     expect(readFileSync(copy).subarray(100).equals(before.subarray(100))).toBe(true);
-    expect(() => open(copy)).toThrow("nothing is in it");
+    expect(() => open(copy)).toThrow("and is empty");
   });
 
   it("is refused where the copy was made of two states", async () => {
@@ -140,7 +140,7 @@ describe("storage: a file that was copied alone while it was in use", () => {
     const late = readFileSync(folder.path("a.db"));
     const cut = 20 * 8192;
     writeFileSync(folder.path("torn.db"), Buffer.concat([early.subarray(0, cut), late.subarray(cut)]));
-    expect(() => open(folder.path("torn.db"))).toThrow(/torn\.db is damaged: .* Put a copy of it back/);
+    expect(() => open(folder.path("torn.db"))).toThrow(/torn\.db is damaged: .* Restore it from a backup/);
   });
 });
 

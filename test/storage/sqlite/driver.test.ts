@@ -30,7 +30,7 @@ describe("which SQLite", () => {
 
   it("can be none: the error says what to do", () => {
     expect(() => chooseDriver([{ name: "libsql", find: isMissing("libsql") }])).toThrow(
-      /^there is no SQLite here: use Node 22\.13 or newer, which has its own, or install mockube again with its optional packages \(Cannot find module 'libsql'\)$/,
+      /^SQLite is not available: use Node 22\.13 or newer, which includes it, or reinstall mockube with its optional packages \(Cannot find module 'libsql'\)$/,
     );
   });
 });

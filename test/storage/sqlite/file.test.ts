@@ -256,7 +256,7 @@ describe("storage: files that are refused are not altered", () => {
     const error = refusal(file);
     expect(error.code).toBe("unknown-version");
     expect(error.message).toBe(
-      `${file} has schema version ${version}, and this mockube knows versions up to 2: the file is left as it is, use the mockube that wrote it`,
+      `${file} has schema version ${version}, and this mockube knows versions up to 2: the file was left unchanged; use the mockube version that wrote it`,
     );
     expect(fingerprint()).toEqual(before);
   });
@@ -296,7 +296,7 @@ describe("storage: files that are refused are not altered", () => {
     const before = fingerprint();
     const error = refusal(file);
     expect(error.code).toBe("not-ours");
-    expect(error.message).toBe(`${file} was not written by mockube: the file is left as it is, choose another one`);
+    expect(error.message).toBe(`${file} was not written by mockube: the file was left unchanged; choose another one`);
     expect(fingerprint()).toEqual(before);
   });
 });
@@ -333,7 +333,7 @@ describe("storage: places that cannot be used", () => {
     edit(other, (db) => db.exec("DROP TABLE log"));
     const error = refusal(other);
     expect(error.code).toBe("corrupt");
-    expect(error.message).toContain(`${other} is damaged: no such table: log. Put a copy of it back`);
+    expect(error.message).toContain(`${other} is damaged: no such table: log. Restore it from a backup`);
     // And the lock is gone with the refusal.
     edit(other, (db) => db.exec("CREATE TABLE probe (x)"));
   });

@@ -118,7 +118,7 @@ describe("a control plane for envtest", () => {
   it("is the version of Kubernetes that its folder was made for", async () => {
     const older = path.join(dir, "older");
     expect((await run(["envtest-assets", older, "--kubernetes-version", "1.32"])).stderr).toContain(
-      "mockube has the versions 1.33, 1.34, 1.35, 1.36",
+      "supported versions: 1.33, 1.34, 1.35, 1.36",
     );
     await run(["envtest-assets", older, "--kubernetes-version", "1.33"]);
     const there = await startSuite(older, certificates, [`--token-auth-file=${dir}/tokens`], { TMPDIR: dir });

@@ -215,7 +215,7 @@ describe("a cluster that is not mockube's", () => {
     ({ access: { url: "https://prod:6443" }, ask: async () => ({ code, body: {} }) }) as unknown as ClusterApi;
   it("is only written to with --yes, where there is no terminal to ask on", async () => {
     await expect(confirmTarget(answering(404), false, false)).rejects.toThrow(
-      "https://prod:6443 is not a cluster of mockube's: add --yes to write to it",
+      "https://prod:6443 is not a mockube cluster: add --yes to write to it",
     );
     await expect(
       Promise.all([confirmTarget(answering(404), true, false), confirmTarget(answering(200), false, false)]),

@@ -228,7 +228,7 @@ describe("etcd's API: backup and restore", () => {
     const damaged = Buffer.concat(pieces.map(({ blob }) => blob)).fill(1, 10_000, 10_010);
     writeFileSync(file, damaged);
     await expect(startCluster({ fromSnapshot: file })).rejects.toThrow(
-      "the snapshot is damaged: its checksum is another one",
+      "the snapshot is damaged: its checksum does not match",
     );
   });
   it("says how it is", async () => {

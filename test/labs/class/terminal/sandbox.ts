@@ -10,7 +10,7 @@ const made = KUBECTL ? await sandboxFor(KUBECTL) : "there is no kubectl";
 export const SANDBOX = typeof made === "function" ? made : undefined;
 
 const REASONS =
-  /^(only Linux|these programs are missing: |the optional package|this machine lets you make no namespaces|there is no kubectl$)/;
+  /^(only Linux|these programs are missing: |the optional package|this machine does not allow you to create namespaces|there is no kubectl$)/;
 
 export function describeSandboxed(name: string, tests: () => void): void {
   if (SANDBOX) describe(name, tests);
