@@ -60,10 +60,10 @@ export async function explainClosedPorts(
         by: "kube-proxy",
         of: about,
         about,
-        state: say`leads to port ${port}, which is closed`,
-        because: say`nothing listens there in ${pods.join(", ")}`,
+        state: say`targets port ${port}, which is closed`,
+        because: say`nothing is listening on it in ${pods.join(", ")}`,
         rule: "targetPort",
-        unblocks: say`its targetPort is a port at which its pods listen`,
+        unblocks: say`its targetPort is a port that its pods listen on`,
       },
     ];
   });

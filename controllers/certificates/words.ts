@@ -32,7 +32,7 @@ export function aboutRequest({ metadata, spec, status }: KubeObject): DecisionSt
         state,
         because: say`nobody has approved it yet`,
         rule: "approval",
-        unblocks: say`somebody does: kubectl certificate approve ${name}`,
+        unblocks: say`you approve it: kubectl certificate approve ${name}`,
       },
     ];
   return [

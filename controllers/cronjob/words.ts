@@ -33,20 +33,20 @@ export function aboutCronJob(
         state: say`starts no jobs`,
         because: verbatim(next.message),
         rule,
-        unblocks: say`its schedule is corrected`,
+        unblocks: say`its schedule is fixed`,
       },
     ];
   const active = (status?.active ?? []).map((job) => ({ kind: "Job", namespace, name: job.name ?? "" }));
   if (active.length > 0) {
-    const because = say`${active.map((job) => job.name).join(", ")} ${active.length === 1 ? "has" : "have"} not ended`;
+    const because = say`${active.map((job) => job.name).join(", ")} ${active.length === 1 ? "has" : "have"} not finished`;
     return [
       {
         about,
-        state: say`has a job that runs`,
+        state: say`has a running job`,
         because,
         rule: `concurrencyPolicy ${spec.concurrencyPolicy ?? "Allow"}`,
         waitsFor: active,
-        unblocks: say`the job ends`,
+        unblocks: say`the job finishes`,
       },
     ];
   }
@@ -55,20 +55,20 @@ export function aboutCronJob(
       {
         about,
         state: say`starts no jobs`,
-        because: say`its schedule names no time to come`,
+        because: say`its schedule matches no future time`,
         rule,
-        unblocks: say`somebody starts one: ${now}`,
+        unblocks: say`you start one: ${now}`,
       },
     ];
   const because = say`it is not time for its next job yet`;
   return [
     {
       about,
-      state: say`has no job that runs`,
+      state: say`has no running job`,
       because,
       rule,
       next: { what: say`next job`, at: next },
-      unblocks: say`it is time, or somebody starts one: ${now}`,
+      unblocks: say`the next job is due, or you start one: ${now}`,
     },
   ];
 }

@@ -42,7 +42,7 @@ export function explainUnservedDefinition(definition: KubeObject): DecisionState
   return [
     {
       about: aboutOf(definition),
-      state: isServed ? say`is not served by its new names` : say`is not served`,
+      state: isServed ? say`is not served under its new names` : say`is not served`,
       because: verbatim(condition.message ?? ""),
       rule: condition.reason,
       unblocks: say`the other definition is gone, or one of them gets another name`,

@@ -29,12 +29,12 @@ export function statementsOf(
     ];
   }
   if (wanted === 0) {
-    const unblocks = say`a node has the labels that its pods ask for, and no taint that they do not tolerate`;
+    const unblocks = say`a node has the labels that its pods require, and they tolerate its taints`;
     return [
       {
         about,
         state: say`has no pods`,
-        because: say`its pods may run on none of the nodes`,
+        because: say`its pods cannot run on any node`,
         rule: "nodeSelector, affinity, taints",
         unblocks,
       },
@@ -52,8 +52,8 @@ export function statementsOf(
     ];
   const outdated = wanted - (status?.updatedNumberScheduled ?? 0);
   if (outdated <= 0 || spec.updateStrategy?.type !== "OnDelete") return [];
-  const because = say`${outdated} of its ${wanted} pods ${outdated === 1 ? "is" : "are"} of an earlier revision`;
+  const because = say`${outdated} of its ${wanted} pods ${outdated === 1 ? "is" : "are"} at an old revision`;
   return [
-    { about, state: say`is not wholly updated`, because, rule: "OnDelete", unblocks: say`somebody deletes those pods` },
+    { about, state: say`is only partly updated`, because, rule: "OnDelete", unblocks: say`you delete those pods` },
   ];
 }

@@ -15,7 +15,7 @@ export function aboutBudget({ metadata, spec, status }: PodDisruptionBudget): De
         state,
         because: verbatim(failed.message),
         rule: failed.reason,
-        unblocks: say`its pods belong to something that can be scaled, or it asks for a number of pods`,
+        unblocks: say`its pods belong to a scalable controller, or it specifies an absolute number of pods`,
       },
     ];
   const { currentHealthy = 0, desiredHealthy = 0, expectedPods = 0 } = status;
@@ -24,9 +24,9 @@ export function aboutBudget({ metadata, spec, status }: PodDisruptionBudget): De
       {
         about,
         state,
-        because: say`no pod has its labels`,
+        because: say`no pod matches its selector`,
         rule: "spec.selector",
-        unblocks: say`a pod with its labels is created`,
+        unblocks: say`a matching pod is created`,
       },
     ];
   const rule =
@@ -35,6 +35,6 @@ export function aboutBudget({ metadata, spec, status }: PodDisruptionBudget): De
   const unblocks =
     currentHealthy < expectedPods
       ? say`more of its pods are Ready`
-      : say`there are more pods, or the budget asks for fewer`;
+      : say`there are more pods, or the budget requires fewer`;
   return [{ about, state, because, rule, unblocks }];
 }

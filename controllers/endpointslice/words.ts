@@ -21,9 +21,9 @@ export function aboutService(
       {
         about,
         state,
-        because: say`it is another name of ${service.spec.externalName}`,
+        because: say`it is an alias for ${service.spec.externalName}`,
         rule: "type ExternalName",
-        unblocks: say`it is of another type`,
+        unblocks: say`its type is changed`,
       },
     ];
   const selector: Record<string, string> = service.spec?.selector ?? {};
@@ -34,9 +34,9 @@ export function aboutService(
       {
         about,
         state,
-        because: say`it has no selector, and nobody has made endpoints for it`,
+        because: say`it has no selector, and no endpoints were created for it`,
         rule: "spec.selector",
-        unblocks: say`somebody adds a selector, or endpoints`,
+        unblocks: say`you add a selector or endpoints`,
       },
     ];
   }
@@ -46,7 +46,7 @@ export function aboutService(
       {
         about,
         state,
-        because: say`no pod has its labels: ${told}`,
+        because: say`no pod matches its selector: ${told}`,
         rule: "spec.selector",
         unblocks: say`a pod with these labels is created`,
       },
@@ -63,7 +63,7 @@ export function aboutService(
   const which = alive.length > 0 ? alive : selected;
   const few = which.slice(0, FEW).map((pod) => pod.metadata.name);
   const unready = which.length === 1 ? say`its only pod is not Ready` : say`none of its ${which.length} pods is Ready`;
-  const what = alive.length > 0 ? unready : say`all its pods have ended`;
+  const what = alive.length > 0 ? unready : say`all its pods have terminated`;
   const more = which.length > FEW ? say` and ${which.length - FEW} more` : "";
   return [
     {

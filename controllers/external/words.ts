@@ -8,7 +8,7 @@ const STATE = say`has no external address`;
 
 /** The user may set the address instead, to test the programs that read it. */
 const byHand = ({ kind, namespace, name }: NamedObject): Phrase =>
-  say`somebody sets one: kubectl patch ${kind.toLowerCase()} ${name} -n ${namespace} --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'`;
+  say`you set one: kubectl patch ${kind.toLowerCase()} ${name} -n ${namespace} --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'`;
 
 const hasAddress = (object: KubeObject | WithObjectMeta<Ingress>): boolean =>
   (object.status?.loadBalancer?.ingress ?? []).length > 0;

@@ -55,9 +55,9 @@ export function aboutDeleted(
       return {
         about,
         state,
-        because: say`finalizer ${finalizer} is on it`,
+        because: say`it has the finalizer ${finalizer}`,
         rule: "metadata.finalizers",
-        unblocks: say`its controller removes the finalizer, or somebody does: ${removal(about)}`,
+        unblocks: say`its controller removes the finalizer, or you do: ${removal(about)}`,
         since,
       };
     });

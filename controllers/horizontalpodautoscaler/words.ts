@@ -52,11 +52,11 @@ export function aboutAutoscaler({ metadata, spec, status }: Autoscaler): Decisio
       },
     ];
   if (!reason.startsWith("FailedGet"))
-    return [{ about, state, because: verbatim(message), rule: reason, unblocks: say`its spec is corrected` }];
+    return [{ about, state, because: verbatim(message), rule: reason, unblocks: say`its spec is fixed` }];
   if (!/could not find the requested resource|no custom metrics API/.test(message)) {
     const unblocks = message.includes("missing request")
-      ? say`the containers of ${target} say what they request`
-      : say`there are metrics of the pods of ${target}`;
+      ? say`the containers of ${target} have resource requests`
+      : say`metrics are available for the pods of ${target}`;
     return [{ about, state, because: verbatim(message), rule: reason, waitsFor, unblocks }];
   }
   const { minReplicas = 1, maxReplicas } = spec;

@@ -59,7 +59,7 @@ export function explainRunningJob(
         state,
         because,
         rule: `backoffLimit ${spec.backoffLimit}`,
-        unblocks: say`the next pod ends well`,
+        unblocks: say`the next pod succeeds`,
         next: { what: say`next pod`, at: now + waitMs },
       },
     ];
@@ -71,10 +71,10 @@ export function explainRunningJob(
     {
       about,
       state,
-      because: say`${names} ${one ? "has" : "have"} not ended`,
+      because: say`${names} ${one ? "has" : "have"} not finished`,
       rule: `parallelism ${spec.parallelism ?? 1}`,
       waitsFor: seen.active.slice(0, 3).map(podRef),
-      unblocks: one ? say`it ends well` : say`they end well`,
+      unblocks: one ? say`it succeeds` : say`they succeed`,
     },
   ];
 }

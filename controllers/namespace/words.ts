@@ -17,7 +17,7 @@ export function explainTerminatingNamespace(
         about,
         state: say`is not gone`,
         because: verbatim(errors.slice(0, MAX_NAMES_SHOWN).join(", ")),
-        unblocks: say`they can be deleted; it is tried again, at growing intervals`,
+        unblocks: say`they can be deleted; it is retried with backoff`,
       },
     ];
   if (left.length === 0) return [];
@@ -27,7 +27,7 @@ export function explainTerminatingNamespace(
       left,
       nameOf,
       [say`is still in it`, say`are still in it`],
-      say`what is in a namespace is deleted first`,
+      say`a namespace's contents are deleted first`,
     ),
   ];
 }

@@ -15,9 +15,9 @@ export function adviceForRejectedWrite(error: unknown): Phrase {
   const way = quota
     ? say`quota ${quota} has room for it`
     : / not found$/.test(message)
-      ? say`what is missing is created`
+      ? say`the missing object is created`
       : say`the API accepts it`;
-  return say`${way}; it is tried again, at growing intervals`;
+  return say`${way}; it is retried with backoff`;
 }
 
 export const podRef = (pod: Pod): NamedObject => ({

@@ -19,9 +19,9 @@ import { chooseVolumes, podClaims, type VolumeFacts } from "./volumes.js";
 /** The change that may make a plugin accept the pod. */
 const UNBLOCKS: Readonly<Partial<Record<SchedulerPlugin, Phrase>>> = {
   NodeUnschedulable: say`a node is uncordoned`,
-  NodeName: say`the node of that name exists`,
+  NodeName: say`a node with that name exists`,
   TaintToleration: say`a taint is removed, or the pod tolerates it`,
-  NodeAffinity: say`a node has the labels that the pod asks for`,
+  NodeAffinity: say`a node has the labels that the pod requires`,
   NodePorts: say`the port is free on a node`,
   NodeResourcesFit: say`pods leave a node, or a node with room is added`,
   VolumeRestrictions: say`the pods that use its volumes are gone`,
@@ -29,8 +29,8 @@ const UNBLOCKS: Readonly<Partial<Record<SchedulerPlugin, Phrase>>> = {
   Claims: say`its claims are bound`,
   VolumeZone: say`a node in the zone of its volumes fits`,
   PodTopologySpread: say`a node keeps the pods evenly spread`,
-  InterPodAffinity: say`the pods that it wants to be near exist, or those that it avoids are gone`,
-  DynamicResources: say`its claims on devices can be allocated`,
+  InterPodAffinity: say`pods that match its affinity exist, or those that match its anti-affinity are gone`,
+  DynamicResources: say`its resource claims can be allocated`,
   NodeDeclaredFeatures: say`a node declares in its status the features that the pod needs`,
 };
 
@@ -80,7 +80,7 @@ function unserved(claim: PersistentVolumeClaim, { storageClass, capacities }: Vo
     rule,
     unblocks,
   });
-  const byHand = say`a free volume of class ${className} with ${size} or more is created, on a node that the pod may have`;
+  const byHand = say`an available volume of class ${className} with ${size} or more is created on a node that the pod can use`;
   const selected = annotation(claim, SELECTED_NODE);
   if (selected !== undefined)
     return held(
@@ -90,15 +90,15 @@ function unserved(claim: PersistentVolumeClaim, { storageClass, capacities }: Vo
     );
   if (!found?.provisioner || found.provisioner === NO_PROVISIONER)
     return held(
-      say`class ${className} creates no volumes, and there is no free one that fits`,
+      say`class ${className} does not provision volumes, and no available volume matches`,
       `provisioner ${NO_PROVISIONER}`,
       byHand,
     );
   if (found.allowedTopologies?.length)
     return held(
-      say`class ${className} creates volumes for other nodes only`,
+      say`class ${className} provisions volumes for other nodes only`,
       "allowedTopologies",
-      say`a node of that topology is there`,
+      say`a node with that topology exists`,
     );
   const most = Math.max(
     0,
@@ -165,9 +165,9 @@ export function explainUnscheduledClaim(
     {
       about: claimRefs([keyOf(claim)])[0],
       state: say`is not bound`,
-      because: say`the scheduler gives it a volume when it places a pod that uses it, and ${names} ${pods.length === 1 ? say`names its node itself` : say`name their node themselves`}`,
+      because: say`it gets a volume when the scheduler places a pod that uses it, but ${names} ${pods.length === 1 ? say`bypasses the scheduler` : say`bypass the scheduler`}`,
       rule: "spec.nodeName",
-      unblocks: say`a pod uses it that chooses its node by nodeSelector and not by nodeName`,
+      unblocks: say`it is used by a pod that sets nodeSelector instead of nodeName`,
     },
   ];
 }
@@ -177,7 +177,7 @@ export const refused = (pod: Pod, error: string): DecisionStatement => ({
   about: podRef(pod),
   state: STATE,
   because: verbatim(error),
-  unblocks: say`the cause is fixed; it is tried again, at growing intervals`,
+  unblocks: say`the cause is fixed; it is retried with backoff`,
 });
 
 /**
@@ -192,7 +192,7 @@ export function explainSkippedPod(pod: Pod, ours: string, waitsForDevices: boole
   const wanted = pod.spec.schedulerName ?? ours;
   if (wanted !== ours)
     return held(
-      say`no scheduler ${wanted} runs here`,
+      say`no scheduler named ${wanted} is running`,
       "schedulerName",
       say`that scheduler, or a client, binds it to a node`,
     );
@@ -204,6 +204,6 @@ export function explainSkippedPod(pod: Pod, ours: string, waitsForDevices: boole
       say`a controller or a client removes them from its spec`,
     );
   return waitsForDevices
-    ? held(say`its claims on devices do not exist yet`, "DynamicResources", say`they are created`)
+    ? held(say`its resource claims do not exist yet`, "DynamicResources", say`they are created`)
     : [];
 }

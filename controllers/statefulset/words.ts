@@ -95,7 +95,7 @@ function trap(set: StatefulSet, pod: Pod): DecisionStatement {
     because: say`it is not Ready, and no pod is updated before all are Ready`,
     rule: RULES.OrderedReady,
     waitsFor: [podRef(set, name)],
-    unblocks: say`somebody deletes it (kubectl delete pod ${name}): it is created again from the present template`,
+    unblocks: say`you delete it (kubectl delete pod ${name}): it is recreated from the current template`,
   };
 }
 
@@ -103,8 +103,8 @@ function keptAt(set: StatefulSet, pods: readonly Pod[], rule: "partition" | "OnD
   const are = pods.length === 1 ? "is" : "are";
   return {
     about: setRef(set),
-    state: say`is not wholly updated`,
-    because: say`${formatNameList(pods.map((pod) => pod.metadata.name))} ${are} of an earlier revision`,
+    state: say`is only partly updated`,
+    because: say`${formatNameList(pods.map((pod) => pod.metadata.name))} ${are} at an old revision`,
     ...(rule === "OnDelete" ? onDelete(say`they are deleted by hand`) : partition(set)),
   };
 }
@@ -157,7 +157,7 @@ function worded(set: StatefulSet, hold: Hold, counts: ReplicaCounts): DecisionSt
       return heldBy(
         set,
         hold.pod.metadata.name ?? "",
-        say`is not deleted, though the scale asks for it`,
+        say`is not deleted despite the scale-down`,
         hold.by,
         "OrderedReady",
       );
@@ -186,7 +186,7 @@ function refused(set: StatefulSet, { step, error }: StepFailure): DecisionStatem
       name: claim,
     })),
     unblocks: isAlreadyExists(error)
-      ? say`the pod of that name, which is not the set's, is gone`
+      ? say`the pod with that name, which the StatefulSet does not own, is gone`
       : adviceForRejectedWrite(error),
   };
 }
@@ -238,9 +238,9 @@ export function aboutPod(
     return [];
   const kept = { of: setRef(set), about: podRef(set, name), state: NOT_UPDATED };
   if (set.spec.updateStrategy?.type === "OnDelete")
-    return [{ ...kept, because: say`it is of an earlier revision`, ...onDelete(say`somebody deletes it`) }];
+    return [{ ...kept, because: say`it is at an old revision`, ...onDelete(say`you delete it`) }];
   if (index < (set.spec.updateStrategy?.rollingUpdate?.partition ?? 0))
-    return [{ ...kept, because: say`it is of an earlier revision`, ...partition(set) }];
+    return [{ ...kept, because: say`it is at an old revision`, ...partition(set) }];
   const first = stated.find(({ state, about }) => state === kept.state && about.kind === "Pod");
   return first
     ? [

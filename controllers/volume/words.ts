@@ -23,7 +23,7 @@ export const failedFor = (claim: PersistentVolumeClaim, because: string): Decisi
   about: refOf(claim),
   state: NOT_BOUND,
   because: verbatim(because),
-  unblocks: say`the cause is fixed; it is tried again, at growing intervals`,
+  unblocks: say`the cause is fixed; it is retried with backoff`,
 });
 
 /** A claim that waits for an external provisioner. */
@@ -32,7 +32,7 @@ export const waitsForProvisioner = (claim: PersistentVolumeClaim, provisioner: s
   state: NOT_BOUND,
   because: say`${provisioner} has not created its volume`,
   rule: say`the provisioner of its class creates volumes`,
-  unblocks: say`it makes one, or somebody creates a volume that fits`,
+  unblocks: say`it provisions one, or you create a matching volume`,
 });
 
 /** A claim whose files come from an object that no provisioner knows. */
@@ -42,9 +42,9 @@ export const waitsForPopulator = (
 ): DecisionStatement => ({
   about: refOf(claim),
   state: NOT_BOUND,
-  because: say`no populator has made a volume from ${kind} ${name}`,
+  because: say`no populator has created a volume from ${kind} ${name}`,
   rule: "spec.dataSourceRef",
-  unblocks: say`the controller for that kind makes the volume`,
+  unblocks: say`the controller for that kind creates the volume`,
 });
 
 /** `waitingPods`: names of the pods that use the claim and have no node. */
@@ -87,7 +87,7 @@ export function aboutClaim(
           because,
           rule: "spec.volumeName",
           waitsFor: [volumeRef(wanted)],
-          unblocks: say`that volume exists, is free, and fits`,
+          unblocks: say`that volume exists, is available, and matches`,
         };
       }
       if (!note) return undefined;
@@ -97,7 +97,7 @@ export function aboutClaim(
           state: NOT_BOUND,
           because: verbatim(note.message),
           rule: "storageClassName",
-          unblocks: say`a volume that fits is created, or a default class`,
+          unblocks: say`a matching volume or a default class is created`,
         };
       const waitsFor = waitingPods.map((name) => ({ kind: "Pod", namespace: claim.metadata.namespace, name }));
       const unblocks = waitingPods.length > 0 ? say`the pod has a node` : say`a pod that uses it is created`;
@@ -125,16 +125,16 @@ export function aboutVolume(volume: PersistentVolume, action: VolumeAction): Dec
         return {
           about,
           state: NOT_BOUND,
-          because: say`no claim that fits has asked for it`,
-          unblocks: say`a claim that fits is created`,
+          because: say`no matching claim has requested it`,
+          unblocks: say`a matching claim is created`,
         };
       return {
         about,
         state: NOT_BOUND,
-        because: say`it is kept for claim ${key}, which is not bound to it`,
+        because: say`it is reserved for claim ${key}, which is not bound to it`,
         rule: "spec.claimRef",
         waitsFor: [claimRef(key)],
-        unblocks: say`that claim exists, and fits`,
+        unblocks: say`that claim exists and matches`,
       };
     case "mismatch":
       return {
@@ -165,7 +165,7 @@ export function aboutVolume(volume: PersistentVolume, action: VolumeAction): Dec
           state: say`is not available again`,
           because,
           rule,
-          unblocks: say`somebody removes its spec.claimRef, or deletes it`,
+          unblocks: say`you remove its spec.claimRef or delete it`,
         };
       return { about, state: say`is not reclaimed`, because, rule, unblocks: say`its driver has deleted its storage` };
     }

@@ -72,5 +72,5 @@ export function paragraph(link: DecisionChain, now: number, tell: PhraseTeller):
 export function explainStoppedClock(links: readonly DecisionChain[], now: number): Phrase {
   const due = links.flatMap(chain).flatMap(({ next }) => (next && next.at > now ? [next.at] : []));
   const by = due.length > 0 ? Math.ceil((Math.min(...due) - now) / 1000) : 60;
-  return say`time stands still in this cluster (--clock manual): mockube clock advance ${by}s`;
+  return say`time is paused in this cluster (--clock manual): mockube clock advance ${by}s`;
 }

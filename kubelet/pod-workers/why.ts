@@ -38,7 +38,7 @@ const aboutPod = (pod: Pod, state: Phrase, words: Omit<DecisionStatement, "about
 });
 const policyOf = ({ spec }: Pod): string => `restartPolicy ${spec.restartPolicy ?? "Always"}`;
 const ended = (what: Phrase, { exitCode, reason }: ContainerExit): Phrase =>
-  say`${what} ended with exit code ${exitCode}${reason ? ` (${reason})` : ""}`;
+  say`${what} exited with code ${exitCode}${reason ? ` (${reason})` : ""}`;
 
 /** `container`, with its name where the pod has several. */
 function called(c: ContainerRuntime, runtime: PodRuntime): Phrase {
@@ -51,7 +51,9 @@ type FaultRemedy = Pick<DecisionStatement, "because" | "rule" | "unblocks" | "ne
 
 /** What the user can do about a fault. */
 const remedy = (message: string): Phrase =>
-  /not found|non-existent|couldn't find/.test(message) ? say`what is missing is created` : say`the pod is corrected`;
+  /not found|non-existent|couldn't find/.test(message)
+    ? say`the missing object is created`
+    : say`the pod spec is fixed`;
 
 /** Why a container is not ready; undefined when it is. */
 function troubleOf(
@@ -100,8 +102,8 @@ function troubleOf(
   if (c.role === "init")
     return {
       because: say`${name} is still running`,
-      rule: say`init containers end before others start`,
-      unblocks: say`it ends well`,
+      rule: say`init containers finish before other containers start`,
+      unblocks: say`it succeeds`,
       ...soon,
     };
   const probe = (which: string, field: string): FaultRemedy => ({
@@ -133,7 +135,7 @@ function unreachable(pod: Pod, node: Node, state: Phrase): DecisionStatement {
   const name = node.metadata.name ?? "";
   const unblocks = say`the node is started again (mockube node start ${name}), or the pod is deleted with --force`;
   return aboutPod(pod, state, {
-    because: say`its node ${name} does not answer`,
+    because: say`its node ${name} is not responding`,
     waitsFor: [{ kind: "Node", name }],
     unblocks,
   });
@@ -143,13 +145,13 @@ function unreachable(pod: Pod, node: Node, state: Phrase): DecisionStatement {
 export function whyNode(node: Node): DecisionStatement[] {
   const name = node.metadata.name ?? "";
   if (!isStopped(node)) return [];
-  const unblocks = say`somebody starts it: mockube node start ${name}`;
+  const unblocks = say`you start it: mockube node start ${name}`;
   return [
     {
       about: { kind: "Node", name },
       state: say`is not Ready`,
       because: say`its kubelet is stopped`,
-      rule: say`an annotation of the node`,
+      rule: say`a node annotation`,
       unblocks,
     },
   ];
@@ -164,7 +166,7 @@ const closedGates = (pod: Pod): string[] =>
 /** Explains why a running pod does not have the resources of its spec yet. */
 function notResized(pod: Pod): DecisionStatement[] {
   const held = podCondition(pod, "PodResizePending");
-  const unblocks = say`other pods leave its node, or it asks for less`;
+  const unblocks = say`other pods leave its node, or it requests less`;
   return held
     ? [aboutPod(pod, say`is not resized`, { because: verbatim(held.message ?? ""), rule: held.reason, unblocks })]
     : [];
@@ -188,7 +190,7 @@ export function whyPod(facts: WhyFacts): DecisionStatement[] {
     const unblocks = pod.metadata.ownerReferences?.length
       ? say`its controller creates another`
       : say`it is deleted and created again`;
-    return [aboutPod(pod, say`is over`, { because, rule: policyOf(pod), unblocks })];
+    return [aboutPod(pod, say`has terminated`, { because, rule: policyOf(pod), unblocks })];
   }
   if (!node) {
     const name = pod.spec?.nodeName ?? "";
@@ -255,7 +257,15 @@ export function whyPod(facts: WhyFacts): DecisionStatement[] {
   const gates = closedGates(pod);
   const unblocks = say`a controller or a client sets the condition in its status`;
   if (gates.length > 0)
-    return [{ about, state, because: say`its gate ${gates.join(", ")} is not True`, rule: "readinessGates", unblocks }];
+    return [
+      {
+        about,
+        state,
+        because: say`its readiness gate ${gates.join(", ")} is not True`,
+        rule: "readinessGates",
+        unblocks,
+      },
+    ];
   if (isPodReady(pod)) return notResized(pod);
   return [
     {

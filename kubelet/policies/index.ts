@@ -72,7 +72,7 @@ function statementOf(
   const way = direction === "Egress" ? say`egress of ${pod.name}` : say`ingress of ${pod.name}`;
   return {
     about,
-    state: isCaller ? say`does not reach ${called(to)} at ${port}` : say`is not reached by ${called(from)} at ${port}`,
+    state: isCaller ? say`cannot reach ${called(to)} on ${port}` : say`cannot be reached by ${called(from)} on ${port}`,
     because:
       policies.length > 1
         ? say`none of the policies ${listed(policies)} allows this ${way}`

@@ -76,8 +76,8 @@ describe("mockube why", () => {
     expect(stdout.split("\n")).toEqual([
       SENTENCE,
       "  continues when web-0 is Ready (statefulset-controller, for 5 s)",
-      "  continues when the container stays up (it ended with exit code 1 (Error)) (kubelet, for 5 s)",
-      "  time stands still in this cluster (--clock manual): mockube clock advance 5s",
+      "  continues when the container stays up (it exited with code 1 (Error)) (kubelet, for 5 s)",
+      "  time is paused in this cluster (--clock manual): mockube clock advance 5s",
       "",
     ]);
   });

@@ -195,8 +195,8 @@ describe("what is waited for", () => {
     expect(summarizeReasons({ reasons: [order], text: "" }, en)).toBe(
       `${cause}\nweb-1 is not created: web-0 is not Ready (OrderedReady)`,
     );
-    expect(summarizeReasons({ reasons: [without], timeStandsStill: true, text: "…\n  time stands still" }, en)).toBe(
-      `${cause}\ntime stands still`,
+    expect(summarizeReasons({ reasons: [without], timeStandsStill: true, text: "…\n  time is paused" }, en)).toBe(
+      `${cause}\ntime is paused`,
     );
     expect(summarizeReasons({ reasons: [], text: "web waits for nothing" }, en)).toBe("");
   });

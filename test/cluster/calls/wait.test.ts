@@ -178,7 +178,7 @@ describe("wait, on a clock that is moved by hand", () => {
         timeoutMs: 200,
       });
       await expect(summer).rejects.toThrow(
-        /next job in .*\n {2}time stands still in this cluster: await cluster\.time\.advance\(\d+_000\)$/s,
+        /next job in .*\n {2}time is paused in this cluster: await cluster\.time\.advance\(\d+_000\)$/s,
       );
     } finally {
       await cluster.stop();

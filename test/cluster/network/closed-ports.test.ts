@@ -25,8 +25,8 @@ it("says of a service that its pods do not listen at the targetPort", async () =
   expect((await cluster.why("service/right")).reasons).toEqual([]);
   const { text, reasons } = await cluster.why("service/wrong");
   expect(text.split("\n")).toEqual([
-    "service wrong leads to port 8080, which is closed: nothing listens there in web (targetPort)",
-    "  continues when its targetPort is a port at which its pods listen (kube-proxy)",
+    "service wrong targets port 8080, which is closed: nothing is listening on it in web (targetPort)",
+    "  continues when its targetPort is a port that its pods listen on (kube-proxy)",
   ]);
   expect(reasons).toMatchObject([{ by: "kube-proxy", rule: "targetPort" }]);
 });

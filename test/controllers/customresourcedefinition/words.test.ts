@@ -40,7 +40,7 @@ describe("what a definition waits for", () => {
     [definition(taken), ['cars.example.com is not served: "CarList" is already in use']],
     [
       definition(taken, { type: "Established", status: "True" }),
-      ['cars.example.com is not served by its new names: "CarList" is already in use'],
+      ['cars.example.com is not served under its new names: "CarList" is already in use'],
     ],
   ])("names: %#", (given, expected) => expect(says(explainUnservedDefinition(given))).toEqual(expected));
 });

@@ -56,7 +56,7 @@ describe("why: every chain ends in a cause", () => {
       pod("never", { spec: { containers: [{ name: "c", image: "other:1.0", imagePullPolicy: "Never" }] } }),
     );
     await stage.pass(1);
-    const created = "  continues when what is missing is created";
+    const created = "  continues when the missing object is created";
     const [volume, ...after] = await told("pod/volume");
     expect(volume).toMatch(
       /^volume is not Ready: its volume v cannot be mounted: configmap "absent" not found, next try in \d+ s$/,
@@ -86,9 +86,9 @@ describe("why: every chain ends in a cause", () => {
       using("user", "data"),
     );
     const cause =
-      "claim data is not bound: class by-hand creates no volumes, and there is no free one that fits (provisioner kubernetes.io/no-provisioner)";
+      "claim data is not bound: class by-hand does not provision volumes, and no available volume matches (provisioner kubernetes.io/no-provisioner)";
     const way =
-      "  continues when a free volume of class by-hand with 1Gi or more is created, on a node that the pod may have";
+      "  continues when an available volume of class by-hand with 1Gi or more is created on a node that the pod can use";
     const pending = "0/3 nodes are available: 3 node(s) didn't find available persistent volumes to bind";
     expect((await told("pod/user"))[0]).toBe(`user is not scheduled: ${pending} (VolumeBinding). ${cause}`);
     expect((await told("pvc/data"))[0]).toBe(
@@ -105,10 +105,10 @@ describe("why: every chain ends in a cause", () => {
       using("fixed", "data", { nodeName: "node-1" }),
     );
     expect((await told("pvc/data"))[0]).toBe(
-      "claim data is not bound: the scheduler gives it a volume when it places a pod that uses it, and fixed names its node itself (spec.nodeName)",
+      "claim data is not bound: it gets a volume when the scheduler places a pod that uses it, but fixed bypasses the scheduler (spec.nodeName)",
     );
     expect((await told("pod/fixed"))[0]).toContain(
-      "fixed is not Ready: its claims are not bound: data (volumes are mounted first). claim data is not bound: the scheduler",
+      "fixed is not Ready: its claims are not bound: data (volumes are mounted first). claim data is not bound: it gets a volume",
     );
   });
 
@@ -119,10 +119,10 @@ describe("why: every chain ends in a cause", () => {
       claim("data", { storageClassName: "none" }),
     );
     expect(await told("pod/slow")).toContain(
-      "  time stands still in this cluster (--clock manual): mockube clock advance 30s",
+      "  time is paused in this cluster (--clock manual): mockube clock advance 30s",
     );
     expect(await told("pvc/data")).toContain(
-      "  time stands still in this cluster (--clock manual): mockube clock advance 60s",
+      "  time is paused in this cluster (--clock manual): mockube clock advance 60s",
     );
     expect((await cluster.why("pod/slow", { namespace: stage.namespace })).timeStandsStill).toBe(true);
     await stage.pass(30);
@@ -185,13 +185,13 @@ describe("why: every chain ends in a cause", () => {
     );
     await stage.pass(1);
     expect((await told("ds/ds"))[0]).toBe(
-      "daemonset ds has no pods: its pods may run on none of the nodes (nodeSelector, affinity, taints)",
+      "daemonset ds has no pods: its pods cannot run on any node (nodeSelector, affinity, taints)",
     );
     expect((await told("pdb/all"))[0]).toBe(
       "poddisruptionbudget all allows no evictions: 1 of its 1 pods is healthy, and 1 must be (minAvailable 1)",
     );
     expect((await told("cj/nightly"))[0]).toMatch(
-      /^cronjob nightly has no job that runs: it is not time for its next job yet, next job in .* \(schedule 0 0 \* \* \*\)$/,
+      /^cronjob nightly has no running job: it is not time for its next job yet, next job in .* \(schedule 0 0 \* \* \*\)$/,
     );
     await stage.patch("DaemonSet", "ds", {
       spec: { template: { spec: { nodeSelector: null, containers: [{ name: "c", image: "nginx:does-not-exist" }] } } },
@@ -207,22 +207,20 @@ describe("why: every chain ends in a cause", () => {
     await stage.remove("Namespace", stage.namespace);
     await stage.pass(2);
     expect(await told(`ns/${stage.namespace}`)).toContain(
-      `  continues when its controller removes the finalizer, or somebody does: kubectl patch pod held -n NAMESPACE --type=merge -p '{"metadata":{"finalizers":null}}'`,
+      `  continues when its controller removes the finalizer, or you do: kubectl patch pod held -n NAMESPACE --type=merge -p '{"metadata":{"finalizers":null}}'`,
     );
   });
 
   it("what the API refuses names what is missing, or the quota", async () => {
     await open(set("Deployment", "web", { spec: { serviceAccountName: "ghost" } }));
     expect((await told("deploy/web")).at(-2)).toBe(
-      "  continues when what is missing is created; it is tried again, at growing intervals",
+      "  continues when the missing object is created; it is retried with backoff",
     );
     await open(
       { kind: "ResourceQuota", metadata: { name: "few" }, spec: { hard: { pods: "0" } } },
       set("StatefulSet", "web", {}, { replicas: 1 }),
     );
-    expect((await told("sts/web"))[1]).toBe(
-      "  continues when quota few has room for it; it is tried again, at growing intervals",
-    );
+    expect((await told("sts/web"))[1]).toBe("  continues when quota few has room for it; it is retried with backoff");
   });
 
   it("a resize that its node has no room for", async () => {
@@ -235,7 +233,7 @@ describe("why: every chain ends in a cause", () => {
     await stage.pass(5);
     const [big, way] = await told("pod/big");
     expect(big).toMatch(/^big is not resized: .*cpu.* \(Deferred\)$/);
-    expect(way).toBe("  continues when other pods leave its node, or it asks for less");
+    expect(way).toBe("  continues when other pods leave its node, or it requests less");
   });
 
   it.each([

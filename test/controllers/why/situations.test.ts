@@ -90,9 +90,9 @@ const SETS: readonly Situation[] = [
     },
     says: {
       "sts/web": [
-        "statefulset web is not wholly updated: web-0, web-1 are of an earlier revision (RollingUpdate with partition 2)",
+        "statefulset web is only partly updated: web-0, web-1 are at an old revision (RollingUpdate with partition 2)",
       ],
-      "pod/web-1": ["web-1 is not updated: it is of an earlier revision (RollingUpdate with partition 2)"],
+      "pod/web-1": ["web-1 is not updated: it is at an old revision (RollingUpdate with partition 2)"],
       "pod/web-2": ["web-2 waits for nothing (Running, Ready)"],
     },
   },
@@ -103,8 +103,8 @@ const SETS: readonly Situation[] = [
       await stage.patch("StatefulSet", "web", { spec: image("nginx:1.28") });
     },
     says: {
-      "sts/web": ["statefulset web is not wholly updated: web-0, web-1, web-2 are of an earlier revision (OnDelete)"],
-      "pod/web-1": ["web-1 is not updated: it is of an earlier revision (OnDelete)"],
+      "sts/web": ["statefulset web is only partly updated: web-0, web-1, web-2 are at an old revision (OnDelete)"],
+      "pod/web-1": ["web-1 is not updated: it is at an old revision (OnDelete)"],
     },
   },
   {
@@ -128,7 +128,7 @@ const SETS: readonly Situation[] = [
     },
     says: {
       "sts/web": [
-        "web-2 is not deleted, though the scale asks for it: web-0 is not Ready (OrderedReady). web-0 is not Ready: a client has set this in its status",
+        "web-2 is not deleted despite the scale-down: web-0 is not Ready (OrderedReady). web-0 is not Ready: a client has set this in its status",
       ],
     },
   },
@@ -247,9 +247,9 @@ const VOLUMES: readonly Situation[] = [
         "volume kept is not available again: claim NAMESPACE/kept, which it was bound to, is deleted (persistentVolumeReclaimPolicy Retain)",
       ],
       "pvc/lost": ["claim lost is Lost: Bound claim has lost its PersistentVolume. Data on the volume is lost!"],
-      "pv/free": ["volume free is not bound: no claim that fits has asked for it"],
+      "pv/free": ["volume free is not bound: no matching claim has requested it"],
       "pv/reserved": [
-        "volume reserved is not bound: it is kept for claim NAMESPACE/absent, which is not bound to it (spec.claimRef)",
+        "volume reserved is not bound: it is reserved for claim NAMESPACE/absent, which is not bound to it (spec.claimRef)",
       ],
     },
   },
@@ -269,7 +269,7 @@ const OTHERS: readonly Situation[] = [
     says: {
       "pod/big": ["big is not scheduled: 0/3 nodes are available: 3 Insufficient cpu (NodeResourcesFit)"],
       "pod/gated": ["gated is not scheduled: it has scheduling gates: example.com/later (schedulingGates)"],
-      "pod/foreign": ["foreign is not scheduled: no scheduler mine runs here (schedulerName)"],
+      "pod/foreign": ["foreign is not scheduled: no scheduler named mine is running (schedulerName)"],
     },
   },
   {
@@ -290,9 +290,9 @@ const OTHERS: readonly Situation[] = [
       "pod/slow": [
         "slow is not Ready: its container has not passed its readiness probe, done in 20 s (readinessProbe)",
       ],
-      "pod/gate": ["gate is not Ready: its gate example.com/up is not True (readinessGates)"],
-      "pod/over": ["over is over: its container nginx ended with exit code 3 (Error) (restartPolicy Never)"],
-      "pod/held": ["held is not gone: finalizer example.com/x is on it (metadata.finalizers)"],
+      "pod/gate": ["gate is not Ready: its readiness gate example.com/up is not True (readinessGates)"],
+      "pod/over": ["over has terminated: its container nginx exited with code 3 (Error) (restartPolicy Never)"],
+      "pod/held": ["held is not gone: it has the finalizer example.com/x (metadata.finalizers)"],
     },
   },
   {
@@ -309,9 +309,9 @@ const OTHERS: readonly Situation[] = [
       "svc/unready": [
         "service unready has no endpoints: its only pod is not Ready: a (only pods that are Ready are endpoints). a's container has not passed its readiness probe",
       ],
-      "svc/lonely": ["service lonely has no endpoints: no pod has its labels: app=b,tier=c (spec.selector)"],
+      "svc/lonely": ["service lonely has no endpoints: no pod matches its selector: app=b,tier=c (spec.selector)"],
       "svc/bare": [
-        "service bare has no endpoints: it has no selector, and nobody has made endpoints for it (spec.selector)",
+        "service bare has no endpoints: it has no selector, and no endpoints were created for it (spec.selector)",
       ],
     },
   },
@@ -375,10 +375,10 @@ const OTHERS: readonly Situation[] = [
     },
     says: {
       "sts/web": [
-        "statefulset web is not gone: pod web-0 depends on it and still exists (foregroundDeletion with blockOwnerDeletion). web-0 is not gone: finalizer example.com/x is on it (metadata.finalizers)",
+        "statefulset web is not gone: pod web-0 depends on it and still exists (foregroundDeletion with blockOwnerDeletion). web-0 is not gone: it has the finalizer example.com/x (metadata.finalizers)",
       ],
       "ns/NAMESPACE": [
-        "namespace NAMESPACE is not gone: pod web-0 is still in it (what is in a namespace is deleted first). web-0 is not gone: finalizer example.com/x is on it (metadata.finalizers)",
+        "namespace NAMESPACE is not gone: pod web-0 is still in it (a namespace's contents are deleted first). web-0 is not gone: it has the finalizer example.com/x (metadata.finalizers)",
       ],
     },
   },
@@ -391,9 +391,9 @@ const OTHERS: readonly Situation[] = [
     },
     says: {
       "pod/there": [
-        "there is not Ready: its node node-2 does not answer. node node-2 is not Ready: its kubelet is stopped (an annotation of the node)",
+        "there is not Ready: its node node-2 is not responding. node node-2 is not Ready: its kubelet is stopped (a node annotation)",
       ],
-      "node/node-2": ["node node-2 is not Ready: its kubelet is stopped (an annotation of the node)"],
+      "node/node-2": ["node node-2 is not Ready: its kubelet is stopped (a node annotation)"],
     },
   },
 ];
