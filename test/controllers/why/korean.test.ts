@@ -57,7 +57,7 @@ describe("reasons in Korean", () => {
   it.each<[Phrase, string]>([
     [say`${"web-0"} is not Ready`, "web-0이 준비되지 않았습니다"],
     [say`${"web-2"} is not Ready`, "web-2가 준비되지 않았습니다"],
-    [say`${"db"} is not Ready`, "db이(가) 준비되지 않았습니다"],
+    [say`${"db"} is not Ready`, "db가 준비되지 않았습니다"],
     [say`${say`container`} is in ${"CrashLoopBackOff"}`, "컨테이너가 CrashLoopBackOff 상태입니다"],
     [verbatim('pods "a" not found'), 'pods "a" not found'],
   ])("%#: %s", (phrase, korean) => expect(inKorean(phrase)).toBe(korean));

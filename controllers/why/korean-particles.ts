@@ -1,0 +1,57 @@
+/** Chooses the form of a Korean particle, which depends on the last sound of the preceding word. Pure. */
+
+/** How a word ends when it is read aloud. ㄹ is separate because it takes 로 where other consonants take 으로. */
+type FinalSound = "vowel" | "rieul" | "consonant";
+
+const FIRST_SYLLABLE = 0xac00;
+/** Unicode orders syllables so that the final consonant is the remainder by this number; 0 means none. */
+const FINALS = 28;
+const RIEUL = 8;
+
+function finalOfHangul(syllable: string): FinalSound {
+  const final = (syllable.charCodeAt(0) - FIRST_SYLLABLE) % FINALS;
+  return final === 0 ? "vowel" : final === RIEUL ? "rieul" : "consonant";
+}
+
+/** A trailing zero is read 영, 십, 백, 천 or 만, which all end with a consonant. */
+const DIGITS = "영일이삼사오육칠팔구";
+
+/** Follows the customary transcription. Spelling does not determine pronunciation, so a rare word may be misread. */
+function finalOfLatin(word: string): FinalSound {
+  const lower = word.toLowerCase();
+  // abbreviations are spelled out, and only 엘, 알, 엠 and 엔 end with a consonant
+  if (word === word.toUpperCase() || !/[aeiouy]/.test(lower))
+    return /[lr]$/.test(lower) ? "rieul" : /[mn]$/.test(lower) ? "consonant" : "vowel";
+  if (/le?$/.test(lower)) return "rieul";
+  // 시스템, 볼륨, 존, 스테이징
+  if (/([mn]e?|ng)$/.test(lower)) return "consonant";
+  // a stop after a short vowel closes the syllable (웹, 앱, 시크릿); otherwise it gets a vowel (클라이언트)
+  return /(^|[^aeiou])[aeiou](b|pp?|t|ck?|k)$/.test(lower) ? "consonant" : "vowel";
+}
+
+function finalSound(text: string): FinalSound {
+  // a remark in parentheses is not read, and neither is punctuation
+  const spoken = text.replace(/\([^()]*\)$/, "");
+  const word = spoken.match(/[\uac00-\ud7a3]|\d|[A-Z]?[a-z]+|[A-Z]+/g)?.at(-1);
+  if (word === undefined) return "vowel";
+  if (/\d/.test(word)) return finalOfHangul(DIGITS[Number(word)]);
+  return /[a-z]/i.test(word) ? finalOfLatin(word) : finalOfHangul(word);
+}
+
+/** Each notation, with its form after a consonant and its form after a vowel. */
+const FORMS: Readonly<Record<string, readonly [string, string]>> = {
+  "은(는)": ["은", "는"],
+  "이(가)": ["이", "가"],
+  "을(를)": ["을", "를"],
+  "과(와)": ["과", "와"],
+  "(으)로": ["으로", "로"],
+};
+const NOTATIONS = new RegExp(Object.keys(FORMS).join("|").replace(/[()]/g, "\\$&"), "g");
+
+/** `web은(는)` becomes `web은`, and `db은(는)` becomes `db는`. */
+export const resolveParticles = (text: string): string =>
+  text.replace(NOTATIONS, (notation, at: number) => {
+    const [afterConsonant, afterVowel] = FORMS[notation];
+    const sound = finalSound(text.slice(0, at));
+    return sound === "vowel" || (sound === "rieul" && notation === "(으)로") ? afterVowel : afterConsonant;
+  });
