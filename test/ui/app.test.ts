@@ -143,7 +143,7 @@ describe("the page", () => {
       [...new Set([...page.querySelectorAll("main .lit")].map((name) => name.getAttribute("data-choose")))].sort();
     expect(lit()).toEqual([]);
     one(".volumes .name").click();
-    await shown("What belongs to it\nUsed by\n- web Pod\n- a Node\nStores data in\n- pv-1 PV");
+    await shown("Related objects\nUsed by\n- web Pod\n- a Node\nStores data in\n- pv-1 PV");
     expect(lit()).toEqual([
       "Node//a",
       "PersistentVolume//pv-1",
@@ -195,7 +195,7 @@ describe("the page", () => {
       pods: { matchLabels: { app: "db" } },
       ingress: [{ from, ports: [] }],
     });
-    await shown("reached only from api, web");
+    await shown("reachable only from api, web");
     expect(page.querySelectorAll(".sheet path.allowed")).toHaveLength(2);
     expect(page.querySelectorAll(".sheet .tip")).toHaveLength(1);
   });
@@ -387,7 +387,7 @@ describe("an exam on the page", () => {
     startApp(page, server, end.signal);
     await shown("this result stays");
     expect(readAloud(page)).toMatch(
-      /the exam is over[\s\S]*mockube lab start maps --again[\s\S]*One: 0\/2[\s\S]*no map[\s\S]*Two: 0\/2 · not begun/,
+      /the exam is over[\s\S]*mockube lab start maps --again[\s\S]*One: 0\/2[\s\S]*no map[\s\S]*Two: 0\/2 · not started/,
     );
     page.querySelector<HTMLButtonElement>('nav [aria-label="2: Two"]')?.click();
     await shown("Do this.");
@@ -418,7 +418,7 @@ describe("what comes from objects and labs", () => {
     await shown("Odd");
     expect(readAloud(page)).toMatch(/Odd \/\/elsewhere\.example\n.* Odd <img src=x>/);
     for (const button of page.querySelectorAll<HTMLElement>("[data-choose]")) button.click();
-    await shown("It is not there any more.");
+    await shown("It no longer exists.");
     const places = new Set(server.asked.map((path) => path.replace(/\?.*/, "")));
     expect([...places].sort()).toEqual([
       "/apis/apps/v1/namespaces/__proto__/deployments/front",

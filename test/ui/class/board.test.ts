@@ -36,14 +36,14 @@ describe("the board in a browser", () => {
     expect(asked).toEqual(["/board"]);
     press();
     await waitFor(() => expect(asked).toEqual(["/board", "/board/reset?learner=ana", "/board"]));
-    expect(confirm).toHaveBeenLastCalledWith(expect.stringContaining("What Ana has done since then is gone."));
+    expect(confirm).toHaveBeenLastCalledWith(expect.stringContaining("Everything Ana has done since then will be lost."));
     vi.unstubAllGlobals();
   });
   it("says that nobody answers, and that a link is wrong", async () => {
     const lost = open(() => {
       throw new TypeError("fetch failed");
     });
-    await lost.shown("The class does not answer.");
+    await lost.shown("The class server is not responding.");
     const wrong = open(() => {
       throw new PageRefusal("no", 401);
     });

@@ -24,7 +24,7 @@ it("a learner types the code until the page opens, and waits when others have gu
   await type("abc def");
   expect(readAloud(page)).toContain("No page has this code.");
   await type("acd-346");
-  expect(readAloud(page)).toContain("There were too many wrong codes.");
+  expect(readAloud(page)).toContain("Too many wrong codes were entered.");
   await vi.advanceTimersByTimeAsync(4999);
   expect(opened).toEqual([]);
   await vi.advanceTimersByTimeAsync(1);
