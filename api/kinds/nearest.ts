@@ -25,7 +25,7 @@ export function nearest(
   words: Iterable<string>,
   most = Math.max(1, Math.floor(word.length / 3)),
 ): string | undefined {
-  if (word.length > LONGEST) return undefined;
+  if (word === "" || word.length > LONGEST) return undefined;
   const meant = word.toLowerCase();
   let best: string | undefined;
   let least = most + 1;

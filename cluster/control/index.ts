@@ -12,7 +12,7 @@ import { clockRoutes } from "./clock.js";
 import { dnsRoutes } from "./dns.js";
 import { faultRoutes } from "./faults.js";
 import { forkRoutes } from "./forks.js";
-import { loadRoutes } from "./load.js";
+import { loadRoutes } from "./apply.js";
 import { pageRoutes } from "./page.js";
 import { recordedRoutes, requestRoutes } from "./requests.js";
 import { snapshotRoutes } from "./snapshots.js";

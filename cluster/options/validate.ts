@@ -53,7 +53,7 @@ const anyValue: OptionPredicate = () => true;
 const file: OptionRule = { expected: "a file path", isValid: isNonEmptyString };
 
 const DNS: Readonly<Record<keyof DnsSettings, OptionRule>> = {
-  corefile: { ...text, expected: "the text of a Corefile" },
+  corefile: { ...text, expected: "the path of a Corefile" },
   pods: oneOf(PODS_MODES, isFalsy),
   upstream: { expected: "addresses of name servers", isValid: isNonEmptyString },
   print: { expected: "a function", isValid: (value) => typeof value === "function", isTolerated: isFalsy },

@@ -35,7 +35,7 @@ import { waitingKeys } from "./binder/plan.js";
 import { Binder, VOLUMES_BY_CLAIM } from "./binder/reconcile.js";
 import type { ClusterEnvironment } from "./classes.js";
 import type { Drivers } from "./driver/driver.js";
-import { createSimulatedDrivers } from "./driver/played.js";
+import { createSimulatedDrivers } from "./driver/simulated.js";
 import { EphemeralVolumes } from "./ephemeral/reconcile.js";
 import { createVolumeEvents, type VolumeQueues, WAITING_CLAIMS } from "./events.js";
 import { wantsExpansion } from "./expansion/plan.js";

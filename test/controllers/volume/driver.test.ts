@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { VolumeDriver } from "../../../controllers/volume/driver/driver.js";
 import { DriverError } from "../../../controllers/volume/driver/errors.js";
-import { createSimulatedDrivers } from "../../../controllers/volume/driver/played.js";
+import { createSimulatedDrivers } from "../../../controllers/volume/driver/simulated.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
 import { createDirectories } from "../../../controllers/volume/provisioner/directory.js";
 import { type Live, live } from "../support/live.js";

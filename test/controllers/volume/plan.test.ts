@@ -14,7 +14,7 @@ import {
 } from "../../../controllers/volume/binder/plan.js";
 import { storageClassesFor } from "../../../controllers/volume/classes.js";
 import { modelOf } from "../../../controllers/volume/driver/models.js";
-import { createSimulatedDrivers } from "../../../controllers/volume/driver/played.js";
+import { createSimulatedDrivers } from "../../../controllers/volume/driver/simulated.js";
 import { findBestMatch, findMatchingVolume, volumeMismatch } from "../../../controllers/volume/match.js";
 import { planClaimProtection, planVolumeProtection } from "../../../controllers/volume/protection/plan.js";
 import { createDirectories } from "../../../controllers/volume/provisioner/directory.js";
