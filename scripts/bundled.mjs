@@ -65,7 +65,7 @@ export function tellBundled(metafiles, { root, outdir, beside }) {
   const rule = "-".repeat(80);
   writeFileSync(
     `${outdir}/THIRD-PARTY-LICENSES.txt`,
-    `What others have made of mockube's programs, and under which licences.\n\n${all.map(({ name, version, license, text }) => `${rule}\n${name} ${version} (${license})\n${rule}\n\n${text}\n`).join("\n")}`,
+    `Third-party software in mockube, and its licences.\n\n${all.map(({ name, version, license, text }) => `${rule}\n${name} ${version} (${license})\n${rule}\n\n${text}\n`).join("\n")}`,
   );
   const { name, version, license } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8"));
   const bom = {

@@ -13,5 +13,5 @@ export const NOTES: Readonly<Record<string, CoverageNote>> = {};
 /** Resources that many clusters have, but that kube-apiserver itself does not serve. */
 export const LEFT_OUT: Readonly<Record<string, string>> = {
   "volumesnapshots, volumesnapshotcontents, volumesnapshotclasses, snapshot.storage.k8s.io":
-    "custom resources: clusters of `gke` and `aks` have them, others once their definitions are applied. mockube then does the work of the [snapshot controller](volumes.md)",
+    "custom resources: installed in `gke` and `aks` clusters; elsewhere, apply their CRDs first. mockube then does the work of the [snapshot controller](volumes.md)",
 };

@@ -95,7 +95,7 @@ function summary(rows: readonly CoverageRow[]): string {
     .filter(([size]) => size > 0)
     .map(([size, what], i, all) => `- ${size} ${what}${i < all.length - 1 ? "," : "."}`);
   return [
-    `kube-apiserver ${NEWEST.version} serves ${rows.length} resources and subresources by default. In mockube, of these`,
+    `kube-apiserver ${NEWEST.version} serves ${rows.length} resources and subresources by default. In mockube:`,
     "",
     ...lines,
   ].join("\n");
@@ -109,7 +109,7 @@ export function answerTo(row: CoverageRow): { readonly code: number; readonly me
   return row.note?.state === "absent" ? { code: 501, message: `mockube does not support ${row.name}` } : undefined;
 }
 
-const NONE = "There is none at the moment.";
+const NONE = "None.";
 
 function kept(rows: readonly CoverageRow[]): string {
   const cells = rows
