@@ -53,6 +53,7 @@ export function surroundings(): NodeJS.ProcessEnv {
     npm_config_omit: "optional",
     npm_config_update_notifier: "false",
     PIP_NO_INDEX: "1",
+    PIP_REQUIRE_VIRTUALENV: "1",
     // in pip's words: no search for conflicts among all packages of the machine
     PIP_NO_WARN_CONFLICTS: "0",
     PYTHONDONTWRITEBYTECODE: "1",
@@ -75,7 +76,8 @@ export function project(files: Readonly<Record<string, string>>): string {
 
 /** What a command says. Throws when it fails, with all that it has said. */
 export function shell(command: string, cwd: string, env: NodeJS.ProcessEnv): string {
-  const { status, stdout, stderr } = spawnSync("bash", ["-eo", "pipefail", "-c", command], {
+  // bash would read ~/.bashrc when its input is a socket, and that can put other programs first on the PATH
+  const { status, stdout, stderr } = spawnSync("bash", ["--norc", "-eo", "pipefail", "-c", command], {
     cwd,
     env,
     encoding: "utf8",

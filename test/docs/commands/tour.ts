@@ -151,7 +151,7 @@ function inOrder(lines: readonly string[], wanted: readonly string[]): readonly 
 /** Lines of both outputs together, as a terminal shows them. */
 export function shell(command: string, env: NodeJS.ProcessEnv): Promise<string[]> {
   return new Promise((resolve) => {
-    execFile("bash", ["-c", `{ ${command}\n} 2>&1`], { cwd: ROOT, env, timeout: WAIT_MS }, (_, stdout) => {
+    execFile("bash", ["--norc", "-c", `{ ${command}\n} 2>&1`], { cwd: ROOT, env, timeout: WAIT_MS }, (_, stdout) => {
       const text = stdout.trimEnd();
       resolve(text === "" ? [] : text.split("\n").map(normal));
     });

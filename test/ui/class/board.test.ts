@@ -36,7 +36,9 @@ describe("the board in a browser", () => {
     expect(asked).toEqual(["/board"]);
     press();
     await waitFor(() => expect(asked).toEqual(["/board", "/board/reset?learner=ana", "/board"]));
-    expect(confirm).toHaveBeenLastCalledWith(expect.stringContaining("Everything Ana has done since then will be lost."));
+    expect(confirm).toHaveBeenLastCalledWith(
+      expect.stringContaining("Everything Ana has done since then will be lost."),
+    );
     vi.unstubAllGlobals();
   });
   it("says that nobody answers, and that a link is wrong", async () => {
