@@ -14,9 +14,9 @@ const en = {
   stuck: "stuck",
   notCome: "has not opened the page yet",
   look: "Look",
-  lookAt: (name: string) => `View ${name}'s page`,
+  lookAt: (name: string) => `Look at ${name}'s page`,
   reset: "Reset the step",
-  resetOf: (name: string) => `Reset ${name}'s step`,
+  resetOf: (name: string) => `Reset the step for ${name}`,
   sure: (name: string) =>
     `Reset ${name}'s cluster to the start of this step? Everything ${name} has done since then will be lost.`,
   summary: (all: number, done: number, stuck: number) =>

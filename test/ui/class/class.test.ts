@@ -70,7 +70,7 @@ describe("the board", () => {
   it("leads to a learner's page, and resets a step", () => {
     const page = boardIn("en");
     expect(page.querySelector("a")?.outerHTML).toContain('href="/#x"');
-    expect(page.querySelector("a")?.getAttribute("aria-label")).toBe("View Ana's page");
+    expect(page.querySelector("a")?.getAttribute("aria-label")).toBe("Look at Ana's page");
     press(page, "Reset the step");
     expect(reset).toEqual(["ana"]);
   });
