@@ -1,20 +1,13 @@
 import { useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import { reasonsAt } from "../film/told.js";
 import { Terminal } from "../lab/terminal.js";
 import { Lab } from "../lab/view.js";
 import { belongingTo } from "../picture/belonging.js";
-import { pictureOf } from "../picture/picture.js";
-import { type PageState, sceneOf, shows } from "../state.js";
+import { type PageState, sceneOf } from "../state.js";
 import { Belonging, Chosen } from "./choose.js";
+import { Cluster } from "./cluster.js";
 import { Details } from "./details.js";
-import { Events } from "./events.js";
 import { Header } from "./header.js";
-import { NamespaceMaps } from "./map/map.js";
-import { Nodes } from "./nodes.js";
-import { Services } from "./services.js";
-import { Volumes } from "./volumes.js";
-import { Workloads } from "./workloads.js";
 
 interface PageProps {
   readonly state: PageState;
@@ -35,10 +28,7 @@ function useBelonging(state: PageState): ReadonlySet<string> {
 }
 
 export function Page({ state, actions }: PageProps) {
-  const { lab, details, words, moment, told } = state;
-  const scene = sceneOf(state);
-  const picture = pictureOf(scene, shows(state));
-  const waits = reasonsAt(told, scene, moment);
+  const { lab, details, words } = state;
   const isAlone = !lab && !details;
   const belonging = useBelonging(state);
   return (
@@ -53,14 +43,7 @@ export function Page({ state, actions }: PageProps) {
             </aside>
           )}
           <div class="stage">
-            <main class={belonging.size > 0 ? "calm" : undefined}>
-              <NamespaceMaps picture={picture} waits={waits} words={words} />
-              <Workloads state={state} picture={picture} waits={waits} />
-              <Services state={state} picture={picture} actions={actions} />
-              <Volumes state={state} picture={picture} />
-              <Nodes picture={picture} words={words} />
-              <Events state={state} />
-            </main>
+            <Cluster state={state} actions={actions} />
             {lab?.course.terminal && <Terminal label={words.terminal} open={actions.openTerminal} />}
           </div>
         </div>
