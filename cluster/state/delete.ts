@@ -1,21 +1,14 @@
-/**
- * Deletes a stopped cluster from its state folder. The folder may hold other files, even in folders such as `logs` and
- * `nodes`, so only what the cluster is known to have made is removed.
- */
+/** Deletes a stopped cluster from its state folder. Only what the cluster is known to have made is removed. */
 import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import path from "node:path";
-import { node } from "../../api/kinds/core/node/index.js";
-import { persistentVolume } from "../../api/kinds/core/persistentvolume/index.js";
-import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
 import { decodeText } from "../../api/kinds/text.js";
-import { recordedDiskFolders } from "../../client/helpers/disk-folders.js";
 import { hasOnlyOurEntries } from "../../client/kubeconfig/edit.js";
 import { cleanKubeconfig } from "../../client/kubeconfig/index.js";
 import { isSameFolder } from "../../client/local-machine.js";
-import { isPodFolder } from "../../kubelet/inside/folders.js";
 import { openStore, StorageError, type Store } from "../../storage/index.js";
-import { ETCD_FILES, isClusterFile, isStoreFile } from "./cleanup.js";
+import { isClusterFile, isStoreFile } from "./cleanup.js";
+import { entryRules } from "./entries.js";
 import { rememberedKubeconfigs } from "./kubeconfig-list.js";
 import { removeEmpty } from "./make-folder.js";
 import { removeTree } from "./remove-tree.js";
@@ -25,28 +18,6 @@ export interface ClusterDeletion {
   readonly kubeconfigs: readonly { readonly file: string; readonly contexts: readonly string[] }[];
   /** The names that are left in the state folder. */
   readonly kept: readonly string[];
-}
-
-/** A provisioned volume, which may outlive its PersistentVolume, or the files of a VolumeSnapshot. */
-const VOLUME = /^(pvc-[0-9a-f-]{36}|snapshot_[0-9a-f]{32})$/;
-/** A folder that is being removed, or the record of the owners of a folder's files. */
-const BOOKKEEPING = /^\..+\.(gone|owners|owners\.new)$/;
-
-/** For each of the cluster's folders, whether an entry of it belongs to the cluster. */
-function entryRules(folder: string, store: Store | undefined): ReadonlyMap<string, (name: string) => boolean> {
-  const isStored = (kind: Kind, name: string): boolean => store?.get(storagePrefix(kind) + name) !== undefined;
-  const isSnapshot = (name: string): boolean => existsSync(path.join(folder, "snapshots", name, "snapshot.json"));
-  const disks = new Set(recordedDiskFolders(path.join(folder, "volumes")));
-  const isVolume = (name: string): boolean => disks.has(name) || isStored(persistentVolume, name) || VOLUME.test(name);
-  return new Map<string, (name: string) => boolean>([
-    ["etcd", (name) => ETCD_FILES.includes(name)],
-    ["logs", isPodFolder],
-    // `mockube nodes` keeps its files in ~/.mockube/nodes, too
-    ["nodes", (name) => isStored(node, name) || BOOKKEEPING.test(name)],
-    ["pods", (name) => isPodFolder(name) || BOOKKEEPING.test(name)],
-    ["snapshots", (name) => isSnapshot(name) || name.startsWith(".partial-")],
-    ["volumes", (name) => isVolume(name) || BOOKKEEPING.test(name)],
-  ]);
 }
 
 /**

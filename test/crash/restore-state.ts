@@ -5,7 +5,7 @@ import type { Cluster } from "../../cluster/index.js";
 
 export const CONFIG_MAPS = { group: "", version: "v1", resource: "configmaps" };
 export const OPTIONS = { nodes: 1, environment: "none", dnsPort: false } as const;
-export const FOLDERS = ["nodes/node-0/data", "volumes/data"];
+export const FOLDERS = ["nodes/node-0/data", "volumes/pvc-00000000-0000-4000-8000-000000000000"];
 /** More than the store puts into one commit if they are written one by one. */
 export const OBJECTS = 520;
 export const FILES = 50;

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { copyTree } from "../../../controllers/volume/provisioner/copy-tree.js";
 import { removeFolder, reserveTempPath } from "../../state/temporary/index.js";
@@ -11,8 +11,11 @@ export const POD_DATA_FOLDERS = ["logs", "nodes", "pods", "volumes"];
  * meanwhile.
  */
 export function copyPodData(from: string, to: string): void {
-  const there = existsSync(from) ? readdirSync(from) : [];
-  for (const part of POD_DATA_FOLDERS) if (there.includes(part)) copyTree(path.join(from, part), path.join(to, part));
+  for (const part of POD_DATA_FOLDERS) {
+    const source = path.join(from, part);
+    // the user may have made the folder a link, and a copy of the link would share the files
+    if (existsSync(source)) copyTree(realpathSync(source), path.join(to, part));
+  }
 }
 
 /** Copies the files of a cluster's pods into a temporary folder. If there are none, no folder is made. */

@@ -22,7 +22,7 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promi
   if (childForks.isClosed) throw clusterStoppedError();
   if (plane.halted) throw plane.halted;
   try {
-    await replaceState(plane, snapshot, stageFiles(folder, snapshot.folder));
+    await replaceState(plane, snapshot, stageFiles(plane, snapshot));
   } catch (error) {
     throw (
       plane.halted ??

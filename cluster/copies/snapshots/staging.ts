@@ -3,7 +3,8 @@
  * both new.
  *
  * 1. The new files are copied to `.restore-ID/new`. Nothing has changed yet.
- * 2. Renames move the current folders to `.restore-ID/old`, and the new ones into their place.
+ * 2. Renames move the cluster's entries in these folders to `.restore-ID/old`. The new ones are listed in
+ *    `.restore-ID/added.json`, and moved into place. Entries that are not the cluster's stay where they are.
  * 3. The objects are committed together with the key `/mockube/restores/ID`. This is the commit point.
  * 4. `.restore-ID` is removed, and then the key.
  *
@@ -11,19 +12,31 @@
  * key are garbage. Everything that needs space or permissions happens before the commit.
  */
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import path from "node:path";
 import type { Store } from "../../../storage/index.js";
+import { entryRules } from "../../state/entries.js";
 import { removeTree } from "../../state/remove-tree.js";
 import { copyPodData, POD_DATA_FOLDERS } from "../fork/folder.js";
 
 const FOLDER_PREFIX = ".restore-";
 const KEY_PREFIX = "/mockube/restores/";
+const ADDED = "added.json";
 
 const stagingFolder = (folder: string, id: string): string => path.join(folder, FOLDER_PREFIX + id);
 export const isStagingFolder = (name: string): boolean => name.startsWith(FOLDER_PREFIX);
+const namesIn = (folder: string): string[] => (existsSync(folder) ? readdirSync(folder) : []);
 const stagingIds = (folder: string): string[] =>
-  (existsSync(folder) ? readdirSync(folder) : [])
+  namesIn(folder)
     .filter(isStagingFolder)
     .map((name) => name.slice(FOLDER_PREFIX.length));
 
@@ -34,24 +47,43 @@ export interface StagedFiles {
   swap(): void;
 }
 
-/** Copies the files of a snapshot in `source` next to the current ones in `folder`. */
-export function stageFiles(folder: string, source: string): StagedFiles {
+/** The files and objects of a cluster or a snapshot. */
+interface FilesAndStore {
+  readonly folder: string;
+  readonly store: Store;
+}
+
+type PodDataEntry = readonly [part: string, name: string];
+const entriesIn = (folder: string): PodDataEntry[] =>
+  POD_DATA_FOLDERS.flatMap((part) => namesIn(path.join(folder, part)).map((name) => [part, name] as const));
+
+function move([part, name]: PodDataEntry, from: string, to: string): void {
+  const source = path.join(from, part, name);
+  mkdirSync(path.join(to, part), { recursive: true });
+  try {
+    renameSync(source, path.join(to, part, name));
+  } catch (error) {
+    // the files of a deleted pod are removed in another thread
+    if (lstatSync(source, { throwIfNoEntry: false })) throw error;
+  }
+}
+
+/** Copies the files of a snapshot next to the current ones of a cluster. */
+export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): StagedFiles {
   const id = randomUUID();
-  const [fresh, old] = ["new", "old"].map((name) => path.join(stagingFolder(folder, id), name));
+  const [fresh, old, list] = ["new", "old", ADDED].map((name) => path.join(stagingFolder(cluster.folder, id), name));
   mkdirSync(old, { recursive: true });
-  copyPodData(source, fresh);
+  copyPodData(snapshot.folder, fresh);
   return {
     commitKey: KEY_PREFIX + id,
     swap() {
-      for (const part of POD_DATA_FOLDERS) {
-        const current = path.join(folder, part);
-        const isStaged = existsSync(path.join(fresh, part));
-        if (!isStaged && !existsSync(current)) continue;
-        // `rollBackFiles` knows a swapped part by its old folder, so there must be one
-        mkdirSync(current, { recursive: true });
-        renameSync(current, path.join(old, part));
-        if (isStaged) renameSync(path.join(fresh, part), current);
-      }
+      const rules = [cluster, snapshot].map(({ folder, store }) => entryRules(folder, store));
+      const isOurs = ([part, name]: PodDataEntry): boolean => rules.some((rule) => rule.get(part)?.(name));
+      for (const entry of entriesIn(cluster.folder).filter(isOurs)) move(entry, cluster.folder, old);
+      const added = entriesIn(fresh).filter(isOurs);
+      writeFileSync(`${list}.partial`, JSON.stringify(added));
+      renameSync(`${list}.partial`, list);
+      for (const entry of added) move(entry, fresh, cluster.folder);
     },
   };
 }
@@ -60,12 +92,14 @@ export function stageFiles(folder: string, source: string): StagedFiles {
 export function rollBackFiles(folder: string, store: Store): void {
   for (const id of stagingIds(folder)) {
     if (store.get(KEY_PREFIX + id)) continue;
-    for (const part of POD_DATA_FOLDERS) {
-      const [current, old] = [path.join(folder, part), path.join(stagingFolder(folder, id), "old", part)];
-      if (!existsSync(old)) continue;
-      rmSync(current, { recursive: true, force: true });
-      renameSync(old, current);
+    const [old, list] = ["old", ADDED].map((name) => path.join(stagingFolder(folder, id), name));
+    if (existsSync(list)) {
+      const added: PodDataEntry[] = JSON.parse(readFileSync(list, "utf8"));
+      for (const entry of added) rmSync(path.join(folder, ...entry), { recursive: true, force: true });
+      // before the old files return, or a second attempt would remove them
+      rmSync(list);
     }
+    for (const entry of entriesIn(old)) move(entry, old, folder);
   }
 }
 

@@ -1,4 +1,13 @@
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -12,6 +21,8 @@ spec:
   containers: [{ name: main, image: busybox, command: [sleep, infinity], volumeMounts: [{ name: data, mountPath: /data }] }]
   volumes: [{ name: data, emptyDir: {} }]
 `;
+
+const VOLUME = "pvc-00000000-0000-4000-8000-000000000000";
 
 let state: string;
 let wired: Wired;
@@ -52,7 +63,14 @@ afterEach(async () => {
 
 it.each<[string, () => unknown, RegExp]>([
   ["the files cannot be copied", () => nestToTheLimit(at("snapshots/a/volumes")), /nothing has changed: ENAMETOOLONG/],
-  ["the last folder cannot be replaced", () => writeFileSync(at("volumes"), ""), /nothing has changed: EEXIST/],
+  [
+    "the last folder cannot be replaced",
+    () => {
+      mkdirSync(at("snapshots/a/volumes", VOLUME), { recursive: true });
+      writeFileSync(at("volumes"), "");
+    },
+    /nothing has changed: ENOTDIR/,
+  ],
   [
     "the objects cannot be committed",
     async () => {
@@ -74,15 +92,15 @@ it.each<[string, () => unknown, RegExp]>([
 });
 
 it("a cluster whose files cannot be put back is not ready until it is restarted", async () => {
-  // a staging folder whose old volumes lie inside the new ones, so that they cannot be moved back
-  mkdirSync(at("snapshots/a/volumes/volumes"), { recursive: true });
-  mkdirSync(at(".restore-1"));
-  symlinkSync("../volumes", at(".restore-1/old"));
+  // a staging folder with an old entry whose place is taken, so that it cannot be moved back
+  mkdirSync(at(".restore-1/old/volumes/taken"), { recursive: true });
+  mkdirSync(at("volumes/taken/inner"), { recursive: true });
   expect((await post("snapshots/restore?name=a")).message).toMatch(/^the controllers are stopped/);
   expect((await wired.api.get("/readyz")).code).toBe(500);
   expect(readdirSync(state)).toContain(".restore-1");
 
   await wired.stop();
+  rmSync(at("volumes/taken"), { recursive: true });
   wired = await wire({ state });
   expect((await wired.api.get("/readyz")).code).toBe(200);
 });
@@ -94,10 +112,10 @@ it("a save that fails leaves no snapshot", async () => {
 });
 
 it("a restore removes the replaced files, even from a read-only directory", async () => {
-  mkdirSync(at("volumes/locked/inner"), { recursive: true });
-  chmodSync(at("volumes/locked"), 0o555);
+  mkdirSync(at("volumes", VOLUME, "locked/inner"), { recursive: true });
+  chmodSync(at("volumes", VOLUME, "locked"), 0o555);
   await post("snapshots/restore?name=a");
-  expect(readdirSync(state).filter((name) => name.startsWith(".") || name === "volumes")).toEqual([]);
+  expect([...readdirSync(state).filter((name) => name.startsWith(".")), ...readdirSync(at("volumes"))]).toEqual([]);
 });
 
 it("a restore brings back the owners of files", async () => {
@@ -109,10 +127,40 @@ it("a restore brings back the owners of files", async () => {
 it("a fork made during a restore has objects and files of one state", async () => {
   const snapshot = await wired.cluster.snapshot();
   await write("latest");
-  mkdirSync(at("volumes"));
+  mkdirSync(at("volumes", VOLUME), { recursive: true });
   const restored = wired.cluster.restore(snapshot);
-  while (readdirSync(state).includes("volumes")) await new Promise(setImmediate);
+  while (readdirSync(at("volumes")).includes(VOLUME)) await new Promise(setImmediate);
   const fork = await wired.cluster.fork();
   await restored;
   expect((await fork.get("configmap/word")).data?.word).toBe("later");
+});
+
+it("a restore leaves files alone that do not belong to the cluster", async () => {
+  const foreign = ["nodes/0123abcd/volumes/data/rows", "logs/app.log", "pods/web.yaml", "volumes/compose/rows"];
+  const writeAll = (text: string) => {
+    for (const file of foreign) {
+      mkdirSync(path.dirname(at(file)), { recursive: true });
+      writeFileSync(at(file), text);
+    }
+  };
+  writeAll("first");
+  await post("snapshots?name=b");
+  writeAll("second");
+  for (const [name, word] of Object.entries({ a: "saved", b: "later" })) {
+    await post(`snapshots/restore?name=${name}`);
+    await wired.cluster.wait("pod/web", "ready");
+    expect(await read()).toEqual([word, word]);
+    expect(foreign.map((file) => readFileSync(at(file), "utf8"))).toEqual(foreign.map(() => "second"));
+  }
+});
+
+it("a snapshot contains the files of a folder that is a symbolic link", async () => {
+  const file = at("elsewhere", VOLUME, "word");
+  mkdirSync(path.dirname(file), { recursive: true });
+  symlinkSync(at("elsewhere"), at("volumes"));
+  writeFileSync(file, "saved");
+  await post("snapshots?name=b");
+  writeFileSync(file, "later");
+  await post("snapshots/restore?name=b");
+  expect(readFileSync(file, "utf8")).toBe("saved");
 });

@@ -1,0 +1,35 @@
+/**
+ * Which entries of a state folder's subfolders belong to the cluster. Folders such as `logs` and `nodes` may also hold
+ * the user's files, which must be neither deleted nor replaced.
+ */
+import { existsSync } from "node:fs";
+import path from "node:path";
+import { node } from "../../api/kinds/core/node/index.js";
+import { persistentVolume } from "../../api/kinds/core/persistentvolume/index.js";
+import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
+import { recordedDiskFolders } from "../../client/helpers/disk-folders.js";
+import { isPodFolder } from "../../kubelet/inside/folders.js";
+import type { Store } from "../../storage/index.js";
+import { ETCD_FILES } from "./cleanup.js";
+
+/** A provisioned volume, which may outlive its PersistentVolume, or the files of a VolumeSnapshot. */
+const VOLUME = /^(pvc-[0-9a-f-]{36}|snapshot_[0-9a-f]{32})$/;
+/** A folder that is being removed, or the record of the owners of a folder's files. */
+const BOOKKEEPING = /^\..+\.(gone|owners|owners\.new)$/;
+
+/** For each of the cluster's folders, whether an entry of it belongs to the cluster. */
+export function entryRules(folder: string, store: Store | undefined): ReadonlyMap<string, (name: string) => boolean> {
+  const isStored = (kind: Kind, name: string): boolean => store?.get(storagePrefix(kind) + name) !== undefined;
+  const isSnapshot = (name: string): boolean => existsSync(path.join(folder, "snapshots", name, "snapshot.json"));
+  const disks = new Set(recordedDiskFolders(path.join(folder, "volumes")));
+  const isVolume = (name: string): boolean => disks.has(name) || isStored(persistentVolume, name) || VOLUME.test(name);
+  return new Map<string, (name: string) => boolean>([
+    ["etcd", (name) => ETCD_FILES.includes(name)],
+    ["logs", isPodFolder],
+    // `mockube nodes` keeps its files in ~/.mockube/nodes, too
+    ["nodes", (name) => isStored(node, name) || BOOKKEEPING.test(name)],
+    ["pods", (name) => isPodFolder(name) || BOOKKEEPING.test(name)],
+    ["snapshots", (name) => isSnapshot(name) || name.startsWith(".partial-")],
+    ["volumes", (name) => isVolume(name) || BOOKKEEPING.test(name)],
+  ]);
+}
