@@ -1,18 +1,51 @@
 /** Checks pages in a real browser. Without a browser, these tests are skipped. */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import type { Page } from "playwright-core";
+import type { Browser, BrowserContextOptions, ConsoleMessage, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, expect } from "vitest";
+import { openChromium } from "../../scripts/bench/browser.js";
 
-/** The errors on a page from now on. Missing resources (404) are not errors. */
-export function troublesOf(page: Page): readonly string[] {
-  const troubles: string[] = [];
-  page.on(
-    "console",
-    (message) =>
-      message.type() === "error" && !message.text().includes("status of 404") && troubles.push(message.text()),
-  );
-  page.on("pageerror", ({ message }) => troubles.push(message));
-  return troubles;
+export interface TestBrowser {
+  /** Opens a page that shares no storage with other pages. */
+  newPage(options?: BrowserContextOptions): Promise<Page>;
+  /** Allows the errors that the current test causes on purpose. */
+  allowErrors(pattern: RegExp): void;
+}
+
+/** The page asks for objects that may not exist, and Chromium logs each such response. */
+const isMissingObject = (message: ConsoleMessage): boolean =>
+  message.text().includes("status of 404") && !/\.(js|css)$/.test(message.location().url);
+
+/**
+ * Runs Chromium for the tests of a `describe` block. A test fails if any page or popup had an uncaught exception, an
+ * unhandled rejection or a console error.
+ */
+export function useChromium(): TestBrowser {
+  let browser: Browser;
+  const errors: string[] = [];
+  const allowed: RegExp[] = [];
+  function expectNoErrors(): void {
+    const unexpected = errors.splice(0).filter((error) => !allowed.some((pattern) => pattern.test(error)));
+    allowed.length = 0;
+    expect(unexpected, "errors in the browser").toEqual([]);
+  }
+  beforeAll(async () => {
+    browser = await openChromium();
+  });
+  afterEach(expectNoErrors);
+  afterAll(() => browser?.close());
+  return {
+    async newPage(options) {
+      const context = await browser.newContext(options);
+      context.on("weberror", (failure) => errors.push(failure.error().stack || String(failure.error())));
+      context.on("console", (message) => {
+        if (message.type() === "error" && !isMissingObject(message))
+          errors.push(`${message.text()} (${message.location().url})`);
+      });
+      return context.newPage();
+    },
+    allowErrors: (pattern) => void allowed.push(pattern),
+  };
 }
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");

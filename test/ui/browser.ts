@@ -1,9 +1,10 @@
 /** A browser for tests: it has the tree and the events of a page, and draws nothing. */
-import { type HTMLElement as HappyElement, Window } from "happy-dom";
+import { BrowserErrorCaptureEnum, type HTMLElement as HappyElement, Window } from "happy-dom";
 
 /** Makes it the browser of this thread, and returns the element that the page is drawn into. */
 export function openBrowser(language = "en"): HTMLElement {
-  const window = new Window({ url: "http://page/" });
+  // happy-dom would only log an exception in an event handler; uncaught, it fails the test
+  const window = new Window({ url: "http://page/", settings: { errorCapture: BrowserErrorCaptureEnum.disabled } });
   const { document, HTMLElement, Event, KeyboardEvent } = window;
   const globals = {
     document,

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import type { Browser, Page } from "playwright-core";
+import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CHROMIUM, openChromium } from "../../scripts/bench/browser.js";
+import { CHROMIUM } from "../../scripts/bench/browser.js";
 import { mockube, type Started } from "../cli/mockube.js";
-import { barriersOn, troublesOf } from "../support/chromium.js";
+import { barriersOn, useChromium } from "../support/chromium.js";
 import { WAIT_MS } from "../support/wait-for.js";
 
 /** What a browser may load before a lesson can begin. */
@@ -16,10 +16,9 @@ const PATIENCE = { timeout: WAIT_MS };
 describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
   let home: string;
   let lab: Started;
-  let browser: Browser;
+  const browser = useChromium();
   let page: Page;
   let loaded = 0;
-  let troubles: readonly string[];
 
   beforeAll(async () => {
     home = mkdtempSync(path.join(os.tmpdir(), "mockube-page-"));
@@ -41,8 +40,7 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
         env: { HOME: home, SHELL: "sh" },
       },
     );
-    const [[url = ""], opened] = await Promise.all([lab.shows(/http:\S+/), openChromium()]);
-    browser = opened;
+    const [url = ""] = await lab.shows(/http:\S+/);
     page = await browser.newPage({ colorScheme: "dark" });
     page.on("requestfinished", async (request) => {
       // the last ones may end with the browser
@@ -51,11 +49,9 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
         .catch(() => ({ responseBodySize: 0, responseHeadersSize: 0 }));
       loaded += responseBodySize + responseHeadersSize;
     });
-    troubles = troublesOf(page);
     await page.goto(url);
   });
   afterAll(async () => {
-    await browser?.close();
     lab.kill("SIGTERM");
     await lab.ended;
     rmSync(home, { recursive: true, force: true });
@@ -114,6 +110,5 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
     await shown("✓ All steps are done.");
     await page.locator(".StatefulSet .slot.ready", { hasText: "redis-1" }).waitFor(PATIENCE);
     expect(await barriersOn(page)).toEqual([]);
-    expect(troubles).toEqual([]);
   });
 });

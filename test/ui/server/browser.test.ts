@@ -1,9 +1,8 @@
-import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { CHROMIUM, openChromium } from "../../../scripts/bench/browser.js";
+import { CHROMIUM } from "../../../scripts/bench/browser.js";
 import { type ClusterPage, openPage } from "../../../ui/server/index.js";
-import { barriersOn, troublesOf } from "../../support/chromium.js";
+import { barriersOn, useChromium } from "../../support/chromium.js";
 
 const labels = { app: "web" };
 /** Counts the parts of lines on the map, and their ends that meet neither a card nor another part. */
@@ -65,15 +64,13 @@ const FRONT = [
 describe.runIf(CHROMIUM)("the page in a browser", () => {
   let cluster: Cluster;
   let opened: ClusterPage;
-  let browser: Browser;
+  const browser = useChromium();
   beforeAll(async () => {
     cluster = await startCluster({ environment: "none", nodes: 1 });
     await cluster.apply(WEB);
     opened = await openPage(cluster, { port: 0 });
-    browser = await openChromium();
   });
   afterAll(async () => {
-    await browser?.close();
     opened.close();
     await cluster.stop();
   });
@@ -85,7 +82,6 @@ describe.runIf(CHROMIUM)("the page in a browser", () => {
     ["a projector in a dark room", 1920, "dark"],
   ] as const)("says on %s why a pod is not there, and has no barriers", async (_, width, colorScheme) => {
     const page = await browser.newPage({ viewport: { width, height: 800 }, colorScheme });
-    const troubles = troublesOf(page);
     await page.goto(opened.url);
     await page.getByText('storageclass.storage.k8s.io "slow" not found').first().waitFor();
     await page.getByRole("button", { name: "web-1 not created yet" }).click();
@@ -93,7 +89,6 @@ describe.runIf(CHROMIUM)("the page in a browser", () => {
     expect(await barriersOn(page)).toEqual([]);
     // nothing is wider than the screen
     expect(await page.evaluate<number>("document.documentElement.scrollWidth")).toBe(width);
-    expect(troubles).toEqual([]);
     await page.close();
   });
   it("draws lines that meet their cards, however the page is wrapped and scrolled, and leads along them", async () => {

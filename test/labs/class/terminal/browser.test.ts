@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import type { Browser, Page } from "playwright-core";
+import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type LabClass, openClass } from "../../../../labs/class/class.js";
-import { CHROMIUM, openChromium } from "../../../../scripts/bench/browser.js";
+import { CHROMIUM } from "../../../../scripts/bench/browser.js";
 import { buildOnce } from "../../../cli/mockube.js";
-import { barriersOn, troublesOf } from "../../../support/chromium.js";
+import { barriersOn, useChromium } from "../../../support/chromium.js";
 import { describeSandboxed, SANDBOX } from "./sandbox.js";
 
 const PATIENCE = { timeout: 60_000 };
@@ -45,29 +45,25 @@ async function play(page: Page): Promise<void> {
   () => {
     let folder: string;
     let opened: LabClass;
-    let browser: Browser;
+    const browser = useChromium();
     const pages: Page[] = [];
     beforeAll(async () => {
       buildOnce();
       folder = mkdtempSync(path.join(os.tmpdir(), "class-"));
       const address = { listen: "127.0.0.1", host: "127.0.0.1" };
       const names = ["Ana", "김민수", "Eve"];
-      [opened, browser] = await Promise.all([
-        openClass({
-          folder,
-          address,
-          names,
-          lab: "deployment-or-statefulset",
-          port: 0,
-          language: "en",
-          pace: "brisk",
-          sandbox: SANDBOX,
-        }),
-        openChromium(),
-      ]);
+      opened = await openClass({
+        folder,
+        address,
+        names,
+        lab: "deployment-or-statefulset",
+        port: 0,
+        language: "en",
+        pace: "brisk",
+        sandbox: SANDBOX,
+      });
     });
     afterAll(async () => {
-      await browser?.close();
       await opened?.stop();
       rmSync(folder, { recursive: true, force: true });
     });
@@ -93,7 +89,6 @@ async function play(page: Page): Promise<void> {
     }, 150_000);
     it("leads back to one's place in another tab, with what was typed", async () => {
       const page = await browser.newPage();
-      const troubles = troublesOf(page);
       await page.goto(pages[0].url());
       await shown(page, "✓ All steps are done.");
       await onScreen(page, "~$");
@@ -101,7 +96,6 @@ async function play(page: Page): Promise<void> {
       await page.keyboard.press("ArrowUp");
       await onScreen(page, `echo ended-$((${STEPS} * 7))`);
       expect(await barriersOn(page)).toEqual([]);
-      expect(troubles).toEqual([]);
     });
     it("lets the teacher type in a learner's terminal", async () => {
       const board = await browser.newPage();
@@ -110,12 +104,10 @@ async function play(page: Page): Promise<void> {
         board.waitForEvent("popup"),
         board.getByRole("link", { name: "View 김민수's page" }).click(),
       ]);
-      const troubles = troublesOf(page);
       await onScreen(page, "~$");
       await page.locator(".xterm-helper-textarea").focus();
       await page.keyboard.type("echo teacher-$((6 * 7))\n");
       await onScreen(page, "teacher-42");
-      expect(troubles).toEqual([]);
     });
     it("is on the board of the teacher, also on a phone", async () => {
       const page = await browser.newPage({ viewport: { width: 360, height: 700 } });
