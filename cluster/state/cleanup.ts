@@ -22,8 +22,6 @@ const STATE_ENTRIES = [
   KUBECONFIG_LIST,
   PROCESS_FILE,
 ];
-/** The files in the folder `etcd`. */
-export const ETCD_FILES = ["ca.crt", "client.crt", "client.key", "env"];
 const STORE_FILES = ["store.db", "store.db-wal", "store.db-shm", "store.db-journal", "store.db-reserve"];
 
 /** Includes a write-ahead log that was moved aside (storage/sqlite/inspect-wal.ts). */

@@ -10,8 +10,9 @@ import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
 import { recordedDiskFolders } from "../../client/helpers/disk-folders.js";
 import { isPodFolder } from "../../kubelet/inside/folders.js";
 import type { Store } from "../../storage/index.js";
-import { ETCD_FILES } from "./cleanup.js";
 
+/** The files in the folder `etcd`. */
+export const ETCD_FILES = ["ca.crt", "client.crt", "client.key", "env"];
 /** A provisioned volume, which may outlive its PersistentVolume, or the files of a VolumeSnapshot. */
 const VOLUME = /^(pvc-[0-9a-f-]{36}|snapshot_[0-9a-f]{32})$/;
 /** A folder that is being removed, or the record of the owners of a folder's files. */

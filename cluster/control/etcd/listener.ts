@@ -8,7 +8,7 @@ import { issueClientCertificate } from "../../identity/users.js";
 import { listenTcp } from "../../network/tcp-listener.js";
 import type { ShutdownStack } from "../../shutdown-stack.js";
 import { writeFileAtomic } from "../../state/atomic-write.js";
-import { ETCD_FILES } from "../../state/cleanup.js";
+import { ETCD_FILES } from "../../state/entries.js";
 import { removeEmpty } from "../../state/make-folder.js";
 import type { ControlPlane, EtcdPort } from "../../types.js";
 import { createValueCodec } from "./value-codec.js";
