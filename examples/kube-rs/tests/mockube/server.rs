@@ -78,7 +78,7 @@ fn start_in(folder: &Path, flags: &[&str]) -> Result<(Child, String), String> {
             let _ = process.kill();
             let _ = process.wait();
             return Err(format!(
-                "mockube did not start. It said:\n{}",
+                "mockube did not start. Its output:\n{}",
                 fs::read_to_string(&log).unwrap_or_default().trim()
             ));
         }
@@ -131,7 +131,7 @@ mod tests {
     fn a_wrong_flag_is_an_error() {
         let error = start(&["--nodes", "many"]).expect_err("no cluster");
         assert!(
-            error.starts_with("mockube did not start. It said:"),
+            error.starts_with("mockube did not start. Its output:"),
             "{error}"
         );
     }

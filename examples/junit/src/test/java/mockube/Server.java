@@ -46,7 +46,7 @@ public final class Server implements AutoCloseable {
           boolean ended = process.waitFor(5, TimeUnit.MILLISECONDS);
           if (!ended && System.nanoTime() < end) continue;
           process.destroy();
-          throw new IllegalStateException("mockube did not start. It said:\n" + Files.readString(log).strip());
+          throw new IllegalStateException("mockube did not start. Its output:\n" + Files.readString(log).strip());
         }
         return new Server(process, clusterIn(Files.readString(kubeconfig)));
       } finally {

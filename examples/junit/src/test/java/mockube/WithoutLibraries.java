@@ -18,7 +18,7 @@ final class WithoutLibraries {
         expect(failure(() -> two.fault("error=9")).startsWith("error must be a whole number"), "a wrong fault is an error");
         expect(two.requests("resource=configmaps") == 0, "what mockube does itself is no request of a client");
       }
-      expect(failure(() -> Server.start("--nodes", "many")).startsWith("mockube did not start. It said:"), "a wrong flag is an error");
+      expect(failure(() -> Server.start("--nodes", "many")).startsWith("mockube did not start. Its output:"), "a wrong flag is an error");
     }
     System.out.println("mockube works without libraries");
   }
