@@ -71,6 +71,7 @@ export const SYSTEM_TESTS = [
   "test/controllers/statefulset/invariants/restart.test.ts",
   "test/crash/restore.test.ts",
   "test/crash/server.test.ts",
+  "test/crash/sql.test.ts",
   "test/crash/store.test.ts",
   "test/dns/fuzz.test.ts",
   "test/histories/histories.test.ts",
