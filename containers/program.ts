@@ -39,6 +39,8 @@ export interface Process {
   readonly parent: number;
   /** The command line, starting with the name that the program was called by. */
   readonly args: readonly string[];
+  /** What `ps` and `/proc` show instead of the command line, if the program sets it. */
+  title?: string;
   /** The process's own copy of the environment variables. */
   readonly env: Map<string, string>;
   /** The container's file system, as seen by the process's user and working directory. */
@@ -118,6 +120,7 @@ export interface ProcessInfo {
   readonly parent: number;
   readonly group: number;
   readonly args: readonly string[];
+  readonly title?: string;
   readonly env: ReadonlyMap<string, string>;
   readonly uid: number;
   readonly user: ProcessUser;

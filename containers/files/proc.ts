@@ -99,7 +99,7 @@ function processFolder(facts: ProcFacts, info: ProcessInfo): FolderNode {
   return madeFolder(
     () => ({
       cgroup: madeFile(() => "0::/\n"),
-      cmdline: madeFile(() => ended(args)),
+      cmdline: madeFile(() => info.title ?? ended(args)),
       comm: madeFile(() => `${nameOf(info)}\n`),
       cwd: madeLink(folder),
       environ: madeFile(() => ended([...env].map(([name, value]) => `${name}=${value}`)), { mode: 0o400, uid }),

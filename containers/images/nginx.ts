@@ -141,6 +141,7 @@ interface NginxBuild {
 async function serve(process: Process, path: string, { version, isAlpine }: NginxBuild): Promise<number> {
   const server = `nginx/${version}`;
   const workers = Array.from({ length: PROCESSORS }, (_, i) => WORKER + i);
+  process.title = `nginx: master process ${process.args.join(" ")}`;
   const setup = await readSetup(process, path);
   makeTemporaryFolders(process, setup.config);
   let close = await openPorts(process, () => listen(process, setup, server), isAlpine);

@@ -195,15 +195,16 @@ export class Kernel implements ContainerMachine {
 
   /** The container's own processes, without those of other containers that share its numbers. */
   own(): readonly ProcessInfo[] {
-    return [...this.tasks.values()].map(({ pid, parent, group, args, env, files: { user, folder }, startedAt }) => ({
+    return [...this.tasks.values()].map(({ pid, parent, group, args, title, env, files, startedAt }) => ({
       pid,
       parent,
       group,
       args,
+      title,
       env,
-      uid: user.uid,
-      user,
-      folder,
+      uid: files.user.uid,
+      user: files.user,
+      folder: files.folder,
       startedAt,
     }));
   }

@@ -27,6 +27,7 @@ interface TaskStart {
 
 export class Task implements Process, Child {
   args: readonly string[];
+  title?: string;
   readonly env: Map<string, string>;
   readonly files: ProcessFiles;
   readonly descriptors: Map<number, Descriptor>;

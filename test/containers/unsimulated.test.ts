@@ -36,6 +36,10 @@ describe("under kubectl exec", () => {
     ["nginx", "curl -s telnet://localhost:80"],
     ["httpd", "httpd -k restart"],
     ["busybox", "df -i"],
+    ["debian", "stat -c %C /"],
+    ["debian", "nproc --threads"],
+    ["debian", "awk 'BEGIN { print asorti(a) }'"],
+    ["redis:7", "redis-cli ZRANK a b WITHSCORE"],
     ["busybox", "route add default gw 10.0.0.1"],
     ["redis:7", "redis-cli XADD events '*' a 1"],
     ["redis:7", "echo 'MEMORY USAGE a' | redis-cli"],
@@ -48,6 +52,25 @@ describe("under kubectl exec", () => {
     const { code, text } = await run(image, line);
     expect(text).toContain(NOT_SIMULATED);
     expect(code).not.toBe(0);
+  });
+
+  it.each([
+    ["mongo:7", "mongosh --eval 'db.stats()'"],
+    ["mongo:7", "mongosh --eval 'db.serverStatus()'"],
+  ])("%s: %s says that its result is incomplete", async (image, line) => {
+    expect(await run(image, line)).toEqual({ code: 0, text: expect.stringContaining(NOT_SIMULATED) });
+  });
+
+  it("nginx has the process title of the real one", async () => {
+    const { container } = cluster().start({ image: named("nginx:alpine") });
+    await container.rest();
+    const { out } = await execute(container, [
+      "sh",
+      "-c",
+      "cat /proc/1/cmdline; echo; pgrep -f '^nginx: master'; pidof nginx",
+    ]);
+    container.kill();
+    expect(out).toBe("nginx: master process nginx -g daemon off;\n1\n1\n");
   });
 
   it.each([

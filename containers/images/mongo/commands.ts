@@ -89,7 +89,7 @@ const dropped = (collection: string): Omit<MongoChange, "id"> => ({ collection }
 
 export const READS: Readonly<Record<string, MongoHandler>> = {
   count: (call) => ({ n: find(call, call.command.query).length, ok: 1 }),
-  dbStats: (call) => ({ db: call.db, collections: namesIn(call).length, ok: 1 }),
+  dbStats: (call) => ({ db: call.db, collections: namesIn(call).length, note: unsimulated("the rest"), ok: 1 }),
   find(call) {
     const { filter, sort, skip = 0, limit = 0, projection } = call.command;
     if (Object.keys(documentOf(projection)).length > 0) throw new MongoError("BadValue", unsimulated("a projection"));

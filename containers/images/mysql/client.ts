@@ -165,11 +165,10 @@ export const mysqladmin =
       return finish(process.stderr, `${name}: ${command} is not simulated by mockube\n`, 1);
     const { channel, error, server } = await connectMysql(process, options);
     channel?.close();
-    const status = `Uptime: ${server?.uptime ?? 0}  Threads: 2  Questions: 2  Slow queries: 0  Opens: 119  Flush tables: 3  Open tables: 38  Queries per second avg: 0.0`;
     if (!error) {
-      await process.stdout.write(`${command === "ping" ? "mysqld is alive" : status}\n`);
+      await process.stdout.write(`${command === "ping" ? "mysqld is alive" : `Uptime: ${server?.uptime ?? 0}`}\n`);
       if (command === "status")
-        await process.stderr.write(`${name}: counting is not simulated by mockube; only the uptime is real\n`);
+        await process.stderr.write(`${name}: the other counters are not simulated by mockube\n`);
       const other = options.rest.find((word) => word !== command);
       return other ? finish(process.stderr, `${name}: ${other} is not simulated by mockube\n`, 1) : 0;
     }

@@ -17,9 +17,19 @@ import { MYSQL_PORT, MYSQL_SOCKET, parsePort, readServerSettings } from "./setti
 import { checkDatabase, executeMysql, parseSetting, readPersisted } from "./statements.js";
 import { fullVersion, versionLine, voiceOf } from "./texts.js";
 
+const MYSQL_ACCOUNTS = { "mysql.infoschema": "8", "mysql.session": "5.7", "mysql.sys": "5.7" };
+
 /** A variable of the image: `MYSQL_USER`, or in MariaDB also `MARIADB_USER`. */
 export const imageSetting = (process: Process, { product }: SqlDialect, name: string): string | undefined =>
   settingOf(process, ...(product === "MariaDB" ? [`MARIADB_${name}`] : []), `MYSQL_${name}`);
+
+/** The server's own accounts. No password has their hash. */
+function lockedAccounts({ product, version }: SqlDialect): SqlUser[] {
+  const since = product === "MariaDB" ? { "mariadb.sys": "10.4" } : MYSQL_ACCOUNTS;
+  return Object.entries(since)
+    .filter(([, first]) => isAtLeast(version, first))
+    .map(([name]) => ({ name, host: "localhost", password: "*", grants: {} }));
+}
 
 /** Creates the system database with the accounts that the environment asks for. */
 export function initialize(process: Process, dialect: SqlDialect, folder: string, rootPassword?: string): SqlSeed {
@@ -36,7 +46,7 @@ export function initialize(process: Process, dialect: SqlDialect, folder: string
       : [];
   const databases = ["information_schema", "mysql", "performance_schema", "sys", ...(database ? [database] : [])];
   const catalog = Object.fromEntries([
-    ...[...roots, ...users].map((user) => [userKey(user), user]),
+    ...[...lockedAccounts(dialect), ...roots, ...users].map((user) => [userKey(user), user]),
     ...databases.map((one) => [`database:${one}`, { name: one }]),
   ]);
   const seed = {

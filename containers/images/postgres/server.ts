@@ -82,7 +82,8 @@ function describe(context: SqlContext): SqlReply {
   if (command === "d" && tokens.key() !== "") return describeTable(context);
   if (command === "l" || command === "list") {
     const rows = catalog.list<SqlDatabase>("database:").map(({ name, owner }) => [name, owner, "UTF8"]);
-    return list("List of databases", ["Name", "Owner", "Encoding"], rows);
+    const footer = [`(${rows.length} rows; locales and privileges are not simulated by mockube)`];
+    return { ...list("List of databases", ["Name", "Owner", "Encoding"], rows), footer };
   }
   if (command === "du") {
     const attributes = (user: SqlUser) =>

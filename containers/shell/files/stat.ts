@@ -1,9 +1,10 @@
 import type { MountInfo, Stat } from "../../files/files.js";
+import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { each } from "../complain.js";
 import { strftime, zoneOf } from "../dates.js";
 import { modeText } from "../modes.js";
-import { readOptions, UsageError } from "../options.js";
+import { CommandError, readOptions, UsageError } from "../options.js";
 import { onDisk } from "../sizes.js";
 import { checkedWidth } from "../text/numbers.js";
 import { unescaped } from "../text/sed/replace.js";
@@ -76,7 +77,7 @@ function filled(format: string, values: Readonly<Record<string, () => string | n
   return format.replace(
     /%(-?)(0?)(\d*)([a-zA-Z%])/g,
     (all, left: string, zero: string, width: string, letter: string) => {
-      if (!Object.hasOwn(values, letter)) return all;
+      if (!Object.hasOwn(values, letter)) throw new CommandError(unsimulatedOrUnknown(`the directive ${all}`));
       const text = String(values[letter]());
       return left ? text.padEnd(checkedWidth(Number(width))) : text.padStart(checkedWidth(Number(width)), zero || " ");
     },

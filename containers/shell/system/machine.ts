@@ -35,9 +35,15 @@ export const uname = printing((process) => {
   return `${wanted.map(([, text]) => text).join(" ") || parts.s}\n`;
 });
 
-export const arch = printing(() => `${ARCH}\n`);
+export const arch = printing(({ args }) => {
+  readOptions(args, "");
+  return `${ARCH}\n`;
+});
 
-export const nproc = printing(() => `${PROCESSORS}\n`);
+export const nproc = printing(({ args }) => {
+  const ignored = Number(readOptions(args, "--all --ignore:").value("ignore")) || 0;
+  return `${Math.max(1, PROCESSORS - ignored)}\n`;
+});
 
 /** The machine's uptime begins with the container's first process. */
 const upSince = (process: Process): number =>
@@ -101,4 +107,7 @@ export const logger: Program = async (process) => {
   return 0;
 };
 
-export const sync: Program = () => 0;
+export const sync: Program = ({ args }) => {
+  readOptions(args, "d,data f,file-system");
+  return 0;
+};

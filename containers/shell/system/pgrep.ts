@@ -5,7 +5,7 @@ import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { fromWord } from "../text/bytes.js";
 import { Regex } from "../text/regex.js";
 import { idIn, usersOf } from "../users.js";
-import { shortName } from "./ps.js";
+import { commandOf, shortName } from "./ps.js";
 
 const OPTIONS = "f,full l,list-name a,list-full x,exact v,inverse n,newest o,oldest c,count u,uid: P,parent: s,signal:";
 
@@ -17,7 +17,7 @@ function found(process: Process, options: CommandOptions): readonly ProcessInfo[
   const user = options.value("u");
   const uid = user === undefined ? undefined : idIn(usersOf(process.files), user);
   const fits = (one: ProcessInfo): boolean =>
-    regex.test(fromWord(options.has("f") ? one.args.join(" ") : shortName(one))) &&
+    regex.test(fromWord(options.has("f") ? commandOf(one) : shortName(one))) &&
     (user === undefined || one.uid === uid) &&
     (!options.has("P") || one.parent === Number(options.value("P")));
   const all = process.machine.processes().filter((one) => one.pid !== process.pid && fits(one) !== options.has("v"));
@@ -29,7 +29,7 @@ export const pgrep: Program = async (process) => {
   const all = found(process, options);
   const line = (one: ProcessInfo): string =>
     options.has("a") || (options.has("l") && options.has("f"))
-      ? `${one.pid} ${one.args.join(" ")}`
+      ? `${one.pid} ${commandOf(one)}`
       : options.has("l")
         ? `${one.pid} ${shortName(one)}`
         : `${one.pid}`;

@@ -17,7 +17,7 @@ function elapsed(ms: number): string {
   return hours < 24 ? `${hours}h${two(Math.floor(seconds / 60) % 60)}` : `${Math.floor(hours / 24)}d${two(hours % 24)}`;
 }
 
-export const commandOf = ({ args }: Pick<ProcessInfo, "args">): string => args.join(" ");
+export const commandOf = ({ args, title }: ProcessInfo): string => title ?? args.join(" ");
 export const shortName = ({ args }: Pick<ProcessInfo, "args">): string =>
   (args[0] ?? "").replace(/^-/, "").replace(/^.*\//s, "").slice(0, 15);
 

@@ -97,7 +97,7 @@ describe("databases", () => {
       "mysql:8.0",
       "mysqladmin status -uroot -p$MYSQL_ROOT_PASSWORD",
       0,
-      "Uptime: 0  Threads: 2  Questions: 2  Slow queries: 0  Opens: 119  Flush tables: 3  Open tables: 38  Queries per second avg: 0.0\nmysqladmin: counting is not simulated by mockube; only the uptime is real\n",
+      "Uptime: 0\nmysqladmin: the other counters are not simulated by mockube\n",
     ],
     [
       "mysql:8.0",

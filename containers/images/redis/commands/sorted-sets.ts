@@ -94,7 +94,8 @@ const byRank = (
 
 const rank =
   (isReversed: boolean): RedisHandler =>
-  ({ db }, key, member) => {
+  ({ db }, key, member, ...words) => {
+    optionsOf(words, {});
     const entries = sorted(db, key);
     const at = entries.findIndex(([name]) => name === member);
     return at < 0 ? null : isReversed ? entries.length - 1 - at : at;
@@ -138,14 +139,14 @@ export const SORTED_SETS: CommandGroup = {
       );
     },
     "ZRANGEBYSCORE key min max ...": byScore(false),
-    "ZRANK key member": rank(false),
+    "ZRANK key member ...": rank(false),
     "ZREVRANGE key start stop ...": (call, key, first, last, ...words) =>
       byRank(call, key, first, last, {
         isReversed: true,
         withScores: optionsOf(words, { WITHSCORES: 0 }).has("WITHSCORES"),
       }),
     "ZREVRANGEBYSCORE key max min ...": byScore(true),
-    "ZREVRANK key member": rank(true),
+    "ZREVRANK key member ...": rank(true),
     "ZSCORE key member": ({ db }, key, member) => {
       const score = db.scores(key)?.get(member);
       return score === undefined ? null : shownFloat(score);

@@ -1,4 +1,5 @@
 /** awk's functions that change variables, or take arrays and expressions. */
+import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import { CommandError } from "../../options.js";
 import { Regex } from "../regex.js";
 import { replace } from "../sed/replace.js";
@@ -35,7 +36,7 @@ const SPECIAL: Readonly<Record<string, SpecialCall>> = {
 export function compileCall(compiler: ExpressionCompiler, { name, args, line }: AwkCall): void {
   const special = Object.hasOwn(SPECIAL, name) ? SPECIAL[name] : undefined;
   const counts = special ?? (Object.hasOwn(BUILTINS, name) ? BUILTINS[name] : undefined);
-  if (!counts) throw new CommandError(`cmd. line:${line}: Call to undefined function`);
+  if (!counts) throw new CommandError(`cmd. line:${line}: ${unsimulatedOrUnknown(`the function ${name}`)}`);
   if (args.length < counts.least) throw new CommandError(`cmd. line:${line}: Too few arguments`);
   if (args.length > counts.most) throw new CommandError(`cmd. line:${line}: Too many arguments`);
   if (special) {
