@@ -2,15 +2,14 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { constants } from "node:os";
-import { childrenOf, controlsOf, putLast, type SandboxStart } from "./start.js";
+import { childrenOf, controlsOf, lowerPriority, type SandboxStart } from "./start.js";
 import type { SandboxedProcess } from "./types.js";
 
 /** Errors: the system's, such as E2BIG. */
-export async function startPiped({
-  words: [program = "", ...args],
-  folder,
-  env,
-}: SandboxStart): Promise<SandboxedProcess> {
+export async function startPiped(
+  { words: [program = "", ...args], folder, env }: SandboxStart,
+  nice: number,
+): Promise<SandboxedProcess> {
   const child = spawn(program, args, { cwd: folder, env, stdio: "pipe", detached: true });
   const { pid = 0, stdin, stdout, stderr } = child;
   // a command need not read all of its input
@@ -19,7 +18,7 @@ export async function startPiped({
     child.on("exit", (code, signal) => resolve(signal ? 128 + constants.signals[signal] : (code ?? 0)));
   });
   await once(child, "spawn");
-  putLast(pid);
+  lowerPriority(pid, nice);
   return {
     stdout,
     stderr,

@@ -1,4 +1,4 @@
-/** How many commands run at once: of one learner, and of all. */
+/** How many commands run at once, of one learner and of all, and at which priority. */
 import { availableParallelism, totalmem } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import { createLimiter } from "../../../client/limiter.js";
@@ -10,15 +10,35 @@ const USUAL_BYTES = 64 * 1024 ** 2;
 
 /** After this time, a command that still runs mostly waits: it watches, or is a shell in a pod. */
 const BUSY_MS = 200;
+/** The same on a crowded machine, where commands take longer. */
+const COMPETING_MS = 3000;
+
+/** Each nice level divides a process's share of the CPU by this factor; see sched(7). */
+const NICE_FACTOR = 1.25;
+/** Next to a busy program, this level still gets a tenth of a core. Level 19 gets a seventieth, and starves. */
+const MAX_NICE = 10;
+
+/**
+ * The nice level at which this many commands together get the CPU share of one ordinary program. A single command
+ * competes equally with the rest of the machine, and a crowd leaves mockube the time to echo what learners type.
+ */
+const niceFor = (commands: number): number =>
+  Math.min(Math.round(Math.log(commands) / Math.log(NICE_FACTOR)), MAX_NICE);
+
+const endOrTimeout = (started: Promise<SandboxedProcess>, ms: number): Promise<unknown> =>
+  started.then(
+    ({ exited }) => Promise.race([exited, pause(ms, undefined, { ref: false })]),
+    () => {},
+  );
 
 export interface SandboxPlaces {
   /** Returns a function that gives the place back. Error: SandboxBusy. */
   take(): () => void;
   /**
    * Starts a command in its turn. When a whole class presses Enter, few commands share the processors, so most learners
-   * see their output sooner, and mockube still answers others at once.
+   * see their output sooner, and mockube still answers others at once. `start` gets the command's nice level.
    */
-  inTurn(start: () => Promise<SandboxedProcess>): Promise<SandboxedProcess>;
+  inTurn(start: (nice: number) => Promise<SandboxedProcess>): Promise<SandboxedProcess>;
 }
 
 /** Returns a function that makes the places of one learner. */
@@ -27,6 +47,8 @@ export function createPlaces(
 ): () => SandboxPlaces {
   const inTurn = createLimiter(2 * availableParallelism());
   let all = 0;
+  /** Commands that wait for their turn or have just started. Those that only watch do not count. */
+  let competing = 0;
   return () => {
     let own = 0;
     return {
@@ -46,13 +68,12 @@ export function createPlaces(
       },
       inTurn: (start) =>
         new Promise((resolve, reject) => {
+          competing++;
           void inTurn(async () => {
-            const started = start();
+            const started = start(niceFor(competing));
             started.then(resolve, reject);
-            await started.then(
-              ({ exited }) => Promise.race([exited, pause(BUSY_MS, undefined, { ref: false })]),
-              () => {},
-            );
+            void endOrTimeout(started, COMPETING_MS).then(() => competing--);
+            await endOrTimeout(started, BUSY_MS);
           });
         }),
     };

@@ -65,7 +65,7 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, plac
     return opening;
   }
 
-  async function start({ args, folder, env, terminal }: SandboxedCommand): Promise<SandboxedProcess> {
+  async function start({ args, folder, env, terminal }: SandboxedCommand, nice: number): Promise<SandboxedProcess> {
     opened ??= begin();
     const { namespaces } = await opened;
     const descriptor = openFolder(`/proc/${namespaces.owner}/root`, folder);
@@ -75,7 +75,7 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, plac
       env: variablesOf(env),
     };
     try {
-      const child = await (terminal ? startOnTerminal(command, terminal) : startPiped(command));
+      const child = await (terminal ? startOnTerminal(command, terminal) : startPiped(command, nice));
       void child.exited.then(() => closeSync(descriptor));
       return child;
     } catch (error) {
@@ -88,7 +88,7 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, plac
     async run(command) {
       const leave = places.take();
       try {
-        const child = await places.inTurn(() => start(command));
+        const child = await places.inTurn((nice) => start(command, nice));
         const timer = setTimeout(() => child.signal("SIGTERM"), LONGEST_MS).unref();
         void child.exited.then(() => {
           clearTimeout(timer);

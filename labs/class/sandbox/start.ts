@@ -1,6 +1,6 @@
 /** What both ways to start kubectl share: with pipes, and on a terminal. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { constants, setPriority } from "node:os";
+import { constants, getPriority, setPriority } from "node:os";
 import type { SandboxedProcess } from "./types.js";
 
 const { priority } = constants;
@@ -34,15 +34,14 @@ const autogroupOf = (pid: number | "self"): string =>
   readFileSync(`/proc/${pid}/autogroup`, "utf8").split(" ")[0] ?? "";
 
 /**
- * Lets mockube go before a command when the processors are busy, so that it shows at once what others type. Linux
- * shares them among sessions before it looks at the priority of a process (autogroups, sched(7)). The command must have
- * its session already.
+ * Runs a command `nice` levels below mockube. Linux shares the CPU among sessions before it looks at the priority of a
+ * process (autogroups, sched(7)), so both are set. The command must have its session already.
  */
-export function putLast(pid: number): void {
+export function lowerPriority(pid: number, nice: number): void {
+  if (nice === 0) return;
   try {
-    setPriority(pid, priority.PRIORITY_LOW);
-    if (autogroupOf(pid) !== autogroupOf("self"))
-      writeFileSync(`/proc/${pid}/autogroup`, String(priority.PRIORITY_LOW));
+    setPriority(pid, Math.min(getPriority() + nice, priority.PRIORITY_LOW));
+    if (autogroupOf(pid) !== autogroupOf("self")) writeFileSync(`/proc/${pid}/autogroup`, String(nice));
   } catch {
     // it has ended already, or this Linux has no autogroups
   }

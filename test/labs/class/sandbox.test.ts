@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, connect, createServer } from "node:net";
-import { availableParallelism, tmpdir } from "node:os";
+import { availableParallelism, getPriority, tmpdir } from "node:os";
 import path from "node:path";
 import type { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
@@ -115,6 +115,17 @@ describeSandboxed("a learner's kubectl", () => {
   const speaks = ({ stdout }: SandboxedProcess): Promise<string> =>
     new Promise((resolve) => stdout.once("data", (bytes) => resolve(String(bytes))));
 
+  it("runs at mockube's priority when it is alone, so that other programs cannot starve it", async () => {
+    const proxy = await start("proxy --port=0 --api-prefix=/alone/");
+    await speaks(proxy);
+    const pid = left().find((one) => readFileSync(`/proc/${one}/cmdline`, "utf8").includes("/alone/"));
+    const [nice, autogroup] = [getPriority(Number(pid)), `/proc/${pid}/autogroup`];
+    const session = existsSync(autogroup) ? readFileSync(autogroup, "utf8") : "";
+    proxy.signal("SIGTERM");
+    await proxy.exited;
+    expect(nice).toBe(getPriority());
+    expect(session).not.toMatch(/nice [^0]/);
+  });
   it("works with the learner's cluster and files, in the folder where the learner is", async () => {
     expect(await kubectl("get pods -o name")).toEqual({ text: "pod/web\n", code: 0 });
     expect(await kubectl("create -f -", { input: MAP })).toEqual({ text: "configmap/map created\n", code: 0 });
@@ -344,6 +355,20 @@ describe("a class", () => {
     ends[0]?.();
     await started[atOnce];
     expect(ends).toHaveLength(atOnce + 1);
+  });
+  it("lowers the priority of commands only while they crowd, and never so far that they starve", async () => {
+    const { inTurn } = createPlaces()();
+    const levels: number[] = [];
+    const start = async (nice: number): Promise<SandboxedProcess> => {
+      levels.push(nice);
+      return { exited: Promise.resolve(0) } as SandboxedProcess;
+    };
+    await Promise.all(Array.from({ length: 200 }, () => inTurn(start)));
+    expect(levels.slice(0, 2)).toEqual([0, 3]);
+    expect(Math.max(...levels)).toBe(10);
+    await new Promise(setImmediate);
+    await inTurn(start);
+    expect(levels.at(-1)).toBe(0);
   });
 });
 
