@@ -17,6 +17,7 @@ export const SYSTEM_TESTS = [
   // labs, classes and browsers
   "test/labs/engine/labs.test.ts",
   "test/labs/engine/exam.test.ts",
+  "test/labs/class/board.test.ts",
   "test/labs/class/class.test.ts",
   "test/labs/class/sandbox.test.ts",
   "test/labs/class/terminal/browser.test.ts",

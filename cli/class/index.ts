@@ -35,7 +35,7 @@ export function classCommand(): Command {
     .option("--lab <lab>", "a name from `mockube lab list`, or a lab folder (default: the first beginner lab)")
     .option(
       "--again",
-      "restart the lab, or switch to another. Learners' progress is deleted, but their links keep working",
+      "restart the lab, or switch to another. Learners' work is deleted, but links and results are kept",
     )
     .addOption(
       new Option("--host <address>", "address or host name that learners use to reach this machine")

@@ -1,41 +1,81 @@
 /** What the teacher sees and does. */
 
 import { UserError } from "../../client/user-error.js";
-import type { ControlRoutes } from "../../server/http/control.js";
-import type { Board } from "../../ui/class/state.js";
+import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
+import type { Board, ResultsFile } from "../../ui/class/state.js";
 import { visitToken } from "../../ui/class/tokens.js";
-import { inLanguage } from "../engine/format.js";
-import type { Learner } from "./learner.js";
-import type { Lesson } from "./lesson.js";
+import { wordsFor } from "../../ui/class/words.js";
+import { findAgain, inLanguage, type Lab, ownLabs, placeOf } from "../engine/format.js";
+import type { Classroom } from "./classroom.js";
+import type { Enrollment } from "./enrollment.js";
+import { resultsCsv } from "./results.js";
 
 interface BoardParts {
   /** Opens the board. */
   readonly token: string;
-  readonly lesson: Lesson;
-  readonly learners: readonly Learner[];
+  readonly classroom: Classroom;
+  readonly learners: readonly Enrollment[];
+  /** Includes the learners whose cluster never started, who may have earlier results. */
+  readonly enrolled: readonly Enrollment[];
   /** In the order of the learners. */
   readonly codes: readonly string[];
   /** Where learners type their codes. */
   url(): string;
 }
 
-export const boardRoutes = ({ token, lesson: { lab, language }, learners, codes, url }: BoardParts): ControlRoutes => ({
-  "GET board": (): Board => ({
-    title: inLanguage(lab, language).title,
-    steps: lab.steps.length,
-    minutes: lab.minutes,
-    language,
-    url: url(),
-    learners: learners.map((learner, i) => ({
-      ...learner.row(),
-      code: codes[i],
-      page: `/#${visitToken(token, learner.id)}`,
-    })),
-  }),
-  async "POST board/reset"(query) {
-    const learner = learners.find(({ id }) => id === query.get("learner"));
-    if (!learner) throw new UserError("there is no such learner");
-    await learner.reset();
-    return {};
-  },
-});
+export function boardRoutes({ token, classroom, learners, enrolled, codes, url }: BoardParts): ControlRoutes {
+  const { lab: first, language } = classroom.round.lesson;
+  let offered: Promise<readonly Lab[]> | undefined;
+  /** The built-in labs in course order, after the teacher's own if the class began with one. */
+  function labs(): Promise<readonly Lab[]> {
+    offered ??= ownLabs().then((own) => (own.some(({ folder }) => folder === first.folder) ? own : [first, ...own]));
+    return offered;
+  }
+  async function board(): Promise<Board> {
+    const choices = (await labs()).map((lab) => ({ id: placeOf(lab), title: inLanguage(lab, language).title }));
+    const { lab } = classroom.round.lesson;
+    return {
+      title: inLanguage(lab, language).title,
+      steps: lab.steps.length,
+      minutes: lab.minutes,
+      isExam: lab.exam !== undefined,
+      lab: placeOf(lab),
+      round: classroom.round.number,
+      labs: choices,
+      isStarting: classroom.isStarting,
+      language,
+      url: url(),
+      learners: learners.map((learner, i) => ({
+        ...learner.row(),
+        code: codes[i],
+        page: `/#${visitToken(token, learner.id)}`,
+      })),
+    };
+  }
+  return {
+    "GET board": board,
+    "GET board/results": (): ResultsFile => ({
+      csv: resultsCsv(
+        enrolled.map(({ name, records }) => ({ name, records: records() })),
+        wordsFor(language),
+      ),
+    }),
+    async "POST board/reset"(query) {
+      const learner = learners.find(({ id }) => id === query.get("learner"));
+      if (!learner) throw new UserError("there is no such learner");
+      await learner.reset();
+      return {};
+    },
+    async "POST board/start"(query) {
+      const [wanted, round] = [requiredParameter(query, "lab"), requiredParameter(query, "round")];
+      // a lab runs commands on this machine, so a request cannot name just any folder
+      if (!(await labs()).some((lab) => placeOf(lab) === wanted)) throw new UserError("there is no such lab");
+      await classroom.startLab(await findAgain(wanted), Number(round));
+      return board();
+    },
+    async "POST board/retry"() {
+      await classroom.retry();
+      return board();
+    },
+  };
+}

@@ -1,6 +1,5 @@
 /** A cluster for each learner, all in this process, and one port for all pages. */
 import { randomBytes } from "node:crypto";
-import { rm } from "node:fs/promises";
 import path from "node:path";
 import { createLimiter } from "../../client/limiter.js";
 import { UserError } from "../../client/user-error.js";
@@ -9,14 +8,13 @@ import type { ClusterOptions } from "../../cluster/index.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
 import { boardToken } from "../../ui/class/tokens.js";
 import { openPages, type PageServer } from "../../ui/server/server.js";
-import { forget } from "../engine/forget.js";
 import { findAgain, findLab, type Lab, ownLabs, placeOf } from "../engine/format.js";
 import type { ClassAddress } from "./address.js";
 import { boardRoutes } from "./board.js";
+import { createClassroom } from "./classroom.js";
 import { codesOf } from "./codes.js";
-import { type Learner, startLearner } from "./learner.js";
-import type { Lesson } from "./lesson.js";
-import { learnersOf } from "./names.js";
+import { type ClassRound, enroll, type LearnerAccess } from "./enrollment.js";
+import { type LearnerName, learnersOf } from "./names.js";
 import { portsFor } from "./ports.js";
 import { type Roster, readRoster, writeRoster } from "./roster.js";
 import { finderOf } from "./sites.js";
@@ -40,13 +38,14 @@ interface ClassSettings {
   readonly onProgress?: (ready: number, all: number) => void;
 }
 
-export interface Linked extends Pick<Learner, "name" | "id" | "port" | "kubeconfig"> {
+export interface Linked extends LearnerName, Pick<LearnerAccess, "port" | "kubeconfig"> {
   readonly link: string;
   /** Leads to the page from the address of the class. */
   readonly code: string;
 }
 
 export interface LabClass {
+  /** The lab with which the class opened. */
   readonly lab: Lab;
   /** Where learners type their codes. */
   readonly url: string;
@@ -95,72 +94,70 @@ export async function openClass({
     throw new UserError("specify the learners by number, as in --learners 30, or by name, as in --names ana,ben");
   const all = learnersOf(names);
   const lab = await chooseLab(wantedLab, known, again);
-  const lesson: Lesson = {
-    lab,
-    language,
-    inTurn: createLimiter(CHECKS_AT_ONCE),
-    preparing: createLimiter(PREPARED_AT_ONCE),
-  };
   const ports = await portsFor(all, port, known, address.listen);
 
   const homes = path.join(folder, "homes");
-  const laptops = sandbox && createLaptops(homes, sandbox);
+  const [inTurn, preparing] = [createLimiter(CHECKS_AT_ONCE), createLimiter(PREPARED_AT_ONCE)];
+  const roundFor = (lab: Lab, number: number): ClassRound => ({
+    number,
+    lesson: { lab, language, inTurn, preparing },
+    laptops: sandbox && createLaptops(homes, sandbox),
+  });
+  const first = roundFor(lab, (known?.round ?? 0) + (again ? 1 : 0));
   let ready = 0;
   let pages: PageServer | undefined;
   const url = (): string => `http://${urlHost(address.host)}:${pages?.port}/`;
   const link = (token: string): string | undefined => pages && `${url()}#${token}`;
-  const started = await Promise.allSettled(
+  const enrolled = await Promise.all(
     all.map(async (learner, i) => {
-      const own = path.join(folder, "learners", learner.id);
-      if (again) await Promise.all([forget(own), rm(path.join(homes, learner.id), { recursive: true, force: true })]);
-      const made = await startLearner({
-        learner,
-        folder: own,
-        address,
-        port: ports.clusters[i] ?? 0,
-        pace,
-        lesson,
-        link,
-        laptops,
-      });
-      onProgress?.(++ready, all.length);
-      return made;
+      const folders = { folder: path.join(folder, "learners", learner.id), home: path.join(homes, learner.id) };
+      const seat = { learner, ...folders, address, port: ports.clusters[i] ?? 0, pace, link };
+      const enrollment = await enroll(seat, first.number);
+      await enrollment.join(first, again);
+      if (!enrollment.error) onProgress?.(++ready, all.length);
+      return enrollment;
     }),
   );
-  const learners = started.flatMap((one) => (one.status === "fulfilled" ? one.value : []));
-  const failed = started.flatMap((one, i) =>
-    one.status === "rejected" ? { name: all[i]?.name ?? "", error: one.reason as Error } : [],
-  );
-  const stop = async (): Promise<void> => {
+  const started = enrolled.flatMap((learner) => (learner.access ? { learner, ...learner.access } : []));
+  const learners = started.map(({ learner }) => learner);
+  const failed = enrolled.flatMap(({ name, error }) => (error ? { name, error } : []));
+  const token = known?.token ?? boardToken(randomBytes(24).toString("base64url"));
+  const others = known?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
+  const commit = (lab: Lab, round: number): Promise<void> =>
+    writeRoster(folder, {
+      token,
+      port: pages?.port ?? ports.pages,
+      lab: placeOf(lab),
+      round,
+      names,
+      ports: [...others, ...started.map(({ learner: { id }, port }) => ({ id, port }))],
+    });
+  const classroom = createClassroom({ learners, first, roundFor, commit });
+  const stop = (): Promise<void> => {
     pages?.close();
-    await laptops?.close();
-    await Promise.all(learners.map((learner) => learner.stop()));
+    return classroom.stop();
   };
   try {
     if (learners.length === 0) throw failed[0]?.error;
-    const token = known?.token ?? boardToken(randomBytes(24).toString("base64url"));
     // only now: a page that is still open from the last time continues as soon as the server answers
-    const codes = codesOf(learners.map((learner) => learner.token));
-    const routes = boardRoutes({ token, lesson, learners, codes, url });
-    const tokens = new Map(codes.map((code, i) => [code, learners[i].token]));
+    const codes = codesOf(started.map((one) => one.token));
+    const routes = boardRoutes({ token, classroom, learners, enrolled, codes, url });
+    const tokens = new Map(codes.map((code, i) => [code, started[i].token]));
     pages = await openPages(
       address.listen,
       ports.pages,
-      finderOf({ token, board: { routes }, learners, codes: tokens }),
+      finderOf({ token, board: { routes }, learners: started, codes: tokens }),
     );
-    const others = known?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
-    await writeRoster(folder, {
-      token,
-      port: pages.port,
-      lab: placeOf(lab),
-      names,
-      ports: [...others, ...learners.map(({ id, port }) => ({ id, port }))],
-    });
+    await commit(lab, first.number);
     return {
       lab,
       url: url(),
       link: link(token) ?? "",
-      learners: learners.map((learner, i) => ({ ...learner, link: link(learner.token) ?? "", code: codes[i] })),
+      learners: started.map(({ learner: { id, name }, token, port, kubeconfig }, i) => ({
+        ...{ id, name, port, kubeconfig },
+        link: link(token) ?? "",
+        code: codes[i],
+      })),
       failed,
       stop,
     };

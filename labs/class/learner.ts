@@ -4,34 +4,36 @@ import { renderKubeconfig } from "../../client/kubeconfig/render.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
-import type { Kit, LearnerRow } from "../../ui/class/state.js";
+import type { Kit } from "../../ui/class/state.js";
 import { learnerToken } from "../../ui/class/tokens.js";
 import { pageToken, siteOfCluster } from "../../ui/server/index.js";
 import type { PageSite } from "../../ui/server/server.js";
-import { restartStep } from "../engine/course.js";
+import { finishExam, restartStep } from "../engine/course.js";
 import { CONFIG_MAPS, type Progress, stepIn } from "../engine/progress.js";
 import { labRoutes } from "../engine/routes.js";
 import type { LabSession } from "../engine/steps.js";
 import type { ClassAddress } from "./address.js";
 import { count, filesOf, type Lesson, openLesson } from "./lesson.js";
 import type { LearnerName } from "./names.js";
-import { openNotebook, recordCheck, recordStep, recordVisit } from "./notes.js";
+import { type Notebook, recordCheck, recordExam, recordStep } from "./notes.js";
+import { recordingExam, recordingHelp } from "./recording.js";
 import type { Laptops } from "./terminal/laptops.js";
 
-export interface Learner extends LearnerName {
+export interface Learner {
   /** Opens only this learner's page. */
   readonly token: string;
   readonly port: number;
   readonly kubeconfig: string;
-  /** `isTeacher`: the teacher looks at the page, which does not count as a visit of the learner. */
+  /** Hints and solutions that the teacher opens are not counted. */
   site(isTeacher: boolean): PageSite;
-  row(): Omit<LearnerRow, "page" | "code">;
+  /** Ends the lab if it is an exam, and records the result. */
+  finishExam(): Promise<void>;
   /** Brings the cluster back to the beginning of the step. */
   reset(): Promise<void>;
   stop(): Promise<void>;
 }
 
-interface LearnerSeat {
+export interface LearnerSeat {
   readonly learner: LearnerName;
   readonly folder: string;
   readonly address: ClassAddress;
@@ -39,6 +41,9 @@ interface LearnerSeat {
   readonly port: number;
   readonly pace: ClusterOptions["pace"];
   readonly lesson: Lesson;
+  /** The number of the class's round. */
+  readonly round: number;
+  readonly notebook: Notebook;
   /** Undefined when learners have no terminals. */
   readonly laptops: Laptops | undefined;
   /** The URL of the page that a token opens; undefined before the pages are served. */
@@ -73,13 +78,22 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
 async function withLab(
   cluster: Cluster,
   token: string,
-  { learner, folder, address, lesson, laptops }: LearnerSeat,
+  { learner, folder, address, lesson, round, notebook, laptops }: LearnerSeat,
 ): Promise<Learner> {
   const laptop = laptops?.open({ learner, cluster, files: path.join(lesson.lab.folder, "files") });
   const session = await openLesson(cluster, folder, lesson, laptop?.run);
-  const notebook = await openNotebook(path.join(folder, "notes.json"));
+  const { name, steps, exam } = lesson.lab;
+  const lab = { name, steps: steps.length, isExam: exam !== undefined };
+  await notebook.save((notes) => ({ ...notes, lab, round }));
+  async function finish(): Promise<void> {
+    if (!exam) return;
+    const result = await finishExam(await session());
+    await notebook.change((notes) => recordExam(notes, result));
+  }
+  // earlier releases kept the result of an exam only in the cluster
+  if (exam && (await session()).progress.score) await finish();
   const goesOn = ({ step, begun }: Pick<Progress, "step" | "begun">): void =>
-    notebook.change((notes, now) =>
+    void notebook.change((notes, now) =>
       recordStep(notes, { step: count(step, lesson.lab.steps.length), begun: count(begun) }, now),
     );
   const look = (object: Parameters<typeof stepIn>[0]): void => {
@@ -112,20 +126,14 @@ async function withLab(
       terminal: laptop !== undefined,
     }),
   });
-  const site = { ...pages, terminals: laptop?.terminals };
+  const site = { ...pages, routes: recordingExam(pages.routes, notebook), terminals: laptop?.terminals };
+  const ownSite = { ...site, routes: recordingHelp(site.routes, notebook, session) };
   return {
-    ...learner,
     token,
     port: cluster.port,
     kubeconfig,
-    site(isTeacher) {
-      if (!isTeacher) notebook.change(recordVisit);
-      return site;
-    },
-    row() {
-      const { since, ...notes } = notebook.now;
-      return { ...learner, ...notes, quietMs: Date.now() - since };
-    },
+    site: (isTeacher) => (isTeacher ? site : ownSite),
+    finishExam: finish,
     async reset() {
       goesOn((await reset(await session())).progress);
     },
@@ -133,7 +141,6 @@ async function withLab(
       unfollow();
       site.stop();
       await cluster.stop();
-      await notebook.close();
     },
   };
 }

@@ -1,29 +1,71 @@
-/** What the board shows of a learner. Pure, apart from the file that keeps it. */
+/**
+ * What the board shows of a learner. It is kept outside the learner's cluster, so it outlasts a reset and a change of
+ * lab. Pure, apart from the file that keeps it.
+ */
 import { readFile } from "node:fs/promises";
 import { createLimiter } from "../../client/limiter.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import type { LearnerRow } from "../../ui/class/state.js";
 
-export interface LearnerNotes extends Pick<LearnerRow, "step" | "missing" | "vain" | "hasCome"> {
+/** A hint of a step, by its number, or else the step's solution. */
+interface HelpUsed {
+  readonly step: number;
+  readonly hint?: number;
+}
+
+/** What a learner has achieved in one lab. */
+export interface LabRecord extends Pick<LearnerRow, "step" | "hasCome" | "exam"> {
+  readonly lab: { readonly name: string; readonly steps: number; readonly isExam: boolean };
+  /** Each hint and solution that the learner has opened, once. */
+  readonly help: readonly HelpUsed[];
+}
+
+export interface LearnerNotes extends Omit<LabRecord, "lab">, Pick<LearnerRow, "missing" | "vain"> {
+  /** Absent until the lab has started, and in the files of earlier releases. */
+  readonly lab?: LabRecord["lab"];
   /** When the step began last. */
   readonly begun: number;
   /** The time of the last progress, in milliseconds since the epoch. */
   readonly since: number;
+  /** The round of the class that the learner's cluster and files belong to; see `Roster`. */
+  readonly round: number;
+  readonly earlier: readonly LabRecord[];
 }
 
-const nothing = (now: number): LearnerNotes => ({ step: 0, begun: 0, vain: 0, hasCome: false, since: now });
+export const emptyNotes = (round: number, now: number): LearnerNotes => ({
+  ...{ step: 0, begun: 0, vain: 0, hasCome: false, since: now },
+  ...{ help: [], round, earlier: [] },
+});
+
+/** The earlier labs, and then the current one. */
+export const recordsOf = ({ earlier, lab, step, hasCome, help, exam }: LearnerNotes): readonly LabRecord[] =>
+  lab ? [...earlier, { lab, step, hasCome, help, exam }] : earlier;
+
+export function countHelp({ help }: Pick<LabRecord, "help">): Pick<LearnerRow, "hints" | "solutions"> {
+  const hints = help.filter(({ hint }) => hint !== undefined).length;
+  return { hints, solutions: help.length - hints };
+}
+
+/** The learner's cluster and files were emptied for another lab. */
+export const recordRound = (notes: LearnerNotes, round: number, now: number): LearnerNotes => ({
+  ...emptyNotes(round, now),
+  earlier: recordsOf(notes),
+});
 
 /** The learner has opened the page. */
 export const recordVisit = (notes: LearnerNotes, now: number): LearnerNotes =>
   notes.hasCome ? notes : { ...notes, hasCome: true, since: now };
 
 /** The next step has begun, or the same step again. */
-export const recordStep = (
+export function recordStep(
   notes: LearnerNotes,
   { step, begun }: Pick<LearnerNotes, "step" | "begun">,
   now: number,
-): LearnerNotes =>
-  step === notes.step && begun === notes.begun ? notes : { step, begun, vain: 0, hasCome: notes.hasCome, since: now };
+): LearnerNotes {
+  if (step === notes.step && begun === notes.begun) return notes;
+  const { missing: _, ...kept } = notes;
+  return { ...kept, step, begun, vain: 0, since: now };
+}
 
 /** Fewer missing things than at the last check count as progress, too. */
 export function recordCheck(notes: LearnerNotes, missing: readonly string[], now: number): LearnerNotes {
@@ -31,32 +73,54 @@ export function recordCheck(notes: LearnerNotes, missing: readonly string[], now
   return { ...notes, missing, ...(isForward ? { vain: 0, since: now } : { vain: notes.vain + 1 }) };
 }
 
-interface Notebook {
+/** An exam offers help only after it has ended, which does not count. */
+export const recordHelp = (notes: LearnerNotes, used: HelpUsed): LearnerNotes =>
+  notes.lab?.isExam || notes.help.some(({ step, hint }) => step === used.step && hint === used.hint)
+    ? notes
+    : { ...notes, help: [...notes.help, used] };
+
+/** The first result is final, even if the learner then changes the copy in the cluster. */
+export const recordExam = (notes: LearnerNotes, { points, all, passed }: Required<LearnerRow>["exam"]): LearnerNotes =>
+  notes.exam ? notes : { ...notes, exam: { points, all, passed } };
+
+export interface Notebook {
   readonly now: LearnerNotes;
-  change(change: (notes: LearnerNotes, now: number) => LearnerNotes): void;
+  /** Resolves when the file is written, or could not be: the board works without it. */
+  change(change: (notes: LearnerNotes, now: number) => LearnerNotes): Promise<void>;
+  /** Like `change`, for notes that must not be lost. Error: the operating system's. */
+  save(change?: (notes: LearnerNotes, now: number) => LearnerNotes): Promise<void>;
   /** Resolves when all notes are in the file. */
-  close(): Promise<void>;
+  flush(): Promise<void>;
 }
 
-/** Time in which the class did not run does not count as a learner's delay. */
-export async function openNotebook(file: string): Promise<Notebook> {
+/**
+ * Time in which the class did not run does not count as a learner's delay. Without a readable file, the learner is in
+ * the current `round`, so that no work is deleted on a guess.
+ */
+export async function openNotebook(file: string, round: number): Promise<Notebook> {
   const inTurn = createLimiter();
   const kept = await readFile(file, "utf8")
-    .then((text) => JSON.parse(text) as LearnerNotes)
+    .then((text) => JSON.parse(text) as Partial<LearnerNotes>)
     .catch(() => undefined);
-  let notes: LearnerNotes = kept ? { ...kept, since: Date.now() } : nothing(Date.now());
+  // the files of earlier releases have no round
+  let notes: LearnerNotes = { ...emptyNotes(kept ? 0 : round, 0), ...kept, since: Date.now() };
   let last = Promise.resolve();
+  function write(next: LearnerNotes): Promise<void> {
+    notes = next;
+    const written = inTurn(() => writeFileAtomic(file, JSON.stringify(next)));
+    last = written.catch(() => {});
+    return written;
+  }
   return {
     get now() {
       return notes;
     },
     change(change) {
       const next = change(notes, Date.now());
-      if (next === notes) return;
-      notes = next;
-      // the board works without the file
-      last = inTurn(() => writeFileAtomic(file, JSON.stringify(next))).catch(() => {});
+      if (next !== notes) void write(next);
+      return last;
     },
-    close: () => last,
+    save: (change) => write(change?.(notes, Date.now()) ?? notes),
+    flush: () => last,
   };
 }

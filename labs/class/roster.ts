@@ -13,6 +13,11 @@ export interface Roster {
   /** The port of the pages. */
   readonly port: number;
   readonly lab: string;
+  /**
+   * How often the class has changed or restarted its lab. A learner from an earlier round starts with an empty cluster.
+   * Earlier releases did not write it.
+   */
+  readonly round?: number;
   /** The learners of the last time. */
   readonly names: readonly string[];
   /** The cluster ports of all learners that the class has ever had. */

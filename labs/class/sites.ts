@@ -7,14 +7,14 @@ import type { DoorAnswer } from "../../ui/class/state.js";
 import { visitToken } from "../../ui/class/tokens.js";
 import { type PageSite, type SiteFinder, sitesBy } from "../../ui/server/server.js";
 import { readCode } from "./codes.js";
+import type { Enrollment } from "./enrollment.js";
 import { createCodeGuard } from "./guard.js";
-import type { Learner } from "./learner.js";
 
 interface ClassSites {
   /** Opens the board. */
   readonly token: string;
   readonly board: PageSite;
-  readonly learners: readonly Learner[];
+  readonly learners: readonly { readonly learner: Enrollment; readonly token: string }[];
   /** The tokens by their codes. */
   readonly codes: ReadonlyMap<string, string>;
 }
@@ -23,8 +23,8 @@ export function finderOf({ token, board, learners, codes }: ClassSites): SiteFin
   const guard = createCodeGuard();
   const find = sitesBy([
     [token, () => board],
-    ...learners.flatMap((learner) => [
-      [learner.token, () => learner.site(false)] as const,
+    ...learners.flatMap(({ learner, token: own }) => [
+      [own, () => learner.site(false)] as const,
       [visitToken(token, learner.id), () => learner.site(true)] as const,
     ]),
   ]);

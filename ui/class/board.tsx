@@ -2,8 +2,10 @@
 import { render } from "preact";
 import { type PageApi, PageRefusal } from "../api.js";
 import { Notice } from "../views/notice.js";
-import type { Board, LearnerRow } from "./state.js";
-import { BoardPage, type BoardState } from "./view.js";
+import { saveFile } from "./save-file.js";
+import type { Board, ResultsFile } from "./state.js";
+import { isFinished } from "./stuck.js";
+import { type BoardActions, BoardPage, type BoardState } from "./view.js";
 import { wordsFor } from "./words.js";
 
 const PAUSE_MS = 2000;
@@ -11,17 +13,19 @@ const PAUSE_MS = 2000;
 /** Runs until the signal is aborted. */
 export function startBoard(root: HTMLElement, server: PageApi, signal = new AbortController().signal): void {
   let state: BoardState = { words: wordsFor(navigator.language), board: undefined, trouble: undefined };
+  /** Why the last action failed. It is shown until the next one. */
+  let failure: string | undefined;
   const set = (change: Partial<BoardState>): void => {
     state = { ...state, ...change };
     document.documentElement.lang = state.words.language;
-    render(<BoardPage {...state} reset={reset} />, root);
+    render(<BoardPage {...state} actions={actions} />, root);
   };
 
   /** False if the token is invalid. */
   async function look(): Promise<boolean> {
     try {
       const board = await server.ask<Board>("/board");
-      set({ board, words: wordsFor(board.language), trouble: undefined });
+      set({ board, words: wordsFor(board.language), trouble: failure });
     } catch (error) {
       if (error instanceof PageRefusal && error.code === 401) {
         render(<Notice text={state.words.refused} />, root);
@@ -31,13 +35,28 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
     }
     return true;
   }
-  async function reset({ id, name }: LearnerRow): Promise<void> {
-    if (!confirm(state.words.sure(name))) return;
-    await server
-      .ask(`/board/reset?${new URLSearchParams({ learner: id })}`, {})
-      .catch((error: Error) => set({ trouble: error.message }));
+  async function act(request: Promise<unknown>): Promise<void> {
+    failure = undefined;
+    await request.catch((error: Error) => {
+      failure = error.message;
+    });
     await look();
   }
+  const actions: BoardActions = {
+    reset({ id, name }) {
+      if (confirm(state.words.sure(name)))
+        void act(server.ask(`/board/reset?${new URLSearchParams({ learner: id })}`, {}));
+    },
+    start({ id, title }) {
+      const board = state.board as Board;
+      const working = board.learners.filter((one) => one.hasCome && !isFinished(one, board)).length;
+      if (!confirm(state.words.sureToStart(title, working, board.isExam))) return;
+      set({ board: { ...board, isStarting: true } });
+      void act(server.ask(`/board/start?${new URLSearchParams({ lab: id, round: String(board.round) })}`, {}));
+    },
+    retry: () => void act(server.ask("/board/retry", {})),
+    download: () => void act(server.ask<ResultsFile>("/board/results").then(({ csv }) => saveFile("results.csv", csv))),
+  };
   async function follow(): Promise<void> {
     while (!signal.aborted && (document.hidden || (await look())))
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));

@@ -2,17 +2,14 @@
 import { render } from "preact";
 import type { PageApi } from "../api.js";
 import { KitView, KUBECONFIG } from "./kit.js";
+import { saveFile } from "./save-file.js";
 import type { Kit } from "./state.js";
 
 /** Remembers that the learner has saved the kubeconfig, and so knows the steps. */
 const KEPT = "mockube-kit";
 
-/** Saves a file like any download of the browser. */
-function saveFile(name: string, text: string): void {
-  const href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
-  Object.assign(document.createElement("a"), { href, download: name.split("/").at(-1) }).click();
-  // some browsers read the file only after this function
-  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+function save(name: string, text: string): void {
+  saveFile(name, text);
   if (name === KUBECONFIG) localStorage.setItem(KEPT, "yes");
 }
 
@@ -20,5 +17,5 @@ export async function showKit(root: HTMLElement, server: PageApi): Promise<void>
   const kit = await server.ask<Kit>("/kit");
   const place = document.createElement("div");
   root.before(place);
-  render(<KitView of={kit} isKnown={localStorage.getItem(KEPT) !== null} save={saveFile} />, place);
+  render(<KitView of={kit} isKnown={localStorage.getItem(KEPT) !== null} save={save} />, place);
 }

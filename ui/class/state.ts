@@ -16,6 +16,16 @@ export interface LearnerRow {
   readonly quietMs: number;
   /** Whether the learner has opened the page. */
   readonly hasCome: boolean;
+  /** How many different hints the learner has opened in this lab. */
+  readonly hints: number;
+  /** The number of steps whose solution the learner has opened. */
+  readonly solutions: number;
+  /** The result of an exam that has ended. */
+  readonly exam?: { readonly points: number; readonly all: number; readonly passed: boolean };
+  /** The learner's cluster is not ready for the lab yet. */
+  readonly isStarting?: boolean;
+  /** Why the lab did not start for this learner. */
+  readonly error?: string;
 }
 
 /** The answer to `GET board`. */
@@ -25,10 +35,24 @@ export interface Board {
   readonly steps: number;
   /** The duration of the lab. */
   readonly minutes: number;
+  readonly isExam: boolean;
+  /** The ID of the lab. */
+  readonly lab: string;
+  /** Grows with each lab that is started. */
+  readonly round: number;
+  /** The labs that the teacher can start, in course order. */
+  readonly labs: readonly { readonly id: string; readonly title: string }[];
+  /** Whether a lab is being started. */
+  readonly isStarting: boolean;
   readonly language: string;
   /** Where learners type their codes. */
   readonly url: string;
   readonly learners: readonly LearnerRow[];
+}
+
+/** The answer to `GET board/results`. */
+export interface ResultsFile {
+  readonly csv: string;
 }
 
 /** The answer to `POST door`: the token for a code, or nothing for a wrong one. */

@@ -66,8 +66,10 @@ export function labDesk(
       const timer = setInterval(() => {
         const { lab } = get();
         if (document.hidden || lab?.isBusy) return;
-        const isEnded = lab?.course.exam?.finished && !lab.result;
-        (isEnded ? showResult() : look()).catch(() => {});
+        // the lab comes first: a class may have gone on to another exam, which asking for the result would end
+        look()
+          .then(() => (get().lab?.course.exam?.finished && !get().lab?.result ? showResult() : undefined))
+          .catch(() => {});
       }, LOOK_AGAIN_MS);
       signal.addEventListener("abort", () => clearInterval(timer));
       if (course.exam?.finished) doing(showResult)();

@@ -4,7 +4,7 @@ import { createLimiter } from "../../../client/limiter.js";
 import { addressOf } from "../../../labs/class/address.js";
 import { readClassList } from "../../../labs/class/list/index.js";
 import { learnersOf, numbered } from "../../../labs/class/names.js";
-import { type LearnerNotes, recordCheck, recordStep, recordVisit } from "../../../labs/class/notes.js";
+import { emptyNotes, type LearnerNotes, recordCheck, recordStep, recordVisit } from "../../../labs/class/notes.js";
 
 describe("who learns", () => {
   it("comes from a file as people save it", () => {
@@ -49,7 +49,7 @@ describe("where a class listens", () => {
 });
 
 describe("what the board knows", () => {
-  const notes: LearnerNotes = { step: 1, begun: 50, vain: 0, hasCome: true, since: 100 };
+  const notes: LearnerNotes = { ...emptyNotes(0, 100), step: 1, begun: 50, hasCome: true };
   it("to lack less is a step forward", () => {
     const first = recordCheck(notes, ["a", "b"], 200);
     expect(first).toEqual({ ...notes, missing: ["a", "b"], vain: 1 });
@@ -62,6 +62,7 @@ describe("what the board knows", () => {
     ["a step that begins anew", { step: 1, begun: 250 }],
   ])("%s has not been checked", (_, now) => {
     expect(recordStep(recordCheck(notes, ["a"], 200), now, 300)).toEqual({
+      ...notes,
       ...now,
       vain: 0,
       hasCome: true,

@@ -1,12 +1,11 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { type PageApi, PageRefusal } from "../../../ui/api.js";
 import { startBoard } from "../../../ui/class/board.js";
-import type { Board } from "../../../ui/class/state.js";
 import { waitFor } from "../../support/wait-for.js";
 import { openBrowser, readAloud } from "../browser.js";
+import { boardWith, row } from "./samples.js";
 
-const ana = { id: "ana", name: "Ana", page: "/#x", code: "abc-def", step: 0, vain: 0, quietMs: 0, hasCome: true };
-const board: Board = { title: "Pods", steps: 2, minutes: 10, language: "en", url: "http://class/", learners: [ana] };
+const board = boardWith();
 let end = new AbortController();
 afterEach(() => {
   end.abort();
@@ -40,6 +39,16 @@ describe("the board in a browser", () => {
       expect.stringContaining("Everything Ana has done since then will be lost."),
     );
     vi.unstubAllGlobals();
+  });
+  it("names the learners whose lab did not start, and keeps showing why a retry was refused", async () => {
+    const { page, shown } = open((path) => {
+      if (path === "/board/retry") throw new PageRefusal("a lab is already starting", 409);
+      return boardWith({ learners: [row({ error: "the disk is full" })] });
+    });
+    await shown("The lab did not start for Ana.");
+    await shown("the disk is full");
+    page.querySelector<HTMLElement>("[role=alert] button")?.click();
+    await shown("a lab is already starting");
   });
   it("says that nobody answers, and that a link is wrong", async () => {
     const lost = open(() => {

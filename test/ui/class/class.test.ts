@@ -1,17 +1,14 @@
 import { type ComponentChild, h, render } from "preact";
 import { describe, expect, it } from "vitest";
 import { KitView } from "../../../ui/class/kit.js";
-import type { Board, LearnerRow } from "../../../ui/class/state.js";
+import type { LearnerRow } from "../../../ui/class/state.js";
 import { isStuck } from "../../../ui/class/stuck.js";
 import { boardToken, hasKit, learnerToken, opensBoard, visitToken } from "../../../ui/class/tokens.js";
 import { BoardPage } from "../../../ui/class/view.js";
 import { wordsFor } from "../../../ui/class/words.js";
 import { openBrowser } from "../browser.js";
+import { boardWith, row } from "./samples.js";
 
-const row = (change: Partial<LearnerRow> = {}): LearnerRow => ({
-  ...{ id: "ana", name: "Ana", page: "/#x", code: "abc-def", step: 0, vain: 0, quietMs: 0, hasCome: true },
-  ...change,
-});
 const MINUTE = 60_000;
 const lab = { steps: 3, minutes: 15 };
 
@@ -32,6 +29,7 @@ describe("who is stuck", () => {
     ["works longer", { quietMs: 10 * MINUTE + 1 }, true],
     ["has not come", { quietMs: 99 * MINUTE, hasCome: false }, false],
     ["has done the step", { quietMs: 99 * MINUTE, missing: [] }, false],
+    ["has finished an exam", { quietMs: 99 * MINUTE, exam: { points: 1, all: 2, passed: false } }, false],
     ["has done all steps", { quietMs: 99 * MINUTE, step: 3 }, false],
   ])("who %s", (_, learner, stuck) => {
     expect(isStuck(row(learner), lab)).toBe(stuck);
@@ -40,11 +38,11 @@ describe("who is stuck", () => {
 
 describe("the board", () => {
   const learners = [
-    row({ step: 1, vain: 3, missing: ["The Pod `web` is not there."], quietMs: 4 * MINUTE }),
+    row({ step: 1, vain: 3, missing: ["The Pod `web` is not there."], quietMs: 4 * MINUTE, hints: 2, solutions: 1 }),
     row({ id: "ben", name: "<b>Ben</b>", step: 3 }),
     row({ id: "eve", name: "Eve", hasCome: false }),
   ];
-  const board: Board = { ...lab, title: "Pods", language: "en", url: "http://class/", learners };
+  const board = boardWith({ learners });
   const reset: string[] = [];
   const boardIn = (language: string): HTMLElement =>
     show(
@@ -52,7 +50,7 @@ describe("the board", () => {
         words: wordsFor(language),
         board,
         trouble: undefined,
-        reset: ({ id }: LearnerRow) => reset.push(id),
+        actions: { reset: ({ id }: LearnerRow) => reset.push(id), start() {}, retry() {}, download() {} },
       }),
     );
 
@@ -62,16 +60,16 @@ describe("the board", () => {
     expect(
       [...page.querySelectorAll("tbody tr")].map(({ children }) => [...children].map((cell) => cell.textContent)),
     ).toEqual([
-      ["Ana abc-def ▲ stuck", " 2 of 3", "The Pod web is not there.", "4 min", "ViewReset the step"],
-      ["<b>Ben</b> abc-def", " ✓ all done", "", "", "View"],
-      ["Eve abc-def", " 1 of 3", "has not opened the page yet", "", "ViewReset the step"],
+      ["Ana abc-def ▲ stuck", " 2 of 3", "The Pod web is not there.", "2 hints, 1 solution", "4 min", "ViewReset"],
+      ["<b>Ben</b> abc-def", " ✓ all done", "", "", "", "View"],
+      ["Eve abc-def", " 1 of 3", "has not opened the page yet", "", "", "ViewReset"],
     ]);
   });
   it("leads to a learner's page, and resets a step", () => {
     const page = boardIn("en");
     expect(page.querySelector("a")?.outerHTML).toContain('href="/#x"');
     expect(page.querySelector("a")?.getAttribute("aria-label")).toBe("View Ana's page");
-    press(page, "Reset the step");
+    press(page, "Reset");
     expect(reset).toEqual(["ana"]);
   });
   it("is there in Korean", () => {

@@ -1,0 +1,69 @@
+/** Takes the learners of a class from one lab to the next. */
+import { createLimiter } from "../../client/limiter.js";
+import { UserError } from "../../client/user-error.js";
+import type { Lab } from "../engine/format.js";
+import type { ClassRound, Enrollment } from "./enrollment.js";
+
+export interface Classroom {
+  readonly round: ClassRound;
+  /** Whether `startLab` or `retry` is at work. */
+  readonly isStarting: boolean;
+  /**
+   * Replaces the lab of round `after` for everyone, so a second click or an outdated board discards nothing. Learners
+   * whose lab does not start have an `error`.
+   */
+  startLab(lab: Lab, after: number): Promise<void>;
+  /** Starts the lab again for the learners who have an `error`. */
+  retry(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+interface ClassroomParts {
+  readonly learners: readonly Enrollment[];
+  readonly first: ClassRound;
+  roundFor(lab: Lab, number: number): ClassRound;
+  /** Writes the round to the disk. */
+  commit(lab: Lab, number: number): Promise<void>;
+}
+
+export function createClassroom({ learners, first, roundFor, commit }: ClassroomParts): Classroom {
+  let round = first;
+  let isStarting = false;
+  const inOrder = createLimiter();
+  const everyone = (work: (learner: Enrollment) => Promise<void> | undefined) => Promise.all(learners.map(work));
+
+  function starting(work: () => Promise<unknown>): Promise<void> {
+    if (isStarting) throw new UserError("a lab is already starting");
+    isStarting = true;
+    return inOrder(async () => void (await work())).finally(() => {
+      isStarting = false;
+    });
+  }
+
+  return {
+    get round() {
+      return round;
+    },
+    get isStarting() {
+      return isStarting;
+    },
+    startLab: (lab, after) =>
+      starting(async () => {
+        if (after !== round.number) throw new UserError("another lab was started in the meantime");
+        await everyone((learner) => learner.conclude());
+        // nothing is deleted before this, and after it even a restart continues with the new lab
+        await commit(lab, after + 1);
+        const { laptops } = round;
+        round = roundFor(lab, after + 1);
+        await everyone((learner) => learner.leave());
+        await laptops?.close();
+        await everyone((learner) => learner.join(round));
+      }),
+    retry: () => starting(() => everyone((learner) => learner.error && learner.join(round))),
+    stop: () =>
+      inOrder(async () => {
+        await round.laptops?.close();
+        await everyone((learner) => learner.stop());
+      }),
+  };
+}

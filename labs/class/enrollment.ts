@@ -1,0 +1,150 @@
+/** A learner's place in a class. It keeps the link, the port and the results while the class goes from lab to lab. */
+import { rm } from "node:fs/promises";
+import path from "node:path";
+import { describeError, UserError } from "../../client/user-error.js";
+import type { ControlRoutes } from "../../server/http/control.js";
+import type { LearnerRow } from "../../ui/class/state.js";
+import type { PageSite } from "../../ui/server/server.js";
+import { forget } from "../engine/forget.js";
+import { type Learner, type LearnerSeat, startLearner } from "./learner.js";
+import type { LearnerName } from "./names.js";
+import { countHelp, type LabRecord, openNotebook, recordRound, recordsOf, recordVisit } from "./notes.js";
+
+/** What all learners share during one lab. */
+export interface ClassRound extends Pick<LearnerSeat, "lesson" | "laptops"> {
+  readonly number: number;
+}
+
+export type LearnerAccess = Pick<Learner, "token" | "port" | "kubeconfig">;
+
+export interface Enrollment extends LearnerName {
+  /** Undefined until the cluster has started once. */
+  readonly access: LearnerAccess | undefined;
+  /** Why the last `join` failed. */
+  readonly error: Error | undefined;
+  /** Starts the cluster. It is emptied first if it is from an earlier round, or with `again`. Never rejects. */
+  join(round: ClassRound, again?: boolean): Promise<void>;
+  /** Ends a running exam, and saves the results. Error: the operating system's. */
+  conclude(): Promise<void>;
+  /** Stops the cluster when the learner's requests are answered. Pages wait for the next `join`. */
+  leave(): Promise<void>;
+  /** `isTeacher`: the teacher looks at the page, which counts neither as a visit nor as help used. */
+  site(isTeacher: boolean): PageSite;
+  row(): Omit<LearnerRow, "page" | "code">;
+  records(): readonly LabRecord[];
+  /** Brings the cluster back to the beginning of the step. */
+  reset(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+interface EnrollmentSeat extends Omit<LearnerSeat, keyof ClassRound | "round" | "notebook"> {
+  /** The home folder of the learner's terminal. */
+  readonly home: string;
+}
+
+const NOTES = "notes.json";
+/** The routes that wait for the next lab. Any other request was meant for the previous lab, and is refused. */
+const WAITING_ROUTES = ["GET lab", "GET kit", "GET film"];
+
+export async function enroll(seat: EnrollmentSeat, currentRound: number): Promise<Enrollment> {
+  const { learner, folder, home } = seat;
+  const notebook = await openNotebook(path.join(folder, NOTES), currentRound);
+  const requests = new Set<Promise<unknown>>();
+  let running: Learner | undefined;
+  let access: LearnerAccess | undefined;
+  let error: Error | undefined;
+  let routeNames: readonly string[] = [];
+  /** Set from `leave` to the end of `join`. */
+  let between: Promise<void> | undefined;
+  let joined = (): void => {};
+
+  async function start({ number, lesson, laptops }: ClassRound, again: boolean): Promise<Learner> {
+    if (again || notebook.now.round < number) {
+      await forget(folder, (name) => name !== NOTES);
+      await rm(home, { recursive: true, force: true });
+      // only now, so that the next start finishes the deletion after a crash
+      await notebook.save((notes, now) => recordRound(notes, number, now));
+    }
+    return startLearner({ ...seat, port: access?.port ?? seat.port, round: number, lesson, laptops, notebook });
+  }
+
+  async function use<T>(work: (learner: Learner) => T | Promise<T>): Promise<T> {
+    if (error) throw new UserError(`the lab did not start, so ask your teacher to retry: ${describeError(error)}`);
+    if (!running) throw new UserError("the next lab is starting");
+    const request = Promise.resolve(running).then(work);
+    requests.add(request);
+    return request.finally(() => requests.delete(request));
+  }
+
+  const routeFor =
+    (name: string, isTeacher: boolean): ControlRoutes[string] =>
+    async (query, body) => {
+      if (WAITING_ROUTES.includes(name)) await between;
+      return use(({ site }) => site(isTeacher).routes[name](query, body));
+    };
+
+  return {
+    ...learner,
+    get access() {
+      return access;
+    },
+    get error() {
+      return error;
+    },
+    async join(round, again = false) {
+      error = undefined;
+      try {
+        running = await start(round, again);
+        access = { token: running.token, port: running.port, kubeconfig: running.kubeconfig };
+        routeNames = Object.keys(running.site(false).routes);
+      } catch (failure) {
+        error = failure as Error;
+      }
+      between = undefined;
+      joined();
+    },
+    async conclude() {
+      // a cluster that the learner has broken must not hold up the class
+      if (notebook.now.hasCome) await running?.finishExam().catch(() => {});
+      if (running) await notebook.save();
+    },
+    async leave() {
+      const previous = running;
+      running = undefined;
+      between = new Promise((resolve) => {
+        joined = resolve;
+      });
+      await Promise.allSettled(requests);
+      // a cluster that is still running makes `join` fail, which reports it
+      await previous?.stop().catch(() => {});
+    },
+    site(isTeacher) {
+      if (running && !isTeacher) void notebook.change(recordVisit);
+      const routes = Object.fromEntries(routeNames.map((name) => [name, routeFor(name, isTeacher)]));
+      return { ...running?.site(isTeacher), routes };
+    },
+    row() {
+      if (!running) {
+        const idle = { step: 0, vain: 0, quietMs: 0, hasCome: false, hints: 0, solutions: 0 };
+        return { ...learner, ...idle, ...(error ? { error: describeError(error) } : { isStarting: true }) };
+      }
+      const { step, missing, vain, hasCome, exam, since } = notebook.now;
+      return {
+        ...learner,
+        step,
+        missing,
+        vain,
+        hasCome,
+        exam,
+        ...countHelp(notebook.now),
+        quietMs: Date.now() - since,
+      };
+    },
+    records: () => recordsOf(notebook.now),
+    reset: () => use(({ reset }) => reset()),
+    async stop() {
+      await running?.stop();
+      await notebook.flush();
+    },
+  };
+}

@@ -1,0 +1,34 @@
+/** Routes of a learner's page that also write to the learner's notes, before they respond. */
+import type { ControlRoutes } from "../../server/http/control.js";
+import type { ExamSummary } from "../../ui/lab/state.js";
+import type { LabSession } from "../engine/steps.js";
+import { type Notebook, recordExam, recordHelp } from "./notes.js";
+
+export const recordingExam = (routes: ControlRoutes, notebook: Notebook): ControlRoutes => ({
+  ...routes,
+  async "POST lab/finish"(query, body) {
+    const result = (await routes["POST lab/finish"](query, body)) as ExamSummary;
+    await notebook.change((notes) => recordExam(notes, result));
+    return result;
+  },
+});
+
+export const recordingHelp = (
+  routes: ControlRoutes,
+  notebook: Notebook,
+  session: () => Promise<LabSession>,
+): ControlRoutes => ({
+  ...routes,
+  async "POST lab/hint"(query, body) {
+    const hint = await routes["POST lab/hint"](query, body);
+    const { step, hints } = (await session()).progress;
+    await notebook.change((notes) => recordHelp(notes, { step, hint: hints }));
+    return hint;
+  },
+  async "GET lab/solution"(query, body) {
+    const { step } = (await session()).progress;
+    const solution = await routes["GET lab/solution"](query, body);
+    await notebook.change((notes) => recordHelp(notes, { step }));
+    return solution;
+  },
+});

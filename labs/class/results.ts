@@ -1,0 +1,48 @@
+/** The results of a class as a CSV file for spreadsheets. Pure. */
+import { stringify } from "csv-stringify/sync";
+import type { BoardWords } from "../../ui/class/words.js";
+import { countHelp, type LabRecord } from "./notes.js";
+
+const MONTH =
+  "jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sep(?:t|tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?";
+
+/** How the cells begin that a spreadsheet converts or evaluates, even in quotes. */
+const NOT_TEXT = [
+  // formulas and error values; importers may first strip white space and invisible characters
+  /^[\s\p{C}=+\-−@#]/u,
+  // numbers, amounts, dates and times
+  /^\P{L}*\p{Nd}/u,
+  new RegExp(`^(?:${MONTH}|오전|오후)[\\s.,/-]*\\d`, "i"),
+  /^(?:true|false)\s*$/i,
+];
+
+/**
+ * Puts an apostrophe before text that a spreadsheet would not keep as it is. The library's `escape_formulas` looks only
+ * at the first character, and only for formulas. NFKC turns full-width signs and digits into ASCII.
+ */
+const asText = (text: string): string =>
+  NOT_TEXT.some((pattern) => pattern.test(text.normalize("NFKC"))) ? `'${text}` : text;
+
+function cellsOf(record: LabRecord, { csv }: BoardWords): readonly (string | number | undefined)[] {
+  const { lab, step, hasCome, exam } = record;
+  const { hints, solutions } = countHelp(record);
+  const isFinished = lab.isExam ? exam !== undefined : step >= lab.steps;
+  const status = isFinished ? csv.finished : hasCome || step > 0 ? csv.unfinished : csv.notStarted;
+  // the tasks of an exam have no order, so the current one says nothing
+  const stepsDone = lab.isExam ? undefined : step;
+  const score = [exam?.points, exam?.all, exam && (exam.passed ? csv.yes : csv.no)];
+  return [lab.name, status, stepsDone, lab.steps, hints, solutions, ...score];
+}
+
+/** A row for each learner and lab. Without the byte order mark, Excel does not read the file as UTF-8. */
+export const resultsCsv = (
+  learners: readonly { readonly name: string; readonly records: readonly LabRecord[] }[],
+  words: BoardWords,
+): string =>
+  stringify(
+    [
+      words.csv.headings,
+      ...learners.flatMap(({ name, records }) => records.map((record) => [name, ...cellsOf(record, words)])),
+    ],
+    { bom: true, record_delimiter: "windows", quoted_string: true, cast: { string: asText } },
+  );

@@ -1,0 +1,216 @@
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { connect } from "../../../client/remote/cluster-api.js";
+import { type LabClass, openClass } from "../../../labs/class/class.js";
+import { CHROMIUM } from "../../../scripts/bench/browser.js";
+import { type PageApi, serverWith } from "../../../ui/api.js";
+import type { Board, ResultsFile } from "../../../ui/class/state.js";
+import type { LabCourse } from "../../../ui/lab/state.js";
+import { buildOnce } from "../../cli/mockube.js";
+import { barriersOn, useChromium } from "../../support/chromium.js";
+import { SANDBOX } from "./terminal/sandbox.js";
+
+/** The lab does not start for a learner while there is a file `learners/ID.blocked`. */
+const STEPS = `level: beginner
+minutes: 10
+steps:
+- before: test ! -e "$(dirname "$PWD").blocked"
+  checks: [{name: map, get: configmap/first, holds: "true"}]
+  solution: kubectl create configmap first
+- checks: [{name: map, get: configmap/second, holds: "true"}]
+  solution: kubectl create configmap second
+`;
+const STEP_WORDS = "\n\nCreate it.\n\n### Hint\none\n\n### Hint\ntwo\n\n### Missing: map\nno map\n";
+
+let folder: string;
+let state: string;
+let opened: LabClass;
+
+function writeLab(name: string, definition: string): void {
+  mkdirSync(path.join(folder, name, "files"), { recursive: true });
+  writeFileSync(path.join(folder, name, "lab.yaml"), definition);
+  writeFileSync(path.join(folder, name, "en.md"), `# Maps\n\n## One${STEP_WORDS}\n## Two${STEP_WORDS}`);
+  writeFileSync(path.join(folder, name, "files/map.yaml"), "kind: ConfigMap\n");
+}
+beforeAll(() => {
+  folder = mkdtempSync(path.join(os.tmpdir(), "board-"));
+  writeLab("maps", STEPS);
+  writeLab("quiz", `exam: {pass: 50}\n${STEPS}`);
+});
+afterEach(() => opened?.stop());
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+type Settings = Partial<Parameters<typeof openClass>[0]>;
+async function resume(settings: Settings = {}): Promise<void> {
+  const address = { listen: "127.0.0.1", host: "127.0.0.1" };
+  opened = await openClass({ folder: state, address, port: 0, language: "en", pace: "instant", ...settings });
+}
+function open(lab: string, names: readonly string[], settings: Settings = {}): Promise<void> {
+  state = mkdtempSync(path.join(folder, "state-"));
+  return resume({ names, lab: path.join(folder, lab), ...settings });
+}
+async function restart(settings?: Settings): Promise<void> {
+  await opened.stop();
+  await resume(settings);
+}
+
+const at = (link: string): PageApi => serverWith(link.split("/#")[1], link.split("/#")[0]);
+const pageOf = (index: number): PageApi => at(opened.learners[index].link);
+const board = (): Promise<Board> => at(opened.link).ask("/board");
+const start = (lab: string, round: number): Promise<Board> =>
+  at(opened.link).ask(`/board/start?${new URLSearchParams({ lab, round: String(round) })}`, {});
+const results = async (): Promise<string[]> =>
+  (await at(opened.link).ask<ResultsFile>("/board/results")).csv.replaceAll('"', "").split("\r\n").slice(1, -1);
+const learnerFile = (...names: string[]): string => path.join(state, "learners", ...names);
+
+async function createMap(id: string): Promise<number> {
+  const api = await connect(learnerFile(id, "kubeconfig"));
+  return (await api.ask("POST", "/api/v1/namespaces/default/configmaps", { metadata: { name: "first" } })).code;
+}
+/** Makes the folder look as the releases before rounds wrote it. */
+function dropNewFields(id: string): void {
+  for (const file of [path.join(state, "class.json"), learnerFile(id, "notes.json")]) {
+    const { round: _, help: _help, earlier: _earlier, exam: _exam, ...old } = JSON.parse(readFileSync(file, "utf8"));
+    writeFileSync(file, JSON.stringify({ ...old, lab: typeof old.lab === "string" ? old.lab : undefined }));
+  }
+}
+
+describe("the teacher's board", () => {
+  it("counts each hint and solution once, across resets and restarts, but not those that the teacher opens", async () => {
+    await open("maps", ["ana"]);
+    for (let i = 0; i < 3; i++) await pageOf(0).ask("/lab/hint", {});
+    await pageOf(0).ask("/lab/solution");
+    await at(opened.link).ask("/board/reset?learner=ana", {});
+    await pageOf(0).ask("/lab/hint", {});
+    await pageOf(0).ask("/lab/solution");
+    expect((await board()).learners).toMatchObject([{ hints: 2, solutions: 1 }]);
+    await createMap("ana");
+    await pageOf(0).ask("/lab/next", {});
+    await pageOf(0).ask("/lab/hint", {});
+    await at(`${opened.link}/ana`).ask("/lab/hint", {});
+    await at(`${opened.link}/ana`).ask("/lab/solution");
+    await restart();
+    expect((await board()).learners).toMatchObject([{ step: 1, hints: 3, solutions: 1 }]);
+  });
+
+  it("starts the next lab for everyone, including absent learners, and keeps links and results", async () => {
+    await open("maps", ["ana", "ben", "eve"]);
+    await Promise.all(["ana", "eve"].map(createMap));
+    await Promise.all([0, 2].map((index) => pageOf(index).ask("/lab/next", {})));
+    await restart({ names: ["ana", "ben"] });
+    const { kubeconfig } = opened.learners[0];
+    const started = await start("first-pod", 0);
+    expect(started).toMatchObject({ lab: "first-pod", round: 1, learners: [{ step: 0, hasCome: false }, { step: 0 }] });
+    expect(await pageOf(1).ask<LabCourse>("/lab")).toMatchObject({ title: started.title, step: 0 });
+    expect(await createMap("ana")).toBe(201);
+    await expect(start("first-pod", 0)).rejects.toThrow("another lab was started in the meantime");
+
+    await restart({ names: ["ana", "ben", "eve", "new"] });
+    expect(opened.lab.name).toBe("first-pod");
+    expect(opened.learners[0].kubeconfig).toBe(kubeconfig);
+    expect([await createMap("ana"), await createMap("eve")]).toEqual([409, 201]);
+    const { steps } = started;
+    expect(await results()).toEqual([
+      "ana,maps,unfinished,1,2,0,0,,,",
+      `ana,first-pod,not started,0,${steps},0,0,,,`,
+      "ben,maps,not started,0,2,0,0,,,",
+      `ben,first-pod,unfinished,0,${steps},0,0,,,`,
+      "eve,maps,unfinished,1,2,0,0,,,",
+      `eve,first-pod,not started,0,${steps},0,0,,,`,
+      `new,first-pod,not started,0,${steps},0,0,,,`,
+    ]);
+  });
+
+  it("reports the learners for whom the lab did not start, and retries only them", async () => {
+    await open("maps", ["ana", "ben"]);
+    writeFileSync(learnerFile("ben.blocked"), "");
+    const { learners } = await start(path.join(folder, "maps"), 0);
+    expect(learners.map(({ error }) => error)).toEqual([undefined, expect.stringContaining("could not be prepared")]);
+    await expect(pageOf(1).ask("/lab")).rejects.toThrow("ask your teacher to retry");
+    await createMap("ana");
+    rmSync(learnerFile("ben.blocked"));
+    await at(opened.link).ask("/board/retry", {});
+    expect(await pageOf(1).ask<LabCourse>("/lab")).toMatchObject({ step: 0 });
+    expect(await createMap("ana")).toBe(409);
+    expect(await results()).toHaveLength(4);
+  });
+
+  it("lets only the teacher start a lab or download results, and starts only the labs that it offers", async () => {
+    await open("maps", ["ana"]);
+    for (const page of [pageOf(0), serverWith("", opened.url.slice(0, -1))])
+      for (const [route, body] of [["results"], ["start?lab=first-pod&round=0", {}], ["retry", {}]] as const)
+        await expect(page.ask(`/board/${route}`, body)).rejects.toThrow("there is nothing here");
+    await expect(start(path.join(folder, "quiz"), 0)).rejects.toThrow("there is no such lab");
+    expect(await board()).toMatchObject({ round: 0 });
+  });
+
+  it("keeps exam scores, also from an earlier release, and scores unfinished exams before the next lab", async () => {
+    await open("quiz", ["ana", "ben", "eve"]);
+    await createMap("ana");
+    await pageOf(0).ask("/lab/finish", {});
+    await pageOf(0).ask("/lab/solution");
+    const finished = { exam: { points: 1, all: 2, passed: true }, solutions: 0 };
+    expect((await board()).learners[0]).toMatchObject(finished);
+    await opened.stop();
+    dropNewFields("ana");
+    await resume();
+    expect((await board()).learners[0]).toMatchObject(finished);
+    expect(await createMap("ana")).toBe(409);
+    await pageOf(1).ask("/lab");
+    await start("first-pod", 0);
+    expect((await results()).filter((row) => row.includes("quiz"))).toEqual([
+      "ana,quiz,finished,,2,0,0,1,2,yes",
+      "ben,quiz,finished,,2,0,0,0,2,no",
+      "eve,quiz,not started,,2,0,0,,,",
+    ]);
+  });
+});
+
+describe.runIf(CHROMIUM)("the teacher's board in Chromium", () => {
+  const browser = useChromium();
+  beforeAll(() => void buildOnce());
+
+  it("shows help used, moves an open page to the next lab, and downloads the results", async () => {
+    await open("maps", ["김민수", "=007"], { sandbox: SANDBOX });
+    const [teacher, learner] = [await browser.newPage(), await browser.newPage()];
+    await Promise.all([teacher.goto(opened.link), learner.goto(opened.learners[0].link)]);
+    for (const name of ["Hint", "Solution"]) {
+      await learner.getByRole("button", { name, exact: true }).click();
+      await teacher.getByRole("row", { name: new RegExp(`김민수.*1 ${name}`, "i") }).waitFor();
+    }
+    const oldFile = path.join(state, "homes/김민수/map.yaml");
+    if (SANDBOX) await expect.poll(() => existsSync(oldFile)).toBe(true);
+    expect(await barriersOn(teacher)).toEqual([]);
+
+    const questions: string[] = [];
+    teacher.on("dialog", (dialog) => (questions.push(dialog.message()) === 1 ? dialog.dismiss() : dialog.accept()));
+    await teacher.getByLabel("Next lab").selectOption("first-pod");
+    await teacher.getByRole("button", { name: "Start for everyone" }).click();
+    expect(questions).toEqual([expect.stringContaining("1 learner is still working")]);
+    expect(await board()).toMatchObject({ round: 0, isStarting: false });
+    await teacher.getByRole("button", { name: "Start for everyone" }).click();
+    await expect.poll(board, { timeout: 60_000 }).toMatchObject({ round: 1, isStarting: false });
+    const { title } = await board();
+    await learner.getByText(title).first().waitFor();
+    expect(existsSync(oldFile)).toBe(false);
+    if (SANDBOX) {
+      // the old shell has ended, and any key starts a new one
+      await learner.locator(".xterm-helper-textarea").press("Enter");
+      await learner.locator(".xterm-rows", { hasText: /~\$[\s\S]+~\$/ }).waitFor();
+      await learner.keyboard.type("kubectl get namespace default -o name\n");
+      await learner.locator(".xterm-rows", { hasText: "namespace/default" }).waitFor();
+    }
+    expect(await teacher.getByLabel("Next lab").inputValue()).not.toBe("first-pod");
+
+    const [download] = await Promise.all([
+      teacher.waitForEvent("download"),
+      teacher.getByRole("button", { name: "Download results (CSV)" }).click(),
+    ]);
+    const csv = readFileSync(await download.path(), "utf8");
+    expect(download.suggestedFilename()).toBe("results.csv");
+    expect(csv).toMatch(/^\ufeff"Name",.*\r\n"김민수","maps","unfinished",0,2,1,1,,,\r\n.*\r\n"'=007","maps",/);
+    await Promise.all([teacher.close(), learner.close()]);
+  }, 120_000);
+});
