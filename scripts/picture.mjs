@@ -51,7 +51,8 @@ try {
   await page.goto(url);
   await page.selectOption("header select", "shop");
   // the fault comes last
-  await page.locator(".map .tile.ready").nth(5).waitFor();
+  await page.locator(".map .tile.ready").nth(6).waitFor();
+  await page.locator(".map .dns-name").nth(2).waitFor();
   await page.locator(".map .broken", { hasText: "ImagePullBackOff" }).waitFor();
   const { y, height } = await page.locator(".map").boundingBox();
   await page.screenshot({

@@ -1,4 +1,4 @@
-# What docs/page.png shows: a shop whose mailer has an image that does not exist.
+# What docs/page.png shows: a shop with a database behind a headless Service, and a mailer whose image does not exist.
 apiVersion: v1
 kind: Namespace
 metadata: { name: shop }
@@ -8,7 +8,7 @@ kind: StatefulSet
 metadata: { name: db, namespace: shop }
 spec:
   serviceName: db
-  replicas: 2
+  replicas: 3
   selector: { matchLabels: { app: db } }
   template:
     metadata: { labels: { app: db } }

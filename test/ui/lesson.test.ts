@@ -108,7 +108,7 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
       await press("Next step");
     }
     await shown("✓ All steps are done.");
-    await page.locator(".StatefulSet .slot.ready", { hasText: "redis-1" }).waitFor(PATIENCE);
+    await page.locator(".map .slot-tile.ready", { hasText: "redis-1" }).waitFor(PATIENCE);
     expect(await barriersOn(page)).toEqual([]);
   });
 });

@@ -39,10 +39,14 @@ const SET: ObjectSummary = { ...named("db"), kind: "StatefulSet", wanted: 2, rea
 const ofSet = (i: number): PodSummary =>
   pod(`db-${i}`, { owner: summaryKey(SET), claims: [`data-db-${i}`], node: `node-${i}` });
 const NOTHING = { waits: new Map<string, ShownReason>(), turned: new Set<string>() };
+const sheetsOf = (all: readonly ObjectSummary[], turned = NOTHING.turned) => {
+  const { maps } = mapsOf({ picture: pictureOf(sceneOf(...all), everywhere), ...NOTHING, turned });
+  return maps.flatMap(({ bands }) => bands.flatMap(({ sheets }) => sheets));
+};
 const mapOf = (...all: ObjectSummary[]) => {
-  const { columns, maps } = mapsOf({ picture: pictureOf(sceneOf(...all), everywhere), ...NOTHING });
-  expect(maps).toHaveLength(1);
-  return { columns, ...(maps[0] as (typeof maps)[number]) };
+  const sheets = sheetsOf(all);
+  expect(sheets).toHaveLength(1);
+  return sheets[0] as (typeof sheets)[number];
 };
 type DrawnMap = ReturnType<typeof mapOf>;
 /** `from to`, by name. */
@@ -150,7 +154,7 @@ describe("the map of a namespace", () => {
     expect(linesOf(folded)).toEqual(["db db claims", "db claims db claims volumes"].sort());
     expect(folded.cards.claims.map((card) => card.folded?.length)).toEqual([50]);
     const turned = new Set([summaryKey(SET)]);
-    const [unfolded] = mapsOf({ picture: pictureOf(sceneOf(...all), everywhere), waits: new Map(), turned }).maps;
+    const [unfolded] = sheetsOf(all, turned);
     expect(unfolded?.cards.claims).toHaveLength(50);
   });
   it("says which workload a broken pod holds up, but not that a complete one keeps an old failure", () => {
@@ -207,13 +211,47 @@ describe("the map of a namespace", () => {
     );
     const slices = names.slice(1).flatMap((name) => service(name, `${name}-0`)[1] as ObjectSummary);
     const inOrder = ["web", "api", "db", "cart", "alone"];
-    const full = mapOf(...workloads, ...services, ...rest, ...pods, ...slices);
-    expect(full.groups.map(({ group }) => group.name)).toEqual(inOrder);
-    const empty = mapOf(...workloads, ...services, ...rest);
-    expect(empty.groups.map(({ group }) => group.name)).toEqual(inOrder);
-    const servicesOf = ({ cards }: DrawnMap) =>
-      [...cards.services].sort((a, b) => a.top - b.top).map(({ key }) => key.split("/")[2]);
-    expect([servicesOf(full), servicesOf(empty)]).toEqual([inOrder.slice(0, 4), inOrder.slice(0, 4)]);
+    for (const all of [[...pods, ...slices], []]) {
+      const sheets = sheetsOf([...workloads, ...services, ...rest, ...all]);
+      expect(sheets.flatMap(({ groups }) => groups.map(({ group }) => group.name))).toEqual(inOrder);
+      const cards = sheets.flatMap((sheet) => sheet.cards.services.toSorted((a, b) => a.top - b.top));
+      expect(cards.map(({ key }) => key.split("/")[2])).toEqual(inOrder.slice(0, 4));
+    }
+  });
+  it("splits a large map into parts with their own columns, and repeats an Ingress that they share", () => {
+    const apps = ["a", "b", "c", "d"].flatMap((name): ObjectSummary[] => [
+      { ...named(name), kind: "Deployment", ready: 1 },
+      pod(`${name}-x`, { owner: `Deployment/default/${name}` }),
+      ...service(name, `${name}-x`),
+    ]);
+    const routes = ["a", "b"].map((one) => ({ from: one, service: one }));
+    const sheets = sheetsOf([
+      ...apps,
+      { ...named("door"), kind: "Ingress", routes },
+      ...service("idle"),
+      ...[SET, ofSet(0), ofSet(1), claim("data-db-0"), claim("data-db-1"), claim("unused")],
+    ]);
+    expect(sheets.map(({ key, columns }) => `${key.split("/")[2]}: ${columns.join(" ")}`)).toEqual([
+      "a: ingresses services pods",
+      "b: ingresses services pods",
+      "c: services pods",
+      "d: services pods",
+      "db: pods claims volumes",
+      "idle: services",
+      "unused: claims volumes",
+    ]);
+    expect(sheets.slice(0, 2).map(linesOf)).toEqual([
+      ["a a-x", "door a"],
+      ["b b-x", "door b"],
+    ]);
+  });
+  it("draws a limited number of workloads, and says how many are left out", () => {
+    const all = Array.from(
+      { length: 130 },
+      (_, i): ObjectSummary => ({ ...named(`app-${i}`), kind: "Deployment", ready: 0 }),
+    );
+    const [map] = mapsOf({ picture: pictureOf(sceneOf(...all), everywhere), ...NOTHING }).maps;
+    expect([map?.bands[0]?.sheets.length, map?.hidden]).toEqual([100, 30]);
   });
   it("leaves out namespaces, and says how many", () => {
     const pods = Array.from({ length: 30 }, (_, i) => ({ ...pod("web"), namespace: `team-${i}` }));

@@ -18,8 +18,8 @@ export interface PodSummary extends SummaryBase {
   readonly restarts: number;
   readonly node?: string;
   readonly ip?: string;
-  /** Its host name below the name of its Service: `web-0.nginx`. */
-  readonly host?: string;
+  /** The Service that should publish its hostname. Undefined if it sets no hostname. */
+  readonly subdomain?: string;
   readonly claims: readonly string[];
   readonly labels?: LabelPairs;
   /** The names of its containers, if it has several. */
@@ -86,6 +86,8 @@ export interface ServiceSummary extends SummaryBase {
   readonly ip?: string;
   readonly type: string;
   readonly ports: readonly string[];
+  /** `web.default.svc.cluster.local` */
+  readonly dnsName?: string;
   readonly selector?: LabelPairs;
 }
 
@@ -132,10 +134,15 @@ interface NamespaceSummary extends SummaryBase {
 }
 
 /** The endpoints of a Service. */
-interface EndpointsSummary extends SummaryBase {
+export interface EndpointsSummary extends SummaryBase {
   readonly kind: "EndpointSlice";
   readonly service: string;
-  readonly answers: readonly { readonly address: string; readonly pod?: string; readonly ready: boolean }[];
+  readonly answers: readonly {
+    readonly address: string;
+    readonly hostname?: string;
+    readonly pod?: string;
+    readonly ready: boolean;
+  }[];
 }
 
 export interface EventSummary extends SummaryBase {

@@ -27,3 +27,10 @@ export function faultOf({ slots, wanted, ready }: WorkloadPicture): FaultPicture
   const slot = slots.find(({ look, pod }) => look === "failing" && !(isComplete && pod?.ended));
   return slot && { slot, name: NAMES.get(slot.pod?.status.replace("Init:", "") ?? "") };
 }
+
+/** What the kubelet says after the status in a reason: `configmap "settings" not found`. */
+export function kubeletMessage({ slot }: FaultPicture, reason = ""): string {
+  const status = slot.pod?.status ?? "";
+  const [, ...said] = reason.slice(Math.max(0, reason.indexOf(status))).split(": ");
+  return said.join(": ") || status;
+}

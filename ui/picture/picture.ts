@@ -3,7 +3,7 @@ import type { Scene } from "../film/film.js";
 import { type IngressPicture, ingressesIn } from "./ingresses.js";
 import { machinesOf, type NodePicture } from "./nodes.js";
 import { type PolicyPicture, policiesIn } from "./policies.js";
-import { type Answering, answeringIn } from "./services.js";
+import { type Answering, answeringIn, dnsNamesOf } from "./services.js";
 import { type VolumesPicture, volumesIn } from "./volumes.js";
 import { groupsOf, type WorkloadPicture } from "./workloads.js";
 
@@ -15,14 +15,23 @@ export interface ScenePicture {
   readonly volumes: VolumesPicture;
   readonly machines: readonly NodePicture[];
   readonly policies: readonly PolicyPicture[];
+  /** By the keys of the pods. */
+  readonly dnsNames: ReadonlyMap<string, readonly string[]>;
+  /** The selected object, if it is a Service. */
+  readonly selected: Answering | undefined;
 }
 
-export const pictureOf = (scene: Scene, isShown: (namespace: string) => boolean): ScenePicture => ({
-  scene,
-  ingresses: ingressesIn(scene, isShown),
-  services: answeringIn(scene, isShown),
-  groups: groupsOf(scene, isShown),
-  volumes: volumesIn(scene, isShown),
-  machines: machinesOf(scene, isShown),
-  policies: policiesIn(scene, isShown),
-});
+export function pictureOf(scene: Scene, isShown: (namespace: string) => boolean, selectedKey?: string): ScenePicture {
+  const services = answeringIn(scene, isShown);
+  return {
+    scene,
+    ingresses: ingressesIn(scene, isShown),
+    services,
+    groups: groupsOf(scene, isShown),
+    volumes: volumesIn(scene, isShown),
+    machines: machinesOf(scene, isShown),
+    policies: policiesIn(scene, isShown),
+    dnsNames: dnsNamesOf(services),
+    selected: services.find(({ key }) => key === selectedKey),
+  };
+}

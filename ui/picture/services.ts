@@ -1,34 +1,137 @@
-/** Finds the pods that answer for services. Pure. */
+/** Finds the endpoints of Services, and the DNS names that they give to pods. Pure. */
 import type { Scene } from "../film/film.js";
-import { keyOf, type ServiceSummary } from "../film/summary.js";
+import { type EndpointsSummary, keyOf, type PodSummary, type ServiceSummary } from "../film/summary.js";
+import { addTo } from "./lists.js";
+import { picks } from "./policies.js";
+
+/** `noMatch`: the selector matches no pod. `noEndpoints`: there is no selector, and nobody has added endpoints. */
+export type ServiceCondition = "serving" | "notReady" | "noMatch" | "noEndpoints";
+
+export interface EndpointPicture {
+  /** The key of its pod, or "" for a plain address. */
+  readonly key: string;
+  readonly name: string;
+  readonly ready: boolean;
+  /** The fully qualified name that resolves to this endpoint. */
+  readonly dnsName: string | undefined;
+}
 
 export interface Answering {
   readonly key: string;
   readonly service: ServiceSummary;
-  readonly answers: readonly { readonly key: string; readonly name: string; readonly ready: boolean }[];
+  readonly condition: ServiceCondition;
+  readonly answers: readonly EndpointPicture[];
+}
+
+type SliceAnswer = EndpointsSummary["answers"][number];
+
+export const isHeadless = ({ ip, type }: ServiceSummary): boolean => !ip && type !== "ExternalName";
+
+/**
+ * DNS publishes ready endpoints by hostname, or else by their address with dashes. The EndpointSlice already reflects
+ * the pod's subdomain and `publishNotReadyAddresses`. Source: CoreDNS plugin/kubernetes endpointHostname.
+ */
+function dnsNameOf(service: ServiceSummary, { address, hostname, ready }: SliceAnswer): string | undefined {
+  if (!ready || !service.dnsName || service.type === "ExternalName") return undefined;
+  // nobody uses the address-based names of a Service with a cluster IP
+  if (!hostname && !isHeadless(service)) return undefined;
+  return `${hostname ?? address.replaceAll(/[.:]/g, "-").replace(/-$/, "-0")}.${service.dnsName}`;
+}
+
+function conditionOf(
+  { type, selector }: ServiceSummary,
+  answers: readonly SliceAnswer[],
+  pods: readonly PodSummary[],
+): ServiceCondition {
+  if (type === "ExternalName" || answers.some(({ ready }) => ready)) return "serving";
+  if (answers.length > 0) return "notReady";
+  if (!selector) return "noEndpoints";
+  // a pod without an address matches, but is not an endpoint yet
+  return pods.some(({ labels }) => picks({ matchLabels: selector }, labels)) ? "notReady" : "noMatch";
 }
 
 export function answeringIn(scene: Scene, isShown: (namespace: string) => boolean): readonly Answering[] {
-  const answers = new Map<string, Answering["answers"][number][]>();
+  const answers = new Map<string, SliceAnswer[]>();
+  const pods = new Map<string, PodSummary[]>();
   const services: [string, ServiceSummary][] = [];
-  for (const [key, glimpse] of scene) {
-    if (!isShown(glimpse.namespace)) continue;
-    if (glimpse.kind === "Service") services.push([key, glimpse]);
-    else if (glimpse.kind === "EndpointSlice") {
-      const of = keyOf("Service", glimpse.namespace, glimpse.service);
-      const own = answers.get(of) ?? [];
-      answers.set(of, own);
-      for (const { pod, address, ready } of glimpse.answers)
-        own.push({ key: pod ? keyOf("Pod", glimpse.namespace, pod) : "", name: pod ?? address, ready });
-    }
+  for (const [key, one] of scene) {
+    if (!isShown(one.namespace)) continue;
+    if (one.kind === "Service") services.push([key, one]);
+    else if (one.kind === "Pod") addTo(pods, one.namespace, one);
+    else if (one.kind === "EndpointSlice")
+      for (const answer of one.answers) addTo(answers, keyOf("Service", one.namespace, one.service), answer);
   }
   return services
-    .map(([key, service]) => ({
-      key,
-      service,
-      answers: (answers.get(key) ?? []).sort((a, b) => (a.name < b.name ? -1 : 1)),
-    }))
+    .map(([key, service]): Answering => {
+      const own = answers.get(key) ?? [];
+      const endpoints = own.map((answer) => ({
+        key: answer.pod ? keyOf("Pod", service.namespace, answer.pod) : "",
+        name: answer.pod ?? answer.address,
+        ready: answer.ready,
+        dnsName: dnsNameOf(service, answer),
+      }));
+      return {
+        key,
+        service,
+        condition: conditionOf(service, own, pods.get(service.namespace) ?? []),
+        answers: endpoints.sort((a, b) => (a.name < b.name ? -1 : 1)),
+      };
+    })
     .sort((a, b) => (a.key < b.key ? -1 : 1));
+}
+
+/** The DNS names of pods, by the keys of the pods. */
+export function dnsNamesOf(services: readonly Answering[]): ReadonlyMap<string, readonly string[]> {
+  const names = new Map<string, string[]>();
+  // a dual-stack pod is in two EndpointSlices
+  for (const { answers } of services)
+    for (const { key, dnsName } of answers)
+      if (key && dnsName && !names.get(key)?.includes(dnsName)) addTo(names, key, dnsName);
+  return names;
+}
+
+/** `web-0.nginx`, which resolves within the namespace. */
+export const shortDnsName = (name: string): string => name.split(".", 2).join(".");
+
+/** Why DNS does not publish the hostname of a pod that has a subdomain. Undefined if it does. */
+export function hostnameProblem(
+  { name, subdomain, labels }: PodSummary,
+  /** The Services of the pod's namespace. */
+  services: readonly Answering[],
+): "noService" | "notSelected" | "notReady" | undefined {
+  if (!subdomain) return undefined;
+  const found = services.find(({ service }) => service.name === subdomain);
+  if (!found) return "noService";
+  if (found.answers.some((one) => one.name === name && one.dnsName)) return undefined;
+  const { selector } = found.service;
+  return selector && picks({ matchLabels: selector }, labels) ? "notReady" : "notSelected";
+}
+
+export interface LabelMatch {
+  /** `app=web` */
+  readonly text: string;
+  readonly isMatch: boolean;
+}
+
+export const selectorOf = ({ selector = {} }: ServiceSummary): readonly string[] =>
+  Object.entries(selector).map(([name, value]) => `${name}=${value}`);
+
+/**
+ * Compares a pod's labels with the selector of a Service. Near misses are included, because they explain a missing
+ * endpoint: pods that match a part of the selector, and all pods with its keys if none matches.
+ */
+export function compareLabels({ service, condition }: Answering, pod: PodSummary): readonly LabelMatch[] {
+  if (pod.namespace !== service.namespace) return [];
+  const { labels = {} } = pod;
+  const pairs = Object.entries(service.selector ?? {});
+  const isClose = pairs.some(
+    ([name, value]) => labels[name] === value || (condition === "noMatch" && Object.hasOwn(labels, name)),
+  );
+  if (!isClose) return [];
+  return pairs.map(([name, value]) => ({
+    text: `${name}=${Object.hasOwn(labels, name) ? labels[name] : "<none>"}`,
+    isMatch: labels[name] === value,
+  }));
 }
 
 /** The pod at an address. */

@@ -9,6 +9,7 @@ import {
   summaryKey,
   type WorkloadSummary,
 } from "../film/summary.js";
+import { addTo } from "./lists.js";
 import { troubleOf } from "./nodes.js";
 import { lookOf, numberOf, type PodLook } from "./pods.js";
 
@@ -102,11 +103,6 @@ export function groupsOf(scene: Scene, isShown: (namespace: string) => boolean):
   const pods = new Map<string, PodSummary[]>();
   const claims = new Map<string, ClaimSummary[]>();
   const workloads = new Map<string, WorkloadSummary | undefined>();
-  const addTo = <T>(map: Map<string, T[]>, key: string, one: T): void => {
-    const list = map.get(key);
-    if (list) list.push(one);
-    else map.set(key, [one]);
-  };
   for (const [key, glimpse] of scene) {
     if (!isShown(glimpse.namespace)) continue;
     if (glimpse.kind === "Pod") {

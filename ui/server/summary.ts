@@ -24,6 +24,7 @@ import {
 } from "../../client/api.js";
 import type { KubeObject, ResourceRef } from "../../cluster/index.js";
 import { REVISION } from "../../controllers/deployment/annotations.js";
+import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import { isStopped } from "../../kubelet/node/status.js";
 import { keyOf, type ObjectSummary, type SummaryBase, type WorkloadSummary } from "../film/summary.js";
 
@@ -68,7 +69,7 @@ function summarizePod(pod: KubeObject): ObjectSummary {
     ),
     node: nodeName || undefined,
     ip: podIP || undefined,
-    host: subdomain ? `${hostname || pod.metadata.name}.${subdomain}` : undefined,
+    subdomain: (hostname && subdomain) || undefined,
     claims: claimsOf(pod),
     labels: pod.metadata.labels,
     ...(names.length > 1 ? { containers: names } : {}),
@@ -87,6 +88,7 @@ const replicas = ({ spec, status }: KubeObject) => ({ wanted: spec?.replicas ?? 
 function summarizeEndpoints(slice: KubeObject): ObjectSummary {
   const answers = (slice.endpoints ?? []) as {
     addresses: string[];
+    hostname?: string;
     conditions?: { ready?: boolean };
     targetRef?: { kind?: string; name?: string };
   }[];
@@ -94,8 +96,9 @@ function summarizeEndpoints(slice: KubeObject): ObjectSummary {
     ...summarizeMetadata(slice),
     kind: "EndpointSlice",
     service: slice.metadata.labels?.["kubernetes.io/service-name"] ?? "",
-    answers: answers.map(({ addresses, conditions, targetRef }) => ({
+    answers: answers.map(({ addresses, hostname, conditions, targetRef }) => ({
       address: addresses[0] ?? "",
+      hostname: hostname || undefined,
       ...(targetRef?.kind === "Pod" ? { pod: targetRef.name } : {}),
       ready: conditions?.ready !== false,
     })),
@@ -260,6 +263,7 @@ export const SEEN: readonly {
         ip,
         type,
         ports: ports.map(portText),
+        dnsName: `${service.metadata.name}.${service.metadata.namespace}.svc.${DEFAULT_COREFILE.domain}`,
         ...(selector ? { selector } : {}),
       };
     },

@@ -1,9 +1,11 @@
 import { keyOf, parseSummaryKey } from "../film/summary.js";
+import type { PodNotes } from "../picture/notes.js";
 import { SIGNS } from "../picture/pods.js";
 import type { PodSlot } from "../picture/workloads.js";
 import type { Words } from "../words/index.js";
 import { Choose } from "./choose.js";
 import { List } from "./list.js";
+import { Notes } from "./notes.js";
 
 /** The state of the pod: a short text of the page's own, or kubectl's status if something is wrong. */
 export function stateText({ look, pod }: Pick<PodSlot, "look" | "pod">, words: Words): string {
@@ -18,23 +20,13 @@ function claimText({ name, claim }: PodSlot["claims"][number]): string {
 
 interface CardProps {
   readonly of: PodSlot;
+  readonly notes: PodNotes;
   readonly words: Words;
 }
 
-/** For a generated name, only the end is emphasized, because it tells the pods apart. */
-function Name({ of: { name, pod } }: { readonly of: PodSlot }) {
-  const end = pod?.owner && !pod.owner.startsWith("StatefulSet/") ? name.lastIndexOf("-") + 1 : 0;
-  return (
-    <strong>
-      {end > 0 && <small>{name.slice(0, end)}</small>}
-      {name.slice(end)}
-    </strong>
-  );
-}
-
 /** A pod, or the place for a missing one. */
-export function Card({ of: slot, words }: CardProps) {
-  const { key, look, pod, claims, nodeTrouble } = slot;
+export function Card({ of: slot, notes, words }: CardProps) {
+  const { key, name, look, pod, claims, nodeTrouble } = slot;
   const { namespace } = parseSummaryKey(key);
   return (
     <li class={`slot ${look}`}>
@@ -42,8 +34,9 @@ export function Card({ of: slot, words }: CardProps) {
         <span class="sign" aria-hidden="true">
           {SIGNS[look]}
         </span>
-        <Name of={slot} /> <span class="state">{stateText(slot, words)}</span>
+        <strong class="pod-name">{name}</strong> <span class="state">{stateText(slot, words)}</span>
       </Choose>
+      <Notes of={notes} words={words} />
       <List class="facts">
         {pod && pod.restarts > 0 && <li class="restarts">{words.restarts(pod.restarts)}</li>}
         {pod && (
@@ -52,7 +45,6 @@ export function Card({ of: slot, words }: CardProps) {
             {nodeTrouble && ` (${words[nodeTrouble]})`}
           </li>
         )}
-        {pod?.host && <li>DNS {pod.host}</li>}
         {claims.map((one) => (
           <li key={one.name}>
             PVC <Choose of={keyOf("PersistentVolumeClaim", namespace, one.name)}>{claimText(one)}</Choose>

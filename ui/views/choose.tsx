@@ -1,5 +1,6 @@
 import { type ButtonHTMLAttributes, createContext } from "preact";
 import { useContext } from "preact/hooks";
+import { Roving } from "./roving.js";
 
 /** The keys of the chosen object and of all that belongs to it. Empty if none is chosen. */
 export const Belonging = createContext<ReadonlySet<string>>(new Set());
@@ -15,6 +16,7 @@ interface ChooseProps extends ButtonHTMLAttributes<HTMLButtonElement> {
 export function Choose({ of, class: look, ...more }: ChooseProps) {
   const isLit = useContext(Belonging).has(of);
   const isChosen = useContext(Chosen) === of;
+  const tabIndex = useContext(Roving) ? -1 : undefined;
   const classes = [look, isLit && "lit", isChosen && "chosen"].filter(Boolean).join(" ");
-  return <button {...more} type="button" class={classes || undefined} data-choose={of} />;
+  return <button {...more} type="button" tabIndex={tabIndex} class={classes || undefined} data-choose={of} />;
 }

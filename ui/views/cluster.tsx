@@ -1,36 +1,134 @@
-import { useContext } from "preact/hooks";
+/** The cluster's objects, one view at a time. */
+import type { ComponentChild } from "preact";
+import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import { reasonsAt } from "../film/told.js";
+import { Code } from "../lab/markdown.js";
+import { problemsIn, search } from "../picture/filter.js";
+import { hasMap } from "../picture/map/map.js";
 import { pictureOf } from "../picture/picture.js";
 import { type PageState, sceneOf, shows } from "../state.js";
 import { Belonging } from "./choose.js";
-import { Events } from "./events.js";
+import { Events, filterEvents, latestEvents } from "./events.js";
 import { NamespaceMaps } from "./map/map.js";
 import { Nodes } from "./nodes.js";
+import { Question } from "./question.js";
+import { Roving, useRovingFocus } from "./roving.js";
 import { Services } from "./services.js";
+import { Toolbar, VIEWS, type ViewFilter, type ViewName } from "./toolbar.js";
 import { Volumes } from "./volumes.js";
 import { Workloads } from "./workloads.js";
+
+const NO_FILTER: ViewFilter = { query: "", problemsOnly: false };
+const STORED_VIEW = "mockube-view";
+
+/** The view survives a reload, unless the browser blocks storage. */
+function useView(): readonly [ViewName, (view: ViewName) => void] {
+  const [view, setView] = useState<ViewName>(() => {
+    try {
+      return VIEWS.find((one) => one === sessionStorage.getItem(STORED_VIEW)) ?? "map";
+    } catch {
+      return "map";
+    }
+  });
+  const show = (next: ViewName): void => {
+    setView(next);
+    try {
+      sessionStorage.setItem(STORED_VIEW, next);
+    } catch {
+      // the next load starts with the map
+    }
+  };
+  return [view, show];
+}
+
+/** The content of a view; false if it has nothing to show. */
+function contentOf(view: ViewName, state: PageState, filter: ViewFilter): ComponentChild {
+  const { words } = state;
+  if (view === "events") {
+    const events = filterEvents(latestEvents(state), filter);
+    return events.length > 0 && <Events of={events} words={words} />;
+  }
+  const scene = sceneOf(state);
+  const waits = reasonsAt(state.told, scene, state.moment);
+  const found = search(pictureOf(scene, shows(state), state.details?.key), filter.query);
+  const picture = filter.problemsOnly ? problemsIn(found, waits, view === "map") : found;
+  const { groups, services, ingresses, volumes, machines } = picture;
+  switch (view) {
+    case "map":
+      return hasMap(picture) && <NamespaceMaps picture={picture} waits={waits} words={words} />;
+    case "workloads":
+      return groups.length > 0 && <Workloads state={state} picture={picture} waits={waits} />;
+    case "services":
+      return services.length + ingresses.length > 0 && <Services state={state} picture={picture} />;
+    case "volumes":
+      return volumes.claims.length + volumes.loose.length > 0 && <Volumes state={state} picture={picture} />;
+    case "nodes":
+      return machines.length > 0 && <Nodes picture={picture} words={words} />;
+  }
+}
+
+interface EmptyProps {
+  readonly view: ViewName;
+  readonly state: PageState;
+  readonly filter: ViewFilter;
+  readonly onClear: () => void;
+}
+
+function Empty({ view, state: { words, lab, moment }, filter, onClear }: EmptyProps) {
+  const query = filter.query.trim();
+  if (query || filter.problemsOnly) {
+    const text = filter.problemsOnly ? words.noProblemsFor(query) : words.noResults(query);
+    return (
+      <div class="nothing">
+        <p role="status">{query ? text : words.noProblems}</p>
+        <button type="button" onClick={onClear}>
+          {words.showAll}
+        </button>
+      </div>
+    );
+  }
+  const texts = { services: words.noServices, volumes: words.noVolumes, nodes: words.noNodes, events: words.noEvents };
+  const isOfPods = view === "map" || view === "workloads";
+  return (
+    <div class="nothing">
+      <p>{isOfPods ? words.noWorkloads : texts[view]}</p>
+      {isOfPods && !lab && moment === undefined && (
+        <Code text="kubectl create deployment web --image nginx --replicas 3" />
+      )}
+    </div>
+  );
+}
 
 interface ClusterProps {
   readonly state: PageState;
   readonly actions: Actions;
 }
 
-/** The views of the cluster's objects. */
 export function Cluster({ state, actions }: ClusterProps) {
-  const { words, moment, told } = state;
-  const scene = sceneOf(state);
-  const picture = pictureOf(scene, shows(state));
-  const waits = reasonsAt(told, scene, moment);
+  const [view, setView] = useView();
+  const [filter, setFilter] = useState(NO_FILTER);
+  const panel = useRef<HTMLDivElement>(null);
+  const roving = useRovingFocus(panel);
+  // a new view or result starts at its top
+  useLayoutEffect(() => {
+    panel.current?.parentElement?.scrollTo(0, 0);
+  }, [view, filter]);
   const belonging = useContext(Belonging);
+  const clear = (): void => {
+    setFilter(NO_FILTER);
+    // the button that had the focus is about to disappear
+    document.getElementById(`tab-${view}`)?.focus();
+  };
   return (
-    <main class={belonging.size > 0 ? "calm" : undefined}>
-      <NamespaceMaps picture={picture} waits={waits} words={words} />
-      <Workloads state={state} picture={picture} waits={waits} />
-      <Services state={state} picture={picture} actions={actions} />
-      <Volumes state={state} picture={picture} />
-      <Nodes picture={picture} words={words} />
-      <Events state={state} />
+    <main class={belonging.size > 0 ? "cluster calm" : "cluster"}>
+      <Toolbar view={view} filter={filter} words={state.words} onView={setView} onFilter={setFilter} />
+      <div key={view} ref={panel} id="view" class="view" role="tabpanel" aria-labelledby={`tab-${view}`} {...roving}>
+        <Roving.Provider value={true}>
+          {view === "services" && <Question state={state} actions={actions} />}
+          {contentOf(view, state, filter) || <Empty view={view} state={state} filter={filter} onClear={clear} />}
+        </Roving.Provider>
+      </div>
     </main>
   );
 }

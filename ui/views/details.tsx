@@ -8,12 +8,14 @@ import { type Details as Known, type PageState, sceneOf } from "../state.js";
 import type { Words } from "../words/index.js";
 import { Belonging, Choose } from "./choose.js";
 import { Commands } from "./commands.js";
+import { CopyName } from "./copy-name.js";
 import { EventList, latestEvents } from "./events.js";
 import { Icon } from "./icon.js";
 import { List } from "./list.js";
 import { Log } from "./log.js";
 import { PodFacts } from "./pod-facts.js";
 import { Reason } from "./reason.js";
+import { ServiceFacts } from "./service-facts.js";
 import { ShortName } from "./short-name.js";
 
 interface DetailsProps {
@@ -24,6 +26,7 @@ interface DetailsProps {
 
 /** The most objects to name in each relation; on a large node, hundreds of pods belong to it. */
 const MOST = 20;
+const MOST_EVENTS = 30;
 
 const SHORT_KINDS: Readonly<Record<string, string>> = { PersistentVolumeClaim: "PVC", PersistentVolume: "PV" };
 
@@ -76,7 +79,7 @@ export function Details({ of: { key, gone, why, isAtRest, skipped, yaml, contain
   const { words, moment, film, lab } = state;
   const { kind, name } = parseSummaryKey(key);
   const one = film.now.get(key);
-  const own = latestEvents(state, key);
+  const own = latestEvents(state, key).slice(0, MOST_EVENTS);
   // the explanation and the YAML always show the present
   const present = moment !== undefined && <small> ({words.now})</small>;
   return (
@@ -92,10 +95,11 @@ export function Details({ of: { key, gone, why, isAtRest, skipped, yaml, contain
       </button>
       <h2 id="details" tabIndex={-1}>
         <Icon of={kind} />
-        {name} <small>{kind}</small>
+        <CopyName key={key} name={name} words={words} /> <small>{kind}</small>
       </h2>
       {gone && <p class="empty">{gone}</p>}
-      {one?.kind === "Pod" && <PodFacts of={one} containers={containers} words={words} />}
+      {one?.kind === "Pod" && <PodFacts of={one} containers={containers} scene={film.now} words={words} />}
+      {one?.kind === "Service" && <ServiceFacts of={one} scene={film.now} words={words} />}
       {isAtRest && one && <Rest of={one} words={words} />}
       {why && !isAtRest && (
         <>

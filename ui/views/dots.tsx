@@ -9,20 +9,18 @@ interface DotProps {
   readonly name: string;
   readonly look: PodLook;
   readonly words: Words;
-  /** Whether the tab key reaches this element. */
-  readonly isFirst: boolean;
 }
 
 /** A class with its own check for changes, because of a thousand pods only a few change at a time. */
 class Dot extends Component<DotProps> {
   override shouldComponentUpdate(next: DotProps): boolean {
-    return next.look !== this.props.look || next.words !== this.props.words || next.isFirst !== this.props.isFirst;
+    return next.look !== this.props.look || next.words !== this.props.words;
   }
-  override render({ of, name, look, words, isFirst }: DotProps) {
+  override render({ of, name, look, words }: DotProps) {
     const label = `${name}: ${words.looks[look]}`;
     return (
       <li>
-        <Choose of={of} class={`dot ${look}`} aria-label={label} title={label} tabIndex={isFirst ? 0 : -1}>
+        <Choose of={of} class={`dot ${look}`} aria-label={label} title={label}>
           {SIGNS[look]}
         </Choose>
       </li>
@@ -30,31 +28,23 @@ class Dot extends Component<DotProps> {
   }
 }
 
-const STEPS: Readonly<Record<string, "nextElementSibling" | "previousElementSibling">> = {
-  ArrowRight: "nextElementSibling",
-  ArrowDown: "nextElementSibling",
-  ArrowLeft: "previousElementSibling",
-  ArrowUp: "previousElementSibling",
-};
-
-function goOn(event: KeyboardEvent): void {
-  const step = STEPS[event.key];
-  const button = step && (event.target as Element).closest("li")?.[step]?.querySelector("button");
-  if (!button) return;
-  event.preventDefault();
-  button.focus();
-}
-
 interface DotsProps {
   readonly pods: readonly { readonly key: string; readonly name: string; readonly look: PodLook }[];
   readonly words: Words;
 }
 
-/** Many pods as small signs. The tab key reaches the first one, the arrow keys the others. */
-export const Dots = ({ pods, words }: DotsProps) => (
-  <List class="dots" onKeyDown={goOn}>
-    {pods.map(({ key, name, look }, i) => (
-      <Dot key={key} of={key} name={name} look={look} words={words} isFirst={i === 0} />
-    ))}
-  </List>
-);
+const MOST = 100;
+
+/** Many pods as small signs. If some must be left out, those that are not ready come first. */
+export function Dots({ pods, words }: DotsProps) {
+  const isCut = pods.length > MOST;
+  const shown = isCut ? pods.toSorted((a, b) => Number(a.look === "ready") - Number(b.look === "ready")) : pods;
+  return (
+    <List class="dots">
+      {shown.slice(0, MOST).map(({ key, name, look }) => (
+        <Dot key={key} of={key} name={name} look={look} words={words} />
+      ))}
+      {isCut && <li class="empty">{words.more(pods.length - MOST)}</li>}
+    </List>
+  );
+}

@@ -1,10 +1,14 @@
 import { type EventSummary, parseSummaryKey } from "../film/summary.js";
+import { matcherOf } from "../picture/filter.js";
 import { type PageState, sceneOf, shows } from "../state.js";
+import type { Words } from "../words/index.js";
 import { Choose } from "./choose.js";
 import { List } from "./list.js";
+import { usePaging } from "./paging.js";
 import { clockTime } from "./timeline.js";
+import type { ViewFilter } from "./toolbar.js";
 
-const SHOWN = 30;
+const PAGE = 50;
 
 /** Normal Events of nodes are left out, because they would hide those of pods. */
 const isNews = ({ about, warning }: EventSummary): boolean => warning === true || !about.startsWith("Node/");
@@ -16,27 +20,29 @@ export function latestEvents(state: PageState, about?: string): EventSummary[] {
     if (one.kind === "Event" && (about === undefined ? isShown(one.namespace) && isNews(one) : one.about === about))
       events.push(one);
   // reversed first, so that within one second the latest Event comes first
-  return events
-    .reverse()
-    .sort((a, b) => b.last - a.last)
-    .slice(0, SHOWN);
+  return events.reverse().sort((a, b) => b.last - a.last);
+}
+
+export function filterEvents(events: readonly EventSummary[], { query, problemsOnly }: ViewFilter): EventSummary[] {
+  const matches = matcherOf(query);
+  return events.filter(
+    ({ about, warning, reason, message }) =>
+      (warning || !problemsOnly) && matches(`${parseSummaryKey(about).name} ${reason} ${message}`),
+  );
 }
 
 function Line({ last, about, warning, reason, message, count }: EventSummary) {
   const { name } = parseSummaryKey(about);
   return (
     <li class={warning ? "warning" : undefined}>
-      <time>{clockTime(last)}</time>{" "}
-      {name !== "" && (
-        <>
-          <Choose of={about}>{name}</Choose>{" "}
-        </>
-      )}
+      <time>{clockTime(last)}</time> {name === "" ? <span /> : <Choose of={about}>{name}</Choose>}
+      {name !== "" && " "}
       <strong>
-        {warning && "⚠ "}
+        {warning && "⚠\u00a0"}
         {reason}
-      </strong>
-      {count > 1 && ` ×${count}`} <span>{message}</span>
+        {count > 1 && <small> ×{count}</small>}
+      </strong>{" "}
+      <span>{message}</span>
     </li>
   );
 }
@@ -49,13 +55,12 @@ export const EventList = ({ events }: { readonly events: readonly EventSummary[]
   </List>
 );
 
-export function Events({ state }: { readonly state: PageState }) {
-  const { words } = state;
-  const latest = latestEvents(state);
+export function Events({ of, words }: { readonly of: readonly EventSummary[]; readonly words: Words }) {
+  const [shown, more] = usePaging(of, PAGE, words);
   return (
-    <section aria-labelledby="events">
-      <h2 id="events">{words.events}</h2>
-      {latest.length === 0 ? <p class="empty">{words.noEvents}</p> : <EventList events={latest} />}
-    </section>
+    <>
+      <EventList events={shown} />
+      {more}
+    </>
   );
 }

@@ -1,9 +1,14 @@
 /** The signs of kinds: lines in a square of 16, drawn for this page. */
+import type { ServiceSummary } from "../film/summary.js";
+import { isHeadless } from "../picture/services.js";
+
 const CIRCLE = "M8 2.2a5.8 5.8 0 1 0 0 11.6a5.8 5.8 0 0 0 0-11.6";
 
 const PATHS: Readonly<Record<string, string>> = {
   Ingress: "M9 2.5h3.5v11H9M2 8h7M6 5l3 3l-3 3",
   Service: "M2.5 8h3.2M5.7 8c3 0 2-4.5 5-4.5h2.8M5.7 8h7.8M5.7 8c3 0 2 4.5 5 4.5h2.8",
+  // separate arrows, because clients connect to each pod directly
+  HeadlessService: "M2.5 3.5h10M11 2l1.8 1.5L11 5M2.5 8h10M11 6.5L12.8 8L11 9.5M2.5 12.5h10M11 11l1.8 1.5L11 14",
   Pod: "M8 1.8l5.4 3.1v6.2L8 14.2l-5.4-3.1V4.9zM2.6 4.9L8 8l5.4-3.1M8 8v6.2",
   PersistentVolumeClaim: "M2.5 3.8h11v2.7a1.5 1.5 0 0 0 0 3v2.7h-11V9.5a1.5 1.5 0 0 0 0-3zM6.5 6.5v3",
   PersistentVolume: "M3 4c0-2.4 10-2.4 10 0s-10 2.4-10 0v8c0 2.4 10 2.4 10 0V4M3 8c0 2.4 10 2.4 10 0",
@@ -15,8 +20,12 @@ const PATHS: Readonly<Record<string, string>> = {
   DaemonSet: "M2.5 2.5h4.5v4.5h-4.5zM9 2.5h4.5v4.5h-4.5zM2.5 9h4.5v4.5h-4.5zM9 9h4.5v4.5h-4.5z",
   Job: `${CIRCLE}M5.4 8.2l1.9 1.9l3.4-3.8`,
   CronJob: `${CIRCLE}M8 4.8V8l2.2 1.6`,
+  Copy: "M5.5 5.5h8v8h-8zM2.5 10.5v-8h8",
+  Copied: "M3 8.5l3.2 3.2L13 4.5",
   NetworkPolicy: "M8 1.8l5 1.9v3.8c0 3-2 5.3-5 6.7c-3-1.4-5-3.7-5-6.7V3.7z",
 };
+
+export const serviceIcon = (service: ServiceSummary): string => (isHeadless(service) ? "HeadlessService" : "Service");
 
 /** Nothing for a kind without a sign. */
 export const Icon = ({ of }: { readonly of: string }) =>

@@ -3,6 +3,9 @@ import { namespaceShown, type PageState } from "../state.js";
 import type { Words } from "../words/index.js";
 import { Choose } from "./choose.js";
 import { List } from "./list.js";
+import { usePaging } from "./paging.js";
+
+const PAGE = 60;
 
 interface RouteProps {
   readonly of: RoutePicture;
@@ -39,15 +42,17 @@ const Ingress = ({ of: { key, ingress, routes }, state }: IngressProps) => (
 
 /** The hosts and paths of each Ingress, with the Services that they lead to. */
 export function Ingresses({ all, state }: { readonly all: readonly IngressPicture[]; readonly state: PageState }) {
+  const [shown, more] = usePaging(all, PAGE, state.words);
   if (all.length === 0) return null;
   return (
     <div class="ingresses">
       <h3>{state.words.ingresses}</h3>
       <List class="list">
-        {all.map((one) => (
+        {shown.map((one) => (
           <Ingress key={one.key} of={one} state={state} />
         ))}
       </List>
+      {more}
     </div>
   );
 }

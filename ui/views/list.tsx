@@ -5,7 +5,6 @@ interface ListProps {
   readonly class: string;
   /** Its name for screen readers. */
   readonly label?: string;
-  readonly onKeyDown?: (event: KeyboardEvent) => void;
   readonly children: ComponentChildren;
 }
 

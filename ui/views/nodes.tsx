@@ -4,9 +4,9 @@ import type { Words } from "../words/index.js";
 import { Choose } from "./choose.js";
 import { Dots } from "./dots.js";
 import { List } from "./list.js";
+import { usePaging } from "./paging.js";
 
-/** The most nodes that are shown one by one. */
-const MOST = 200;
+const PAGE = 36;
 
 interface NodeProps {
   readonly of: NodePicture;
@@ -17,7 +17,9 @@ function Node({ of: { key, name, node, pods }, words }: NodeProps) {
   const trouble = node && troubleOf(node);
   return (
     <li class={(node && !trouble) || name === "" ? "machine" : "machine down"}>
-      <h3>{name === "" ? words.noNode : <Choose of={key}>{name}</Choose>}</h3>
+      <h3>
+        {name === "" ? words.noNode : <Choose of={key}>{name}</Choose>} <small>{words.podCount(pods.length)}</small>
+      </h3>
       {trouble && <span class="state">✕ {words[trouble]}</span>}
       {node?.stopped && node.ready && <p class="empty">{words.notNoticed}</p>}
       {node?.cordoned && <span class="state">{words.cordoned}</span>}
@@ -27,14 +29,15 @@ function Node({ of: { key, name, node, pods }, words }: NodeProps) {
 }
 
 export function Nodes({ picture: { machines }, words }: { readonly picture: ScenePicture; readonly words: Words }) {
+  const [shown, more] = usePaging(machines, PAGE, words);
   return (
-    <section class="nodes" aria-labelledby="nodes">
-      <h2 id="nodes">{words.nodes}</h2>
+    <div class="nodes">
       <List class="machines">
-        {machines.slice(0, MOST).map((one) => (
+        {shown.map((one) => (
           <Node key={one.key} of={one} words={words} />
         ))}
       </List>
-    </section>
+      {more}
+    </div>
   );
 }

@@ -1,12 +1,16 @@
-import type { Actions } from "../actions.js";
 import type { ScenePicture } from "../picture/picture.js";
-import type { Answering } from "../picture/services.js";
+import { type Answering, isHeadless, selectorOf, shortDnsName } from "../picture/services.js";
 import { namespaceShown, type PageState } from "../state.js";
 import type { Words } from "../words/index.js";
 import { Choose } from "./choose.js";
+import { Icon, serviceIcon } from "./icon.js";
 import { Ingresses } from "./ingresses.js";
 import { List } from "./list.js";
-import { Question } from "./question.js";
+import { usePaging } from "./paging.js";
+
+const PAGE = 60;
+/** The most endpoints to name for a Service. */
+const MOST_ENDPOINTS = 6;
 
 interface AnswererProps {
   readonly of: Answering["answers"][number];
@@ -14,13 +18,14 @@ interface AnswererProps {
 }
 
 /** An endpoint of a service. An address without a pod has no link. */
-function Answerer({ of: { key, name, ready }, words }: AnswererProps) {
+function Answerer({ of: { key, name, ready, dnsName }, words }: AnswererProps) {
   const look = ready ? "answer" : "answer silent";
   const text = (
     <>
       <span aria-hidden="true">{ready ? "● " : "◐ "}</span>
       {name}
       {!ready && ` (${words.notReady})`}
+      {dnsName && <code title={dnsName}> {shortDnsName(dnsName)}</code>}
     </>
   );
   return key === "" ? (
@@ -37,28 +42,33 @@ interface ServiceProps {
   readonly state: PageState;
 }
 
-function Service({ of: { key, service, answers }, state }: ServiceProps) {
+function Service({ of: { key, service, condition, answers }, state }: ServiceProps) {
   const { words } = state;
   const { name, namespace, ip, type, ports } = service;
-  const isElsewhere = type === "ExternalName";
+  const shown = answers.toSorted((a, b) => Number(a.ready) - Number(b.ready)).slice(0, MOST_ENDPOINTS);
   return (
     <li>
-      <Choose of={key} class="name">
-        {name}
-      </Choose>{" "}
+      <span>
+        <Icon of={serviceIcon(service)} />{" "}
+        <Choose of={key} class="name">
+          {name}
+        </Choose>
+      </span>{" "}
       <small>
-        {[namespaceShown(state, namespace), ip ?? (isElsewhere ? type : words.headless), ...ports]
+        {[namespaceShown(state, namespace), isHeadless(service) ? words.headless : (ip ?? type), ...ports]
           .filter(Boolean)
           .join(" · ")}
-      </small>
-      {!isElsewhere && " → "}
-      {!isElsewhere && answers.length === 0 && <span class="nobody">{words.nobody}</span>}
-      {!isElsewhere &&
-        answers.map((one) => (
+      </small>{" "}
+      <code>{selectorOf(service).join(", ")}</code>{" "}
+      <span class="endpoints">
+        {condition !== "serving" && <span class="lacks">{words.serviceConditions[condition]} </span>}
+        {shown.map((one) => (
           <>
             <Answerer of={one} words={words} />{" "}
           </>
         ))}
+        {answers.length > shown.length && <span class="empty">{words.more(answers.length - shown.length)}</span>}
+      </span>
     </li>
   );
 }
@@ -66,22 +76,19 @@ function Service({ of: { key, service, answers }, state }: ServiceProps) {
 interface ServicesProps {
   readonly state: PageState;
   readonly picture: ScenePicture;
-  readonly actions: Actions;
 }
 
-export function Services({ state, picture: { services: all, ingresses }, actions }: ServicesProps) {
-  const { words } = state;
+export function Services({ state, picture: { services, ingresses } }: ServicesProps) {
+  const [shown, more] = usePaging(services, PAGE, state.words);
   return (
-    <section class="services" aria-labelledby="services">
-      <h2 id="services">{words.services}</h2>
-      {all.length === 0 && <p class="empty">{words.noServices}</p>}
-      <List class="list">
-        {all.map((one) => (
+    <div class="services">
+      <List class="list rows">
+        {shown.map((one) => (
           <Service key={one.key} of={one} state={state} />
         ))}
       </List>
+      {more}
       <Ingresses all={ingresses} state={state} />
-      <Question state={state} actions={actions} />
-    </section>
+    </div>
   );
 }

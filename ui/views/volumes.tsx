@@ -5,10 +5,12 @@ import { namespaceShown, type PageState } from "../state.js";
 import type { Words } from "../words/index.js";
 import { Choose } from "./choose.js";
 import { List } from "./list.js";
+import { usePaging } from "./paging.js";
 import { isGenerated } from "./short-name.js";
 
-/** The most claims, and the most volumes without a claim, that are shown one by one. */
-const MOST = 200;
+const PAGE = 100;
+/** The most pods to name for a claim. */
+const MOST_USERS = 8;
 
 interface ClaimProps {
   readonly of: ClaimPicture;
@@ -42,28 +44,31 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
         {name}
       </Choose>{" "}
       <small>{[namespaceShown(state, namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
-      {condition !== "bound" && (
-        <>
-          <span class={`state ${CLAIM_LOOKS[condition]}`}>{words.claims[condition]}</span>{" "}
-        </>
-      )}
-      {volume && (
-        <Choose
-          of={keyOf("PersistentVolume", "", volume)}
-          class={condition === "bound" ? "state ready" : undefined}
-          title={volume}
-        >
-          {condition === "bound" ? <BoundTo volume={volume} words={words} /> : volume}
-        </Choose>
-      )}{" "}
+      <span>
+        {condition !== "bound" && (
+          <>
+            <span class={`state ${CLAIM_LOOKS[condition]}`}>{words.claims[condition]}</span>{" "}
+          </>
+        )}
+        {volume && (
+          <Choose
+            of={keyOf("PersistentVolume", "", volume)}
+            class={condition === "bound" ? "state ready" : undefined}
+            title={volume}
+          >
+            {condition === "bound" ? <BoundTo volume={volume} words={words} /> : volume}
+          </Choose>
+        )}
+      </span>{" "}
       {condition !== "waitsForPod" && (
         <span class="users">
           {pods.length === 0 ? words.noUser : words.usedBy}{" "}
-          {pods.map((pod) => (
+          {pods.slice(0, MOST_USERS).map((pod) => (
             <>
               <Choose of={pod}>{parseSummaryKey(pod).name}</Choose>{" "}
             </>
           ))}
+          {pods.length > MOST_USERS && words.more(pods.length - MOST_USERS)}
         </span>
       )}
     </li>
@@ -95,20 +100,19 @@ function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
 export function Volumes({ state, picture }: { readonly state: PageState; readonly picture: ScenePicture }) {
   const { words } = state;
   const { claims, loose } = picture.volumes;
-  const hidden = Math.max(0, claims.length - MOST) + Math.max(0, loose.length - MOST);
+  const [shown, more] = usePaging([...claims, ...loose], PAGE, words);
   return (
-    <section class="volumes" aria-labelledby="volumes">
-      <h2 id="volumes">{words.volumes}</h2>
-      {claims.length + loose.length === 0 && <p class="empty">{words.noVolumes}</p>}
-      <List class="list">
-        {claims.slice(0, MOST).map((one) => (
-          <Claim key={one.key} of={one} state={state} />
-        ))}
-        {loose.slice(0, MOST).map((one) => (
-          <Volume key={one.key} of={one} state={state} />
-        ))}
+    <div class="volumes">
+      <List class="list rows">
+        {shown.map((one) =>
+          "claim" in one ? (
+            <Claim key={one.key} of={one} state={state} />
+          ) : (
+            <Volume key={one.key} of={one} state={state} />
+          ),
+        )}
       </List>
-      {hidden > 0 && <p class="empty">{words.more(hidden)}</p>}
-    </section>
+      {more}
+    </div>
   );
 }

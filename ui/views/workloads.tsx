@@ -1,7 +1,8 @@
 import { summaryKey } from "../film/summary.js";
 import type { ShownReason } from "../film/told.js";
-import { Code } from "../lab/markdown.js";
 import { faultOf } from "../picture/faults.js";
+import { isLarge } from "../picture/map/groups.js";
+import { notesOf } from "../picture/notes.js";
 import type { ScenePicture } from "../picture/picture.js";
 import { type WorkloadPicture, waitingIn } from "../picture/workloads.js";
 import { namespaceShown, type PageState } from "../state.js";
@@ -10,14 +11,18 @@ import { Choose } from "./choose.js";
 import { Dots } from "./dots.js";
 import { Icon } from "./icon.js";
 import { List } from "./list.js";
+import { usePaging } from "./paging.js";
 import { Reason } from "./reason.js";
 
 /** The most pods that are shown as cards; more are shown as dots. */
 const MOST_CARDS = 24;
+const PAGE = 60;
 
 interface WorkloadProps {
   readonly of: WorkloadPicture;
   readonly state: PageState;
+  readonly picture: ScenePicture;
+  readonly mostCards: number;
   readonly waits: ReadonlyMap<string, ShownReason>;
 }
 
@@ -25,7 +30,7 @@ function Title({
   of: { key, kind, name, namespace, ready, wanted },
   state,
   look,
-}: Omit<WorkloadProps, "waits"> & { readonly look: string }) {
+}: Pick<WorkloadProps, "of" | "state"> & { readonly look: string }) {
   const { words } = state;
   const apart = namespaceShown(state, namespace);
   if (name === "") return <h3>{[words.loosePods, apart].filter(Boolean).join(" · ")}</h3>;
@@ -41,7 +46,7 @@ function Title({
   );
 }
 
-function Workload({ of, state, waits }: WorkloadProps) {
+function Workload({ of, state, picture, mostCards, waits }: WorkloadProps) {
   const { kind, slots, wanted, ready, kept } = of;
   const { words } = state;
   const isFault = faultOf(of) !== undefined;
@@ -56,12 +61,12 @@ function Workload({ of, state, waits }: WorkloadProps) {
       {reasons.map(({ text, isOld }) => (
         <Reason key={text} text={text} isOld={isOld} isFault={isFault} />
       ))}
-      {slots.length > MOST_CARDS ? (
+      {slots.length > mostCards ? (
         <Dots pods={slots} words={words} />
       ) : (
         <List as={kind === "StatefulSet" ? "ol" : "ul"} class="slots">
           {slots.map((slot) => (
-            <Card key={slot.key} of={slot} words={words} />
+            <Card key={slot.key} of={slot} notes={notesOf(picture, slot)} words={words} />
           ))}
         </List>
       )}
@@ -79,22 +84,19 @@ function Workload({ of, state, waits }: WorkloadProps) {
   );
 }
 
-export function Workloads({
-  state,
-  picture: { groups },
-  waits,
-}: Omit<WorkloadProps, "of"> & { readonly picture: ScenePicture }) {
-  const { words, moment } = state;
+export function Workloads({ state, picture, waits }: Omit<WorkloadProps, "of" | "mostCards">) {
+  const { groups } = picture;
+  const [shown, more] = usePaging(groups, PAGE, state.words);
+  const isCrowded = groups.length > 1 && isLarge(groups);
+  const mostCards = isCrowded ? 0 : MOST_CARDS;
   return (
-    <section class="workloads" aria-labelledby="workloads">
-      <h2 id="workloads">{words.workloads}</h2>
-      {groups.length === 0 && <p class="empty">{words.noWorkloads}</p>}
-      {groups.length === 0 && !state.lab && moment === undefined && (
-        <Code text="kubectl create deployment web --image nginx --replicas 3" />
-      )}
-      {groups.map((one) => (
-        <Workload key={one.key} of={one} state={state} waits={waits} />
-      ))}
-    </section>
+    <>
+      <div class={isCrowded ? "workloads crowded" : "workloads"}>
+        {shown.map((one) => (
+          <Workload key={one.key} of={one} state={state} picture={picture} mostCards={mostCards} waits={waits} />
+        ))}
+      </div>
+      {more}
+    </>
   );
 }

@@ -1,8 +1,9 @@
 import type { Browser, Page } from "playwright-core";
 import { CHROMIUM, openChromium } from "../browser.js";
 import { deployment, inNamespace } from "../objects.js";
-import { type Measurement, scaled } from "../types.js";
+import { type Figure, type Measurement, scaled } from "../types.js";
 import { until } from "./deployments.js";
+import { measureInput } from "./page-input.js";
 
 /** Counts the frames that the page draws. */
 const COUNT = "globalThis.drawn = 0; (function count() { globalThis.drawn++; requestAnimationFrame(count); })()";
@@ -26,7 +27,10 @@ async function firstPicture(browser: Browser, url: string): Promise<number> {
   return shown;
 }
 
-/** The page in Chromium on the same machine: the time to its first picture, and how smoothly it shows a rollout. */
+/**
+ * The page in Chromium on the same machine: the time to its first picture, how smoothly it shows a rollout, and how
+ * quickly it responds to input.
+ */
 export const page: Measurement = {
   name: "page",
   run: (bench) =>
@@ -37,7 +41,7 @@ export const page: Measurement = {
       const count = scaled(1000, bench);
       const browser = await openChromium();
       try {
-        return await inNamespace(api, "page", async (namespace) => {
+        const rollout = await inNamespace(api, "page", async (namespace): Promise<Figure[]> => {
           const path = `/apis/apps/v1/namespaces/${namespace}/deployments`;
           const shown = await firstPicture(browser, url);
           const web = deployment("web");
@@ -45,7 +49,7 @@ export const page: Measurement = {
           await until(api, path, (items) => items.every(({ status }) => status?.readyReplicas === count));
           const large = await browser.newPage();
           await large.goto(url);
-          await large.waitForSelector(".group");
+          await large.waitForSelector(".map .box");
           const frames = await framesWhile(large, async () => {
             await api.must(
               "PATCH",
@@ -57,13 +61,15 @@ export const page: Measurement = {
               items.every(({ status }) => status?.updatedReplicas === count && status.readyReplicas === count),
             );
           });
+          await large.close();
           return [
             { name: "first picture of the page", unit: "ms", value: shown },
             { name: `frames of the page while ${count} pods are replaced`, unit: "/s", value: frames },
           ];
         });
+        return [...rollout, ...(await measureInput(api, browser, url, scaled(100, bench)))];
       } finally {
         await browser.close();
       }
-    }, 10),
+    }, 40),
 };

@@ -109,6 +109,7 @@ describe("bench", () => {
       const report = await onTarget(["page"]);
       wellFormed(report);
       expect(report.figures.map((f) => f.name)).toContain("first picture of the page");
+      expect(report.figures.filter(({ name }) => /^(selecting|searching) on the page/.test(name))).toHaveLength(2);
     },
     300_000,
   );

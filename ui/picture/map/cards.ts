@@ -1,6 +1,6 @@
 /** Places Services and Ingresses before the pods of a map. Pure. */
 import type { ScenePicture } from "../picture.js";
-import type { Answering } from "../services.js";
+import { type Answering, selectorOf } from "../services.js";
 
 export type MapColumn = "ingresses" | "services" | "pods" | "claims" | "volumes";
 
@@ -8,11 +8,15 @@ export type MapColumn = "ingresses" | "services" | "pods" | "claims" | "volumes"
 export interface MapCard {
   readonly key: string;
   readonly top: number;
+  /** With the gap below. */
+  readonly height: number;
   readonly folded?: readonly string[];
 }
 
 /** The height of a Service or an Ingress, which have two lines, with the gap below. */
-export const TALL = 3.15;
+const TALL = 3.15;
+/** An additional line of text in a card. */
+export const LINE = 1.1;
 export const GAP = 0.3;
 const MOST_ENTRANCES = 60;
 
@@ -21,14 +25,16 @@ export const leadsInside = ({ answers }: Answering): boolean =>
   answers.length === 0 || answers.some(({ key }) => key !== "");
 
 /** Puts cards as close as possible to where they want to be, without changing their order. */
-function spread(cards: readonly { readonly key: string; readonly middle: number }[]): MapCard[] {
+function spread(
+  cards: readonly { readonly key: string; readonly middle: number; readonly height: number }[],
+): MapCard[] {
   let free = 0;
   return [...cards]
     .sort((a, b) => a.middle - b.middle)
-    .map(({ key, middle }) => {
-      const top = Math.max(free, middle - (TALL - GAP) / 2);
-      free = top + TALL;
-      return { key, top };
+    .map(({ key, middle, height }) => {
+      const top = Math.max(free, middle - (height - GAP) / 2);
+      free = top + height;
+      return { key, top, height };
     });
 }
 
@@ -36,6 +42,7 @@ const mean = (all: readonly number[]): number => all.reduce((sum, one) => sum + 
 
 interface CardTargets {
   readonly key: string;
+  readonly height: number;
   /** The middles of what it leads to. */
   readonly middles: readonly number[];
 }
@@ -43,11 +50,11 @@ interface CardTargets {
 /** Puts cards beside the middle of what they lead to. Those that lead to nothing come last, below `bottom`. */
 function placeBeside(all: readonly CardTargets[], bottom: number): MapCard[] {
   let last = bottom;
-  const wanted = all.map(({ key, middles }) => {
+  const wanted = all.map(({ key, height, middles }) => {
     // many pods in one folded section count once
-    if (middles.length > 0) return { key, middle: mean([...new Set(middles)]) };
-    last += TALL;
-    return { key, middle: last - TALL / 2 };
+    if (middles.length > 0) return { key, height, middle: mean([...new Set(middles)]) };
+    last += height;
+    return { key, height, middle: last - height / 2 };
   });
   return spread(wanted);
 }
@@ -59,19 +66,23 @@ interface PodPlaces {
 }
 
 export function placeEntrances(
-  { services, ingresses }: ScenePicture,
+  { services, ingresses, selected }: ScenePicture,
   { middleOf, middlesBehind }: PodPlaces,
   bottom: number,
 ) {
   const inside = services.filter(leadsInside).slice(0, MOST_ENTRANCES);
-  const targets = inside.map(({ key, answers }): CardTargets => {
+  const targets = inside.map(({ key, service, condition, answers }): CardTargets => {
     const middles = answers.flatMap((pod) => middleOf(pod.key) ?? []);
-    return { key, middles: middles.length > 0 ? middles : middlesBehind(key) };
+    const lines =
+      Number(condition !== "serving") + (key === selected?.key ? Math.max(1, selectorOf(service).length) : 0);
+    return { key, height: TALL + lines * LINE, middles: middles.length > 0 ? middles : middlesBehind(key) };
   });
   const placed = placeBeside(targets, bottom);
-  const places = new Map(placed.map(({ key, top }) => [key, top + (TALL - GAP) / 2]));
-  const routes = ingresses
-    .slice(0, MOST_ENTRANCES)
-    .map((one) => ({ key: one.key, middles: one.routes.flatMap(({ to }) => places.get(to ?? "") ?? []) }));
+  const places = new Map(placed.map(({ key, top, height }) => [key, top + (height - GAP) / 2]));
+  const routes = ingresses.slice(0, MOST_ENTRANCES).map((one) => ({
+    key: one.key,
+    height: TALL,
+    middles: one.routes.flatMap(({ to }) => places.get(to ?? "") ?? []),
+  }));
   return { services: placed, ingresses: placeBeside(routes, bottom) };
 }

@@ -1,7 +1,7 @@
 /** The lines of a map, from column to column. Pure. */
 import { keyOf } from "../../film/summary.js";
 import type { ScenePicture } from "../picture.js";
-import { GAP, type MapCard, TALL } from "./cards.js";
+import { GAP, type MapCard } from "./cards.js";
 import { type MapGroup, ROW } from "./groups.js";
 
 /** Where lines begin and end: a card, or a section of folded pods. */
@@ -39,10 +39,10 @@ export function endsOfPods(groups: readonly MapGroup[], column: number): MapEnds
   return ends;
 }
 
-export function endsOfCards(cards: readonly MapCard[], column: number, isTall: boolean): MapEnds {
+export function endsOfCards(cards: readonly MapCard[], column: number): MapEnds {
   const ends = new Map<string, MapEnd>();
-  for (const { key, top, folded } of cards) {
-    const end: MapEnd = { id: key, column, middle: top + ((isTall ? TALL : ROW) - GAP) / 2, keys: folded ?? [key] };
+  for (const { key, top, height, folded } of cards) {
+    const end: MapEnd = { id: key, column, middle: top + (height - GAP) / 2, keys: folded ?? [key] };
     for (const one of end.keys) ends.set(one, end);
   }
   return ends;

@@ -1,41 +1,62 @@
 /** Lays out the map of a namespace: what leads to its pods, and what these use. Pure. */
 import { parseSummaryKey } from "../../film/summary.js";
 import type { ShownReason } from "../../film/told.js";
+import { addTo } from "../lists.js";
 import type { ScenePicture } from "../picture.js";
-import { leadsInside, type MapCard, type MapColumn, placeEntrances, TALL } from "./cards.js";
-import { isLarge, type MapGroup, placeGroups, ROW } from "./groups.js";
+import { leadsInside, type MapCard, type MapColumn, placeEntrances } from "./cards.js";
+import { type GroupsAsked, isLarge, longestText, type MapGroup, placeGroups, podsIn } from "./groups.js";
 import { endsOfCards, endsOfPods, linesBetween, type MapStroke, reachLines, strokesOf } from "./lines.js";
-import { orderOf } from "./order.js";
+import { type MapOrder, orderOf } from "./order.js";
+import { partsOf } from "./parts.js";
 import { placeStorage } from "./storage.js";
 
-export interface NamespaceMap {
-  readonly namespace: string;
-  /** The part of the picture that is about the namespace. */
+/** Objects in columns, with the lines between them. */
+export interface MapSheet {
+  /** The key of its first object. */
+  readonly key: string;
+  /** The part of the picture that it shows. */
   readonly picture: ScenePicture;
+  /** The columns that have content. */
+  readonly columns: readonly MapColumn[];
   readonly height: number;
   readonly groups: readonly MapGroup[];
   readonly cards: Readonly<Record<Exclude<MapColumn, "pods">, readonly MapCard[]>>;
   readonly tracks: readonly (readonly MapStroke[])[];
-  /** How many workloads are left out. */
+}
+
+/** Sheets with the same columns, which are shown side by side. */
+export interface MapBand {
+  readonly columns: readonly MapColumn[];
+  /** How many characters must fit in the column of pods. */
+  readonly characters: number;
+  readonly sheets: readonly MapSheet[];
+}
+
+export interface NamespaceMap {
+  readonly namespace: string;
+  readonly bands: readonly MapBand[];
+  /** How many workloads, and objects without one, are left out. */
   readonly hidden: number;
 }
 
-/** The most maps, and the most workloads in each. */
+/** The most maps, and the most workloads in all of them together. */
 const MOST_MAPS = 20;
-const MOST_GROUPS = 60;
+const MOST_GROUPS = 100;
+/** A map with more workloads is split into its unconnected parts. */
+const FEW_GROUPS = 4;
 /** The room between pods and what belongs to none of them. */
 const BELOW = 1;
 const COLUMNS: readonly MapColumn[] = ["ingresses", "services", "pods", "claims", "volumes"];
 
 /** The part of the picture that is about one namespace. */
-function partOf(picture: ScenePicture, namespace: string): ScenePicture {
+function inNamespace(picture: ScenePicture, namespace: string): ScenePicture {
   const begin = `${namespace}/`;
   const isOwn = ({ key }: { readonly key: string }): boolean => key.startsWith(begin, key.indexOf("/") + 1);
   const { claims, loose } = picture.volumes;
   return {
     ...picture,
     ingresses: picture.ingresses.filter(isOwn),
-    services: picture.services.filter(isOwn),
+    services: picture.services.filter((one) => isOwn(one) && leadsInside(one)),
     groups: picture.groups.filter(isOwn),
     policies: picture.policies.filter(isOwn),
     volumes: {
@@ -51,72 +72,105 @@ export interface MapAsked {
   readonly turned: ReadonlySet<string>;
 }
 
-function layOut(
-  namespace: string,
-  { picture: all, waits, turned }: MapAsked,
-  columns: readonly MapColumn[],
-): NamespaceMap {
-  const own = partOf(all, namespace);
-  const { groups: ordered, behind } = orderOf(own);
-  const picture = { ...own, groups: ordered.slice(0, MOST_GROUPS) };
-  const groups = placeGroups({ ...picture, waits, turned });
-  const at = (column: MapColumn): number => columns.indexOf(column);
-  const pods = endsOfPods(groups, at("pods"));
+function layOut(asked: GroupsAsked, behind: MapOrder["behind"]): MapSheet {
+  const { picture } = asked;
+  const groups = placeGroups(asked);
   const bottom = groups.reduce((most, { top, height }) => Math.max(most, top + height), 0);
   const storage = placeStorage(picture, groups, bottom === 0 ? 0 : bottom + BELOW);
+  const sizes = {
+    ingresses: picture.ingresses.length,
+    services: picture.services.length,
+    pods: groups.length,
+    claims: storage.claims.length,
+    volumes: storage.volumes.length,
+  };
+  const columns = COLUMNS.filter((one) => sizes[one] > 0);
+  const at = (column: MapColumn): number => columns.indexOf(column);
+  const pods = endsOfPods(groups, at("pods"));
   const boxes = new Map(groups.map(({ group, top, height }) => [group, top + height / 2]));
   const middleOf = (key: string): number | undefined => pods.get(key)?.middle;
   const middlesBehind = (service: string): readonly number[] =>
     (behind.get(service) ?? []).flatMap((group) => boxes.get(group) ?? []);
-  const entrances = placeEntrances(picture, { middleOf, middlesBehind }, bottom);
-  const lowest = (cards: readonly MapCard[], height: number): number =>
-    cards.reduce((most, { top }) => Math.max(most, top + height), 0);
-  const high = Math.max(
-    bottom,
-    lowest([...storage.claims, ...storage.volumes], ROW),
-    lowest([...entrances.services, ...entrances.ingresses], TALL),
-  );
-  const cards = { ...entrances, ...storage };
+  const cards = { ...placeEntrances(picture, { middleOf, middlesBehind }, bottom), ...storage };
+  const all = Object.values(cards).flat();
+  const height = all.reduce((most, card) => Math.max(most, card.top + card.height), bottom);
   const ends = new Map([
     ...pods,
-    ...endsOfCards(cards.ingresses, at("ingresses"), true),
-    ...endsOfCards(cards.services, at("services"), true),
-    ...endsOfCards(cards.claims, at("claims"), false),
-    ...endsOfCards(cards.volumes, at("volumes"), false),
+    ...endsOfCards(cards.ingresses, at("ingresses")),
+    ...endsOfCards(cards.services, at("services")),
+    ...endsOfCards(cards.claims, at("claims")),
+    ...endsOfCards(cards.volumes, at("volumes")),
   ]);
   const tracks = strokesOf([...linesBetween(picture, groups, ends), ...reachLines(groups, at("pods"))], columns.length);
-  return { namespace, picture, height: high, groups, cards, tracks, hidden: ordered.length - picture.groups.length };
+  return { key: groups[0]?.group.key ?? all[0]?.key ?? "", picture, columns, height, groups, cards, tracks };
+}
+
+/** Leaves out the workloads beyond a limit, with the Services and claims that only they use. */
+function limited(picture: ScenePicture, most: number, behind: MapOrder["behind"]): ScenePicture {
+  if (picture.groups.length <= most) return picture;
+  const groups = new Set(picture.groups.slice(0, most));
+  const pods = new Set([...groups].flatMap(({ slots }) => slots.map(({ key }) => key)));
+  return {
+    ...picture,
+    groups: [...groups],
+    services: picture.services.filter(({ key }) => behind.get(key)?.some((group) => groups.has(group))),
+    volumes: { claims: picture.volumes.claims.filter((one) => one.pods.some((pod) => pods.has(pod))), loose: [] },
+  };
+}
+
+function mapOf(namespace: string, asked: MapAsked, most: number, isDense: boolean): NamespaceMap {
+  const own = inNamespace(asked.picture, namespace);
+  const { groups, behind } = orderOf(own);
+  const whole = { ...own, groups };
+  const size = { pods: podsIn(groups), groups: groups.length };
+  const bands = new Map<string, MapSheet[]>();
+  let room = most;
+  for (const part of isDense ? partsOf(whole, behind) : [whole]) {
+    if (room > 0) {
+      const sheet = layOut({ ...asked, picture: limited(part, room, behind), size }, behind);
+      addTo(bands, sheet.columns.join(), sheet);
+    }
+    room -= Math.max(1, part.groups.length);
+  }
+  return {
+    namespace,
+    bands: [...bands.values()].map((sheets) => ({
+      columns: sheets[0]?.columns ?? [],
+      characters: longestText(sheets.flatMap((sheet) => sheet.groups)),
+      sheets,
+    })),
+    hidden: Math.max(0, -room),
+  };
 }
 
 export interface AllMaps {
-  /** The columns that have content. */
-  readonly columns: readonly MapColumn[];
   readonly maps: readonly NamespaceMap[];
-  /** Many pods need the room more than large letters. */
+  /** There is so much to show that unconnected parts are placed side by side. */
   readonly isDense: boolean;
   /** How many namespaces are left out. */
   readonly hidden: number;
 }
 
-/** A map for each namespace with pods, Services or claims. */
-export function mapsOf(asked: MapAsked): AllMaps {
-  const { ingresses, services, groups, volumes } = asked.picture;
-  const full: Readonly<Record<MapColumn, boolean>> = {
-    ingresses: ingresses.length > 0,
-    services: services.some(leadsInside),
-    pods: true,
-    claims: volumes.claims.length > 0 || groups.some(({ slots }) => slots.some(({ claims }) => claims.length > 0)),
-    volumes: volumes.claims.some(({ claim }) => claim.volume) || volumes.loose.length > 0,
-  };
-  const columns = COLUMNS.filter((one) => full[one]);
-  const namespaces = new Set(
+const namespacesOf = ({ ingresses, services, groups, volumes }: ScenePicture): ReadonlySet<string> =>
+  new Set(
     [...groups, ...volumes.claims, ...ingresses, ...services.filter(leadsInside)].map(
       ({ key }) => parseSummaryKey(key).namespace,
     ),
   );
-  const maps = [...namespaces]
-    .sort()
-    .slice(0, MOST_MAPS)
-    .map((namespace) => layOut(namespace, asked, columns));
-  return { columns, maps, isDense: isLarge(groups), hidden: namespaces.size - maps.length };
+
+export const hasMap = (picture: ScenePicture): boolean => namespacesOf(picture).size > 0;
+
+/** A map for each namespace with pods, Services or claims. */
+export function mapsOf(asked: MapAsked): AllMaps {
+  const { groups } = asked.picture;
+  const namespaces = namespacesOf(asked.picture);
+  const shown = [...namespaces].sort().slice(0, MOST_MAPS);
+  const isDense = groups.length > FEW_GROUPS || (groups.length > 1 && isLarge(groups));
+  // a small namespace leaves its share to the others
+  const sizes = new Map<string, number>();
+  for (const { namespace } of groups) sizes.set(namespace, (sizes.get(namespace) ?? 0) + 1);
+  const large = shown.filter((one) => (sizes.get(one) ?? 0) > MOST_GROUPS / shown.length).length;
+  const most = Math.floor(MOST_GROUPS / Math.max(1, large));
+  const maps = shown.map((namespace) => mapOf(namespace, asked, most, isDense));
+  return { maps, isDense, hidden: namespaces.size - maps.length };
 }

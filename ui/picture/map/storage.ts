@@ -4,6 +4,10 @@ import type { ScenePicture } from "../picture.js";
 import { GAP, type MapCard } from "./cards.js";
 import { type MapGroup, ROW } from "./groups.js";
 
+/** All cards for storage are one row high. */
+type RowCard = Omit<MapCard, "height">;
+const withHeight = (card: RowCard): MapCard => ({ ...card, height: ROW });
+
 interface StorageCards {
   readonly claims: readonly MapCard[];
   readonly volumes: readonly MapCard[];
@@ -12,7 +16,7 @@ interface StorageCards {
 /** If more cards belong to no pod, they are folded into one. */
 const MOST_LOOSE = 12;
 
-function stack(name: string, keys: readonly string[], top: number): readonly MapCard[] {
+function stack(name: string, keys: readonly string[], top: number): readonly RowCard[] {
   return keys.length > MOST_LOOSE
     ? [{ key: name, top, folded: keys }]
     : keys.map((key, i) => ({ key, top: top + i * ROW }));
@@ -20,10 +24,10 @@ function stack(name: string, keys: readonly string[], top: number): readonly Map
 
 /** The claims that pods name, whether they are there or not. A claim of several pods is beside the first. */
 function claimsOfPods(groups: readonly MapGroup[]): {
-  readonly cards: readonly MapCard[];
+  readonly cards: readonly RowCard[];
   readonly placed: ReadonlySet<string>;
 } {
-  const cards: MapCard[] = [];
+  const cards: RowCard[] = [];
   const placed = new Set<string>();
   for (const { group, sections } of groups)
     for (const { key: section, top: begins, height, form, slots } of sections) {
@@ -53,14 +57,14 @@ export function placeStorage(
   const volumeOf = new Map(
     claims.map(({ key, claim }) => [key, claim.volume && keyOf("PersistentVolume", "", claim.volume)]),
   );
-  const bound = beside.flatMap(({ key, top, folded }): MapCard[] => {
+  const bound = beside.flatMap(({ key, top, folded }): RowCard[] => {
     const volumes = (folded ?? [key]).flatMap((claim) => volumeOf.get(claim) || []);
     if (folded) return volumes.length > 0 ? [{ key: `${key} volumes`, top, folded: volumes }] : [];
     return volumes.map((volume) => ({ key: volume, top }));
   });
   const free = below + Math.min(unused.length, MOST_LOOSE) * ROW;
   return {
-    claims: beside,
+    claims: beside.map(withHeight),
     volumes: [
       ...bound,
       ...stack(
@@ -68,6 +72,6 @@ export function placeStorage(
         loose.map(({ key }) => key),
         free,
       ),
-    ],
+    ].map(withHeight),
   };
 }

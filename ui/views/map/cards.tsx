@@ -1,13 +1,13 @@
 /** The cards beside the pods of a map. */
 import { parseSummaryKey } from "../../film/summary.js";
-import type { MapCard, MapColumn } from "../../picture/map/cards.js";
+import { GAP, type MapCard, type MapColumn } from "../../picture/map/cards.js";
 import type { ScenePicture } from "../../picture/picture.js";
 import type { Words } from "../../words/index.js";
 import { Choose } from "../choose.js";
 import { Icon } from "../icon.js";
 import { List } from "../list.js";
 import { ShortName, volumeFacts } from "../short-name.js";
-import { textsOf } from "./texts.js";
+import { type CardText, textsOf } from "./texts.js";
 import { lengthOf } from "./units.js";
 
 interface CardsProps {
@@ -17,31 +17,61 @@ interface CardsProps {
   readonly words: Words;
 }
 
+/** A pod can name a claim that does not exist. */
+const missing = (words: Words): CardText => ({ detail: words.notThere, look: "failing" });
+
+function Card({
+  of,
+  text,
+  picture,
+  words,
+}: { readonly of: string; readonly text: CardText } & Pick<CardsProps, "picture" | "words">) {
+  const { kind, name } = parseSummaryKey(of);
+  const { detail, look = "", icon = kind, ports, warning, selector } = text;
+  const isTall = kind === "Service" || kind === "Ingress";
+  return (
+    <Choose of={of} class={`tile ${isTall ? "tall" : "flat"} ${look}`} title={name}>
+      <span class="line">
+        <Icon of={icon} />
+        <strong>
+          <ShortName of={of} scene={picture.scene} />
+        </strong>{" "}
+        {!isTall && <small>{volumeFacts(picture.scene, of)?.storageClass ?? detail}</small>}
+      </span>
+      {isTall && (
+        <small class="note">
+          <span>{detail}</span>
+          {ports && <span class="ports"> · {ports}</span>}
+        </small>
+      )}
+      {warning && <small class="note lacks"> {warning}</small>}
+      {selector?.length === 0 && <small class="note"> {words.noSelector}</small>}
+      {selector?.map((pair) => (
+        <span key={pair} class="note">
+          {" "}
+          <code class="label" title={`${words.serviceFacts.selector}: ${pair}`}>
+            {pair}
+          </code>
+        </span>
+      ))}
+    </Choose>
+  );
+}
+
 export function Cards({ column, cards, picture, words }: CardsProps) {
   const texts = textsOf(column, picture, words);
   const count = column === "claims" ? words.claimCount : words.volumeCount;
-  const size = column === "claims" || column === "volumes" ? "" : "tall";
   return (
     <List class="cards" label={words.mapColumns[column]}>
-      {cards.map(({ key, top, folded }) => {
-        // a pod can name a claim that is not there
-        const { detail, look = "" } = texts.get(key) ?? { detail: words.notThere, look: "failing" };
-        return (
-          <li key={key} style={{ top: lengthOf(top) }}>
-            {folded ? (
-              <div class="tile">{count(folded.length)}</div>
-            ) : (
-              <Choose of={key} class={`tile ${size} ${look}`} title={parseSummaryKey(key).name}>
-                {size !== "" && <Icon of={parseSummaryKey(key).kind} />}
-                <strong>
-                  <ShortName of={key} scene={picture.scene} />
-                </strong>{" "}
-                <small>{volumeFacts(picture.scene, key)?.storageClass ?? detail}</small>
-              </Choose>
-            )}
-          </li>
-        );
-      })}
+      {cards.map(({ key, top, height, folded }) => (
+        <li key={key} style={{ top: lengthOf(top), height: lengthOf(height - GAP) }}>
+          {folded ? (
+            <div class="tile">{count(folded.length)}</div>
+          ) : (
+            <Card of={key} text={texts.get(key) ?? missing(words)} picture={picture} words={words} />
+          )}
+        </li>
+      ))}
     </List>
   );
 }

@@ -1,7 +1,7 @@
-/** What is broken or does not go on, above the maps. */
+/** What is broken or does not go on, above maps that are too large to see it at once. */
 import { parseSummaryKey } from "../../film/summary.js";
 import type { ShownReason } from "../../film/told.js";
-import { type FaultPicture, faultOf } from "../../picture/faults.js";
+import { type FaultPicture, faultOf, kubeletMessage } from "../../picture/faults.js";
 import { type PodLook, SIGNS } from "../../picture/pods.js";
 import type { WorkloadPicture } from "../../picture/workloads.js";
 import type { Words } from "../../words/index.js";
@@ -11,13 +11,8 @@ import { List } from "../list.js";
 /** The most workloads to name. */
 const MOST = 3;
 
-/** Without a name, the fault is what the kubelet says after the status: `configmap "settings" not found`. */
-export function faultText({ slot, name }: FaultPicture, reason: ShownReason | undefined, { faults }: Words): string {
-  if (name) return faults[name];
-  const status = slot.pod?.status ?? "";
-  const [, ...said] = reason?.short.slice(Math.max(0, reason.short.indexOf(status))).split(": ") ?? [];
-  return said.join(": ") || status;
-}
+export const faultText = (fault: FaultPicture, reason: ShownReason | undefined, { faults }: Words): string =>
+  fault.name ? faults[fault.name] : kubeletMessage(fault, reason?.short);
 
 interface FaultsProps {
   readonly groups: readonly WorkloadPicture[];

@@ -1,16 +1,17 @@
 /** The pods of a workload in a map. */
 import { parseSummaryKey } from "../../film/summary.js";
-import type { MapGroup, MapSection } from "../../picture/map/groups.js";
+import { LINE } from "../../picture/map/cards.js";
+import type { MapGroup, MapSection, MapSlot } from "../../picture/map/groups.js";
 import type { ScenePicture } from "../../picture/picture.js";
 import { type PodLook, SIGNS } from "../../picture/pods.js";
 import type { PolicyPicture } from "../../picture/policies.js";
-import type { PodSlot } from "../../picture/workloads.js";
 import type { Words } from "../../words/index.js";
 import { stateText } from "../card.js";
 import { Choose } from "../choose.js";
 import { Dots } from "../dots.js";
 import { Icon } from "../icon.js";
 import { List } from "../list.js";
+import { Labels, Notes } from "../notes.js";
 import { faultText } from "./faults.js";
 import { lengthOf } from "./units.js";
 
@@ -35,36 +36,32 @@ function Reach({ of, words }: { readonly of: readonly PolicyPicture[]; readonly 
   );
 }
 
-interface SlotProps {
-  readonly of: PodSlot;
-  readonly isKept: boolean;
-  /** The start of its name, which the label of its section has. */
-  readonly prefix: string;
-  readonly words: Words;
-}
-
-function Pod({ of: { key, name, look, pod, nodeTrouble }, isKept, prefix, words }: SlotProps) {
-  const state = isKept ? words.notThere : stateText({ look, pod }, words);
-  const hidden = name.startsWith(prefix) ? prefix : "";
+function Pod({ of: { slot, isKept, notes }, words }: { readonly of: MapSlot; readonly words: Words }) {
+  const { key, name, look, pod, nodeTrouble } = slot;
   return (
     <Choose of={key} class={`tile slot-tile ${look}`} title={name}>
-      <span class="sign" aria-hidden="true">
-        {SIGNS[look]}
+      <span class="line">
+        <span class="sign" aria-hidden="true">
+          {SIGNS[look]}
+        </span>
+        <strong class="pod-name">{name}</strong>{" "}
+        {pod && pod.restarts > 0 && (
+          <small class="restarts" title={words.restarts(pod.restarts)}>
+            ↻ {pod.restarts}{" "}
+          </small>
+        )}
+        {pod?.node && (
+          <small class={nodeTrouble ? "at lost" : "at"}>
+            <span class="said">{words.facts.node} </span>
+            {nodeTrouble && "✕ "}
+            {pod.node}{" "}
+          </small>
+        )}
       </span>
-      <strong>
-        <span class="said">{hidden}</span>
-        {name.slice(hidden.length)}
-        <span class="said">: </span>
-      </strong>
-      <small class={look === "ready" ? "said" : undefined}>{state}</small>
-      {pod && pod.restarts > 0 && <small class="restarts">↻ {pod.restarts}</small>}
-      {pod?.node && (
-        <small class={nodeTrouble ? "at lost" : "at"}>
-          <span class="said">{words.facts.node} </span>
-          {nodeTrouble && "✕ "}
-          {pod.node}
-        </small>
-      )}
+      <small class={look === "ready" ? "said" : "note status"}>
+        {isKept ? words.notThere : stateText(slot, words)}
+      </small>
+      {notes && <Notes of={notes} words={words} />}
     </Choose>
   );
 }
@@ -97,7 +94,7 @@ function Section({
   picture,
   words,
 }: { readonly of: MapSection; readonly group: MapGroup } & Pick<GroupProps, "picture" | "words">) {
-  const { key, labelTop, top, form, slots } = of;
+  const { key, labelTop, top, form, slots, labels } = of;
   const { kind, name } = parseSummaryKey(key);
   const owner = picture.scene.get(key);
   const revision = owner && "revision" in owner ? owner.revision : undefined;
@@ -118,13 +115,14 @@ function Section({
           ) : (
             <Dots pods={slots.map(({ slot }) => slot)} words={words} />
           )}
+          <Labels of={labels} words={words} />
         </div>
       )}
       {form === "names" && (
         <List class="cards">
-          {slots.map(({ slot, top: own, isKept }) => (
-            <li key={slot.key} style={style(own)}>
-              <Pod of={slot} isKept={isKept} prefix={labelTop === undefined ? "" : `${name}-`} words={words} />
+          {slots.map((one) => (
+            <li key={one.slot.key} style={{ ...style(one.top), height: lengthOf(one.height) }}>
+              <Pod of={one} words={words} />
             </li>
           ))}
         </List>
@@ -134,7 +132,7 @@ function Section({
 }
 
 export function Group({ of, picture, words, turn }: GroupProps) {
-  const { group, policies, reason, fault, top, height, sections, canFold } = of;
+  const { group, policies, reason, fault, causeLines, top, height, sections, canFold } = of;
   const { key, kind, name, ready, wanted } = group;
   const isFolded = sections.some(({ form }) => form !== "names");
   const lacks = reason !== undefined || (wanted !== undefined && ready < wanted);
@@ -145,7 +143,11 @@ export function Group({ of, picture, words, turn }: GroupProps) {
     >
       <p class="title">
         <Icon of={kind} />
-        {name === "" ? <b>{words.loosePods}</b> : <Choose of={key}>{name}</Choose>} <small>{name !== "" && kind}</small>
+        {name === "" ? <b>{words.loosePods}</b> : <Choose of={key}>{name}</Choose>}{" "}
+        <small class="note">
+          <span />
+          <span>{name !== "" && kind}</span>
+        </small>
         {name !== "" && kind !== "CronJob" && (
           <span class={lacks ? "count lacks" : "count"}>{wanted === undefined ? ready : `${ready}/${wanted}`}</span>
         )}
@@ -153,6 +155,7 @@ export function Group({ of, picture, words, turn }: GroupProps) {
           <button
             type="button"
             class="fold"
+            tabIndex={-1}
             aria-expanded={!isFolded}
             aria-label={isFolded ? words.unfold : words.fold}
             onClick={() => turn(key)}
@@ -163,7 +166,11 @@ export function Group({ of, picture, words, turn }: GroupProps) {
       </p>
       <Reach of={policies} words={words} />
       {(fault || reason) && (
-        <p class={fault?.name ? "cause brief" : reason?.isOld ? "cause old" : "cause"} title={reason?.text}>
+        <p
+          class={reason?.isOld && !fault?.name ? "cause old" : "cause"}
+          style={{ height: lengthOf(causeLines * LINE), "--lines": causeLines }}
+          title={reason?.text}
+        >
           <span>{fault ? faultText(fault, reason, words) : reason?.short}</span>
         </p>
       )}

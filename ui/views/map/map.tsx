@@ -1,9 +1,9 @@
 /** The map of each namespace: objects in columns, and lines between those that belong together. */
-import { useContext, useState } from "preact/hooks";
+import { useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { ShownReason } from "../../film/told.js";
 import { belongingTo } from "../../picture/belonging.js";
 import type { MapColumn } from "../../picture/map/cards.js";
-import { mapsOf, type NamespaceMap } from "../../picture/map/map.js";
+import { type MapBand, type MapSheet, mapsOf, type NamespaceMap } from "../../picture/map/map.js";
 import type { ScenePicture } from "../../picture/picture.js";
 import type { Words } from "../../words/index.js";
 import { Belonging } from "../choose.js";
@@ -11,25 +11,23 @@ import { Icon } from "../icon.js";
 import { List } from "../list.js";
 import { Cards } from "./cards.js";
 import { Faults } from "./faults.js";
-import { Ground } from "./ground.js";
 import { Group } from "./group.js";
-import { goByArrow } from "./keys.js";
+import { Legend } from "./legend.js";
 import { Track } from "./track.js";
 import { lengthOf } from "./units.js";
 
 interface SheetProps {
-  readonly of: NamespaceMap;
-  readonly columns: readonly MapColumn[];
+  readonly of: MapSheet;
   readonly words: Words;
   readonly turn: (key: string) => void;
 }
 
-function Sheet({ of: { picture, height, groups, cards, tracks }, columns, words, turn }: SheetProps) {
+function Sheet({ of: { picture, columns, height, groups, cards, tracks }, words, turn }: SheetProps) {
   return (
     <div class="sheet" style={{ height: lengthOf(height) }}>
       {columns.map((column, i) => (
         <>
-          <div key={column} class="column">
+          <div key={column} class={`column of-${column}`}>
             {column === "pods" ? (
               <List class="boxes" label={words.mapColumns.pods}>
                 {groups.map((one) => (
@@ -55,32 +53,69 @@ const KINDS: Readonly<Record<MapColumn, string>> = {
   volumes: "PersistentVolume",
 };
 
-const widthsOf = (columns: readonly MapColumn[]): string =>
-  columns.map((column) => (column === "pods" ? "var(--pods)" : "var(--others)")).join(" var(--between) ") +
-  (columns.at(-1) === "pods" ? " var(--between)" : "");
+/** `ui/map.css` has a minimum width for each column. A track behind the pods has room for the arrows of policies. */
+function widthsOf({ columns, characters }: MapBand) {
+  const names = columns.flatMap((column, i) =>
+    i < columns.length - 1 || column === "pods" ? [column, "between"] : column,
+  );
+  return {
+    "--characters": characters,
+    "--columns": names.map((name) => `minmax(var(--${name}), var(--${name}-most))`).join(" "),
+    "--narrowest": `calc(${names.map((name) => `var(--${name})`).join(" + ")})`,
+  };
+}
 
-/** What the lines that are not continuous mean, if there are any. */
-function Legend({ of, words }: { readonly of: readonly NamespaceMap[]; readonly words: Words }) {
-  const lines = of.flatMap(({ tracks }) => tracks.flat()).map(({ line }) => line);
-  const kinds = [
-    { look: "silent", text: words.interrupted, isThere: lines.some(({ isSilent }) => isSilent) },
-    { look: "allowed", text: words.mayReach, isThere: lines.some(({ isPolicy }) => isPolicy) },
-  ];
+const Heads = ({ columns, words }: { readonly columns: readonly MapColumn[]; readonly words: Words }) => (
+  <div class="heads" aria-hidden="true">
+    {columns.map((column, i) => (
+      <span key={column} style={{ gridColumn: i * 2 + 1 }}>
+        <Icon of={KINDS[column]} />
+        {words.mapColumns[column]}
+      </span>
+    ))}
+  </div>
+);
+
+function Band({
+  of,
+  hasHeads,
+  words,
+  turn,
+}: { readonly of: MapBand } & Pick<LandProps, "hasHeads" | "words" | "turn">) {
+  const element = useRef<HTMLDivElement>(null);
+  // a map that is wider than the screen starts with its pods in view
+  useLayoutEffect(() => {
+    const band = element.current;
+    const pods = band?.querySelector(".of-pods");
+    if (!band || !pods) return;
+    band.scrollLeft += Math.max(0, pods.getBoundingClientRect().right - band.getBoundingClientRect().right);
+  }, [of.characters, of.columns.length, hasHeads]);
   return (
-    <p class="legend">
-      {kinds.map(
-        ({ look, text, isThere }) =>
-          isThere && (
-            <span key={look}>
-              <svg class="track" viewBox="0 0 32 8" aria-hidden="true">
-                <path class={look} d={look === "allowed" ? "M1 4H25" : "M1 4H31"} />
-                {look === "allowed" && <path class="tip" d="M32 4L25 0V8Z" />}
-              </svg>
-              {text}
-            </span>
-          ),
-      )}
-    </p>
+    <div ref={element} class="band" style={widthsOf(of)}>
+      {hasHeads && <Heads columns={of.columns} words={words} />}
+      {of.sheets.map((sheet) => (
+        <Sheet key={hasHeads ? "" : sheet.key} of={sheet} words={words} turn={turn} />
+      ))}
+    </div>
+  );
+}
+
+interface LandProps extends Pick<SheetProps, "words" | "turn"> {
+  readonly of: NamespaceMap;
+  readonly hasTitle: boolean;
+  readonly hasHeads: boolean;
+}
+
+function Land({ of: { namespace, bands, hidden }, hasTitle, hasHeads, words, turn }: LandProps) {
+  const mostColumns = Math.max(...bands.map(({ columns, sheets }) => (columns.length + 0.5) * sheets.length));
+  return (
+    <div class="land" style={{ "--most-columns": mostColumns }}>
+      {hasTitle && <h3>{namespace}</h3>}
+      {bands.map((band) => (
+        <Band key={hasHeads ? "" : band.columns.join()} of={band} hasHeads={hasHeads} words={words} turn={turn} />
+      ))}
+      {hidden > 0 && <p class="empty">{words.notDrawn(hidden)}</p>}
+    </div>
   );
 }
 
@@ -107,38 +142,29 @@ export function NamespaceMaps({ picture, waits, words }: MapProps) {
   const lit =
     chosen.size === 0 && pointed && picture.scene.size < MOST_POINTED ? belongingTo(picture.scene, pointed) : chosen;
   const [turned, setTurned] = useState<ReadonlySet<string>>(new Set());
-  const { columns, maps, hidden, isDense } = mapsOf({ picture, waits, turned });
+  const { maps, hidden, isDense } = useMemo(() => mapsOf({ picture, waits, turned }), [picture, waits, turned]);
   const turn = (key: string): void =>
     setTurned((before) => new Set(before.has(key) ? [...before].filter((one) => one !== key) : [...before, key]));
-  if (maps.length === 0) return null;
+  const sheets = maps.flatMap(({ bands }) => bands.flatMap((band) => band.sheets));
   return (
-    <section class="map" aria-labelledby="map" onKeyDown={goByArrow} {...pointer}>
+    <div class={isDense ? "map dense" : "map"} {...pointer}>
       <Belonging.Provider value={lit}>
-        <div class="top">
-          <h2 id="map">{words.map}</h2>
-          <Faults groups={picture.groups} waits={waits} words={words} />
-          <Ground machines={picture.machines} words={words} />
-        </div>
-        <div class={isDense ? "sheets dense" : "sheets"} style={{ "--columns": widthsOf(columns) }}>
-          <div class="heads" aria-hidden="true">
-            {columns.map((column, i) => (
-              <span key={column} style={{ gridColumn: i * 2 + 1 }}>
-                <Icon of={KINDS[column]} />
-                {words.mapColumns[column]}
-              </span>
-            ))}
-          </div>
+        {isDense && <Faults groups={picture.groups} waits={waits} words={words} />}
+        <div class="lands">
           {maps.map((one) => (
-            <div key={one.namespace} class="land">
-              {maps.length > 1 && <h3>{one.namespace}</h3>}
-              <Sheet of={one} columns={columns} words={words} turn={turn} />
-              {one.hidden > 0 && <p class="empty">{words.more(one.hidden)}</p>}
-            </div>
+            <Land
+              key={one.namespace}
+              of={one}
+              hasTitle={maps.length > 1}
+              hasHeads={!isDense}
+              words={words}
+              turn={turn}
+            />
           ))}
         </div>
       </Belonging.Provider>
-      <Legend of={maps} words={words} />
-      {hidden > 0 && <p class="empty">{words.more(hidden)}</p>}
-    </section>
+      {hidden > 0 && <p class="empty">{words.moreNamespaces(hidden)}</p>}
+      <Legend of={sheets} hasSelection={chosen.size > 0} words={words} />
+    </div>
   );
 }

@@ -2,13 +2,21 @@
 import { keyOf } from "../../film/summary.js";
 import type { MapColumn } from "../../picture/map/cards.js";
 import type { ScenePicture } from "../../picture/picture.js";
+import { isHeadless, selectorOf } from "../../picture/services.js";
 import type { VolumeCondition } from "../../picture/volumes.js";
 import type { Words } from "../../words/index.js";
+import { serviceIcon } from "../icon.js";
 import { CLAIM_LOOKS } from "../volumes.js";
 
 export interface CardText {
   readonly detail?: string;
   readonly look?: string;
+  /** Instead of the icon of its kind. */
+  readonly icon?: string;
+  readonly ports?: string;
+  readonly warning?: string;
+  /** Of the selected Service. Empty if it has none. */
+  readonly selector?: readonly string[];
 }
 
 const VOLUME_LOOKS: Readonly<Record<VolumeCondition, string>> = {
@@ -28,11 +36,18 @@ const IN_COLUMN: Readonly<Record<Exclude<MapColumn, "pods">, (picture: ScenePict
       if (broken) return [key, { detail: `${broken.name}: ${words.notThere}`, look: "failing" }];
       return [key, { detail: [...new Set(routes.map(({ from }) => from.split("/")[0]))].join(", ") }];
     }),
-  services: ({ services }, words) =>
-    services.map(({ key, service, answers }) => {
-      const isAnswered = service.type === "ExternalName" || answers.some(({ ready }) => ready);
-      return [key, isAnswered ? { detail: service.ports.join(", ") } : { detail: words.nobody, look: "starting" }];
-    }),
+  services: ({ services, selected }, words) =>
+    services.map(({ key, service, condition }) => [
+      key,
+      {
+        detail: isHeadless(service) ? words.headless : (service.ip ?? service.type),
+        ports: service.ports.join(", "),
+        look: isHeadless(service) ? "headless" : undefined,
+        icon: serviceIcon(service),
+        warning: condition === "serving" ? undefined : words.serviceConditions[condition],
+        selector: key === selected?.key ? selectorOf(service) : undefined,
+      },
+    ]),
   claims: ({ volumes }) =>
     volumes.claims.map(({ key, claim, condition }) => [
       key,

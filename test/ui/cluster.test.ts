@@ -1,0 +1,262 @@
+import { h, render } from "preact";
+import { act } from "preact/test-utils";
+import { beforeEach, describe, expect, it } from "vitest";
+import type { Actions } from "../../ui/actions.js";
+import { Film } from "../../ui/film/film.js";
+import { type ObjectSummary, type PodSummary, type ServiceSummary, summaryKey } from "../../ui/film/summary.js";
+import type { PageState } from "../../ui/state.js";
+import { Cluster } from "../../ui/views/cluster.js";
+import { Details } from "../../ui/views/details.js";
+import { en } from "../../ui/words/en.js";
+import { openBrowser, readAloud } from "./browser.js";
+
+const named = (name: string) => ({ namespace: "default", name });
+const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
+  ...named(name),
+  kind: "Pod",
+  status: "Running",
+  ready: true,
+  restarts: 0,
+  claims: [],
+  ...more,
+});
+const service = (name: string, more: Partial<ServiceSummary>, ...pods: PodSummary[]): ObjectSummary[] => [
+  {
+    ...named(name),
+    kind: "Service",
+    type: "ClusterIP",
+    ports: [],
+    dnsName: `${name}.default.svc.cluster.local`,
+    ...more,
+  },
+  {
+    ...named(`${name}-x`),
+    kind: "EndpointSlice",
+    service: name,
+    answers: pods.map((one) => ({
+      address: one.ip ?? "",
+      hostname: one.subdomain === name ? one.name : undefined,
+      pod: one.name,
+      ready: one.ready,
+    })),
+  },
+];
+const event = (about: PodSummary, reason: string, warning?: true): ObjectSummary => ({
+  ...named(reason),
+  kind: "Event",
+  about: summaryKey(about),
+  reason,
+  warning,
+  message: "",
+  count: 1,
+  last: 0,
+});
+
+const DB = pod("db-0", {
+  owner: "StatefulSet/default/db",
+  subdomain: "db",
+  labels: { app: "db" },
+  claims: ["data"],
+  node: "a",
+});
+const WEB = pod("web-5f7-cdkz9", {
+  owner: "ReplicaSet/default/web-5f7",
+  labels: { app: "web", tier: "front" },
+  status: "ImagePullBackOff",
+  ready: false,
+  node: "b",
+});
+const SHOP: readonly ObjectSummary[] = [
+  { ...named("db"), kind: "StatefulSet", wanted: 1, ready: 1 },
+  { ...named("web"), kind: "Deployment", wanted: 1, ready: 0 },
+  { ...named("web-5f7"), kind: "ReplicaSet", wanted: 1, ready: 0, owner: "Deployment/default/web" },
+  DB,
+  WEB,
+  ...service("db", { selector: { app: "db" } }, DB),
+  ...service("front", { ip: "10.96.0.7", selector: { app: "web" } }, WEB),
+  { ...named("data"), kind: "PersistentVolumeClaim", status: "Bound" },
+  ...["a", "b"].map((name): ObjectSummary => ({ kind: "Node", namespace: "", name, ready: true })),
+  event(DB, "Started"),
+  event(WEB, "Failed", true),
+];
+
+let page: HTMLElement;
+beforeEach(() => {
+  page = openBrowser();
+});
+
+function stateOf(all: readonly ObjectSummary[], key?: string): PageState {
+  const film = new Film({ at: 0, scene: all.map((one) => [summaryKey(one), one]), changes: [] });
+  return { words: en, film, namespace: "", told: [], details: key && { key } } as unknown as PageState;
+}
+const actions = { followLog: () => () => {} } as unknown as Actions;
+const draw = (all: readonly ObjectSummary[], selected?: string) =>
+  act(() => render(h(Cluster, { state: stateOf(all, selected), actions }), page));
+function detailsOf(all: readonly ObjectSummary[], key: string): string {
+  render(h(Details, { of: { key }, state: stateOf(all, key), actions }), page);
+  return readAloud(page);
+}
+const one = <E extends HTMLElement>(selector: string): E => page.querySelector(selector) as E;
+const click = (selector: string) => act(() => one(selector).click());
+const card = (key: string): string =>
+  readAloud(one(`[data-choose="${key}"]`))
+    .replace(/\s+/g, " ")
+    .trim();
+const press = (key: string) =>
+  act(() => void document.activeElement?.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true })));
+const searchFor = (query: string) =>
+  act(() => {
+    one<HTMLInputElement>("[type=search]").value = query;
+    one("[type=search]").dispatchEvent(new Event("input"));
+  });
+/** The names of the objects in a view. */
+async function namesIn(view: string): Promise<string> {
+  await click(`#tab-${view}`);
+  const keys = [...page.querySelectorAll("[data-choose]")].map((button) => button.getAttribute("data-choose") ?? "");
+  return [...new Set(keys.map((key) => key.split("/")[2]))].sort().join(" ");
+}
+
+describe("Services on the map", () => {
+  it("say whether they are headless, and give DNS names to their pods", async () => {
+    await draw(SHOP);
+    expect(card("Service/default/db")).toBe("db headless");
+    expect(card("Service/default/front")).toBe("front 10.96.0.7 no pod ready");
+    expect(card("Pod/default/db-0")).toContain("db-0.db.default.svc.cluster.local");
+    expect(one('[data-choose="Pod/default/web-5f7-cdkz9"] .pod-name').textContent).toBe("web-5f7-cdkz9");
+  });
+  it("show their selector and the matching labels only while they are selected", async () => {
+    await draw(SHOP);
+    expect(page.querySelectorAll(".label")).toHaveLength(0);
+    await draw(SHOP, "Service/default/front");
+    expect(card("Service/default/front")).toContain("app=web");
+    expect(card(summaryKey(WEB))).toContain("✓ app=web matches");
+    expect(card(summaryKey(DB))).not.toContain("app=");
+  });
+  it("show the labels of pods that are folded", async () => {
+    const pods = Array.from({ length: 20 }, (_, i) => pod(`web-${i}`, { labels: { app: "web" } }));
+    await draw([...pods, ...service("web", { selector: { app: "web" } }, ...pods)], "Service/default/web");
+    expect(readAloud(one(".many"))).toContain("✓ app=web");
+  });
+  it("say that nothing matches, and which label differs", async () => {
+    const all = [...SHOP, ...service("typo", { ip: "10.96.0.8", selector: { app: "web", tier: "fron", env: "prod" } })];
+    await draw(all, "Service/default/typo");
+    expect(card("Service/default/typo")).toContain("no pod matches");
+    expect(card(summaryKey(WEB))).toContain("✓ app=web matches ≠ tier=front does not match ≠ env=<none>");
+    expect(detailsOf(all, "Service/default/typo")).toMatch(/Matching pods\nNone\..*\nPods with other labels\n- db-0/);
+  });
+  it("have an entry in the legend for each style of line", async () => {
+    const from = [{ podSelector: { matchLabels: { app: "web" } } }];
+    const pods = { matchLabels: { app: "db" } };
+    await draw([...SHOP, { ...named("limit"), kind: "NetworkPolicy", pods, ingress: [{ from, ports: [] }] }]);
+    const stylesIn = (selector: string) =>
+      new Set(
+        [...page.querySelectorAll(`${selector} path:not(.tip)`)].map((path) => path.getAttribute("class") || "solid"),
+      );
+    expect(stylesIn(".between")).toEqual(new Set(["solid", "silent", "allowed"]));
+    expect(stylesIn(".legend")).toEqual(stylesIn(".between"));
+    expect(readAloud(one(".legend"))).toContain("headless Service");
+  });
+});
+
+describe("the details of a pod", () => {
+  it.each([
+    ["its DNS name", service("db", { selector: { app: "db" } }, DB), "DNS namedb-0.db.default.svc.cluster.local"],
+    ["that its Service is missing", [], "there is no Service named db"],
+    [
+      "that its Service does not select it",
+      service("db", { selector: { app: "x" } }),
+      "the Service db does not select it",
+    ],
+    [
+      "that it must be ready",
+      service("db", { selector: { app: "db" } }, { ...DB, ready: false }),
+      "until it is a ready endpoint",
+    ],
+  ])("show %s", (_, services, text) => {
+    expect(detailsOf([DB, ...services], summaryKey(DB)).replaceAll("\n", "")).toContain(text);
+  });
+});
+
+describe("the views", () => {
+  it("are tabs that the arrow keys switch", async () => {
+    await draw(SHOP);
+    one("#tab-map").focus();
+    for (const [key, view] of [
+      ["ArrowRight", "workloads"],
+      ["End", "events"],
+      ["ArrowRight", "map"],
+      ["ArrowLeft", "events"],
+    ] as const) {
+      await press(key);
+      expect(document.activeElement).toBe(one('[aria-selected="true"]'));
+      expect(one("[role=tabpanel]").getAttribute("aria-labelledby")).toBe(`tab-${view}`);
+      expect(page.querySelectorAll(".map")).toHaveLength(view === "map" ? 1 : 0);
+    }
+  });
+  it.each(["DB-0", "app=db", "db-0.db", "db.default.svc", "data"])("all follow a search for %s", async (query) => {
+    await draw(SHOP);
+    await searchFor(query);
+    expect(await namesIn("map")).toBe("data db db-0");
+    expect(await namesIn("workloads")).toBe("data db db-0");
+    expect(await namesIn("services")).toBe("db db-0");
+    expect(await namesIn("volumes")).toBe("data db-0");
+    expect(await namesIn("nodes")).toBe("a db-0");
+  });
+  it("search Events by object, reason and message", async () => {
+    await draw(SHOP);
+    await searchFor("started db");
+    expect(await namesIn("events")).toBe("db-0");
+  });
+  it("all show only problems on request, and say so if there are none", async () => {
+    await draw(SHOP);
+    await click("[type=checkbox]");
+    expect(await namesIn("map")).toBe("front web web-5f7 web-5f7-cdkz9");
+    expect(await namesIn("workloads")).toBe("web web-5f7-cdkz9");
+    expect(await namesIn("services")).toBe("front web-5f7-cdkz9");
+    expect(await namesIn("nodes")).toBe("b web-5f7-cdkz9");
+    expect(await namesIn("events")).toBe("web-5f7-cdkz9");
+    expect(await namesIn("volumes")).toBe("");
+    expect(readAloud(page)).toContain("No problems in this view.");
+    await searchFor("(<x");
+    expect(readAloud(page)).toContain('Nothing in this view matches "(<x" and has a problem.');
+    await click(".nothing button");
+    expect(await namesIn("volumes")).toBe("data db-0");
+  });
+  it("do not count a running Job, or its retried pods, as a problem", async () => {
+    await draw([
+      { ...named("runs"), kind: "Job", wanted: 2, ready: 0 },
+      { ...named("done"), kind: "Job", wanted: 1, ready: 1 },
+      pod("runs-x", { owner: "Job/default/runs" }),
+      pod("done-x", { owner: "Job/default/done", status: "Error", ready: false, ended: true }),
+    ]);
+    await click("[type=checkbox]");
+    expect(await namesIn("workloads")).toBe("");
+  });
+  it("have one tab stop, which follows the arrow keys and survives a search", async () => {
+    await draw(Array.from({ length: 1000 }, (_, i) => pod(`web-${i + 1000}`, { ready: i < 999 })));
+    await click("#tab-workloads");
+    const stops = () => [...page.querySelectorAll<HTMLElement>('.view button:not([tabindex="-1"])')];
+    expect(readAloud(page)).toContain("and 900 more");
+    stops()[0]?.focus();
+    // the pod that is not ready comes first
+    for (const [key, name] of [
+      ["ArrowLeft", "web-1999"],
+      ["ArrowRight", "web-1000"],
+      ["End", "web-1098"],
+    ] as const) {
+      await press(key);
+      expect(stops()).toEqual([document.activeElement]);
+      expect(stops()[0]?.title).toContain(name);
+    }
+    await searchFor("web-1500");
+    expect(stops().map((stop) => stop.getAttribute("data-choose"))).toEqual(["Pod/default/web-1500"]);
+  });
+  it("show long lists page by page", async () => {
+    await draw(Array.from({ length: 70 }, (_, i) => event(DB, `Reason${i}`)));
+    await click("#tab-events");
+    expect(page.querySelectorAll(".events li")).toHaveLength(50);
+    await click(".show-more");
+    expect(page.querySelectorAll(".events li")).toHaveLength(70);
+    expect(page.querySelector(".show-more")).toBeNull();
+  });
+});

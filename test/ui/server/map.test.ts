@@ -1,0 +1,141 @@
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { CHROMIUM } from "../../../scripts/bench/browser.js";
+import { type ClusterPage, openPage } from "../../../ui/server/index.js";
+import { barriersOn, useChromium } from "../../support/chromium.js";
+
+const NEVER_READY = { readinessProbe: { exec: { command: ["false"] } } };
+const workload = (kind: string, namespace: string, name: string, spec: object, container: object = {}) => ({
+  apiVersion: "apps/v1",
+  kind,
+  metadata: { name, namespace },
+  spec: {
+    selector: { matchLabels: { app: name } },
+    template: { metadata: { labels: { app: name } }, spec: { containers: [{ name, image: "nginx", ...container }] } },
+    ...spec,
+  },
+});
+const service = (namespace: string, name: string, spec: object = {}) => ({
+  apiVersion: "v1",
+  kind: "Service",
+  metadata: { name, namespace },
+  spec: { selector: { app: name }, ports: [{ port: 80 }], ...spec },
+});
+const HEADLESS = { clusterIP: "None" };
+const APPS = Array.from({ length: 20 }, (_, i) => `app-${i}`);
+const OBJECTS = [
+  ...["big", "names", "broken"].map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } })),
+  ...APPS.flatMap((name) => [workload("Deployment", "big", name, { replicas: 15 }), service("big", name)]),
+  workload("StatefulSet", "names", "db", { serviceName: "db" }),
+  workload("StatefulSet", "names", "typo", { serviceName: "tpyo" }),
+  workload("StatefulSet", "names", "late", { serviceName: "late" }, NEVER_READY),
+  workload("StatefulSet", "names", "early", { serviceName: "early" }, NEVER_READY),
+  ...["db", "typo", "late"].map((name) => service("names", name, HEADLESS)),
+  service("names", "early", { ...HEADLESS, publishNotReadyAddresses: true }),
+  workload("Deployment", "broken", "thumbnails", {}, { image: "nginx:9.99" }),
+  workload("Deployment", "broken", "settings", {}, { envFrom: [{ configMapRef: { name: "missing" } }] }),
+  service("broken", "thumbnails"),
+  {
+    apiVersion: "networking.k8s.io/v1",
+    kind: "Ingress",
+    metadata: { name: "door", namespace: "broken" },
+    spec: { defaultBackend: { service: { name: "thumbnails", port: { number: 80 } } } },
+  },
+];
+
+const TAB_STOPS = `[...document.querySelectorAll("main :is(button, input, select)")].filter((one) => one.tabIndex >= 0).length`;
+const HEIGHT = `document.querySelector("main").scrollHeight`;
+/** The names, statuses and causes that are cut or beyond the edge of the screen. */
+const CUT_TEXTS = `[...document.querySelectorAll(".map :is(.pod-name, .status, .cause span)")].filter((one) => {
+  const text = document.createRange();
+  text.selectNodeContents(one);
+  const [inner, outer] = [text.getBoundingClientRect(), one.getBoundingClientRect()];
+  return inner.right > Math.min(outer.right, innerWidth) + 1 || inner.bottom > outer.bottom + 3;
+}).map((one) => one.textContent)`;
+
+describe.runIf(CHROMIUM)("the views in a browser", () => {
+  const browser = useChromium();
+  let cluster: Cluster;
+  let opened: ClusterPage;
+  beforeAll(async () => {
+    cluster = await startCluster({ environment: "none", nodes: 4 });
+    await cluster.apply(OBJECTS);
+    for (const name of APPS)
+      await cluster.wait(`deployment/${name}`, "available", { namespace: "big", timeoutMs: 120_000 });
+    opened = await openPage(cluster, { port: 0 });
+  }, 180_000);
+  afterAll(async () => {
+    opened?.close();
+    await cluster?.stop();
+  });
+  async function open(namespace: string, width: number, height: number): Promise<Page> {
+    const page = await browser.newPage({ viewport: { width, height }, locale: "en", reducedMotion: "reduce" });
+    await page.goto(opened.url);
+    await page.getByRole("combobox", { name: "Namespace" }).selectOption(namespace);
+    await page.locator(".land h3").first().waitFor({ state: "detached" });
+    return page;
+  }
+
+  it("fits 300 pods on two screens with a few tab stops, and finds one of them", async () => {
+    const page = await open("big", 1440, 900);
+    await expect.poll(() => page.locator(".map .dot").count()).toBe(300);
+    const third = await page.locator(".map .box").nth(2).boundingBox();
+    expect(third?.x).toBeGreaterThan(960);
+    const key = (await page.locator(".map .dot").last().getAttribute("data-choose")) ?? "";
+    for (const view of ["Workloads", "Services", "Volumes", "Nodes", "Map"]) {
+      await page.getByRole("tab", { name: view }).click();
+      expect(await page.evaluate(HEIGHT)).toBeLessThan(1800);
+      expect(await page.evaluate(TAB_STOPS)).toBeLessThanOrEqual(8);
+    }
+    const name = key.split("/")[2] ?? "";
+    await page.getByRole("searchbox").fill(name.slice(-5));
+    await page.locator(".map .pod-name", { hasText: name }).click();
+    await page.context().grantPermissions(["clipboard-read"]);
+    await page.getByRole("button", { name: "Copy name" }).click();
+    expect(await page.evaluate("navigator.clipboard.readText()")).toBe(name);
+    await page.getByRole("tab", { name: "Nodes" }).click();
+    await page.reload();
+    await page.getByRole("tab", { name: "Nodes", selected: true }).waitFor();
+    await page.close();
+  });
+
+  it("shows exactly the DNS names that resolve", async () => {
+    const page = await open("names", 1280, 720);
+    const names = page.locator(".map .dns-name");
+    await expect
+      .poll(async () => (await names.allTextContents()).sort(), { timeout: 30_000 })
+      .toEqual([
+        expect.stringMatching(/^(\d+-){3}\d+\.typo\.names\.svc\.cluster\.local$/),
+        "db-0.db.names.svc.cluster.local",
+        "early-0.early.names.svc.cluster.local",
+      ]);
+    const { origin, hash } = new URL(opened.url);
+    const rcodeOf = async (name: string): Promise<string> => {
+      const headers = { authorization: `Bearer ${hash.slice(1)}` };
+      const response = await fetch(`${origin}/mockube/dns/query?name=${name}&from=names`, { headers });
+      return ((await response.json()) as { rcode: string }).rcode;
+    };
+    for (const name of await names.allTextContents()) expect(await rcodeOf(name), name).toBe("NOERROR");
+    for (const name of ["late-0.late", "typo-0.typo", "typo-0.tpyo"])
+      expect(await rcodeOf(name), name).toBe("NXDOMAIN");
+    await page.locator('[data-choose="Service/names/db"]').click();
+    await page.locator(".slot-tile .label", { hasText: "app=db" }).waitFor();
+    expect(await barriersOn(page)).toEqual([]);
+    await page.close();
+  });
+
+  it("cuts no name or status on a phone, and has no barriers in any view", async () => {
+    const page = await open("broken", 390, 844);
+    for (const status of [/ImagePull/, "CreateContainerConfigError"])
+      await page.locator(".status", { hasText: status }).waitFor();
+    await page.locator(".cause", { hasText: "not found" }).waitFor();
+    expect(await page.evaluate(CUT_TEXTS)).toEqual([]);
+    for (const view of ["Map", "Workloads", "Services", "Volumes", "Nodes", "Events"]) {
+      await page.getByRole("tab", { name: view }).click();
+      expect(await page.evaluate("document.documentElement.scrollWidth"), view).toBe(390);
+      expect(await barriersOn(page), view).toEqual([]);
+    }
+    await page.close();
+  });
+});

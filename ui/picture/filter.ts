@@ -1,0 +1,122 @@
+/** Reduces a picture to the results of a search, or to what has problems. Pure. */
+import { keyOf, type ObjectSummary, summaryKey } from "../film/summary.js";
+import type { ShownReason } from "../film/told.js";
+import { troubleOf } from "./nodes.js";
+import type { ScenePicture } from "./picture.js";
+import { shortDnsName } from "./services.js";
+import type { PodSlot, WorkloadPicture } from "./workloads.js";
+
+/** Returns a test for texts that contain every word of the query, in any case. */
+export function matcherOf(query: string): (text: string) => boolean {
+  const terms = query.toLowerCase().split(/\s+/).filter(Boolean);
+  return (text) => {
+    const lower = text.toLowerCase();
+    return terms.every((term) => lower.includes(term));
+  };
+}
+
+/** Everything that an object can be found by. */
+function searchTextOf(one: ObjectSummary): string {
+  const parts = [one.name];
+  if ("status" in one) parts.push(one.status);
+  if ("ip" in one && one.ip) parts.push(one.ip);
+  if ("storageClass" in one && one.storageClass) parts.push(one.storageClass);
+  if (one.kind === "Pod" && one.node) parts.push(one.node);
+  if (one.kind === "Ingress") parts.push(...one.routes.map(({ from }) => from));
+  const labels = one.kind === "Service" ? one.selector : "labels" in one ? one.labels : undefined;
+  for (const name in labels) parts.push(`${name}=${labels[name]}`);
+  return parts.join(" ");
+}
+
+const volumeKey = (name = ""): string => keyOf("PersistentVolume", "", name);
+
+/**
+ * Keeps the objects with the given keys, and the workloads, Services and nodes of the given pods. With `withRelated`,
+ * it also keeps their Ingresses and claims.
+ */
+function keepOnly(picture: ScenePicture, keys: ReadonlySet<string>, withRelated: boolean): ScenePicture {
+  const isKept = ({ key }: { readonly key: string }): boolean => keys.has(key);
+  const services = picture.services.flatMap((one) => {
+    const answers = isKept(one) ? one.answers : one.answers.filter(isKept);
+    return isKept(one) || answers.length > 0 ? { ...one, answers } : [];
+  });
+  const serviceKeys = new Set(services.map(({ key }) => key));
+  const groups = picture.groups.flatMap((one) => {
+    const slots = one.slots.filter(isKept);
+    const kept = one.kept.filter((claim) => keys.has(summaryKey(claim)));
+    return isKept(one) || slots.length > 0 ? { ...one, slots, kept } : [];
+  });
+  const usedClaims = new Set(
+    groups.flatMap(({ namespace, slots }) =>
+      slots.flatMap(({ claims }) => claims.map(({ name }) => keyOf("PersistentVolumeClaim", namespace, name))),
+    ),
+  );
+  return {
+    ...picture,
+    services,
+    groups,
+    ingresses: picture.ingresses.filter(
+      (one) => isKept(one) || (withRelated && one.routes.some(({ to = "" }) => serviceKeys.has(to))),
+    ),
+    volumes: {
+      claims: picture.volumes.claims.filter((one) => isKept(one) || (withRelated && usedClaims.has(one.key))),
+      loose: picture.volumes.loose.filter(isKept),
+    },
+    machines: picture.machines.flatMap((one) => {
+      const pods = one.pods.filter(isKept);
+      return isKept(one) || pods.length > 0 ? { ...one, pods } : [];
+    }),
+  };
+}
+
+/** The objects that match, with their pods, and whatever routes to these pods or stores their data. */
+export function search(picture: ScenePicture, query: string): ScenePicture {
+  if (query.trim() === "") return picture;
+  const matches = matcherOf(query);
+  const keys = new Set<string>();
+  for (const [key, one] of picture.scene)
+    if (one.kind !== "Event" && matches(`${searchTextOf(one)} ${picture.dnsNames.get(key)?.map(shortDnsName) ?? ""}`))
+      keys.add(key);
+  // the domain is only searched on request, because every DNS name contains "svc", "cluster" and "local"
+  if (query.includes(".")) for (const [key, names] of picture.dnsNames) if (names.some(matches)) keys.add(key);
+
+  for (const { key, routes } of picture.ingresses) if (keys.has(key)) for (const { to } of routes) if (to) keys.add(to);
+  for (const { key, answers } of picture.services)
+    if (keys.has(key)) for (const pod of answers) if (pod.key) keys.add(pod.key);
+  for (const { key, claim, pods } of picture.volumes.claims)
+    if (keys.has(key) || keys.has(volumeKey(claim.volume))) for (const one of [key, ...pods]) keys.add(one);
+  for (const { key, slots, kept } of picture.groups) {
+    const isFound = keys.has(key);
+    for (const slot of slots) if (isFound || (!slot.pod && matches(slot.name))) keys.add(slot.key);
+    if (isFound) for (const claim of kept) keys.add(summaryKey(claim));
+  }
+  return keepOnly(picture, keys, true);
+}
+
+/** A pod that has ended is not a problem if its workload is complete without it. */
+function hasProblem({ look, pod, nodeTrouble }: PodSlot, { wanted, ready }: WorkloadPicture): boolean {
+  if (pod?.ended) return look === "failing" && (wanted === undefined || ready < wanted);
+  return look !== "ready" || nodeTrouble !== undefined;
+}
+
+/** The objects that have a problem. `withRelated` adds the Ingresses and claims of their pods, which a map needs. */
+export function problemsIn(
+  picture: ScenePicture,
+  waits: ReadonlyMap<string, ShownReason>,
+  withRelated: boolean,
+): ScenePicture {
+  const keys = new Set<string>();
+  for (const group of picture.groups) {
+    const { key, kind, slots, wanted = 0, ready } = group;
+    // a Job counts completions, which a healthy one lacks while it runs
+    if ((kind !== "Job" && ready < wanted) || waits.get(key)?.isStuck) keys.add(key);
+    for (const slot of slots) if (hasProblem(slot, group)) keys.add(slot.key);
+  }
+  for (const { key, condition } of picture.services) if (condition !== "serving") keys.add(key);
+  for (const { key, routes } of picture.ingresses) if (routes.some(({ isMissing }) => isMissing)) keys.add(key);
+  for (const { key, condition } of picture.volumes.claims)
+    if (condition !== "bound" && condition !== "waitsForPod") keys.add(key);
+  for (const { key, condition } of picture.volumes.loose) if (condition === "failed") keys.add(key);
+  for (const { key, node } of picture.machines) if (node && (troubleOf(node) || node.cordoned)) keys.add(key);
+  return keepOnly(picture, keys, withRelated);
+}

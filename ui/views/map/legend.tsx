@@ -1,0 +1,55 @@
+/** Explains each style of line and border that a map contains. */
+import type { MapSheet } from "../../picture/map/map.js";
+import { isHeadless } from "../../picture/services.js";
+import type { Words } from "../../words/index.js";
+
+interface LegendProps {
+  readonly of: readonly MapSheet[];
+  readonly hasSelection: boolean;
+  readonly words: Words;
+}
+
+const hasDashedCard = ({ groups, picture: { volumes } }: MapSheet): boolean =>
+  volumes.loose.length > 0 ||
+  volumes.claims.some(({ condition }) => condition === "leaving") ||
+  groups.some(({ sections }) =>
+    sections.some(({ slots }) =>
+      slots.some(({ slot: { look }, notes }) => notes && (look === "missing" || look === "leaving")),
+    ),
+  );
+
+export function Legend({ of, hasSelection, words }: LegendProps) {
+  const lines = of.flatMap(({ tracks }) => tracks.flat()).map(({ line }) => line);
+  const styles = [
+    { look: "solid", text: words.connected, isThere: lines.some(({ isSilent, isPolicy }) => !isSilent && !isPolicy) },
+    { look: "silent", text: words.interrupted, isThere: lines.some(({ isSilent }) => isSilent) },
+    { look: "allowed", text: words.mayReach, isThere: lines.some(({ isPolicy }) => isPolicy) },
+    { look: "lit-line", text: words.highlighted, isThere: hasSelection && lines.length > 0 },
+  ].filter(({ isThere }) => isThere);
+  const hasHeadless = of.some(({ picture }) => picture.services.some(({ service }) => isHeadless(service)));
+  return (
+    <p class="legend">
+      {styles.map(({ look, text }) => (
+        <span key={look}>
+          <svg class="track" viewBox="0 0 32 8" aria-hidden="true">
+            <path class={look} d={look === "allowed" ? "M1 4H25" : "M1 4H31"} />
+            {look === "allowed" && <path class="tip" d="M32 4L25 0V8Z" />}
+          </svg>
+          {text}{" "}
+        </span>
+      ))}
+      {hasHeadless && (
+        <span>
+          <span class="sample headless" />
+          {words.headlessLegend}{" "}
+        </span>
+      )}
+      {of.some(hasDashedCard) && (
+        <span>
+          <span class="sample missing" />
+          {words.absent}
+        </span>
+      )}
+    </p>
+  );
+}

@@ -1,0 +1,23 @@
+import type { ComponentChild } from "preact";
+import { useState } from "preact/hooks";
+import type { Words } from "../words/index.js";
+
+/** The first items of a list that can be long, and a button that adds the next ones. */
+export function usePaging<T>(all: readonly T[], size: number, words: Words): readonly [readonly T[], ComponentChild] {
+  const [most, setMost] = useState(size);
+  const left = all.length - most;
+  const showMore = ({ currentTarget }: Event): void => {
+    // the button disappears after the last page, so the focus moves to the item before it
+    const buttons = [...((currentTarget as Element).closest(".view")?.querySelectorAll("button") ?? [])];
+    buttons[buttons.indexOf(currentTarget as HTMLButtonElement) - 1]?.focus();
+    setMost(most + size);
+  };
+  return [
+    all.slice(0, most),
+    left > 0 && (
+      <button type="button" class="show-more" tabIndex={-1} onClick={showMore}>
+        {words.showMore(left)}
+      </button>
+    ),
+  ];
+}

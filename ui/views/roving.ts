@@ -1,0 +1,71 @@
+/** A view is one tab stop. The arrow keys move between its buttons (a roving tabindex). */
+import { createContext, type RefObject } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+
+/** Whether the buttons below take part in a roving tabindex. */
+export const Roving = createContext(false);
+
+const ITEMS = "button[tabindex]";
+const DIRECTIONS: Readonly<Record<string, readonly [x: number, y: number]>> = {
+  ArrowRight: [1, 0],
+  ArrowLeft: [-1, 0],
+  ArrowDown: [0, 1],
+  ArrowUp: [0, -1],
+};
+/** A button that is exactly in the direction is better than one that is close. */
+const ASIDE = 8;
+/** Buttons in the same column or row differ by fewer pixels. */
+const SAME = 12;
+
+function placeOf(element: Element): readonly [x: number, y: number] {
+  const { left, top, height } = element.getBoundingClientRect();
+  return [left, top + height / 2];
+}
+
+function nearest(from: Element, items: readonly HTMLElement[], [dx, dy]: readonly [number, number]) {
+  const [x, y] = placeOf(from);
+  let best: { readonly to: HTMLElement; readonly distance: number } | undefined;
+  for (const to of items) {
+    const [tx, ty] = placeOf(to);
+    const ahead = (tx - x) * dx + (ty - y) * dy;
+    const distance = ahead + ASIDE * Math.abs((tx - x) * dy + (ty - y) * dx);
+    if (ahead > SAME && distance < (best?.distance ?? Number.POSITIVE_INFINITY)) best = { to, distance };
+  }
+  return best?.to;
+}
+
+function targetOf(key: string, from: HTMLElement, items: readonly HTMLElement[]): HTMLElement | undefined {
+  if (key === "Home" || key === "End") return items.at(key === "Home" ? 0 : -1);
+  const direction = DIRECTIONS[key];
+  if (!direction) return undefined;
+  const [dx, dy] = direction;
+  const next = items[items.indexOf(from) + dx + dy];
+  // left and right follow the lines in a map, and the reading order elsewhere
+  return dx !== 0 && !from.closest(".sheet") ? next : (nearest(from, items, direction) ?? next);
+}
+
+/** Returns the listeners for the element that contains the buttons. */
+export function useRovingFocus(container: RefObject<HTMLElement | null>) {
+  const current = useRef<HTMLElement | null>(null);
+  const moveTo = (item: HTMLElement | null): void => {
+    current.current?.setAttribute("tabindex", "-1");
+    item?.setAttribute("tabindex", "0");
+    current.current = item;
+  };
+  useLayoutEffect(() => {
+    if (!current.current?.isConnected) moveTo(container.current?.querySelector(ITEMS) ?? null);
+  });
+  return {
+    onFocusIn({ target }: FocusEvent): void {
+      if ((target as Element).matches(ITEMS)) moveTo(target as HTMLElement);
+    },
+    onKeyDown(event: KeyboardEvent): void {
+      const from = event.target as HTMLElement;
+      if (!from.matches(ITEMS) || event.altKey || event.ctrlKey || event.metaKey) return;
+      const to = targetOf(event.key, from, [...(container.current?.querySelectorAll<HTMLElement>(ITEMS) ?? [])]);
+      if (!to) return;
+      event.preventDefault();
+      to.focus();
+    },
+  };
+}

@@ -1,0 +1,112 @@
+import type { Scene } from "../film/film.js";
+import { parseSummaryKey, type ServiceSummary } from "../film/summary.js";
+import {
+  answeringIn,
+  compareLabels,
+  dnsNamesOf,
+  isHeadless,
+  type LabelMatch,
+  selectorOf,
+} from "../picture/services.js";
+import type { Words } from "../words/index.js";
+import { Choose } from "./choose.js";
+import { List } from "./list.js";
+import { DnsName, Labels } from "./notes.js";
+
+/** The most pods to name in each list. */
+const MOST = 10;
+
+interface ComparedPod {
+  readonly key: string;
+  readonly labels: readonly LabelMatch[];
+  readonly dnsName: string | undefined;
+}
+
+function Pods({
+  title,
+  of,
+  words,
+}: {
+  readonly title: string;
+  readonly of: readonly ComparedPod[];
+  readonly words: Words;
+}) {
+  if (of.length === 0) return null;
+  return (
+    <>
+      <h3>{title}</h3>
+      <List class="list compared">
+        {of.slice(0, MOST).map(({ key, labels, dnsName }) => (
+          <li key={key}>
+            <Choose of={key} class="pod-name">
+              {parseSummaryKey(key).name}
+            </Choose>
+            <Labels of={labels} words={words} /> {dnsName && <DnsName of={dnsName} />}
+          </li>
+        ))}
+        {of.length > MOST && <li class="empty">{words.more(of.length - MOST)}</li>}
+      </List>
+    </>
+  );
+}
+
+interface ServiceFactsProps {
+  readonly of: ServiceSummary;
+  readonly scene: Scene;
+  readonly words: Words;
+}
+
+/** How a Service is reached, and which pods its selector matches. */
+export function ServiceFacts({ of: { name, namespace }, scene, words }: ServiceFactsProps) {
+  const found = answeringIn(scene, (one) => one === namespace).find(({ service }) => service.name === name);
+  if (!found) return null;
+  const { service, condition } = found;
+  const dnsNames = dnsNamesOf([found]);
+  const matching: ComparedPod[] = [];
+  const others: ComparedPod[] = [];
+  for (const [key, pod] of scene) {
+    const labels = pod.kind === "Pod" ? compareLabels(found, pod) : [];
+    if (labels.length > 0)
+      (labels.every(({ isMatch }) => isMatch) ? matching : others).push({
+        key,
+        labels,
+        dnsName: dnsNames.get(key)?.[0],
+      });
+  }
+  for (const pods of [matching, others]) pods.sort((a, b) => (a.key < b.key ? -1 : 1));
+  const selector = selectorOf(service);
+  return (
+    <>
+      <dl class="pod-facts">
+        <dt>{words.serviceFacts.selector}</dt>
+        <dd>
+          {selector.length === 0
+            ? words.noSelector
+            : selector.map((pair) => (
+                <div key={pair}>
+                  <code class="label">{pair}</code>
+                </div>
+              ))}
+        </dd>
+        <dt>{words.serviceFacts.type}</dt>
+        <dd>{service.type}</dd>
+        <dt>{words.serviceFacts.clusterIp}</dt>
+        <dd>{isHeadless(service) ? words.noClusterIp : (service.ip ?? "–")}</dd>
+        <dt>{words.facts.ports}</dt>
+        <dd>{service.ports.join(", ") || words.noPorts}</dd>
+        <dt>{words.dnsName}</dt>
+        <dd>
+          <code>{service.dnsName}</code>
+        </dd>
+      </dl>
+      {condition === "noMatch" && (
+        <>
+          <h3>{words.matchingPods}</h3>
+          <p>{words.selectsNothing}</p>
+        </>
+      )}
+      <Pods title={words.matchingPods} of={matching} words={words} />
+      <Pods title={words.nearMisses} of={others} words={words} />
+    </>
+  );
+}

@@ -1,0 +1,78 @@
+/** The tabs of the views, and the filters that apply to all of them. */
+import type { Words } from "../words/index.js";
+
+export const VIEWS = ["map", "workloads", "services", "volumes", "nodes", "events"] as const;
+export type ViewName = (typeof VIEWS)[number];
+
+export interface ViewFilter {
+  readonly query: string;
+  readonly problemsOnly: boolean;
+}
+
+interface ToolbarProps {
+  readonly view: ViewName;
+  readonly filter: ViewFilter;
+  readonly words: Words;
+  readonly onView: (view: ViewName) => void;
+  readonly onFilter: (filter: ViewFilter) => void;
+}
+
+/** Source: WAI-ARIA Authoring Practices, "Tabs with automatic activation". */
+function Tabs({ view, words, onView }: Pick<ToolbarProps, "view" | "words" | "onView">) {
+  const move = (event: KeyboardEvent): void => {
+    const at = VIEWS.indexOf(view);
+    const index = { ArrowLeft: at - 1, ArrowRight: (at + 1) % VIEWS.length, Home: 0, End: -1 }[event.key];
+    const next = index === undefined || event.altKey ? undefined : VIEWS.at(index);
+    if (!next) return;
+    event.preventDefault();
+    onView(next);
+    document.getElementById(`tab-${next}`)?.focus();
+  };
+  return (
+    <div role="tablist" aria-label={words.views} onKeyDown={move}>
+      {VIEWS.map((one) => (
+        <button
+          key={one}
+          type="button"
+          role="tab"
+          id={`tab-${one}`}
+          aria-selected={one === view}
+          aria-controls="view"
+          tabIndex={one === view ? 0 : -1}
+          onClick={() => onView(one)}
+        >
+          {words[one]}
+        </button>
+      ))}
+    </div>
+  );
+}
+
+export function Toolbar({ view, filter, words, onView, onFilter }: ToolbarProps) {
+  return (
+    <div class="toolbar">
+      <Tabs view={view} words={words} onView={onView} />
+      <div class="filters">
+        <input
+          type="search"
+          aria-label={words.search}
+          placeholder={words.search}
+          title={words.searchHint}
+          autocomplete="off"
+          autocapitalize="off"
+          spellcheck={false}
+          value={filter.query}
+          onInput={(event) => onFilter({ ...filter, query: event.currentTarget.value })}
+        />
+        <label>
+          <input
+            type="checkbox"
+            checked={filter.problemsOnly}
+            onChange={(event) => onFilter({ ...filter, problemsOnly: event.currentTarget.checked })}
+          />
+          {words.problemsOnly}
+        </label>
+      </div>
+    </div>
+  );
+}
