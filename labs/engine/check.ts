@@ -1,13 +1,21 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { celValue } from "../../api/cel/evaluate/json.js";
-import { programOf } from "../../api/cel/evaluate/program.js";
+import { CALL_LIMIT, type CelProgram, programOf } from "../../api/cel/evaluate/program.js";
 import { CelEnvironment } from "../../api/cel/index.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { type CommandEnvironment, inTurnAt, type Ran, run } from "./commands.js";
 import type { LabCheck, StepDefinition } from "./format.js";
 import { type Got, get } from "./get.js";
+import { savedUids, saveUids } from "./variables/before.js";
+import { VARIABLES } from "./variables/index.js";
 
-const ENVIRONMENT = new CelEnvironment({ variables: { object: "dyn" } });
+const ENVIRONMENT = new CelEnvironment({
+  variables: Object.fromEntries(["object", "before", ...Object.keys(VARIABLES)].map((name) => [name, "dyn"])),
+  bind: true,
+});
+/** Comparing two roles as large as `edit` takes a good part of the API server's limit. */
+const COST_LIMIT = 5 * CALL_LIMIT;
 const SHORTEST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 1000;
 
@@ -18,16 +26,24 @@ export interface CheckFailure {
   readonly found: string;
 }
 
-/** Whether an expression is true for an object. Returns the error of an expression that cannot be read. */
-export function holds(expression: string, object: unknown): boolean | string {
+function compile(expression: string): CelProgram {
   const compiled = ENVIRONMENT.compile(expression);
   if ("error" in compiled) throw new Error(`${expression}: ${compiled.error}`);
   const program = programOf(compiled);
   if ("error" in program) throw new Error(`${expression}: ${program.error}`);
-  const outcome = program.run({ object: celValue(object) });
+  return program;
+}
+
+function evaluate(program: CelProgram, variables: Readonly<Record<string, unknown>>): boolean | string {
+  const values = Object.entries(variables).map(([name, value]) => [name, celValue(value)]);
+  const outcome = program.run(Object.fromEntries(values), COST_LIMIT);
   // the field does not exist yet
   return "error" in outcome ? outcome.error : outcome.value === true;
 }
+
+/** Whether an expression is true for an object. Returns the error of an expression that cannot be read. */
+export const holds = (expression: string, object: unknown): boolean | string =>
+  evaluate(compile(expression), { object });
 
 /** Where checks look: the cluster, and the learner's folder. */
 export interface CheckContext {
@@ -35,6 +51,8 @@ export interface CheckContext {
   readonly desk: CommandEnvironment;
   /** Runs a command in the learner's own folder, where that is not the one of `desk`. */
   readonly runAtHome?: (script: string) => Promise<Ran>;
+  /** The step that is checked. */
+  readonly progress: { readonly step: number };
 }
 
 /** Commands that ask the cluster run at the desk, where kubectl is set up for it whatever the learner does. */
@@ -48,6 +66,31 @@ async function gotten(what: string, { api, desk }: CheckContext): Promise<Got> {
   return code === 0 ? { object: JSON.parse(stdout) } : { error: stderr.trim() };
 }
 
+/** Records `before` for the checks of a step that read it. */
+export async function recordStart({ checks }: StepDefinition, place: CheckContext): Promise<void> {
+  const results = new Map<string, unknown>();
+  for (const { get, holds = "" } of checks) {
+    // compiling every expression here would let a mistake in one keep the step from starting
+    if (!get || !/\bbefore\b/.test(holds)) continue;
+    const got = await gotten(get, place);
+    results.set(get, "object" in got ? got.object : undefined);
+  }
+  if (results.size > 0) await saveUids(place.api, place.progress.step, results);
+}
+
+async function isTrue({ get = "", holds = "false" }: LabCheck, object: unknown, place: CheckContext): Promise<boolean> {
+  const program = compile(holds);
+  const variables: Record<string, unknown> = { object };
+  for (const name of program.variables) {
+    if (name === "before") {
+      variables.before = await savedUids(place.api, place.progress.step, get);
+      // without a record, the learner could never finish the step
+      if (!variables.before) return true;
+    } else if (Object.hasOwn(VARIABLES, name)) variables[name] = await VARIABLES[name](object as KubeObject, place.api);
+  }
+  return evaluate(program, variables) === true;
+}
+
 async function lookAt(check: LabCheck, place: CheckContext): Promise<CheckFailure | undefined> {
   if (check.run !== undefined) {
     const { stdout, stderr, isCutOff } = await runCheck(check.run, place);
@@ -58,7 +101,7 @@ async function lookAt(check: LabCheck, place: CheckContext): Promise<CheckFailur
   }
   const got = await gotten(check.get ?? "", place);
   if ("error" in got) return { check, found: got.error };
-  return holds(check.holds ?? "false", got.object) === true ? undefined : { check, found: "" };
+  return (await isTrue(check, got.object, place)) ? undefined : { check, found: "" };
 }
 
 /** Whether all checks succeed at this moment. Stops at the first that fails. */
@@ -70,6 +113,8 @@ export async function isDone({ checks }: StepDefinition, place: CheckContext): P
 async function failuresNow({ checks }: StepDefinition, place: CheckContext): Promise<readonly CheckFailure[]> {
   const failures: CheckFailure[] = [];
   for (const check of checks) {
+    // checks with the same name share one message
+    if (failures.some((failure) => failure.check.name === check.name)) continue;
     const failure = await lookAt(check, place);
     if (failure) failures.push(failure);
   }

@@ -16,7 +16,10 @@ export interface LabCheck {
   readonly name: string;
   /** The arguments of `kubectl get`: `statefulset/web`, `pods -l app=web`. */
   readonly get?: string;
-  /** A CEL expression about `object`, which is the result of `get`. Several objects are a list, in `object.items`. */
+  /**
+   * A CEL expression about `object`, which is the result of `get`. Several objects are a list, in `object.items`.
+   * variables/ has the other variables.
+   */
   readonly holds?: string;
   /** A command, and the complete output that it must print. */
   readonly run?: string;

@@ -66,6 +66,18 @@ async function served(api: ClusterApi): Promise<readonly ServedKind[]> {
 
 /** Undefined if kubectl has to be used. */
 export async function get(api: ClusterApi, text: string): Promise<Got | undefined> {
+  const [, types, flags = ""] = /^([\w.]+(?:,[\w.]+)+)( +-.*)?$/.exec(text.trim()) ?? [];
+  if (!types) return getOneType(api, text);
+  const items: unknown[] = [];
+  for (const type of types.split(",")) {
+    const got = await getOneType(api, type + flags);
+    if (!got || "error" in got) return got;
+    items.push(...(got.object as { items: unknown[] }).items);
+  }
+  return { object: { apiVersion: "v1", kind: "List", metadata: { resourceVersion: "" }, items } };
+}
+
+async function getOneType(api: ClusterApi, text: string): Promise<Got | undefined> {
   const wish = wishOf(text);
   const kind = wish && kindNamed(await served(api), wish.type);
   if (!kind) return undefined;

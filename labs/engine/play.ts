@@ -12,7 +12,9 @@ import { begin, type LabSession, waitForStep } from "./steps.js";
 
 /** The cluster's clock skips waiting times, so these are long times for it. */
 const PATIENCE_MS = 10_000;
-const NEAR_MISS_MS = 300;
+/** A near miss may pass only once its pods have started, so it is checked until the cluster is still, or for this long. */
+const NEAR_MISS_MS = 2000;
+const STILL_MS = 300;
 
 interface PlayOptions {
   readonly patienceMs?: number;
@@ -49,7 +51,7 @@ export async function playLab(
       if (await isDone(step, session)) report("its checks pass before anything is done");
       for (const commands of isQuick ? [] : (step.wrong ?? [])) {
         await run(commands, session.desk);
-        if ((await waitForStep(session, NEAR_MISS_MS)).length === 0)
+        if ((await waitForStep(session, NEAR_MISS_MS, STILL_MS)).length === 0)
           report(`its checks accept a wrong answer: ${commands.trim()}`);
         await backToStep(api);
       }

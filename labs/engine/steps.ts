@@ -1,6 +1,6 @@
 /** What learners do in a lab, independent of the terminal. */
 import { UserError } from "../../client/user-error.js";
-import { type CheckContext, type CheckFailure, failuresOf } from "./check.js";
+import { type CheckContext, type CheckFailure, failuresOf, recordStart } from "./check.js";
 import { inTurnAt, run } from "./commands.js";
 import type { Lab, StepDefinition } from "./format.js";
 import { wishOf } from "./get.js";
@@ -14,15 +14,21 @@ export interface LabSession extends CheckContext {
 
 export const stepAt = ({ lab, progress }: LabSession): StepDefinition | undefined => lab.steps[progress.step];
 
-/** Runs the commands that prepare a step. The namespace of an exam's task is made anew. */
-export async function prepare({ desk, lab }: LabSession, step: number): Promise<void> {
+/** The session as the checks of any step see it. */
+const atStep = (session: LabSession, step: number): CheckContext => ({ ...session, progress: { step } });
+
+/** Runs the commands that prepare a step, and records its objects. The namespace of an exam's task is made anew. */
+export async function prepare(session: LabSession, step: number): Promise<void> {
+  const { desk, lab } = session;
   const { before = "", namespace } = lab.steps[step] ?? {};
   const anew = namespace
     ? `kubectl delete namespace ${namespace} --ignore-not-found\nkubectl create namespace ${namespace}\n`
     : "";
-  if (!anew && !before) return;
-  const { code, stderr } = await inTurnAt(desk, () => run(anew + before, desk));
-  if (code !== 0) throw new UserError(`step ${step + 1} could not be prepared: ${stderr.trim()}`);
+  if (anew || before) {
+    const { code, stderr } = await inTurnAt(desk, () => run(anew + before, desk));
+    if (code !== 0) throw new UserError(`step ${step + 1} could not be prepared: ${stderr.trim()}`);
+  }
+  if (lab.steps[step]) await recordStart(lab.steps[step], atStep(session, step));
 }
 
 /**
@@ -62,7 +68,7 @@ export async function scoreNow(session: LabSession): Promise<ExamScore> {
   for (const [i, step] of lab.steps.entries())
     score.push(
       progress.prepared.includes(i)
-        ? (await failuresOf(step, session, 0)).map(({ check }) => step.checks.indexOf(check))
+        ? (await failuresOf(step, atStep(session, i), 0)).map(({ check }) => step.checks.indexOf(check))
         : undefined,
     );
   return score;

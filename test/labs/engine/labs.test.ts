@@ -238,6 +238,7 @@ describe("what a check gets", () => {
         "svc kubernetes",
         "deploy",
         "ns --field-selector=metadata.name=default",
+        "nodes,svc -A",
       ]) {
         const { stdout } = await run(`kubectl get ${what} -o json`, desk);
         const { kind, metadata, ...printed } = JSON.parse(stdout);

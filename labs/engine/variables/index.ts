@@ -1,0 +1,91 @@
+/** The variables that a check's expression can read besides `object`. Each is computed only if it is read. */
+import { parseSchedule } from "../../../api/kinds/batch/cronjob/schedule.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type { Service } from "../../../api/kinds/schema/api/core.v1.js";
+import type { CronJob, Pod } from "../../../client/api.js";
+import type { ClusterApi } from "../../../client/remote/cluster-api.js";
+import type { NetworkPolicy } from "../../../kubelet/policies/plan.js";
+import { addedPermissions } from "./permissions.js";
+import { allowedTraffic } from "./traffic.js";
+import { backendOf, type CheckedWorkload, controlledPods, isRolledOut, routesOf, selectedPods } from "./workloads.js";
+
+const PATHS = {
+  Pod: ["api/v1", "pods"],
+  Namespace: ["api/v1", "namespaces"],
+  Deployment: ["apis/apps/v1", "deployments"],
+  ReplicaSet: ["apis/apps/v1", "replicasets"],
+  StatefulSet: ["apis/apps/v1", "statefulsets"],
+  EndpointSlice: ["apis/discovery.k8s.io/v1", "endpointslices"],
+  NetworkPolicy: ["apis/networking.k8s.io/v1", "networkpolicies"],
+  Role: ["apis/rbac.authorization.k8s.io/v1", "roles"],
+  RoleBinding: ["apis/rbac.authorization.k8s.io/v1", "rolebindings"],
+  ClusterRole: ["apis/rbac.authorization.k8s.io/v1", "clusterroles"],
+  ClusterRoleBinding: ["apis/rbac.authorization.k8s.io/v1", "clusterrolebindings"],
+} as const;
+
+/** Lists the objects of some kinds, in one namespace or in all. */
+async function list<T = KubeObject>(api: ClusterApi, kinds: (keyof typeof PATHS)[], namespace?: string): Promise<T[]> {
+  const lists = kinds.map(async (kind) => {
+    const [root, resource] = PATHS[kind];
+    const { body } = await api.ask("GET", `/${root}${namespace ? `/namespaces/${namespace}` : ""}/${resource}`);
+    return (body.items ?? []).map((item: object) => ({ kind, ...item }));
+  });
+  return (await Promise.all(lists)).flat();
+}
+
+async function podsOf(object: KubeObject, api: ClusterApi): Promise<Pod[]> {
+  if (object.kind === "Pod") return [object as Pod];
+  const { namespace, uid } = object.metadata;
+  if (!namespace) return [];
+  const pods = await list<Pod>(api, ["Pod"], namespace);
+  if (object.kind === "Service") return selectedPods(object as Service, pods);
+  return controlledPods(uid, pods, object.kind === "Deployment" ? await list(api, ["ReplicaSet"], namespace) : []);
+}
+
+async function backend(service: KubeObject, api: ClusterApi): Promise<string> {
+  const { namespace, name } = service.metadata;
+  const [slices, workloads, pods, sets] = await Promise.all([
+    list(api, ["EndpointSlice"], namespace),
+    list<CheckedWorkload>(api, ["Deployment", "StatefulSet"], namespace),
+    list<Pod>(api, ["Pod"], namespace),
+    list(api, ["ReplicaSet"], namespace),
+  ]);
+  const hasOtherEndpoints = slices.some(
+    ({ metadata: { labels } }) =>
+      labels?.["kubernetes.io/service-name"] === name &&
+      labels?.["endpointslice.kubernetes.io/managed-by"] !== "endpointslice-controller.k8s.io",
+  );
+  return hasOtherEndpoints ? "" : backendOf(service as Service, workloads, pods, sets);
+}
+
+const traffic = (direction: "ingress" | "egress") => async (object: KubeObject, api: ClusterApi) =>
+  allowedTraffic(direction, await podsOf(object, api), {
+    pods: await list<Pod>(api, ["Pod"]),
+    namespaces: await list(api, ["Namespace"]),
+    policies: await list<NetworkPolicy>(api, ["NetworkPolicy"], object.metadata.namespace),
+  });
+
+const DAY_MS = 86_400_000;
+
+/** The time, as `03:30`, of a schedule that fires exactly once on every day; otherwise "". */
+export function dailyTime(text: string): string {
+  const schedule = parseSchedule(text);
+  const start = Date.UTC(2024, 0, 1);
+  const first = schedule.next(start - 1000) ?? Number.POSITIVE_INFINITY;
+  if (first >= start + DAY_MS) return "";
+  // four years include a leap day
+  for (let at = first; at < start + 4 * 366 * DAY_MS; at += DAY_MS) if (schedule.next(at) !== at + DAY_MS) return "";
+  return new Date(first).toISOString().slice(11, 16);
+}
+
+export const VARIABLES: Readonly<Record<string, (object: KubeObject, api: ClusterApi) => unknown>> = {
+  pods: podsOf,
+  rolledOut: async (object, api) => isRolledOut(object as CheckedWorkload, await podsOf(object, api)),
+  backend,
+  routes: async (object, api) => routesOf(object as Service, await podsOf(object, api)),
+  ingress: traffic("ingress"),
+  egress: traffic("egress"),
+  permissions: async (_, api) =>
+    addedPermissions(await list(api, ["Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"])),
+  dailyAt: (object) => (object.kind === "CronJob" ? dailyTime((object as CronJob).spec.schedule) : ""),
+};

@@ -1,0 +1,101 @@
+/**
+ * The traffic that NetworkPolicies allow to or from some pods. Trying only the pods that exist would miss a rule that
+ * is too broad, so this also tries pods that could be created. Pure.
+ */
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type { NetworkPolicyPeer } from "../../../api/kinds/schema/api/networking.v1.js";
+import type { Pod } from "../../../client/api.js";
+import { findBlockingPolicy, type NetworkPolicy, type PolicyPeer } from "../../../kubelet/policies/plan.js";
+import { namedPort } from "./workloads.js";
+
+/** The other end of an allowed connection. Outside the cluster, it has the namespace "" and no labels. */
+export interface AllowedTraffic {
+  readonly namespace: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly address: string;
+  /** The destination port. */
+  readonly port: number;
+  readonly protocol: string;
+}
+
+interface PolicedCluster {
+  readonly pods: readonly Pod[];
+  readonly namespaces: readonly KubeObject[];
+  readonly policies: readonly NetworkPolicy[];
+}
+
+const OTHER = "other";
+/** Both are reserved for documentation, so no pod has them. */
+const [OUTSIDE_ADDRESS, NEW_POD_ADDRESS] = ["203.0.113.1", "203.0.113.2"];
+/** DNS, HTTP, and one that stands for all ports that no rule names. */
+const PORTS = [53, 80, 64_999];
+/** The samples of each kind are multiplied, and in a class this runs on the teacher's machine. */
+const MAX_SAMPLES = 20;
+
+const sample = <T>(values: readonly T[]): T[] =>
+  [...new Map(values.map((value) => [JSON.stringify(value), value])).values()].slice(0, MAX_SAMPLES);
+
+/** The smallest sets of labels that a peer's pod selector matches. */
+function labelsFor({ podSelector }: NetworkPolicyPeer): Record<string, string>[] {
+  let sets = [{ ...podSelector?.matchLabels }];
+  for (const { key, operator, values = [OTHER] } of podSelector?.matchExpressions ?? [])
+    if (operator === "In" || operator === "Exists")
+      sets = sample(sets.flatMap((labels) => values.map((value) => ({ [key]: value, ...labels }))));
+  return sets;
+}
+
+export function allowedTraffic(
+  direction: "ingress" | "egress",
+  own: readonly Pod[],
+  { pods, namespaces, policies }: PolicedCluster,
+): AllowedTraffic[] {
+  const labelsOf = new Map(namespaces.map(({ metadata }) => [metadata.name ?? "", metadata.labels ?? {}]));
+  const peerIn = (namespace: string, labels: Readonly<Record<string, string>>, pod?: Pod): PolicyPeer => ({
+    address: pod?.status?.podIP ?? NEW_POD_ADDRESS,
+    pod: {
+      ...{ namespace, labels, name: pod?.metadata.name ?? "", nodeAddress: undefined },
+      namespaceLabels: labelsOf.get(namespace) ?? { "kubernetes.io/metadata.name": namespace },
+      port: (name, protocol) => pod && namedPort(pod, name, protocol),
+    },
+  });
+  const peerOf = (pod: Pod): PolicyPeer => peerIn(pod.metadata.namespace ?? "", pod.metadata.labels ?? {}, pod);
+  const hasAddress = ({ metadata, status }: Pod): boolean => !metadata.deletionTimestamp && Boolean(status?.podIP);
+
+  const rules = policies.flatMap(({ spec }) =>
+    direction === "ingress"
+      ? (spec?.ingress ?? []).map(({ from = [], ports = [] }) => ({ peers: from, ports }))
+      : (spec?.egress ?? []).map(({ to = [], ports = [] }) => ({ peers: to, ports })),
+  );
+  const named = rules.flatMap(({ peers }) => peers);
+  const labelSets = sample([{}, ...named.flatMap(labelsFor)]);
+  const addresses = sample([OUTSIDE_ADDRESS, ...named.flatMap(({ ipBlock }) => ipBlock?.cidr.split("/")[0] ?? [])]);
+  const others: PolicyPeer[] = [
+    ...pods.filter(hasAddress).slice(0, MAX_SAMPLES).map(peerOf),
+    ...sample([OTHER, ...labelsOf.keys()]).flatMap((name) => labelSets.map((labels) => peerIn(name, labels))),
+    ...addresses.map((address) => ({ address })),
+  ];
+  const numbers = [
+    ...rules.flatMap(({ ports }) => ports.flatMap(({ port, endPort }) => [port, endPort])),
+    ...own.flatMap(({ spec }) => spec.containers.flatMap(({ ports = [] }) => ports.map((port) => port.containerPort))),
+  ];
+  const ports = sample([...PORTS, ...numbers.filter((port) => typeof port === "number")]);
+
+  const ends = own.filter(hasAddress).slice(0, MAX_SAMPLES).map(peerOf);
+  // the other end's policies do not count, because it could be created without any
+  const [type, flip] = direction === "ingress" ? ["Ingress", true] : ["Egress", false];
+  const relevant = policies
+    .filter(({ spec }) => spec?.policyTypes?.includes(type))
+    .map((policy) => ({ ...policy, spec: { ...policy.spec, policyTypes: [type] } }) as NetworkPolicy);
+  const policiesIn = (name: string): NetworkPolicy[] => relevant.filter(({ metadata }) => metadata.namespace === name);
+  return others.flatMap((other) =>
+    ports.flatMap((port) =>
+      (["TCP", "UDP", "SCTP"] as const).flatMap((protocol) => {
+        const isAllowed = (end: PolicyPeer): boolean =>
+          end.address !== other.address &&
+          !findBlockingPolicy({ from: flip ? other : end, to: flip ? end : other, port, protocol }, policiesIn);
+        const { namespace = "", labels = {} } = other.pod ?? {};
+        return ends.some(isAllowed) ? [{ namespace, labels, address: other.address, port, protocol }] : [];
+      }),
+    ),
+  );
+}

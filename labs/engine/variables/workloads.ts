@@ -1,0 +1,82 @@
+/** Which pods belong to a workload or a Service, and whether they are what it asks for. Pure. */
+import { matchesLabelSelector } from "../../../api/kinds/labels.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type { Service } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Deployment, Pod, StatefulSet } from "../../../client/api.js";
+
+export type CheckedWorkload = Deployment | StatefulSet;
+
+const isAlive = ({ metadata }: Pod): boolean => !metadata.deletionTimestamp;
+const controllerOf = ({ metadata }: Pod | KubeObject): string | undefined =>
+  metadata.ownerReferences?.find(({ controller }) => controller)?.uid;
+
+/** A status that was written with kubectl says nothing about the containers. */
+const isReady = ({ metadata, status }: Pod): boolean =>
+  status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true &&
+  !metadata.managedFields?.some(
+    ({ manager, subresource }) => subresource === "status" && manager?.startsWith("kubectl"),
+  );
+
+/** The pods that an object controls, directly or through ReplicaSets, without those that are terminating. */
+export function controlledPods(uid: string | undefined, pods: readonly Pod[], sets: readonly KubeObject[]): Pod[] {
+  const owners = new Set([uid, ...sets.filter((set) => controllerOf(set) === uid).map(({ metadata }) => metadata.uid)]);
+  return pods.filter((pod) => isAlive(pod) && owners.has(controllerOf(pod)));
+}
+
+function isSelected({ spec }: Service, labels: Readonly<Record<string, string>> = {}): boolean {
+  const matchLabels = spec?.type === "ExternalName" ? {} : (spec?.selector ?? {});
+  return Object.keys(matchLabels).length > 0 && matchesLabelSelector({ matchLabels }, labels);
+}
+
+export const selectedPods = (service: Service, pods: readonly Pod[]): Pod[] =>
+  pods.filter((pod) => isAlive(pod) && isSelected(service, pod.metadata.labels));
+
+/** Whether all replicas, and at least one, are ready and match the current template. `pods`: those it controls. */
+export function isRolledOut(workload: CheckedWorkload, pods: readonly Pod[]): boolean {
+  const { metadata, spec, status } = workload;
+  if (!spec?.replicas || !status || metadata.deletionTimestamp || ("paused" in spec && spec.paused)) return false;
+  const revision = "updateRevision" in status ? status.updateRevision : undefined;
+  // `kubectl set image pod/NAME` changes a pod without changing its revision
+  const isCurrent = (pod: Pod): boolean =>
+    (revision === undefined || pod.metadata.labels?.["controller-revision-hash"] === revision) &&
+    (spec.template.spec?.containers ?? []).every(({ name, image }) =>
+      pod.spec.containers.some((container) => container.name === name && container.image === image),
+    );
+  return (
+    status.observedGeneration === metadata.generation &&
+    [status.updatedReplicas, status.readyReplicas, pods.length].every((count) => count === spec.replicas) &&
+    pods.every((pod) => isReady(pod) && isCurrent(pod))
+  );
+}
+
+/**
+ * The workload behind a Service, as `Deployment/web`, or "". The selector must match its template, so that replacement
+ * pods are selected too, and the selected pods must be exactly its replicas, all of them ready.
+ */
+export function backendOf(
+  service: Service,
+  workloads: readonly CheckedWorkload[],
+  pods: readonly Pod[],
+  sets: readonly KubeObject[],
+): string {
+  const selected = selectedPods(service, pods);
+  const backend = workloads.find(
+    ({ metadata, spec }) =>
+      isSelected(service, spec?.template.metadata?.labels) &&
+      selected.length === spec?.replicas &&
+      controlledPods(metadata.uid, selected, sets).filter(isReady).length === selected.length,
+  );
+  return backend && selected.length > 0 ? `${backend.kind}/${backend.metadata.name}` : "";
+}
+
+/** The ports of a Service, with each named `targetPort` resolved. It is 0 if the pods do not agree on a number. */
+export const routesOf = ({ spec }: Service, pods: readonly Pod[]): object[] =>
+  (spec?.ports ?? []).map(({ name = "", port, protocol = "TCP", targetPort = port }) => {
+    if (typeof targetPort === "number") return { name, port, protocol, targetPort };
+    const numbers = new Set(pods.map((pod) => namedPort(pod, String(targetPort), protocol) ?? 0));
+    return { name, port, protocol, targetPort: numbers.size === 1 ? [...numbers][0] : 0 };
+  });
+
+export const namedPort = ({ spec }: Pod, name: string, protocol: string): number | undefined =>
+  spec.containers.flatMap(({ ports = [] }) => ports).find((port) => port.name === name && port.protocol === protocol)
+    ?.containerPort;

@@ -1,0 +1,184 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { type ClusterApi, connect, requireSuccess } from "../../../client/remote/cluster-api.js";
+import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { failuresOf } from "../../../labs/engine/check.js";
+import { restartStep } from "../../../labs/engine/course.js";
+import type { Lab, LabCheck } from "../../../labs/engine/format.js";
+import { firstStep } from "../../../labs/engine/progress.js";
+import { begin, type LabSession, scoreNow, waitForStep } from "../../../labs/engine/steps.js";
+import { dailyTime } from "../../../labs/engine/variables/index.js";
+
+let folder: string;
+let cluster: Cluster;
+let api: ClusterApi;
+
+async function start(): Promise<void> {
+  cluster = await startCluster({ state: folder, pace: "instant" });
+  api = await connect(path.join(folder, "kubeconfig"), true);
+}
+beforeAll(() => {
+  folder = mkdtempSync(path.join(os.tmpdir(), "variables-"));
+  return start();
+});
+afterAll(async () => {
+  await cluster.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+function sessionFor(steps: readonly (readonly LabCheck[])[], exam?: Lab["exam"]): LabSession {
+  const lab: Lab = {
+    ...{ name: "test", folder, level: "beginner", minutes: 1, words: new Map(), exam },
+    steps: steps.map((checks) => ({ checks, solution: "" })),
+  };
+  return { api, lab, desk: { folder, env: {} }, progress: firstStep(lab, folder, "en") };
+}
+
+async function passes(get: string, holds: string): Promise<boolean> {
+  const session = sessionFor([[{ name: "test", get, holds }]]);
+  return (await failuresOf(session.lab.steps[0], session, 0)).length === 0;
+}
+const eventually = (get: string, holds: string) =>
+  expect.poll(() => passes(get, holds), { timeout: 20_000 }).toBe(true);
+const create = (route: string, name: string, fields: object = {}) =>
+  requireSuccess(api.ask("POST", route, { metadata: { name }, ...fields }));
+const patch = (route: string, body: object) =>
+  requireSuccess(api.ask("PATCH", route, body, "application/strategic-merge-patch+json"));
+
+const CORE = "/api/v1/namespaces/default";
+const APPS = "/apis/apps/v1/namespaces/default";
+const workload = (app: string) => ({
+  spec: {
+    replicas: 2,
+    selector: { matchLabels: { app } },
+    template: {
+      metadata: { labels: { app } },
+      spec: { containers: [{ name: "main", image: "nginx:1.27", ports: [{ name: "http", containerPort: 80 }] }] },
+    },
+  },
+});
+
+it.each([
+  ["30 3 * * *", "03:30"],
+  ["30 3 * * ?", "03:30"],
+  ["30 03 */1 JAN-DEC sun-sat", "03:30"],
+  ["30 3 1-31 * 1", "03:30"],
+  ["@midnight", "00:00"],
+  ["30 3,15 * * *", ""],
+  ["* 3 * * *", ""],
+  ["30 3 * * 1-6", ""],
+  ["30 3 1-30 * *", ""],
+  ["30 3 31 2 *", ""],
+])("the schedule %s is daily at %j", (schedule, time) => {
+  expect(dailyTime(schedule)).toBe(time);
+});
+
+it("a workload is not rolled out while it is paused, has no replicas, or has a pod that was edited", async () => {
+  await create(`${APPS}/deployments`, "shop", workload("shop"));
+  await eventually("deployment/shop", "rolledOut && pods.size() == 2");
+  await patch(`${APPS}/deployments/shop`, { spec: { paused: true } });
+  await eventually("deployment/shop", "object.status.observedGeneration == 2 && !rolledOut");
+  await patch(`${APPS}/deployments/shop`, { spec: { paused: false, replicas: 0 } });
+  await eventually("deployment/shop", "pods.size() == 0 && !rolledOut");
+
+  await create(`${APPS}/statefulsets`, "db", workload("db"));
+  await eventually("statefulset/db", "rolledOut");
+  await patch(`${CORE}/pods/db-0`, { spec: { containers: [{ name: "main", image: "nginx:1.28" }] } });
+  await eventually("statefulset/db", "object.status.readyReplicas == 2 && !rolledOut");
+});
+
+it("a Service has a backend only if it would also select replacement pods", async () => {
+  await create(`${APPS}/statefulsets`, "web", workload("web"));
+  await create(`${CORE}/services`, "web", {
+    spec: { selector: { app: "web" }, ports: [{ port: 81, targetPort: "http" }] },
+  });
+  await eventually(
+    "service/web",
+    'backend == "StatefulSet/web" && routes.map(r, [r.port, r.targetPort]) == [[81, 80]]',
+  );
+  for (const pod of ["web-0", "web-1"]) await patch(`${CORE}/pods/${pod}`, { metadata: { labels: { by: "hand" } } });
+  await patch(`${CORE}/services/web`, { spec: { selector: { by: "hand" } } });
+  expect(await passes("service/web", 'pods.size() == 2 && backend == ""')).toBe(true);
+});
+
+it("traffic includes clients that a policy would admit, although they do not exist", async () => {
+  const policies = "/apis/networking.k8s.io/v1/namespaces/default/networkpolicies";
+  await create(`${APPS}/deployments`, "vault", workload("vault"));
+  await eventually("deployment/vault", 'rolledOut && ingress.exists(from, from.namespace == "")');
+  await create(policies, "vault", { spec: { podSelector: { matchLabels: { app: "vault" } } } });
+  expect(await passes("deployment/vault", "ingress.size() == 0 && egress.size() > 0")).toBe(true);
+  const onlyFriends = 'ingress.size() > 0 && ingress.all(c, c.namespace == "default" && c.labels.app == "friend")';
+  const app = (operator: string, ...values: string[]) => ({ matchExpressions: [{ key: "app", operator, values }] });
+  for (const [peer, isExact] of [
+    [{ podSelector: { matchLabels: { app: "friend" } } }, true],
+    [{ podSelector: app("In", "friend") }, true],
+    [{ podSelector: app("In", "friend", "foe") }, false],
+    [{ podSelector: app("NotIn", "foe") }, false],
+    [{ podSelector: app("In", "friend"), namespaceSelector: {} }, false],
+    [{ ipBlock: { cidr: "192.0.2.0/24" } }, false],
+  ] as const) {
+    await patch(`${policies}/vault`, { spec: { ingress: [{ from: [peer] }] } });
+    expect([peer, await passes("deployment/vault", onlyFriends)]).toEqual([peer, isExact]);
+  }
+});
+
+it("permissions are those that were added to the default policy, also through a default binding", async () => {
+  const rbac = "/apis/rbac.authorization.k8s.io/v1";
+  expect(await passes("namespace/default", "permissions.size() == 0")).toBe(true);
+  await create(`${rbac}/clusterroles`, "reader", {
+    rules: [{ apiGroups: ["apps"], resources: ["deployments"], verbs: ["get", "list"] }],
+  });
+  await create(`${rbac}/namespaces/default/rolebindings`, "reader", {
+    roleRef: { kind: "ClusterRole", name: "reader" },
+    subjects: [{ kind: "ServiceAccount", name: "robot" }],
+  });
+  await patch(`${rbac}/clusterrolebindings/cluster-admin`, {
+    subjects: ["system:masters", "staff"].map((name) => ({ kind: "Group", name })),
+  });
+  const expected = [
+    "system:serviceaccount:default:robot default get deployments.apps,list deployments.apps",
+    "group:staff * * *.*,* *",
+  ];
+  const grants = 'permissions.map(p, p.subject + " " + p.namespace + " " + p.actions.join(","))';
+  expect(await passes("namespace/default", `${grants} == ${JSON.stringify(expected)}`)).toBe(true);
+});
+
+describe("before", () => {
+  const kept = (name: string): LabCheck[] => [
+    { name: "kept", get: `configmap/${name}`, holds: "object.metadata.uid in before" },
+  ];
+  async function recreate(name: string): Promise<void> {
+    await api.ask("DELETE", `${CORE}/configmaps/${name}`);
+    await create(`${CORE}/configmaps`, name);
+  }
+
+  it("tells a recreated object from the original, after a restart and a reset too", async () => {
+    await recreate("a");
+    const begun = await begin(sessionFor([kept("a")]), 0);
+    expect(await waitForStep(begun, 0)).toEqual([]);
+    await recreate("a");
+    await cluster.stop();
+    await start();
+    const session = { ...begun, api };
+    expect(await waitForStep(session, 0)).toHaveLength(1);
+    expect(await waitForStep(await restartStep(session), 0)).toEqual([]);
+  });
+  it("is recorded once for each task of an exam", async () => {
+    for (const name of ["b", "c"]) await recreate(name);
+    let session = await begin(sessionFor([kept("b"), kept("c")], { pass: 50 }), 1);
+    await recreate("c");
+    session = await begin(await begin(session, 0), 1);
+    expect(await scoreNow(session)).toEqual([[], [0]]);
+  });
+  it("does not block a step that began without a record", async () => {
+    await recreate("d");
+    expect(await waitForStep(sessionFor([kept("d")]), 0)).toEqual([]);
+  });
+});
+
+it("checks with the same name are reported once", async () => {
+  const check = { name: "never", get: "namespace/default", holds: "false" };
+  expect(await waitForStep(sessionFor([[check, { ...check }]]), 0)).toHaveLength(1);
+});
