@@ -23,7 +23,15 @@ steps:
   checks:
   - name: snapshot
     get: volumesnapshot/monday
-    holds: object.spec.source.persistentVolumeClaimName == "data-db-0" && object.status.readyToUse
+    holds: >-
+      object.spec.source.persistentVolumeClaimName == "data-db-0" && object.status.readyToUse &&
+      has(object.status.boundVolumeSnapshotContentName)
+  - name: database
+    run: kubectl exec db-0 -- redis-cli get order
+    prints: shoes
+  - name: database
+    get: statefulset/db
+    holds: rolledOut
 - solution: |
     kubectl apply -f copy.yaml -f - <<'CLAIM'
     apiVersion: v1
@@ -53,6 +61,17 @@ steps:
   - name: order
     run: kubectl exec copy -- redis-cli get order
     prints: shoes
+  - name: mounted
+    get: pod/copy
+    holds: >-
+      object.spec.volumes.exists(v, v.persistentVolumeClaim.claimName == "copy" &&
+      object.spec.containers.exists(c, c.volumeMounts.exists(m, m.name == v.name && m.mountPath.matches("^/data/?$"))))
+  - name: database
+    run: kubectl exec db-0 -- redis-cli get order
+    prints: shoes
+  - name: database
+    get: statefulset/db
+    holds: rolledOut
 - before: kubectl exec db-0 -- redis-cli flushall
   solution: |
     kubectl scale statefulset db --replicas=0
@@ -94,6 +113,13 @@ steps:
   - name: order
     run: kubectl exec db-0 -- redis-cli get order
     prints: shoes
+  - name: running
+    get: statefulset/db
+    holds: >-
+      rolledOut && object.spec.replicas == 1 && pods.all(p,
+      p.spec.volumes.exists(v, v.persistentVolumeClaim.claimName == "data-db-0" &&
+      p.spec.containers.exists(c, c.volumeMounts.exists(m, m.name == v.name &&
+      m.mountPath.matches("^/data/?$")))))
 - solution: |
     CONTENT=$(kubectl get volumesnapshot monday -o jsonpath={.status.boundVolumeSnapshotContentName})
     kubectl patch volumesnapshotcontent $CONTENT --type=merge -p '{"spec":{"deletionPolicy":"Retain"}}'
@@ -106,7 +132,9 @@ steps:
   checks:
   - name: kept
     get: volumesnapshotcontents
-    holds: object.items.exists(c, c.spec.volumeSnapshotRef.name == "monday" && c.spec.deletionPolicy == "Retain" && c.status.readyToUse)
+    holds: >-
+      object.items.exists(c, c.spec.volumeSnapshotRef.name == "monday" && c.spec.deletionPolicy == "Retain" &&
+      c.status.readyToUse && !has(c.metadata.deletionTimestamp))
   - name: deleted
     get: volumesnapshots
     holds: object.items.all(s, s.metadata.name != "monday")

@@ -27,6 +27,11 @@ steps:
   - name: found
     run: kubectl exec deploy/client -- wget -T 1 -qO- http://shop | grep -c '<h1>Welcome'
     prints: 1
+  - name: server
+    get: deployment/client
+    holds: >-
+      rolledOut && (object.spec.template.spec.dnsPolicy.startsWith("ClusterFirst") ||
+      "10.96.0.10" in object.spec.template.spec.dnsConfig.nameservers)
 - before: kubectl apply -f coredns.yaml
   solution: |
     kubectl apply -f - <<'COREDNS'
@@ -58,8 +63,9 @@ steps:
     kubectl patch configmap coredns -n kube-system -p '{"data":{"Corefile":"cluster.local:53 {\n hosts {\n '$IP' shop.default.svc.cluster.local\n }\n}\n"}}'
   checks:
   - name: found
-    run: |
-      kubectl exec tools -- sh -c 'nslookup shop.default.svc.cluster.local && nslookup kubernetes.default.svc.cluster.local' > /dev/null && echo found
+    run: &services |
+      kubectl exec tools -- sh -ec 'for name in shop.default kubernetes.default kube-dns.kube-system; do
+        nslookup $name.svc.cluster.local; done' > /dev/null && echo found
     prints: found
 - solution: |
     kubectl apply -f - <<'COREDNS'
@@ -92,10 +98,10 @@ steps:
     kubectl patch configmap coredns -n kube-system -p '{"data":{"Corefile":"office.example:53 {\n hosts {\n 192.0.2.7 db.office.example\n }\n}\n"}}'
   checks:
   - name: office
-    run: "kubectl exec tools -- nslookup db.office.example | grep -c 'Address: 192.0.2.7'"
-    prints: 1
+    run: kubectl exec tools -- nslookup db.office.example | awk '/^Address/ && !/:53$/ { print $2 }' | sort -u
+    prints: 192.0.2.7
   - name: cluster
-    run: kubectl exec tools -- nslookup shop.default.svc.cluster.local > /dev/null && echo found
+    run: *services
     prints: found
 - solution: kubectl create service externalname db --external-name=db.office.example
   wrong:
@@ -106,5 +112,8 @@ steps:
     get: service/db
     holds: object.spec.type == "ExternalName"
   - name: found
-    run: "kubectl exec tools -- nslookup db.default.svc.cluster.local | grep -q 'Address: 192.0.2.7' && echo found"
-    prints: found
+    run: kubectl exec tools -- nslookup db.default.svc.cluster.local | awk '/^Address/ && !/:53$/ { print $2 }' | sort -u
+    prints: 192.0.2.7
+  - name: found
+    get: service/db
+    holds: object.spec.externalName in ["db.office.example", "db.office.example."]

@@ -15,7 +15,13 @@ steps:
   checks:
   - name: stored
     get: website/shop
-    holds: object.spec.replicas == 2
+    holds: &stored >-
+      object.spec.replicas == 2 && object.spec.image.matches("(^|^docker.io/|library/)nginx:1[.]27([.@]|$)")
+  - name: schema
+    get: crd/websites.lab.example
+    holds: >-
+      object.spec.versions.all(v, cel.bind(replicas, v.schema.openAPIV3Schema.properties.spec.properties.replicas,
+      replicas.type == "integer" && replicas.minimum == 1))
 - solution: |
     sed 's/minimum: 1/&, maximum: 5/' definition.yaml | kubectl apply -f -
   also:
@@ -26,15 +32,25 @@ steps:
     sed 's/minimum: 1/&, maximum: 50/' definition.yaml | kubectl apply -f -
   - |
     sed 's/minimum: 1/&, maximum: 4/' definition.yaml | kubectl apply -f -
+  # loses the minimum
+  - |
+    sed 's/minimum: 1/maximum: 5/' definition.yaml | kubectl apply -f -
   checks:
   - name: limited
     run: |
-      kubectl patch website shop --type=merge -p '{"spec":{"replicas":6}}' --dry-run=server > /dev/null 2>&1 && echo accepted || echo refused
-    prints: refused
+      for n in 0 6 7 100; do
+        echo '{"apiVersion":"lab.example/v1","kind":"Website","metadata":{"generateName":"test-"},"spec":{"image":"nginx","replicas":'$n'}}'
+      done | kubectl create --dry-run=server -o name -f - 2> /dev/null | wc -l
+    prints: 0
   - name: allowed
     run: |
-      kubectl patch website shop --type=merge -p '{"spec":{"replicas":5}}' --dry-run=server > /dev/null 2>&1 && echo accepted || echo refused
-    prints: accepted
+      for n in 1 2 3 4 5; do
+        echo '{"apiVersion":"lab.example/v1","kind":"Website","metadata":{"generateName":"test-"},"spec":{"image":"nginx","replicas":'$n'}}'
+      done | kubectl create --dry-run=server -o name -f - 2> /dev/null | wc -l
+    prints: 5
+  - name: stored
+    get: website/shop
+    holds: object.metadata.name == "shop"
 - solution: |
     kubectl create deployment shop --image=nginx:1.27 --replicas=2
     UID_OF_SHOP=$(kubectl get website shop -o jsonpath='{.metadata.uid}')
@@ -57,21 +73,31 @@ steps:
   checks:
   - name: running
     get: deployment/shop
-    holds: object.status.readyReplicas == 2 && object.spec.template.spec.containers.exists(c, c.image.matches("(^|/)nginx:1[.]27([.@]|$)"))
+    holds: >-
+      rolledOut && object.spec.replicas == 2 &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx:1[.]27([.@]|$)"))
   - name: owned
-    get: deployment/shop
-    holds: object.metadata.ownerReferences.exists(o, o.kind == "Website" && o.name == "shop")
+    get: websites,deployments
+    holds: >-
+      object.items.exists(w, w.kind == "Website" && w.metadata.name == "shop" && object.items.exists(d,
+      d.kind == "Deployment" && d.metadata.name == "shop" && d.metadata.ownerReferences.exists(o,
+      o.apiVersion == w.apiVersion && o.kind == w.kind && o.name == "shop" && o.uid == w.metadata.uid)))
   - name: told
     get: website/shop
     holds: object.status.ready == 2
+  - name: stored
+    get: website/shop
+    holds: *stored
 - solution: kubectl delete website shop
   wrong:
   - kubectl delete deployment shop
   - kubectl delete website shop --cascade=orphan
   checks:
   - name: gone
-    get: deployments
-    holds: object.items.all(d, d.metadata.name != "shop")
+    get: deployments,replicasets,pods
+    holds: >-
+      object.items.all(o, !o.metadata.name.matches("^shop(-|$)") || o.kind == "Pod" &&
+      has(o.metadata.deletionTimestamp))
   - name: deleted
     get: websites
     holds: object.items.all(w, w.metadata.name != "shop")

@@ -9,10 +9,16 @@ steps:
   - |
     kubectl delete statefulset shop
     kubectl create deployment shop --image=nginx:1.27 --replicas=2
+  - |
+    kubectl set serviceaccount statefulset shop default
+    kubectl rollout status statefulset/shop --timeout=20s
   checks:
   - name: ready
     get: statefulset/shop
-    holds: object.spec.replicas == 2 && object.status.readyReplicas == 2 && object.status.updatedReplicas == 2
+    holds: rolledOut && object.spec.replicas == 2
+  - name: account
+    get: statefulset/shop
+    holds: object.spec.template.spec.serviceAccountName == "seller"
 - before: kubectl apply -f queue.yaml
   solution: |
     sed 's/6380/6379/' queue.yaml | kubectl apply -f -
@@ -29,10 +35,12 @@ steps:
   checks:
   - name: ready
     get: statefulset/queue
-    holds: object.spec.replicas == 3 && object.status.readyReplicas == 3
+    holds: rolledOut && object.spec.replicas == 3
   - name: probe
     get: statefulset/queue
-    holds: object.spec.template.spec.containers.exists(c, has(c.readinessProbe))
+    holds: >-
+      object.spec.template.spec.containers.exists(c, c.image.contains("redis") && (has(c.readinessProbe.tcpSocket) ||
+      c.readinessProbe.exec.command.exists(word, word.matches("redis|6379"))))
 - before: kubectl apply -f store.yaml
   solution: |
     kubectl delete -f store.yaml
@@ -57,10 +65,19 @@ steps:
   checks:
   - name: ready
     get: statefulset/store
-    holds: object.status.readyReplicas == 1
+    holds: rolledOut && object.spec.replicas == 1
   - name: volume
-    get: pod/store-0
-    holds: object.spec.volumes.exists(v, has(v.persistentVolumeClaim))
+    get: statefulset/store
+    holds: >-
+      object.spec.volumeClaimTemplates.exists(claim, object.spec.template.spec.containers.exists(c,
+      c.volumeMounts.exists(m, m.name == claim.metadata.name && m.mountPath.matches("^/data/?$") &&
+      !m.?readOnly.orValue(false))))
+  - name: class
+    get: statefulsets,storageclasses
+    holds: >-
+      object.items.filter(s, s.kind == "StatefulSet" && s.metadata.name == "store").all(s,
+      s.spec.?volumeClaimTemplates.orValue([]).all(claim, !has(claim.spec.storageClassName) ||
+      object.items.exists(c, c.kind == "StorageClass" && c.metadata.name == claim.spec.storageClassName)))
 - before: |
     kubectl apply -f worker.yaml
     kubectl rollout status statefulset/worker --timeout=30s
@@ -70,13 +87,24 @@ steps:
   solution: kubectl exec worker-0 -- rm /tasks/busy
   wrong:
   - kubectl delete pod worker-0
+  # a new pod, with the result retyped
+  - |
+    kubectl delete pod worker-0
+    kubectl rollout status statefulset/worker --timeout=30s
+    kubectl exec worker-0 -- sh -c 'echo 42 > /tasks/result'
   checks:
   - name: scaled
     get: statefulset/worker
-    holds: object.spec.replicas == 1 && object.status.replicas == 1 && object.status.readyReplicas == 1
+    holds: rolledOut && object.spec.replicas == 1 && object.status.replicas == 1
   - name: kept
     run: kubectl exec worker-0 -- cat /tasks/result
     prints: 42
+  - name: scaled
+    get: pods
+    holds: object.items.all(p, !(p.metadata.name in ["worker-1", "worker-2"]))
+  - name: kept
+    get: pod/worker-0
+    holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
 - before: |
     kubectl apply -f web.yaml
     kubectl wait --for=jsonpath='{.status.readyReplicas}'=2 statefulset/web --timeout=30s
@@ -87,7 +115,13 @@ steps:
   wrong:
   - kubectl delete pod web-1
   - kubectl rollout restart statefulset/web
+  # the pods still belong to the old revision
+  - |
+    kubectl set image pod/web-0 pod/web-1 nginx=nginx:1.27
+    kubectl wait --for=condition=Ready pod/web-0 pod/web-1 --timeout=20s
   checks:
   - name: updated
-    get: pods -l app=web
-    holds: object.items.size() == 2 && object.items.all(p, p.spec.containers.exists(c, c.image.matches("(^|/)nginx:1[.]27([.@]|$)")) && p.status.containerStatuses.all(c, c.ready))
+    get: statefulset/web
+    holds: >-
+      rolledOut && object.spec.replicas == 2 &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx:1[.]27([.@]|$)"))

@@ -14,14 +14,20 @@ steps:
   checks:
   - name: ready
     get: deployment/db
-    holds: object.status.readyReplicas == 2 && object.status.replicas == 2 && object.status.updatedReplicas == 2
+    holds: >-
+      rolledOut && object.spec.replicas == 2 &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)redis(:|@|$)"))
   - name: deleted
-    # the ReplicaSet created more than the first two pods, not counting those it deleted itself; the first two events expire after an hour
-    get: events --field-selector involvedObject.kind=ReplicaSet
-    holds: >
-      object.items.exists(set, set.involvedObject.name.startsWith("db-") && !(
-      object.items.filter(e, e.involvedObject.uid == set.involvedObject.uid && e.reason == "SuccessfulCreate").size() -
-      object.items.filter(e, e.involvedObject.uid == set.involvedObject.uid && e.reason == "SuccessfulDelete").size() in [0, 2]))
+    # the ReplicaSet created more than the first two pods, not counting those it deleted itself or that were
+    # relabelled; the first two events expire after an hour
+    get: events,pods
+    holds: >-
+      cel.bind(events, object.items.filter(e, e.kind == "Event" && e.involvedObject.kind == "ReplicaSet"),
+      events.exists(set, set.involvedObject.name.startsWith("db-") && !(
+      events.filter(e, e.involvedObject.uid == set.involvedObject.uid && e.reason == "SuccessfulCreate").size() -
+      events.filter(e, e.involvedObject.uid == set.involvedObject.uid && e.reason == "SuccessfulDelete").size() -
+      object.items.filter(p, p.kind == "Pod" && !has(p.metadata.ownerReferences) &&
+      p.metadata.name.startsWith(set.involvedObject.name)).size() in [0, 2])))
   wrong:
   # the deleted pod is not replaced
   - |
@@ -73,12 +79,18 @@ steps:
   checks:
   - name: ready
     get: statefulset/redis
-    holds: object.status.readyReplicas == 2 && object.status.currentRevision == object.status.updateRevision
+    holds: >-
+      rolledOut && object.spec.replicas == 2 &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)redis(:|@|$)"))
   - name: mounted
     get: statefulset/redis
-    holds: >
+    holds: >-
       object.spec.volumeClaimTemplates.exists(claim, object.spec.template.spec.containers.exists(c,
-      c.volumeMounts.exists(m, m.name == claim.metadata.name && m.mountPath.matches("^/data/?$"))))
+      c.volumeMounts.exists(m, m.name == claim.metadata.name && m.mountPath.matches("^/data/?$") &&
+      !m.?readOnly.orValue(false))))
+  - name: service
+    get: service/redis
+    holds: object.spec.clusterIP == "None" && backend == "StatefulSet/redis"
   wrong:
   # the API server drops the unknown field
   - kubectl apply -f statefulset.yaml --validate=false
@@ -101,6 +113,14 @@ steps:
   - name: kept
     run: kubectl exec redis-0 -- redis-cli get city
     prints: Seoul
+  - name: deleted
+    # a restarted container also loads the data
+    get: pod/redis-0
+    holds: >-
+      !(object.metadata.uid in before)
+  - name: kept
+    get: statefulset/redis
+    holds: rolledOut && object.spec.replicas == 2
   wrong:
   - |
     kubectl exec redis-0 -- redis-cli set city Seoul

@@ -10,6 +10,11 @@ steps:
   - name: answers
     run: kubectl exec tools -- sh -c 'wget -qO- http://$NODE:30080' | grep -c '<h1>Welcome to nginx'
     prints: 1
+  - name: service
+    get: service/web
+    holds: >-
+      object.spec.type == "NodePort" && backend == "Deployment/web" &&
+      object.spec.ports.exists(p, p.protocol == "TCP" && p.port == 80 && p.nodePort == 30080)
   solution: |
     kubectl patch service web -p '{"spec":{"type":"NodePort","ports":[{"port":80,"nodePort":30080}]}}'
   also:
@@ -32,6 +37,9 @@ steps:
   - name: answers
     run: kubectl exec tools -- wget -qO- http://192.0.2.1 | grep -c '<h1>Welcome to nginx'
     prints: 1
+  - name: answers
+    get: service/front
+    holds: backend == "Deployment/web" && routes.exists(r, r.protocol == "TCP" && r.port == 80 && r.targetPort == 80)
   solution: |
     kubectl expose deployment web --name=front --type=LoadBalancer --port=80
     kubectl patch service front --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'
@@ -46,33 +54,44 @@ steps:
     kubectl rollout status deployment/cart --timeout=30s
   checks:
   - name: cart
-    get: ingress/shop
+    get: ingresses,services
     holds: >-
-      object.spec.rules.exists(r, r.http.paths.exists(p, p.path in ["/cart", "/cart/"] && p.pathType != "Exact" &&
-      p.backend.service.name == "cart" && p.backend.service.port.number == 80))
+      object.items.exists(i, i.kind == "Ingress" && i.metadata.name == "shop" &&
+      cel.bind(paths, i.spec.?rules.orValue([]).filter(r, !has(r.host) && has(r.http)).map(r, r.http.paths).flatten(),
+      paths.exists(p, p.path in ["/cart", "/cart/"] && p.pathType != "Exact") &&
+      paths.filter(p, p.?path.orValue("/").matches("^/cart(/|$)")).map(p, p.backend)
+      .all(b, b.service.name == "cart" && object.items.exists(s,
+      s.kind == "Service" && s.metadata.name == "cart" && s.spec.ports.exists(p, p.port == 80 &&
+      (b.service.port.number == 80 || b.service.port.name == p.name))))))
   - name: web
-    get: ingress/shop
+    # the default backend gets the requests that no path matches
+    get: ingresses,services
     holds: >-
-      object.spec.rules.exists(r, r.http.paths.exists(p, p.path == "/" && p.pathType != "Exact" &&
-      p.backend.service.name == "web" && p.backend.service.port.number == 80)) ||
-      (object.spec.defaultBackend.service.name == "web" && object.spec.defaultBackend.service.port.number == 80)
+      object.items.exists(i, i.kind == "Ingress" && i.metadata.name == "shop" &&
+      cel.bind(paths, i.spec.?rules.orValue([]).filter(r, !has(r.host) && has(r.http)).map(r, r.http.paths).flatten(),
+      (paths.filter(p, !p.?path.orValue("/").matches("^/cart(/|$)")).map(p, p.backend) +
+      (paths.exists(p, p.?path.orValue("/") == "/" && p.pathType != "Exact") ? [] : [i.spec.defaultBackend]))
+      .all(b, b.service.name == "web" && object.items.exists(s,
+      s.kind == "Service" && s.metadata.name == "web" && s.spec.ports.exists(p, p.port == 80 &&
+      (b.service.port.number == 80 || b.service.port.name == p.name))))))
   solution: |
     kubectl create ingress shop --rule='/cart*=cart:80' --rule='/*=web:80'
   also:
   - |
-    kubectl create ingress shop --default-backend=web:80 --rule='shop.example/cart*=cart:80'
+    kubectl create ingress shop --default-backend=web:80 --rule='/cart*=cart:80'
   wrong:
   - |
     kubectl create ingress shop --rule='/cart=cart:80' --rule='/=web:80'
   - |
     kubectl create ingress shop --rule='/cart*=cart:80' --rule='/web*=web:80'
+  - kubectl create ingress shop --rule='/cart*=cart:80' --rule='/cart/pay=web:80' --rule='/*=web:80'
 - checks:
   - name: headless
     get: service/each
     holds: object.spec.clusterIP == "None"
   - name: pods
-    get: endpointslices -l kubernetes.io/service-name=each
-    holds: object.items.exists(s, s.endpoints.size() == 2 && s.endpoints.all(e, e.targetRef.name.startsWith("web-")))
+    get: service/each
+    holds: backend == "Deployment/web" && pods.size() == 2
   solution: |
     kubectl expose deployment web --name=each --cluster-ip=None --port=80
   also:
@@ -94,6 +113,9 @@ steps:
   - name: answers
     run: kubectl exec tools -- wget -qO- http://stock
     prints: 12 apples
+  - name: answers
+    get: service/stock
+    holds: object.spec.externalName.matches("^stock[.]warehouse[.]svc[.]cluster[.]local[.]?$")
   solution: |
     kubectl create service externalname stock --external-name=stock.warehouse.svc.cluster.local
   wrong:

@@ -19,16 +19,21 @@ steps:
   - |
     kubectl create deployment web --image=nginx:1.27 --replicas=3
     kubectl expose deployment web --port=80
+  - |
+    kubectl create deployment web --image=nginx:1.27 --replicas=3 -n shop
+    kubectl expose deployment web --port=80 --protocol=UDP -n shop
   checks:
   - name: deployment
     get: deployment/web -n shop
-    holds: object.status.readyReplicas == 3 && object.spec.template.spec.containers.exists(c, c.image.matches("(^|/)nginx:1[.]27([.@]|$)"))
+    holds: >-
+      rolledOut && object.spec.replicas == 3 &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx:1[.]27([.@]|$)"))
   - name: service
-    get: endpointslices -n shop -l kubernetes.io/service-name=web
-    holds: object.items.exists(s, s.ports.exists(p, p.port == 80) && s.endpoints.size() == 3)
+    get: service/web -n shop
+    holds: backend == "Deployment/web" && routes.exists(r, r.protocol == "TCP" && r.targetPort == 80)
   - name: port
     get: service/web -n shop
-    holds: object.spec.ports.exists(p, p.port == 80)
+    holds: routes.exists(r, r.protocol == "TCP" && r.port == 80 && r.targetPort == 80)
 - points: 2
   namespace: paint
   lesson: settings
@@ -57,10 +62,18 @@ steps:
     run: kubectl exec painter -n paint -- sh -c 'echo $COLOR'
     prints: blue
   - name: source
+    # env takes precedence over envFrom
     get: pod/painter -n paint
-    holds: |
-      object.spec.containers.exists(c, has(c.envFrom) && c.envFrom.exists(e, has(e.configMapRef) && e.configMapRef.name == "colors")
-        || has(c.env) && c.env.exists(e, has(e.valueFrom) && has(e.valueFrom.configMapKeyRef) && e.valueFrom.configMapKeyRef.name == "colors"))
+    holds: >-
+      object.spec.containers.exists(c, c.?env.orValue([]).exists(e, e.name == "COLOR")
+      ? c.env.filter(e, e.name == "COLOR").all(e, e.valueFrom.configMapKeyRef.name == "colors")
+      : c.envFrom.exists(e, e.configMapRef.name == "colors"))
+  - name: sleeps
+    get: pod/painter -n paint
+    holds: >-
+      object.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)busybox:1[.]36([.@-]|$)") &&
+      (c.?command.orValue([]) + c.?args.orValue([])).join(" ").matches(
+      "sleep +(inf|[0-9]{7}|[0-9]{3,}d)|(while|until) |tail +-[fF]"))
 - points: 3
   namespace: reports
   lesson: rights
@@ -68,6 +81,11 @@ steps:
     kubectl create serviceaccount reporter -n reports
     kubectl create role report --verb=get,list,watch --resource=pods -n reports
     kubectl create rolebinding report --role=report --serviceaccount=reports:reporter -n reports
+  also:
+  - |
+    kubectl create serviceaccount reporter -n reports
+    kubectl create clusterrole report --verb=get,list,watch --resource=pods
+    kubectl create rolebinding report --clusterrole=report --user=system:serviceaccount:reports:reporter -n reports
   wrong:
   - |
     kubectl create serviceaccount reporter -n reports
@@ -76,16 +94,26 @@ steps:
     kubectl create serviceaccount reporter -n reports
     kubectl create clusterrole report --verb=get,list,watch --resource=pods
     kubectl create clusterrolebinding report --clusterrole=report --serviceaccount=reports:reporter
+  - |
+    kubectl create serviceaccount reporter -n reports
+    kubectl create role report --verb=get,list,watch --resource=pods,secrets -n reports
+    kubectl create rolebinding report --role=report --serviceaccount=reports:reporter -n reports
+  - |
+    kubectl create serviceaccount reporter -n reports
+    kubectl create role report --verb=get,list,watch,patch --resource=pods -n reports
+    kubectl create rolebinding report --role=report --serviceaccount=reports:reporter -n reports
   checks:
   - name: may
-    run: |
-      for verb in get list watch; do kubectl auth can-i $verb pods -n reports --as=system:serviceaccount:reports:reporter; done | sort -u
-    prints: "yes"
+    get: serviceaccount/reporter -n reports
+    holds: >-
+      ["get pods", "list pods", "watch pods"].all(action, permissions.exists(p,
+      p.subject == "system:serviceaccount:reports:reporter" && p.namespace in ["reports", "*"] && action in p.actions))
   - name: least
-    run: |
-      may() { kubectl auth can-i "$@" --as=system:serviceaccount:reports:reporter || true; }
-      (may get configmaps -n reports; may delete pods -n reports; may list pods -n default) | sort -u
-    prints: "no"
+    get: namespace/reports
+    holds: >-
+      permissions.all(p, p.subject == "system:serviceaccount:reports:reporter"
+      ? p.namespace == "reports" && sets.contains(["get pods", "list pods", "watch pods"], p.actions)
+      : !(p.namespace in ["reports", "*"] || p.subject.startsWith("group:system:")))
 - points: 3
   namespace: api
   lesson: rollouts
@@ -104,13 +132,20 @@ steps:
   - |
     kubectl set image deployment/api nginx=nginx:1.27 -n api
     kubectl rollout status deployment/api -n api --timeout=30s
+  - |
+    kubectl delete deployment api -n api
+    kubectl create deployment api --image=nginx:1.26 --replicas=4 -n api
+    kubectl rollout status deployment/api -n api --timeout=30s
   checks:
   - name: image
     get: deployment/api -n api
-    holds: object.spec.template.spec.containers.exists(c, c.image.matches("(^|/)nginx:1[.]26([.@]|$)"))
+    holds: object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx:1[.]26([.@]|$)"))
   - name: ready
     get: deployment/api -n api
-    holds: object.status.readyReplicas == 4 && object.status.updatedReplicas == 4
+    holds: rolledOut && object.spec.replicas == 4
+  - name: kept
+    get: deployment/api -n api
+    holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
 - points: 3
   namespace: store
   lesson: statefulset
@@ -183,13 +218,17 @@ steps:
   checks:
   - name: ready
     get: statefulset/store -n store
-    holds: |
-      object.status.readyReplicas == 2 && object.spec.template.spec.containers.exists(c,
-        c.image.matches("(^|/)redis:7([.@-]|$)") && c.volumeMounts.exists(m, m.mountPath.matches("^/data/?$") &&
-        object.spec.volumeClaimTemplates.exists(claim, claim.metadata.name == m.name && claim.spec.resources.requests.storage == "1Gi")))
+    holds: >-
+      rolledOut && object.spec.replicas == 2 &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)redis:7([.@-]|$)")) &&
+      object.spec.volumeClaimTemplates.exists(claim,
+      quantity(claim.spec.resources.requests.storage) == quantity("1Gi") &&
+      object.spec.template.spec.containers.exists(c,
+      c.volumeMounts.exists(m, m.name == claim.metadata.name && m.mountPath.matches("^/data/?$") &&
+      !m.?readOnly.orValue(false))))
   - name: named
-    get: endpointslices -n store -l kubernetes.io/service-name=store
-    holds: object.items.exists(s, s.endpoints.exists(e, has(e.hostname) && e.hostname == "store-1"))
+    get: service/store -n store
+    holds: object.spec.clusterIP == "None" && backend == "StatefulSet/store" && pods.all(p, p.spec.subdomain == "store")
 - points: 2
   namespace: night
   lesson: jobs
@@ -199,17 +238,21 @@ steps:
   - kubectl create cronjob clean --image=busybox:1.36 --schedule='3 30 * * *' -n night -- echo clean
   - kubectl create cronjob clean --image=busybox:1.36 --schedule='30 15 * * *' -n night -- echo clean
   - kubectl create cronjob clean --image=busybox:1.36 --schedule='30 3 * * *' -n night -- date
+  - kubectl create cronjob clean --image=busybox:1.36 --schedule='30 3 * * *' -n night -- clean
   also:
   - kubectl create cronjob clean --image=busybox:1.36 --schedule='30 03 * * 0-6' -n night -- sh -c 'echo clean'
+  - kubectl create cronjob clean --image=busybox:1.36 --schedule='30 3 * * ?' -n night -- echo clean
   checks:
   - name: schedule
     get: cronjob/clean -n night
-    holds: object.spec.schedule.matches("^30 +0?3 +[*](/1)? +[*](/1)? +([*](/1)?|0-6|1-7)$") && !(has(object.spec.suspend) && object.spec.suspend)
+    holds: dailyAt == "03:30" && !object.spec.suspend
   - name: command
     get: cronjob/clean -n night
     holds: >-
-      object.spec.jobTemplate.spec.template.spec.containers.exists(c, c.image.matches("(^|/)busybox:1[.]36([.@-]|$)") &&
-      (c.?command.orValue([]) + c.?args.orValue([])).exists(word, word.contains("clean")))
+      object.spec.jobTemplate.spec.template.spec.containers.exists(c,
+      c.image.matches("(^|^docker.io/|library/)busybox:1[.]36([.@-]|$)") &&
+      (c.?command.orValue([]) + c.?args.orValue([])).join("|").matches(
+      r"^(/bin/)?(busybox[|])?(echo[|]clean|a?sh[|]-[a-z]*c[|]\s*(exec )?(/bin/)?echo +[\x22']?clean[\x22']?[;\s]*)$"))
 - points: 3
   namespace: bank
   lesson: network-policies
@@ -234,6 +277,16 @@ steps:
   wrong:
   - |
     kubectl delete pod intruder -n bank --now
+  # blocks only this intruder
+  - |
+    kubectl apply -f - <<'POLICY'
+    apiVersion: networking.k8s.io/v1
+    kind: NetworkPolicy
+    metadata: {name: vault, namespace: bank}
+    spec:
+      podSelector: {matchLabels: {run: vault}}
+      ingress: [{from: [{podSelector: {matchExpressions: [{key: run, operator: NotIn, values: [intruder]}]}}]}]
+    POLICY
   checks:
   - name: closed
     run: kubectl exec intruder -n bank -- true && (kubectl exec intruder -n bank -- wget -T 1 -qO- http://vault > /dev/null 2>&1 && echo open || echo closed)
@@ -241,6 +294,11 @@ steps:
   - name: open
     run: kubectl exec visitor -n bank -- wget -T 2 -qO- http://vault > /dev/null 2>&1 && echo open || echo closed
     prints: open
+  - name: only
+    get: pod/vault -n bank
+    holds: >-
+      ingress.all(from, from.labels.role == "visitor") &&
+      ingress.exists(from, from.namespace == "bank" && from.labels.size() == 1 && from.port == 80)
 - points: 2
   namespace: fast
   lesson: nodes
@@ -256,9 +314,16 @@ steps:
   checks:
   - name: placed
     get: pod/quick -n fast
-    holds: object.status.phase == "Running"
+    holds: >-
+      object.status.phase == "Running" &&
+      object.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx:1[.]27([.@]|$)"))
   - name: asked
     get: pod/quick -n fast
-    holds: |
-      has(object.spec.nodeSelector) && "disk" in object.spec.nodeSelector && object.spec.nodeSelector.disk == "fast"
-        || has(object.spec.affinity) && has(object.spec.affinity.nodeAffinity) && has(object.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution)
+    holds: >-
+      object.spec.?nodeSelector.disk.orValue("") == "fast" ||
+      object.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution
+      .nodeSelectorTerms.all(t, t.matchExpressions.exists(e, e.key == "disk" && e.operator == "In" &&
+      e.values == ["fast"]))
+  - name: labels
+    get: nodes -l disk=fast
+    holds: object.items.map(n, n.metadata.uid) == before

@@ -9,10 +9,16 @@ steps:
   - |
     kubectl delete deployment shop
     kubectl run shop --image=nginx:1.27 --labels=app=shop
+  # the next pod would fail again
+  - |
+    kubectl set image $(kubectl get pods -l app=shop -o name) ngnix=nginx:1.27
+    kubectl wait --for=condition=Ready pod -l app=shop --timeout=20s
   checks:
   - name: ready
     get: deployment/shop
-    holds: object.status.readyReplicas >= 1
+    holds: >-
+      rolledOut && object.spec.template.spec.containers.exists(c,
+      c.image.matches("(^|^docker.io/|library/)nginx(:|@|$)"))
 - before: kubectl create deployment db --image=mysql:8
   solution: kubectl set env deployment/db MYSQL_ROOT_PASSWORD=secret
   also:
@@ -24,12 +30,16 @@ steps:
   checks:
   - name: ready
     get: deployment/db
-    holds: object.status.readyReplicas >= 1 && !has(object.status.unavailableReplicas)
+    holds: rolledOut
   - name: database
     get: deployment/db
     holds: >-
       object.spec.template.spec.containers.exists(c, c.image.contains("mysql") &&
       (!has(c.command) || c.command.exists(word, word.matches("mysqld|entrypoint"))) && (!has(c.args) || c.args[0].matches("^-|mysqld")))
+  - name: ready
+    # without a password, the container is ready for a moment before it exits
+    run: kubectl exec deploy/db -- mysqladmin ping -h 127.0.0.1 > /dev/null 2>&1 && echo running
+    prints: running
 - before: |
     kubectl apply -f - <<'BIG'
     apiVersion: apps/v1
@@ -55,7 +65,11 @@ steps:
   checks:
   - name: ready
     get: deployment/big
-    holds: object.status.readyReplicas >= 1
+    holds: >-
+      rolledOut && object.spec.template.spec.containers.exists(c,
+      c.image.matches("(^|^docker.io/|library/)nginx(:|@|$)")) &&
+      object.spec.template.spec.containers.all(c,
+      quantity(c.?resources.requests.cpu.orValue("0")).isLessThan(quantity("500")))
 - before: |
     kubectl apply -f - <<'WEB'
     apiVersion: apps/v1
@@ -107,6 +121,9 @@ steps:
   - name: answers
     run: kubectl exec tools -- wget -T 1 -qO- http://web | grep -c '<h1>Welcome'
     prints: 1
+  - name: answers
+    get: service/web
+    holds: backend == "Deployment/web"
 - before: |
     kubectl apply -f - <<'SETTINGS'
     apiVersion: apps/v1
@@ -137,7 +154,12 @@ steps:
     holds: object.items.exists(c, c.metadata.name == "colors")
   - name: ready
     get: deployment/settings
-    holds: object.status.readyReplicas >= 1
+    holds: rolledOut
+  - name: used
+    get: deployment/settings
+    holds: >-
+      object.spec.template.spec.containers.exists(c, c.envFrom.exists(e, e.configMapRef.name == "colors") ||
+      c.env.exists(e, e.valueFrom.configMapKeyRef.name == "colors"))
 - before: |
     kubectl apply -f - <<'CAREFUL'
     apiVersion: apps/v1
@@ -166,13 +188,22 @@ steps:
   wrong:
   - |
     kubectl patch deployment careful --type=json -p '[{"op":"remove","path":"/spec/template/spec/containers/0/readinessProbe"}]'
+  # the next pod would not have the page
+  - |
+    kubectl exec deploy/careful -- touch /usr/share/nginx/html/healthy
+    kubectl rollout status deployment/careful --timeout=20s
   checks:
   - name: ready
     get: deployment/careful
-    holds: object.status.readyReplicas >= 1
+    holds: rolledOut
   - name: probe
+    # /healthy is fine if the template creates that page
     get: deployment/careful
-    holds: object.spec.template.spec.containers.exists(c, has(c.readinessProbe))
+    holds: >-
+      object.spec.template.spec.containers.exists(c, has(c.readinessProbe.tcpSocket) ||
+      c.readinessProbe.exec.command.exists(word, word.matches(r"\b(curl|wget|nc|nginx)\b")) ||
+      has(c.readinessProbe.httpGet) && (c.readinessProbe.httpGet.path != "/healthy" ||
+      has(c.command) || has(c.args) || has(c.lifecycle) || has(c.volumeMounts)))
 - before: |
     kubectl create quota few --hard=pods=4
     kubectl create deployment many --image=nginx:1.27 --replicas=6
@@ -187,7 +218,7 @@ steps:
   checks:
   - name: ready
     get: deployment/many
-    holds: object.spec.replicas >= 6 && object.status.readyReplicas >= 6
+    holds: rolledOut && object.spec.replicas == 6
 - before: |
     kubectl delete quota few --ignore-not-found
     kubectl cordon -l kubernetes.io/os=linux
@@ -203,7 +234,7 @@ steps:
     holds: object.items.exists(n, !has(n.spec.unschedulable) || !n.spec.unschedulable)
   - name: ready
     get: deployment/late
-    holds: object.status.readyReplicas >= 1
+    holds: rolledOut
 - before: |
     kubectl uncordon -l kubernetes.io/os=linux
     kubectl apply -f - <<'STUCK'
@@ -237,11 +268,10 @@ steps:
     run: kubectl auth can-i list pods --as=system:serviceaccount:default:robot
     prints: "yes"
   - name: least
-    run: |
-      for more in "delete pods" "list configmaps" "list pods --namespace=kube-system"; do
-        kubectl auth can-i $more --as=system:serviceaccount:default:robot || true
-      done | sort -u
-    prints: "no"
+    get: serviceaccount/robot
+    holds: >-
+      permissions.all(p, p.subject == "system:serviceaccount:default:robot" && p.namespace == "default" &&
+      sets.contains(["get pods", "list pods"], p.actions))
 - before: kubectl create job report --image=busybox:1.36 -- sh -c 'test -n "$DAY" && echo report for $DAY'
   solution: |
     kubectl delete job report
@@ -254,10 +284,10 @@ steps:
   checks:
   - name: complete
     get: job/report
-    holds: object.status.succeeded == 1
+    holds: object.status.conditions.exists(c, c.type == "Complete" && c.status == "True")
   - name: reported
-    run: kubectl logs job/report | grep -c 'report for .'
-    prints: 1
+    run: kubectl logs job/report | grep -q 'report for [^ $]' && echo reported
+    prints: reported
 - before: |
     kubectl apply -f - <<'GUARDED'
     apiVersion: apps/v1
@@ -310,7 +340,14 @@ steps:
     get: networkpolicies
     holds: |
       object.items.size() == 1 && object.items[0].spec.podSelector == {"matchLabels": {"app": "guarded"}} &&
+      object.items[0].spec.policyTypes == ["Ingress"] &&
       object.items[0].spec.ingress == [{"from": [{"podSelector": {"matchLabels": {"role": "friend"}}}]}]
+  - name: answers
+    get: service/guarded
+    holds: backend == "Deployment/guarded"
+  - name: answers
+    get: pod/tools
+    holds: object.metadata.labels.role == "friend"
 - before: |
     kubectl apply -f - <<'TYPO'
     apiVersion: apps/v1
@@ -341,10 +378,13 @@ steps:
   checks:
   - name: ready
     get: deployment/typo
-    holds: object.status.readyReplicas >= 1
+    holds: rolledOut
   - name: server
     get: deployment/typo
-    holds: object.spec.template.spec.containers.exists(c, c.image.contains("nginx") && (!has(c.command) || c.command.exists(word, word.contains("nginx"))))
+    holds: object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx(:|@|$)"))
+  - name: server
+    run: kubectl exec deploy/typo -- curl -s http://localhost | grep -c '<h1>Welcome'
+    prints: 1
 - before: |
     kubectl apply -f - <<'POD'
     apiVersion: v1
@@ -369,7 +409,12 @@ steps:
   checks:
   - name: ready
     get: pod/patient
-    holds: object.status.phase == "Running" && has(object.spec.initContainers)
+    holds: >-
+      object.status.phase == "Running" &&
+      object.spec.initContainers.exists(c, c.command.exists(w, w.contains("friend")))
+  - name: created
+    get: services
+    holds: object.items.exists(s, s.metadata.name == "friend")
 - before: |
     kubectl apply -f - <<'LONELY'
     apiVersion: apps/v1
@@ -402,18 +447,48 @@ steps:
     kubectl scale deployment lonely --replicas=2
     kubectl rollout status deployment/lonely --timeout=20s
     kubectl drain -l leave=yes --force --delete-emptydir-data --timeout=60s
+  also:
+  # a rolling update starts the new pod first
+  - |
+    kubectl cordon -l leave=yes
+    kubectl rollout restart deployment/lonely
+    kubectl rollout status deployment/lonely --timeout=20s
+    kubectl drain -l leave=yes --force --delete-emptydir-data --timeout=60s
   wrong:
   # lonely briefly has no pod
   - |
     kubectl delete poddisruptionbudget lonely
     kubectl drain -l leave=yes --force --delete-emptydir-data --timeout=60s
+  # bypasses the budget
+  - |
+    kubectl drain -l leave=yes --force --delete-emptydir-data --disable-eviction --timeout=60s
+    kubectl rollout status deployment/lonely --timeout=20s
   checks:
   - name: empty
-    run: kubectl get pods --field-selector spec.nodeName=$(kubectl get nodes -l leave=yes -o jsonpath='{.items[0].metadata.name}') -o name | wc -l
-    prints: 0
+    get: nodes,pods -A
+    holds: >-
+      object.items.exists(n, n.kind == "Node" && n.metadata.labels.leave == "yes" && n.spec.unschedulable &&
+      !object.items.exists(p, p.kind == "Pod" && p.spec.?nodeName.orValue("") == n.metadata.name))
   - name: served
     get: deployment/lonely
-    holds: object.status.readyReplicas >= 1
+    holds: rolledOut
   - name: budget
     get: poddisruptionbudgets
     holds: object.items.exists(b, b.metadata.name == "lonely" && b.spec.minAvailable == 1)
+  - name: empty
+    get: nodes -l leave=yes
+    holds: object.items.map(n, n.metadata.uid) == before
+  - name: budget
+    get: poddisruptionbudget/lonely
+    holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp) && object.metadata.generation == 1
+  - name: available
+    # at every stop, fewer pods have stopped than were there or have started
+    get: events,pods
+    holds: >-
+      cel.bind(events, object.items.filter(e, e.kind == "Event" && e.involvedObject.kind == "Pod" &&
+      e.involvedObject.name.startsWith("lonely-") && !(e.metadata.uid in before) && (e.reason == "Started" ||
+      !object.items.exists(p, p.metadata.uid == e.involvedObject.uid && !has(p.metadata.deletionTimestamp)))),
+      events.filter(e, e.reason == "Killing").all(stop,
+      cel.bind(earlier, events.filter(e, int(e.metadata.resourceVersion) <= int(stop.metadata.resourceVersion)),
+      earlier.filter(e, e.reason == "Killing").size() <
+      1 + earlier.filter(e, e.reason == "Started" && !(e.involvedObject.uid in before)).size())))

@@ -27,8 +27,8 @@ steps:
   - name: ready
     get: deployment/web
     holds: >-
-      object.status.readyReplicas == 2 && object.spec.replicas == 2 &&
-      object.spec.template.spec.containers.exists(c, c.image.matches("(^|/)nginx:1[.]27"))
+      rolledOut && object.spec.replicas == 2 &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx:1[.]27([.@-]|$)"))
 - solution: kubectl delete $(kubectl get pods -l app=web -o name | head -1)
   also:
   - kubectl delete pods --all
@@ -40,6 +40,9 @@ steps:
   - |
     kubectl delete deployment web
     kubectl create deployment web --image=nginx:1.27 --replicas=2
+  - |
+    kubectl label $(kubectl get pods -l app=web -o name | head -1) app-
+    kubectl rollout status deployment web --timeout=20s
   checks:
   - name: deleted
     # a ReplicaSet's creations exceed its own deletions by more than two only if a pod was lost
@@ -50,7 +53,11 @@ steps:
         object.items.filter(o, o.involvedObject.uid == e.involvedObject.uid && o.reason == "SuccessfulDelete").size() > 2)
   - name: ready
     get: deployment/web
-    holds: object.status.readyReplicas == 2 && object.spec.replicas == 2
+    holds: rolledOut && object.spec.replicas == 2
+  - name: deleted
+    # a relabelled pod is replaced too
+    get: pods
+    holds: before.exists(uid, object.items.all(p, p.metadata.uid != uid || has(p.metadata.deletionTimestamp)))
 - solution: kubectl label $(kubectl get pods -l app=web -o name | head -1) app=test --overwrite
   also:
   - kubectl label $(kubectl get pods -l app=web -o name | tail -1) app-
@@ -67,7 +74,7 @@ steps:
         p.?metadata.labels.app.orValue("") != "web" && p.status.phase == "Running")
   - name: ready
     get: deployment/web
-    holds: object.status.readyReplicas == 2
+    holds: rolledOut && object.spec.replicas == 2
 - solution: kubectl scale deployment web --replicas=4
   also:
   - |
@@ -80,7 +87,10 @@ steps:
   checks:
   - name: ready
     get: deployment/web
-    holds: object.status.readyReplicas == 4 && object.spec.replicas == 4
+    holds: rolledOut && object.spec.replicas == 4
+  - name: kept
+    get: deployment/web
+    holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
 - solution: kubectl set image deployment/web nginx=nginx:1.28
   also:
   - |
@@ -90,10 +100,19 @@ steps:
   - |
     kubectl set image deployment/web nginx=nginx:1.28
     kubectl scale deployment/web --replicas=1
+  # no pod is ready in between
+  - |
+    kubectl delete deployment web
+    kubectl create deployment web --image=nginx:1.28 --replicas=4
+    kubectl rollout status deployment web --timeout=20s
   checks:
   - name: updated
     get: deployment/web
     holds: >-
-      object.spec.template.spec.containers.exists(c, c.image.matches("(^|/)nginx:1[.]28")) &&
-      object.status.observedGeneration == object.metadata.generation &&
-      object.status.updatedReplicas == 4 && object.status.readyReplicas == 4 && object.status.replicas == 4
+      rolledOut && object.spec.replicas == 4 &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx:1[.]28([.@-]|$)"))
+  - name: kept
+    get: deployment/web
+    holds: >-
+      object.metadata.uid in before && !has(object.metadata.deletionTimestamp) &&
+      object.spec.strategy.type == "RollingUpdate"

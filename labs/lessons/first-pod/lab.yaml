@@ -21,7 +21,7 @@ steps:
   - name: running
     get: pod/web
     holds: >-
-      object.spec.containers.exists(c, c.image.matches("(^|/)nginx(:|@|$)")) &&
+      object.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx(:|@|$)")) &&
       object.status.conditions.exists(c, c.type == "Ready" && c.status == "True")
 - before: |
     kubectl apply -f - <<END
@@ -59,6 +59,9 @@ steps:
   - name: page
     run: kubectl exec shop -- wget -qO- http://localhost | grep "Welcome to the shop"
     prints: Welcome to the shop
+  - name: same
+    get: pod/shop
+    holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
 - solution: kubectl exec web -- nginx -s stop
   also:
   - kubectl exec web -- nginx -s quit
@@ -70,7 +73,12 @@ steps:
   checks:
   - name: restarted
     get: pod/web
-    holds: object.status.containerStatuses.exists(c, c.restartCount > 0)
+    holds: object.status.containerStatuses.exists(c, c.restartCount > 0 && has(c.state.running))
+  - name: same
+    get: pod/web
+    holds: >-
+      object.metadata.uid in before && !has(object.metadata.deletionTimestamp) &&
+      object.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx(:|@|$)"))
 - solution: kubectl delete pod web
   wrong:
   - kubectl delete pod shop
@@ -83,3 +91,6 @@ steps:
   - name: kept
     get: pod/shop
     holds: object.status.phase == "Running"
+  - name: kept
+    get: pod/shop
+    holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)

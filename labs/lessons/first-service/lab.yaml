@@ -32,15 +32,16 @@ steps:
   - kubectl expose deployment web --port=8080
   - kubectl expose pod visitor --name=web --port=80
   - kubectl expose deployment web --port=80 --cluster-ip=None
+  - kubectl expose deployment web --port=80 --protocol=UDP
   checks:
   - name: address
     get: service/web
     holds: object.spec.?clusterIP.orValue("None") != "None" && object.spec.ports.exists(p, p.port == 80)
   - name: pods
-    get: endpointslices -l kubernetes.io/service-name=web
+    get: service/web
     holds: >-
-      object.items.exists(s, s.ports.exists(p, p.port == 80) &&
-        s.endpoints.filter(e, e.conditions.ready && e.targetRef.name.startsWith("web-")).size() > 1)
+      backend == "Deployment/web" && pods.size() > 1 && routes.exists(r, r.protocol == "TCP" && r.port == 80 &&
+      r.targetPort == 80)
 - before: |
     kubectl apply -f - <<END
     apiVersion: apps/v1
@@ -73,14 +74,19 @@ steps:
   - kubectl set env deployment/reader URL=http://$(kubectl get pods -l app=web -o jsonpath={.items[0].metadata.name})
   - kubectl set env deployment/web URL=http://web
   - kubectl exec deployment/reader -- sh -c 'export URL=http://web'
+  # the right name, but no such page
+  - |
+    kubectl set env deployment/reader URL=http://web/home
+    kubectl rollout status deployment/reader --timeout=20s
   checks:
   - name: read
     get: deployment/reader
-    holds: >-
-      object.spec.template.spec.containers.exists(c, c.?env.orValue([]).exists(v, v.name == "URL" &&
-        v.?value.orValue("").matches("^(http://)?web([.]default([.]svc([.]cluster[.]local[.]?)?)?)?(:80)?(/.*)?$"))) &&
-      object.status.observedGeneration == object.metadata.generation &&
-      object.status.updatedReplicas == object.spec.replicas && object.status.readyReplicas == object.status.replicas
+    holds: rolledOut
+  - name: read
+    run: |
+      kubectl logs deployment/reader |
+        grep -Eic '^I have read the page (http://)?web([.]default([.]svc([.]cluster[.]local[.]?)?)?)?(:80)?(/.*)?$'
+    prints: 1
 - before: |
     kubectl apply -f - <<END
     apiVersion: apps/v1
@@ -114,10 +120,7 @@ steps:
   - kubectl label pods -l app=cart app=card --overwrite
   checks:
   - name: found
-    get: pods,endpointslices
-    # only the Deployment's own pods count, not others that match the Service's selector
+    get: service/cart
     holds: >-
-      object.items.filter(p, p.kind == "Pod" && has(p.metadata.ownerReferences) && p.metadata.name.startsWith("cart-")).size() > 0 &&
-      object.items.filter(p, p.kind == "Pod" && has(p.metadata.ownerReferences) && p.metadata.name.startsWith("cart-")).all(p,
-        object.items.exists(s, s.kind == "EndpointSlice" && s.metadata.labels["kubernetes.io/service-name"] == "cart" &&
-          s.ports.exists(o, o.port == 80) && s.endpoints.exists(e, e.conditions.ready && e.targetRef.name == p.metadata.name)))
+      backend == "Deployment/cart" && pods.size() > 1 && routes.exists(r, r.protocol == "TCP" && r.port == 80 &&
+      r.targetPort == 80)

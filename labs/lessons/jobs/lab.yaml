@@ -5,11 +5,13 @@ steps:
 - before: kubectl apply -f report.yaml
   checks:
   - name: gone
-    get: deployments
-    holds: object.items.all(d, d.metadata.name != "report")
+    get: deployments,replicasets
+    holds: object.items.all(d, !d.metadata.name.matches("^report(-|$)"))
   - name: complete
     get: job/report
-    holds: object.status.succeeded == 1
+    holds: >-
+      object.status.conditions.exists(c, c.type == "Complete" && c.status == "True") &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)busybox:1[.]36([.@-]|$)"))
   - name: log
     run: kubectl logs job/report
     prints: 42 apples sold
@@ -25,10 +27,17 @@ steps:
 - checks:
   - name: six
     get: job/letters
-    holds: object.spec.completions == 6 && object.status.succeeded == 6
+    holds: >-
+      object.spec.completions == 6 && object.status.succeeded == 6 &&
+      object.spec.template.spec.containers.exists(c, (c.?command.orValue([]) + c.?args.orValue([])).exists(w,
+      w.contains("letter")))
   - name: parallel
+    # parallelism can also be raised after the pods have run one by one
     get: job/letters
-    holds: object.spec.parallelism == 3
+    holds: >-
+      object.spec.parallelism == 3 && pods.exists(p, pods.filter(q,
+      q.metadata.creationTimestamp <= p.metadata.creationTimestamp && !q.?status.containerStatuses.orValue([]).exists(c,
+      c.?state.terminated.finishedAt.orValue("9") <= p.metadata.creationTimestamp)).size() >= 3)
   solution: |
     kubectl patch -f letters.yaml --local -o yaml -p '{"spec":{"completions":6,"parallelism":3}}' | kubectl apply -f -
   also:
@@ -39,19 +48,29 @@ steps:
     kubectl patch -f letters.yaml --local -o yaml -p '{"spec":{"parallelism":3}}' | kubectl apply -f -
   - |
     kubectl patch -f letters.yaml --local -o yaml -p '{"spec":{"completions":6}}' | kubectl apply -f -
+  - |
+    kubectl patch -f letters.yaml --local -o yaml -p '{"spec":{"completions":6}}' | kubectl apply -f -
+    kubectl wait --for=condition=Complete job/letters --timeout=30s
+    kubectl patch job letters -p '{"spec":{"parallelism":3}}'
 - before: |
     kubectl apply -f mail.yaml
     kubectl wait --for=condition=Failed job/mail --timeout=30s
   checks:
   - name: complete
     get: job/mail
-    holds: object.status.succeeded == 1
+    holds: >-
+      object.status.conditions.exists(c, c.type == "Complete" && c.status == "True") &&
+      object.spec.template.spec.containers.exists(c, c.command.exists(w, w.contains("exit 1") &&
+      w.contains("mail is sent")))
+  - name: retries
+    get: job/mail
+    holds: object.spec.backoffLimit == 3
   solution: |
     kubectl delete job mail
     kubectl patch -f mail.yaml --local -o yaml -p '{"spec":{"backoffLimit":3}}' | kubectl apply -f -
   also:
   - |
-    kubectl patch -f mail.yaml --local -o yaml -p '{"spec":{"backoffLimit":null}}' | kubectl replace --force -f -
+    kubectl patch -f mail.yaml --local -o yaml -p '{"spec":{"backoffLimit":3}}' | kubectl replace --force -f -
   wrong:
   - |
     kubectl patch job mail -p '{"spec":{"backoffLimit":3}}'
@@ -61,12 +80,14 @@ steps:
 - checks:
   - name: schedule
     get: cronjob/cleanup
-    holds: object.spec.schedule.matches("^0?0 +0?2 +[*](/1)? +[*](/1)? +([*](/1)?|0-6|1-7)$") && !object.spec.suspend
+    holds: dailyAt == "02:00" && !object.spec.suspend
   - name: command
     get: cronjob/cleanup
     holds: >-
       object.spec.jobTemplate.spec.template.spec.containers.exists(c,
-      (c.?command.orValue([]) + c.?args.orValue([])).exists(word, word.contains("clean")))
+      c.image.matches("(^|^docker.io/|library/)busybox:1[.]36([.@-]|$)") &&
+      (c.?command.orValue([]) + c.?args.orValue([])).join("|").matches(
+      r"^(/bin/)?(busybox[|])?(echo[|]all[| ]clean|a?sh[|]-[a-z]*c[|]\s*(exec )?(/bin/)?echo +[\x22']?all clean[\x22']?[;\s]*)$"))
   - name: run
     get: jobs
     holds: >-
@@ -74,6 +95,10 @@ steps:
   solution: |
     kubectl create cronjob cleanup --image=busybox:1.36 --schedule='0 2 * * *' -- echo all clean
     kubectl create job cleanup-now --from=cronjob/cleanup
+  also:
+  - |
+    kubectl create cronjob cleanup --image=busybox:1.36 --schedule='00 02 ? * SUN-SAT' -- /bin/sh -c 'echo "all clean"'
+    kubectl create job test --from=cronjob/cleanup
   wrong:
   - |
     kubectl create cronjob cleanup --image=busybox:1.36 --schedule='2 0 * * *' -- echo all clean

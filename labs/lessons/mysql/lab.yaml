@@ -36,6 +36,14 @@ steps:
   - name: kept
     run: kubectl exec client -- mysql -h mysql-0.mysql -Ne "SELECT DISTINCT lower(name) FROM shop.items WHERE name = 'tea'"
     prints: tea
+  - name: replaced
+    # a restarted container also finds the database
+    get: pod/mysql-0
+    holds: >-
+      !(object.metadata.uid in before)
+  - name: kept
+    get: statefulset/mysql
+    holds: rolledOut
   wrong:
   # the data goes with the claim
   - |
@@ -53,12 +61,18 @@ steps:
   checks:
   - name: ready
     get: statefulset/mysql
-    holds: object.status.readyReplicas == 3
+    holds: rolledOut && object.spec.replicas == 3
   - name: copied
     run: >
       kubectl exec client -- sh -c 'for i in 0 1 2; do
       mysql -h mysql-$i.mysql -Ne "SELECT count(DISTINCT name) FROM shop.items WHERE name IN (\"tea\", \"cake\")"; done' | tr -d '\n'
     prints: "222"
+  - name: replicas
+    run: |
+      kubectl exec client -- sh -c 'for i in 1 2; do
+        mysql -h mysql-$i.mysql -e "SHOW REPLICA STATUS\G" | grep -cE "(IO|SQL)_Running: Yes"
+        mysql -h mysql-$i.mysql -Ne "SELECT @@read_only"; done' | tr -d '\n'
+    prints: "2121"
   wrong:
   # a replica's changes reach no other pod
   - |
@@ -96,6 +110,11 @@ steps:
   - name: closed
     run: kubectl exec stranger -- sh -c 'nc -z -w 1 mysql-0.mysql 3306 || echo closed'
     prints: closed
+  - name: closed
+    get: statefulset/mysql
+    holds: >-
+      ingress.all(from, from.namespace == "default" && (from.labels.app in ["client", "mysql"] ||
+      from.labels["statefulset.kubernetes.io/pod-name"].startsWith("mysql-")))
   wrong:
   - kubectl delete networkpolicy mysql
 - before: |
@@ -115,6 +134,13 @@ steps:
   - name: kept
     run: kubectl exec client -- mysql -h mysql-0.mysql -Ne "SELECT DISTINCT lower(name) FROM shop.items WHERE name = 'tea'"
     prints: tea
+  - name: secret
+    # daylight
+    get: secret/mysql
+    holds: object.data["root-password"] == "ZGF5bGlnaHQ="
+  - name: kept
+    get: pvc/data-mysql-0
+    holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
   wrong:
   # the image reads the password only when the volume is empty
   - |

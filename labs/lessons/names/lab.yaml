@@ -10,10 +10,8 @@ steps:
     get: service/nginx
     holds: object.spec.clusterIP == "None"
   - name: found
-    # DNS gets the pods' names from the EndpointSlices
-    get: endpointslices -l kubernetes.io/service-name=nginx
-    holds: >
-      ["web-0", "web-1"].all(name, object.items.exists(s, s.endpoints.exists(e, e.hostname == name)))
+    get: service/nginx
+    holds: backend == "StatefulSet/web" && pods.size() == 2 && pods.all(p, p.spec.subdomain == "nginx")
   solution: |
     sed -i.old 's/app: web/app: nginx/' headless.yaml
     kubectl apply -f headless.yaml
@@ -26,14 +24,22 @@ steps:
   - |
     kubectl create service clusterip nginx --tcp=80
     kubectl set selector service nginx app=nginx
+  # the StatefulSet loses its pods
+  - |
+    kubectl apply -f headless.yaml
+    kubectl label pod web-0 web-1 app=web --overwrite
 - checks:
   - name: address
     get: service/web
     holds: object.spec.clusterIP != "None" && object.spec.ports.exists(p, p.port == 80)
   - name: pods
-    get: endpointslices -l kubernetes.io/service-name=web
-    holds: >
-      ["web-0", "web-1"].all(name, object.items.exists(s, s.ports.exists(p, p.port == 80) && s.endpoints.exists(e, e.targetRef.name == name)))
+    get: service/web
+    holds: >-
+      backend == "StatefulSet/web" && pods.size() == 2 && routes.exists(r, r.protocol == "TCP" && r.port == 80 &&
+      r.targetPort == 80)
+  - name: names
+    get: service/nginx
+    holds: object.spec.clusterIP == "None" && backend == "StatefulSet/web"
   solution: |
     kubectl create service clusterip web --tcp=80
     kubectl set selector service web app=nginx
@@ -50,13 +56,16 @@ steps:
   checks:
   - name: ready
     get: deployment/client -n shop
-    holds: object.status.updatedReplicas == 1 && object.status.readyReplicas == 1 && !has(object.status.unavailableReplicas)
+    holds: rolledOut
   - name: name
     get: deployment/client -n shop
-    holds: object.spec.template.spec.containers[0].env.exists(e, e.name == "URL" && e.value.matches("^(http://)?web-0[.]nginx([.:/]|$)"))
+    holds: >-
+      !has(object.spec.template.spec.hostAliases) && object.spec.template.spec.containers.exists(c,
+      c.env.exists(e, e.name == "URL" && e.value.matches("(?i)^(http://)?web-0[.]nginx([.:/]|$)")))
   - name: probe
     get: deployment/client -n shop
-    holds: has(object.spec.template.spec.containers[0].readinessProbe)
+    holds: >-
+      object.spec.template.spec.containers.exists(c, c.readinessProbe.exec.command.exists(w, w.matches("wget .*URL")))
   solution: kubectl set env -n shop deployment/client URL=http://web-0.nginx.default
   also:
   # adding a search suffix also works
@@ -72,10 +81,10 @@ steps:
     kubectl patch deployment client -n shop --type=json -p '[{"op":"remove","path":"/spec/template/spec/containers/0/readinessProbe"}]'
 - checks:
   - name: found
-    # DNS builds the SRV records from the EndpointSlices
-    get: endpointslices -l kubernetes.io/service-name=nginx
-    holds: >
-      ["web-0", "web-1"].all(name, object.items.exists(s, s.ports.exists(p, p.name == "http" && p.port == 80) && s.endpoints.exists(e, e.hostname == name)))
+    get: service/nginx
+    holds: >-
+      object.spec.clusterIP == "None" && backend == "StatefulSet/web" && pods.size() == 2 &&
+      routes.exists(r, r.name == "http" && r.protocol == "TCP" && r.port == 80 && r.targetPort == 80)
   solution: |
     kubectl patch service nginx -p '{"spec":{"ports":[{"port":80,"name":"http"}]}}'
   wrong:
@@ -83,6 +92,8 @@ steps:
   - |
     kubectl patch statefulset web -p '{"spec":{"template":{"spec":{"containers":[{"name":"nginx","ports":[{"containerPort":80,"name":"http"}]}]}}}}'
     kubectl rollout status statefulset/web --timeout=30s
+  # the record would be _http._udp
+  - kubectl patch service nginx --type=merge -p '{"spec":{"ports":[{"port":80,"name":"http","protocol":"UDP"}]}}'
 - before: kubectl apply -f db.yaml
   checks:
   - name: early
@@ -90,7 +101,14 @@ steps:
     holds: object.spec.publishNotReadyAddresses
   - name: ready
     get: statefulset/db
-    holds: object.status.readyReplicas == 2
+    holds: rolledOut && object.spec.replicas == 2
+  - name: ready
+    get: service/db
+    holds: object.spec.clusterIP == "None" && backend == "StatefulSet/db"
+  - name: probe
+    get: statefulset/db
+    holds: >-
+      object.spec.template.spec.containers.exists(c, c.readinessProbe.exec.command.exists(w, w.contains("nslookup")))
   solution: |
     kubectl patch service db -p '{"spec":{"publishNotReadyAddresses":true}}'
   wrong:

@@ -34,6 +34,12 @@ steps:
   - name: others
     run: kubectl exec guest -- wget -T 1 -qO- http://shop | grep -c '<h1>Welcome'
     prints: 1
+  - name: isolated
+    get: deployment/db
+    holds: rolledOut && ingress.size() == 0
+  - name: others
+    get: pod/shop
+    holds: ingress.exists(from, from.namespace == "other" && from.port == 80)
 - solution: |
     kubectl patch networkpolicy db -p '{"spec":{"ingress":[{"from":[{"podSelector":{"matchLabels":{"app":"shop"}}}]}]}}'
   also:
@@ -53,6 +59,8 @@ steps:
   wrong:
   - kubectl patch networkpolicy db -p '{"spec":{"ingress":[{}]}}'
   - kubectl patch networkpolicy db -p '{"spec":{"ingress":[{"from":[{"podSelector":{}}]}]}}'
+  # a shop in any namespace
+  - kubectl patch networkpolicy db -p '{"spec":{"ingress":[{"from":[{"namespaceSelector":{},"podSelector":{"matchLabels":{"app":"shop"}}}]}]}}'
   checks:
   - name: shop
     run: kubectl exec shop -- wget -T 1 -qO- http://db | grep -c '<h1>Welcome'
@@ -60,6 +68,9 @@ steps:
   - name: closed
     run: kubectl exec guest -- wget -T 1 -qO- http://db 2>&1 | grep -c 'timed out'
     prints: 1
+  - name: only
+    get: deployment/db
+    holds: ingress.all(from, from.namespace == "default" && from.labels.app == "shop")
 - before: |
     kubectl apply -f office.yaml
     kubectl wait --for=condition=Ready pod --all -n office --timeout=20s
@@ -100,6 +111,11 @@ steps:
   - name: shop
     run: kubectl exec shop -- wget -T 1 -qO- http://db | grep -c '<h1>Welcome'
     prints: 1
+  - name: only
+    get: deployment/db
+    holds: &clients >-
+      ingress.all(from, from.namespace == "default" && from.labels.app == "shop" ||
+      from.namespace == "office" && from.labels.app == "monitor")
 - before: kubectl apply -f guest-policy.yaml
   solution: |
     kubectl apply -f - <<'POLICY'
@@ -131,6 +147,8 @@ steps:
   # the protocol defaults to TCP
   - |
     kubectl patch networkpolicy guest --type=json -p '[{"op":"add","path":"/spec/egress/-","value":{"ports":[{"port":53}]}}]'
+  # every UDP port, anywhere
+  - kubectl patch networkpolicy guest --type=json -p '[{"op":"add","path":"/spec/egress/-","value":{"ports":[{"protocol":"UDP"}]}}]'
   checks:
   - name: shop
     run: kubectl exec guest -- wget -T 1 -qO- http://shop | grep -c '<h1>Welcome'
@@ -138,3 +156,16 @@ steps:
   - name: closed
     run: kubectl exec guest -- wget -T 1 -qO- http://monitor.office 2>&1 | grep -c 'timed out'
     prints: 1
+  - name: only
+    get: pod/guest
+    holds: >-
+      egress.all(to, to.namespace == "default" && to.labels.app == "shop" || to.port == 53 ||
+      to.address == "10.96.0.10" ||
+      to.namespace == "kube-system" && to.labels["k8s-app"] == "kube-dns")
+  - name: shop
+    # the name must come from DNS, not from /etc/hosts
+    get: pod/guest
+    holds: egress.exists(to, to.namespace != "default" && to.port == 53 && to.protocol == "UDP")
+  - name: database
+    get: deployment/db
+    holds: *clients

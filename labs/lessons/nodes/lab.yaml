@@ -9,7 +9,10 @@ steps:
     kubectl label node node-2 disk=fast
     kubectl patch deployment search -p '{"spec":{"template":{"spec":{"nodeSelector":{"disk":"fast"}}}}}'
   also:
-  - kubectl patch deployment search -p '{"spec":{"template":{"spec":{"nodeSelector":{"kubernetes.io/hostname":"node-2"}}}}}'
+  - |
+    kubectl label node node-2 disk=fast
+    kubectl patch deployment search -p '{"spec":{"template":{"spec":{"affinity":{"nodeAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":{
+      "nodeSelectorTerms":[{"matchExpressions":[{"key":"disk","operator":"In","values":["fast"]}]}]}}}}}}}'
   wrong:
   # no node has the label, so the new pods stay pending
   - kubectl patch deployment search -p '{"spec":{"template":{"spec":{"nodeSelector":{"disk":"fast"}}}}}'
@@ -18,13 +21,22 @@ steps:
     kubectl cordon node-0 node-1
     kubectl delete pods -l app=search
     kubectl uncordon node-0 node-1
+  # names the node instead of what search needs
+  - kubectl patch deployment search -p '{"spec":{"template":{"spec":{"nodeSelector":{"kubernetes.io/hostname":"node-2"}}}}}'
   checks:
   - name: place
-    get: pods -l app=search
-    holds: object.items.size() > 1 && object.items.all(p, p.spec.nodeName == "node-2" && p.status.phase == "Running")
+    get: deployment/search
+    holds: &place rolledOut && pods.size() > 1 && pods.all(p, p.spec.nodeName == "node-2")
   - name: rule
     get: deployment/search
-    holds: has(object.spec.template.spec.nodeSelector) || has(object.spec.template.spec.affinity) || has(object.spec.template.spec.nodeName)
+    holds: &rule >-
+      object.spec.template.spec.?nodeSelector.disk.orValue("") == "fast" ||
+      object.spec.template.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution
+      .nodeSelectorTerms.all(t, t.matchExpressions.exists(e, e.key == "disk" && e.operator == "In" &&
+      e.values == ["fast"]))
+  - name: label
+    get: nodes -l disk=fast
+    holds: object.items.map(n, n.metadata.name) == ["node-2"]
 - before: |
     kubectl cordon node-1 node-2
     kubectl create deployment shop --image=nginx:1.27 --replicas=2 --dry-run=client -o yaml | kubectl apply -f -
@@ -49,17 +61,18 @@ steps:
   checks:
   - name: rule
     get: deployment/shop
-    holds: >
-      (has(object.spec.template.spec.topologySpreadConstraints) && object.spec.template.spec.topologySpreadConstraints.exists(c,
-      c.whenUnsatisfiable == "DoNotSchedule" && c.maxSkew == 1 && c.topologyKey in ["kubernetes.io/hostname", "topology.kubernetes.io/zone"]
-      && has(c.labelSelector) && (has(c.labelSelector.matchExpressions) || c.labelSelector.matchLabels.all(k, object.spec.template.metadata.labels[k] == c.labelSelector.matchLabels[k]))))
-      || (has(object.spec.template.spec.affinity) && object.spec.template.spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution.exists(t,
-      has(t.labelSelector.matchExpressions) || t.labelSelector.matchLabels.all(k, object.spec.template.metadata.labels[k] == t.labelSelector.matchLabels[k])))
+    holds: >-
+      cel.bind(labels, object.spec.template.metadata.labels, cel.bind(pod, object.spec.template.spec,
+      (pod.?topologySpreadConstraints.orValue([]).filter(c, c.whenUnsatisfiable == "DoNotSchedule" && c.maxSkew == 1) +
+      pod.?affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution.orValue([])).exists(c,
+      c.topologyKey in ["kubernetes.io/hostname", "topology.kubernetes.io/zone"] && c.labelSelector.size() > 0 &&
+      c.labelSelector.?matchLabels.orValue({}).all(key, value, labels[key] == value) &&
+      c.labelSelector.?matchExpressions.orValue([]).all(e, e.operator == "Exists" ? e.key in labels :
+      e.operator == "DoesNotExist" ? !(e.key in labels) :
+      (e.key in labels && labels[e.key] in e.values) == (e.operator == "In")))))
   - name: apart
-    get: pods -l app=shop
-    holds: >
-      object.items.size() > 1 && object.items.all(p, p.status.phase == "Running"
-      && object.items.filter(q, q.spec.nodeName == p.spec.nodeName).size() == 1)
+    get: deployment/shop
+    holds: rolledOut && pods.size() > 1 && pods.all(p, pods.exists_one(q, q.spec.nodeName == p.spec.nodeName))
 - before: |
     kubectl cordon node-0 node-2
     kubectl create deployment bank --image=nginx:1.27 --replicas=2 --dry-run=client -o yaml | kubectl apply -f -
@@ -77,12 +90,21 @@ steps:
   - |
     kubectl create poddisruptionbudget bank --selector=app=shop --min-available=1
     kubectl drain node-1
+  # the budget comes too late
+  - |
+    kubectl drain node-1
+    kubectl create poddisruptionbudget bank --selector=app=bank --min-available=1
+    kubectl rollout status deployment/bank --timeout=20s
   checks:
   - name: budget
     get: poddisruptionbudgets
-    holds: >
-      object.items.exists(b, has(b.spec.selector.matchLabels) && b.spec.selector.matchLabels == {"app": "bank"}
-      && b.status.desiredHealthy > 0 && b.status.desiredHealthy < b.status.expectedPods)
+    holds: >-
+      cel.bind(labels, {"app": "bank"}, object.items.exists(b, b.spec.selector.size() > 0 &&
+      b.spec.selector.?matchLabels.orValue({}).all(key, value, labels[key] == value) &&
+      b.spec.selector.?matchExpressions.orValue([]).all(e, e.operator == "Exists" ? e.key in labels :
+      e.operator == "DoesNotExist" ? !(e.key in labels) :
+      (e.key in labels && labels[e.key] in e.values) == (e.operator == "In")) &&
+      b.status.desiredHealthy > 0 && b.status.desiredHealthy < b.status.expectedPods))
   - name: empty
     get: pods -A --field-selector spec.nodeName=node-1
     holds: object.items.size() == 0
@@ -91,7 +113,24 @@ steps:
     holds: object.spec.unschedulable
   - name: served
     get: deployment/bank
-    holds: object.status.readyReplicas > 1
+    holds: rolledOut && pods.size() > 1
+  - name: budget
+    # a budget that also counts other pods can be satisfied without bank
+    get: deployments,poddisruptionbudgets
+    holds: >-
+      object.items.exists(d, d.kind == "Deployment" && d.metadata.name == "bank" &&
+      object.items.exists(b, b.kind == "PodDisruptionBudget" && b.status.expectedPods == d.spec.replicas))
+  - name: available
+    # at every stop, fewer pods have stopped than were there or have started
+    get: events,pods
+    holds: >-
+      cel.bind(events, object.items.filter(e, e.kind == "Event" && e.involvedObject.kind == "Pod" &&
+      e.involvedObject.name.startsWith("bank-") && !(e.metadata.uid in before) && (e.reason == "Started" ||
+      !object.items.exists(p, p.metadata.uid == e.involvedObject.uid && !has(p.metadata.deletionTimestamp)))),
+      events.filter(e, e.reason == "Killing").all(stop,
+      cel.bind(earlier, events.filter(e, int(e.metadata.resourceVersion) <= int(stop.metadata.resourceVersion)),
+      earlier.filter(e, e.reason == "Killing").size() <
+      2 + earlier.filter(e, e.reason == "Started" && !(e.involvedObject.uid in before)).size())))
 - before: kubectl uncordon node-1
   solution: |
     kubectl patch deployment search -p '{"spec":{"template":{"spec":{"tolerations":[{"key":"only","operator":"Equal","value":"search"}]}}}}'
@@ -108,10 +147,20 @@ steps:
   checks:
   - name: taint
     get: node/node-2
-    holds: object.spec.taints.exists(t, t.effect != "PreferNoSchedule" && t.key != "node.kubernetes.io/unschedulable")
+    holds: object.spec.taints.exists(t, t.effect == "NoExecute") && !object.spec.?unschedulable.orValue(false)
   - name: alone
     get: pods -A --field-selector spec.nodeName=node-2
     holds: object.items.all(p, p.metadata.labels.app == "search")
   - name: search
-    get: pods -l app=search
-    holds: object.items.size() > 1 && object.items.all(p, p.spec.nodeName == "node-2" && p.status.phase == "Running")
+    get: deployment/search
+    holds: *place
+  - name: lasting
+    get: deployment/search
+    holds: object.spec.template.spec.tolerations.exists(t, !has(t.tolerationSeconds))
+  - name: lasting
+    get: deployment/search
+    holds: *rule
+  - name: others
+    get: deployments
+    holds: >-
+      ["shop", "bank"].all(name, object.items.exists(d, d.metadata.name == name && d.status.readyReplicas > 1))

@@ -9,13 +9,13 @@ steps:
   - name: probe
     get: deployment/shop
     holds: >-
-      object.spec.template.spec.containers.exists(c, c.?readinessProbe.?httpGet.?path.orValue("") == "/goods" ||
-      c.?readinessProbe.?exec.?command.orValue([]).exists(w, w.contains("/goods")))
+      object.spec.template.spec.containers.exists(c,
+      c.readinessProbe.exec.command.exists(word, word.contains("/goods")) ||
+      c.readinessProbe.httpGet.path.matches("^/?goods([?]|$)") && (c.readinessProbe.httpGet.port == 80 ||
+      c.ports.exists(p, p.name == c.readinessProbe.httpGet.port && p.containerPort == 80)))
   - name: ready
     get: deployment/shop
-    holds: >-
-      object.status.observedGeneration == object.metadata.generation &&
-      object.status.replicas == 1 && object.status.updatedReplicas == 1 && object.status.readyReplicas == 1
+    holds: rolledOut
   solution: |
     kubectl patch deployment shop -p '
     spec:
@@ -47,10 +47,17 @@ steps:
   checks:
   - name: probe
     get: deployment/printer
-    holds: object.spec.template.spec.containers.exists(c, has(c.livenessProbe))
+    holds: >-
+      object.spec.template.spec.containers.exists(c, c.livenessProbe.periodSeconds == 1 && (
+      c.livenessProbe.exec.command.exists(word, word.contains("/status")) ||
+      c.livenessProbe.httpGet.path.matches("^/?status([?]|$)") && (c.livenessProbe.httpGet.port == 80 ||
+      c.ports.exists(p, p.name == c.livenessProbe.httpGet.port && p.containerPort == 80))))
   - name: healed
     run: kubectl exec deployment/printer -- curl -s http://localhost/status
     prints: I print.
+  - name: healed
+    get: deployment/printer
+    holds: rolledOut && pods.all(p, p.status.containerStatuses.exists(c, c.restartCount > 0))
   solution: |
     kubectl patch deployment printer -p '
     spec:
@@ -75,10 +82,18 @@ steps:
   checks:
   - name: probe
     get: deployment/catalog
-    holds: object.spec.template.spec.containers.exists(c, has(c.livenessProbe))
+    holds: >-
+      object.spec.template.spec.containers.exists(c,
+      c.livenessProbe.periodSeconds == 1 && c.livenessProbe.failureThreshold == 1 && (
+      c.livenessProbe.exec.command.exists(word, word.contains("/books")) ||
+      c.livenessProbe.httpGet.path.matches("^/?books([?]|$)") && (c.livenessProbe.httpGet.port == 80 ||
+      c.ports.exists(p, p.name == c.livenessProbe.httpGet.port && p.containerPort == 80))))
   - name: books
     run: kubectl exec deployment/catalog -- curl -s http://localhost/books
     prints: 300 books
+  - name: startup
+    get: deployment/catalog
+    holds: rolledOut && object.spec.template.spec.containers.exists(c, has(c.startupProbe))
   solution: |
     kubectl patch deployment catalog -p '
     spec:
@@ -93,10 +108,6 @@ steps:
               periodSeconds: 1
               failureThreshold: 30
     '
-  also:
-  - |
-    kubectl patch deployment catalog -p '
-    spec: {template: {spec: {containers: [{name: catalog, livenessProbe: {initialDelaySeconds: 10}}]}}}'
   wrong:
   - |
     kubectl patch deployment catalog -p '
@@ -104,19 +115,27 @@ steps:
   - |
     kubectl patch deployment catalog -p '
     spec: {template: {spec: {containers: [{name: catalog, startupProbe: {httpGet: {path: /books, port: 80}, periodSeconds: 1, failureThreshold: 1}}]}}}'
+  # a fixed delay, not a startup probe
+  - |
+    kubectl patch deployment catalog -p '
+    spec: {template: {spec: {containers: [{name: catalog, livenessProbe: {initialDelaySeconds: 10}}]}}}'
 - before: kubectl apply -f report.yaml
   checks:
   - name: request
+    # the request defaults to the limit
     get: deployment/report
-    holds: object.spec.template.spec.containers.exists(c, c.resources.requests.memory == "512Mi")
+    holds: >-
+      object.spec.template.spec.containers.exists(c,
+      quantity(c.resources.?requests.memory.or(c.resources.?limits.memory).value()) == quantity("512Mi"))
   - name: ready
     get: deployment/report
-    holds: object.status.readyReplicas == 1 && object.status.updatedReplicas == 1
+    holds: rolledOut
   solution: |
     kubectl set resources deployment/report --requests=memory=512Mi
   also:
   - |
     kubectl set resources deployment/report --requests=memory=0.5Gi --limits=memory=1Gi
+  - kubectl set resources deployment/report --requests=memory=536870912
   wrong:
   - |
     kubectl set resources deployment/report --requests=memory=0
@@ -157,10 +176,11 @@ steps:
   checks:
   - name: limit
     get: deployment/album
-    holds: object.spec.template.spec.containers.exists(c, c.resources.limits.memory != "0")
+    holds: >-
+      object.spec.template.spec.containers.exists(c, !quantity(c.resources.limits.memory).isLessThan(quantity("200Mi")))
   - name: available
     get: deployment/album
-    holds: object.status.availableReplicas == 1 && object.status.updatedReplicas == 1
+    holds: rolledOut && object.status.availableReplicas == object.spec.replicas
   solution: |
     kubectl set resources deployment/album --limits=memory=250Mi
   wrong:

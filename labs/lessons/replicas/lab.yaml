@@ -14,16 +14,16 @@ steps:
   checks:
   - name: template
     get: statefulset/redis
-    holds: >
-      object.spec.template.spec.containers.exists(c, has(c.command) && c.command.exists(word, word.contains("replicaof"))
-      || has(c.args) && c.args.exists(word, word.contains("replicaof")))
+    holds: >-
+      object.spec.template.spec.containers.exists(c,
+      (c.?command.orValue([]) + c.?args.orValue([])).exists(word, word.matches("(?i)replicaof|slaveof")))
   - name: ready
     get: statefulset/redis
-    holds: object.status.readyReplicas == 2 && object.status.currentRevision == object.status.updateRevision
+    holds: rolledOut && object.spec.replicas == 2
   - name: replica
     # the primary's name can be longer than redis-0.redis
-    run: kubectl exec redis-1 -- redis-cli role | head -4 | cut -d. -f1
-    prints: |
+    run: &role kubectl exec redis-1 -- redis-cli role | head -4 | cut -d. -f1
+    prints: &replica |
       slave
       redis-0
       6379
@@ -40,16 +40,23 @@ steps:
     prints: |
       Seoul
       Seoul
+  - name: replica
+    run: *role
+    prints: *replica
   wrong:
   # the primary does not copy from its replica
   - |
     kubectl exec redis-1 -- redis-cli config set replica-read-only no
     kubectl exec redis-1 -- redis-cli set city Seoul
+  # two separate databases
+  - |
+    kubectl exec redis-1 -- redis-cli replicaof no one
+    for pod in redis-0 redis-1; do kubectl exec $pod -- redis-cli set city Seoul; done
 - solution: kubectl scale statefulset redis --replicas=3
   checks:
   - name: ready
     get: statefulset/redis
-    holds: object.status.readyReplicas == 3
+    holds: rolledOut && object.spec.replicas == 3
   - name: follows
     run: kubectl exec redis-0 -- redis-cli info replication | grep -c state=online
     prints: 2
@@ -67,17 +74,20 @@ steps:
     kubectl set selector service redis-write app=redis,apps.kubernetes.io/pod-index=0
   checks:
   - name: read
-    get: endpointslices -l kubernetes.io/service-name=redis-read
-    holds: >
-      ["redis-0", "redis-1", "redis-2"].all(name,
-      object.items.exists(s, s.ports.exists(p, p.port == 6379) && s.endpoints.exists(e, e.targetRef.name == name)))
+    get: service/redis-read
+    holds: >-
+      backend == "StatefulSet/redis" && pods.size() == 3 && routes.exists(r, r.protocol == "TCP" && r.port == 6379 &&
+      r.targetPort == 6379)
   - name: write
-    get: endpointslices -l kubernetes.io/service-name=redis-write
-    holds: object.items.exists(s, s.ports.exists(p, p.port == 6379) && s.endpoints.map(e, e.targetRef.name) == ["redis-0"])
+    get: service/redis-write
+    holds: >-
+      pods.map(p, p.metadata.name) == ["redis-0"] && routes.exists(r, r.protocol == "TCP" && r.port == 6379 &&
+      r.targetPort == 6379)
   - name: lasting
     get: services
-    holds: >
-      !object.items.exists(s, s.metadata.name == "redis-write" && "controller-revision-hash" in s.spec.selector)
+    holds: >-
+      object.items.filter(s, s.metadata.name == "redis-write").all(s, s.spec.?selector.orValue({}).all(key,
+      key in ["app", "statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"]))
   wrong:
   - |
     kubectl expose service redis --name=redis-read
@@ -86,6 +96,11 @@ steps:
   - |
     kubectl expose service redis --name=redis-read
     kubectl expose pod redis-0 --name=redis-write --port=6379
+  # a replacement would not have this label
+  - |
+    kubectl expose service redis --name=redis-read
+    kubectl label pod redis-0 role=primary
+    kubectl expose pod redis-0 --name=redis-write --port=6379 --selector=role=primary
 - solution: |
     kubectl delete statefulset redis
     kubectl apply -f - <<'REDIS'
@@ -131,14 +146,25 @@ steps:
   checks:
   - name: volumes
     get: statefulset/redis
-    holds: object.spec.volumeClaimTemplates.size() > 0 && object.status.readyReplicas == object.spec.replicas
+    holds: >-
+      rolledOut && object.spec.replicas == 3 &&
+      object.spec.volumeClaimTemplates.exists(claim, object.spec.template.spec.containers.exists(c,
+      c.volumeMounts.exists(m, m.name == claim.metadata.name && m.mountPath.matches("^/data/?$") &&
+      !m.?readOnly.orValue(false))))
   - name: deleted
     # Redis logs this when it starts with data on its volume
     run: kubectl logs redis-0 | grep -c 'keys loaded.* [1-9][0-9]*, keys expired'
     prints: 1
   - name: kept
-    run: kubectl exec redis-1 -- redis-cli get city
-    prints: Busan
+    run: for pod in redis-0 redis-1 redis-2; do kubectl exec $pod -- redis-cli get city; done | grep -cx Busan
+    prints: 3
+  - name: kept
+    run: kubectl exec redis-0 -- redis-cli info replication | grep -c state=online
+    prints: 2
+  - name: deleted
+    # a restarted container also loads the data
+    get: pod/redis-0
+    holds: object.status.containerStatuses.all(c, c.restartCount == 0)
   wrong:
   # a volume that is deleted with its pod
   - |

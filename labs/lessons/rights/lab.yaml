@@ -27,13 +27,18 @@ steps:
   - name: pod
     get: pods -l app=reporter
     holds: object.items.size() > 0 && object.items.all(p, p.spec.serviceAccountName == "reporter" && p.status.phase == "Running")
+  - name: pod
+    get: deployment/reporter
+    holds: >-
+      rolledOut && object.spec.template.spec.serviceAccountName == "reporter" &&
+      pods.all(p, p.spec.volumes.exists(v, v.name.startsWith("kube-api-access-")))
 - solution: |
     kubectl create role pod-reader --verb=get,list --resource=pods
     kubectl create rolebinding reporter-reads --role=pod-reader --serviceaccount=default:reporter
   also:
   # a ClusterRole bound in only one namespace
   - |
-    kubectl create clusterrole lister --verb=list,watch --resource=pods
+    kubectl create clusterrole lister --verb=list,get --resource=pods
     kubectl create rolebinding lister --clusterrole=lister --user=system:serviceaccount:default:reporter
   wrong:
   - kubectl create rolebinding reporter-reads --clusterrole=view --serviceaccount=default:reporter
@@ -41,19 +46,26 @@ steps:
   - |
     kubectl create role pod-reader --verb=get,list --resource=pods
     kubectl create rolebinding reporter-reads --role=pod-reader --group=system:serviceaccounts
+  - |
+    kubectl create role pod-reader --verb=get,list,watch --resource=pods
+    kubectl create rolebinding reporter-reads --role=pod-reader --serviceaccount=default:reporter
   checks:
   - name: lists
     run: kubectl exec deploy/reporter -- sh /report/pods | grep -c PodList
     prints: 1
   - name: least
-    run: |
-      set +e
-      as=--as=system:serviceaccount:default
-      { kubectl auth can-i delete pods $as:reporter
-      kubectl auth can-i get configmaps $as:reporter
-      kubectl auth can-i list pods -n kube-system $as:reporter
-      kubectl auth can-i list pods $as:default; } | grep -c yes
-    prints: 0
+    get: namespace/default
+    holds: >-
+      permissions.all(p, p.subject == "system:serviceaccount:default:reporter" && p.namespace == "default" &&
+      sets.contains(["get pods", "list pods"], p.actions))
+  - name: lists
+    get: serviceaccount/reporter
+    holds: >-
+      ["get pods", "list pods"].all(action, permissions.exists(p,
+      p.subject == "system:serviceaccount:default:reporter" && p.namespace in ["default", "*"] && action in p.actions))
+  - name: lists
+    get: deployment/reporter
+    holds: rolledOut && object.spec.template.spec.serviceAccountName == "reporter"
 - before: kubectl create namespace test
   solution: kubectl create rolebinding jane-edits --clusterrole=edit --user=jane -n test
   wrong:
@@ -61,21 +73,20 @@ steps:
   - kubectl create rolebinding jane-edits --clusterrole=admin --user=jane -n test
   # every authenticated user
   - kubectl create rolebinding all-edit --clusterrole=edit --group=system:authenticated -n test
+  - kubectl create rolebinding jane-edits --clusterrole=edit --user=jane --user=john -n test
   checks:
   - name: may
-    run: |
-      kubectl auth can-i create deployments --as=jane -n test
-      kubectl auth can-i delete services --as=jane -n test
-    prints: |
-      yes
-      yes
+    get: namespace/test
+    holds: >-
+      permissions.exists(p, p.subject == "jane" && p.namespace in ["test", "*"] &&
+      p.role in ["ClusterRole/edit", "ClusterRole/admin"])
   - name: least
-    run: |
-      set +e
-      { kubectl auth can-i get pods --as=jane -n default
-      kubectl auth can-i create rolebindings --as=jane -n test
-      kubectl auth can-i get pods --as=till -n test; } | grep -c yes
-    prints: 0
+    get: namespace/test
+    holds: >-
+      permissions.all(p, p.subject == "system:serviceaccount:default:reporter"
+      ? p.namespace == "default" && sets.contains(["get pods", "list pods"], p.actions)
+      : p.subject == "jane" && p.namespace == "test" && (p.role in ["ClusterRole/edit", "ClusterRole/view"] ||
+      permissions.exists(edit, edit.role == "ClusterRole/edit" && sets.contains(edit.actions, p.actions))))
 - solution: |
     kubectl create clusterrole node-reader --verb=get,list --resource=nodes
     kubectl create clusterrolebinding reporter-reads-nodes --clusterrole=node-reader --serviceaccount=default:reporter
@@ -84,18 +95,25 @@ steps:
     kubectl create role node-reader --verb=get,list --resource=nodes
     kubectl create rolebinding reporter-reads-nodes --role=node-reader --serviceaccount=default:reporter
   - kubectl create clusterrolebinding reporter-reads-nodes --clusterrole=cluster-admin --serviceaccount=default:reporter
+  - |
+    kubectl create clusterrole node-reader --verb=get,list --resource=nodes,namespaces
+    kubectl create clusterrolebinding reporter-reads-nodes --clusterrole=node-reader --serviceaccount=default:reporter
   checks:
   - name: may
-    run: kubectl get nodes -o name --as=system:serviceaccount:default:reporter
-    prints: |
-      node/node-0
-      node/node-1
-      node/node-2
+    get: serviceaccount/reporter
+    holds: >-
+      ["get nodes", "list nodes"].all(action, permissions.exists(p,
+      p.subject == "system:serviceaccount:default:reporter" && p.namespace == "*" && action in p.actions))
   - name: least
-    run: |
-      set +e
-      as=--as=system:serviceaccount:default:reporter
-      { kubectl auth can-i delete nodes $as
-      kubectl auth can-i get secrets $as
-      kubectl auth can-i list pods -n kube-system $as; } 2> /dev/null | grep -c yes
-    prints: 0
+    get: namespace/default
+    holds: >-
+      permissions.all(p, p.subject == "system:serviceaccount:default:reporter"
+      ? sets.contains(["get nodes", "list nodes"] + (p.namespace == "default" ? ["get pods", "list pods"] : []),
+      p.actions)
+      : p.subject == "jane" && p.namespace == "test" && (p.role in ["ClusterRole/edit", "ClusterRole/view"] ||
+      permissions.exists(edit, edit.role == "ClusterRole/edit" && sets.contains(edit.actions, p.actions))))
+  - name: pods
+    get: serviceaccount/reporter
+    holds: >-
+      ["get pods", "list pods"].all(action, permissions.exists(p,
+      p.subject == "system:serviceaccount:default:reporter" && p.namespace in ["default", "*"] && action in p.actions))

@@ -10,14 +10,19 @@ steps:
     get: configmap/settings
     holds: object.data.COLOR == "green"
   - name: reference
+    # env takes precedence over envFrom
     get: deployment/shop
     holds: &reference >-
-      object.spec.template.spec.containers.exists(c,
-      c.?env.orValue([]).exists(e, e.name == "COLOR" && e.?valueFrom.?configMapKeyRef.?name.orValue("") == "settings") ||
-      c.?envFrom.orValue([]).exists(e, e.?configMapRef.?name.orValue("") == "settings"))
+      object.spec.template.spec.containers.exists(c, c.?env.orValue([]).exists(e, e.name == "COLOR")
+      ? c.env.filter(e, e.name == "COLOR").all(e, e.valueFrom.configMapKeyRef.name == "settings" &&
+      e.valueFrom.configMapKeyRef.key == "COLOR")
+      : c.envFrom.exists(e, e.configMapRef.name == "settings"))
   - name: green
     run: kubectl exec deployment/shop -- printenv COLOR
     prints: green
+  - name: green
+    get: deployment/shop
+    holds: rolledOut
   solution: |
     kubectl create configmap settings --from-literal=COLOR=green
     kubectl set env deployment/shop --from=configmap/settings
@@ -39,6 +44,9 @@ steps:
   - name: blue
     run: kubectl exec deployment/shop -- printenv COLOR
     prints: blue
+  - name: blue
+    get: deployment/shop
+    holds: rolledOut
   solution: |
     kubectl patch configmap settings -p '{"data":{"COLOR":"blue"}}'
     kubectl rollout restart deployment/shop
@@ -59,6 +67,12 @@ steps:
   - name: page
     run: kubectl exec deployment/page -- curl -s http://localhost
     prints: Open from 9 to 6.
+  - name: page
+    get: configmap/page
+    holds: object.data["index.html"].trim() == "Open from 9 to 6."
+  - name: same
+    get: pods -l app=page
+    holds: object.items.map(p, p.metadata.uid) == before
   solution: |
     kubectl patch configmap page -p '{"data":{"index.html":"Open from 9 to 6.\n"}}'
   also:
@@ -71,11 +85,17 @@ steps:
     kubectl patch configmap page -p '{"data":{"page":"Open from 9 to 6."}}'
   - |
     kubectl exec deployment/page -- sh -c 'echo "Open from 9 to 6." > /usr/share/nginx/html/index.html'
+  - |
+    kubectl patch configmap page -p '{"data":{"index.html":"Open from 9 to 6.\n"}}'
+    kubectl rollout restart deployment/page
+    kubectl rollout status deployment/page --timeout=20s
 - before: kubectl apply -f db.yaml
   checks:
   - name: ready
     get: deployment/db
-    holds: object.status.readyReplicas == 1
+    holds: >-
+      rolledOut && object.spec.template.spec.volumes.exists(v, v.secret.secretName == "login") &&
+      object.spec.template.spec.containers.exists(c, c.env.exists(e, e.name == "MYSQL_ROOT_PASSWORD_FILE"))
   - name: secret
     get: secret/login
     holds: size(object.data.password) > 0

@@ -20,10 +20,12 @@ steps:
   checks:
   - name: replicas
     get: statefulset/web
-    holds: object.spec.replicas == 2 && object.status.replicas == 2
+    holds: rolledOut && object.spec.replicas == 2 && object.status.replicas == 2
   - name: claims
     get: pvc
-    holds: object.items.filter(c, c.metadata.name.startsWith("www-web-") && c.status.phase == "Bound").size() >= 5
+    holds: >-
+      [0, 1, 2, 3, 4].all(i, object.items.exists(c, c.metadata.name == "www-web-" + string(i) &&
+      c.status.phase == "Bound" && !has(c.metadata.deletionTimestamp)))
 - solution: |
     kubectl patch statefulset web -p '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Delete"}}}'
     kubectl scale statefulset web --replicas=1
@@ -42,10 +44,13 @@ steps:
     holds: object.spec.persistentVolumeClaimRetentionPolicy.whenScaled == "Delete"
   - name: scaled
     get: statefulset/web
-    holds: object.spec.replicas == 1 && object.status.replicas == 1
+    holds: rolledOut && object.spec.replicas == 1 && object.status.replicas == 1
   - name: deleted
     get: pvc
     holds: object.items.all(c, c.metadata.name != "www-web-1")
+  - name: kept
+    get: pvc/www-web-0
+    holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
 - solution: kubectl delete statefulset web --cascade=orphan
   also:
   - kubectl delete -f web.yaml --cascade=orphan
@@ -54,13 +59,21 @@ steps:
   - |
     kubectl delete statefulset web --cascade=foreground
     kubectl run web-0 --image=nginx:1.27 --labels=app=nginx
+  # leaves a replacement running
+  - |
+    kubectl delete pod web-0
+    kubectl rollout status statefulset/web --timeout=30s
+    kubectl delete statefulset web --cascade=orphan
   checks:
   - name: deleted
     get: statefulsets
     holds: object.items.all(s, s.metadata.name != "web")
   - name: kept
     get: pod/web-0
-    holds: object.status.phase == "Running" && !has(object.metadata.deletionTimestamp) && "controller-revision-hash" in object.metadata.labels
+    holds: object.status.phase == "Running" && !has(object.metadata.ownerReferences)
+  - name: kept
+    get: pod/web-0
+    holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
 - solution: |
     sed 's/OrderedReady/Parallel/; s/replicas: .*/replicas: 4/' web.yaml | kubectl apply -f -
     kubectl rollout status statefulset/web --timeout=30s
@@ -68,13 +81,21 @@ steps:
   - |
     kubectl apply -f web.yaml
     kubectl scale statefulset web --replicas=4
+  # there is no pod left to adopt
+  - |
+    kubectl delete pod web-0
+    sed 's/OrderedReady/Parallel/; s/replicas: .*/replicas: 4/' web.yaml | kubectl apply -f -
+    kubectl rollout status statefulset/web --timeout=30s
   checks:
   - name: parallel
     get: statefulset/web
     holds: object.spec.podManagementPolicy == "Parallel"
   - name: ready
     get: statefulset/web
-    holds: object.spec.replicas == 4 && object.status.readyReplicas == 4
+    holds: rolledOut && object.spec.replicas == 4
+  - name: adopted
+    get: pod/web-0
+    holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
 - before: |
     kubectl apply -f - <<'SET'
     apiVersion: v1
@@ -115,5 +136,9 @@ steps:
   - kubectl rollout restart statefulset/worker
   checks:
   - name: ready
+    get: statefulset/worker
+    holds: rolledOut && object.spec.replicas == 1
+  - name: ready
     get: pod/worker-0
-    holds: object.status.phase == "Running" && !has(object.metadata.deletionTimestamp) && object.metadata.ownerReferences.exists(o, o.kind == "StatefulSet")
+    holds: >-
+      !(object.metadata.uid in before)

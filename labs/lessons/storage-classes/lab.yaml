@@ -7,7 +7,12 @@ steps:
   checks:
   - name: bound
     get: pvc/album
-    holds: object.status.phase == "Bound"
+    holds: object.status.phase == "Bound" && object.spec.storageClassName == "standard"
+  - name: bound
+    get: pods
+    holds: >-
+      object.items.exists(p, p.status.phase == "Running" &&
+      p.spec.volumes.exists(v, v.persistentVolumeClaim.claimName == "album"))
   wrong:
   # a pod, but not one that uses the claim
   - kubectl run viewer --image=busybox:1.36 -- sleep infinity
@@ -19,12 +24,26 @@ steps:
   checks:
   - name: default
     get: storageclasses
-    holds: >
-      object.items.filter(c, has(c.metadata.annotations) && "storageclass.kubernetes.io/is-default-class" in c.metadata.annotations
-      && c.metadata.annotations["storageclass.kubernetes.io/is-default-class"] == "true").map(c, c.metadata.name) == ["disk"]
+    holds: >-
+      object.items.filter(c, c.metadata.?annotations.orValue({}).exists(key, value, value == "true" &&
+      key.matches("^storageclass[.](beta[.])?kubernetes[.]io/is-default-class$"))).map(c, c.metadata.name) == ["disk"]
   - name: bound
     get: pvc/notes
     holds: object.spec.storageClassName == "disk" && object.status.phase == "Bound"
+  - name: default
+    get: storageclass/disk
+    holds: object.provisioner == "rbd.csi.ceph.com"
+  - name: defaulted
+    # a field that the API server fills in has no manager
+    get: pvc
+    holds: >-
+      !object.items.exists(c, c.metadata.name == "notes" && c.metadata.?managedFields.orValue([]).exists(m,
+      m.manager.startsWith("kubectl") && m.fieldsV1[?"f:spec"][?"f:storageClassName"].hasValue()))
+  - name: kept
+    get: storageclasses,pvc
+    holds: >-
+      object.items.exists(c, c.kind == "StorageClass" && c.metadata.name == "standard") &&
+      object.items.exists(c, c.metadata.name == "album" && c.spec.storageClassName == "standard")
   wrong:
   # the claim got its class when it was created
   - |
@@ -55,10 +74,17 @@ steps:
   checks:
   - name: grown
     get: pvc/notes
-    holds: object.status.capacity.storage == "5Gi"
+    holds: quantity(object.status.capacity.storage) == quantity("5Gi")
   - name: kept
     run: kubectl exec writer -- cat /notes/today
     prints: call Mina
+  - name: kept
+    get: pvc/notes
+    holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
+  also:
+  - |
+    kubectl patch storageclass disk -p '{"allowVolumeExpansion":true}'
+    kubectl patch pvc notes -p '{"spec":{"resources":{"requests":{"storage":"5368709120"}}}}'
   wrong:
   # a larger volume, but a new and empty one
   - |
@@ -91,10 +117,12 @@ steps:
   checks:
   - name: class
     get: storageclass/archive
-    holds: object.reclaimPolicy == "Retain"
+    holds: object.reclaimPolicy == "Retain" && object.provisioner == "rbd.csi.ceph.com"
   - name: released
     get: pv
-    holds: object.items.exists(v, v.spec.storageClassName == "archive" && v.status.phase == "Released" && v.spec.claimRef.name == "photos")
+    holds: >-
+      object.items.exists(v, v.spec.storageClassName == "archive" && v.status.phase == "Released" &&
+      v.spec.claimRef.name == "photos" && v.spec.persistentVolumeReclaimPolicy == "Retain")
   wrong:
   # without a policy, the volume is deleted with its claim
   - |
@@ -119,12 +147,21 @@ steps:
   - name: shared
     get: deployments,pvc
     holds: >-
-      object.items.exists(d, d.kind == "Deployment" && d.metadata.name == "gallery" && d.spec.template.spec.volumes.exists(v, object.items.exists(c,
-      c.kind == "PersistentVolumeClaim" && c.metadata.name == v.persistentVolumeClaim.claimName && c.status.phase == "Bound" &&
-      "ReadWriteMany" in c.status.accessModes)))
+      object.items.exists(d, d.kind == "Deployment" && d.metadata.name == "gallery" &&
+      d.spec.template.spec.volumes.exists(v,
+      d.spec.template.spec.containers.exists(c, c.volumeMounts.exists(m, m.name == v.name)) &&
+      object.items.exists(c, c.kind == "PersistentVolumeClaim" &&
+      c.metadata.name == v.persistentVolumeClaim.claimName &&
+      c.spec.storageClassName == "files" && c.status.phase == "Bound" && "ReadWriteMany" in c.status.accessModes)))
   - name: ready
     get: deployment/gallery
-    holds: object.status.readyReplicas == 2
+    holds: >-
+      rolledOut && object.spec.replicas == 2 && pods[0].spec.nodeName != pods[1].spec.nodeName &&
+      (has(object.spec.template.spec.affinity.podAntiAffinity) ||
+      has(object.spec.template.spec.topologySpreadConstraints))
+  - name: class
+    get: storageclass/files
+    holds: object.provisioner == "cephfs.csi.ceph.com"
   also:
   # a new claim in addition to the old one
   - |

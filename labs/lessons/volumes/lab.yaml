@@ -6,13 +6,15 @@ steps:
   checks:
   - name: bound
     get: pvc/diary
-    holds: object.status.phase == "Bound"
+    holds: object.status.phase == "Bound" && !has(object.metadata.deletionTimestamp)
   - name: running
     get: pod/writer
     holds: object.status.phase == "Running"
   - name: mounted
     get: pod/writer
-    holds: object.spec.volumes.exists(v, has(v.persistentVolumeClaim) && v.persistentVolumeClaim.claimName == "diary")
+    holds: >-
+      object.spec.volumes.exists(v, v.persistentVolumeClaim.claimName == "diary" &&
+      object.spec.containers.exists(c, c.volumeMounts.exists(m, m.name == v.name && m.mountPath.matches("^/diary/?$"))))
   wrong:
   # the pod runs, but the diary is lost with it
   - |
@@ -44,6 +46,11 @@ steps:
   - name: retained
     get: pv
     holds: object.items.exists(v, v.status.phase == "Bound" && v.spec.claimRef.name == "diary" && v.spec.persistentVolumeReclaimPolicy == "Retain")
+  - name: mounted
+    get: pod/writer
+    holds: &mounted >-
+      object.spec.volumes.exists(v, v.persistentVolumeClaim.claimName == "diary" &&
+      object.spec.containers.exists(c, c.volumeMounts.exists(m, m.name == v.name && m.mountPath.matches("^/diary/?$"))))
   wrong:
   # retains an empty volume
   - kubectl patch pv $(kubectl get pvc diary -o jsonpath={.spec.volumeName}) -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'
@@ -62,7 +69,12 @@ steps:
   checks:
   - name: released
     get: pv
-    holds: object.items.exists(v, v.status.phase == "Released" && v.spec.claimRef.name == "diary")
+    holds: >-
+      object.items.exists(v, v.status.phase == "Released" && v.spec.claimRef.name == "diary" &&
+      v.spec.persistentVolumeReclaimPolicy == "Retain" && !has(v.metadata.deletionTimestamp))
+  - name: deleted
+    get: pods,pvc
+    holds: object.items.all(o, !(o.metadata.name in ["writer", "diary"]))
   wrong:
   # a claim that a pod uses is only marked for deletion
   - kubectl delete pvc diary --wait=false
@@ -106,6 +118,14 @@ steps:
   - name: rescued
     run: kubectl exec writer -- cat /diary/today
     prints: hello
+  - name: same
+    get: pv
+    holds: >-
+      object.items.exists(v, v.metadata.uid in before && v.status.phase == "Bound" && v.spec.claimRef.name == "diary" &&
+      !has(v.metadata.deletionTimestamp))
+  - name: mounted
+    get: pod/writer
+    holds: *mounted
   wrong:
   # a new volume, with the entry retyped
   - |

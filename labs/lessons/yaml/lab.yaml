@@ -11,7 +11,15 @@ steps:
   checks:
   - name: ready
     get: deployment/web
-    holds: object.spec.replicas == 2 && object.status.readyReplicas == 2
+    holds: >-
+      rolledOut && object.spec.replicas == 2 &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx:1[.]28([.@]|$)"))
+  - name: applied
+    # kubectl create deployment adds a label that the file does not have
+    get: deployment/web
+    holds: &file >-
+      "kubectl.kubernetes.io/last-applied-configuration" in object.metadata.annotations ||
+      object.metadata.managedFields.exists(m, m.operation == "Apply") || !has(object.metadata.labels)
 - solution: |
     sed -i.old 's/replicas: 2/replicas: 3/' web.yaml
     kubectl apply -f web.yaml
@@ -26,13 +34,17 @@ steps:
   checks:
   - name: ready
     get: deployment/web
-    holds: object.spec.replicas == 3 && object.status.readyReplicas == 3
+    holds: &web >-
+      rolledOut && object.spec.replicas == 3 &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx:1[.]28([.@]|$)"))
   - name: applied
+    # kubectl apply records the first, and kubectl apply --server-side or kubectl replace the second
     get: deployment/web
-    # kubectl apply records the first, and kubectl apply --server-side the second
     holds: >-
-      object.metadata.?annotations[?"kubectl.kubernetes.io/last-applied-configuration"].orValue("").contains("\"replicas\":3") ||
-      object.metadata.managedFields.exists(m, m.operation == "Apply" && m.fieldsV1[?"f:spec"][?"f:replicas"].hasValue())
+      object.metadata.?annotations[?"kubectl.kubernetes.io/last-applied-configuration"].orValue("")
+      .matches("\"replicas\":3[,}]") ||
+      object.metadata.managedFields.exists(m, (m.operation == "Apply" || m.manager == "kubectl-replace") &&
+      m.fieldsV1[?"f:spec"][?"f:replicas"].hasValue())
 - solution: |
     cat > shop.yaml <<END
     apiVersion: apps/v1
@@ -60,12 +72,19 @@ steps:
   wrong:
   - |
     sed -e '/replicas/d' -e 's/image:h/image: h/' shop.yaml | kubectl apply -f -
+  # the file is still broken
+  - |
+    kubectl create deployment shop --image=httpd:2.4 --replicas=2
+    kubectl rollout status deployment/shop --timeout=20s
   checks:
   - name: ready
     get: deployment/shop
     holds: >-
-      object.spec.replicas == 2 && object.status.readyReplicas == 2 &&
-      object.spec.template.spec.containers.exists(c, c.image.matches("(^|/)httpd:2[.]4"))
+      rolledOut && object.spec.replicas == 2 &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)httpd:2[.]4([.@-]|$)"))
+  - name: applied
+    get: deployment/shop
+    holds: *file
 - solution: |
     cat > cart.yaml <<END
     apiVersion: apps/v1
@@ -104,10 +123,15 @@ steps:
   checks:
   - name: ready
     get: deployment/cart
-    holds: object.spec.replicas == 2 && object.status.readyReplicas == 2
+    holds: >-
+      rolledOut && object.spec.replicas == 2 &&
+      object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)httpd:2[.]4([.@-]|$)"))
   - name: limit
     get: deployment/cart
     holds: object.spec.template.spec.containers.exists(c, c.?env.orValue([]).exists(v, v.name == "LIMIT" && v.?value.orValue("") == "10"))
+  - name: applied
+    get: deployment/cart
+    holds: *file
 - solution: |
     cat > web.yaml <<END
     apiVersion: apps/v1
@@ -130,16 +154,27 @@ steps:
             image: nginx:1.28
     END
     kubectl apply -f web.yaml
-  also:
-  - |
-    kubectl patch deployment web -p '{"spec":{"minReadySeconds":2}}'
   wrong:
   - kubectl annotate deployment web minReadySeconds=2
   - |
     kubectl patch deployment web -p '{"spec":{"template":{"spec":{"terminationGracePeriodSeconds":2}}}}'
   - |
     kubectl patch deployment shop -p '{"spec":{"minReadySeconds":2}}'
+  # the file does not record the setting
+  - |
+    kubectl patch deployment web -p '{"spec":{"minReadySeconds":2}}'
   checks:
   - name: waits
     get: deployment/web
     holds: object.spec.minReadySeconds == 2
+  - name: applied
+    get: deployment/web
+    holds: >-
+      object.metadata.?annotations[?"kubectl.kubernetes.io/last-applied-configuration"].orValue("")
+      .matches("\"minReadySeconds\":2[,}]") ||
+      object.metadata.managedFields.exists(m, (m.operation == "Apply" ||
+      m.manager in ["kubectl-replace", "kubectl-create"]) &&
+      m.fieldsV1[?"f:spec"][?"f:minReadySeconds"].hasValue())
+  - name: ready
+    get: deployment/web
+    holds: *web
