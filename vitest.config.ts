@@ -23,6 +23,7 @@ export const SYSTEM_TESTS = [
   "test/labs/class/terminal/browser.test.ts",
   "test/labs/class/terminal/terminal.test.ts",
   "test/ui/server/browser.test.ts",
+  "test/ui/server/layout.test.ts",
   "test/ui/server/map.test.ts",
   "test/ui/lesson.test.ts",
   // the commands in documents, except those in the README and the tour

@@ -21,8 +21,13 @@ export interface Actions {
   task(number: number): void;
   reset(): void;
   finish(): void;
-  /** Opens a terminal in an element, and returns a function that closes it. */
-  openTerminal(place: HTMLElement): () => void;
-  /** Puts commands into the terminal without running them, so that the user can change them first. */
-  type(commands: string): void;
+  setLanguage(language: string): void;
+  /** Opens the terminal of a tab in an element, and returns a function that closes it. */
+  openTerminal(id: number, place: HTMLElement): () => void;
+  /** Adds a tab with a new shell, and puts the commands at its prompt without running them. */
+  addTerminal(commands?: string): void;
+  showTerminal(id: number): void;
+  closeTerminal(id: number): void;
+  /** Pastes commands into the terminal that is shown, or into a new one if that is busy with a program. */
+  paste(commands: string): void;
 }

@@ -3,36 +3,52 @@ import { render } from "preact";
 import type { Actions } from "./actions.js";
 import type { PageApi } from "./api.js";
 import { throttle } from "./calm.js";
+import type { Kit } from "./class/state.js";
+import { hasKit } from "./class/tokens.js";
 import { Film } from "./film/film.js";
 import { playerOf } from "./film/player.js";
 import { toldAt, withTold } from "./film/told.js";
 import { type FilmListener, follow, followWhileSeen } from "./follow.js";
 import { detailsOf } from "./inspect.js";
 import { labDesk } from "./lab/desk.js";
+import { FIRST_TAB, terminalTabs } from "./lab/terminals.js";
+import { initialLanguage, presetOf, saveLanguage } from "./language.js";
 import { followLog } from "./log.js";
+import { loadView, saveView } from "./saved-view.js";
 import { type DnsLookup, type PageState, shows } from "./state.js";
 import { Notice } from "./views/notice.js";
 import { Page } from "./views/page.js";
 import { lookForWaits } from "./waits.js";
-import { type Words, wordsFor } from "./words/index.js";
+import { wordsFor } from "./words/index.js";
 
 const LOOK_AGAIN_MS = 2000;
 
-/** Runs until the signal is aborted. */
-export function startApp(root: HTMLElement, server: PageApi, signal = new AbortController().signal): void {
-  let state: PageState = {
-    words: speak(navigator.language),
+/** For requests whose failure the page reports anyway, as a lost connection. */
+const ignore = (): void => {};
+
+function initialState(token: string): PageState {
+  const { namespace, selected } = loadView(token);
+  return {
+    ...speak(initialLanguage()),
     film: new Film({ at: Date.now(), scene: [], changes: [] }),
     isLive: true,
     moment: undefined,
-    namespace: "",
-    details: undefined,
+    namespace,
+    details: selected ? { key: selected } : undefined,
     isPlaying: false,
     speed: 1,
     told: [],
     asked: undefined,
     lab: undefined,
+    terminals: FIRST_TAB,
   };
+}
+
+/** Runs until the signal is aborted. `token` is that of the page's link. */
+export function startApp(root: HTMLElement, server: PageApi, signal = new AbortController().signal, token = ""): void {
+  let state = initialState(token);
+  /** The language that was set with `--language`. */
+  let preset: string | undefined;
   let isRefused = false;
   let isDue = false;
 
@@ -50,7 +66,16 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   }
 
   function set(change: Partial<PageState>): void {
+    const old = state;
     state = { ...state, ...change };
+    if (state.lab && state.lab.course.name !== old.lab?.course.name) {
+      // the next lab of a class has other objects and files
+      if (old.lab) state = { ...state, namespace: "", details: undefined };
+      if (hasKit(token)) server.ask<Kit>("/kit").then((kit) => set({ kit }), ignore);
+    }
+    const { namespace, details } = state;
+    if (token && (namespace !== old.namespace || details?.key !== old.details?.key))
+      saveView(token, { namespace, selected: details?.key });
     draw();
   }
 
@@ -84,6 +109,13 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   const actions: Actions = {
     ...lab,
     ...player,
+    ...terminalTabs(server, () => state, set),
+    setLanguage(language) {
+      saveLanguage({ language, overrides: preset });
+      set(speak(language));
+      lab.translate();
+      lookAgain();
+    },
     choose(key) {
       if (key === undefined) {
         set({ details: undefined });
@@ -118,7 +150,9 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     if (key) actions.choose(key);
   });
   document.addEventListener("keydown", (event) => {
-    if (event.key === "Escape" && state.details) actions.choose(undefined);
+    // programs in the terminal need the key
+    if (event.key === "Escape" && state.details && !(event.target as Element).closest?.(".terminal"))
+      actions.choose(undefined);
   });
 
   const follower: FilmListener = {
@@ -126,7 +160,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
       isRefused = false;
       const { moment } = state;
       set({ film, isLive: true, moment: moment !== undefined && moment >= film.begins ? moment : undefined });
-      lookForReasons();
+      lookAgain();
     },
     changed() {
       draw();
@@ -139,15 +173,17 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     },
   };
   followWhileSeen((seen) => void follow(server, seen, follower), signal);
-  lab.begin().then(
-    (course) => course && set({ words: speak(course.language) }),
-    () => {},
-  );
+  lab
+    .begin((course) => {
+      preset = presetOf(course);
+      set(speak(initialLanguage(course)));
+    })
+    .catch(ignore);
 }
 
 /** The texts for a language. Also sets the page's language for screen readers. */
-function speak(language: string): Words {
+function speak(language: string): Pick<PageState, "language" | "words"> {
   const words = wordsFor(language);
   document.documentElement.lang = words.language;
-  return words;
+  return { language, words };
 }

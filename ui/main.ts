@@ -2,8 +2,7 @@ import { serverWith } from "./api.js";
 import { startApp } from "./app.js";
 import { startBoard } from "./class/board.js";
 import { hasDoor, showDoor } from "./class/door.js";
-import { showKit } from "./class/show-kit.js";
-import { hasKit, opensBoard } from "./class/tokens.js";
+import { opensBoard } from "./class/tokens.js";
 import { useTheme } from "./theme.js";
 import { takeToken } from "./token.js";
 
@@ -17,5 +16,4 @@ if (token === "" && (await hasDoor(server))) {
   // the page loads again with the learner's address
   showDoor(root, server, (found) => void location.assign(`/#${found}`));
 } else if (opensBoard(token)) startBoard(root, server);
-else startApp(root, server);
-if (hasKit(token)) void showKit(root, server);
+else startApp(root, server, undefined, token);

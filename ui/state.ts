@@ -1,7 +1,9 @@
 /** The state of the page: data from the server, and the user's choices. */
+import type { Kit } from "./class/state.js";
 import type { Film, Scene } from "./film/film.js";
 import type { ToldReasons } from "./film/told.js";
 import type { LabState } from "./lab/state.js";
+import type { TerminalTabs } from "./lab/terminals.js";
 import type { Words } from "./words/index.js";
 
 export interface PodContainer {
@@ -35,6 +37,8 @@ export interface DnsLookup {
 }
 
 export interface PageState {
+  /** A lab can have a language that the page has no words for. */
+  readonly language: string;
   readonly words: Words;
   readonly film: Film;
   readonly isLive: boolean;
@@ -51,6 +55,9 @@ export interface PageState {
   readonly asked: DnsLookup | undefined;
   /** Undefined if no lab has begun. */
   readonly lab: LabState | undefined;
+  readonly terminals: TerminalTabs;
+  /** Only in a class. */
+  readonly kit?: Kit;
 }
 
 /** The objects at the moment that is shown. */

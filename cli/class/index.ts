@@ -61,5 +61,10 @@ Examples:
   $ mockube class   # resume the last class
 `,
     )
-    .action(async (flags: ClassFlags) => (await import("./start.js")).startClass(flags));
+    .action(async (flags: ClassFlags, self: Command) =>
+      (await import("./start.js")).startClass({
+        ...flags,
+        isLanguageSet: self.getOptionValueSource("language") === "cli",
+      }),
+    );
 }

@@ -30,6 +30,7 @@ export interface ClassFlags {
   readonly port?: number;
   readonly state: string;
   readonly language: string;
+  readonly isLanguageSet: boolean;
   readonly pace: NonNullable<ClusterOptions["pace"]>;
 }
 
@@ -59,14 +60,14 @@ export async function startClass(flags: ClassFlags): Promise<void> {
   const signalled = untilSignal();
   const folder = path.resolve(flags.state);
   const address = addressOf(flags.host);
-  const { lab, again, port, language, pace } = flags;
+  const { lab, again, port, language, isLanguageSet, pace } = flags;
   const names = await namesOf(flags);
   const progress = await spinner();
   const onProgress = (ready: number, all: number): void =>
     progress.step(`Starting: ${ready} of ${all} clusters are ready`);
   const sandbox = await sandboxHere();
   const opened = await openClass({
-    ...{ folder, address, names, lab, again, port, language, pace, onProgress },
+    ...{ folder, address, names, lab, again, port, language, isLanguageSet, pace, onProgress },
     ...(typeof sandbox === "string" ? {} : { sandbox }),
   }).finally(() => progress.fail());
   try {

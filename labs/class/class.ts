@@ -31,6 +31,7 @@ interface ClassSettings {
   /** Begins the lab again. Links and kubeconfigs stay valid. */
   readonly again?: boolean;
   readonly language: string;
+  readonly isLanguageSet?: boolean;
   readonly pace: ClusterOptions["pace"];
   /** Makes the sandboxes for kubectl. Without it, the pages have no terminals. */
   readonly sandbox?: OpenSandbox;
@@ -83,6 +84,7 @@ export async function openClass({
   port,
   again = false,
   language,
+  isLanguageSet,
   pace,
   sandbox,
   onProgress,
@@ -100,7 +102,7 @@ export async function openClass({
   const [inTurn, preparing] = [createLimiter(CHECKS_AT_ONCE), createLimiter(PREPARED_AT_ONCE)];
   const roundFor = (lab: Lab, number: number): ClassRound => ({
     number,
-    lesson: { lab, language, inTurn, preparing },
+    lesson: { lab, language, isLanguageSet, inTurn, preparing },
     laptops: sandbox && createLaptops(homes, sandbox),
   });
   const first = roundFor(lab, (known?.round ?? 0) + (again ? 1 : 0));

@@ -115,6 +115,7 @@ async function withLab(
     ...labRoutes({
       session,
       reset,
+      isLanguageSet: lesson.isLanguageSet,
       terminal: laptop !== undefined,
       onChecked: (missing) => notebook.change((notes, now) => recordCheck(notes, missing, now)),
     }),

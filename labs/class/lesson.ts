@@ -14,6 +14,8 @@ import { begin, type LabSession } from "../engine/steps.js";
 export interface Lesson {
   readonly lab: Lab;
   readonly language: string;
+  /** Whether the teacher chose the language. Otherwise, learners start in that of their browsers. */
+  readonly isLanguageSet?: boolean;
   /** Limits how many checks run at once, because they run on the teacher's machine. */
   readonly inTurn: Limiter;
   /** The same for the commands that prepare the first step. */

@@ -8,7 +8,7 @@ import { type ExamResult, resultOf } from "./exam.js";
 import { findAgain, type Lab, ownLabs, wordsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
 import { backToStep, progressOf, saveProgress } from "./progress.js";
-import { begin, type LabSession, prepare, scoreNow, stepAt, waitForStep } from "./steps.js";
+import { begin, type LabSession, localized, prepare, scoreNow, stepAt, waitForStep } from "./steps.js";
 
 /** How long a check waits for the cluster to do what the learner asked for. */
 const PATIENCE_MS = 5000;
@@ -22,14 +22,14 @@ export async function sessionWith(api: ClusterApi, env: NodeJS.ProcessEnv): Prom
 }
 
 /** There is no help while an exam runs. */
-function refuseInExam({ lab, progress }: LabSession): void {
-  if (lab.exam && progress.finished === 0) throw new UserError(phrasesFor(progress).inExam);
+function refuseInExam(session: LabSession): void {
+  if (session.lab.exam && session.progress.finished === 0) throw new UserError(phrasesFor(localized(session)).inExam);
 }
 
 /** The checks of the step that still fail. */
 export async function checkStep(session: LabSession): Promise<readonly CheckFailure[]> {
   refuseInExam(session);
-  if (!stepAt(session)) throw new UserError(phrasesFor(session.progress).allDone);
+  if (!stepAt(session)) throw new UserError(phrasesFor(localized(session)).allDone);
   return waitForStep(session, PATIENCE_MS, STILL_MS);
 }
 
@@ -37,10 +37,10 @@ export async function checkStep(session: LabSession): Promise<readonly CheckFail
 export async function nextHint(session: LabSession): Promise<{ readonly text: string; readonly isLast: boolean }> {
   refuseInExam(session);
   const { api, lab, progress } = session;
-  const hints = wordsAt(lab, progress)?.hints ?? [];
+  const hints = wordsAt(lab, localized(session))?.hints ?? [];
   const at = Math.min(progress.hints, hints.length - 1);
   const text = hints[at];
-  if (text === undefined) throw new UserError(phrasesFor(progress).noHint);
+  if (text === undefined) throw new UserError(phrasesFor(localized(session)).noHint);
   await saveProgress(api, { ...progress, hints: at + 1 });
   return { text, isLast: at === hints.length - 1 };
 }
@@ -50,11 +50,11 @@ export function solutions(session: LabSession): readonly { readonly title: strin
   refuseInExam(session);
   const { lab, progress } = session;
   const steps = lab.steps.map(({ solution }, step) => ({
-    title: wordsAt(lab, { ...progress, step })?.title ?? "",
+    title: wordsAt(lab, { ...localized(session), step })?.title ?? "",
     commands: solution.trim(),
   }));
   if (lab.exam) return steps;
-  if (!stepAt(session)) throw new UserError(phrasesFor(progress).allDone);
+  if (!stepAt(session)) throw new UserError(phrasesFor(localized(session)).allDone);
   return [steps[progress.step]];
 }
 
@@ -88,7 +88,7 @@ export const goOn = async (session: LabSession): Promise<LabSession> => {
 /** Goes to any task of an exam. `number` counts from 1. */
 export async function goTo(session: LabSession, number: number): Promise<LabSession> {
   const { exam, steps } = session.lab;
-  const phrases = phrasesFor(session.progress);
+  const phrases = phrasesFor(localized(session));
   if (!exam) throw new UserError(phrases.noTasks);
   if (!steps[number - 1]) throw new UserError(phrases.tasksAre(steps.length));
   return begin(session, number - 1);
@@ -104,14 +104,14 @@ export async function labAfter({ name }: Lab): Promise<Lab | undefined> {
 /** Ends an exam and counts its points. The result of an exam that has ended stays as it is. */
 export async function finishExam(session: LabSession): Promise<ExamResult> {
   const { api, lab } = session;
-  if (!lab.exam) throw new UserError(phrasesFor(session.progress).noExam);
-  if (session.progress.score) return resultOf(lab, session.progress);
+  if (!lab.exam) throw new UserError(phrasesFor(localized(session)).noExam);
+  if (session.progress.score) return resultOf(lab, localized(session));
   const progress = {
     ...session.progress,
     finished: session.progress.finished || Date.now(),
     score: await scoreNow(session),
   };
-  const result = resultOf(lab, progress);
+  const result = resultOf(lab, localized({ ...session, progress }));
   await saveProgress(api, progress);
   if (result.passed) await markDone(progress);
   return result;

@@ -3,15 +3,18 @@
 import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { CheckResult, ExamSummary, LabCourse } from "../../ui/lab/state.js";
+import type { CheckFailure } from "./check.js";
 import { checkStep, finishExam, goOn, goTo, nextHint, restartStep, solutions } from "./course.js";
 import { minutesLeft } from "./exam.js";
 import { inLanguage, type Lab, placeOf, wordsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
-import { type LabSession, stepAt, whyOf } from "./steps.js";
+import { type LabSession, localized, stepAt, whyOf } from "./steps.js";
 
 interface LabPlace {
   /** The lab and its current progress. */
   readonly session: () => Promise<LabSession>;
+  /** Whether the lab's language was set with `--language`. Otherwise, a page starts in that of the browser. */
+  readonly isLanguageSet?: boolean;
   /** Whether the page offers a shell on this machine. */
   readonly terminal: boolean;
   /** The lab that follows. Absent in a class, where the teacher begins labs. */
@@ -22,11 +25,15 @@ interface LabPlace {
   readonly reset?: (session: LabSession) => Promise<LabSession>;
 }
 
-async function courseOf({ lab, progress }: LabSession, { terminal, after }: LabPlace): Promise<LabCourse> {
+async function courseOf(session: LabSession, { terminal, after, isLanguageSet }: LabPlace): Promise<LabCourse> {
+  const { lab } = session;
+  const progress = localized(session);
   const { title, intro, steps } = inLanguage(lab, progress.language);
   const words = wordsAt(lab, progress);
   const next = words ? undefined : await after?.();
+  const hints = words?.hints.slice(0, progress.hints) ?? [];
   return {
+    name: lab.name,
     title,
     intro,
     step: progress.step,
@@ -46,18 +53,42 @@ async function courseOf({ lab, progress }: LabSession, { terminal, after }: LabP
     ...(after ? { again: `mockube lab start ${placeOf(lab)} --again` } : {}),
     terminal,
     language: progress.language,
+    languages: [...lab.words.keys()],
+    ...(isLanguageSet ? { isLanguageSet } : {}),
+    ...(hints.length > 0 ? { hints, hasNoMoreHints: hints.length === words?.hints.length } : {}),
   };
 }
 
-async function check(session: LabSession, onChecked: LabPlace["onChecked"]): Promise<CheckResult> {
-  const words = wordsAt(session.lab, session.progress);
+async function describeCheck(session: LabSession, failures: readonly CheckFailure[]): Promise<CheckResult> {
+  const words = wordsAt(session.lab, localized(session));
   const missing: CheckResult["missing"][number][] = [];
-  for (const failure of await checkStep(session)) {
+  for (const failure of failures) {
     const [text, why] = [words?.missing.get(failure.check.name) ?? failure.check.name, await whyOf(session, failure)];
     missing.push({ text, ...(failure.found ? { found: failure.found } : {}), ...(why ? { why } : {}) });
   }
-  onChecked?.(missing.map(({ text }) => text));
   return { missing, ...(missing.length === 0 && words?.why ? { why: words.why } : {}) };
+}
+
+/** Keeps the result of the last check, for pages that are reloaded or switch their language. */
+function createLastCheck() {
+  const attemptOf = ({ lab, progress }: LabSession): string => `${progress.step} ${progress.begun} ${lab.folder}`;
+  let last: { attempt: string; failures: readonly CheckFailure[] } | undefined;
+  const byLanguage = new Map<string, CheckResult>();
+  return {
+    record(session: LabSession, failures: readonly CheckFailure[]): void {
+      last = { attempt: attemptOf(session), failures };
+      byLanguage.clear();
+    },
+    /** Undefined if the step has not been checked since it began. */
+    async resultFor(session: LabSession): Promise<CheckResult | undefined> {
+      const check = last;
+      if (check?.attempt !== attemptOf(session)) return undefined;
+      const { language } = localized(session);
+      const result = byLanguage.get(language) ?? (await describeCheck(session, check.failures));
+      if (check === last) byLanguage.set(language, result);
+      return result;
+    },
+  };
 }
 
 /** After an exam, the title of each task is a comment above its commands. */
@@ -66,23 +97,41 @@ const solutionText = (session: LabSession): string =>
     .map(({ title, commands }) => (session.lab.exam ? `# ${title}\n${commands}` : commands))
     .join("\n\n");
 
+/** Each route responds in the language of its `language` parameter, or else in that of the lab. */
 export function labRoutes(place: LabPlace): ControlRoutes {
-  const { session, onChecked, reset = restartStep } = place;
-  const course = async (change: (one: LabSession) => Promise<LabSession>): Promise<LabCourse> =>
-    courseOf(await change(await session()), place);
+  const { onChecked, reset = restartStep } = place;
+  const lastCheck = createLastCheck();
+  const session = async (query: URLSearchParams): Promise<LabSession> => ({
+    ...(await place.session()),
+    language: /^[a-z]{2}$/.exec(query.get("language") ?? "")?.[0],
+  });
+  async function course(one: LabSession): Promise<LabCourse> {
+    const checked = await lastCheck.resultFor(one);
+    return { ...(await courseOf(one, place)), ...(checked ? { checked } : {}) };
+  }
   return {
-    "GET lab": () => course(async (one) => one),
-    "POST lab/check": async () => check(await session(), onChecked),
-    "POST lab/hint": async () => nextHint(await session()),
-    "GET lab/solution": async () => ({ commands: solutionText(await session()) }),
-    "POST lab/next": () =>
-      course(async (one) => {
-        if (!one.lab.exam && stepAt(one) && (await checkStep(one)).length > 0)
-          throw new UserError(phrasesFor(one.progress).notDone);
-        return goOn(one);
-      }),
-    "POST lab/step": (query) => course((one) => goTo(one, Number(requiredParameter(query, "number")))),
-    "POST lab/reset": () => course(reset),
-    "POST lab/finish": async (): Promise<ExamSummary> => finishExam(await session()),
+    "GET lab": async (query) => course(await session(query)),
+    async "POST lab/check"(query) {
+      const one = await session(query);
+      const failures = await checkStep(one);
+      lastCheck.record(one, failures);
+      // in the language of the lab, which is that of the teacher's board
+      const messages = wordsAt(one.lab, one.progress)?.missing;
+      onChecked?.(failures.map(({ check }) => messages?.get(check.name) ?? check.name));
+      return (await lastCheck.resultFor(one)) as CheckResult;
+    },
+    "POST lab/hint": async (query) => nextHint(await session(query)),
+    "GET lab/solution": async (query) => ({ commands: solutionText(await session(query)) }),
+    async "POST lab/next"(query) {
+      const one = await session(query);
+      const failures = !one.lab.exam && stepAt(one) ? await checkStep(one) : [];
+      if (failures.length === 0) return course(await goOn(one));
+      lastCheck.record(one, failures);
+      throw new UserError(phrasesFor(localized(one)).notDone);
+    },
+    "POST lab/step": async (query) =>
+      course(await goTo(await session(query), Number(requiredParameter(query, "number")))),
+    "POST lab/reset": async (query) => course(await reset(await session(query))),
+    "POST lab/finish": async (query): Promise<ExamSummary> => finishExam(await session(query)),
   };
 }

@@ -115,6 +115,8 @@ export async function openLab(
       port: pagePort,
       more: labRoutes({
         session: () => progressSaved().then(() => sessionWith(api, env)),
+        // a resumed lab may have kept the language of an earlier flag
+        isLanguageSet: isLanguageChosen || progress.language !== language,
         terminal: terminals !== undefined,
         after: () => labAfter(lab),
       }),

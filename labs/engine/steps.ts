@@ -10,7 +10,15 @@ import { type ExamScore, markStep, type Progress, saveProgress } from "./progres
 export interface LabSession extends CheckContext {
   readonly lab: Lab;
   readonly progress: Progress;
+  /** The language that a page asked for. Unlike that of `progress`, it is not saved. */
+  readonly language?: string;
 }
+
+/** The progress in the reader's language, for looking up texts. */
+export const localized = ({ progress, language = progress.language }: LabSession): Progress => ({
+  ...progress,
+  language,
+});
 
 export const stepAt = ({ lab, progress }: LabSession): StepDefinition | undefined => lab.steps[progress.step];
 
@@ -75,13 +83,14 @@ export async function scoreNow(session: LabSession): Promise<ExamScore> {
 }
 
 /** What `mockube why` says about the object of a check. Undefined if it waits for nothing. */
-export async function whyOf({ api, progress }: LabSession, { check }: CheckFailure): Promise<string | undefined> {
+export async function whyOf(session: LabSession, { check }: CheckFailure): Promise<string | undefined> {
+  const { api } = session;
   const wish = check.get ? wishOf(check.get) : undefined;
   if (!wish?.name) return undefined;
   const query = new URLSearchParams({
     object: `${wish.type}/${wish.name}`,
     namespace: wish.namespace ?? api.namespace,
-    language: progress.language,
+    language: localized(session).language,
   });
   const { code, body } = await api.ask("GET", `/mockube/why?${query}`);
   return code === 200 && body.reasons.length > 0 ? body.text : undefined;

@@ -314,9 +314,11 @@ describe("a lab on the page", () => {
     const film = new Film({ at: 0, scene: [["Pod/shop/web-0", { ...pod("web-0"), namespace: "shop" }]], changes: [] });
     const typed: string[] = [];
     const offers = (key: string, terminal: boolean): number => {
-      const lab = { course: { ...COURSE, terminal }, isBusy: false, hints: [] };
+      const lab = { course: { ...COURSE, terminal }, isBusy: false };
       const state: PageState = {
+        language: "en",
         words: en,
+        terminals: { ids: [1], shown: 1 },
         film,
         isLive: true,
         moment: undefined,
@@ -329,7 +331,7 @@ describe("a lab on the page", () => {
         lab,
       };
       const actions = {
-        type: (text: string) => void typed.push(text),
+        addTerminal: (text: string) => void typed.push(text),
         followLog: () => () => {},
       } as unknown as Actions;
       render(h(Details, { of: { key }, state, actions }), page);

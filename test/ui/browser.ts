@@ -11,7 +11,7 @@ export function openBrowser(language = "en"): HTMLElement {
     HTMLElement,
     Event,
     KeyboardEvent,
-    navigator: { language },
+    navigator: { language, languages: [language] },
     requestAnimationFrame: (draw: () => void) => setImmediate(draw),
   };
   for (const [name, value] of Object.entries(globals))

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { Film, type FilmChange } from "../../ui/film/film.js";
-import { lastSeries } from "../../ui/film/moments.js";
+import { failuresOf, MAX_MARKS, marksOf } from "../../ui/film/marks.js";
+import { lastSeries, stopsOf } from "../../ui/film/moments.js";
 import { playerOf } from "../../ui/film/player.js";
 import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/film/summary.js";
 import { reasonsAt, toldAt, withTold } from "../../ui/film/told.js";
@@ -152,5 +153,33 @@ describe("the reasons of the past", () => {
     });
     expect(reasonsAt(told, sceneWith(pod("web")), undefined).get(key)?.isOld).toBe(true);
     expect(reasonsAt(told, sceneWith(pod("web")), 300).has(key)).toBe(false);
+  });
+});
+
+describe("the marks on the time slider", () => {
+  const failing = { ready: false, status: "CrashLoopBackOff" };
+  it("show where an object began to fail, in the namespaces that are shown", () => {
+    const film = new Film({
+      at: 0,
+      scene: [["Pod/default/old", pod("old", failing)]],
+      changes: [
+        at(1000, pod("old", { ...failing, restarts: 1 })),
+        at(2000, pod("web", failing)),
+        at(2500, pod("hidden", { ...failing, namespace: "other" })),
+        at(3000, pod("web", { ...failing, restarts: 1 })),
+        at(4000, pod("web")),
+        at(5000, pod("web", failing)),
+        at(6000, { kind: "Node", namespace: "", name: "node-0", ready: false }),
+      ],
+    });
+    const isShown = (namespace: string) => namespace !== "other";
+    const stops = stopsOf(film, isShown);
+    const marks = marksOf(stops.length, failuresOf(film, stops, isShown));
+    expect(marks.map(({ failed = "" }) => failed)).toEqual(["", "web", "", "", "web", "node-0"]);
+  });
+  it("are limited in number, and keep the exact place of a failure", () => {
+    const marks = marksOf(8000, new Map([[4321, "web"]]));
+    expect(marks).toHaveLength(MAX_MARKS);
+    expect(marks.filter(({ failed }) => failed)).toEqual([{ place: 4321, failed: "web" }]);
   });
 });

@@ -1,6 +1,7 @@
 /** Asks for a learner's code, and opens the learner's page. */
 import { render } from "preact";
 import type { PageApi } from "../api.js";
+import { initialLanguage } from "../language.js";
 import type { DoorAnswer } from "./state.js";
 import { type BoardWords, wordsFor } from "./words.js";
 
@@ -42,7 +43,7 @@ export const hasDoor = (server: PageApi): Promise<boolean> =>
 
 /** `open` gets the token of the learner's page. */
 export function showDoor(root: HTMLElement, server: PageApi, open: (token: string) => void): void {
-  const words = wordsFor(navigator.language);
+  const words = wordsFor(initialLanguage());
   document.documentElement.lang = words.language;
   const draw = (trouble?: string): void =>
     render(<Door words={words} trouble={trouble} enter={(code) => void enter(code)} />, root);

@@ -1,4 +1,5 @@
 /** Explains how a learner uses kubectl on their own machine. */
+import { useState } from "preact/hooks";
 import { Code, Markdown } from "../lab/markdown.js";
 import type { Kit } from "./state.js";
 import { wordsFor } from "./words.js";
@@ -15,8 +16,9 @@ interface KitProps {
 
 export function KitView({ of: { learner, kubeconfig, files, language, terminal }, isKnown, save }: KitProps) {
   const words = wordsFor(language);
+  const [isOpen, setOpen] = useState(!isKnown && !terminal);
   return (
-    <details class="kit" open={!isKnown && !terminal}>
+    <details class="kit" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>{words.kit(learner)}</summary>
       <ol>
         <li>

@@ -1,21 +1,19 @@
-/** Shows above the page how a learner can work on their own machine. */
-import { render } from "preact";
-import type { PageApi } from "../api.js";
+/** Shows above the cluster how a learner can work on their own machine. */
+import { useState } from "preact/hooks";
+import { loadChoice, saveChoice } from "../storage.js";
 import { KitView, KUBECONFIG } from "./kit.js";
 import { saveFile } from "./save-file.js";
 import type { Kit } from "./state.js";
 
 /** Remembers that the learner has saved the kubeconfig, and so knows the steps. */
-const KEPT = "mockube-kit";
+const SAVED = "kubeconfig-saved";
 
 function save(name: string, text: string): void {
   saveFile(name, text);
-  if (name === KUBECONFIG) localStorage.setItem(KEPT, "yes");
+  if (name === KUBECONFIG) saveChoice("localStorage", SAVED, true);
 }
 
-export async function showKit(root: HTMLElement, server: PageApi): Promise<void> {
-  const kit = await server.ask<Kit>("/kit");
-  const place = document.createElement("div");
-  root.before(place);
-  render(<KitView of={kit} isKnown={localStorage.getItem(KEPT) !== null} save={save} />, place);
+export function KitBar({ of, language }: { readonly of: Kit; readonly language: string }) {
+  const [isKnown] = useState(() => loadChoice("localStorage", SAVED) === true);
+  return <KitView of={{ ...of, language }} isKnown={isKnown} save={save} />;
 }

@@ -62,6 +62,10 @@ export class Film {
   get begins(): number {
     return this.#begins;
   }
+  /** The objects at that moment. */
+  get first(): Scene {
+    return this.#first;
+  }
   get now(): Scene {
     return this.#now;
   }

@@ -6,6 +6,7 @@ interface LabStep {
 
 /** The answer to `GET lab`. */
 export interface LabCourse {
+  readonly name?: string;
   readonly title: string;
   readonly intro: string;
   /** Counts from 0. */
@@ -29,6 +30,15 @@ export interface LabCourse {
   readonly terminal: boolean;
   /** The language of the texts. */
   readonly language: string;
+  /** The languages that the lab is written in. */
+  readonly languages?: readonly string[];
+  /** Whether the language that the server uses by default was set with `--language`. */
+  readonly isLanguageSet?: boolean;
+  /** The result of the last check since the step began. */
+  readonly checked?: CheckResult;
+  /** The hints that were given since the step began. */
+  readonly hints?: readonly string[];
+  readonly hasNoMoreHints?: boolean;
 }
 
 /** The answer to `GET lab` without a lab. */
@@ -70,9 +80,8 @@ export interface ExamSummary {
 export interface LabState {
   readonly course: LabCourse;
   readonly isBusy: boolean;
-  readonly checked?: CheckResult;
-  readonly hints: readonly string[];
-  readonly hasNoMoreHints?: boolean;
+  /** How often Check was pressed. The result is scrolled into view each time, even if it is the same. */
+  readonly checks?: number;
   readonly solution?: string;
   readonly result?: ExamSummary;
   readonly trouble?: string;

@@ -1,13 +1,56 @@
 import { useEffect, useRef } from "preact/hooks";
+import type { Actions } from "../actions.js";
+import type { Words } from "../words/index.js";
+import type { TerminalTabs } from "./terminals.js";
 
-interface TerminalProps {
-  readonly label: string;
-  /** Opens a terminal in an element, and returns a function that closes it. */
-  readonly open: (place: HTMLElement) => () => void;
+interface ScreenProps {
+  readonly id: number;
+  readonly isShown: boolean;
+  readonly open: Actions["openTerminal"];
 }
 
-export function Terminal({ label, open }: TerminalProps) {
-  const place = useRef<HTMLElement>(null);
-  useEffect(() => open(place.current as HTMLElement), [open]);
-  return <section ref={place} class="terminal" aria-label={label} />;
+function Screen({ id, isShown, open }: ScreenProps) {
+  const place = useRef<HTMLDivElement>(null);
+  useEffect(() => open(id, place.current as HTMLElement), [id, open]);
+  return <div ref={place} class="screen" hidden={!isShown} />;
+}
+
+interface TerminalProps {
+  readonly tabs: TerminalTabs;
+  readonly words: Words;
+  readonly actions: Actions;
+}
+
+export function Terminal({ tabs: { ids, shown }, words, actions }: TerminalProps) {
+  return (
+    <section class="terminals" aria-label={words.terminal}>
+      <div class="terminal-tabs">
+        {ids.map((id, i) => (
+          <span key={id}>
+            <button type="button" aria-current={id === shown || undefined} onClick={() => actions.showTerminal(id)}>
+              {words.terminal} {i + 1}
+            </button>
+            {ids.length > 1 && (
+              <button type="button" aria-label={words.closeTerminal(i + 1)} onClick={() => actions.closeTerminal(id)}>
+                ✕
+              </button>
+            )}
+          </span>
+        ))}
+        <button
+          type="button"
+          aria-label={words.newTerminal}
+          title={words.newTerminal}
+          onClick={() => actions.addTerminal()}
+        >
+          +
+        </button>
+      </div>
+      <div class="terminal">
+        {ids.map((id) => (
+          <Screen key={id} id={id} isShown={id === shown} open={actions.openTerminal} />
+        ))}
+      </div>
+    </section>
+  );
 }

@@ -1,5 +1,5 @@
 /** The lab next to the picture: the current step and the progress. */
-import type { ComponentChild } from "preact";
+import type { ComponentChild, ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import type { Words } from "../words/index.js";
@@ -28,8 +28,8 @@ interface LabProps {
 }
 
 /** The buttons of a step; an exam offers no help until it is over. */
-function Buttons({ of: { course, isBusy, checked, hasNoMoreHints }, words, actions }: LabProps) {
-  const { exam, step, steps } = course;
+function Buttons({ of: { course, isBusy }, words, actions }: LabProps) {
+  const { exam, step, steps, checked, hasNoMoreHints } = course;
   if (exam && !exam.finished)
     return (
       <div class="buttons">
@@ -38,16 +38,19 @@ function Buttons({ of: { course, isBusy, checked, hasNoMoreHints }, words, actio
         <Button label={words.finish} onClick={actions.finish} isBusy={isBusy} look="main" />
       </div>
     );
-  const isDone = checked?.missing.length === 0;
-  const hasNext = !exam || step + 1 < steps;
+  const canGoOn = checked?.missing.length === 0 && (!exam || step + 1 < steps);
   return (
     <div class="buttons">
-      {isDone && hasNext ? (
+      <Button
+        label={isBusy ? words.checking : words.check}
+        onClick={actions.check}
+        isBusy={isBusy}
+        look={canGoOn ? undefined : "main"}
+      />
+      {canGoOn && (
         <Button label={exam ? words.nextTask : words.next} onClick={actions.next} isBusy={isBusy} look="main" />
-      ) : (
-        <Button label={isBusy ? words.checking : words.check} onClick={actions.check} isBusy={isBusy} look="main" />
       )}
-      {!hasNoMoreHints && <Button label={words.hint} onClick={actions.hint} isBusy={isBusy} />}
+      {!hasNoMoreHints && !canGoOn && <Button label={words.hint} onClick={actions.hint} isBusy={isBusy} />}
       <Button label={words.solution} onClick={actions.solution} isBusy={isBusy} />
       <Button label={words.reset} onClick={actions.reset} isBusy={isBusy} />
     </div>
@@ -61,6 +64,7 @@ const Tasks = ({ of: { course, isBusy }, words, actions }: LabProps) => (
       <button
         key={title}
         type="button"
+        class="task"
         title={title}
         aria-label={`${i + 1}: ${title}`}
         aria-current={i === course.step ? "step" : undefined}
@@ -79,62 +83,99 @@ interface ChecksProps extends Omit<LabProps, "actions"> {
   readonly onCode: OnCode;
 }
 
-/** The results of checks and hints. A new hint is scrolled into view, and screen readers read only that. */
-function Checks({ of: { checked, hints, solution, trouble }, words, onCode }: ChecksProps) {
+/** Scrolls its content into view when it appears, and whenever `version` changes. */
+function Revealed({ version, children }: { readonly version?: unknown; readonly children: ComponentChildren }) {
   const place = useRef<HTMLDivElement>(null);
-  useEffect(
-    () => place.current?.lastElementChild?.scrollIntoView({ block: "nearest" }),
-    [checked, hints.length, solution, trouble],
-  );
+  useEffect(() => place.current?.scrollIntoView({ block: "nearest" }), [version]);
+  return <div ref={place}>{children}</div>;
+}
+
+/** The hints, the solution and the result of the check. Screen readers read only what is new. */
+function Checks({ of: { course, checks, solution, trouble }, words, onCode }: ChecksProps) {
+  const { checked, hints = [] } = course;
   return (
-    <div ref={place} role="status" aria-atomic={false} class="checks">
-      {checked?.missing.length === 0 && <p class="done">✓ {words.done}</p>}
-      {checked?.why && <Markdown text={checked.why} onCode={onCode} />}
-      {checked?.missing.map(({ text, found, why }) => (
-        <div key={text} class="undone">
-          <Markdown text={`✕ ${text}`} />
-          {found && <pre>{found}</pre>}
-          {why && <p class="why">{why}</p>}
-        </div>
-      ))}
+    <div role="status" aria-atomic={false} class="checks">
       {hints.map((hint) => (
-        <div key={hint} class="hint">
-          <strong>{words.hint}</strong>
-          <Markdown text={hint} onCode={onCode} />
-        </div>
+        <Revealed key={hint}>
+          <div class="hint">
+            <strong>{words.hint}</strong>
+            <Markdown text={hint} onCode={onCode} />
+          </div>
+        </Revealed>
       ))}
-      {solution && <Code text={solution}>{onCode(solution)}</Code>}
-      {trouble && <p class="undone">{trouble}</p>}
+      {solution && (
+        <Revealed>
+          <Code text={solution}>{onCode(solution)}</Code>
+        </Revealed>
+      )}
+      {checked && (
+        <Revealed version={checks}>
+          {checked.missing.length === 0 && <p class="done">✓ {words.done}</p>}
+          {checked.why && <Markdown text={checked.why} onCode={onCode} />}
+          {checked.missing.map(({ text, found, why }) => (
+            <div key={text} class="undone">
+              <Markdown text={`✕ ${text}`} />
+              {found && <pre>{found}</pre>}
+              {why && <p class="why">{why}</p>}
+            </div>
+          ))}
+        </Revealed>
+      )}
+      {trouble && (
+        <Revealed version={trouble}>
+          <p class="undone">{trouble}</p>
+        </Revealed>
+      )}
     </div>
   );
 }
 
+/** Only the text scrolls, so the step's heading and the buttons are always visible. */
 export function Lab({ of, words, actions }: LabProps) {
   const { course, result } = of;
   const { title, intro, step, steps, now, exam, terminal } = course;
   const onCode: OnCode = (code) =>
     terminal && (
-      <button type="button" class="use" onClick={() => actions.type(code)}>
+      <button type="button" class="use" onClick={() => actions.paste(code)}>
         {words.copyToTerminal}
       </button>
     );
   const at = Math.min(step + 1, steps);
   return (
     <section class="lab" aria-labelledby="lab">
-      <p class="course">
-        {title}
-        {exam && ` · ${exam.finished ? words.examOver : words.minutesLeft(exam.minutesLeft)}`}
-      </p>
-      <progress max={steps} value={at} aria-label={words.step(at, steps)} />
-      {exam && <Tasks of={of} words={words} actions={actions} />}
-      {now && step === 0 && <Markdown text={intro} onCode={onCode} />}
-      {now && <p class="place">{words.step(at, steps)}</p>}
-      <h2 id="lab">{now ? inline(now.title) : `✓ ${words.finished}`}</h2>
-      {now && <Markdown text={now.text} onCode={onCode} />}
-      {(now || exam) && <Buttons of={of} words={words} actions={actions} />}
-      {course.next && <p>{inline(words.nextLab(course.next))}</p>}
-      <Checks of={of} words={words} onCode={onCode} />
-      {result && <Result of={result} again={course.again} words={words} />}
+      <div class="lab-heading">
+        <p class="course" title={title}>
+          {title}
+        </p>
+        <div class="lab-progress">
+          {now && <p>{words.step(at, steps)}</p>}
+          <progress max={steps} value={at} aria-label={words.step(at, steps)} />
+          {exam && <p>{exam.finished ? words.examOver : words.minutesLeft(exam.minutesLeft)}</p>}
+        </div>
+        <h2 id="lab">{now ? inline(now.title) : `✓ ${words.finished}`}</h2>
+      </div>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
+      <div key={course.begun} class="lab-text" tabIndex={0}>
+        {now && step === 0 && intro && (
+          <div class="intro">
+            <Markdown text={intro} onCode={onCode} />
+          </div>
+        )}
+        {now && <Markdown text={now.text} onCode={onCode} />}
+        {course.next && <p>{inline(words.nextLab(course.next))}</p>}
+        <Checks of={of} words={words} onCode={onCode} />
+        {result && (
+          <Revealed>
+            <Result of={result} again={course.again} words={words} />
+          </Revealed>
+        )}
+      </div>
+      {(now || exam) && (
+        <div class="lab-actions">
+          {exam && <Tasks of={of} words={words} actions={actions} />}
+          <Buttons of={of} words={words} actions={actions} />
+        </div>
+      )}
     </section>
   );
 }

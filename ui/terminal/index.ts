@@ -1,17 +1,26 @@
 /** The terminal of the page. It is loaded only for a lab, because the library is larger than the rest of the page. */
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
+import type { Words } from "../words/index.js";
 import type { TerminalMessage } from "./protocol.js";
 
 export interface TerminalScreen {
   /** Puts text at the prompt. */
-  type(text: string): void;
+  paste(text: string): void;
+  /** Whether a program such as an editor has taken over the screen. */
+  isFullScreen(): boolean;
+  /** Whether the shell has left its prompt to run a command. Always false for shells that do not tell. */
+  isBusy(): boolean;
+  focus(): void;
   close(): void;
 }
 
-interface Spoken {
-  readonly label: string;
-  readonly ended: string;
+interface ScreenOptions {
+  /** Starts a shell. */
+  connect(): WebSocket;
+  words(): Words;
+  /** Called when the user types or pastes. */
+  onInput(): void;
 }
 
 /**
@@ -33,8 +42,8 @@ function takeText(terminal: Terminal): void {
   });
 }
 
-/** Opens a terminal. `connect` starts a shell. After it has ended, the next key starts another one. */
-export function openScreen(place: HTMLElement, connect: () => WebSocket, { label, ended }: Spoken): TerminalScreen {
+/** Opens a terminal. After its shell has ended, the next key starts another one. */
+export function openScreen(place: HTMLElement, { connect, words, onInput }: ScreenOptions): TerminalScreen {
   const terminal = new Terminal({
     // always dark, because programs choose their colours for a dark terminal
     theme: { background: "#111418", foreground: "#e6e9ed" },
@@ -47,12 +56,20 @@ export function openScreen(place: HTMLElement, connect: () => WebSocket, { label
   const fit = new FitAddon();
   terminal.loadAddon(fit);
   terminal.open(place);
-  terminal.textarea?.setAttribute("aria-label", label);
+  terminal.textarea?.setAttribute("aria-label", words().terminal);
   // the tab key goes to the shell, so Shift+Tab leaves the terminal for keyboard users
   terminal.attachCustomKeyEventHandler(({ key, shiftKey }) => !(key === "Tab" && shiftKey));
   takeText(terminal);
+  // not onData, which also reports the terminal's own answers to the shell
+  for (const type of ["keydown", "input", "paste"]) place.addEventListener(type, onInput, { capture: true });
+  const refit = (): void => {
+    if (!place.hidden) fit.fit();
+  };
+  refit();
 
   let shell: WebSocket | undefined;
+  /** Most shells turn on bracketed paste at their prompt, and turn it off while a command runs. */
+  let marksPrompt = false;
   /** The input before the shell is connected. */
   let early: TerminalMessage[] = [];
   function say(said: TerminalMessage): void {
@@ -72,11 +89,12 @@ export function openScreen(place: HTMLElement, connect: () => WebSocket, { label
     };
     socket.onclose = () => {
       shell = undefined;
-      terminal.write(`\r\n${ended}\r\n`);
+      terminal.write(`\r\n${words().shellEnded}\r\n`);
     };
     return new Promise((resolve) => {
       socket.onmessage = ({ data }: { data: string }) =>
         terminal.write(data, () => {
+          marksPrompt ||= terminal.modes.bracketedPasteMode;
           say({ read: data.length });
           resolve();
         });
@@ -88,17 +106,26 @@ export function openScreen(place: HTMLElement, connect: () => WebSocket, { label
     else prompt = begin();
   });
   terminal.onResize(saySize);
-  const sizes = new ResizeObserver(() => fit.fit());
+  const sizes = new ResizeObserver(refit);
   sizes.observe(place);
   return {
-    type(text) {
+    paste(text) {
       if (!shell) prompt = begin();
-      void prompt.then(() => terminal.paste(text));
+      if (text) void prompt.then(() => terminal.paste(text));
       terminal.focus();
+      // on a phone, the terminal may be far from the button
+      place.scrollIntoView({ block: "nearest" });
     },
+    isFullScreen: () => shell !== undefined && terminal.buffer.active.type === "alternate",
+    isBusy: () => shell !== undefined && marksPrompt && !terminal.modes.bracketedPasteMode,
+    focus: () => terminal.focus(),
     close() {
       sizes.disconnect();
-      shell?.close();
+      if (shell) {
+        shell.onclose = null;
+        shell.onmessage = null;
+        shell.close();
+      }
       terminal.dispose();
     },
   };

@@ -6,10 +6,13 @@ interface CommandsProps {
   /** The key of an object of the cluster, whose names the API server has checked. */
   readonly of: string;
   readonly words: Words;
-  readonly type: Actions["type"];
+  readonly type: Actions["addTerminal"];
 }
 
-/** Puts commands for the object into the terminal of a lab. The page itself changes nothing. */
+/**
+ * Puts commands for the object into a new terminal, because an open one may be running anything, such as a shell in a
+ * pod. The page itself changes nothing.
+ */
 export function Commands({ of, words, type }: CommandsProps) {
   const { kind, namespace, name } = parseSummaryKey(of);
   const place = namespace && ` --namespace ${namespace}`;

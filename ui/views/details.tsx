@@ -115,7 +115,7 @@ export function Details({ of: { key, gone, why, isAtRest, skipped, yaml, contain
           {sentence}
         </p>
       ))}
-      {lab?.course.terminal && one && <Commands of={key} words={words} type={actions.type} />}
+      {lab?.course.terminal && one && <Commands of={key} words={words} type={actions.addTerminal} />}
       {one?.kind === "Pod" && <Log key={key} of={key} pod={one} words={words} follow={actions.followLog} />}
       <Together of={key} state={state} />
       {own.length > 0 && (

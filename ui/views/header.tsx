@@ -1,4 +1,6 @@
+import { useMemo } from "preact/hooks";
 import type { Actions } from "../actions.js";
+import { offeredLanguages } from "../language.js";
 import type { PageState } from "../state.js";
 import { ThemeButton } from "./theme.js";
 import { StoryLine, TimeLine } from "./timeline.js";
@@ -14,13 +16,35 @@ interface HeaderProps {
   readonly actions: Actions;
 }
 
+/** The name of a language in that language. */
+const languageName = (code: string): string => new Intl.DisplayNames(code, { type: "language" }).of(code) ?? code;
+
+function LanguageSelect({ state: { words, language, lab }, actions }: HeaderProps) {
+  const codes = offeredLanguages(lab?.course);
+  const names = useMemo(() => codes.map(languageName), [codes.join()]);
+  return (
+    <select
+      class="language"
+      aria-label={words.chooseLanguage}
+      value={language}
+      onChange={(event) => actions.setLanguage(event.currentTarget.value)}
+    >
+      {codes.map((code, i) => (
+        <option key={code} value={code} lang={code}>
+          {names[i]}
+        </option>
+      ))}
+    </select>
+  );
+}
+
 export function Header({ state, actions }: HeaderProps) {
   const { words, namespace, isLive } = state;
   return (
     <header>
       <h1>mockube</h1>
-      <label>
-        <span>{words.namespace}</span>{" "}
+      <label class="namespace">
+        <span>{words.namespace}</span>
         <select value={namespace} onChange={(event) => actions.showNamespace(event.currentTarget.value)}>
           <option value="">{words.ownNamespaces}</option>
           {namespacesIn(state).map((one) => (
@@ -31,6 +55,7 @@ export function Header({ state, actions }: HeaderProps) {
         </select>
       </label>
       <TimeLine state={state} actions={actions} />
+      <LanguageSelect state={state} actions={actions} />
       <ThemeButton label={words.theme} />
       <p role="status" class="trouble">
         {isLive ? "" : words.lost}

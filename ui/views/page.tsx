@@ -1,5 +1,6 @@
 import { useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
+import { KitBar } from "../class/show-kit.js";
 import { Terminal } from "../lab/terminal.js";
 import { Lab } from "../lab/view.js";
 import { belongingTo } from "../picture/belonging.js";
@@ -8,6 +9,7 @@ import { Belonging, Chosen } from "./choose.js";
 import { Cluster } from "./cluster.js";
 import { Details } from "./details.js";
 import { Header } from "./header.js";
+import { Pane } from "./pane.js";
 
 interface PageProps {
   readonly state: PageState;
@@ -28,23 +30,37 @@ function useBelonging(state: PageState): ReadonlySet<string> {
 }
 
 export function Page({ state, actions }: PageProps) {
-  const { lab, details, words } = state;
-  const isAlone = !lab && !details;
+  const { lab, kit, details, words } = state;
   const belonging = useBelonging(state);
   return (
     <Chosen.Provider value={details?.key}>
       <Belonging.Provider value={belonging}>
         <Header state={state} actions={actions} />
-        <div class={isAlone ? "content" : "content two"}>
-          {!isAlone && (
-            <aside>
-              {details && <Details of={details} state={state} actions={actions} />}
-              {lab && <Lab of={lab} words={words} actions={actions} />}
-            </aside>
+        <div class="workspace">
+          {lab && (
+            <Pane name="lesson" label={words.resize.lesson}>
+              <Lab of={lab} words={words} actions={actions} />
+            </Pane>
           )}
           <div class="stage">
-            <Cluster state={state} actions={actions} />
-            {lab?.course.terminal && <Terminal label={words.terminal} open={actions.openTerminal} />}
+            <div class="objects">
+              <div class="cluster-pane">
+                {kit && <KitBar of={kit} language={state.language} />}
+                <Cluster state={state} actions={actions} />
+              </div>
+              {details && (
+                <Pane name="details" label={words.resize.details}>
+                  <aside key={details.key}>
+                    <Details of={details} state={state} actions={actions} />
+                  </aside>
+                </Pane>
+              )}
+            </div>
+            {lab?.course.terminal && (
+              <Pane name="terminal" label={words.resize.terminal}>
+                <Terminal tabs={state.terminals} words={words} actions={actions} />
+              </Pane>
+            )}
           </div>
         </div>
       </Belonging.Provider>

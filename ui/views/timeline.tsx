@@ -1,8 +1,10 @@
 import type { TargetedMouseEvent } from "preact";
 import { useEffect } from "preact/hooks";
 import type { Actions } from "../actions.js";
+import { failuresOf, marksOf } from "../film/marks.js";
 import { stopsOf } from "../film/moments.js";
 import { SPEEDS } from "../film/player.js";
+import { parseSummaryKey } from "../film/summary.js";
 import { SIGNS } from "../picture/pods.js";
 import { type Happening, storyOf } from "../picture/story.js";
 import { type PageState, shows } from "../state.js";
@@ -25,7 +27,10 @@ interface TimeProps {
 export function TimeLine({ state, actions }: TimeProps) {
   const { words, film, moment, isLive, isPlaying } = state;
   const stops = stopsOf(film, shows(state));
-  const place = moment === undefined ? stops.length : stops.findIndex((one) => one >= moment);
+  const found = moment === undefined ? -1 : stops.findIndex((one) => one >= moment);
+  const place = found < 0 ? stops.length : found;
+  const failures = failuresOf(film, stops, shows(state));
+  const failed = failures.get(place);
   const time = moment === undefined ? words.live : clockTime(moment);
   const choose = (chosen: number): void => actions.goTo(stops[chosen]);
   // the button disappears, so the slider gets the focus
@@ -48,17 +53,30 @@ export function TimeLine({ state, actions }: TimeProps) {
         </svg>
       </button>
       <div class={moment === undefined ? "time" : "time past"}>
-        <label>
-          <span>{words.moment}</span>
+        <div class="slider">
           <input
             type="range"
+            aria-label={words.moment}
             min={0}
             max={stops.length}
-            value={place < 0 ? stops.length : place}
-            aria-valuetext={time}
+            value={place}
+            aria-valuetext={failed ? `${time}, ${words.failedHere(failed)}` : time}
             onInput={(event) => choose(Number(event.currentTarget.value))}
           />
-        </label>
+          {/* a shortcut for the pointer: the slider itself reaches and announces the same places */}
+          <div class="marks" aria-hidden="true">
+            {marksOf(film.changes.length > 0 ? stops.length : 0, failures).map((mark) => (
+              // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/noStaticElementInteractions: see above
+              <i
+                key={mark.place}
+                class={mark.failed ? "failure" : undefined}
+                title={mark.failed && words.failedHere(mark.failed)}
+                style={{ left: `${(100 * mark.place) / stops.length}%` }}
+                onClick={() => choose(mark.place)}
+              />
+            ))}
+          </div>
+        </div>
         <div class="shown">
           <span class="when">{moment === undefined ? isLive && `● ${words.live}` : words.past(time)}</span>
           {moment !== undefined && (
@@ -129,17 +147,21 @@ export function StoryLine({ state, actions, moment }: TimeProps & { readonly mom
           ))}
         </select>
       </label>
-      <p>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
+      <p class="caption" tabIndex={0}>
+        {happenings.length + events.length === 0 && (before === undefined ? words.recordingBegins : words.minorChange)}
         {happenings.map((one) => (
           <Choose key={one.key} of={one.key} class={one.look}>
             {one.look && SIGNS[one.look]} <b>{one.name}</b> {textOf(one, words)}
           </Choose>
         ))}
-        {events.map(({ name, reason, message }) => (
-          <span key={name} lang="en">
-            <b>{reason}</b> {message}
-          </span>
-        ))}
+        {events
+          .toSorted((a, b) => Number(b.warning ?? false) - Number(a.warning ?? false))
+          .map(({ name, about, reason, message, warning }) => (
+            <span key={name} lang="en" class={warning ? "warning" : undefined} title={parseSummaryKey(about).name}>
+              <strong>{reason}</strong> {message}
+            </span>
+          ))}
       </p>
     </div>
   );

@@ -200,7 +200,7 @@ describe("mockube class", () => {
 
     const second = mockube(flags);
     expect((await second.shows(ready)).slice(1)).toEqual(before);
-    expect(await at(before[0]).ask<LabCourse>("/lab")).toMatchObject({ step: 1 });
+    expect(await at(before[0]).ask<LabCourse>("/lab")).toMatchObject({ step: 1, isLanguageSet: true });
     await expect(forget(path.join(state, "learners/ana"))).rejects.toThrow("in use by another mockube");
     expect(await at(before[1]).ask<Board>("/board")).toMatchObject({
       learners: [{ name: "ana", step: 1, hasCome: true }],

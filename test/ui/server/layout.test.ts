@@ -1,0 +1,324 @@
+/** The page of a lab in Chromium: what stays visible, what survives a reload, and where commands go. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import type { BrowserContextOptions, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { type LabClass, openClass } from "../../../labs/class/class.js";
+import { openLab, type RunningLab } from "../../../labs/engine/start.js";
+import { describeSandboxed, SANDBOX } from "../../labs/class/terminal/sandbox.js";
+import { barriersOn, useChromium } from "../../support/chromium.js";
+import { hasTool } from "../../support/tools.js";
+import { WAIT_MS } from "../../support/wait-for.js";
+
+const LAPTOPS = [
+  { width: 1280, height: 720 },
+  { width: 1440, height: 900 },
+];
+const PHONE = { width: 390, height: 844 };
+
+const LAB = `level: beginner
+minutes: 5
+steps:
+- before: |
+    kubectl run web --image nginx
+    kubectl wait --for condition=Ready pod/web --timeout 2m
+  solution: kubectl create configmap first
+  checks:
+  - { name: made, get: configmap/first, holds: "true" }
+- solution: kubectl create configmap second
+  checks:
+  - { name: made, get: configmap/second, holds: "true" }
+`;
+
+/** A lesson whose title, heading, text and messages are all too long for their places. */
+const lessonOf = (word: string, missing: string): string => {
+  const words = (count: number): string => `${word} `.repeat(count);
+  const blocks = "```sh\nkubectl get nodes\n```\n\n```sh\necho in-$(hostname)\n```";
+  const step = `## ${words(12)}\n${blocks}\n\n${words(600)}\n### Hint\n${word}!\n### Missing: made\n${missing}\n\n${words(200)}\n`;
+  return `# ${words(30)}\n${words(100)}\n${step}${step}`;
+};
+
+/** Creates a temporary folder with that lab in `lab`. */
+function createFolder(): string {
+  const folder = mkdtempSync(path.join(os.tmpdir(), "layout-"));
+  mkdirSync(path.join(folder, "lab"));
+  writeFileSync(path.join(folder, "lab/lab.yaml"), LAB);
+  writeFileSync(path.join(folder, "lab/en.md"), lessonOf("lesson", "No ConfigMap."));
+  writeFileSync(path.join(folder, "lab/ko.md"), lessonOf("실습입니다", "컨피그맵이 없습니다."));
+  return folder;
+}
+
+const press = (page: Page, name: string | RegExp): Promise<void> =>
+  page.getByRole("button", { name, exact: true }).click();
+const shown = (page: Page, text: string): Promise<void> => page.getByText(text).first().waitFor();
+const screen = (page: Page) => page.locator(".screen:not([hidden]) .xterm-rows");
+const onScreen = (page: Page, text: string | RegExp): Promise<void> => screen(page).filter({ hasText: text }).waitFor();
+const select = (page: Page, pod: string): Promise<void> =>
+  page.locator(`main [data-choose="Pod/default/${pod}"]`).first().click();
+const CHECK = /^(Check|확인)$/;
+
+async function type(page: Page, line: string): Promise<void> {
+  await page.locator(".screen:not([hidden]) textarea").focus();
+  await page.keyboard.insertText(line);
+  await page.keyboard.press("Enter");
+}
+
+/** Fills the terminal, and leaves a prompt that the tests can find. */
+async function fillTerminal(page: Page): Promise<void> {
+  await type(page, 'PS1="prompt-$((6 * 7))> "; seq 200');
+  await onScreen(page, "prompt-42>");
+}
+
+/** Which of the prompt, the step's heading and Check are outside the window, clipped or covered. */
+const HIDDEN_PARTS = `(() => {
+  const rows = [...document.querySelectorAll(".screen:not([hidden]) .xterm-rows > div")];
+  const parts = {
+    prompt: rows.findLast((row) => row.textContent.startsWith("prompt-42>")),
+    heading: document.querySelector("#lab"),
+    check: [...document.querySelectorAll("button")].find((one) => ${CHECK}.test(one.textContent)),
+  };
+  const hidden = Object.entries(parts).filter(([, part]) => {
+    if (!part) return true;
+    const { left, right, top, bottom } = part.getBoundingClientRect();
+    // the terminal has layers of its own above its rows
+    const owner = part.closest(".screen") ?? part;
+    return [top + 1, bottom - 1].some((y) => !owner.contains(document.elementFromPoint((left + right) / 2, y)));
+  });
+  const { scrollWidth, scrollHeight } = document.documentElement;
+  const scrolls = scrollWidth > innerWidth || scrollHeight > innerHeight;
+  return [...hidden.map(([name]) => name), ...(scrolls ? ["the page scrolls"] : [])];
+})()`;
+const expectToFit = (page: Page): Promise<void> => expect.poll(() => page.evaluate(HIDDEN_PARTS)).toEqual([]);
+
+/** Does everything that takes up room, and checks after each that the lab still fits. */
+async function crowd(page: Page): Promise<void> {
+  await fillTerminal(page);
+  await expectToFit(page);
+  await press(page, CHECK);
+  await page.locator(".undone").first().waitFor();
+  await expectToFit(page);
+  await select(page, "web");
+  await page.locator(".details .yaml").waitFor();
+  await expectToFit(page);
+  await page.getByRole("slider").press("Home");
+  await page.locator(".caption").waitFor();
+  await expectToFit(page);
+}
+
+/** Opens pages that are closed after each test, because a learner can have only a few terminals. */
+function usePages(): (url: string, options?: BrowserContextOptions) => Promise<Page> {
+  const browser = useChromium();
+  const pages: Page[] = [];
+  afterEach(async () => {
+    for (const page of pages.splice(0)) await page.context().close();
+  });
+  return async (url, options) => {
+    const page = await browser.newPage({ locale: "en-US", viewport: LAPTOPS[0], reducedMotion: "reduce", ...options });
+    pages.push(page);
+    page.setDefaultTimeout(WAIT_MS);
+    await page.goto(url);
+    // the terminal is not drawn while it is out of view, as on a phone
+    await page.locator(".terminal").scrollIntoViewIfNeeded();
+    await onScreen(page, /[$#]/);
+    return page;
+  };
+}
+
+describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube lab start --language en`", () => {
+  const open = usePages();
+  let folder: string;
+  let lab: RunningLab;
+  beforeAll(async () => {
+    folder = createFolder();
+    vi.stubEnv("SHELL", "sh");
+    const options = { language: "en", isLanguageChosen: true, pagePort: 0, executable: "unused" };
+    lab = await openLab(path.join(folder, "lab"), { ...options, state: path.join(folder, "state") });
+  });
+  afterAll(async () => {
+    vi.unstubAllEnvs();
+    await lab?.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it.each(LAPTOPS)("fits a window of $width x $height", async (viewport) => {
+    const page = await open(lab.pageUrl, { viewport, locale: "ko-KR" });
+    await shown(page, "Step 1 of 2");
+    await crowd(page);
+  });
+  it("has panes that the mouse and the keyboard resize, and keeps their sizes", async () => {
+    const page = await open(lab.pageUrl);
+    await fillTerminal(page);
+    await select(page, "web");
+    const separator = (name: string) => page.getByRole("separator", { name: `Resize the ${name}` });
+    const sizes = () =>
+      page.locator(".pane").evaluateAll((panes) => panes.map((one) => [one.clientWidth, one.clientHeight]));
+    await separator("details").waitFor();
+    const [[lessonWidth]] = await sizes();
+    const rows = await screen(page).locator("> div").count();
+
+    const { x = 0, y = 0 } = (await separator("lesson").boundingBox()) ?? {};
+    await page.mouse.move(x + 3, y + 100);
+    await page.mouse.down();
+    await page.mouse.move(x + 103, y + 100, { steps: 2 });
+    await page.mouse.up();
+    await expect.poll(async () => Math.abs((await sizes())[0][0] - lessonWidth - 100)).toBeLessThan(4);
+    for (let i = 0; i < 4; i++) await separator("terminal").press("ArrowUp");
+    await separator("details").press("ArrowLeft");
+    await expect.poll(() => screen(page).locator("> div").count()).toBeGreaterThan(rows);
+    await type(page, "stty size");
+    await onScreen(page, new RegExp(`${await screen(page).locator("> div").count()} \\d+`));
+
+    const before = await sizes();
+    await page.reload();
+    await expect.poll(sizes).toEqual(before);
+    await onScreen(page, /[$#]/);
+    await fillTerminal(page);
+    for (const key of ["Home", "End"]) {
+      for (const name of ["lesson", "details", "terminal"]) await separator(name).press(key);
+      await expectToFit(page);
+    }
+    await separator("terminal").press("Enter");
+    expect(await barriersOn(page)).toEqual([]);
+  });
+  it("marks a failure on the time slider, and shows its whole caption", async () => {
+    const page = await open(lab.pageUrl);
+    await type(page, "kubectl run late --image busybox --restart Never -- false");
+    await page.locator('.marks [title="late failed"]').waitFor();
+    await type(page, "kubectl delete pod late");
+    await onScreen(page, "deleted");
+    await page.locator('.marks [title="late failed"]').click();
+    await page.locator(".caption", { hasText: "late Error" }).waitFor();
+    for (const part of await page.locator(".caption, .caption > *").all())
+      expect(await part.evaluate((one) => one.scrollWidth > one.clientWidth)).toBe(false);
+  });
+  it("needs no horizontal scrolling on a phone", async () => {
+    const page = await open(lab.pageUrl, { viewport: PHONE });
+    await select(page, "web");
+    await page.getByRole("slider").press("Home");
+    await page.locator(".caption").waitFor();
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(PHONE.width);
+    await press(page, CHECK);
+    await shown(page, "No ConfigMap.");
+  });
+});
+
+(hasTool("chromium") ? describeSandboxed : describe.runIf(false))("the page of a learner in a class", () => {
+  const open = usePages();
+  let folder: string;
+  let opened: LabClass;
+  const start = (more: { port?: number; again?: boolean }) =>
+    openClass({
+      ...{ folder: path.join(folder, "class"), lab: path.join(folder, "lab"), names: ["Ana", "Ben"] },
+      ...{ address: { listen: "127.0.0.1", host: "127.0.0.1" }, language: "en", pace: "instant", sandbox: SANDBOX },
+      ...more,
+    });
+  const ana = (): string => opened.learners[0].link;
+  beforeAll(async () => {
+    folder = createFolder();
+    opened = await start({ port: 0 });
+  });
+  afterAll(async () => {
+    await opened?.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it.each(LAPTOPS)(
+    "fits a window of $width x $height in Korean, with the kubectl instructions open",
+    async (viewport) => {
+      const page = await open(ana(), { viewport, locale: "ko-KR" });
+      await shown(page, "2단계 중 1단계");
+      await crowd(page);
+      await page.getByText("Ana: 내 컴퓨터에서").click();
+      await shown(page, "export KUBECONFIG");
+      await expectToFit(page);
+    },
+  );
+  it.each(LAPTOPS)("fits the teacher's window of $width x $height", async (viewport) => {
+    await crowd(await open(`${opened.link}/${opened.learners[0].id}`, { viewport }));
+  });
+  it("never types Edit into a pod's shell or an editor, but pastes a lesson's commands for the pod", async () => {
+    const page = await open(ana());
+    await select(page, "web");
+    await press(page, "Shell");
+    await onScreen(page, "-- sh");
+    await page.keyboard.press("Enter");
+    await onScreen(page, /#\s*$/);
+    await page.locator(".use").nth(1).click();
+    await onScreen(page, "$(hostname)");
+    await page.keyboard.press("Enter");
+    await onScreen(page, "in-web");
+
+    // a terminal that was not used is replaced
+    await press(page, "Edit");
+    await press(page, "Edit");
+    await onScreen(page, "~$ kubectl edit pod/web");
+    expect(await page.locator(".screen").count()).toBe(3);
+    await page.keyboard.press("Enter");
+    await onScreen(page, "Please edit the object below");
+    await page.keyboard.press("Escape");
+    await page.locator(".use").nth(1).click();
+    await onScreen(page, "~$ echo in-");
+    await press(page, "Close terminal 4");
+    await onScreen(page, "Please edit the object below");
+    expect(await screen(page).textContent()).not.toContain("echo in-");
+
+    await press(page, "Terminal 2");
+    await page.locator(".use").first().click();
+    await onScreen(page, "~$ kubectl get nodes");
+    await press(page, "Terminal 2");
+    await onScreen(page, "in-web");
+    expect(await screen(page).textContent()).not.toMatch(/kubectl (edit|get)/);
+    expect(await page.locator(".details").count()).toBe(1);
+  });
+  it("keeps the namespace, the selection, hints and the result over a reload, but only for that learner and step", async () => {
+    const page = await open(ana());
+    const namespace = page.getByLabel("Namespace").first();
+    await namespace.selectOption("default");
+    await select(page, "web");
+    await press(page, "Hint");
+    await shown(page, "lesson!");
+    await press(page, CHECK);
+    await page.getByRole("button", { name: CHECK }).waitFor();
+    await page.reload();
+    await shown(page, "No ConfigMap.");
+    await shown(page, "lesson!");
+    await page.locator(".details .yaml", { hasText: "name: web" }).waitFor();
+    expect(await namespace.inputValue()).toBe("default");
+
+    await page.goto(opened.learners[1].link);
+    await shown(page, "Ben: work with kubectl");
+    expect(await page.locator(".undone, .hint, .details").count()).toBe(0);
+    expect(await namespace.inputValue()).toBe("");
+
+    await onScreen(page, "~$");
+    await type(page, "kubectl create configmap first");
+    await onScreen(page, "created");
+    await press(page, CHECK);
+    await press(page, "Next step");
+    await shown(page, "Step 2 of 2");
+    await page.reload();
+    await shown(page, "Step 2 of 2");
+    expect(await page.locator(".checks > *").count()).toBe(0);
+  });
+  it("switches the language of everything, and keeps it when the class restarts with a new lab", async () => {
+    const page = await open(ana());
+    await shown(page, "No ConfigMap.");
+    await page.getByLabel("Language").selectOption("ko");
+    for (const text of ["컨피그맵이 없습니다.", "실습입니다!", "2단계 중 1단계", "Ana: 내 컴퓨터에서"])
+      await shown(page, text);
+    await press(page, CHECK);
+    await page.getByRole("button", { name: CHECK }).waitFor();
+
+    // the teacher still reads English
+    await page.goto("about:blank");
+    await page.goto(opened.link);
+    await shown(page, "No ConfigMap.");
+    await page.goto("about:blank");
+    await opened.stop();
+    opened = await start({ again: true });
+    await page.goto(ana());
+    await shown(page, "2단계 중 1단계");
+    expect(await page.locator(".checks > *").count()).toBe(0);
+  });
+});

@@ -1,0 +1,79 @@
+/** The terminals of a lab, each in a tab, and the choice of the one that receives a command. */
+import type { Actions } from "../actions.js";
+import type { PageApi } from "../api.js";
+import type { PageState } from "../state.js";
+import type { TerminalScreen } from "../terminal/index.js";
+
+export interface TerminalTabs {
+  readonly ids: readonly number[];
+  readonly shown: number;
+}
+
+export const FIRST_TAB: TerminalTabs = { ids: [1], shown: 1 };
+
+/** Commands that work only in the lab's own shell. Others may be meant for a shell in a pod. */
+const FOR_LAB_SHELL = /\b(?:kubectl|mockube)\b/;
+
+type TerminalActions = Pick<Actions, "openTerminal" | "addTerminal" | "showTerminal" | "closeTerminal" | "paste">;
+
+export function terminalTabs(
+  server: PageApi,
+  get: () => Pick<PageState, "terminals" | "words">,
+  set: (change: Pick<PageState, "terminals">) => void,
+): TerminalActions {
+  const screens = new Map<number, Promise<TerminalScreen>>();
+  /** What to paste into each added terminal once it is open. */
+  const pending = new Map<number, string>();
+  /** The last terminal that was added for a command, while the user has not typed in it. */
+  let unused: number | undefined;
+  let lastId = FIRST_TAB.shown;
+
+  function addTerminal(commands = ""): void {
+    const ids = get().terminals.ids.filter((id) => !commands || id !== unused);
+    const id = ++lastId;
+    if (commands) unused = id;
+    pending.set(id, commands.trim());
+    set({ terminals: { ids: [...ids, id], shown: id } });
+  }
+  function showTerminal(id: number, ids = get().terminals.ids): void {
+    set({ terminals: { ids, shown: id } });
+    // only after it has been drawn
+    requestAnimationFrame(() => void screens.get(id)?.then((screen) => screen.focus()));
+  }
+  return {
+    addTerminal,
+    showTerminal,
+    closeTerminal(id) {
+      const { ids, shown } = get().terminals;
+      const rest = ids.filter((one) => one !== id);
+      const last = rest.at(-1);
+      if (last !== undefined) showTerminal(id === shown ? last : shown, rest);
+    },
+    openTerminal(id, place) {
+      const opened = import("../terminal/index.js").then(({ openScreen }) =>
+        openScreen(place, {
+          connect: () => server.socket("/terminal"),
+          words: () => get().words,
+          onInput() {
+            if (unused === id) unused = undefined;
+          },
+        }),
+      );
+      screens.set(id, opened);
+      const commands = pending.get(id);
+      if (commands !== undefined) void opened.then((screen) => screen.paste(commands));
+      pending.delete(id);
+      return () => {
+        screens.delete(id);
+        void opened.then((screen) => screen.close());
+      };
+    },
+    async paste(commands) {
+      const { shown } = get().terminals;
+      // an unused terminal already has a command at its prompt, so it is replaced
+      const screen = shown === unused ? undefined : await screens.get(shown);
+      if (!screen || screen.isFullScreen() || (screen.isBusy() && FOR_LAB_SHELL.test(commands))) addTerminal(commands);
+      else screen.paste(commands.trim());
+    },
+  };
+}

@@ -1,0 +1,37 @@
+/** Chooses the language of the page and of the lab's texts. */
+import type { LabCourse } from "./lab/state.js";
+import { loadChoice, saveChoice } from "./storage.js";
+
+const PAGE_LANGUAGES = ["en", "ko"];
+
+type LabLanguages = Pick<LabCourse, "language" | "languages" | "isLanguageSet">;
+
+export interface LanguageChoice {
+  readonly language?: string;
+  /** The language that `--language` had set when the user chose. */
+  readonly overrides?: string;
+}
+
+export const offeredLanguages = (lab?: LabLanguages): readonly string[] => [
+  ...new Set([...PAGE_LANGUAGES, ...(lab?.languages ?? [])]),
+];
+
+/** The language that `--language` has set, given the lab as it is served when the page asks for no language. */
+export const presetOf = (lab?: LabLanguages): string | undefined => (lab?.isLanguageSet ? lab.language : undefined);
+
+/**
+ * In this order: the user's choice, `--language`, the browser's languages, the language of the server's system. A
+ * `--language` that the user has not overridden yet comes first, or the flag would have no effect ever again.
+ */
+export function pickLanguage(choice: LanguageChoice, browser: readonly string[], lab?: LabLanguages): string {
+  const preset = presetOf(lab);
+  const chosen = preset === undefined || preset === choice.overrides ? choice.language : undefined;
+  const offered = offeredLanguages(lab);
+  const wanted = [chosen, preset, ...browser.map((tag) => tag.split("-")[0]), lab?.language];
+  return wanted.find((one) => one !== undefined && offered.includes(one)) ?? "en";
+}
+
+export const initialLanguage = (lab?: LabLanguages): string =>
+  pickLanguage(Object(loadChoice("localStorage", "language")), navigator.languages, lab);
+
+export const saveLanguage = (choice: LanguageChoice): void => saveChoice("localStorage", "language", choice);

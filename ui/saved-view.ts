@@ -1,0 +1,16 @@
+/** The namespace and the selected object, which survive a reload of the tab. */
+import { loadChoice, saveChoice } from "./storage.js";
+
+export interface SavedView {
+  readonly namespace: string;
+  readonly selected?: string;
+}
+
+/** `token` identifies the cluster: another link can be opened in the same tab. */
+export function loadView(token: string): SavedView {
+  const saved = Object(loadChoice("sessionStorage", "selection"));
+  return saved.token === token && typeof saved.namespace === "string" ? saved : { namespace: "" };
+}
+
+export const saveView = (token: string, view: SavedView): void =>
+  saveChoice("sessionStorage", "selection", { ...view, token });

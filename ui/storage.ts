@@ -1,0 +1,19 @@
+/** Keeps the user's choices in the browser. Where storage is blocked, they last until the page is reloaded. */
+type StorageArea = "localStorage" | "sessionStorage";
+
+/** Another release may have written the value, so the caller checks its type. */
+export function loadChoice(area: StorageArea, name: string): unknown {
+  try {
+    return JSON.parse(globalThis[area].getItem(`mockube-${name}`) ?? "");
+  } catch {
+    return undefined;
+  }
+}
+
+export function saveChoice(area: StorageArea, name: string, value: unknown): void {
+  try {
+    globalThis[area].setItem(`mockube-${name}`, JSON.stringify(value));
+  } catch {
+    // storage is blocked or full
+  }
+}

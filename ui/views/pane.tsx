@@ -1,0 +1,84 @@
+import type { ComponentChildren, TargetedPointerEvent } from "preact";
+import { useRef, useState } from "preact/hooks";
+import { loadChoice, saveChoice } from "../storage.js";
+
+/** For each pane: the edge of its parent that it is attached to, and its sizes in percent of the parent. */
+const PANES = {
+  lesson: { edge: "left", initial: 32, min: 22, max: 55 },
+  details: { edge: "right", initial: 36, min: 20, max: 70 },
+  terminal: { edge: "bottom", initial: 38, min: 18, max: 80 },
+} as const;
+
+/** The keys that shrink and grow a pane. They move the separator in the direction of the arrow. */
+const ARROWS = {
+  left: ["ArrowLeft", "ArrowRight"],
+  right: ["ArrowRight", "ArrowLeft"],
+  bottom: ["ArrowDown", "ArrowUp"],
+} as const;
+const STEP = 3;
+
+interface PaneProps {
+  readonly name: keyof typeof PANES;
+  /** The accessible name of the separator. */
+  readonly label: string;
+  readonly children: ComponentChildren;
+}
+
+/** A pane with a separator that resizes it. Source: WAI-ARIA Authoring Practices, "Window Splitter". */
+export function Pane({ name, label, children }: PaneProps) {
+  const { edge, initial, min, max } = PANES[name];
+  const id = `${name}-pane`;
+  const clamp = (percent: number): number => Math.min(Math.max(Math.round(percent * 10) / 10, min), max);
+  const [size, setSize] = useState(() => clamp(Number(loadChoice("localStorage", id)) || initial));
+  /** The pointer's position and the size when the drag began. */
+  const dragged = useRef({ from: 0, size });
+  function resize(percent: number): void {
+    setSize(clamp(percent));
+    saveChoice("localStorage", id, clamp(percent));
+  }
+  /** In percent of the parent, growing with the pane. */
+  function positionOf({ currentTarget, clientX, clientY }: TargetedPointerEvent<HTMLElement>): number {
+    const { width, height } = (currentTarget.parentElement as HTMLElement).getBoundingClientRect();
+    return 100 * { left: clientX / width, right: -clientX / width, bottom: -clientY / height }[edge];
+  }
+  function onKeyDown(event: KeyboardEvent): void {
+    const [shrink, grow] = ARROWS[edge];
+    const wanted = { [shrink]: size - STEP, [grow]: size + STEP, Home: min, End: max, Enter: initial }[event.key];
+    if (wanted === undefined) return;
+    event.preventDefault();
+    resize(wanted);
+  }
+  const separator = (
+    // biome-ignore lint/a11y/useSemanticElements: an <hr> is not interactive
+    <div
+      role="separator"
+      class="separator"
+      tabIndex={0}
+      aria-label={label}
+      aria-controls={id}
+      aria-orientation={edge === "bottom" ? "horizontal" : "vertical"}
+      aria-valuenow={size}
+      aria-valuemin={min}
+      aria-valuemax={max}
+      onKeyDown={onKeyDown}
+      onDblClick={() => resize(initial)}
+      onPointerDown={(event) => {
+        event.currentTarget.setPointerCapture(event.pointerId);
+        dragged.current = { from: positionOf(event), size };
+      }}
+      onPointerMove={(event) => {
+        if (event.currentTarget.hasPointerCapture(event.pointerId))
+          resize(dragged.current.size + positionOf(event) - dragged.current.from);
+      }}
+    />
+  );
+  return (
+    <>
+      {edge !== "left" && separator}
+      <div id={id} class="pane" style={{ "--size": `${size}%` }}>
+        {children}
+      </div>
+      {edge === "left" && separator}
+    </>
+  );
+}
