@@ -119,7 +119,7 @@ function usePages(): (url: string, options?: BrowserContextOptions) => Promise<P
     page.setDefaultTimeout(WAIT_MS);
     await page.goto(url);
     // the terminal is not drawn while it is out of view, as on a phone
-    await page.locator(".terminal").scrollIntoViewIfNeeded();
+    await page.locator(".terminals").scrollIntoViewIfNeeded();
     await onScreen(page, /[$#]/);
     return page;
   };
