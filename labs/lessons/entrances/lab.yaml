@@ -118,6 +118,10 @@ steps:
     holds: object.spec.externalName.matches("^stock[.]warehouse[.]svc[.]cluster[.]local[.]?$")
   solution: |
     kubectl create service externalname stock --external-name=stock.warehouse.svc.cluster.local
+  also:
+  - |
+    kubectl create service externalname stock --external-name=example.com
+    kubectl patch service stock -p '{"spec":{"externalName":"stock.warehouse.svc.cluster.local."}}'
   wrong:
   - |
     kubectl create service externalname stock --external-name=stock.warehouse

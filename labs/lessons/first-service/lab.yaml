@@ -84,8 +84,8 @@ steps:
     holds: rolledOut
   - name: read
     run: |
-      kubectl logs deployment/reader |
-        grep -Eic '^I have read the page (http://)?web([.]default([.]svc([.]cluster[.]local[.]?)?)?)?(:80)?(/.*)?$'
+      kubectl exec deployment/reader -- sh -c 'wget -T 1 -qO /dev/null $URL && echo $URL' |
+        grep -Eic '^(http://)?web([.]default([.]svc([.]cluster[.]local[.]?)?)?)?(:80)?(/.*)?$'
     prints: 1
 - before: |
     kubectl apply -f - <<END

@@ -58,14 +58,16 @@ steps:
     get: deployment/client -n shop
     holds: rolledOut
   - name: name
-    get: deployment/client -n shop
-    holds: >-
-      !has(object.spec.template.spec.hostAliases) && object.spec.template.spec.containers.exists(c,
-      c.env.exists(e, e.name == "URL" && e.value.matches("(?i)^(http://)?web-0[.]nginx([.:/]|$)")))
+    run: kubectl exec -n shop deploy/client -- printenv URL | grep -Eic '^(http://)?web-0[.]nginx([.:/]|$)'
+    prints: 1
   - name: probe
     get: deployment/client -n shop
     holds: >-
       object.spec.template.spec.containers.exists(c, c.readinessProbe.exec.command.exists(w, w.matches("wget .*URL")))
+  - name: name
+    get: deployment/client -n shop
+    holds: >-
+      !has(object.spec.template.spec.hostAliases)
   solution: kubectl set env -n shop deployment/client URL=http://web-0.nginx.default
   also:
   # adding a search suffix also works

@@ -32,12 +32,25 @@ steps:
     kubectl wait --for=delete pvc/www-web-1 --timeout=60s
   also:
   - kubectl patch statefulset web -p '{"spec":{"replicas":1,"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Delete","whenDeleted":"Delete"}}}'
+  # recovers from scaling down too early
+  - |
+    kubectl scale statefulset web --replicas=1
+    kubectl wait --for=delete pod/web-1 --timeout=60s
+    kubectl patch statefulset web -p '{"spec":{"replicas":2,"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Delete"}}}'
+    kubectl rollout status statefulset/web --timeout=30s
+    kubectl scale statefulset web --replicas=1
   wrong:
   - |
     kubectl scale statefulset web --replicas=1
     kubectl wait --for=delete pod/web-1 --timeout=60s
     kubectl delete pvc www-web-1
   - kubectl patch statefulset web -p '{"spec":{"replicas":1,"persistentVolumeClaimRetentionPolicy":{"whenDeleted":"Delete"}}}'
+  # the policy comes too late; timestamps count in seconds
+  - |
+    kubectl scale statefulset web --replicas=1
+    kubectl delete pvc www-web-1
+    sleep 1
+    kubectl patch statefulset web -p '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Delete"}}}'
   checks:
   - name: policy
     get: statefulset/web
@@ -51,6 +64,15 @@ steps:
   - name: kept
     get: pvc/www-web-0
     holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
+  - name: order
+    # the claim could also have been deleted by hand; events expire after an hour
+    get: statefulsets,events
+    holds: >-
+      cel.bind(stops, object.items.filter(e, e.kind == "Event" && e.involvedObject.name == "web-1" &&
+      e.reason == "Killing"),
+      stops.size() == 0 || object.items.filter(s, s.kind == "StatefulSet" && s.metadata.name == "web").all(s,
+      s.metadata.managedFields.all(m, !m.fieldsV1[?"f:spec"][?"f:persistentVolumeClaimRetentionPolicy"][?"f:whenScaled"]
+      .hasValue() || stops.exists(e, e.lastTimestamp >= m.time))))
 - solution: kubectl delete statefulset web --cascade=orphan
   also:
   - kubectl delete -f web.yaml --cascade=orphan
@@ -70,7 +92,8 @@ steps:
     holds: object.items.all(s, s.metadata.name != "web")
   - name: kept
     get: pod/web-0
-    holds: object.status.phase == "Running" && !has(object.metadata.ownerReferences)
+    holds: >-
+      object.status.phase == "Running" && !has(object.metadata.ownerReferences) && object.metadata.labels.app == "nginx"
   - name: kept
     get: pod/web-0
     holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)

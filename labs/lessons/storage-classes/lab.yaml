@@ -74,7 +74,8 @@ steps:
   checks:
   - name: grown
     get: pvc/notes
-    holds: quantity(object.status.capacity.storage) == quantity("5Gi")
+    holds: >-
+      [object.spec.resources.requests, object.status.capacity].all(r, quantity(r.storage) == quantity("5Gi"))
   - name: kept
     run: kubectl exec writer -- cat /notes/today
     prints: call Mina
