@@ -233,16 +233,15 @@ describe("the views", () => {
     expect(await namesIn("workloads")).toBe("");
   });
   it("have one tab stop, which follows the arrow keys and survives a search", async () => {
-    await draw(Array.from({ length: 1000 }, (_, i) => pod(`web-${i + 1000}`, { ready: i < 999 })));
+    await draw(Array.from({ length: 1000 }, (_, i) => pod(`web-${i + 1000}`, { ready: i < 997 })));
     await click("#tab-workloads");
     const stops = () => [...page.querySelectorAll<HTMLElement>('.view button:not([tabindex="-1"])')];
-    expect(readAloud(page)).toContain("and 900 more");
+    expect(readAloud(page)).toContain("997 Ready");
     stops()[0]?.focus();
-    // the pod that is not ready comes first
     for (const [key, name] of [
-      ["ArrowLeft", "web-1999"],
-      ["ArrowRight", "web-1000"],
-      ["End", "web-1098"],
+      ["ArrowLeft", "web-1997"],
+      ["ArrowRight", "web-1998"],
+      ["End", "web-1999"],
     ] as const) {
       await press(key);
       expect(stops()).toEqual([document.activeElement]);
@@ -250,6 +249,17 @@ describe("the views", () => {
     }
     await searchFor("web-1500");
     expect(stops().map((stop) => stop.getAttribute("data-choose"))).toEqual(["Pod/default/web-1500"]);
+  });
+  it("follow changes of the cluster and of the namespace", async () => {
+    const state = stateOf(SHOP);
+    const redraw = (namespace: string) =>
+      act(() => render(h(Cluster, { state: { ...state, namespace }, actions }), page));
+    await redraw("");
+    state.film.add([{ at: 1, key: "Pod/default/new", now: pod("new") }]);
+    await redraw("");
+    expect(readAloud(page)).toContain("new");
+    await redraw("other");
+    expect(readAloud(page)).toContain("No pods.");
   });
   it("show long lists page by page", async () => {
     await draw(Array.from({ length: 70 }, (_, i) => event(DB, `Reason${i}`)));

@@ -245,13 +245,20 @@ describe("the map of a namespace", () => {
       ["b b-x", "door b"],
     ]);
   });
-  it("draws a limited number of workloads, and says how many are left out", () => {
+  it("draws workloads page by page, and says how many are left out", () => {
     const all = Array.from(
       { length: 130 },
       (_, i): ObjectSummary => ({ ...named(`app-${i}`), kind: "Deployment", ready: 0 }),
     );
-    const [map] = mapsOf({ picture: pictureOf(sceneOf(...all), everywhere), ...NOTHING }).maps;
-    expect([map?.bands[0]?.sheets.length, map?.hidden]).toEqual([100, 30]);
+    const drawn = [1, 2, 3].map((pages) => {
+      const [map] = mapsOf({ picture: pictureOf(sceneOf(...all), everywhere), ...NOTHING, pages }).maps;
+      return [map?.bands[0]?.sheets.length, map?.hidden];
+    });
+    expect(drawn).toEqual([
+      [48, 82],
+      [96, 34],
+      [130, 0],
+    ]);
   });
   it("leaves out namespaces, and says how many", () => {
     const pods = Array.from({ length: 30 }, (_, i) => ({ ...pod("web"), namespace: `team-${i}` }));

@@ -3,7 +3,6 @@ import { keyOf, type ObjectSummary, summaryKey } from "../film/summary.js";
 import type { ShownReason } from "../film/told.js";
 import { troubleOf } from "./nodes.js";
 import type { ScenePicture } from "./picture.js";
-import { shortDnsName } from "./services.js";
 import type { PodSlot, WorkloadPicture } from "./workloads.js";
 
 /** Returns a test for texts that contain every word of the query, in any case. */
@@ -74,10 +73,8 @@ export function search(picture: ScenePicture, query: string): ScenePicture {
   if (query.trim() === "") return picture;
   const matches = matcherOf(query);
   const keys = new Set<string>();
-  for (const [key, one] of picture.scene)
-    if (one.kind !== "Event" && matches(`${searchTextOf(one)} ${picture.dnsNames.get(key)?.map(shortDnsName) ?? ""}`))
-      keys.add(key);
-  // the domain is only searched on request, because every DNS name contains "svc", "cluster" and "local"
+  for (const [key, one] of picture.scene) if (one.kind !== "Event" && matches(searchTextOf(one))) keys.add(key);
+  // only on request, because every DNS name contains "svc", "cluster" and "local"
   if (query.includes(".")) for (const [key, names] of picture.dnsNames) if (names.some(matches)) keys.add(key);
 
   for (const { key, routes } of picture.ingresses) if (keys.has(key)) for (const { to } of routes) if (to) keys.add(to);

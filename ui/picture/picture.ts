@@ -18,10 +18,10 @@ export interface ScenePicture {
   /** By the keys of the pods. */
   readonly dnsNames: ReadonlyMap<string, readonly string[]>;
   /** The selected object, if it is a Service. */
-  readonly selected: Answering | undefined;
+  readonly selected?: Answering;
 }
 
-export function pictureOf(scene: Scene, isShown: (namespace: string) => boolean, selectedKey?: string): ScenePicture {
+export function pictureOf(scene: Scene, isShown: (namespace: string) => boolean): ScenePicture {
   const services = answeringIn(scene, isShown);
   return {
     scene,
@@ -32,6 +32,5 @@ export function pictureOf(scene: Scene, isShown: (namespace: string) => boolean,
     machines: machinesOf(scene, isShown),
     policies: policiesIn(scene, isShown),
     dnsNames: dnsNamesOf(services),
-    selected: services.find(({ key }) => key === selectedKey),
   };
 }

@@ -25,3 +25,10 @@ export const SIGNS: Readonly<Record<PodLook, string>> = {
 
 /** The number at the end of a StatefulSet's pod name; -1 if there is none. */
 export const numberOf = (name: string): number => Number(/-(\d+)$/.exec(name)?.[1] ?? -1);
+
+/** The most pods with a sign of their own, in one workload or node, and in a whole view. */
+export const MOST_SIGNS = { together: 100, inView: 400 };
+
+/** Whether pods are only counted, because drawing a sign for each would make the page slow. */
+export const areCounted = (pods: number, podsInView: number): boolean =>
+  pods > MOST_SIGNS.together || podsInView > MOST_SIGNS.inView;

@@ -50,15 +50,16 @@ function conditionOf(
   return pods.some(({ labels }) => picks({ matchLabels: selector }, labels)) ? "notReady" : "noMatch";
 }
 
-export function answeringIn(scene: Scene, isShown: (namespace: string) => boolean): readonly Answering[] {
+/** `only`: the name of the one Service to look at. */
+export function answeringIn(scene: Scene, isShown: (namespace: string) => boolean, only?: string): readonly Answering[] {
   const answers = new Map<string, SliceAnswer[]>();
   const pods = new Map<string, PodSummary[]>();
   const services: [string, ServiceSummary][] = [];
   for (const [key, one] of scene) {
     if (!isShown(one.namespace)) continue;
-    if (one.kind === "Service") services.push([key, one]);
+    if (one.kind === "Service" && (only ?? one.name) === one.name) services.push([key, one]);
     else if (one.kind === "Pod") addTo(pods, one.namespace, one);
-    else if (one.kind === "EndpointSlice")
+    else if (one.kind === "EndpointSlice" && (only ?? one.service) === one.service)
       for (const answer of one.answers) addTo(answers, keyOf("Service", one.namespace, one.service), answer);
   }
   return services

@@ -1,12 +1,12 @@
 /** The cluster's objects, one view at a time. */
 import type { ComponentChild } from "preact";
-import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import { reasonsAt } from "../film/told.js";
 import { Code } from "../lab/markdown.js";
 import { problemsIn, search } from "../picture/filter.js";
 import { hasMap } from "../picture/map/map.js";
-import { pictureOf } from "../picture/picture.js";
+import { pictureOf, type ScenePicture } from "../picture/picture.js";
 import { type PageState, sceneOf, shows } from "../state.js";
 import { Belonging } from "./choose.js";
 import { Events, filterEvents, latestEvents } from "./events.js";
@@ -43,15 +43,14 @@ function useView(): readonly [ViewName, (view: ViewName) => void] {
 }
 
 /** The content of a view; false if it has nothing to show. */
-function contentOf(view: ViewName, state: PageState, filter: ViewFilter): ComponentChild {
+function contentOf(view: ViewName, state: PageState, whole: ScenePicture, filter: ViewFilter): ComponentChild {
   const { words } = state;
   if (view === "events") {
     const events = filterEvents(latestEvents(state), filter);
     return events.length > 0 && <Events of={events} words={words} />;
   }
-  const scene = sceneOf(state);
-  const waits = reasonsAt(state.told, scene, state.moment);
-  const found = search(pictureOf(scene, shows(state), state.details?.key), filter.query);
+  const waits = reasonsAt(state.told, whole.scene, state.moment);
+  const found = search(whole, filter.query);
   const picture = filter.problemsOnly ? problemsIn(found, waits, view === "map") : found;
   const { groups, services, ingresses, volumes, machines } = picture;
   switch (view) {
@@ -66,6 +65,19 @@ function contentOf(view: ViewName, state: PageState, filter: ViewFilter): Compon
     case "nodes":
       return machines.length > 0 && <Nodes picture={picture} words={words} />;
   }
+}
+
+/** Large clusters are slow to draw, so the content is reused until something that it shows has changed. */
+function useContent(view: ViewName, state: PageState, filter: ViewFilter): ComponentChild {
+  const { film, namespace, details, words, told, moment } = state;
+  const scene = sceneOf(state);
+  // the present scene is changed in place
+  const picture = useMemo(() => pictureOf(scene, shows(state)), [scene, film.changes.at(-1), namespace]);
+  const selected = picture.services.find(({ key }) => key === details?.key);
+  return useMemo(
+    () => contentOf(view, state, { ...picture, selected }, filter),
+    [view, filter, picture, selected, words, told, moment],
+  );
 }
 
 interface EmptyProps {
@@ -108,6 +120,7 @@ interface ClusterProps {
 export function Cluster({ state, actions }: ClusterProps) {
   const [view, setView] = useView();
   const [filter, setFilter] = useState(NO_FILTER);
+  const content = useContent(view, state, filter);
   const panel = useRef<HTMLDivElement>(null);
   const roving = useRovingFocus(panel);
   // a new view or result starts at its top
@@ -126,7 +139,7 @@ export function Cluster({ state, actions }: ClusterProps) {
       <div key={view} ref={panel} id="view" class="view" role="tabpanel" aria-labelledby={`tab-${view}`} {...roving}>
         <Roving.Provider value={true}>
           {view === "services" && <Question state={state} actions={actions} />}
-          {contentOf(view, state, filter) || <Empty view={view} state={state} filter={filter} onClear={clear} />}
+          {content || <Empty view={view} state={state} filter={filter} onClear={clear} />}
         </Roving.Provider>
       </div>
     </main>

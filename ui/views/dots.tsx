@@ -1,5 +1,5 @@
 import { Component } from "preact";
-import { type PodLook, SIGNS } from "../picture/pods.js";
+import { areCounted, type PodLook, SIGNS } from "../picture/pods.js";
 import type { Words } from "../words/index.js";
 import { Choose } from "./choose.js";
 import { List } from "./list.js";
@@ -33,18 +33,41 @@ interface DotsProps {
   readonly words: Words;
 }
 
-const MOST = 100;
+/** Pods as small signs. */
+export const Dots = ({ pods, words }: DotsProps) => (
+  <List class="dots">
+    {pods.map(({ key, name, look }) => (
+      <Dot key={key} of={key} name={name} look={look} words={words} />
+    ))}
+  </List>
+);
 
-/** Many pods as small signs. If some must be left out, those that are not ready come first. */
-export function Dots({ pods, words }: DotsProps) {
-  const isCut = pods.length > MOST;
-  const shown = isCut ? pods.toSorted((a, b) => Number(a.look === "ready") - Number(b.look === "ready")) : pods;
+/** How many pods are in which state, where there are too many for a sign each. */
+export function Counts({ pods, words }: DotsProps) {
+  const counts = new Map<PodLook, number>();
+  for (const { look } of pods) counts.set(look, (counts.get(look) ?? 0) + 1);
   return (
-    <List class="dots">
-      {shown.slice(0, MOST).map(({ key, name, look }) => (
-        <Dot key={key} of={key} name={name} look={look} words={words} />
+    <p class="counts">
+      {[...counts].map(([look, count]) => (
+        <span key={look} class={look}>
+          {SIGNS[look]} {count} {words.looks[look]}{" "}
+        </span>
       ))}
-      {isCut && <li class="empty">{words.more(pods.length - MOST)}</li>}
-    </List>
+    </p>
+  );
+}
+
+/** The most signs beside a count. */
+const MOST_PROBLEMS = 10;
+
+/** A sign for each pod. Too many are counted instead, and only some that are not ready keep theirs. */
+export function ManyPods({ pods, podsInView, words }: DotsProps & { readonly podsInView: number }) {
+  if (!areCounted(pods.length, podsInView)) return <Dots pods={pods} words={words} />;
+  const problems = pods.filter(({ look }) => look !== "ready" && look !== "ended");
+  return (
+    <>
+      <Counts pods={pods} words={words} />
+      <Dots pods={problems.slice(0, MOST_PROBLEMS)} words={words} />
+    </>
   );
 }

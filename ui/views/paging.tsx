@@ -2,22 +2,32 @@ import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { Words } from "../words/index.js";
 
-/** The first items of a list that can be long, and a button that adds the next ones. */
-export function usePaging<T>(all: readonly T[], size: number, words: Words): readonly [readonly T[], ComponentChild] {
-  const [most, setMost] = useState(size);
-  const left = all.length - most;
+interface ShowMoreProps {
+  /** How many items are not shown yet. */
+  readonly left: number;
+  readonly words: Words;
+  readonly onMore: () => void;
+}
+
+export function ShowMore({ left, words, onMore }: ShowMoreProps) {
   const showMore = ({ currentTarget }: Event): void => {
     // the button disappears after the last page, so the focus moves to the item before it
     const buttons = [...((currentTarget as Element).closest(".view")?.querySelectorAll("button") ?? [])];
     buttons[buttons.indexOf(currentTarget as HTMLButtonElement) - 1]?.focus();
-    setMost(most + size);
+    onMore();
   };
-  return [
-    all.slice(0, most),
+  return (
     left > 0 && (
       <button type="button" class="show-more" tabIndex={-1} onClick={showMore}>
         {words.showMore(left)}
       </button>
-    ),
-  ];
+    )
+  );
+}
+
+/** The first items of a list that can be long, and a button that adds the next ones. */
+export function usePaging<T>(all: readonly T[], size: number, words: Words): readonly [readonly T[], ComponentChild] {
+  const [most, setMost] = useState(size);
+  const more = <ShowMore left={all.length - most} words={words} onMore={() => setMost(most + size)} />;
+  return [all.slice(0, most), more];
 }

@@ -58,7 +58,7 @@ interface ServiceFactsProps {
 
 /** How a Service is reached, and which pods its selector matches. */
 export function ServiceFacts({ of: { name, namespace }, scene, words }: ServiceFactsProps) {
-  const found = answeringIn(scene, (one) => one === namespace).find(({ service }) => service.name === name);
+  const [found] = answeringIn(scene, (one) => one === namespace, name);
   if (!found) return null;
   const { service, condition } = found;
   const dnsNames = dnsNamesOf([found]);

@@ -1,14 +1,14 @@
 import { summaryKey } from "../film/summary.js";
 import type { ShownReason } from "../film/told.js";
 import { faultOf } from "../picture/faults.js";
-import { isLarge } from "../picture/map/groups.js";
+import { isLarge, podsIn } from "../picture/map/groups.js";
 import { notesOf } from "../picture/notes.js";
 import type { ScenePicture } from "../picture/picture.js";
 import { type WorkloadPicture, waitingIn } from "../picture/workloads.js";
 import { namespaceShown, type PageState } from "../state.js";
 import { Card } from "./card.js";
 import { Choose } from "./choose.js";
-import { Dots } from "./dots.js";
+import { ManyPods } from "./dots.js";
 import { Icon } from "./icon.js";
 import { List } from "./list.js";
 import { usePaging } from "./paging.js";
@@ -23,6 +23,7 @@ interface WorkloadProps {
   readonly state: PageState;
   readonly picture: ScenePicture;
   readonly mostCards: number;
+  readonly podsInView: number;
   readonly waits: ReadonlyMap<string, ShownReason>;
 }
 
@@ -46,7 +47,7 @@ function Title({
   );
 }
 
-function Workload({ of, state, picture, mostCards, waits }: WorkloadProps) {
+function Workload({ of, state, picture, mostCards, podsInView, waits }: WorkloadProps) {
   const { kind, slots, wanted, ready, kept } = of;
   const { words } = state;
   const isFault = faultOf(of) !== undefined;
@@ -62,7 +63,7 @@ function Workload({ of, state, picture, mostCards, waits }: WorkloadProps) {
         <Reason key={text} text={text} isOld={isOld} isFault={isFault} />
       ))}
       {slots.length > mostCards ? (
-        <Dots pods={slots} words={words} />
+        <ManyPods pods={slots} podsInView={podsInView} words={words} />
       ) : (
         <List as={kind === "StatefulSet" ? "ol" : "ul"} class="slots">
           {slots.map((slot) => (
@@ -84,16 +85,25 @@ function Workload({ of, state, picture, mostCards, waits }: WorkloadProps) {
   );
 }
 
-export function Workloads({ state, picture, waits }: Omit<WorkloadProps, "of" | "mostCards">) {
+export function Workloads({ state, picture, waits }: Omit<WorkloadProps, "of" | "mostCards" | "podsInView">) {
   const { groups } = picture;
   const [shown, more] = usePaging(groups, PAGE, state.words);
   const isCrowded = groups.length > 1 && isLarge(groups);
+  const podsInView = podsIn(groups);
   const mostCards = isCrowded ? 0 : MOST_CARDS;
   return (
     <>
       <div class={isCrowded ? "workloads crowded" : "workloads"}>
         {shown.map((one) => (
-          <Workload key={one.key} of={one} state={state} picture={picture} mostCards={mostCards} waits={waits} />
+          <Workload
+            key={one.key}
+            of={one}
+            state={state}
+            picture={picture}
+            mostCards={mostCards}
+            podsInView={podsInView}
+            waits={waits}
+          />
         ))}
       </div>
       {more}

@@ -31,7 +31,6 @@ export const en = {
   noProblemsFor: (query: string) => `Nothing in this view matches "${query}" and has a problem.`,
   showAll: "Show all",
   showMore: (count: number) => `Show more (${count} left)`,
-  notDrawn: (count: number) => `${count} more are not drawn. Use the search to find them.`,
   moreNamespaces: (count: number) => `${count} more namespaces are not drawn. Select one to see its map.`,
   map: "Map",
   mapColumns: { ingresses: "Ingresses", services: "Services", pods: "Pods", claims: "Claims", volumes: "Volumes" },

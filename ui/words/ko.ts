@@ -33,7 +33,6 @@ export const ko: PageWords = {
   noProblemsFor: (query) => `이 보기의 "${query}" 검색 결과에는 문제가 없습니다.`,
   showAll: "모두 보기",
   showMore: (count) => `더 보기 (${count}개 남음)`,
-  notDrawn: (count) => `${count}개는 표시되지 않았습니다. 검색으로 찾을 수 있습니다.`,
   moreNamespaces: (count) => `네임스페이스 ${count}개는 표시되지 않았습니다. 하나를 선택하면 맵이 나타납니다.`,
   map: "맵",
   mapColumns: { ingresses: "인그레스", services: "서비스", pods: "파드", claims: "클레임", volumes: "볼륨" },

@@ -1,6 +1,8 @@
 import type { Browser, Page } from "playwright-core";
+import type { BenchApi } from "../api.js";
 import { CHROMIUM, openChromium } from "../browser.js";
 import { deployment, inNamespace } from "../objects.js";
+import { pause } from "../server.js";
 import { type Figure, type Measurement, scaled } from "../types.js";
 import { until } from "./deployments.js";
 import { measureInput } from "./page-input.js";
@@ -14,6 +16,17 @@ async function framesWhile(page: Page, work: () => Promise<void>): Promise<numbe
   const begun = performance.now();
   await work();
   return (await page.evaluate<number>("globalThis.drawn")) / ((performance.now() - begun) / 1000);
+}
+
+/** Undefined if the server has no page. A new server answers 400 for a moment, until it has opened its page. */
+async function pageUrl(api: BenchApi): Promise<string | undefined> {
+  for (let tries = 0; tries < 100; tries++) {
+    const { code, body } = await api.ask("GET", "/mockube/page");
+    if (code === 200) return (JSON.parse(body.toString()) as { url: string }).url;
+    if (code !== 400) break;
+    await pause(100);
+  }
+  return undefined;
 }
 
 async function firstPicture(browser: Browser, url: string): Promise<number> {
@@ -35,9 +48,8 @@ export const page: Measurement = {
   name: "page",
   run: (bench) =>
     bench.withSubject(async ({ api }) => {
-      const { code, body } = await api.ask("GET", "/mockube/page");
-      if (!CHROMIUM || code !== 200) return [];
-      const { url } = JSON.parse(body.toString()) as { url: string };
+      const url = CHROMIUM && (await pageUrl(api));
+      if (!url) return [];
       const count = scaled(1000, bench);
       const browser = await openChromium();
       try {
@@ -71,5 +83,5 @@ export const page: Measurement = {
       } finally {
         await browser.close();
       }
-    }, 40),
+    }, 10),
 };

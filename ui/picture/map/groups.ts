@@ -6,7 +6,7 @@ import { type FaultPicture, faultOf, kubeletMessage } from "../faults.js";
 import { addTo } from "../lists.js";
 import { notesOf, type PodNotes } from "../notes.js";
 import type { ScenePicture } from "../picture.js";
-import { numberOf } from "../pods.js";
+import { areCounted, MOST_SIGNS, numberOf } from "../pods.js";
 import type { PolicyPicture } from "../policies.js";
 import { type LabelMatch, shortDnsName } from "../services.js";
 import type { PodSlot, WorkloadPicture } from "../workloads.js";
@@ -24,14 +24,10 @@ const GAP = 0.8;
 
 /** How many signs of pods are in a line. */
 export const DOTS_IN_LINE = 10;
-/** The most pods of a workload with a sign of their own. */
-const MOST_DOTS = 100;
 /** A section with more pods is folded: to signs in a large map, and to fewer in a small one. */
 const FOLDS_FROM = { small: 8, large: 3, crowded: 1 };
 /** A map is large with more pods, and crowded with more workloads. */
 const LARGE_MAP = 24;
-/** In a map with more pods, folded ones are only counted. */
-const HUGE_MAP = 400;
 
 /** How a workload shows its pods: with names, with a sign for each, or only their number in each state. */
 export type PodsForm = "names" | "signs" | "counts";
@@ -79,7 +75,7 @@ export interface MapGroup {
 
 export interface GroupsAsked {
   readonly picture: ScenePicture;
-  /** Of the whole namespace, which decides when workloads are folded. */
+  /** Of all maps together, which decides when workloads are folded. */
   readonly size: { readonly pods: number; readonly groups: number };
   readonly waits: ReadonlyMap<string, ShownReason>;
   /** The keys of workloads that the user has folded or unfolded. */
@@ -190,9 +186,9 @@ export function placeGroups({ picture, size, waits, turned }: GroupsAsked): read
     const reason = reasonOf(group, waits);
     const fault = faultOf(group);
     const causeLines = causeLinesOf(fault, reason);
-    const isHuge = group.slots.length > MOST_DOTS;
+    const isHuge = group.slots.length > MOST_SIGNS.together;
     const folds = isHuge || group.slots.length > most !== turned.has(group.key);
-    const folded = isHuge || size.pods > HUGE_MAP ? "counts" : "signs";
+    const folded = areCounted(group.slots.length, size.pods) ? "counts" : "signs";
     const from = top + TITLE + (own.length > 0 ? LABEL : 0) + (causeLines > 0 ? causeLines * LINE + CAUSE.padding : 0);
     const sections = sectionsOf(picture, group, from, folds ? folded : "names");
     const last = sections.at(-1);

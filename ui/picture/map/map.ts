@@ -39,9 +39,9 @@ export interface NamespaceMap {
   readonly hidden: number;
 }
 
-/** The most maps, and the most workloads in all of them together. */
 const MOST_MAPS = 20;
-const MOST_GROUPS = 100;
+/** The workloads that large maps share, until the user asks for more. */
+const PAGE = 48;
 /** A map with more workloads is split into its unconnected parts. */
 const FEW_GROUPS = 4;
 /** The room between pods and what belongs to none of them. */
@@ -70,6 +70,8 @@ export interface MapAsked {
   readonly picture: ScenePicture;
   readonly waits: ReadonlyMap<string, ShownReason>;
   readonly turned: ReadonlySet<string>;
+  /** How many pages of workloads to draw; one by default. */
+  readonly pages?: number;
 }
 
 function layOut(asked: GroupsAsked, behind: MapOrder["behind"]): MapSheet {
@@ -122,7 +124,7 @@ function mapOf(namespace: string, asked: MapAsked, most: number, isDense: boolea
   const own = inNamespace(asked.picture, namespace);
   const { groups, behind } = orderOf(own);
   const whole = { ...own, groups };
-  const size = { pods: podsIn(groups), groups: groups.length };
+  const size = { pods: podsIn(asked.picture.groups), groups: asked.picture.groups.length };
   const bands = new Map<string, MapSheet[]>();
   let room = most;
   for (const part of isDense ? partsOf(whole, behind) : [whole]) {
@@ -169,8 +171,8 @@ export function mapsOf(asked: MapAsked): AllMaps {
   // a small namespace leaves its share to the others
   const sizes = new Map<string, number>();
   for (const { namespace } of groups) sizes.set(namespace, (sizes.get(namespace) ?? 0) + 1);
-  const large = shown.filter((one) => (sizes.get(one) ?? 0) > MOST_GROUPS / shown.length).length;
-  const most = Math.floor(MOST_GROUPS / Math.max(1, large));
+  const large = shown.filter((one) => (sizes.get(one) ?? 0) > PAGE / shown.length).length;
+  const most = (asked.pages ?? 1) * Math.max(FEW_GROUPS, Math.floor(PAGE / Math.max(1, large)));
   const maps = shown.map((namespace) => mapOf(namespace, asked, most, isDense));
   return { maps, isDense, hidden: namespaces.size - maps.length };
 }

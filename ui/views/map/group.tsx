@@ -3,12 +3,12 @@ import { parseSummaryKey } from "../../film/summary.js";
 import { LINE } from "../../picture/map/cards.js";
 import type { MapGroup, MapSection, MapSlot } from "../../picture/map/groups.js";
 import type { ScenePicture } from "../../picture/picture.js";
-import { type PodLook, SIGNS } from "../../picture/pods.js";
+import { SIGNS } from "../../picture/pods.js";
 import type { PolicyPicture } from "../../picture/policies.js";
 import type { Words } from "../../words/index.js";
 import { stateText } from "../card.js";
 import { Choose } from "../choose.js";
-import { Dots } from "../dots.js";
+import { Counts, Dots } from "../dots.js";
 import { Icon } from "../icon.js";
 import { List } from "../list.js";
 import { Labels, Notes } from "../notes.js";
@@ -66,21 +66,6 @@ function Pod({ of: { slot, isKept, notes }, words }: { readonly of: MapSlot; rea
   );
 }
 
-/** How many pods are in which state, where there are too many for a sign each. */
-function Counts({ of, words }: { readonly of: MapSection; readonly words: Words }) {
-  const counts = new Map<PodLook, number>();
-  for (const { slot } of of.slots) counts.set(slot.look, (counts.get(slot.look) ?? 0) + 1);
-  return (
-    <p class="counts">
-      {[...counts].map(([look, count]) => (
-        <span key={look} class={look}>
-          {SIGNS[look]} {count} {words.looks[look]}{" "}
-        </span>
-      ))}
-    </p>
-  );
-}
-
 interface GroupProps {
   readonly of: MapGroup;
   readonly picture: ScenePicture;
@@ -111,7 +96,7 @@ function Section({
       {form !== "names" && (
         <div class="many" style={style(top)}>
           {form === "counts" ? (
-            <Counts of={of} words={words} />
+            <Counts pods={slots.map(({ slot }) => slot)} words={words} />
           ) : (
             <Dots pods={slots.map(({ slot }) => slot)} words={words} />
           )}

@@ -9,6 +9,7 @@ import type { Words } from "../../words/index.js";
 import { Belonging } from "../choose.js";
 import { Icon } from "../icon.js";
 import { List } from "../list.js";
+import { ShowMore } from "../paging.js";
 import { Cards } from "./cards.js";
 import { Faults } from "./faults.js";
 import { Group } from "./group.js";
@@ -102,11 +103,12 @@ function Band({
 
 interface LandProps extends Pick<SheetProps, "words" | "turn"> {
   readonly of: NamespaceMap;
+  readonly onMore: () => void;
   readonly hasTitle: boolean;
   readonly hasHeads: boolean;
 }
 
-function Land({ of: { namespace, bands, hidden }, hasTitle, hasHeads, words, turn }: LandProps) {
+function Land({ of: { namespace, bands, hidden }, hasTitle, hasHeads, words, turn, onMore }: LandProps) {
   const mostColumns = Math.max(...bands.map(({ columns, sheets }) => (columns.length + 0.5) * sheets.length));
   return (
     <div class="land" style={{ "--most-columns": mostColumns }}>
@@ -114,7 +116,7 @@ function Land({ of: { namespace, bands, hidden }, hasTitle, hasHeads, words, tur
       {bands.map((band) => (
         <Band key={hasHeads ? "" : band.columns.join()} of={band} hasHeads={hasHeads} words={words} turn={turn} />
       ))}
-      {hidden > 0 && <p class="empty">{words.notDrawn(hidden)}</p>}
+      <ShowMore left={hidden} words={words} onMore={onMore} />
     </div>
   );
 }
@@ -142,7 +144,11 @@ export function NamespaceMaps({ picture, waits, words }: MapProps) {
   const lit =
     chosen.size === 0 && pointed && picture.scene.size < MOST_POINTED ? belongingTo(picture.scene, pointed) : chosen;
   const [turned, setTurned] = useState<ReadonlySet<string>>(new Set());
-  const { maps, hidden, isDense } = useMemo(() => mapsOf({ picture, waits, turned }), [picture, waits, turned]);
+  const [pages, setPages] = useState(1);
+  const { maps, hidden, isDense } = useMemo(
+    () => mapsOf({ picture, waits, turned, pages }),
+    [picture, waits, turned, pages],
+  );
   const turn = (key: string): void =>
     setTurned((before) => new Set(before.has(key) ? [...before].filter((one) => one !== key) : [...before, key]));
   const sheets = maps.flatMap(({ bands }) => bands.flatMap((band) => band.sheets));
@@ -157,6 +163,7 @@ export function NamespaceMaps({ picture, waits, words }: MapProps) {
               of={one}
               hasTitle={maps.length > 1}
               hasHeads={!isDense}
+              onMore={() => setPages(pages + 1)}
               words={words}
               turn={turn}
             />
