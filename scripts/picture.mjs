@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
-const WIDTH = 1200;
+const WIDTH = 1240;
 const QUIET = [
   "--disable-background-networking",
   "--disable-component-update",
@@ -43,22 +43,20 @@ const browser = await chromium.launch({
 });
 try {
   const page = await browser.newPage({
-    viewport: { width: WIDTH, height: 900 },
+    viewport: { width: WIDTH, height: 720 },
     deviceScaleFactor: 1.5,
     reducedMotion: "reduce",
     locale: "en",
   });
   await page.goto(url);
-  await page.selectOption("header select", "shop");
+  await page.getByRole("combobox", { name: "Namespace" }).selectOption("shop");
   // the fault comes last
   await page.locator(".map .tile.ready").nth(6).waitFor();
   await page.locator(".map .dns-name").nth(2).waitFor();
   await page.locator(".map .broken", { hasText: "ImagePullBackOff" }).waitFor();
   const { y, height } = await page.locator(".map").boundingBox();
-  await page.screenshot({
-    path: "docs/page.png",
-    clip: { x: 0, y: 0, width: WIDTH, height: Math.round(y + height + 16) },
-  });
+  await page.setViewportSize({ width: WIDTH, height: Math.ceil(y + height + 24) });
+  await page.screenshot({ path: "docs/page.png" });
 } finally {
   await browser.close();
   cluster.kill();

@@ -51,7 +51,11 @@ function conditionOf(
 }
 
 /** `only`: the name of the one Service to look at. */
-export function answeringIn(scene: Scene, isShown: (namespace: string) => boolean, only?: string): readonly Answering[] {
+export function answeringIn(
+  scene: Scene,
+  isShown: (namespace: string) => boolean,
+  only?: string,
+): readonly Answering[] {
   const answers = new Map<string, SliceAnswer[]>();
   const pods = new Map<string, PodSummary[]>();
   const services: [string, ServiceSummary][] = [];

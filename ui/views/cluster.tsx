@@ -8,6 +8,7 @@ import { problemsIn, search } from "../picture/filter.js";
 import { hasMap } from "../picture/map/map.js";
 import { pictureOf, type ScenePicture } from "../picture/picture.js";
 import { type PageState, sceneOf, shows } from "../state.js";
+import { loadChoice, saveChoice } from "../storage.js";
 import { Belonging } from "./choose.js";
 import { Events, filterEvents, latestEvents } from "./events.js";
 import { NamespaceMaps } from "./map/map.js";
@@ -20,24 +21,15 @@ import { Volumes } from "./volumes.js";
 import { Workloads } from "./workloads.js";
 
 const NO_FILTER: ViewFilter = { query: "", problemsOnly: false };
-const STORED_VIEW = "mockube-view";
 
-/** The view survives a reload, unless the browser blocks storage. */
+/** The view survives a reload. */
 function useView(): readonly [ViewName, (view: ViewName) => void] {
-  const [view, setView] = useState<ViewName>(() => {
-    try {
-      return VIEWS.find((one) => one === sessionStorage.getItem(STORED_VIEW)) ?? "map";
-    } catch {
-      return "map";
-    }
-  });
+  const [view, setView] = useState<ViewName>(
+    () => VIEWS.find((one) => one === loadChoice("sessionStorage", "view")) ?? "map",
+  );
   const show = (next: ViewName): void => {
     setView(next);
-    try {
-      sessionStorage.setItem(STORED_VIEW, next);
-    } catch {
-      // the next load starts with the map
-    }
+    saveChoice("sessionStorage", "view", next);
   };
   return [view, show];
 }

@@ -1,4 +1,4 @@
-import { useRef } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import { KitBar } from "../class/show-kit.js";
 import { Terminal } from "../lab/terminal.js";
@@ -24,7 +24,9 @@ const NONE: ReadonlySet<string> = new Set();
  */
 function useBelonging(state: PageState): ReadonlySet<string> {
   const before = useRef(NONE);
-  const now = state.details ? belongingTo(sceneOf(state), state.details.key) : NONE;
+  const [scene, key] = [sceneOf(state), state.details?.key];
+  // the present scene is changed in place
+  const now = useMemo(() => (key ? belongingTo(scene, key) : NONE), [scene, state.film.changes.at(-1), key]);
   if (now.size !== before.current.size || [...now].some((key) => !before.current.has(key))) before.current = now;
   return before.current;
 }
