@@ -186,9 +186,17 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
     await type(page, "kubectl run late --image busybox --restart Never -- false");
     await page.locator('.marks [title="late failed"]').waitFor();
     await type(page, "kubectl delete pod late");
-    await onScreen(page, "deleted");
+    await page.locator('main [data-choose="Pod/default/late"]').waitFor({ state: "detached" });
     await page.locator('.marks [title="late failed"]').click();
     await page.locator(".caption", { hasText: "late Error" }).waitFor();
+    // from the beginning to the first moment with Events
+    await page.getByRole("slider").press("Home");
+    const eventsAtNextMoment = async (): Promise<number> => {
+      await press(page, "Next change");
+      await page.evaluate("new Promise(requestAnimationFrame)");
+      return page.locator(".caption > span").count();
+    };
+    await expect.poll(eventsAtNextMoment).toBeGreaterThan(0);
     for (const part of await page.locator(".caption, .caption > *").all())
       expect(await part.evaluate((one) => one.scrollWidth > one.clientWidth)).toBe(false);
   });
