@@ -15,20 +15,28 @@ export interface GrantedPermissions {
   readonly actions: readonly string[];
 }
 
-/** A rule expands to the product of its lists. One that exceeds this counts as allowing everything. */
-const MAX_ACTIONS = 10_000;
+/**
+ * A rule expands to the product of its lists, and in a class this runs on the teacher's machine. A role or a policy
+ * beyond these limits counts as allowing everything.
+ */
+const MAX_ACTIONS = 2000;
+const MAX_GRANTS = 500;
+const EVERYTHING = ["* *.*"];
 const COMPONENT = /^system:(kube-|serviceaccount:kube-system:)/;
 
-function actionsOf(rule: PolicyRule): string[] {
-  const verbs = rule.verbs ?? [];
-  const { apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] } = rule;
-  const names = resourceNames.length > 0 ? resourceNames.map((name) => ` ${name}`) : [""];
-  if (verbs.length * (apiGroups.length * resources.length * names.length + nonResourceURLs.length) > MAX_ACTIONS)
-    return ["* *.*"];
-  const targets = apiGroups.flatMap((group) =>
-    resources.flatMap((resource) => names.map((name) => `${resource}${group && `.${group}`}${name}`)),
-  );
-  return verbs.flatMap((verb) => [...targets, ...nonResourceURLs].map((target) => `${verb} ${target}`));
+function actionsOf(rules: readonly PolicyRule[]): string[] {
+  const actions: string[] = [];
+  for (const { verbs, apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] } of rules) {
+    const names = resourceNames.length > 0 ? resourceNames.map((name) => ` ${name}`) : [""];
+    const count = (verbs?.length ?? 0) * (apiGroups.length * resources.length * names.length + nonResourceURLs.length);
+    if (actions.length + count > MAX_ACTIONS) return EVERYTHING;
+    const targets = apiGroups.flatMap((group) =>
+      resources.flatMap((resource) => names.map((name) => `${resource}${group && `.${group}`}${name}`)),
+    );
+    for (const verb of verbs ?? [])
+      for (const target of [...targets, ...nonResourceURLs]) actions.push(`${verb} ${target}`);
+  }
+  return actions;
 }
 
 function subjectName({ kind, name, namespace }: Subject, bindingNamespace = ""): string {
@@ -42,11 +50,11 @@ function grantsIn(objects: readonly KubeObject[]): GrantedPermissions[] {
   );
   return objects.flatMap((object) => {
     const { roleRef, subjects = [] } = object as unknown as Partial<RoleBinding>;
-    if (!roleRef) return [];
+    if (!roleRef || subjects.length === 0) return [];
     const { namespace } = object.metadata;
     const role = `${roleRef.kind}/${roleRef.name}`;
     const found = rules.get(`${roleRef.kind === "Role" ? namespace : ""}/${role}`) as PolicyRule[] | null | undefined;
-    const actions = (found ?? []).flatMap(actionsOf);
+    const actions = actionsOf(found ?? []);
     return subjects.map((one) => ({
       subject: subjectName(one, namespace),
       namespace: namespace ?? "*",
@@ -58,6 +66,8 @@ function grantsIn(objects: readonly KubeObject[]): GrantedPermissions[] {
 
 /** `objects`: all roles and bindings of a cluster. */
 export function addedPermissions(objects: readonly KubeObject[]): GrantedPermissions[] {
+  const grants = objects.reduce((sum, { subjects }) => sum + ((subjects as Subject[] | undefined)?.length ?? 0), 0);
+  if (grants > MAX_GRANTS) return [{ subject: "*", namespace: "*", role: "*", actions: EVERYTHING }];
   const key = ({ subject, namespace, role }: GrantedPermissions): string => `${namespace} ${role} ${subject}`;
   const defaults = new Map(grantsIn(bootstrapPolicy()).map((grant) => [key(grant), new Set(grant.actions)]));
   return grantsIn(objects).flatMap((grant) => {

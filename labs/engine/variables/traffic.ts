@@ -31,6 +31,7 @@ const [OUTSIDE_ADDRESS, NEW_POD_ADDRESS] = ["203.0.113.1", "203.0.113.2"];
 const PORTS = [53, 80, 64_999];
 /** The samples of each kind are multiplied, and in a class this runs on the teacher's machine. */
 const MAX_SAMPLES = 20;
+const MAX_OWN_PODS = 5;
 
 const sample = <T>(values: readonly T[]): T[] =>
   [...new Map(values.map((value) => [JSON.stringify(value), value])).values()].slice(0, MAX_SAMPLES);
@@ -80,7 +81,7 @@ export function allowedTraffic(
   ];
   const ports = sample([...PORTS, ...numbers.filter((port) => typeof port === "number")]);
 
-  const ends = own.filter(hasAddress).slice(0, MAX_SAMPLES).map(peerOf);
+  const ends = own.filter(hasAddress).slice(0, MAX_OWN_PODS).map(peerOf);
   // the other end's policies do not count, because it could be created without any
   const [type, flip] = direction === "ingress" ? ["Ingress", true] : ["Egress", false];
   const relevant = policies

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { type ClusterApi, connect, requireSuccess } from "../../../client/remote/cluster-api.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { failuresOf } from "../../../labs/engine/check.js";
@@ -10,6 +11,7 @@ import type { Lab, LabCheck } from "../../../labs/engine/format.js";
 import { firstStep } from "../../../labs/engine/progress.js";
 import { begin, type LabSession, scoreNow, waitForStep } from "../../../labs/engine/steps.js";
 import { dailyTime } from "../../../labs/engine/variables/index.js";
+import { addedPermissions } from "../../../labs/engine/variables/permissions.js";
 
 let folder: string;
 let cluster: Cluster;
@@ -143,6 +145,23 @@ it("permissions are those that were added to the default policy, also through a 
   ];
   const grants = 'permissions.map(p, p.subject + " " + p.namespace + " " + p.actions.join(","))';
   expect(await passes("namespace/default", `${grants} == ${JSON.stringify(expected)}`)).toBe(true);
+});
+
+it("a role that expands to millions of actions counts as allowing everything", () => {
+  const words = Array.from({ length: 1000 }, (_, i) => `word${i}`);
+  const role = {
+    kind: "ClusterRole",
+    metadata: { name: "big" },
+    rules: [{ verbs: words, apiGroups: words, resources: words }],
+  };
+  const binding = {
+    metadata: { name: "big" },
+    roleRef: { kind: "ClusterRole", name: "big" },
+    subjects: [{ kind: "User", name: "jane" }],
+  };
+  expect(addedPermissions([role, binding] as unknown as KubeObject[])).toMatchObject([
+    { subject: "jane", actions: ["* *.*"] },
+  ]);
 });
 
 describe("before", () => {
