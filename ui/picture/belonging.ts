@@ -59,10 +59,17 @@ function* togetherIn(scene: Scene): Iterable<readonly string[]> {
  * The keys of the object and of all that belongs to it; nothing for an object that the page does not draw. Another
  * object of its kind only shares something with it.
  */
-export function belongingTo(scene: Scene, key: string): ReadonlySet<string> {
-  const kind = key.slice(0, key.indexOf("/") + 1);
-  const found = new Set<string>();
-  for (const together of togetherIn(scene))
-    if (together.includes(key)) for (const one of together) if (one === key || !one.startsWith(kind)) found.add(one);
-  return found;
+export const belongingTo = (scene: Scene, key: string): ReadonlySet<string> => belongingFinder(scene)(key);
+
+/** Returns `belongingTo` for a scene that does not change. It goes through the scene only once, when first asked. */
+export function belongingFinder(scene: Scene): (key: string) => ReadonlySet<string> {
+  let lists: readonly (readonly string[])[] | undefined;
+  return (key) => {
+    lists ??= [...togetherIn(scene)];
+    const kind = key.slice(0, key.indexOf("/") + 1);
+    const found = new Set<string>();
+    for (const together of lists)
+      if (together.includes(key)) for (const one of together) if (one === key || !one.startsWith(kind)) found.add(one);
+    return found;
+  };
 }

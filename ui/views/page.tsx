@@ -3,7 +3,7 @@ import type { Actions } from "../actions.js";
 import { KitBar } from "../class/show-kit.js";
 import { Terminal } from "../lab/terminal.js";
 import { Lab } from "../lab/view.js";
-import { belongingTo } from "../picture/belonging.js";
+import { belongingFinder } from "../picture/belonging.js";
 import { type PageState, sceneOf } from "../state.js";
 import { Belonging, Chosen } from "./choose.js";
 import { Cluster } from "./cluster.js";
@@ -26,7 +26,8 @@ function useBelonging(state: PageState): ReadonlySet<string> {
   const before = useRef(NONE);
   const [scene, key] = [sceneOf(state), state.details?.key];
   // the present scene is changed in place
-  const now = useMemo(() => (key ? belongingTo(scene, key) : NONE), [scene, state.film.changes.at(-1), key]);
+  const find = useMemo(() => belongingFinder(scene), [scene, state.film.changes.at(-1)]);
+  const now = useMemo(() => (key ? find(key) : NONE), [find, key]);
   if (now.size !== before.current.size || [...now].some((key) => !before.current.has(key))) before.current = now;
   return before.current;
 }

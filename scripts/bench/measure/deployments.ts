@@ -15,7 +15,9 @@ const LOOK_MS = 50;
 export async function until(
   api: BenchApi,
   path: string,
-  isSo: (items: readonly { status?: { readyReplicas?: number; updatedReplicas?: number } }[]) => boolean,
+  isSo: (
+    items: readonly { status?: { readyReplicas?: number; updatedReplicas?: number; observedGeneration?: number } }[],
+  ) => boolean,
 ): Promise<void> {
   while (!isSo((await api.json("GET", path)).items)) await pause(LOOK_MS);
 }

@@ -49,7 +49,7 @@ async function timerOf(page: Page) {
 
 const median = (all: readonly number[]): number => all.toSorted((a, b) => a - b)[all.length >> 1] ?? 0;
 
-/** Each figure is the median of several runs, for the slowest view and query. */
+/** Each figure is for the slowest view and query: the median of several runs, or the fastest one. */
 export function measureInput(api: BenchApi, browser: Browser, url: string, workloads: number): Promise<Figure[]> {
   return inNamespace(api, "page-input", async (namespace) => {
     const path = `/apis/apps/v1/namespaces/${namespace}/deployments`;
@@ -63,7 +63,7 @@ export function measureInput(api: BenchApi, browser: Browser, url: string, workl
     await page.waitForSelector(".map .box");
     const time = await timerOf(page);
     const scripts = [SELECT, CLOSE, ...QUERIES.map(searchFor)];
-    const slowest = { selecting: { ms: 0, cpu: 0 }, searching: { ms: 0, cpu: 0 } };
+    const slowest = { selecting: { ms: 0, cpu: 0, best: 0 }, searching: { ms: 0, cpu: 0, best: 0 } };
     for (const view of VIEWS) {
       await page.getByRole("tab", { name: view }).click();
       const runs = scripts.map((): { ms: number; cpu: number }[] => []);
@@ -71,14 +71,16 @@ export function measureInput(api: BenchApi, browser: Browser, url: string, workl
         for (const [i, script] of scripts.entries()) runs[i]?.push(await time(script));
       for (const [i, times] of runs.entries()) {
         const worst = scripts[i] === SELECT || scripts[i] === CLOSE ? slowest.selecting : slowest.searching;
+        worst.best = Math.max(worst.best, Math.min(...times.map(({ ms }) => ms)));
         for (const unit of ["ms", "cpu"] as const)
           worst[unit] = Math.max(worst[unit], median(times.map((one) => one[unit])));
       }
     }
     await page.close();
     const pods = workloads * PODS_PER_WORKLOAD;
-    return Object.entries(slowest).flatMap(([input, { ms, cpu }]): Figure[] => [
+    return Object.entries(slowest).flatMap(([input, { ms, cpu, best }]): Figure[] => [
       { name: `${input} on the page with ${pods} pods`, unit: "ms", value: ms },
+      { name: `fastest run of ${input} on the page with ${pods} pods`, unit: "ms", value: best },
       { name: `CPU time of ${input} on the page with ${pods} pods`, unit: "ms", value: cpu },
     ]);
   });

@@ -3,7 +3,7 @@ import type { BenchApi } from "../api.js";
 import { CHROMIUM, openChromium } from "../browser.js";
 import { deployment, inNamespace } from "../objects.js";
 import { pause } from "../server.js";
-import { type Figure, type Measurement, scaled } from "../types.js";
+import { type Bench, type Figure, type Measurement, scaled } from "../types.js";
 import { until } from "./deployments.js";
 import { measureInput } from "./page-input.js";
 
@@ -40,48 +40,59 @@ async function firstPicture(browser: Browser, url: string): Promise<number> {
   return shown;
 }
 
+function measureRollout(api: BenchApi, browser: Browser, url: string, count: number): Promise<Figure[]> {
+  return inNamespace(api, "page", async (namespace) => {
+    const path = `/apis/apps/v1/namespaces/${namespace}/deployments`;
+    const shown = await firstPicture(browser, url);
+    const web = deployment("web");
+    await api.must("POST", path, { ...web, spec: { ...web.spec, replicas: count } });
+    await until(api, path, (items) => items.every(({ status }) => status?.readyReplicas === count));
+    const large = await browser.newPage();
+    await large.goto(url);
+    await large.waitForSelector(".map .box");
+    const frames = await framesWhile(large, async () => {
+      await api.must(
+        "PATCH",
+        `${path}/web`,
+        { spec: { template: { metadata: { labels: { release: "2" } } } } },
+        "application/merge-patch+json",
+      );
+      await until(api, path, (items) =>
+        items.every(
+          ({ status }) =>
+            status?.observedGeneration === 2 && status.updatedReplicas === count && status.readyReplicas === count,
+        ),
+      );
+    });
+    await large.close();
+    return [
+      { name: "first picture of the page", unit: "ms", value: shown },
+      { name: `frames of the page while ${count} pods are replaced`, unit: "/s", value: frames },
+    ];
+  });
+}
+
+/** Each measurement has its own server, so that the cleanup of one does not disturb the next. */
+const withPage = (bench: Bench, measure: typeof measureRollout, size: number): Promise<Figure[]> =>
+  bench.withSubject(async ({ api }) => {
+    const url = CHROMIUM && (await pageUrl(api));
+    if (!url) return [];
+    const browser = await openChromium();
+    try {
+      return await measure(api, browser, url, scaled(size, bench));
+    } finally {
+      await browser.close();
+    }
+  }, 10);
+
 /**
  * The page in Chromium on the same machine: the time to its first picture, how smoothly it shows a rollout, and how
  * quickly it responds to input.
  */
 export const page: Measurement = {
   name: "page",
-  run: (bench) =>
-    bench.withSubject(async ({ api }) => {
-      const url = CHROMIUM && (await pageUrl(api));
-      if (!url) return [];
-      const count = scaled(1000, bench);
-      const browser = await openChromium();
-      try {
-        const rollout = await inNamespace(api, "page", async (namespace): Promise<Figure[]> => {
-          const path = `/apis/apps/v1/namespaces/${namespace}/deployments`;
-          const shown = await firstPicture(browser, url);
-          const web = deployment("web");
-          await api.must("POST", path, { ...web, spec: { ...web.spec, replicas: count } });
-          await until(api, path, (items) => items.every(({ status }) => status?.readyReplicas === count));
-          const large = await browser.newPage();
-          await large.goto(url);
-          await large.waitForSelector(".map .box");
-          const frames = await framesWhile(large, async () => {
-            await api.must(
-              "PATCH",
-              `${path}/web`,
-              { spec: { template: { metadata: { labels: { release: "2" } } } } },
-              "application/merge-patch+json",
-            );
-            await until(api, path, (items) =>
-              items.every(({ status }) => status?.updatedReplicas === count && status.readyReplicas === count),
-            );
-          });
-          await large.close();
-          return [
-            { name: "first picture of the page", unit: "ms", value: shown },
-            { name: `frames of the page while ${count} pods are replaced`, unit: "/s", value: frames },
-          ];
-        });
-        return [...rollout, ...(await measureInput(api, browser, url, scaled(100, bench)))];
-      } finally {
-        await browser.close();
-      }
-    }, 10),
+  run: async (bench) => [
+    ...(await withPage(bench, measureRollout, 1000)),
+    ...(await withPage(bench, measureInput, 100)),
+  ],
 };

@@ -8,7 +8,7 @@ import { notesOf, type PodNotes } from "../notes.js";
 import type { ScenePicture } from "../picture.js";
 import { areCounted, MOST_SIGNS, numberOf } from "../pods.js";
 import type { PolicyPicture } from "../policies.js";
-import { type LabelMatch, shortDnsName } from "../services.js";
+import { compareLabels, type LabelMatch, shortDnsName } from "../services.js";
 import type { PodSlot, WorkloadPicture } from "../workloads.js";
 import { GAP as CARD_GAP, LINE } from "./cards.js";
 
@@ -109,9 +109,9 @@ const linesOf = ({ look }: PodSlot, { dnsNames, lacksDnsName, labels }: PodNotes
   Number(look !== "ready") + dnsNames.length + Number(lacksDnsName) + labels.length;
 
 /** Of the pods that are folded together, the one that is closest to the selector. */
-function closestLabels(picture: ScenePicture, slots: readonly PodSlot[]): readonly LabelMatch[] {
-  if (!picture.selected) return [];
-  const all = slots.map((slot) => notesOf(picture, slot).labels).filter(({ length }) => length > 0);
+function closestLabels({ selected }: ScenePicture, slots: readonly PodSlot[]): readonly LabelMatch[] {
+  if (!selected) return [];
+  const all = slots.map(({ pod }) => (pod ? compareLabels(selected, pod) : [])).filter(({ length }) => length > 0);
   return all.find((labels) => labels.every(({ isMatch }) => isMatch)) ?? all[0] ?? [];
 }
 

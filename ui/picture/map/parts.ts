@@ -36,7 +36,7 @@ function* linksIn(picture: ScenePicture, behind: MapOrder["behind"]): Iterable<r
   }
   for (const { key, answers } of picture.services) {
     for (const group of behind.get(key) ?? []) yield [group.key, key];
-    for (const pod of answers) yield [groupOf.get(pod.key) ?? key, key];
+    for (const group of new Set(answers.map((pod) => groupOf.get(pod.key) ?? key))) yield [group, key];
   }
   for (const { key, pods, allowed } of picture.policies)
     if (allowed.size > 0) for (const other of [...pods, ...allowed]) yield [groupOf.get(other) ?? other, key];
