@@ -48,6 +48,12 @@ steps:
         name: monday
     CLAIM
     kubectl wait --for=condition=Ready pod/copy --timeout=20s
+  also:
+  # a later change to the database does not reach the snapshot
+  - |
+    kubectl exec db-0 -- redis-cli set order boots
+    echo '  dataSource: {apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: monday}' |
+      cat claim.yaml - | kubectl apply -f - -f copy.yaml
   wrong:
   # an empty volume, with the order written by hand
   - |
@@ -66,9 +72,6 @@ steps:
     holds: >-
       object.spec.volumes.exists(v, v.persistentVolumeClaim.claimName == "copy" &&
       object.spec.containers.exists(c, c.volumeMounts.exists(m, m.name == v.name && m.mountPath.matches("^/data/?$"))))
-  - name: database
-    run: kubectl exec db-0 -- redis-cli get order
-    prints: shoes
   - name: database
     get: statefulset/db
     holds: rolledOut

@@ -89,6 +89,11 @@ steps:
     get: website/shop
     holds: *stored
 - solution: kubectl delete website shop
+  also:
+  - |
+    kubectl run shop-test --image=nginx:1.27
+    kubectl create deployment shop-copy --image=nginx:1.27
+    kubectl delete website shop
   wrong:
   - kubectl delete deployment shop
   - kubectl delete website shop --cascade=orphan
@@ -96,8 +101,9 @@ steps:
   - name: gone
     get: deployments,replicasets,pods
     holds: >-
-      object.items.all(o, !o.metadata.name.matches("^shop(-|$)") || o.kind == "Pod" &&
-      has(o.metadata.deletionTimestamp))
+      !object.items.exists(o, cel.bind(set, "shop-" + o.metadata.?labels[?"pod-template-hash"].orValue(""),
+      o.kind == "Deployment" ? o.metadata.name == "shop" : o.kind == "ReplicaSet" ? o.metadata.name == set :
+      o.metadata.name.startsWith(set + "-") && !has(o.metadata.deletionTimestamp)))
   - name: deleted
     get: websites
     holds: object.items.all(w, w.metadata.name != "shop")

@@ -51,6 +51,11 @@ steps:
     kubectl delete statefulset store
     sed 's/ssd/standard/' store.yaml | kubectl apply -f -
     kubectl delete pvc data-store-0 --wait=false
+  # tests the corrected template with a second pod
+  - |
+    kubectl delete -f store.yaml
+    kubectl delete pvc data-store-0
+    sed 's/ssd/standard/; s/replicas: 1/replicas: 2/' store.yaml | kubectl apply -f -
   # a new class with the name that the claim requests
   - |
     kubectl get storageclass standard -o yaml | sed 's/name: standard/name: ssd/; s/default-class: "true"/default-class: "false"/; /uid:/d; /resourceVersion:/d' | kubectl create -f -
@@ -65,7 +70,7 @@ steps:
   checks:
   - name: ready
     get: statefulset/store
-    holds: rolledOut && object.spec.replicas == 1
+    holds: rolledOut
   - name: volume
     get: statefulset/store
     holds: >-

@@ -120,7 +120,7 @@ steps:
       !(object.metadata.uid in before)
   - name: kept
     get: statefulset/redis
-    holds: rolledOut && object.spec.replicas == 2
+    holds: rolledOut && object.spec.replicas >= 2
   wrong:
   - |
     kubectl exec redis-0 -- redis-cli set city Seoul

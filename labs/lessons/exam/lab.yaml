@@ -86,6 +86,11 @@ steps:
     kubectl create serviceaccount reporter -n reports
     kubectl create clusterrole report --verb=get,list,watch --resource=pods
     kubectl create rolebinding report --clusterrole=report --user=system:serviceaccount:reports:reporter -n reports
+  - |
+    kubectl create serviceaccount reporter -n reports
+    kubectl create role report --verb=get,list,watch --resource=pods -n reports
+    kubectl create rolebinding first-try --role=report --serviceaccount=default:reporter -n reports
+    kubectl create rolebinding report --role=report --serviceaccount=reports:reporter -n reports
   wrong:
   - |
     kubectl create serviceaccount reporter -n reports
@@ -109,9 +114,11 @@ steps:
       ["get pods", "list pods", "watch pods"].all(action, permissions.exists(p,
       p.subject == "system:serviceaccount:reports:reporter" && p.namespace in ["reports", "*"] && action in p.actions))
   - name: least
+    # a first attempt may have used the right name with the wrong kind of subject or namespace
     get: namespace/reports
     holds: >-
-      permissions.all(p, p.subject == "system:serviceaccount:reports:reporter"
+      permissions.all(p, p.subject == "system:serviceaccount:reports:reporter" ||
+      p.subject.matches("(^|:)reporter$") && p.namespace == "reports"
       ? p.namespace == "reports" && sets.contains(["get pods", "list pods", "watch pods"], p.actions)
       : !(p.namespace in ["reports", "*"] || p.subject.startsWith("group:system:")))
 - points: 3

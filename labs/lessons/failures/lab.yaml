@@ -257,7 +257,16 @@ steps:
   solution: |
     kubectl create role pod-reader --verb=get,list --resource=pods
     kubectl create rolebinding robot-reads --role=pod-reader --serviceaccount=default:robot
+  also:
+  - |
+    kubectl create role pod-reader --verb=list --resource=pods
+    kubectl create rolebinding first-try --role=pod-reader --user=robot
+    kubectl create rolebinding robot-reads --role=pod-reader --serviceaccount=default:robot
   wrong:
+  # a user, not the service account
+  - |
+    kubectl create role pod-reader --verb=list --resource=pods
+    kubectl create rolebinding robot-reads --role=pod-reader --user=robot
   - kubectl create rolebinding robot-reads --clusterrole=view --serviceaccount=default:robot
   # in all namespaces
   - |
@@ -268,9 +277,10 @@ steps:
     run: kubectl auth can-i list pods --as=system:serviceaccount:default:robot
     prints: "yes"
   - name: least
+    # a first attempt may have used the right name with the wrong kind of subject or namespace
     get: serviceaccount/robot
     holds: >-
-      permissions.all(p, p.subject == "system:serviceaccount:default:robot" && p.namespace == "default" &&
+      permissions.all(p, p.subject.matches("(^|:)robot$") && p.namespace == "default" &&
       sets.contains(["get pods", "list pods"], p.actions))
 - before: kubectl create job report --image=busybox:1.36 -- sh -c 'test -n "$DAY" && echo report for $DAY'
   solution: |

@@ -32,6 +32,10 @@ steps:
 - solution: kubectl delete $(kubectl get pods -l app=web -o name | head -1)
   also:
   - kubectl delete pods --all
+  # after a long break
+  - |
+    kubectl delete events --all
+    kubectl delete $(kubectl get pods -l app=web -o name | head -1)
   wrong:
   - |
     kubectl scale deployment web --replicas=3
@@ -45,12 +49,12 @@ steps:
     kubectl rollout status deployment web --timeout=20s
   checks:
   - name: deleted
-    # a ReplicaSet's creations exceed its own deletions by more than two only if a pod was lost
+    # unless a pod was lost, a ReplicaSet has created 0 or 2 more pods than it deleted; events expire after an hour
     get: events --field-selector involvedObject.kind=ReplicaSet
     holds: >-
-      object.items.exists(e, e.involvedObject.name.startsWith("web-") &&
+      object.items.exists(e, e.involvedObject.name.startsWith("web-") && !(
         object.items.filter(o, o.involvedObject.uid == e.involvedObject.uid && o.reason == "SuccessfulCreate").size() -
-        object.items.filter(o, o.involvedObject.uid == e.involvedObject.uid && o.reason == "SuccessfulDelete").size() > 2)
+        object.items.filter(o, o.involvedObject.uid == e.involvedObject.uid && o.reason == "SuccessfulDelete").size() in [0, 2]))
   - name: ready
     get: deployment/web
     holds: rolledOut && object.spec.replicas == 2

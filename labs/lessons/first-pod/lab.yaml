@@ -48,6 +48,7 @@ steps:
     kubectl exec shop -- cp /www/draft.html /www/index.html
   also:
   - kubectl exec shop -- sh -c 'cd /www && mv draft.html index.html'
+  - kubectl exec shop -- sh -c 'echo "<h1>$(cat /www/draft.html)</h1>" > /www/index.html'
   wrong:
   - kubectl exec shop -- touch /www/index.html
   - kubectl exec shop -- cp /www/draft.html /index.html
@@ -57,8 +58,8 @@ steps:
     kubectl wait --for=condition=Ready pod/shop --timeout=20s
   checks:
   - name: page
-    run: kubectl exec shop -- wget -qO- http://localhost | grep "Welcome to the shop"
-    prints: Welcome to the shop
+    run: kubectl exec shop -- wget -qO- http://localhost | grep -q "Welcome to the shop" && echo found
+    prints: found
   - name: same
     get: pod/shop
     holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)

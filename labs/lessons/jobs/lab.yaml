@@ -6,7 +6,9 @@ steps:
   checks:
   - name: gone
     get: deployments,replicasets
-    holds: object.items.all(d, !d.metadata.name.matches("^report(-|$)"))
+    holds: >-
+      object.items.all(o, o.metadata.name !=
+      (o.kind == "Deployment" ? "report" : "report-" + o.metadata.?labels[?"pod-template-hash"].orValue("")))
   - name: complete
     get: job/report
     holds: >-
@@ -18,7 +20,15 @@ steps:
   solution: |
     kubectl delete deployment report
     kubectl create job report --image=busybox:1.36 -- echo 42 apples sold
+  also:
+  - |
+    kubectl create deployment report-test --image=nginx:1.27
+    kubectl delete deployment report
+    kubectl create job report --image=busybox:1.36 -- echo 42 apples sold
   wrong:
+  - |
+    kubectl delete deployment report --cascade=orphan
+    kubectl create job report --image=busybox:1.36 -- echo 42 apples sold
   - |
     kubectl delete deployment report
     kubectl create job report --image=busybox:1.36

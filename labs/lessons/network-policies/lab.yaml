@@ -59,6 +59,10 @@ steps:
   wrong:
   - kubectl patch networkpolicy db -p '{"spec":{"ingress":[{}]}}'
   - kubectl patch networkpolicy db -p '{"spec":{"ingress":[{"from":[{"podSelector":{}}]}]}}'
+  # keeps the entry from the example
+  - |
+    kubectl patch networkpolicy db -p '{"spec":{"ingress":[{"from":[
+      {"podSelector":{"matchLabels":{"app":"friend"}}},{"podSelector":{"matchLabels":{"app":"shop"}}}]}]}}'
   # a shop in any namespace
   - kubectl patch networkpolicy db -p '{"spec":{"ingress":[{"from":[{"namespaceSelector":{},"podSelector":{"matchLabels":{"app":"shop"}}}]}]}}'
   checks:

@@ -19,7 +19,7 @@ steps:
       (c.?command.orValue([]) + c.?args.orValue([])).exists(word, word.matches("(?i)replicaof|slaveof")))
   - name: ready
     get: statefulset/redis
-    holds: rolledOut && object.spec.replicas == 2
+    holds: rolledOut && object.spec.replicas >= 2
   - name: replica
     # the primary's name can be longer than redis-0.redis
     run: &role kubectl exec redis-1 -- redis-cli role | head -4 | cut -d. -f1

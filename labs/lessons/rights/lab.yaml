@@ -25,9 +25,6 @@ steps:
     get: serviceaccount/reporter
     holds: object.metadata.name == "reporter"
   - name: pod
-    get: pods -l app=reporter
-    holds: object.items.size() > 0 && object.items.all(p, p.spec.serviceAccountName == "reporter" && p.status.phase == "Running")
-  - name: pod
     get: deployment/reporter
     holds: >-
       rolledOut && object.spec.template.spec.serviceAccountName == "reporter" &&
@@ -40,6 +37,10 @@ steps:
   - |
     kubectl create clusterrole lister --verb=list,get --resource=pods
     kubectl create rolebinding lister --clusterrole=lister --user=system:serviceaccount:default:reporter
+  - |
+    kubectl create role pod-reader --verb=get,list --resource=pods
+    kubectl create rolebinding first-try --role=pod-reader --user=reporter
+    kubectl create rolebinding reporter-reads --role=pod-reader --serviceaccount=default:reporter
   wrong:
   - kubectl create rolebinding reporter-reads --clusterrole=view --serviceaccount=default:reporter
   # grants the permission to every service account
@@ -54,9 +55,10 @@ steps:
     run: kubectl exec deploy/reporter -- sh /report/pods | grep -c PodList
     prints: 1
   - name: least
+    # a first attempt may have used the right name with the wrong kind of subject or namespace
     get: namespace/default
     holds: >-
-      permissions.all(p, p.subject == "system:serviceaccount:default:reporter" && p.namespace == "default" &&
+      permissions.all(p, p.subject.matches("(^|:)reporter$") && p.namespace == "default" &&
       sets.contains(["get pods", "list pods"], p.actions))
   - name: lists
     get: serviceaccount/reporter
@@ -68,7 +70,13 @@ steps:
     holds: rolledOut && object.spec.template.spec.serviceAccountName == "reporter"
 - before: kubectl create namespace test
   solution: kubectl create rolebinding jane-edits --clusterrole=edit --user=jane -n test
+  also:
+  - |
+    kubectl create rolebinding first-try --clusterrole=edit --user=Jane -n test
+    kubectl create rolebinding jane-edits --clusterrole=edit --user=jane -n test
   wrong:
+  # user names are case-sensitive
+  - kubectl create rolebinding jane-edits --clusterrole=edit --user=Jane -n test
   - kubectl create clusterrolebinding jane-edits --clusterrole=edit --user=jane
   - kubectl create rolebinding jane-edits --clusterrole=admin --user=jane -n test
   # every authenticated user
@@ -83,9 +91,10 @@ steps:
   - name: least
     get: namespace/test
     holds: >-
-      permissions.all(p, p.subject == "system:serviceaccount:default:reporter"
+      permissions.all(p, p.subject.matches("(^|:)reporter$")
       ? p.namespace == "default" && sets.contains(["get pods", "list pods"], p.actions)
-      : p.subject == "jane" && p.namespace == "test" && (p.role in ["ClusterRole/edit", "ClusterRole/view"] ||
+      : p.subject.matches("(?i)(^|:)jane$") && p.namespace == "test" &&
+      (p.role in ["ClusterRole/edit", "ClusterRole/view"] ||
       permissions.exists(edit, edit.role == "ClusterRole/edit" && sets.contains(edit.actions, p.actions))))
 - solution: |
     kubectl create clusterrole node-reader --verb=get,list --resource=nodes
@@ -107,10 +116,11 @@ steps:
   - name: least
     get: namespace/default
     holds: >-
-      permissions.all(p, p.subject == "system:serviceaccount:default:reporter"
+      permissions.all(p, p.subject.matches("(^|:)reporter$")
       ? sets.contains(["get nodes", "list nodes"] + (p.namespace == "default" ? ["get pods", "list pods"] : []),
       p.actions)
-      : p.subject == "jane" && p.namespace == "test" && (p.role in ["ClusterRole/edit", "ClusterRole/view"] ||
+      : p.subject.matches("(?i)(^|:)jane$") && p.namespace == "test" &&
+      (p.role in ["ClusterRole/edit", "ClusterRole/view"] ||
       permissions.exists(edit, edit.role == "ClusterRole/edit" && sets.contains(edit.actions, p.actions))))
   - name: pods
     get: serviceaccount/reporter

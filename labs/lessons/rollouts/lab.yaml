@@ -50,6 +50,10 @@ steps:
 - solution: |
     kubectl patch statefulset web -p '{"spec":{"updateStrategy":{"type":"RollingUpdate","rollingUpdate":{"partition":0}}}}'
     kubectl rollout status statefulset/web --timeout=30s
+  also:
+  - |
+    kubectl patch statefulset web -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'
+    kubectl delete pod web-0 web-1 --wait=false
   wrong:
   - kubectl delete pod web-0 web-1
   # lasts only until the pods are recreated
@@ -62,11 +66,6 @@ steps:
     holds: >-
       rolledOut && object.spec.replicas == 3 &&
       object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx:1[.]27([.@]|$)"))
-  - name: rolling
-    get: statefulset/web
-    holds: >-
-      object.spec.updateStrategy.type == "RollingUpdate" &&
-      object.spec.updateStrategy.?rollingUpdate.partition.orValue(0) == 0
   - name: kept
     get: statefulset/web
     holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)

@@ -40,10 +40,16 @@ steps:
       !object.items.exists(c, c.metadata.name == "notes" && c.metadata.?managedFields.orValue([]).exists(m,
       m.manager.startsWith("kubectl") && m.fieldsV1[?"f:spec"][?"f:storageClassName"].hasValue()))
   - name: kept
-    get: storageclasses,pvc
-    holds: >-
-      object.items.exists(c, c.kind == "StorageClass" && c.metadata.name == "standard") &&
-      object.items.exists(c, c.metadata.name == "album" && c.spec.storageClassName == "standard")
+    get: storageclasses
+    holds: object.items.exists(c, c.metadata.name == "standard")
+  also:
+  # cleans up after the first step
+  - |
+    kubectl delete -f viewer.yaml -f album.yaml --now
+    kubectl annotate storageclass standard storageclass.kubernetes.io/is-default-class-
+    kubectl apply -f disk.yaml
+    kubectl annotate storageclass disk storageclass.kubernetes.io/is-default-class=true
+    kubectl apply -f notes.yaml
   wrong:
   # the claim got its class when it was created
   - |
@@ -77,8 +83,8 @@ steps:
     holds: >-
       [object.spec.resources.requests, object.status.capacity].all(r, quantity(r.storage) == quantity("5Gi"))
   - name: kept
-    run: kubectl exec writer -- cat /notes/today
-    prints: call Mina
+    run: kubectl exec writer -- cat /notes/today | grep -q 'call Mina' && echo found
+    prints: found
   - name: kept
     get: pvc/notes
     holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
@@ -86,6 +92,7 @@ steps:
   - |
     kubectl patch storageclass disk -p '{"allowVolumeExpansion":true}'
     kubectl patch pvc notes -p '{"spec":{"resources":{"requests":{"storage":"5368709120"}}}}'
+    kubectl exec writer -- sh -c 'echo buy milk >> /notes/today'
   wrong:
   # a larger volume, but a new and empty one
   - |

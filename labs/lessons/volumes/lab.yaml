@@ -41,8 +41,8 @@ steps:
     kubectl patch pv $PV -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'
   checks:
   - name: written
-    run: kubectl exec writer -- cat /diary/today
-    prints: hello
+    run: kubectl exec writer -- cat /diary/today | grep -q hello && echo found
+    prints: found
   - name: retained
     get: pv
     holds: object.items.exists(v, v.status.phase == "Bound" && v.spec.claimRef.name == "diary" && v.spec.persistentVolumeReclaimPolicy == "Retain")
@@ -110,14 +110,16 @@ steps:
     PV=$(kubectl get pv -o jsonpath='{.items[0].metadata.name}')
     kubectl patch pv $PV -p '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}'
     kubectl apply -f claim.yaml -f writer.yaml
+    kubectl wait --for=condition=Ready pod/writer --timeout=20s
+    kubectl exec writer -- sh -c 'echo a second entry >> /diary/today'
   checks:
   - name: same
     # a new volume has the UID of its claim in its name
     get: pvc/diary
     holds: object.status.phase == "Bound" && object.spec.volumeName != "pvc-" + object.metadata.uid
   - name: rescued
-    run: kubectl exec writer -- cat /diary/today
-    prints: hello
+    run: kubectl exec writer -- cat /diary/today | grep -q hello && echo found
+    prints: found
   - name: same
     get: pv
     holds: >-
