@@ -19,6 +19,8 @@ export class LineEditor {
   private cursor = 0;
   /** Where the text ends on the terminal. */
   private end: LineSpot | undefined;
+  /** The row of the terminal's cursor. It cannot be computed after the terminal's width has changed. */
+  private row = 0;
   private readonly lead: readonly string[];
 
   constructor(
@@ -190,6 +192,7 @@ export class LineEditor {
     const last = this.follow(this.chars, start);
     const [end, at] = [this.spot(this.chars.length), this.spot(this.cursor)];
     this.end = end;
+    this.row = at.row;
     const text = this.shown(this.chars, start) + (last.column >= this.width ? "\n" : "");
     if (this.isAtEnd) return { text, after: "" };
     const up = end.row - at.row;
@@ -197,7 +200,7 @@ export class LineEditor {
   }
 
   private change(run: () => void): string {
-    const { row } = this.spot(this.cursor);
+    const { row } = this;
     run();
     const { text, after } = this.drawn();
     return `${row > 0 ? `\x1b[${row}A` : ""}\r${this.prompt.slice(this.prompt.lastIndexOf("\n") + 1)}${text}\x1b[J${after}`;
