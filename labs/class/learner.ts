@@ -16,7 +16,8 @@ import type { ClassAddress } from "./address.js";
 import { count, filesOf, type Lesson, openLesson } from "./lesson.js";
 import type { LearnerName } from "./names.js";
 import { type Notebook, recordCheck, recordExam, recordStep } from "./notes.js";
-import { recordingExam, recordingHelp } from "./recording.js";
+import { recordingExam, recordingHelp, recordingLanguage } from "./recording.js";
+import { withTeacherHints } from "./teacher-hints.js";
 import type { Laptops } from "./terminal/laptops.js";
 
 export interface Learner {
@@ -24,7 +25,7 @@ export interface Learner {
   readonly token: string;
   readonly port: number;
   readonly kubeconfig: string;
-  /** Hints and solutions that the teacher opens are not counted. */
+  /** Hints and solutions that the teacher opens are neither counted nor shown to the learner. */
   site(isTeacher: boolean): PageSite;
   /** Ends the lab if it is an exam, and records the result. */
   finishExam(): Promise<void>;
@@ -80,7 +81,9 @@ async function withLab(
   token: string,
   { learner, folder, address, lesson, round, notebook, laptops }: LearnerSeat,
 ): Promise<Learner> {
-  const laptop = laptops?.open({ learner, cluster, files: path.join(lesson.lab.folder, "files") });
+  let { language } = lesson;
+  const files = path.join(lesson.lab.folder, "files");
+  const laptop = laptops?.open({ learner, cluster, files, language: () => language });
   const session = await openLesson(cluster, folder, lesson, laptop?.run);
   const { name, steps, exam } = lesson.lab;
   const lab = { name, steps: steps.length, isExam: exam !== undefined };
@@ -128,12 +131,16 @@ async function withLab(
     }),
   });
   const site = { ...pages, routes: recordingExam(pages.routes, notebook), terminals: laptop?.terminals };
-  const ownSite = { ...site, routes: recordingHelp(site.routes, notebook, session) };
+  const ownRoutes = recordingLanguage(recordingHelp(site.routes, notebook, session), (chosen) => {
+    language = chosen;
+  });
+  const ownSite = { ...site, routes: ownRoutes };
+  const teacherSite = { ...site, routes: withTeacherHints(site.routes, session) };
   return {
     token,
     port: cluster.port,
     kubeconfig,
-    site: (isTeacher) => (isTeacher ? site : ownSite),
+    site: (isTeacher) => (isTeacher ? teacherSite : ownSite),
     finishExam: finish,
     async reset() {
       goesOn((await reset(await session())).progress);

@@ -1,6 +1,7 @@
-/** Routes of a learner's page that also write to the learner's notes, before they respond. */
+/** Routes of a learner's page that also record what the learner does, before they respond. */
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { ExamSummary } from "../../ui/lab/state.js";
+import { languageIn } from "../engine/routes.js";
 import type { LabSession } from "../engine/steps.js";
 import { type Notebook, recordExam, recordHelp } from "./notes.js";
 
@@ -10,6 +11,16 @@ export const recordingExam = (routes: ControlRoutes, notebook: Notebook): Contro
     const result = (await routes["POST lab/finish"](query, body)) as ExamSummary;
     await notebook.change((notes) => recordExam(notes, result));
     return result;
+  },
+});
+
+/** A page asks for the lab again whenever its language changes. */
+export const recordingLanguage = (routes: ControlRoutes, record: (language: string) => void): ControlRoutes => ({
+  ...routes,
+  "GET lab"(query, body) {
+    const language = languageIn(query);
+    if (language) record(language);
+    return routes["GET lab"](query, body);
   },
 });
 

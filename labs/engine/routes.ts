@@ -97,13 +97,16 @@ const solutionText = (session: LabSession): string =>
     .map(({ title, commands }) => (session.lab.exam ? `# ${title}\n${commands}` : commands))
     .join("\n\n");
 
+export const languageIn = (query: URLSearchParams): string | undefined =>
+  /^[a-z]{2}$/.exec(query.get("language") ?? "")?.[0];
+
 /** Each route responds in the language of its `language` parameter, or else in that of the lab. */
 export function labRoutes(place: LabPlace): ControlRoutes {
   const { onChecked, reset = restartStep } = place;
   const lastCheck = createLastCheck();
   const session = async (query: URLSearchParams): Promise<LabSession> => ({
     ...(await place.session()),
-    language: /^[a-z]{2}$/.exec(query.get("language") ?? "")?.[0],
+    language: languageIn(query),
   });
   async function course(one: LabSession): Promise<LabCourse> {
     const checked = await lastCheck.resultFor(one);

@@ -1,5 +1,5 @@
 import { h, render } from "preact";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Actions } from "../../ui/actions.js";
 import { type PageApi, PageRefusal } from "../../ui/api.js";
 import { startApp } from "../../ui/app.js";
@@ -347,6 +347,21 @@ describe("a lab on the page", () => {
       "kubectl exec --stdin --tty web-0 --namespace shop -- sh",
       "kubectl edit pod/web-0 --namespace shop",
     ]);
+  });
+  it("asks before it restarts a step, and says when the server does not respond", async () => {
+    const confirm = vi.fn().mockReturnValueOnce(false).mockReturnValue(true);
+    vi.stubGlobal("confirm", confirm);
+    onTestFinished(() => void vi.unstubAllGlobals());
+    const server = open(front);
+    await shown("Do it.");
+    const ask = vi.spyOn(server, "ask").mockRejectedValue(new TypeError("Failed to fetch"));
+    const resets = () => ask.mock.calls.filter(([path]) => path.startsWith("/lab/reset"));
+    const reset = [...page.querySelectorAll("button")].find((button) => button.textContent === "Restart this step");
+    reset?.click();
+    expect(resets()).toHaveLength(0);
+    reset?.click();
+    expect(resets()).toHaveLength(1);
+    await shown("mockube did not respond. Try again.");
   });
   it("forgets what a check has said when the step begins anew, whoever reset it", async () => {
     vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });

@@ -90,7 +90,7 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
     await page.locator(".xterm-helper-textarea").focus();
     await page.keyboard.type("exit\n");
     await page.locator(".xterm-rows", { hasText: "The shell has exited." }).waitFor(PATIENCE);
-    await page.keyboard.type(" echo again-$((6 * 7))\n");
+    await page.keyboard.type("echo again-$((6 * 7))\n");
     await page.locator(".xterm-rows", { hasText: "again-42" }).waitFor(PATIENCE);
     expect(shells).toBe(1);
   });

@@ -1,6 +1,6 @@
 /** The actions of a lab's buttons. */
 import type { Actions } from "../actions.js";
-import type { PageApi } from "../api.js";
+import { type PageApi, PageRefusal } from "../api.js";
 import type { Words } from "../words/index.js";
 import type { CheckResult, ExamSummary, LabCourse, LabState, NoCourse } from "./state.js";
 
@@ -66,7 +66,9 @@ export function labDesk(
     turn++;
     change({ isBusy: true, trouble: undefined });
     void work()
-      .catch((error: Error) => change({ trouble: error.message }))
+      .catch((error: Error) =>
+        change({ trouble: error instanceof PageRefusal ? error.message : get().words.noResponse }),
+      )
       .finally(() => change({ isBusy: false }));
   };
   const move = async (path: string, query?: Record<string, string>): Promise<void> => {
@@ -105,7 +107,9 @@ export function labDesk(
     solution: doing(async () => change({ solution: (await ask<{ commands: string }>("/lab/solution")).commands })),
     next: doing(() => move("/lab/next")),
     task: (number) => doing(() => move("/lab/step", { number: String(number) }))(),
-    reset: doing(() => move("/lab/reset")),
+    reset() {
+      if (!get().lab?.isBusy && confirm(get().words.sureToReset)) doing(() => move("/lab/reset"))();
+    },
     finish() {
       if (confirm(get().words.sureToFinish)) doing(showResult)();
     },

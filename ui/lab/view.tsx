@@ -105,6 +105,7 @@ function Checks({ of: { course, checks, solution, trouble }, words, onCode }: Ch
       ))}
       {solution && (
         <Revealed>
+          <strong>{words.solution}</strong>
           <Code text={solution}>{onCode(solution)}</Code>
         </Revealed>
       )}

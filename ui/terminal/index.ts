@@ -5,7 +5,7 @@ import type { Words } from "../words/index.js";
 import type { TerminalMessage } from "./protocol.js";
 
 export interface TerminalScreen {
-  /** Puts text at the prompt. */
+  /** Puts text at the prompt. It replaces the previous text if the user has not typed since. */
   paste(text: string): void;
   /** Whether a program such as an editor has taken over the screen. */
   isFullScreen(): boolean;
@@ -42,6 +42,11 @@ function takeText(terminal: Terminal): void {
   });
 }
 
+/** Ctrl-U, which deletes the line at a prompt. */
+const DELETE_LINE = "\x15";
+/** Leaves the alternate screen, and resets the modes that an editor has set. */
+const LEAVE_FULL_SCREEN = "\x1b[?1049l\x1b[!p";
+
 /** Opens a terminal. After its shell has ended, the next key starts another one. */
 export function openScreen(place: HTMLElement, { connect, words, onInput }: ScreenOptions): TerminalScreen {
   const terminal = new Terminal({
@@ -70,6 +75,8 @@ export function openScreen(place: HTMLElement, { connect, words, onInput }: Scre
   let shell: WebSocket | undefined;
   /** Most shells turn on bracketed paste at their prompt, and turn it off while a command runs. */
   let marksPrompt = false;
+  /** Whether the last input came from `paste`, and is therefore still at the prompt. */
+  let hasPasted = false;
   /** The input before the shell is connected. */
   let early: TerminalMessage[] = [];
   function say(said: TerminalMessage): void {
@@ -80,6 +87,7 @@ export function openScreen(place: HTMLElement, { connect, words, onInput }: Scre
 
   /** Resolves with the first prompt: if text were inserted earlier, the shell would run it at once. */
   function begin(): Promise<void> {
+    if (terminal.buffer.active.type === "alternate") terminal.write(LEAVE_FULL_SCREEN);
     const socket = connect();
     shell = socket;
     early = [];
@@ -102,25 +110,40 @@ export function openScreen(place: HTMLElement, { connect, words, onInput }: Scre
   }
   let prompt = begin();
   terminal.onData((keys) => {
-    if (shell) say({ keys });
-    else prompt = begin();
+    hasPasted = false;
+    if (shell) return say({ keys });
+    prompt = begin();
+    // text is the start of a command, but a key such as Ctrl-D would end the new shell, too
+    if (keys >= " ") say({ keys });
   });
+  function insert(text: string): void {
+    if (hasPasted) say({ keys: DELETE_LINE });
+    terminal.paste(text);
+    hasPasted = true;
+  }
+  const isFullScreen = (): boolean => shell !== undefined && terminal.buffer.active.type === "alternate";
+  // Ctrl-W searches in nano, but browsers close the tab, and unsaved text ends with the shell
+  const protectEditor = (event: Event): void => {
+    if (isFullScreen()) event.preventDefault();
+  };
+  addEventListener("beforeunload", protectEditor);
   terminal.onResize(saySize);
   const sizes = new ResizeObserver(refit);
   sizes.observe(place);
   return {
     paste(text) {
       if (!shell) prompt = begin();
-      if (text) void prompt.then(() => terminal.paste(text));
+      if (text) void prompt.then(() => insert(text));
       terminal.focus();
       // on a phone, the terminal may be far from the button
       place.scrollIntoView({ block: "nearest" });
     },
-    isFullScreen: () => shell !== undefined && terminal.buffer.active.type === "alternate",
+    isFullScreen,
     isBusy: () => shell !== undefined && marksPrompt && !terminal.modes.bracketedPasteMode,
     focus: () => terminal.focus(),
     close() {
       sizes.disconnect();
+      removeEventListener("beforeunload", protectEditor);
       if (shell) {
         shell.onclose = null;
         shell.onmessage = null;

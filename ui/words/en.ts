@@ -166,6 +166,10 @@ export const en = {
   solution: "Solution",
   next: "Next step",
   reset: "Restart this step",
+  sureToReset: "Restart this step? Your changes to the cluster in this step will be lost. Your files are kept.",
+  noResponse: "mockube did not respond. Try again.",
+  useButton: (label: string) => `In a class, use the "${label}" button on the page instead of this command.`,
+  onlyWhy: "This terminal supports only `mockube why TYPE/NAME`. For the lab, use the buttons on the page.",
   tasks: "Tasks",
   practise: "Practise it:",
   finish: "Finish the exam",
@@ -185,7 +189,7 @@ export const en = {
   terminal: "Terminal",
   newTerminal: "New terminal",
   closeTerminal: (number: number) => `Close terminal ${number}`,
-  shellEnded: "The shell has exited. Press a key for a new one.",
+  shellEnded: "The shell has exited. Press Enter for a new one.",
   copyToTerminal: "Paste into the terminal",
 };
 

@@ -163,6 +163,10 @@ export const ko: PageWords = {
   solution: "정답",
   next: "다음 단계",
   reset: "이 단계를 처음부터",
+  sureToReset: "이 단계를 처음부터 다시 시작할까요? 이 단계에서 클러스터에 한 작업은 사라지고, 파일은 유지됩니다.",
+  noResponse: "mockube가 응답하지 않았습니다. 다시 시도하세요.",
+  useButton: (label) => `수업에서는 이 명령 대신 페이지의 "${label}" 버튼을 사용하세요.`,
+  onlyWhy: "이 터미널은 `mockube why TYPE/NAME`만 지원합니다. 실습은 페이지의 버튼으로 진행하세요.",
   tasks: "문제",
   practise: "연습하기:",
   finish: "시험 끝내기",
@@ -182,6 +186,6 @@ export const ko: PageWords = {
   terminal: "터미널",
   newTerminal: "새 터미널",
   closeTerminal: (number) => `터미널 ${number} 닫기`,
-  shellEnded: "셸이 끝났습니다. 아무 키나 누르면 새로 시작합니다.",
+  shellEnded: "셸이 끝났습니다. Enter를 누르면 새로 시작합니다.",
   copyToTerminal: "터미널에 넣기",
 };

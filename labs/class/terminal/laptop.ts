@@ -24,6 +24,8 @@ export interface LaptopOwner {
   readonly cluster: Pick<Cluster, "url" | "port" | "ca" | "token" | "why">;
   /** The folder with the files of the lab. */
   readonly files: string;
+  /** The language in which the learner reads the page. */
+  language(): string;
 }
 
 export interface Laptop extends KubectlPlace {

@@ -51,7 +51,7 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
     ask: async (question) => unknownName(question),
     lets: (from, to) => from === to.address,
     beyond: async (address, port) => laptops.get(address)?.connect(port),
-    laptop: { kubectl: kubectlIn(laptopOf), mockube: mockubeIn((process) => laptopOf(process).owner.cluster.why) },
+    laptop: { kubectl: kubectlIn(laptopOf), mockube: mockubeIn((process) => laptopOf(process).owner) },
   });
   return {
     open(owner) {

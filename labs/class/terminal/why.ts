@@ -1,11 +1,18 @@
 /** `mockube` in a learner's shell. Labs tell learners to ask `mockube why`. */
 import { decodeKubeconfig } from "../../../client/kubeconfig/fields.js";
 import { parseTargetArguments } from "../../../cluster/calls/target-arguments.js";
-import type { Why } from "../../../cluster/calls/why.js";
 import type { Process, Program } from "../../../containers/program.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
+import { type Words, wordsFor } from "../../../ui/words/index.js";
+import type { LaptopOwner } from "./laptop.js";
 
-const USAGE = "This terminal supports only `mockube why TYPE/NAME`. For the lab, use the buttons on the page.\n";
+/** The `mockube lab` commands that lessons mention, which have buttons with the same keys in `Words`. */
+const BUTTONS = ["check", "hint", "solution", "reset", "finish"] as const;
+
+function usage([, command, action]: readonly string[], words: Words): string {
+  const button = command === "lab" && BUTTONS.find((one) => one === action);
+  return button ? words.useButton(words[button]) : words.onlyWhy;
+}
 
 /** The namespace of the learner's current context. */
 async function namespaceOf({ env, files }: Process): Promise<string> {
@@ -17,19 +24,21 @@ async function namespaceOf({ env, files }: Process): Promise<string> {
 }
 
 export const mockubeIn =
-  (whyOf: (process: Process) => Why): Program =>
+  (ownerOf: (process: Process) => LaptopOwner): Program =>
   async (process) => {
     const { args, stdout, stderr } = process;
+    const owner = ownerOf(process);
+    const language = owner.language();
     const [, command, ...words] = args;
     const at = words.findIndex((word) => /^(?:-n|--namespace)$/.test(word));
     const [, given] = at < 0 ? [] : words.splice(at, 2);
     if (command !== "why" || words.length === 0 || words.some((word) => word.startsWith("-"))) {
-      await stderr.write(USAGE);
+      await stderr.write(`${usage(args, wordsFor(language))}\n`);
       return 1;
     }
     const namespace = given ?? (await process.until(namespaceOf(process)));
     for (const object of parseTargetArguments(words)) {
-      const { text } = await process.until(whyOf(process)(object, { namespace }));
+      const { text } = await process.until(owner.cluster.why(object, { namespace, language }));
       await stdout.write(`${text.trimEnd()}\n`);
     }
     return 0;

@@ -95,6 +95,18 @@ describe("the teacher's board", () => {
     expect((await board()).learners).toMatchObject([{ step: 1, hints: 3, solutions: 1 }]);
   });
 
+  it("shows the hints that the teacher opens only to the teacher, until the step restarts", async () => {
+    await open("maps", ["ana"]);
+    const teacher = at(`${opened.link}/ana`);
+    const hints = () =>
+      Promise.all([teacher, pageOf(0)].map(async (page) => (await page.ask<LabCourse>("/lab")).hints));
+    await pageOf(0).ask("/lab/hint", {});
+    await teacher.ask("/lab/hint", {});
+    expect(await hints()).toEqual([["one", "two"], ["one"]]);
+    await teacher.ask("/lab/reset", {});
+    expect(await hints()).toEqual([undefined, undefined]);
+  });
+
   it("starts the next lab for everyone, including absent learners, and keeps links and results", async () => {
     await open("maps", ["ana", "ben", "eve"]);
     await Promise.all(["ana", "eve"].map(createMap));
@@ -184,6 +196,10 @@ describe.runIf(CHROMIUM)("the teacher's board in Chromium", () => {
     if (SANDBOX) await expect.poll(() => existsSync(oldFile)).toBe(true);
     expect(await barriersOn(teacher)).toEqual([]);
 
+    if (SANDBOX) {
+      await learner.locator(".xterm-helper-textarea").pressSequentially("nano\n");
+      await learner.locator(".xterm-rows", { hasText: "Write Out" }).waitFor();
+    }
     const questions: string[] = [];
     teacher.on("dialog", (dialog) => (questions.push(dialog.message()) === 1 ? dialog.dismiss() : dialog.accept()));
     await teacher.getByLabel("Next lab").selectOption("first-pod");
@@ -196,10 +212,10 @@ describe.runIf(CHROMIUM)("the teacher's board in Chromium", () => {
     await learner.getByText(title).first().waitFor();
     expect(existsSync(oldFile)).toBe(false);
     if (SANDBOX) {
-      // the old shell has ended, and any key starts a new one
-      await learner.locator(".xterm-helper-textarea").press("Enter");
-      await learner.locator(".xterm-rows", { hasText: /~\$[\s\S]+~\$/ }).waitFor();
-      await learner.keyboard.type("kubectl get namespace default -o name\n");
+      // the old shell has ended with its editor, and the first key of a command starts a new one
+      await learner.locator(".xterm-helper-textarea").press("k");
+      await learner.locator(".xterm-rows", { hasText: /~\$ nano[\s\S]+~\$ k/ }).waitFor();
+      await learner.keyboard.type("ubectl get namespace default -o name\n");
       await learner.locator(".xterm-rows", { hasText: "namespace/default" }).waitFor();
     }
     expect(await teacher.getByLabel("Next lab").inputValue()).not.toBe("first-pod");

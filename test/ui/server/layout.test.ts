@@ -279,6 +279,43 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
     expect(await screen(page).textContent()).not.toMatch(/kubectl (edit|get)/);
     expect(await page.locator(".details").count()).toBe(1);
   });
+  it("replaces a pasted command that was not run", async () => {
+    const page = await open(ana());
+    await page.locator(".use").first().click();
+    await page.locator(".use").nth(1).click();
+    await onScreen(page, "$(hostname)");
+    expect(await screen(page).textContent()).not.toContain("kubectl get nodes");
+  });
+  it("draws a wrapped command only once after the terminal was resized", async () => {
+    const page = await open(ana(), { viewport: { width: 1000, height: 720 } });
+    await type(page, "echo above-$((6 * 7))");
+    await onScreen(page, /above-42[\s\S]*\$/);
+    await page.keyboard.insertText(`: first ${"x".repeat(80)}`);
+    await onScreen(page, "first");
+    for (const width of [1440, 1000]) {
+      const before = await screen(page).evaluate((rows) => rows.clientWidth);
+      await page.setViewportSize({ width, height: 720 });
+      await expect.poll(() => screen(page).evaluate((rows) => rows.clientWidth)).not.toBe(before);
+      await page.keyboard.insertText(` ${width}`);
+      await onScreen(page, ` ${width}`);
+      expect((await screen(page).textContent())?.match(/above-42|first/g)).toEqual(["above-42", "first"]);
+    }
+  });
+  it("asks before the page is left only while an editor is open", async () => {
+    const page = await open(ana());
+    const dialogs: string[] = [];
+    page.on("dialog", (dialog) => {
+      dialogs.push(dialog.type());
+      void dialog.accept();
+    });
+    await type(page, "nano notes");
+    await onScreen(page, "Write Out");
+    await page.reload();
+    await onScreen(page, "~$");
+    await type(page, "true");
+    await page.reload();
+    expect(dialogs).toEqual(["beforeunload"]);
+  });
   it("keeps the namespace, the selection, hints and the result over a reload, but only for that learner and step", async () => {
     const page = await open(ana());
     const namespace = page.getByLabel("Namespace").first();

@@ -128,8 +128,19 @@ describeSandboxed("a learner's terminal", () => {
     expect(await screen.run("mockube why deployment/web")).toContain("web");
     expect(await screen.run("mockube why -n default deployment/web")).toContain('"web" not found\n=1=');
     expect(await screen.run("kubectl config set-context --current --namespace=; mockube lab check")).toContain(
-      "use the buttons on the page.\n=1=",
+      'use the "Check" button on the page instead of this command.\n=1=',
     );
+  });
+  it("answers mockube commands in the language of the learner's page, not the teacher's", async () => {
+    const { origin, hash } = new URL(opened.learners[0].link);
+    const own = serverWith(hash.slice(1), origin);
+    await own.ask("/lab?language=ko");
+    await serverWith(`${new URL(opened.link).hash.slice(1)}/you`, origin).ask("/lab?language=en");
+    expect(await screen.run("mockube why namespace/default")).toMatch(/[가-힣]/);
+    expect(await screen.run("mockube lab reset")).toContain('"이 단계를 처음부터" 버튼');
+    await own.ask("/lab?language=en");
+    expect(await screen.run("mockube why namespace/default")).toContain("waits for nothing");
+    expect(await screen.run("mockube up")).toContain("supports only `mockube why TYPE/NAME`");
   });
   it("edits objects with the learner's editor", async () => {
     expect(
