@@ -202,6 +202,22 @@ describe("the views", () => {
     expect(await namesIn("volumes")).toBe("data db-0");
     expect(await namesIn("nodes")).toBe("a db-0");
   });
+  it("find a Service by its own DNS name", async () => {
+    await draw(SHOP);
+    await searchFor("front.default.svc.cluster.local");
+    expect(await namesIn("services")).toBe("front web-5f7-cdkz9");
+  });
+  it("tell objects with the same name apart by their namespace", async () => {
+    const spaces = ["a", "b", "c", "d", "shop"];
+    const all = spaces.map((namespace) =>
+      pod("web", { namespace, ...(namespace === "shop" && { status: "ImagePullBackOff", ready: false }) }),
+    );
+    await draw(all);
+    expect(one(".faults strong").textContent).toBe("shop/web");
+    await click("[type=checkbox]");
+    expect(one(".land h3").textContent).toBe("shop");
+    expect(detailsOf(all, "Pod/shop/web")).toContain("Pod · shop");
+  });
   it("search Events by object, reason and message", async () => {
     await draw(SHOP);
     await searchFor("started db");

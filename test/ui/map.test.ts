@@ -131,6 +131,12 @@ describe("the map of a namespace", () => {
     expect(linesOf(map)).toEqual(["front late silent", "front web"]);
     expect(map.cards.services).toHaveLength(1);
   });
+  it("puts a Service without pods in the first free place, not below all pods", () => {
+    const pods = ["a", "b", "c", "d", "e", "f"].map((name) => pod(name));
+    expect(mapOf(...service("typo"), ...pods).cards.services).toMatchObject([{ top: 0 }]);
+    const [front, typo] = mapOf(...service("typo"), ...service("front", "a"), ...pods).cards.services;
+    expect(typo).toMatchObject({ key: "Service/default/typo", top: front.top + front.height });
+  });
   it("separates the ReplicaSets of a rollout", () => {
     const shop: ObjectSummary = { ...named("shop"), kind: "Deployment", wanted: 2, ready: 2 };
     const sets = ["old", "new"].map(

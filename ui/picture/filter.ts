@@ -75,7 +75,10 @@ export function search(picture: ScenePicture, query: string): ScenePicture {
   const keys = new Set<string>();
   for (const [key, one] of picture.scene) if (one.kind !== "Event" && matches(searchTextOf(one))) keys.add(key);
   // only on request, because every DNS name contains "svc", "cluster" and "local"
-  if (query.includes(".")) for (const [key, names] of picture.dnsNames) if (names.some(matches)) keys.add(key);
+  if (query.includes(".")) {
+    for (const [key, names] of picture.dnsNames) if (names.some(matches)) keys.add(key);
+    for (const { key, service } of picture.services) if (service.dnsName && matches(service.dnsName)) keys.add(key);
+  }
 
   for (const { key, routes } of picture.ingresses) if (keys.has(key)) for (const { to } of routes) if (to) keys.add(to);
   for (const { key, answers } of picture.services)

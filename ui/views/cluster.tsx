@@ -5,7 +5,7 @@ import type { Actions } from "../actions.js";
 import { reasonsAt } from "../film/told.js";
 import { Code } from "../lab/markdown.js";
 import { problemsIn, search } from "../picture/filter.js";
-import { hasMap } from "../picture/map/map.js";
+import { countMaps } from "../picture/map/map.js";
 import { pictureOf, type ScenePicture } from "../picture/picture.js";
 import { type PageState, sceneOf, shows } from "../state.js";
 import { loadChoice, saveChoice } from "../storage.js";
@@ -47,7 +47,11 @@ function contentOf(view: ViewName, state: PageState, whole: ScenePicture, filter
   const { groups, services, ingresses, volumes, machines } = picture;
   switch (view) {
     case "map":
-      return hasMap(picture) && <NamespaceMaps picture={picture} waits={waits} words={words} />;
+      return (
+        countMaps(picture) > 0 && (
+          <NamespaceMaps picture={picture} waits={waits} words={words} showsNamespaces={countMaps(whole) > 1} />
+        )
+      );
     case "workloads":
       return groups.length > 0 && <Workloads state={state} picture={picture} waits={waits} />;
     case "services":

@@ -77,7 +77,7 @@ function Rest({ of, words }: { readonly of: ObjectSummary; readonly words: Words
 /** The details of the selected object. */
 export function Details({ of: { key, gone, why, isAtRest, skipped, yaml, containers }, state, actions }: DetailsProps) {
   const { words, moment, film, lab } = state;
-  const { kind, name } = parseSummaryKey(key);
+  const { kind, namespace, name } = parseSummaryKey(key);
   const one = film.now.get(key);
   const own = latestEvents(state, key).slice(0, MOST_EVENTS);
   // the explanation and the YAML always show the present
@@ -95,7 +95,8 @@ export function Details({ of: { key, gone, why, isAtRest, skipped, yaml, contain
       </button>
       <h2 id="details" tabIndex={-1}>
         <Icon of={kind} />
-        <CopyName key={key} name={name} words={words} /> <small>{kind}</small>
+        <CopyName key={key} name={name} words={words} />{" "}
+        <small>{namespace && namespace !== "default" ? `${kind} · ${namespace}` : kind}</small>
       </h2>
       {gone && <p class="empty">{gone}</p>}
       {one?.kind === "Pod" && <PodFacts of={one} containers={containers} scene={film.now} words={words} />}

@@ -25,7 +25,7 @@ const service = (namespace: string, name: string, spec: object = {}) => ({
 const HEADLESS = { clusterIP: "None" };
 const APPS = Array.from({ length: 20 }, (_, i) => `app-${i}`);
 const OBJECTS = [
-  ...["big", "names", "broken"].map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } })),
+  ...["big", "names", "broken", "ports"].map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } })),
   ...APPS.flatMap((name) => [workload("Deployment", "big", name, { replicas: 15 }), service("big", name)]),
   workload("StatefulSet", "names", "db", { serviceName: "db" }),
   workload("StatefulSet", "names", "typo", { serviceName: "tpyo" }),
@@ -36,6 +36,8 @@ const OBJECTS = [
   workload("Deployment", "broken", "thumbnails", {}, { image: "nginx:9.99" }),
   workload("Deployment", "broken", "settings", {}, { envFrom: [{ configMapRef: { name: "missing" } }] }),
   service("broken", "thumbnails"),
+  workload("Deployment", "ports", "web", {}),
+  service("ports", "web", { clusterIP: "10.96.200.200", ports: [{ port: 8080 }] }),
   {
     apiVersion: "networking.k8s.io/v1",
     kind: "Ingress",
@@ -122,6 +124,15 @@ describe.runIf(CHROMIUM)("the views in a browser", () => {
     await page.locator('[data-choose="Service/names/db"]').click();
     await page.locator(".slot-tile .label", { hasText: "app=db" }).waitFor();
     expect(await barriersOn(page)).toEqual([]);
+    await page.close();
+  });
+
+  it("shows the port after a long cluster IP in a narrow map", async () => {
+    const page = await open("ports", 640, 720);
+    const [address, ports] = await Promise.all(
+      ["10.96.200.200", "8080/TCP"].map((text) => page.locator(".tile").getByText(text).boundingBox()),
+    );
+    expect(ports?.y).toBe(address?.y);
     await page.close();
   });
 

@@ -29,13 +29,11 @@ function spread(
   cards: readonly { readonly key: string; readonly middle: number; readonly height: number }[],
 ): MapCard[] {
   let free = 0;
-  return [...cards]
-    .sort((a, b) => a.middle - b.middle)
-    .map(({ key, middle, height }) => {
-      const top = Math.max(free, middle - (height - GAP) / 2);
-      free = top + height;
-      return { key, top, height };
-    });
+  return cards.map(({ key, middle, height }) => {
+    const top = Math.max(free, middle - (height - GAP) / 2);
+    free = top + height;
+    return { key, top, height };
+  });
 }
 
 const mean = (all: readonly number[]): number => all.reduce((sum, one) => sum + one, 0) / all.length;
@@ -47,16 +45,14 @@ interface CardTargets {
   readonly middles: readonly number[];
 }
 
-/** Puts cards beside the middle of what they lead to. Those that lead to nothing come last, below `bottom`. */
-function placeBeside(all: readonly CardTargets[], bottom: number): MapCard[] {
-  let last = bottom;
-  const wanted = all.map(({ key, height, middles }) => {
-    // many pods in one folded section count once
-    if (middles.length > 0) return { key, height, middle: mean([...new Set(middles)]) };
-    last += height;
-    return { key, height, middle: last - height / 2 };
-  });
-  return spread(wanted);
+/** Puts cards beside the middle of what they lead to. Those that lead to nothing follow directly after them. */
+function placeBeside(all: readonly CardTargets[]): MapCard[] {
+  // many pods in one folded section count once
+  const connected = all.flatMap((one) =>
+    one.middles.length > 0 ? { ...one, middle: mean([...new Set(one.middles)]) } : [],
+  );
+  const rest = all.flatMap((one) => (one.middles.length > 0 ? [] : { ...one, middle: 0 }));
+  return spread([...connected.sort((a, b) => a.middle - b.middle), ...rest]);
 }
 
 interface PodPlaces {
@@ -68,7 +64,6 @@ interface PodPlaces {
 export function placeEntrances(
   { services, ingresses, selected }: ScenePicture,
   { middleOf, middlesBehind }: PodPlaces,
-  bottom: number,
 ) {
   const inside = services.filter(leadsInside).slice(0, MOST_ENTRANCES);
   const targets = inside.map(({ key, service, condition, answers }): CardTargets => {
@@ -77,12 +72,12 @@ export function placeEntrances(
       Number(condition !== "serving") + (key === selected?.key ? Math.max(1, selectorOf(service).length) : 0);
     return { key, height: TALL + lines * LINE, middles: middles.length > 0 ? middles : middlesBehind(key) };
   });
-  const placed = placeBeside(targets, bottom);
+  const placed = placeBeside(targets);
   const places = new Map(placed.map(({ key, top, height }) => [key, top + (height - GAP) / 2]));
   const routes = ingresses.slice(0, MOST_ENTRANCES).map((one) => ({
     key: one.key,
     height: TALL,
     middles: one.routes.flatMap(({ to }) => places.get(to ?? "") ?? []),
   }));
-  return { services: placed, ingresses: placeBeside(routes, bottom) };
+  return { services: placed, ingresses: placeBeside(routes) };
 }

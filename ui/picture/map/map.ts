@@ -93,7 +93,7 @@ function layOut(asked: GroupsAsked, behind: MapOrder["behind"]): MapSheet {
   const middleOf = (key: string): number | undefined => pods.get(key)?.middle;
   const middlesBehind = (service: string): readonly number[] =>
     (behind.get(service) ?? []).flatMap((group) => boxes.get(group) ?? []);
-  const cards = { ...placeEntrances(picture, { middleOf, middlesBehind }, bottom), ...storage };
+  const cards = { ...placeEntrances(picture, { middleOf, middlesBehind }), ...storage };
   const all = Object.values(cards).flat();
   const height = all.reduce((most, card) => Math.max(most, card.top + card.height), bottom);
   const ends = new Map([
@@ -160,7 +160,8 @@ const namespacesOf = ({ ingresses, services, groups, volumes }: ScenePicture): R
     ),
   );
 
-export const hasMap = (picture: ScenePicture): boolean => namespacesOf(picture).size > 0;
+/** How many namespaces have something to draw. */
+export const countMaps = (picture: ScenePicture): number => namespacesOf(picture).size;
 
 /** A map for each namespace with pods, Services or claims. */
 export function mapsOf(asked: MapAsked): AllMaps {

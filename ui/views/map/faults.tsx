@@ -17,6 +17,7 @@ export const faultText = (fault: FaultPicture, reason: ShownReason | undefined, 
 interface FaultsProps {
   readonly groups: readonly WorkloadPicture[];
   readonly waits: ReadonlyMap<string, ShownReason>;
+  readonly showsNamespaces: boolean;
   readonly words: Words;
 }
 
@@ -49,12 +50,16 @@ function troublesIn({ groups, waits, words }: FaultsProps) {
 
 export function Faults(props: FaultsProps) {
   const troubles = troublesIn(props);
+  const nameOf = (key: string): string => {
+    const { namespace, name } = parseSummaryKey(key);
+    return props.showsNamespaces ? `${namespace}/${name}` : name;
+  };
   return (
     <List class="faults">
       {troubles.slice(0, MOST).map(({ key, look, text }) => (
         <li key={key}>
           <Choose of={key} class={look}>
-            <span aria-hidden="true">{SIGNS[look]}</span> <strong>{parseSummaryKey(key).name}</strong>: {text}
+            <span aria-hidden="true">{SIGNS[look]}</span> <strong>{nameOf(key)}</strong>: {text}
           </Choose>
         </li>
       ))}

@@ -54,14 +54,23 @@ const KINDS: Readonly<Record<MapColumn, string>> = {
   volumes: "PersistentVolume",
 };
 
+/** The length of the longest `10.96.0.7 · 80/TCP`. */
+const longestAddress = (sheets: readonly MapSheet[]): number =>
+  sheets
+    .flatMap(({ picture }) => picture.services)
+    .reduce((most, { service: { ip, ports } }) => Math.max(most, ip ? `${ip} · ${ports.join(", ")}`.length : 0), 0);
+
 /** `ui/map.css` has a minimum width for each column. A track behind the pods has room for the arrows of policies. */
-function widthsOf({ columns, characters }: MapBand) {
+function widthsOf({ columns, characters, sheets }: MapBand) {
   const names = columns.flatMap((column, i) =>
     i < columns.length - 1 || column === "pods" ? [column, "between"] : column,
   );
   return {
     "--characters": characters,
-    "--columns": names.map((name) => `minmax(var(--${name}), var(--${name}-most))`).join(" "),
+    "--address": longestAddress(sheets),
+    "--columns": names
+      .map((name) => `minmax(var(--${name === "services" ? "services-fitted" : name}), var(--${name}-most))`)
+      .join(" "),
     "--narrowest": `calc(${names.map((name) => `var(--${name})`).join(" + ")})`,
   };
 }
@@ -127,6 +136,8 @@ const MOST_POINTED = 3000;
 interface MapProps {
   readonly picture: ScenePicture;
   readonly waits: ReadonlyMap<string, ShownReason>;
+  /** Whether there are several namespaces, even if a filter leaves only one. */
+  readonly showsNamespaces: boolean;
   readonly words: Words;
 }
 
@@ -138,7 +149,7 @@ function usePointed() {
   return { pointed, onPointerOver: look, onPointerLeave: () => setPointed(undefined) };
 }
 
-export function NamespaceMaps({ picture, waits, words }: MapProps) {
+export function NamespaceMaps({ picture, waits, words, showsNamespaces }: MapProps) {
   const chosen = useContext(Belonging);
   const { pointed, ...pointer } = usePointed();
   const lit =
@@ -155,13 +166,13 @@ export function NamespaceMaps({ picture, waits, words }: MapProps) {
   return (
     <div class={isDense ? "map dense" : "map"} {...pointer}>
       <Belonging.Provider value={lit}>
-        {isDense && <Faults groups={picture.groups} waits={waits} words={words} />}
+        {isDense && <Faults showsNamespaces={showsNamespaces} groups={picture.groups} waits={waits} words={words} />}
         <div class="lands">
           {maps.map((one) => (
             <Land
               key={one.namespace}
               of={one}
-              hasTitle={maps.length > 1}
+              hasTitle={showsNamespaces}
               hasHeads={!isDense}
               onMore={() => setPages(pages + 1)}
               words={words}
