@@ -130,7 +130,12 @@ function tour(document: string, stages: Stages): void {
       // kubectl says nothing of what is gone before it begins to wait
       else if (command.includes("wait --for=delete"))
         expect([output.map(normal).sort(), []]).toContainEqual(lines.sort());
-      else if (/^dig .*\+short|rollout status|delete pod -l/.test(command))
+      // how often it waits depends on the machine's speed
+      else if (command.includes("rollout status"))
+        expect(lines.filter((line) => !line.startsWith("Waiting for"))).toEqual(
+          output.map(normal).filter((line) => !line.startsWith("Waiting for")),
+        );
+      else if (/^dig .*\+short|delete pod -l/.test(command))
         expect([...new Set(lines)].sort()).toEqual([...new Set(output.map(normal))].sort());
       else expect(lines).toEqual(output.map(normal));
     });
