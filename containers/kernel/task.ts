@@ -129,6 +129,7 @@ export class Task implements Process, Child {
     this.env.clear();
     for (const [name, value] of variables) this.env.set(name, value);
     this.args = found.args;
+    this.title = undefined;
     // ignored signals stay ignored, as POSIX requires
     for (const [signal, action] of this.actions) if (action !== "ignore") this.actions.delete(signal);
     return found.program(this);
