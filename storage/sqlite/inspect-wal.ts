@@ -5,6 +5,9 @@ import { matchesWal, parseSealPage, type Seal } from "./seal.js";
 const WAL_HEADER_BYTES = 32;
 const FRAME_HEADER_BYTES = 24;
 const PAGE_SIZE_AT = 8;
+const HEADER_CHECKSUM_AT = 24;
+const FRAME_CHECKSUM_AT = WAL_HEADER_BYTES + 16;
+const BIG_ENDIAN_MAGIC = 0x377f0683;
 const SCHEMA_VERSION_AT = 40;
 
 /** The size of a WAL that contains only a seal. */
@@ -13,7 +16,7 @@ export const sealedBytes = (pageSize: number): number => WAL_HEADER_BYTES + FRAM
 export interface WalStatus {
   /** Whether there is a WAL that belongs to the file. It may be empty. */
   readonly isThere: boolean;
-  /** Whether a version without seals wrote the WAL, so that its file is not known. */
+  /** Whether the WAL has no seal, so that its file is not known: an earlier version wrote it, or it is incomplete. */
   readonly isUnsealed: boolean;
   /** The seal at the beginning of the WAL. */
   readonly seal?: Seal;
@@ -65,14 +68,31 @@ function readWalHeader(wal: string): WalHeader | undefined {
     if (head.length < WAL_HEADER_BYTES + FRAME_HEADER_BYTES) return { inode, size: Number(size), page: 0, pageSize: 0 };
     const pageSize = head.readUInt32BE(PAGE_SIZE_AT);
     const page = head.readUInt32BE(WAL_HEADER_BYTES);
-    return {
-      inode,
-      size: Number(size),
-      page,
-      pageSize,
-      seal: parseSealPage(read(descriptor, head.length, Math.min(pageSize, 65536))),
-    };
+    const content = read(descriptor, head.length, Math.min(pageSize, 65536));
+    const seal = isFirstFrameValid(head, content) ? parseSealPage(content) : undefined;
+    return { inode, size: Number(size), page, pageSize, seal };
   });
+}
+
+/**
+ * Whether the checksum of the first frame matches (sqlite.org/fileformat2.html, 4.2). If not, SQLite ignores the WAL. A
+ * write that is in progress, or that kill -9 interrupted, leaves a mix of the new seal and the old one there.
+ */
+function isFirstFrameValid(head: Buffer, content: Buffer): boolean {
+  const summed = Buffer.concat([
+    head.subarray(0, HEADER_CHECKSUM_AT),
+    head.subarray(WAL_HEADER_BYTES, WAL_HEADER_BYTES + 8),
+    content,
+  ]);
+  const isBigEndian = head.readUInt32BE(0) === BIG_ENDIAN_MAGIC;
+  const word = (at: number): number => (isBigEndian ? summed.readUInt32BE(at) : summed.readUInt32LE(at));
+  let first = 0;
+  let second = 0;
+  for (let at = 0; at + 8 <= summed.length; at += 8) {
+    first = (first + word(at) + second) >>> 0;
+    second = (second + word(at + 4) + first) >>> 0;
+  }
+  return first === head.readUInt32BE(FRAME_CHECKSUM_AT) && second === head.readUInt32BE(FRAME_CHECKSUM_AT + 4);
 }
 
 /** The seal in the file itself, on the same page as in the WAL, and its schema version. */

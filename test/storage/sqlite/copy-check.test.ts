@@ -195,6 +195,29 @@ describe("storage: a process that is killed between any two steps", () => {
   );
 });
 
+describe("storage: a process that is killed while it restarts the WAL", () => {
+  // SQLite writes the WAL header, the frame header and the page separately. Linux can also interrupt a write at each
+  // 4 KiB boundary, and the last of these is in the middle of the seal.
+  it.each([32, 56, 4096, 8192])("after %i bytes leaves a complete file, and no notice", async (written) => {
+    const file = folder.path("a.db");
+    const { store } = open(file);
+    await put(store, "/a");
+    const oldWal = readFileSync(`${file}-wal`);
+    await put(store, "/large", LARGE);
+    const left = killed(file, "killed");
+    const newWal = readFileSync(`${left}-wal`);
+    expect(newWal.subarray(0, 32)).not.toEqual(oldWal.subarray(0, 32));
+    writeFileSync(`${left}-wal`, Buffer.concat([newWal.subarray(0, written), oldWal.subarray(written)]));
+
+    const { store: again, notices } = open(left);
+    expect(notices).toEqual([]);
+    expect(stateOf(again)).toEqual(stateOf(store));
+    await put(again, "/b");
+    const next = open(killed(left, "killed again"));
+    expect([stateOf(next.store), next.notices]).toEqual([stateOf(again), []]);
+  });
+});
+
 describe("storage: files of earlier versions, which have no seal", () => {
   /** As such a version leaves it when it is killed. */
   async function earlier(): Promise<string> {
