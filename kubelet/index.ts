@@ -3,7 +3,7 @@ import type { Node } from "../client/api.js";
 import type { Controller } from "../client/component/types.js";
 import type { Behaviour, ImageChoice } from "./behaviour.js";
 import { runGPUDriver } from "./devices/driver.js";
-import type { ContainerAccess } from "./inside/types.js";
+import type { ContainerAccess, SimulationOptions } from "./inside/types.js";
 import { type NodePodsOptions, runPods } from "./kubelet.js";
 import { createNetwork } from "./network.js";
 import { restoreConditions } from "./node/conditions.js";
@@ -14,10 +14,11 @@ import type { Pace } from "./pace.js";
 import { createAnnotatedBehaviour } from "./told.js";
 
 export type { Behaviour, ImageChoice as Images, Pull } from "./behaviour.js";
+export { CONTAINER_MODES, type ContainerMode } from "./inside/types.js";
 export { defaultNodes, type NodePool, poolNodes } from "./node/pools.js";
 export type { Pace } from "./pace.js";
 
-export interface KubeletOptions {
+export interface KubeletOptions extends SimulationOptions {
   readonly pace?: Pace;
   /** The addresses of Services in CIDR form, which no pod gets. */
   readonly clusterIPs?: string;
@@ -71,7 +72,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
     },
     start(ctx) {
       const network = createNetwork(options.clusterIPs);
-      const { behaviour } = options;
+      const { behaviour, containerMode, onSkip } = options;
       const { release = NEWEST, leaseRenewMs = 10_000, reach } = options;
       const nodes = runNodes(ctx, { network, release, leaseRenewMs, reach });
       const pressure = runPressure(ctx);
@@ -85,7 +86,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
         shortestStopMs: options.shortestStopMs ?? 0,
         isRemote: reach !== undefined,
         terminations: options.terminations,
-        ...(options.inside ? { inside: options.inside } : {}),
+        ...(options.inside ? { inside: { containerMode, onSkip, ...options.inside } } : {}),
       });
       inside = pods.runner;
       return {

@@ -4,7 +4,6 @@ import { PODS, type Pod } from "../../client/api.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import type { Informers } from "../../client/index.js";
 import type { ContainerAccess } from "../../kubelet/inside/types.js";
-import { OWN_COMMAND } from "../../kubelet/logs/skipped.js";
 
 const WORKLOADS = new Set(["DaemonSet", "Job", "ReplicaSet", "ReplicationController", "StatefulSet"]);
 /** Workloads that own their pods through another resource. */
@@ -36,9 +35,9 @@ export function explainSkippedCommands(
   const found = new Map<string, Phrase>();
   for (const { metadata, spec } of podsOf(informers, kind, object))
     for (const { name } of [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])])
-      for (const command of access.skipped(metadata.uid ?? "", name)) {
-        const key = `${name} ${command}`;
-        const what = command === OWN_COMMAND ? say`the command` : command;
+      for (const { missing } of access.skipped(metadata.uid ?? "", name)) {
+        const key = `${name} ${missing}`;
+        const what = missing ?? say`the command`;
         if (!found.has(key))
           found.set(
             key,

@@ -1,6 +1,5 @@
 /** The program of one container. Until a client needs it, it is only this small object, as there can be thousands. */
 import type { RunningContainer, StandIn } from "../../containers/container.js";
-import { OWN_COMMAND } from "../logs/skipped.js";
 import { type ContainerRuntime, NOT_STARTED, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
 import type { StartSnapshot } from "./recipe/start.js";
 import type { RuntimeHelper } from "./surroundings.js";
@@ -135,8 +134,8 @@ export class ContainerProgram {
         standIn,
         foreign,
         // the runner knows when the whole container is simulated
-        skipped: (name = OWN_COMMAND) =>
-          void (this.isOurs && keeper.logs.skipped.add(runtime.uid, this.spec.name, name)),
+        skipped: (missing) =>
+          void (this.isOurs && keeper.logs.skipped.add(runtime.uid, this.spec.name, { source: "command", missing })),
         stdout: log.stdout,
         stderr: log.stderr,
       });

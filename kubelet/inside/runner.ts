@@ -8,7 +8,6 @@ import type { Pod } from "../../client/api.js";
 import type { Clock } from "../../client/component/types.js";
 import { FOR_EVER, KILLED, notStartable } from "../course.js";
 import type { PodEvent } from "../events.js";
-import { OWN_COMMAND } from "../logs/skipped.js";
 import { portOf } from "../ports.js";
 import { allOf, type ContainerRuntime, type PodRuntime, PROBES, type Probe } from "../runtime-manager/runtime.js";
 import { ask, type ProbeResult } from "./asking.js";
@@ -115,7 +114,7 @@ export function createRunner(options: RunnerOptions): Runner {
     skipped(uid, name) {
       const runtime = find(uid);
       const c = runtime && allOf(runtime).find(({ spec }) => spec.name === name);
-      return c?.program?.isOurs === false ? [OWN_COMMAND] : logs.skipped.list(uid, name);
+      return c?.program?.isOurs === false ? [{ source: "image" }] : logs.skipped.list(uid, name);
     },
     start(pod, runtime, c) {
       hasStarted = true;
@@ -135,7 +134,8 @@ export function createRunner(options: RunnerOptions): Runner {
       if (c.restarts > 0) logs.skipped.clear(runtime.uid, c.spec.name);
       // a container that keeps running needs no record, and there can be thousands
       if (nature === "none" && (c.role === "init" || runsToCompletion(c, policy)))
-        logs.skipped.add(runtime.uid, c.spec.name, OWN_COMMAND);
+        logs.skipped.add(runtime.uid, c.spec.name, { source: "image" });
+      if (nature === "none") options.onSkip?.(pod, c.spec.name, { source: "image" });
       const since = Date.parse(c.state.startedAt);
       // The status has whole seconds. A program that starts at once has the present time, also where its container has
       // run since before a restart.

@@ -7,6 +7,7 @@ import type { Lookup } from "../config.js";
 import type { ClaimLookup } from "../devices/claimed.js";
 import type { StoredService } from "../endpoints.js";
 import type { ContainerLogs } from "../logs/index.js";
+import type { Skip } from "../logs/skipped.js";
 import type { Folders } from "./folders.js";
 import type { IssueToken } from "./tokens.js";
 
@@ -72,8 +73,19 @@ export interface LogWriter {
 /** The log functions that the kubelet needs. */
 export type LogBook = Pick<ContainerLogs, "writer" | "tail" | "forget" | "skipped">;
 
+export const CONTAINER_MODES = ["simulated", "opaque"] as const;
+/** `simulated`: containers run mockube's built-in programs. `opaque`: they run none. */
+export type ContainerMode = (typeof CONTAINER_MODES)[number];
+
+export interface SimulationOptions {
+  /** `simulated` by default. A pod's annotation overrides it. */
+  readonly containerMode?: ContainerMode | undefined;
+  /** Called when something in a container is not really run. `pod` is as it was when the container started. */
+  readonly onSkip?: ((pod: Pod, container: string, skip: Skip) => void) | undefined;
+}
+
 /** What the kubelet needs to run programs in containers. */
-export interface InsideOptions {
+export interface InsideOptions extends SimulationOptions {
   readonly containers: Containers;
   readonly logs: LogBook;
   /** The program that runs in a new container in place of its image's; undefined for most containers. */
@@ -91,8 +103,8 @@ export interface ContainerAccess {
   wakeAddress(address: string): Promise<boolean>;
   /** Whether its kubelet has looked at the pod. */
   knows(uid: string): boolean;
-  /** The commands of a container that were not really run; `OWN_COMMAND` stands for its own. */
-  skipped(uid: string, name: string): readonly string[];
+  /** What was not really run in a container. */
+  skipped(uid: string, name: string): readonly Skip[];
   /** How many bytes a container has written outside of its volumes. */
   written(uid: string, name: string): number;
   /** The running pod that has the address. */

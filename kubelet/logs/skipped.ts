@@ -5,31 +5,62 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 
-/** Stands for the container's own command. */
-export const OWN_COMMAND = "";
+const SOURCES = [
+  "image",
+  "opaque",
+  "command",
+  "startupProbe",
+  "readinessProbe",
+  "livenessProbe",
+  "postStart",
+  "preStop",
+] as const;
+
+/**
+ * What was not really run. `image`: the entry point of an unknown image. `opaque`: anything in an opaque container.
+ * The others are fields of the container's spec.
+ */
+export type SkipSource = (typeof SOURCES)[number];
+
+export interface Skip {
+  readonly source: SkipSource;
+  /** The program or file that mockube lacks. Absent: the source was skipped as a whole. */
+  readonly missing?: string | undefined;
+}
 
 /** Limits for the record of one container. */
-const MAX_NAMES = 5;
+const MAX_SKIPS_PER_SOURCE = 5;
 const MAX_NAME_LENGTH = 100;
 
 export interface SkippedCommands {
-  add(uid: string, container: string, name: string): void;
-  list(uid: string, container: string): string[];
+  add(uid: string, container: string, skip: Skip): void;
+  list(uid: string, container: string): Skip[];
   clear(uid: string, container: string): void;
+}
+
+const formatSkip = ({ source, missing = "" }: Skip): string =>
+  `${source}\t${missing.slice(0, MAX_NAME_LENGTH).replace(/\s/g, " ")}`;
+
+/** Earlier releases wrote only the name of the missing program. */
+function parseSkip(line: string): Skip {
+  const source = SOURCES.find((name) => line.startsWith(`${name}\t`));
+  const missing = source ? line.slice(source.length + 1) : line;
+  return { source: source ?? "command", ...(missing ? { missing } : {}) };
 }
 
 /** `folder`: where the logs are stored. */
 export function createSkippedCommands(folder: string): SkippedCommands {
   const fileOf = (uid: string, container: string): string => path.join(folder, uid, `${container}.skipped`);
-  const list = (uid: string, container: string): string[] => {
+  const list = (uid: string, container: string): Skip[] => {
     const file = fileOf(uid, container);
-    return existsSync(file) ? readFileSync(file, "utf8").split("\n").slice(0, -1) : [];
+    return existsSync(file) ? readFileSync(file, "utf8").split("\n").slice(0, -1).map(parseSkip) : [];
   };
   return {
     list,
-    add(uid, container, name) {
-      const [known, line] = [list(uid, container), name.slice(0, MAX_NAME_LENGTH).replaceAll("\n", " ")];
-      if (known.includes(line) || known.length >= MAX_NAMES) return;
+    add(uid, container, skip) {
+      const known = list(uid, container).filter(({ source }) => source === skip.source);
+      const line = formatSkip(skip);
+      if (known.map(formatSkip).includes(line) || known.length >= MAX_SKIPS_PER_SOURCE) return;
       try {
         mkdirSync(path.join(folder, uid), { recursive: true });
         appendFileSync(fileOf(uid, container), `${line}\n`, { mode: 0o600 });
