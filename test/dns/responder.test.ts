@@ -72,7 +72,8 @@ describe("DNS: responder", () => {
   it("a stock resolver finds A, SRV and PTR, and is told what is not there", async () => {
     const dns = resolver(await start());
     expect(await dns.resolve4(`web-0.nginx.${D}`, { ttl: true })).toEqual([{ address: "10.244.0.5", ttl: 5 }]);
-    expect(await dns.resolveSrv(`_web._tcp.nginx.${D}`)).toEqual([
+    // Node 24 adds a `type` field to each record
+    expect(await dns.resolveSrv(`_web._tcp.nginx.${D}`)).toMatchObject([
       { name: `web-0.nginx.${D}`, port: 80, priority: 0, weight: 100 },
     ]);
     expect(await dns.reverse("10.244.0.5")).toEqual([`web-0.nginx.${D}`]);

@@ -31,7 +31,8 @@ beforeAll(() => {
       encoding: "utf8",
       stdio: ["ignore", "pipe", "ignore"],
     });
-    const [{ files }] = JSON.parse(told) as [{ files: { path: string }[] }];
+    // npm 12 prints an object keyed by package name, and earlier versions an array
+    const [{ files }] = Object.values<{ files: { path: string }[] }>(JSON.parse(told));
     packed = files.map((file) => file.path);
   } finally {
     rmSync(empty, { recursive: true, force: true });

@@ -1,6 +1,7 @@
 import { fromBinary, fromJson, toBinary, toJson } from "@bufbuild/protobuf";
 import { Client, credentials, Metadata, type ServiceError } from "@grpc/grpc-js";
 import { Control as ControlService } from "../../api/grpc/generated/mockube/v1/control_pb.js";
+import { LOCALHOST_TLS } from "./grpc.js";
 import type { Doc } from "./http.js";
 
 /** A client of the control API, generated from its .proto file like a user's, with messages as JSON. */
@@ -8,7 +9,7 @@ export class Control {
   readonly #client: Client;
   readonly #metadata = new Metadata();
   constructor(address: string, ca: string, token: string) {
-    this.#client = new Client(address, credentials.createSsl(Buffer.from(ca)));
+    this.#client = new Client(address, credentials.createSsl(Buffer.from(ca)), LOCALHOST_TLS);
     if (token) this.#metadata.set("authorization", `Bearer ${token}`);
   }
   #types(name: string) {

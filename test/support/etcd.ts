@@ -4,6 +4,7 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { Client, credentials, type ServiceError } from "@grpc/grpc-js";
 import { file_etcd_api_etcdserverpb_rpc as rpc } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import type { Cluster } from "../../cluster/index.js";
+import { LOCALHOST_TLS } from "./grpc.js";
 import type { Doc } from "./http.js";
 
 /** A client of etcd's API, with messages in protobuf's types: bytes, and numbers as bigint. */
@@ -14,6 +15,7 @@ export class Etcd {
     this.#client = new Client(
       `127.0.0.1:${etcd?.port}`,
       credentials.createSsl(read("ca.crt"), read("client.key"), read("client.crt")),
+      LOCALHOST_TLS,
     );
   }
   #types(method: string) {

@@ -99,6 +99,7 @@ export class Api {
   ): Promise<WatchEvent[]> {
     return new Promise((resolve, reject) => {
       const events: WatchEvent[] = [];
+      let hasResponse = false;
       const done = (error?: Error): void => {
         clearTimeout(limit);
         request.destroy();
@@ -110,6 +111,7 @@ export class Api {
         within,
       );
       const request = https.request(this.url + path, this.#options("GET", headers), (response) => {
+        hasResponse = true;
         let rest = "";
         response.setEncoding("utf8").on("data", (chunk: string) => {
           const [end, ...next] = chunk.split("\n");
@@ -124,7 +126,10 @@ export class Api {
         response.on("close", () => done());
         response.on("error", () => {});
       });
-      request.on("error", (error) => done(error));
+      // whether a reset during the response is also reported here depends on timing and on the Node version
+      request.on("error", (error: NodeJS.ErrnoException) =>
+        done(hasResponse && error.code === "ECONNRESET" ? undefined : error),
+      );
       request.end();
     });
   }

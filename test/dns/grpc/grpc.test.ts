@@ -7,6 +7,7 @@ import { file_dns } from "../../../api/grpc/generated/dns_pb.js";
 import { Health } from "../../../api/grpc/generated/grpc/health/v1/health_pb.js";
 import { REFLECTION_SERVICES } from "../../../api/grpc/reflection.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { LOCALHOST_TLS } from "../../support/grpc.js";
 
 const registry = createRegistry(file_dns, Health.file, ...REFLECTION_SERVICES.map(({ file }) => file));
 const messageType = (name: string): DescMessage => registry.getMessage(name)!;
@@ -22,6 +23,7 @@ async function start(plaintext: boolean): Promise<{ readonly cluster: Cluster; r
   const client = new Client(
     `127.0.0.1:${cluster.grpcPort}`,
     plaintext ? credentials.createInsecure() : credentials.createSsl(Buffer.from(cluster.ca)),
+    LOCALHOST_TLS,
   );
   ends.push(() => client.close());
   return { cluster, client };

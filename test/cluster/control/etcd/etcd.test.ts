@@ -7,6 +7,7 @@ import { restoreSnapshot } from "../../../../cluster/control/etcd/restore.js";
 import { type Cluster, startCluster } from "../../../../cluster/index.js";
 import { openStore } from "../../../../storage/index.js";
 import { below, bytes, Etcd } from "../../../support/etcd.js";
+import { LOCALHOST_TLS } from "../../../support/grpc.js";
 import type { Doc } from "../../../support/http.js";
 
 const MAP = "/registry/configmaps/default/";
@@ -239,7 +240,11 @@ describe("etcd's API: backup and restore", () => {
     });
   });
   it("lets nobody in without a certificate of its own authority", async () => {
-    const stranger = new Client(`127.0.0.1:${cluster.etcd?.port}`, credentials.createSsl(Buffer.from(cluster.ca)));
+    const stranger = new Client(
+      `127.0.0.1:${cluster.etcd?.port}`,
+      credentials.createSsl(Buffer.from(cluster.ca)),
+      LOCALHOST_TLS,
+    );
     await expect(
       new Promise((resolve, reject) =>
         stranger.waitForReady(Date.now() + 500, (error) => (error ? reject(error) : resolve(undefined))),

@@ -12,6 +12,7 @@ import {
   streamFrame,
 } from "../../../../server/streams/spdy/frames.js";
 import { HeaderReader, HeaderWriter, SpdyError } from "../../../../server/streams/spdy/headers.js";
+import { readBuffered } from "../../../support/streams.js";
 
 const headers = new Map([
   ["streamtype", "error"],
@@ -88,7 +89,7 @@ async function deflated(blocks: readonly Buffer[], dictionary?: Buffer): Promise
   for (const block of blocks) {
     stream.write(block);
     await new Promise<void>((resolve) => stream.flush(constants.Z_SYNC_FLUSH, resolve));
-    out.push(stream.read());
+    out.push(readBuffered(stream));
   }
   return out;
 }
