@@ -71,6 +71,8 @@ export interface Process {
   allocate(bytes: number): void;
   /** Waits for a promise from outside the container. */
   until<T>(promise: Promise<T>): Promise<T>;
+  /** Takes a promise that the program does not await. If it rejects, the process ends as for an uncaught error. */
+  background(work: Promise<unknown>): void;
   /**
    * Sets a signal handler. By default a signal ends the process, except that a container's first process ignores it.
    */

@@ -36,7 +36,7 @@ class UdpServer extends dns2.UDPServer {
       from.family === "IPv6" && !from.address.startsWith("::ffff:") ? "udp6" : "udp4",
       from,
     );
-    if (reply instanceof Promise) reply.then((late) => this.#reply(late, from));
+    if (reply instanceof Promise) reply.then((late) => this.#reply(late, from)).catch(ignored);
     else this.#reply(reply, from);
   }
 
@@ -82,11 +82,13 @@ class TcpServer extends dns2.TCPServer {
         return;
       }
       awaited++;
-      reply.then((late) => {
-        awaited--;
-        write(socket, late);
-        endWhenAnswered();
-      });
+      reply
+        .then((late) => {
+          awaited--;
+          write(socket, late);
+          endWhenAnswered();
+        })
+        .catch(() => socket.destroy());
     };
     socket.on("data", readFrames(answer));
   }

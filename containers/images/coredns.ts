@@ -18,7 +18,7 @@ const readTextFile = ({ files }: Process, path: string): string =>
 
 function listen(process: Process, { answer, accept, pages }: PodNames): () => void {
   const own = process.machine.network.bind(PORT, (message, from) => {
-    void answer(message, from).then((reply) => reply && own.send(reply, from.address, from.port));
+    process.background(answer(message, from).then((reply) => reply && own.send(reply, from.address, from.port)));
   });
   const ports = new Map(pages.map((page) => [page.port, pages.filter(({ port }) => port === page.port)]));
   const closing = [

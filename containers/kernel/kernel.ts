@@ -1,4 +1,4 @@
-import { SystemError } from "../errors.js";
+import { ProcessEnded, SystemError } from "../errors.js";
 import { USUAL } from "../files/capabilities.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FolderNode } from "../files/node.js";
@@ -6,6 +6,7 @@ import type { Child, ContainerMachine, NetworkStack, ProcessInfo, ProcessStart }
 import { ContainerConnections } from "./connections.js";
 import type { Descriptor } from "./descriptor.js";
 import { type Executable, find } from "./find.js";
+import { guardNetwork } from "./guard.js";
 import type { MemoryPool } from "./memory.js";
 import { PidAllocator } from "./numbers.js";
 import type { Signal } from "./signals.js";
@@ -77,7 +78,7 @@ export class Kernel implements ContainerMachine {
   private readonly connections = new ContainerConnections();
 
   constructor(private readonly options: KernelOptions) {
-    const { network } = options;
+    const network = guardNetwork(options.network, (error) => this.fail(error));
     const listen: NetworkStack["listen"] = (port, accept) => {
       const stop = network.listen(port, (connection) => accept(this.connections.keep(connection)));
       this.ports.add(stop);
@@ -95,8 +96,12 @@ export class Kernel implements ContainerMachine {
       };
       return { ...open, close };
     };
-    const connect: NetworkStack["connect"] = async (address, port) =>
-      this.connections.keep(await network.connect(address, port));
+    const connect: NetworkStack["connect"] = async (address, port) => {
+      const wasRunning = this.tasks.size > 0;
+      const connection = this.connections.keep(await network.connect(address, port));
+      if (wasRunning && this.tasks.size === 0) connection.destroy();
+      return connection;
+    };
     this.network = { ...network, listen, bind, connect };
     this.numbers = options.numbers ?? new PidAllocator();
   }
@@ -117,9 +122,9 @@ export class Kernel implements ContainerMachine {
     return this.options.isTracing === true;
   }
 
-  /** Reports an error that belongs to no process. */
-  fail(error: unknown): void {
-    void this.tasks.get(this.first)?.fail(error);
+  /** Ends the container for an error in a network callback, unless the callback only outlived its process. */
+  private fail(error: unknown): void {
+    if (!(error instanceof ProcessEnded)) void this.tasks.get(this.first)?.fail(error);
   }
 
   get turns(): ProgramTurns {

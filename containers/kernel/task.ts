@@ -11,6 +11,7 @@ import type {
 } from "../program.js";
 import type { Descriptor } from "./descriptor.js";
 import { find } from "./find.js";
+import { callGuarded, markHandled } from "./guard.js";
 import type { Kernel } from "./kernel.js";
 import { HARMLESS, SIGNALS, type Signal } from "./signals.js";
 
@@ -60,9 +61,12 @@ export class Task implements Process, Child {
     this.files = files;
     this.descriptors = new Map(descriptors);
     for (const one of descriptors.values()) one.hold();
-    this.stdin = { read: () => this.read(0), unread: (bytes) => this.descriptors.get(0)?.source?.untake(bytes) };
-    this.stdout = { write: (data) => this.write(1, data) };
-    this.stderr = { write: (data) => this.write(2, data) };
+    this.stdin = {
+      read: () => markHandled(this.read(0)),
+      unread: (bytes) => this.descriptors.get(0)?.source?.untake(bytes),
+    };
+    this.stdout = { write: (data) => markHandled(this.write(1, data)) };
+    this.stderr = { write: (data) => markHandled(this.write(2, data)) };
     this.startedAt = kernel.now();
     this.exited = new Promise((resolve) => (this.exit = resolve));
     kernel.wakes();
@@ -97,7 +101,8 @@ export class Task implements Process, Child {
 
   turn(): Promise<void> | undefined {
     if (this.isOver) throw new ProcessEnded();
-    return this.kernel.turns.next()?.then(() => this.check());
+    const pause = this.kernel.turns.next();
+    return pause && markHandled(pause.then(() => this.check()));
   }
 
   allocate(bytes: number): void {
@@ -109,7 +114,13 @@ export class Task implements Process, Child {
   }
 
   until<T>(promise: Promise<T>): Promise<T> {
+    // a process that has ended does not wait, but the promise can still reject
+    if (this.isOver) void markHandled(promise);
     return this.wait((done, fail) => void promise.then(done, fail));
+  }
+
+  background(work: Promise<unknown>): void {
+    this.call(() => work);
   }
 
   on(signal: Signal, action: (() => void) | "ignore" | "default"): void {
@@ -184,12 +195,8 @@ export class Task implements Process, Child {
   }
 
   /** Runs a callback of the program. */
-  private call(run: () => void): void {
-    try {
-      run();
-    } catch (error) {
-      void this.fail(error);
-    }
+  private call(run: () => unknown): void {
+    callGuarded(run, (error) => void this.fail(error));
   }
 
   /** An error that the program did not catch ends the process. */
@@ -232,12 +239,13 @@ export class Task implements Process, Child {
   /** Waits for a callback. `ask` may call it at once; its result cancels the wait. */
   // biome-ignore lint/suspicious/noConfusingVoidType: what cannot be taken back returns nothing
   private wait<T>(ask: (done: (value: T) => void, fail: (error: unknown) => void) => (() => void) | void): Promise<T> {
-    if (this.isOver) return Promise.reject(new ProcessEnded());
-    return new Promise((resolve, reject) => {
+    if (this.isOver) return markHandled(Promise.reject(new ProcessEnded()));
+    const waiting = new Promise<T>((resolve, reject) => {
       let isAnswered = false;
       const stop = (): void => {
         isAnswered = true;
         cancel?.();
+        void markHandled(waiting);
         reject(new ProcessEnded());
       };
       const once =
@@ -253,6 +261,7 @@ export class Task implements Process, Child {
       this.waits.add(stop);
       this.isNow(false);
     });
+    return waiting;
   }
 
   private isNow(atWork: boolean): void {

@@ -1,5 +1,5 @@
 /** The network of a cluster's pods: addresses, and the ports on which programs listen. */
-import { Duplex } from "node:stream";
+import { Duplex, type DuplexOptions } from "node:stream";
 import { SystemError } from "../errors.js";
 import type { Datagrams, NetworkStack } from "../program.js";
 import { DatagramWires } from "./datagrams.js";
@@ -10,9 +10,16 @@ export interface SocketPeer {
   readonly remotePort: number;
 }
 
+/** Streams pass this option on to EventEmitter. guard.ts handles the errors of asynchronous listeners. */
+const CAPTURE_REJECTIONS: DuplexOptions & { captureRejections: true } = { captureRejections: true };
+
 class WireEnd extends Duplex {
   other!: WireEnd;
   private blocked: (() => void) | undefined;
+
+  constructor() {
+    super(CAPTURE_REJECTIONS);
+  }
 
   /**
    * Node's HTTP servers call `end` again after their client, which would only cause an unused error, and takes longer

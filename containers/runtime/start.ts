@@ -12,7 +12,6 @@ import { NULL, writing } from "../kernel/descriptor.js";
 import { findFile } from "../kernel/find.js";
 import { Kernel, type KernelOptions } from "../kernel/kernel.js";
 import type { SharedNumbers } from "../kernel/numbers.js";
-import { guarded } from "../own/guard.js";
 import type { ProcessStart, Program } from "../program.js";
 import { accountOf } from "./account.js";
 import { ContainerClock } from "./clock.js";
@@ -89,7 +88,7 @@ export function startContainer(
   const clock = new ContainerClock(outside.time, config.startedAt, config.isRoutine);
   const kernel: Kernel = new Kernel({
     ...outside,
-    ...(image.main ? { isTracing: true, network: guarded(outside.network, (error) => kernel.fail(error)) } : {}),
+    isTracing: image.main !== undefined,
     hostname: config.hostname,
     isBound: config.isBound,
     memoryLimit: () => config.limits?.().memory,

@@ -82,7 +82,7 @@ export const guestbook: AgnhostCommand = async (process, words) => {
   };
   if (flags.replicaof !== "") {
     const registered = process.run({ args: process.args, program: register }).exited;
-    void registered.then((code) => code !== 0 && process.machine.signal(process.pid, "TERM"));
+    process.background(registered.then((code) => code !== 0 && process.machine.signal(process.pid, "TERM")));
   }
   return serve(process, [[Number(flags["http-port"]), answer]]);
 };

@@ -121,7 +121,7 @@ export class MongoServer implements PeerTalk {
     };
     try {
       const reply = this.run(db, command);
-      if (reply instanceof Promise) void reply.catch(refuse).then(send);
+      if (reply instanceof Promise) this.process.background(reply.catch(refuse).then(send));
       else send(reply);
     } catch (error) {
       send(refuse(error));

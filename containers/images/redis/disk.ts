@@ -108,7 +108,7 @@ export class RedisDisk {
     }
     const end = found.startsWith("REDIS") ? this.take(found).end : 0;
     for (const words of new RedisReader().push(Buffer.from(found.slice(end), "latin1")))
-      if (Array.isArray(words)) this.server.run(loader, words.map(String));
+      if (Array.isArray(words)) this.server.discard(this.server.run(loader, words.map(String)));
     this.aof.open();
     log("*", "DB loaded from append only file: 0.000 seconds");
   }
@@ -240,9 +240,11 @@ export class RedisDisk {
         return 0;
       },
     });
-    void child.exited.then(() => {
-      if (!this.server.isOver) done();
-    });
+    process.background(
+      child.exited.then(() => {
+        if (!this.server.isOver) done();
+      }),
+    );
     return child.pid;
   }
 

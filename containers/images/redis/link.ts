@@ -171,7 +171,7 @@ export class ReplicationLink {
 
   private apply(main: RedisSession, words: RedisReply): void {
     if (!Array.isArray(words)) return;
-    this.server.answer(main, words.map(String));
+    this.server.discard(this.server.answer(main, words.map(String)));
     this.server.tell(encode(words));
   }
 }

@@ -134,6 +134,11 @@ export class RedisServer {
     }
   }
 
+  /** For the reply to a replayed or replicated command, which no client reads. */
+  discard(reply: RedisResult): void {
+    if (reply instanceof Promise) this.process.background(reply);
+  }
+
   /** Error: RedisError. */
   run(session: RedisSession, words: readonly string[]): RedisResult {
     const [name, ...args] = words;

@@ -94,13 +94,15 @@ export class RedisSession {
       const reply = this.server.answer(this, this.requests.shift() as readonly string[]);
       if (reply instanceof Promise) {
         this.isBusy = true;
-        void reply.then((late: RedisReply) => {
-          this.isBusy = false;
-          this.guarded(() => {
-            this.send(encode(late));
-            this.answer();
-          });
-        });
+        this.server.process.background(
+          reply.then((late: RedisReply) => {
+            this.isBusy = false;
+            this.guarded(() => {
+              this.send(encode(late));
+              this.answer();
+            });
+          }),
+        );
         break;
       }
       if (reply !== undefined) text += encode(reply);

@@ -75,7 +75,7 @@ export class SqlServer {
       program: (process) => work(process).then(() => 0),
     });
     this.workers.add(worker);
-    void worker.exited.then(() => this.workers.delete(worker));
+    this.process.background(worker.exited.then(() => this.workers.delete(worker)));
     return worker;
   }
 

@@ -1,7 +1,7 @@
 /** HTTP servers on the ports of a pod. */
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { SystemError } from "../../errors.js";
+import { ProcessEnded, SystemError } from "../../errors.js";
 import { securing, type TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
 import { acceptConnections } from "../listener.js";
@@ -128,10 +128,11 @@ export function serveHttp(
     };
     try {
       const { exited } = process.run({ args: process.args, program: work });
-      void exited.then(() => response.headersSent || response.destroy());
+      process.background(exited.then(() => response.headersSent || response.destroy()));
     } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      send(response, { status: 503 }, process.now());
+      if (error instanceof SystemError) send(response, { status: 503 }, process.now());
+      else if (error instanceof ProcessEnded) response.destroy();
+      else throw error;
     }
   });
   server.keepAliveTimeout = 0;

@@ -30,6 +30,7 @@ export class Jobs {
     this.all.push(job);
     const child = children[children.length - 1];
     this.last = child.pid;
+    // biome-ignore lint/plugin: `exited` never rejects, and the callback cannot throw
     void child.exited.then((status) => {
       job.status = status;
     });

@@ -233,7 +233,7 @@ function* runCompound(
       return yield* loop(shell, command.body, () => {
         if (next === words.length) return false;
         if (shell.isBash && shell.options.has("xtrace"))
-          void trace(shell, `for ${command.name} in ${command.text ?? '"$@"'}`);
+          shell.process.background(trace(shell, `for ${command.name} in ${command.text ?? '"$@"'}`));
         shell.variables.set(command.name, words[next++]);
         return true;
       });

@@ -53,7 +53,7 @@ describe("a shell does what the real one does", () => {
     const descriptors = new Map([given("l1\nl2\n"), stdout, stderr].entries());
     let ended: number | undefined;
     // the first process of a container ignores signals; the shell is not that
-    kernel
+    void kernel
       .start(
         { args: ["init"], program: (init) => init.until(init.run({ args: [shell, "-c", script] }).exited) },
         { env: new Map(Object.entries(ENV)), files, descriptors },

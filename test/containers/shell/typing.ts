@@ -62,7 +62,7 @@ export async function typed(
     start,
   );
   let status: number | undefined;
-  first.exited.then((code) => {
+  void first.exited.then((code) => {
     status = code;
   });
   await settled(kernel);

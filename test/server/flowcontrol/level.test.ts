@@ -33,7 +33,7 @@ describe("flow control: queues", () => {
     const served: string[] = [];
     const seats: FlowSeat[] = [];
     const take = (distinguisher: string): void => {
-      one.take(flow(distinguisher), 60_000).then((seat) => {
+      void one.take(flow(distinguisher), 60_000).then((seat) => {
         served.push(distinguisher);
         seats.push(seat);
       });

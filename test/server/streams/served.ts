@@ -76,7 +76,7 @@ export function served() {
   afterAll(async () => {
     app.closeStreams();
     await app.close();
-    made.store.close();
+    await made.store.close();
   });
   const port = (): number => (app.server.address() as AddressInfo).port;
   return {

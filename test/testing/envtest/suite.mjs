@@ -43,7 +43,7 @@ async function start(name, args, client, health) {
   const child = spawn(path.join(assets, name), args, { detached: true, stdio: ["ignore", "inherit", "inherit"] });
   const ended = new Promise((resolve) => child.on("exit", (code, signal) => resolve(code ?? signal)));
   let over = false;
-  ended.then(() => {
+  void ended.then(() => {
     over = true;
   });
   while (!(await answers(client, health))) {

@@ -65,7 +65,7 @@ class Crond {
       const env = new Map([...process.env, ...Object.entries(own)]);
       const child = runAs(process, account, [shell, "-c", command], { env, folder: account.home });
       running.set(key, child);
-      void child.exited.then(() => running.delete(key));
+      process.background(child.exited.then(() => running.delete(key)));
       await this.log(`USER ${user} pid ${String(child.pid).padStart(3)} cmd ${command}`);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;

@@ -67,7 +67,7 @@ async function askPod(process: Process, server: string, question: Uint8Array): P
   const heard = new Promise<Uint8Array | undefined>((resolve) => (hear = resolve));
   const own = network.bind(0, (message) => hear(message));
   const cancel = process.after(TIMEOUT, () => hear());
-  void own.send(question, server, 53).then((isHeard) => isHeard || hear());
+  process.background(own.send(question, server, 53).then((isHeard) => isHeard || hear()));
   try {
     return await process.until(heard);
   } finally {

@@ -53,7 +53,7 @@ async function call(run) {
   await run.call({});
 }
 
-(async () => {
+void (async () => {
   load(path.resolve(process.argv[2]));
   for (const hook of hooks.beforeAll) await call(hook);
   for (const { name, run } of tests) {

@@ -1,0 +1,55 @@
+/** Keeps the errors of a program's callbacks inside its container. Node would end the whole process for them. */
+import { captureRejectionSymbol } from "node:events";
+import type { Duplex } from "node:stream";
+import type { NetworkStack } from "../program.js";
+
+type OnError = (error: unknown) => void;
+
+/** Calls a callback, which may be asynchronous, and passes its error to `onError`. */
+export function callGuarded(callback: () => unknown, onError: OnError): void {
+  try {
+    const result = callback();
+    if (result instanceof Promise) result.catch(onError);
+  } catch (error) {
+    onError(error);
+  }
+}
+
+/** Keeps Node from reporting the promise's rejection as unhandled. Code that awaits it still gets the error. */
+export function markHandled<T>(promise: Promise<T>): Promise<T> {
+  promise.catch(() => {});
+  return promise;
+}
+
+/** A network in which an error of a listener goes to `onError`, and not to the other end of the connection. */
+export function guardNetwork(network: NetworkStack, onError: OnError): NetworkStack {
+  const abort = (connection: Duplex, error: unknown): void => {
+    connection.destroy();
+    onError(error);
+  };
+  const guard = (connection: Duplex): Duplex => {
+    const emit: (event: string | symbol, ...args: unknown[]) => boolean = connection.emit.bind(connection);
+    connection.emit = (event: string | symbol, ...args: unknown[]): boolean => {
+      try {
+        return emit(event, ...args);
+      } catch (error) {
+        abort(connection, error);
+        return false;
+      }
+    };
+    connection[captureRejectionSymbol] = (error: Error): void => abort(connection, error);
+    return connection;
+  };
+  return {
+    ...network,
+    listen: (port, accept) =>
+      network.listen(port, (connection) =>
+        callGuarded(
+          () => accept(guard(connection)),
+          (error) => abort(connection, error),
+        ),
+      ),
+    bind: (port, receive) => network.bind(port, (message, from) => callGuarded(() => receive(message, from), onError)),
+    connect: async (address, port) => guard(await network.connect(address, port)),
+  };
+}
