@@ -1,9 +1,11 @@
 /** Containers of a cluster for tests, with a clock that moves when it is told to. */
+
 import { request } from "node:http";
 import { PassThrough } from "node:stream";
 import { manualClock } from "../../client/clock/clock.js";
 import type { ContainerConfig, RunningContainer } from "../../containers/container.js";
 import { createContainers } from "../../containers/runtime.js";
+import { readBuffered } from "../support/streams.js";
 import { collector } from "./boot.js";
 
 export const START = Date.parse("2026-01-02T03:04:05Z");
@@ -80,7 +82,7 @@ export async function execute(
 ): Promise<{ code: number; out: string; error: string }> {
   const [stdout, stderr] = [new PassThrough({ highWaterMark: 1e8 }), new PassThrough({ highWaterMark: 1e8 })];
   const code = await container.exec(command, { stdout, stderr }).exited;
-  return { code, out: String(stdout.read() ?? ""), error: String(stderr.read() ?? "") };
+  return { code, out: String(readBuffered(stdout)), error: String(readBuffered(stderr)) };
 }
 
 /** What a user sees who types these lines. */
@@ -96,5 +98,5 @@ export async function typed(
     stdin.write(`${line}\r`);
   }
   await running.exited;
-  return String(stdout.read()).replaceAll("\r\n", "\n");
+  return String(readBuffered(stdout)).replaceAll("\r\n", "\n");
 }

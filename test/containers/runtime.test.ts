@@ -1,6 +1,7 @@
 import { PassThrough, Writable } from "node:stream";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { ProgramActivity } from "../../containers/container.js";
+import { readBuffered } from "../support/streams.js";
 import { cluster, execute, START } from "./containers.js";
 
 describe("containers", () => {
@@ -166,7 +167,7 @@ describe("containers", () => {
     const attached = container.attach({ stdin, stdout: seen });
     stdin.end("typed");
     expect(await attached.exited).toBe(0);
-    expect([out.text, String(seen.read())]).toEqual(["typed", "typed"]);
+    expect([out.text, String(readBuffered(seen))]).toEqual(["typed", "typed"]);
     expect(() => container.exec(["cat"], {})).toThrow("No such process");
   });
   it("who is attached and does not read is waited for, and then cut off", async () => {

@@ -1,6 +1,7 @@
 import { PassThrough, Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import type { Execution, ProcessStreams, RunningContainer, WindowSize } from "../../containers/container.js";
+import { readBuffered } from "../support/streams.js";
 import { cluster } from "./containers.js";
 
 const SIZE: WindowSize = { columns: 80, rows: 24 };
@@ -32,7 +33,7 @@ async function converse(
     else session.resize(key);
     await rest();
   }
-  return [String(stdout.read() ?? ""), code];
+  return [String(readBuffered(stdout)), code];
 }
 
 describe("exec: on a terminal", () => {
@@ -140,7 +141,7 @@ describe("attach: a container's own program", () => {
     const [stdin, stdout] = [new PassThrough(), new PassThrough()];
     const { exited } = inside.attach({ stdin, stdout });
     stdin.end("typed");
-    expect([await exited, String(stdout.read())]).toEqual([0, seen]);
+    expect([await exited, String(readBuffered(stdout))]).toEqual([0, seen]);
     expect(await Promise.race([inside.exited.then(() => true), inside.rest().then(() => false)])).toBe(isOver);
   });
 });

@@ -4,6 +4,7 @@ import type { RedisData } from "../../../../containers/images/redis/keyspace.js"
 import { Hash, RedisKeyspace, Scores } from "../../../../containers/images/redis/keyspace.js";
 import { encode, RedisReader, type RedisReply, wordsOf } from "../../../../containers/images/redis/protocol.js";
 import { type RdbRecord, read, write } from "../../../../containers/images/redis/rdb.js";
+import { readBuffered } from "../../../support/streams.js";
 import { cluster, execute, typed } from "../../containers.js";
 
 async function server() {
@@ -71,7 +72,7 @@ describe("redis-cli", () => {
     await container.rest();
     expect((await execute(container, ["redis-cli", "PUBLISH", "news", "hello"])).out).toBe("1\n");
     await container.rest();
-    expect(String(stdout.read())).toBe("subscribe\nnews\n1\nmessage\nnews\nhello\n");
+    expect(String(readBuffered(stdout))).toBe("subscribe\nnews\n1\nmessage\nnews\nhello\n");
     listener.kill();
     container.kill();
   });

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { describe, expect, it } from "vitest";
+import { readBuffered } from "../../../support/streams.js";
 import { databases } from "./servers.js";
 
 const TABLE = { "mysql:8.4": "CREATE DATABASE d; CREATE TABLE d.t", "postgres:16": "CREATE TABLE t" };
@@ -41,7 +42,7 @@ describe("everyday statements", () => {
     const [stdin, stdout] = [new PassThrough(), new PassThrough({ highWaterMark: 1e6 })];
     stdin.end(readFileSync(new URL(`${name}.sql`, import.meta.url)));
     await container.exec(["sh", "-c", `${client} 2>&1`], { stdin, stdout }).exited;
-    await expect(String(stdout.read())).toMatchFileSnapshot(`${name}.out`);
+    await expect(String(readBuffered(stdout))).toMatchFileSnapshot(`${name}.out`);
   });
 
   it.each([
