@@ -8,8 +8,9 @@ import { buildOnce, mockube, type Started } from "../../cli/mockube.js";
 import { projectFiles, ROOT, read } from "../../repository/files.js";
 import { freePort } from "../../support/ports.js";
 import { hasTool, type Tool } from "../../support/tools.js";
-import { WAIT_MS } from "../../support/wait-for.js";
-import { blocksOf, marked, normal, stepsOf } from "./markdown.js";
+import { WAIT_MS, waitFor } from "../../support/wait-for.js";
+import { blocksOf, marked, normal, type Step, stepsOf } from "./markdown.js";
+import { type RunningWatch, startWatch } from "./watch.js";
 
 export const DOCUMENTS = projectFiles().filter((f) => f.endsWith(".md"));
 
@@ -116,20 +117,32 @@ function tour(document: string, stages: Stages): void {
       );
     });
   let isBlocked = false;
-  for (const { command, output } of stepsOf(text)) {
+  let watch: RunningWatch | undefined;
+  afterAll(() => watch?.stop());
+  const steps = stepsOf(text);
+  for (const [index, { command, output }] of steps.entries()) {
     const missing = missingFor(command);
     isBlocked ||= missing.some(blocksLaterCommands);
     it.skipIf(isBlocked || missing.length > 0)(`$ ${command}`, async () => {
+      if (isWatch(command)) {
+        // a watch shows more states than the page does: those of the page, in its order
+        await waitFor(() => expectInOrder(watch?.lines() ?? [], output.map(normal)));
+        return watch?.stop();
+      }
+      // a watch starts before the command whose effects it shows, or a slow kubectl would miss the first ones
+      const next = steps.at(index + 1)?.command;
+      if (next && isWatch(next)) {
+        watch = startWatch(next, env);
+        await watch.established();
+      }
       const lines = await shell(
-        command.replace("-p 10053", `-p ${stage.dns}`).replace(`localhost:${INGRESS}`, `localhost:${stage.ingress}`),
+        withLongTimeout({ command, output })
+          .replace("-p 10053", `-p ${stage.dns}`)
+          .replace(`localhost:${INGRESS}`, `localhost:${stage.ingress}`),
         env,
       );
-      // a watch shows more states than the page does: those of the page, in its order
-      if (command.includes("--watch"))
-        expect(lines).toEqual(expect.arrayContaining([...inOrder(lines, output.map(normal))]));
       // kubectl says nothing of what is gone before it begins to wait
-      else if (command.includes("wait --for=delete"))
-        expect([output.map(normal).sort(), []]).toContainEqual(lines.sort());
+      if (command.includes("wait --for=delete")) expect([output.map(normal).sort(), []]).toContainEqual(lines.sort());
       // how often it waits depends on the machine's speed
       else if (command.includes("rollout status"))
         expect(lines.filter((line) => !line.startsWith("Waiting for"))).toEqual(
@@ -142,15 +155,22 @@ function tour(document: string, stages: Stages): void {
   }
 }
 
-/** `wanted`, when it is a subsequence of `lines`; fails at the first line that does not follow. */
-function inOrder(lines: readonly string[], wanted: readonly string[]): readonly string[] {
+const isWatch = (command: string): boolean => command.includes("--watch");
+
+/** Leaves room for a busy machine, unless the document shows the command timing out. */
+const withLongTimeout = ({ command, output }: Step): string =>
+  output.some((line) => line.includes("timed out"))
+    ? command
+    : command.replace(/--timeout=\d+s/g, `--timeout=${WAIT_MS / 1000}s`);
+
+/** Asserts that `wanted` is a subsequence of `lines`. */
+function expectInOrder(lines: readonly string[], wanted: readonly string[]): void {
   let at = 0;
   for (const line of wanted) {
     const found = lines.indexOf(line, at);
     if (found < 0) expect(lines.slice(at), `"${line}" should follow`).toContain(line);
     at = found + 1;
   }
-  return wanted;
 }
 
 /** Lines of both outputs together, as a terminal shows them. */

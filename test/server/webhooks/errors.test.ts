@@ -204,7 +204,7 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     ]);
   });
 
-  it("HTTP/2 is for webhooks on this machine that speak nothing else", async () => {
+  it("falls back to HTTP/2 only for webhooks on loopback", async () => {
     const { key, cert } = generateCertificates(["hook.default.svc"], ["127.0.0.1"], Date.now()).server;
     const modern = createSecureServer({ key, cert, allowHTTP1: false }, (request, response) => {
       if (request.url.startsWith("/wait")) response.write("{");
@@ -217,13 +217,19 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     expect([
       await post({ url: `https://127.0.0.1:${at}/a` }, 20),
       await post({ url: `https://127.0.0.1:${at}/hang` }, 0.3),
-      await post({ url: `https://127.0.0.1:${at}/wait` }, 0.3),
       await post({ service }, 20),
     ]).toEqual([
       "POST /a?timeout=20s",
       `Post "https://127.0.0.1:${at}/hang?timeout=1s": context deadline exceeded`,
-      broken("context deadline exceeded"),
       `Post "https://hook.default.svc:${at}/?timeout=20s": remote error: tls: no application protocol`,
     ]);
+    // the deadline must pass after the response headers, which take longer on a busy machine
+    let seconds = 0.15;
+    await expect
+      .poll(() => {
+        seconds *= 2;
+        return post({ url: `https://127.0.0.1:${at}/wait` }, seconds);
+      })
+      .toBe(broken("context deadline exceeded"));
   });
 });
