@@ -1,11 +1,12 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { marked } from "../../docs/commands/markdown.js";
 import { ROOT, read } from "../../repository/files.js";
+import { buildOnce } from "../../support/build.js";
 import { type Wired, wire } from "../../support/cluster.js";
 import { hasTool } from "../../support/tools.js";
 
@@ -46,4 +47,16 @@ it.runIf(hasTool("kubectl") && hasTool("curl"))("docs/control.md: each request o
     { name: "before" },
     { id: "fork-1", url: expect.stringContaining("https://") },
   ]);
+});
+
+it("docs/control.md: creates a fork with the Node gRPC client", async () => {
+  const installed = path.join(folder, "node_modules/mockube");
+  mkdirSync(installed, { recursive: true });
+  writeFileSync(path.join(installed, "package.json"), read("package.json"));
+  symlinkSync(path.join(buildOnce(), "dist"), path.join(installed, "dist"));
+  symlinkSync(path.join(ROOT, "proto"), path.join(installed, "proto"));
+  symlinkSync(path.join(ROOT, "node_modules/@grpc"), path.join(folder, "node_modules/@grpc"));
+  writeFileSync(path.join(folder, "client.mjs"), marked(read("docs/control.md"), "js grpc") ?? "");
+  const { stdout } = await promisify(execFile)(process.execPath, ["client.mjs"], { cwd: folder });
+  expect(stdout).toBe("fork-1\n");
 });
