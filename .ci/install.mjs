@@ -22,13 +22,15 @@ function run(command) {
 try {
   writeFileSync(path.join(scratch, "package.json"), "{}");
   writeFileSync(path.join(scratch, "test_node.py"), TEST);
-  run(`npm install -D "git+file://${root}"`);
+  run(`npm install -D --allow-git=root "git+file://${root}"`);
   run("npx --no mockube exec -- kubectl get nodes");
   run(
     `node "${root}/scripts/release.mjs" --dist "${root}/dist" --out packages --repository https://git.example.com/team/mockube`,
   );
   run("rm -r node_modules package-lock.json && echo {} >package.json");
-  run('npm install -D "git+file://$PWD/packages/mockube.git#$(git --git-dir packages/mockube.git tag --list "v*")"');
+  run(
+    'npm install -D --allow-git=root "git+file://$PWD/packages/mockube.git#$(git --git-dir packages/mockube.git tag --list "v*")"',
+  );
   run("npx --no mockube exec -- kubectl get nodes");
   // the plugin would take the mockube of npm
   run("rm -r node_modules");
