@@ -10,6 +10,8 @@ let onBrokenPipe = (): void => process.exit();
 export function exitOnBrokenPipe(): void {
   for (const stream of [process.stdout, process.stderr])
     stream.on("error", (error: NodeJS.ErrnoException) => {
+      // a warning that does not fit on the disk must not end a cluster
+      if (stream === process.stderr && (error.code === "ENOSPC" || error.code === "EDQUOT")) return;
       if (error.code !== "EPIPE") throw error;
       onBrokenPipe();
     });

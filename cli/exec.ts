@@ -12,7 +12,7 @@ import { quote } from "../testing/process/shell-quote.js";
 import { withWatchdog } from "../testing/process/watchdog.js";
 import { addAuditFlags } from "./audit.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
-import { addClusterFlags, type ClusterFlags } from "./flags.js";
+import { addClusterFlags, anonymousAccessWarning, type ClusterFlags } from "./flags.js";
 import { programsOf } from "./images.js";
 import { withPools } from "./node-pools.js";
 import { warn } from "./print.js";
@@ -55,6 +55,7 @@ async function exec(
   given: ClusterFlags & AuditFlags & DataFlags & { readonly keepOnFailure?: boolean },
 ): Promise<void> {
   const flags = await withPools(given);
+  warn(...anonymousAccessWarning(flags));
   if (flags.exportOnExit) await makeFolder(path.resolve(flags.exportOnExit));
   const audit = await openAuditLog(flags, warn);
   const { startCluster } = await import("../cluster/index.js");
@@ -76,6 +77,7 @@ async function exec(
       strict: flags.strict,
       programs: programsOf(flags),
       authorization,
+      anonymousAuth: flags.anonymousAuth,
       clock,
       from,
       audit: audit.settings,

@@ -22,8 +22,17 @@ export interface ClusterFlags extends ImageFlags {
   readonly images: NonNullable<ClusterOptions["images"]>;
   readonly strict?: boolean;
   readonly authorization: NonNullable<ClusterOptions["authorization"]>;
+  readonly anonymousAuth: boolean;
   readonly clock: "real" | "manual" | "skipping";
 }
+
+/** kube-apiserver turns anonymous access off under AlwaysAllow. Released command lines rely on it, so we only warn. */
+export const anonymousAccessWarning = ({ authorization, anonymousAuth }: ClusterFlags): string[] =>
+  authorization === "AlwaysAllow" && anonymousAuth
+    ? [
+        "--authorization AlwaysAllow gives full access to clients without credentials: add --no-anonymous-auth to refuse them",
+      ]
+    : [];
 
 export interface DnsFlags {
   readonly corefile?: string;
@@ -95,6 +104,7 @@ export function addClusterFlags(command: Command, pace: string): Command {
         .choices([...AUTHORIZATION_MODES])
         .default("RBAC"),
     )
+    .option("--no-anonymous-auth", "refuse requests without credentials, including health checks")
     .optionsGroup("Simulation:")
     .addOption(new Option("--pace <name>", "how fast simulated pods start and stop").choices([...PACES]).default(pace))
     .addOption(

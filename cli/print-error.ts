@@ -5,10 +5,11 @@ import { describeError } from "../client/user-error.js";
 import { linesOf, tell, warn } from "./print.js";
 
 /** Prints the error that ended a command. */
-export function printError(error: unknown): void {
+export const printError = (error: unknown): void => tell(...errorLines(error));
+
+export function errorLines(error: unknown): string[] {
   const [first = "", ...more] = error instanceof LinesError ? error.lines : [describeError(error)];
-  warn(first);
-  tell(...more);
+  return [`mockube: ${first}`, ...more];
 }
 
 /** Prints an error of the command line parser. A suggestion gets a line of its own. */

@@ -28,6 +28,7 @@ import { missingClassesIn } from "./data/storage-classes.js";
 import {
   addClusterFlags,
   addDnsFlags,
+  anonymousAccessWarning,
   type ClusterFlags,
   DEFAULT_STATE,
   type DnsFlags,
@@ -175,7 +176,7 @@ Examples:
     )
     .action((flags: UpFlags, self: Command) => {
       const launcher = findLauncher();
-      return flags.detach && !launcher ? upDetached(flags) : up(flags, self, launcher);
+      return flags.detach && !launcher ? upDetached(flags) : up(flags, self, launcher).catch(launcher?.fail);
     });
 }
 
@@ -225,6 +226,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
   let page: ClusterPage | undefined;
   const ready = createDeferred();
   const stopRequest = createDeferred();
+  let stateLoss: Error | undefined;
   let status: ClusterStatus;
   let exported: Promise<void> | undefined;
   const exportOnce = (): Promise<void> => (exported ??= exportOnExit(cluster, flags));
@@ -267,6 +269,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
       strict: flags.strict,
       programs: programsOf(flags),
       authorization: flags.authorization,
+      anonymousAuth: flags.anonymousAuth,
       clock: flags.clock,
       services: flags.service,
       webhooks: flags.webhooks,
@@ -286,6 +289,10 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
       log: await createLog(flags.logLevel),
       onProgress: progress.step,
       onNotice: (notice) => notices.push(notice),
+      onStateLost(error) {
+        stateLoss = error;
+        stopRequest.fulfill();
+      },
     });
   } catch (error) {
     progress.fail();
@@ -306,7 +313,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
   ready.fulfill();
   const report = { status, summary: await summary(cluster, flags, status) };
   if (!launcher) printReport(report, flags, progress, started);
-  warn(...notices);
+  warn(...notices, ...anonymousAccessWarning(flags));
   warn(...(await ignoredByOld(command, cluster, flags)));
   if (flags.from !== undefined) warn(...(await missingClassesIn(cluster)));
   launcher?.report(report);
@@ -315,6 +322,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
   const requested = Promise.race([signalled, stopRequest.promise, ...(launcher ? [launcher.abandoned] : [])]);
   if (await Promise.race([requested.then(() => true), brokenPipe, orphaned])) tell("", "Stopping");
   try {
+    if (stateLoss) throw stateLoss;
     await exportOnce();
   } finally {
     page?.close();

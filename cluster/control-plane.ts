@@ -85,6 +85,7 @@ function createClusterAuthenticator(
 ): Authenticator {
   return createAuthenticator({
     audiences,
+    anonymous: options.anonymousAuth,
     requests: [clientCertificateAuthenticator(clientCas, now)],
     tokens: [
       staticTokenAuthenticator(new Map([...(options.tokens ?? []), [credentials.token, ADMIN]]), audiences),
@@ -216,6 +217,7 @@ export function createControlPlane(
         waitForComponents,
         waitForQuiet,
         folder,
+        isFolderLost: () => store.findLoss?.() !== undefined,
         release: config.release,
         clusterIPs: ranges.clusterIPs,
         dns: () => plane.dns,

@@ -32,6 +32,7 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, ready
     ready: () => ready() && !plane.halted,
     flags: () => ({
       ...apiServerFlags(address(), options.authorization ?? "RBAC", ranges, tokens.issuers, options.clientCaFile),
+      "anonymous-auth": String(options.anonymousAuth ?? true),
       ...(config.hasOwnCa ? FRONT_PROXY_FLAGS : {}),
       ...options.flags,
     }),

@@ -1,15 +1,14 @@
 import { randomInt } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
-import { event } from "../api/kinds/core/event/index.js";
-import { storagePrefix } from "../api/kinds/kind.js";
 import { manualClock } from "../client/clock/clock.js";
 import { steadyClock } from "../client/clock/steady-clock.js";
 import type { Clock } from "../client/component/types.js";
 import { createClient } from "../client/index.js";
 import { type ContextChange, forgetKubeconfig, writeKubeconfig } from "../client/kubeconfig/index.js";
+import { UserError } from "../client/user-error.js";
 import { DEFAULT_COREFILE, defaultCorefile } from "../dns/corefile/default.js";
-import { type OpenedStore, openStore, StorageError, startCompaction } from "../storage/index.js";
+import { type Store, startCompaction } from "../storage/index.js";
 import { openAudit } from "./audit/log.js";
 import { adminConnection, type Cluster, createClusterHandle } from "./cluster.js";
 import { bootstrap } from "./components/bootstrap.js";
@@ -32,7 +31,8 @@ import { createShutdownStack, type ShutdownStack } from "./shutdown-stack.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
 import { rememberKubeconfigs } from "./state/kubeconfig-list.js";
-import { describeLockHolder, removeProcessFile, writeProcessFile } from "./state/process-file.js";
+import { writeProcessFile } from "./state/process-file.js";
+import { assertFolderOwned, openClusterStore } from "./state/store.js";
 import { removeFolder, temporaryFolder } from "./state/temporary/index.js";
 import { beginUpgrade, type Upgrade } from "./state/upgrade.js";
 import { resolveKubernetesVersion, writeVersionFile } from "./state/version-file.js";
@@ -76,15 +76,15 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     else shutdown.add(() => removeFolder(dataFolder));
     const savedClock = folder === undefined ? undefined : clockFile(folder);
     const clock = await createClock(options.clock ?? "real", savedClock);
-    const store = openClusterStore(folder, { fsync: options.fsync, onNotice }, shutdown);
+    const lost = createDeferred();
+    const onLost = (): void => {
+      // both would change the files of the folder's next owner
+      cleanUp = upgrade = undefined;
+      lost.fulfill();
+    };
+    const store = openClusterStore(folder, { fsync: options.fsync, onNotice, onLost }, shutdown);
     if (store.count("") === 0) cleanUp = removeNewFiles;
-    if (folder) {
-      // finishes a restore during which the last process was killed
-      rollBackFiles(folder, store);
-      await removeStaging(folder, store).catch((error) =>
-        onNotice(`the staging folder of a restore was not removed: ${error.message}`),
-      );
-    }
+    if (folder) await finishRestore(folder, store, onNotice);
     const previous = resolveKubernetesVersion(folder, undefined);
     if (folder && store.count("") > 0 && previous !== options.kubernetesVersion)
       upgrade = beginUpgrade(folder, store, previous);
@@ -120,7 +120,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
         deferredStart,
         store,
         clock,
-        onClockMoved: savedClock?.write,
+        onClockMoved: savedClock && (async (now) => (store.findLoss() ? undefined : savedClock.write(now))),
         folder: dataFolder,
         audit,
         snapshots: folder === undefined ? undefined : { folder: path.join(folder, "snapshots"), store },
@@ -179,6 +179,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     await saved;
     // history begins here, as in an API server that has just started
     if (isFirstStart) await store.compact(store.revision);
+    assertFolderOwned(store);
     ready = true;
     markStarted();
     const files = kubeconfigDestinations({ kubeconfig: options.kubeconfig, state: folder });
@@ -198,6 +199,9 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
       await plane.childForks.end();
       await shutdown.unwind();
     };
+    lost.promise
+      .then(() => stopAfterLoss(plane, stop, onNotice))
+      .catch((error) => log.error({ error: String(error) }, "failed to stop a cluster that lost its state folder"));
     return createClusterHandle(plane, {
       port,
       made: isFirstStart,
@@ -218,27 +222,23 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
   }
 }
 
-/** Opens the store of a state folder, or one in memory, and records that this process has the folder open. */
-function openClusterStore(
-  folder: string | undefined,
-  options: Pick<ClusterOptions, "fsync" | "onNotice">,
-  shutdown: ShutdownStack,
-): OpenedStore {
-  const file = folder ? path.join(folder, "store.db") : ":memory:";
-  let store: OpenedStore;
-  try {
-    store = openStore({ file, seldomRead: storagePrefix(event), ...options });
-  } catch (error) {
-    if (!(folder && error instanceof StorageError && error.code === "locked")) throw error;
-    const message = `${file} is in use by ${describeLockHolder(folder)}: stop that one or choose another folder`;
-    throw new StorageError("locked", message, error);
-  }
-  shutdown.add(() => store.close());
-  if (folder) {
-    writeProcessFile(folder);
-    shutdown.add(() => removeProcessFile(folder));
-  }
-  return store;
+/** Finishes a restore during which the last process was killed. */
+async function finishRestore(folder: string, store: Store, onNotice: (notice: string) => void): Promise<void> {
+  rollBackFiles(folder, store);
+  await removeStaging(folder, store).catch((error) =>
+    onNotice(`the staging folder of a restore was not removed: ${error.message}`),
+  );
+}
+
+async function stopAfterLoss(
+  { store, config }: ControlPlane,
+  stop: () => Promise<void>,
+  onNotice: (notice: string) => void,
+): Promise<void> {
+  const error = new UserError(`the cluster has stopped, because ${store.findLoss?.()?.message}`);
+  const { onStateLost = () => onNotice(error.message) } = config.options;
+  // outside of the promise chain, so that an error in the user's callback stays theirs
+  await stop().finally(() => queueMicrotask(() => onStateLost(error)));
 }
 
 async function openNodePorts(

@@ -26,6 +26,8 @@ export interface ContainersOptions extends WiresOptions {
   readonly time: Time;
   /** The state folder, which contains the mounted folders. */
   readonly state: string;
+  /** True once the state folder was removed, moved or replaced. */
+  readonly isFolderLost?: () => boolean;
   /**
    * Sends a question to the cluster's name server for the client at an address; question and answer are DNS messages.
    */
@@ -58,6 +60,7 @@ const nobody: KernelOptions["work"] = { begin() {}, end() {} };
 export function createContainers({
   time,
   state,
+  isFolderLost,
   ask,
   serveNames,
   work = nobody,
@@ -74,7 +77,8 @@ export function createContainers({
     memory: new MemoryPool(memory),
     killsSingleProcess: laptop !== undefined,
   };
-  let disks = new Disks(state, () => time.now());
+  const openDisks = (): Disks => new Disks(state, () => time.now(), undefined, isFolderLost);
+  let disks = openDisks();
   let numbers = new SharedNumbers(() => time.now());
   const quota = new FileQuota({ bytes: Math.max(MIN_FILE_BYTES, 4 * memory), entries: memory / ENTRY_BYTES });
   const own = programs && ownImages(programs);
@@ -115,7 +119,7 @@ export function createContainers({
     create: (source) => void folderVolume(source, disks),
     hostPath: (folder, path) => disks.hostPath(folder, path),
     forgetDisks() {
-      disks = new Disks(state, () => time.now());
+      disks = openDisks();
     },
     forgetProcesses() {
       numbers = new SharedNumbers(() => time.now());

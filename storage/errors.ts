@@ -1,6 +1,6 @@
 /**
  * Why a store could not be opened or used. `failed`: SQLite refused a commit. `full`: the disk had no room for one.
- * Nothing of such a commit is kept.
+ * Nothing of such a commit is kept. `lost`: a file of the open store was removed, moved or replaced.
  */
 export type StorageErrorCode =
   | "locked"
@@ -10,6 +10,7 @@ export type StorageErrorCode =
   | "corrupt"
   | "failed"
   | "full"
+  | "lost"
   | "closed"
   | "no-sqlite";
 
@@ -27,3 +28,6 @@ export class StorageError extends Error {
     this.name = "StorageError";
   }
 }
+
+export const hasStorageCode = (error: unknown, ...codes: readonly StorageErrorCode[]): boolean =>
+  error instanceof StorageError && codes.includes(error.code);

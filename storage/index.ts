@@ -1,23 +1,24 @@
-import { existsSync } from "node:fs";
-import { StorageError } from "./errors.js";
+import { hasStorageCode } from "./errors.js";
 import { LogStore, type LogStoreOptions } from "./log-store.js";
 import { MemoryLog } from "./memory/log.js";
 import type { RingLimits } from "./ring-buffer.js";
 import { driver, type SqliteDriver } from "./sqlite/driver.js";
 import type { LiveOptions } from "./sqlite/live-entries.js";
+import { claimFile } from "./sqlite/lock.js";
 import { SqliteLog } from "./sqlite/log.js";
-import { openDatabase, toStorageError } from "./sqlite/open.js";
+import { type OpenOptions, openDatabase, toStorageError } from "./sqlite/open.js";
 import { schema } from "./sqlite/schema.js";
 import type { OpenedStore } from "./store.js";
 
 export { type Compaction, type CompactionClock, type CompactionOptions, startCompaction } from "./compact.js";
-export { StorageError, type StorageErrorCode } from "./errors.js";
+export { hasStorageCode, StorageError, type StorageErrorCode } from "./errors.js";
+export { isDiskFullError } from "./sqlite/reserve.js";
 export * from "./store.js";
 
 /** The name of the SQLite that this process uses. Throws StorageError: no-sqlite. */
 export const sqliteName = (): SqliteDriver["name"] => driver().name;
 
-interface StoreOptions extends LiveOptions {
+export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | "isClaimed"> {
   /**
    * The path of the file, which is made with its folder if missing, or ":memory:" for a store that lives as long as the
    * process.
@@ -59,6 +60,8 @@ export function openStore({
   sqlite,
   recent,
   onNotice,
+  onLost,
+  isClaimed,
   onWatcherError = throwLater,
   ...live
 }: StoreOptions): OpenedStore {
@@ -68,7 +71,7 @@ export function openStore({
     onWatcherError,
   });
   if (file === ":memory:") return new LogStore(new MemoryLog(), options("the store in memory", RECENT_IN_MEMORY));
-  const database = openDatabase(file, schema, { fsync, sqlite, onNotice });
+  const database = openDatabase(file, schema, { fsync, sqlite, onNotice, onLost, isClaimed });
   try {
     return new LogStore(new SqliteLog(database, live), options(file, RECENT));
   } catch (error) {
@@ -77,14 +80,20 @@ export function openStore({
   }
 }
 
-/** Whether a process has the store's file open. Holds the lock for a moment if none has. */
-export function isStoreLocked(file: string, onNotice?: StoreOptions["onNotice"]): boolean {
+/**
+ * Keeps other processes from opening a store until the returned function is called, even if it is damaged. Changes no
+ * file. Throws StorageError: locked.
+ */
+export const claimStore = (file: string, sqlite: SqliteDriver = driver()): (() => void) => claimFile(file, sqlite);
+
+/** Whether a process has the store open. Changes no file. */
+export function isStoreLocked(file: string, sqlite?: SqliteDriver): boolean {
   try {
-    if (existsSync(file)) openDatabase(file, schema, { onNotice }).close();
+    claimStore(file, sqlite)();
     return false;
   } catch (error) {
-    if (!(error instanceof StorageError && ["locked", "corrupt"].includes(error.code))) throw error;
-    return error.code === "locked";
+    if (hasStorageCode(error, "locked")) return true;
+    throw error;
   }
 }
 

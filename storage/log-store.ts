@@ -154,6 +154,10 @@ export class LogStore implements OpenedStore {
     this.#log.copyTo(file);
   }
 
+  findLoss(): StorageError | undefined {
+    return this.#log.monitor?.findLoss();
+  }
+
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
@@ -212,7 +216,7 @@ export class LogStore implements OpenedStore {
         const failure = isFull
           ? noSpaceError(name, error)
           : new StorageError("failed", `${name}: the write could not be committed: ${errorMessage(error)}`, error);
-        for (const write of writes) write.reject(failure);
+        for (const write of writes) write.reject(this.findLoss() ?? failure);
         return;
       }
       // One commit later, because watchers and callers have used the parsed forms by now. The bytes stay.

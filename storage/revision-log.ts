@@ -1,3 +1,4 @@
+import type { StorageError } from "./errors.js";
 import type { LazyKeyRange } from "./lazy-key-range.js";
 import type { DiskReserve } from "./reserve.js";
 import type { KeyValue, StoreEvent } from "./store.js";
@@ -28,6 +29,8 @@ export interface RevisionLog {
   readonly compacted: number;
   /** Only for a log on a disk. */
   readonly reserve?: DiskReserve;
+  /** Only for a log on a disk. */
+  readonly monitor?: { findLoss(): StorageError | undefined };
   /** Reads the live state; called once after opening. */
   load(): LogState;
   /** Writes all events or none. They survive the end of the process. Throws if none was written. */

@@ -183,6 +183,8 @@ export interface WatchOptions {
 }
 
 export interface Store {
+  /** Checks the store's files, and returns an error if one was removed, moved or replaced while it was open. */
+  findLoss?(): Error | undefined;
   /** The revision of the last commit. An empty store has revision 1. */
   readonly revision: number;
   /** Reads from before this revision throw CompactedError. */
@@ -216,4 +218,5 @@ export interface OpenedStore extends Store {
    * if the store is in memory.
    */
   copyTo(file: string): void;
+  findLoss(): Error | undefined;
 }

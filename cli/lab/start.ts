@@ -21,7 +21,12 @@ async function progressText(lab: Lab, progress: Progress): Promise<readonly stri
 /** Runs a lab until the learner's shell, or `command` if it is not empty, exits. */
 export async function startLab(name: string, command: readonly string[], flags: StartFlags): Promise<void> {
   requirePosixShell("mockube lab start");
-  const running = await openLab(name, { ...flags, executable: process.argv[1] ?? "" });
+  const running = await openLab(name, {
+    ...flags,
+    executable: process.argv[1] ?? "",
+    // the shell stays open, because it may hold unsaved work
+    onStateLost: ({ message }) => warn(message),
+  });
   try {
     const { lab, progress } = running;
     if (running.isNew) print("", ...readable(inLanguage(lab, flags.language).intro));

@@ -9,7 +9,8 @@ import os from "node:os";
 import path from "node:path";
 import { LOG_FILE } from "../../cluster/state/cleanup.js";
 import { makeFolder, removeEmpty } from "../../cluster/state/make-folder.js";
-import { linesOf, tell, warn } from "../print.js";
+import { linesOf, tell, warn, written } from "../print.js";
+import { errorLines } from "../print-error.js";
 import { untilSignal } from "../signals.js";
 import type { StartReport } from "./types.js";
 
@@ -23,6 +24,12 @@ export interface Launcher {
   /** Resolves if the command is interrupted or killed before the cluster is ready. */
   readonly abandoned: Promise<void>;
   report(report: StartReport): void;
+  /** Sends the error that ends the process, because on a full disk it does not reach the log. Then throws it again. */
+  fail(error: unknown): Promise<never>;
+}
+
+interface StartFailure {
+  readonly errorLines: readonly string[];
 }
 
 /** Undefined unless this is the background process. */
@@ -47,6 +54,10 @@ export function findLauncher(): Launcher | undefined {
       // without a callback, a closed channel would end the process
       process.send?.(report, () => {});
     },
+    async fail(error) {
+      await new Promise((resolve) => process.send?.({ errorLines: errorLines(error) } satisfies StartFailure, resolve));
+      throw error;
+    },
   };
 }
 
@@ -60,14 +71,16 @@ export async function startDetached(state: string | undefined, onEnd: () => void
   const startLog = path.join(state ?? os.tmpdir(), `${LOG_FILE}.${randomBytes(6).toString("hex")}`);
   const log = state === undefined ? startLog : path.join(state, LOG_FILE);
   const output = openSync(startLog, "ax", 0o600);
-  const result = await runUntilReady(output, log).catch((error: Error) => {
-    writeSync(output, `mockube: the background process failed: ${error.message}\n`);
+  const errors: string[] = [];
+  const result = await runUntilReady(output, log, errors).catch((error: Error) => {
+    errors.push(`mockube: the background process failed: ${error.message}`);
     return 1;
   });
   onEnd();
   const text = existsSync(startLog) ? readFileSync(startLog, "utf8").trim() : "";
   if (text) tell(...linesOf(text));
   if (typeof result === "number") {
+    tell(...errors.filter((line) => !text.includes(written(line).trim())));
     closeSync(output);
     rmSync(startLog, { force: true });
     await removeEmpty(made);
@@ -83,7 +96,8 @@ export async function startDetached(state: string | undefined, onEnd: () => void
   return result;
 }
 
-function runUntilReady(output: number, log: string): Promise<StartReport | number> {
+/** Adds the lines of a failure to `errors`. */
+function runUntilReady(output: number, log: string, errors: string[]): Promise<StartReport | number> {
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     detached: true,
     windowsHide: true,
@@ -98,13 +112,15 @@ function runUntilReady(output: number, log: string): Promise<StartReport | numbe
   });
   return new Promise((resolve, reject) => {
     child.once("error", reject);
-    child.once("message", (report: StartReport) => {
+    child.once("message", (report: StartReport | StartFailure) => {
+      if ("errorLines" in report) return void errors.push(...report.errorLines);
       if (isInterrupted) return;
       child.disconnect();
       child.unref();
       resolve(report);
     });
-    child.once("exit", (code, signal) => {
+    // unlike "exit", this comes after the last message
+    child.once("close", (code, signal) => {
       if (signal) reject(new Error(`it was killed by ${signal}`));
       else resolve(isInterrupted ? INTERRUPTED : code || 1);
     });

@@ -10,7 +10,6 @@ import { prefixError, UserError } from "../../client/user-error.js";
 import { readAdminCredentials } from "../../cluster/state/credentials.js";
 import { readProcessFile } from "../../cluster/state/process-file.js";
 import { isStoreLocked } from "../../storage/index.js";
-import { warn } from "../print.js";
 import { kubeconfigOf } from "../target.js";
 import type { LifecycleFlags } from "./flags.js";
 import type { ClusterStatus } from "./types.js";
@@ -81,7 +80,7 @@ export async function findInFolder(state: string): Promise<FoundCluster> {
   return { status: { status: url === undefined ? "starting" : "unresponsive", state, pid, url } };
 }
 
-export const isFolderInUse = (state: string): boolean => isStoreLocked(path.join(state, "store.db"), warn);
+export const isFolderInUse = (state: string): boolean => isStoreLocked(path.join(state, "store.db"));
 
 /** The kubeconfig is the second choice, because its user may have changed it. Older versions record no URL. */
 async function accessTo(state: string, url: string | undefined): Promise<ServerAccess | undefined> {

@@ -34,6 +34,8 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   readonly journal: DecisionJournal;
   /** The state folder, or a temporary folder for a cluster in memory. */
   readonly folder: string;
+  /** True once the folder was removed, moved or replaced. */
+  readonly isFolderLost?: () => boolean;
   /** The network for the addresses of Services. */
   readonly clusterIPs: string;
   /** The address of DNS for pods; by default the tenth of that network. */
@@ -169,13 +171,14 @@ export function createSimulatedPods({
     ...network.options,
     host: (address, port, from) => network.options.host(address, port, from) ?? kubelets.at(address, port),
     serveNames: createPodDnsFactory(dns),
+    isFolderLost: options.isFolderLost,
     work: activity,
     programs,
     memory: programMemory,
     strict,
   });
   const logs = protectSharedLogs(
-    createLogs({ folder: path.join(folder, "logs"), now: () => clock.now() }),
+    createLogs({ folder: path.join(folder, "logs"), now: () => clock.now(), isFolderLost: options.isFolderLost }),
     isElsewhere,
   );
   // most programs wait for a client, and get their tokens with it

@@ -159,8 +159,13 @@ export interface ClusterOptions extends ServiceAccountOptions {
    * Serves Ingresses on 127.0.0.1; `cluster.ingress` reports the ports. Default: Ingresses are stored but not served.
    */
   readonly publishIngress?: IngressSettings;
-  /** The authorization mode. `"AlwaysAllow"` gives every user all permissions. Default: `"RBAC"`. */
+  /** The authorization mode. `"AlwaysAllow"` gives all permissions to everyone, even anonymous clients. Default: `"RBAC"`. */
   readonly authorization?: AuthorizationMode;
+  /**
+   * Whether requests without credentials run as `system:anonymous`. If false, they get 401, even for `/readyz`.
+   * Default: true.
+   */
+  readonly anonymousAuth?: boolean;
   /**
    * Sends webhook calls for a Service to a program outside the cluster: `{ "webhook.default": "127.0.0.1:9443" }`. Use
    * a key like `"webhook.default:8443"` for a single port. The Service must exist. In a running cluster, the Service
@@ -207,6 +212,11 @@ export interface ClusterOptions extends ServiceAccountOptions {
    * was stopped, or if `from` contains no objects. Default: the warning is logged.
    */
   onNotice?(notice: string): void;
+  /**
+   * Called when the cluster has stopped itself, because its state folder was removed, moved or replaced. Default: the
+   * message goes to `onNotice`.
+   */
+  onStateLost?(error: Error): void;
 }
 
 /** The values of the `environment` option. */

@@ -1,5 +1,6 @@
 import { readdirSync, rmdirSync, rmSync } from "node:fs";
 import path from "node:path";
+import { claimStore } from "../../storage/index.js";
 import { isStagingFolder } from "../copies/snapshots/staging.js";
 import { KUBECONFIG_LIST } from "./kubeconfig-list.js";
 import { PROCESS_FILE } from "./process-file.js";
@@ -35,14 +36,25 @@ export const isClusterFile = (name: string): boolean =>
 
 /**
  * To be called before a new cluster is made in a folder. The returned function removes what was made since, so that the
- * next start can use the folder if this one fails. Earlier files stay, except for the store, which was empty. The
- * function is synchronous, so that no other process can start with these files meanwhile.
+ * next start can use the folder if this one fails. Earlier files stay, except for the store, which was empty.
  */
 export function prepareStateCleanup(folder: string): () => void {
   const before = tryReadDir(folder);
   return () => {
-    for (const name of [...STORE_FILES, ...STATE_ENTRIES.filter((one) => !before?.includes(one))])
-      rmSync(path.join(folder, name), { recursive: true, force: true });
+    let release: () => void;
+    try {
+      release = claimStore(path.join(folder, "store.db"));
+    } catch {
+      // another cluster has started in the folder
+      return;
+    }
+    try {
+      for (const name of STATE_ENTRIES.filter((entry) => !before?.includes(entry)))
+        rmSync(path.join(folder, name), { recursive: true, force: true });
+      removeStoreFiles(folder, STORE_FILES);
+    } finally {
+      release();
+    }
     if (before) return;
     try {
       rmdirSync(folder);
@@ -50,6 +62,12 @@ export function prepareStateCleanup(folder: string): () => void {
       // another process has put a file there
     }
   };
+}
+
+/** Needs the claim on the store. That ends with `store.db`, which therefore goes last. */
+export function removeStoreFiles(folder: string, names: readonly string[]): void {
+  for (const name of names.filter(isStoreFile).sort().reverse())
+    rmSync(path.join(folder, name), { recursive: true, force: true });
 }
 
 /** Undefined if the folder does not exist. */

@@ -6,10 +6,11 @@ import { decodeText } from "../../api/kinds/text.js";
 import { hasOnlyOurEntries } from "../../client/kubeconfig/edit.js";
 import { cleanKubeconfig } from "../../client/kubeconfig/index.js";
 import { isSameFolder } from "../../client/local-machine.js";
-import { openStore, StorageError, type Store } from "../../storage/index.js";
-import { isClusterFile, isStoreFile } from "./cleanup.js";
+import { claimStore, hasStorageCode, isDiskFullError, openStore, type Store } from "../../storage/index.js";
+import { removeStagingFolders } from "../copies/snapshots/staging.js";
+import { isClusterFile, isStoreFile, removeStoreFiles } from "./cleanup.js";
 import { entryRules } from "./entries.js";
-import { rememberedKubeconfigs } from "./kubeconfig-list.js";
+import { KUBECONFIG_LIST, rememberedKubeconfigs } from "./kubeconfig-list.js";
 import { removeEmpty } from "./make-folder.js";
 import { removeTree } from "./remove-tree.js";
 
@@ -26,28 +27,43 @@ export interface ClusterDeletion {
  * the store is in use or is not one that this version of mockube can lock.
  */
 export async function deleteCluster(folder: string, kubeconfigs: readonly string[]): Promise<ClusterDeletion> {
-  // the lock keeps a cluster from starting meanwhile
-  const store = openUnlessDamaged(path.join(folder, "store.db"));
+  const release = claimStore(path.join(folder, "store.db"));
   let cleaned: ClusterDeletion["kubeconfigs"];
   try {
-    cleaned = await removeFromKubeconfigs(folder, [...(await rememberedKubeconfigs(folder)), ...kubeconfigs]);
-    await removeFiles(folder, store);
+    cleaned = await removeAllButStore(folder, [...(await rememberedKubeconfigs(folder)), ...kubeconfigs]);
+    // after the store is closed, because Windows cannot remove a file that SQLite has open
+    removeStoreFiles(folder, readdirSync(folder));
   } finally {
-    await store?.close();
+    release();
   }
-  // in the same turn as the lock is released. Windows cannot remove a file that SQLite has open
-  for (const name of readdirSync(folder).filter(isStoreFile).sort().reverse()) rmSync(path.join(folder, name));
   const kept = readdirSync(folder).sort();
   if (!isSameFolder(folder, ".")) await removeIfEmpty(folder);
   return { kubeconfigs: cleaned, kept };
 }
 
-function openUnlessDamaged(file: string): ReturnType<typeof openStore> | undefined {
+async function removeAllButStore(
+  folder: string,
+  kubeconfigs: readonly string[],
+): Promise<ClusterDeletion["kubeconfigs"]> {
+  let store: Store | undefined;
+  /** Opening the store and rewriting a kubeconfig both need space, which the files known so far can provide. */
+  const retryWithSpace = <T>(action: () => Promise<T>): Promise<T> =>
+    action().catch(async (error: unknown) => {
+      if (!isDiskFullError(error)) throw error;
+      await removeFiles(folder, store, [KUBECONFIG_LIST]);
+      return action();
+    });
   try {
-    return openStore({ file });
+    store = await retryWithSpace(async () => openStore({ file: path.join(folder, "store.db"), isClaimed: true }));
   } catch (error) {
-    if (error instanceof StorageError && error.code === "corrupt") return undefined;
-    throw error;
+    if (!hasStorageCode(error, "corrupt") && !isDiskFullError(error)) throw error;
+  }
+  try {
+    const cleaned = await retryWithSpace(() => removeFromKubeconfigs(folder, kubeconfigs));
+    await removeFiles(folder, store);
+    return cleaned;
+  } finally {
+    await store?.close();
   }
 }
 
@@ -71,10 +87,11 @@ async function removeFromKubeconfigs(
 const readRegularFile = (file: string): string =>
   existsSync(file) && statSync(file).isFile() ? decodeText(readFileSync(file)) : "";
 
-async function removeFiles(folder: string, store: Store | undefined): Promise<void> {
+async function removeFiles(folder: string, store: Store | undefined, except: readonly string[] = []): Promise<void> {
+  await removeStagingFolders(folder);
   const rules = entryRules(folder, store);
   for (const name of await readdir(folder)) {
-    if (!isClusterFile(name) || isStoreFile(name) || name === "kubeconfig") continue;
+    if (!isClusterFile(name) || isStoreFile(name) || name === "kubeconfig" || except.includes(name)) continue;
     const entry = path.join(folder, name);
     const isOurs = rules.get(name);
     if (!isOurs) await removeTree(entry);

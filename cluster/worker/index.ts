@@ -9,7 +9,7 @@ import { WorkerThread } from "./thread.js";
 
 export type { ThreadCluster } from "./cluster.js";
 
-const UNSUPPORTED_OPTIONS = ["audit", "log", "onNotice", "onProgress", "programs"] as const;
+const UNSUPPORTED_OPTIONS = ["audit", "log", "onNotice", "onProgress", "onStateLost", "programs"] as const;
 
 /**
  * The options of `startClusterInThread`. Functions cannot be passed to a thread, so options that take one are excluded.

@@ -23,6 +23,7 @@ import {
   renameSync,
   rmdirSync,
   type Stats,
+  statSync,
   symlinkSync,
   unlinkSync,
   writeFileSync,
@@ -94,7 +95,7 @@ class DiskRoot {
     readonly identity: Pick<Stats, "ino" | "birthtimeMs">,
     /** The file beside the folder that records owners and modes. */
     private readonly journal: string,
-    readonly now: () => number,
+    private readonly disks: Pick<Disks, "now" | "assertAvailable">,
     readonly names: HostNames,
   ) {
     this.owners = new Owners({
@@ -127,7 +128,8 @@ class DiskRoot {
 
   /** The file or folder at a path now. Error: ENOENT, also when there is a link on the way. */
   find(path: string | undefined, room: DiskSpace): DiskFile | DiskFolder {
-    if (path === undefined || !look(dirname(this.folder))?.isDirectory()) throw new SystemError("ENOENT");
+    this.disks.assertAvailable();
+    if (path === undefined) throw new SystemError("ENOENT");
     let entry: HostEntry = { at: this.folder, stats: look(this.folder) };
     for (const name of path.split("/").filter((word) => word !== "")) {
       if (!entry.stats?.isDirectory()) throw new SystemError("ENOENT");
@@ -193,7 +195,7 @@ class DiskRoot {
 
   /** The cluster's time, when it differs from the machine's. */
   ownTime(): number | undefined {
-    const now = this.now();
+    const now = this.disks.now();
     return Math.abs(now - Date.now()) < 1000 ? undefined : now;
   }
 
@@ -493,9 +495,15 @@ export class Disks {
   constructor(
     /** The state folder. */
     readonly root: string,
-    private readonly now: () => number,
+    readonly now: () => number,
     private readonly host: HostFileSystem = THIS_HOST,
+    private readonly isFolderLost?: () => boolean,
   ) {}
+
+  /** Error: EIO once the state folder is lost, because its paths may lead to the files of another cluster. */
+  assertAvailable(): void {
+    if (this.isFolderLost?.()) throw new SystemError("EIO");
+  }
 
   /**
    * The disk of a folder, made when it is missing, and the folder's path on it. Error: EACCES for a folder outside the
@@ -504,7 +512,9 @@ export class Disks {
   of(folder: string): { readonly disk: DiskRoot; readonly path: string } {
     const [group, name, ...rest] = relative(this.root, folder).split(sep);
     if (!group || group === ".." || !name || folder.includes("\0")) throw new SystemError("EACCES");
-    this.folder(group);
+    this.assertAvailable();
+    // no pod can write next to the groups, so a link there is the user's
+    if (!ask(() => statSync(join(this.root, group), { throwIfNoEntry: false }))?.isDirectory()) this.folder(group);
     if (!this.groups.has(group)) this.tidy(group);
     return { disk: this.disk(group, name), path: rest.map(unescapeName).join("/") };
   }
@@ -543,7 +553,7 @@ export class Disks {
     if (known && this.isSameFolder(known.identity, stats)) return known;
     const names = this.namesIn(group);
     names.forget();
-    const disk = new DiskRoot(join(this.root, key), stats, join(this.root, group, journalOf(name)), this.now, names);
+    const disk = new DiskRoot(join(this.root, key), stats, join(this.root, group, journalOf(name)), this, names);
     // the folder was removed and made again
     if (isNew || known) disk.owners.clear();
     this.known.set(key, new WeakRef(disk));

@@ -38,6 +38,15 @@ export interface ContainerLogs {
   stop(): void;
 }
 
+interface LogsOptions {
+  /** Where the logs are stored. */
+  readonly folder: string;
+  /** The clock in milliseconds. */
+  now(): number;
+  /** True once the folder's path may belong to another cluster. */
+  isFolderLost?(): boolean;
+}
+
 /** Output of one turn of the event loop is written together, up to this size. */
 const MOST_WAITING = 256 * 1024;
 
@@ -62,7 +71,7 @@ class OpenLog implements LogWriter {
 
   constructor(
     folder: string,
-    private readonly time: () => number,
+    private readonly options: LogsOptions,
     private readonly over: () => void,
     private past?: number,
   ) {
@@ -76,7 +85,7 @@ class OpenLog implements LogWriter {
 
   private now(): number {
     if (this.past !== undefined && performance.now() - this.openedAt > START_MS) this.past = undefined;
-    return this.past ?? this.time();
+    return this.past ?? this.options.now();
   }
 
   follow(): LogFollower {
@@ -88,7 +97,7 @@ class OpenLog implements LogWriter {
   leave(follower: LogFollower): void {
     this.followers.delete(follower);
     follower.end();
-    this.segments.tidy();
+    if (!this.options.isFolderLost?.()) this.segments.tidy();
   }
 
   end(): void {
@@ -106,7 +115,12 @@ class OpenLog implements LogWriter {
     const { waiting, size } = this;
     this.waiting = [];
     this.size = 0;
-    this.segments.append(waiting, size);
+    if (this.options.isFolderLost?.()) return;
+    try {
+      this.segments.append(waiting, size);
+    } catch {
+      // as in containerd, output that cannot be written to a full disk is dropped, and the container keeps running
+    }
     for (const follower of this.followers) follower.news();
   }
 
@@ -162,20 +176,20 @@ function remove(folder: string): void {
   }
 }
 
-/** `folder`: where the logs are stored. `now`: the clock in milliseconds. */
-export function createLogs({ folder, now }: { readonly folder: string; now(): number }): ContainerLogs {
+export function createLogs(options: LogsOptions): ContainerLogs {
+  const { folder, now, isFolderLost } = options;
   const open = new Map<string, OpenLog>();
   const folderOf = ({ uid, container, restarts }: ContainerAttempt): string =>
     path.join(folder, uid, container, String(restarts));
   return {
-    skipped: createSkippedCommands(folder),
+    skipped: createSkippedCommands(folder, isFolderLost),
     writer(attempt, startedAt) {
       const at = folderOf(attempt);
       open.get(at)?.end();
-      const log = new OpenLog(at, now, () => open.delete(at), startedAt);
+      const log = new OpenLog(at, options, () => open.delete(at), startedAt);
       open.set(at, log);
       // a kubelet keeps the logs of one earlier run
-      if (attempt.restarts > 1) remove(folderOf({ ...attempt, restarts: attempt.restarts - 2 }));
+      if (attempt.restarts > 1 && !isFolderLost?.()) remove(folderOf({ ...attempt, restarts: attempt.restarts - 2 }));
       return log;
     },
     read(attempt, { follow, tailLines, limitBytes, sinceSeconds, sinceTime, timestamps = false, stream }) {
@@ -233,7 +247,7 @@ export function createLogs({ folder, now }: { readonly folder: string; now(): nu
     },
     forget(uid) {
       for (const [at, log] of open) if (at.startsWith(path.join(folder, uid) + path.sep)) log.end();
-      remove(path.join(folder, uid));
+      if (!isFolderLost?.()) remove(path.join(folder, uid));
     },
     stop() {
       for (const log of open.values()) log.end();

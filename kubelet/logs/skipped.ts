@@ -49,7 +49,7 @@ function parseSkip(line: string): Skip {
 }
 
 /** `folder`: where the logs are stored. */
-export function createSkippedCommands(folder: string): SkippedCommands {
+export function createSkippedCommands(folder: string, isFolderLost?: () => boolean): SkippedCommands {
   const fileOf = (uid: string, container: string): string => path.join(folder, uid, `${container}.skipped`);
   const list = (uid: string, container: string): Skip[] => {
     const file = fileOf(uid, container);
@@ -60,7 +60,7 @@ export function createSkippedCommands(folder: string): SkippedCommands {
     add(uid, container, skip) {
       const known = list(uid, container).filter(({ source }) => source === skip.source);
       const line = formatSkip(skip);
-      if (known.map(formatSkip).includes(line) || known.length >= MAX_SKIPS_PER_SOURCE) return;
+      if (known.map(formatSkip).includes(line) || known.length >= MAX_SKIPS_PER_SOURCE || isFolderLost?.()) return;
       try {
         mkdirSync(path.join(folder, uid), { recursive: true });
         appendFileSync(fileOf(uid, container), `${line}\n`, { mode: 0o600 });
@@ -68,6 +68,8 @@ export function createSkippedCommands(folder: string): SkippedCommands {
         // a full disk must not keep the container from starting
       }
     },
-    clear: (uid, container) => rmSync(fileOf(uid, container), { force: true }),
+    clear: (uid, container) => {
+      if (!isFolderLost?.()) rmSync(fileOf(uid, container), { force: true });
+    },
   };
 }

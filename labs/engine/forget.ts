@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import path from "node:path";
-import { isClusterFile } from "../../cluster/state/cleanup.js";
-import { openStore, StorageError } from "../../storage/index.js";
+import { isClusterFile, isStoreFile, removeStoreFiles } from "../../cluster/state/cleanup.js";
+import { claimStore } from "../../storage/index.js";
 
 const STORE = "store.db";
 /** The file with all that links and kubeconfigs depend on. */
@@ -15,26 +15,20 @@ const LAB_FOLDERS = ["bin", "files", "shell"];
  * StorageError when the cluster runs.
  */
 export async function forget(folder: string, isRemoved = (_name: string): boolean => true): Promise<void> {
-  const names = await readdir(folder).catch((): string[] => []);
-  if (names.includes(STORE)) await mustRest(path.join(folder, STORE));
-  await Promise.all(
-    names
-      .filter((name) => name !== KEPT && isRemoved(name))
-      .map((name) => rm(path.join(folder, name), { recursive: true, force: true })),
-  );
+  const names = (await readdir(folder).catch((): string[] => [])).filter((name) => name !== KEPT && isRemoved(name));
+  if (names.length === 0) return;
+  const release = claimStore(path.join(folder, STORE));
+  try {
+    const others = names.filter((name) => !isStoreFile(name));
+    await Promise.all(others.map((name) => rm(path.join(folder, name), { recursive: true, force: true })));
+    removeStoreFiles(folder, names);
+  } finally {
+    release();
+  }
 }
 
 /** The same for a folder that the user has chosen, which may hold other files, or no lab at all. */
 export async function forgetLab(folder: string): Promise<void> {
   if ([STORE, KEPT].some((name) => existsSync(path.join(folder, name))))
     await forget(folder, (name) => isClusterFile(name) || LAB_FOLDERS.includes(name));
-}
-
-/** Throws when the store is in use. A damaged store may be removed. */
-async function mustRest(file: string): Promise<void> {
-  try {
-    await openStore({ file }).close();
-  } catch (error) {
-    if (error instanceof StorageError && error.code === "locked") throw error;
-  }
 }

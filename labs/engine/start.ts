@@ -29,6 +29,7 @@ export interface LabOptions {
   readonly pagePort?: number;
   /** The script that `mockube` runs in the lab's shell. */
   readonly executable: string;
+  onStateLost?(error: Error): void;
 }
 
 export interface RunningLab {
@@ -69,7 +70,7 @@ async function discardProgress(folder: string): Promise<void> {
 /** Starts the lab's cluster and page. A returning learner resumes at the same step. */
 export async function openLab(
   name: string,
-  { language, isLanguageChosen, again, state, pagePort, executable }: LabOptions,
+  { language, isLanguageChosen, again, state, pagePort, executable, onStateLost }: LabOptions,
 ): Promise<RunningLab> {
   const lab = await findLab(name);
   const folder = path.resolve(state ?? stateFolder(lab));
@@ -89,6 +90,7 @@ export async function openLab(
     shortestStopMs: SHORTEST_STOP_MS,
     requests: false,
     page: () => page?.url,
+    onStateLost,
   });
   const stop = async (): Promise<void> => {
     page?.close();

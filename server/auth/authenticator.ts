@@ -65,6 +65,8 @@ interface AuthenticatorConfig {
   readonly requests?: readonly RequestAuthenticator[];
   /** In this order: static tokens, service accounts, others. */
   readonly tokens: readonly TokenAuthenticator[];
+  /** Whether a request without credentials is anonymous instead of refused. Default: true. */
+  readonly anonymous?: boolean;
   /** Gets the reason of a refusal, which the answer does not contain. */
   onFailure?(why: string): void;
 }
@@ -78,6 +80,7 @@ export function createAuthenticator({
   audiences: own,
   requests = [],
   tokens,
+  anonymous = true,
   onFailure,
 }: AuthenticatorConfig): Authenticator {
   const userOf = (token: string, note: AuthenticationRequest["note"]): MaybePromise<UserInfo> =>
@@ -110,14 +113,14 @@ export function createAuthenticator({
         () =>
           then(
             firstSuccess(authenticators, (knows) => knows(asking)),
-            (user) => (user ? addAuthenticatedGroup(user) : ANONYMOUS),
+            (user) => (user ? addAuthenticatedGroup(user) : anonymous ? ANONYMOUS : undefined),
           ),
         onFailure,
       ),
     token(token, wanted) {
       const audiences = wanted.length ? wanted : own;
       const shown = parseBearerToken(`Bearer ${token}`);
-      if (shown === undefined) return { user: ANONYMOUS, audiences };
+      if (shown === undefined) return anonymous ? { user: ANONYMOUS, audiences } : rejectToken();
       return then(
         firstSuccess([rejectLoopbackToken, ...tokens], (knows) => knows(shown, audiences)),
         (owner = rejectToken()) => ({ ...owner, user: addAuthenticatedGroup(owner.user) }),

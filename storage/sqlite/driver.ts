@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import { StorageError } from "../errors.js";
-import { type Libsql, openLibsql } from "./libsql.js";
+import { type Libsql, openLibsql, openLibsqlReadOnly } from "./libsql.js";
 import { type NodeSqlite, openNodeSqlite } from "./node-sqlite.js";
 
 /** The interface of SQLite that a store uses, which is that of better-sqlite3. */
@@ -22,10 +22,14 @@ export interface Database {
   close(): unknown;
 }
 
+export interface ConnectionOptions {
+  readonly readOnly?: boolean;
+}
+
 export interface SqliteDriver {
   readonly name: "better-sqlite3" | "node:sqlite" | "libsql";
   /** Opens a file or ":memory:". Throws at once if another process has locked it. */
-  open(file: string): Database;
+  open(file: string, options?: ConnectionOptions): Database;
 }
 
 /** A driver that may not be installed. */
@@ -79,13 +83,13 @@ function betterSqlite3(): SqliteDriver["open"] {
   // the binary of version 13 ends the process on an older Node instead of throwing an error
   if (Number(process.versions.napi) < 10 && Number.parseInt(require("better-sqlite3/package.json").version, 10) >= 13)
     throw new Error("better-sqlite3 needs Node 22.14 or newer");
-  const Installed = require("better-sqlite3") as new (file: string, options: { readonly timeout: number }) => Database;
-  return (file) => new Installed(file, { timeout: 0 });
+  const Installed = require("better-sqlite3") as new (file: string, options: object) => Database;
+  return (file, { readOnly = false } = {}) => new Installed(file, { timeout: 0, readonly: readOnly });
 }
 
 function libsql(): SqliteDriver["open"] {
   const Installed = createRequire(import.meta.url)("libsql") as Libsql;
-  return (file) => openLibsql(Installed, file);
+  return (file, options) => (options?.readOnly ? openLibsqlReadOnly : openLibsql)(Installed, file);
 }
 
 /**
@@ -98,7 +102,7 @@ function nodeSqlite(): SqliteDriver["open"] {
   try {
     const sqlite = process.getBuiltinModule?.("node:sqlite") as NodeSqlite | undefined;
     if (!sqlite) throw new Error("this Node has no SQLite");
-    return (file) => openNodeSqlite(sqlite, file);
+    return (file, options) => openNodeSqlite(sqlite, file, options);
   } finally {
     process.emitWarning = emitWarning;
   }

@@ -1,4 +1,15 @@
-import { accessSync, closeSync, constants, mkdirSync, openSync, readSync, statSync } from "node:fs";
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  realpathSync,
+  statSync,
+} from "node:fs";
 import { dirname } from "node:path";
 import { StorageError } from "../errors.js";
 import { APPLICATION_ID, type SqliteSchema } from "./schema.js";
@@ -13,18 +24,20 @@ const CAN_SHRINK_AT = 64;
 const APPLICATION_ID_AT = 68;
 
 /**
- * The database files that this process has open, by device and inode. POSIX locks belong to the process, and closing
+ * The database files that this thread has open, by device and inode. POSIX locks belong to the process, and closing
  * any descriptor of a file removes them. So a file that is open here must not be opened again, not even to read its
  * header.
  */
 const openFiles = new Set<string | undefined>();
 
-/**
- * Checks a file by its header before SQLite opens it, so that a refused file and its journals stay unchanged. Makes the
- * folder and an empty file if they are missing. Throws StorageError: unwritable, locked (by this process), not-ours,
- * unknown-version.
- */
-export function inspectFile(file: string, schema: SqliteSchema): void {
+export const isOpenHere = (file: string): boolean => openFiles.has(fileIdentity(file));
+
+/** SQLite follows a symbolic link, and keeps the WAL next to its target. */
+export const walOf = (file: string): string =>
+  `${lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() ? realpathSync(file) : file}-wal`;
+
+/** Creates the folder and an empty file if they are missing. Throws StorageError: unwritable, locked. */
+export function prepareFile(file: string): void {
   try {
     mkdirSync(dirname(file), { recursive: true });
     // SQLite writes its journals into the same folder.
@@ -38,13 +51,21 @@ export function inspectFile(file: string, schema: SqliteSchema): void {
     return;
   }
   if (!stat.isFile()) throw new StorageError("unwritable", `${file} cannot be written: it is not a regular file`);
-  if (openFiles.has(fileIdentity(file))) throw lockedError(file);
+  if (isOpenHere(file)) throw lockedError(file);
   try {
     accessSync(file, constants.R_OK | constants.W_OK);
   } catch (error) {
     throw unwritableError(file, error);
   }
-  if (stat.size > 0) checkHeader(file, readHeader(file), schema);
+}
+
+/**
+ * Checks a file by its header before SQLite opens it, so that a refused file and its journals stay unchanged. Needs the
+ * guard, or it could cancel the lock of another thread. Throws StorageError: unwritable, not-ours, unknown-version.
+ */
+export function inspectFile(file: string, schema: SqliteSchema): void {
+  const header = readHeader(file);
+  if (header.length > 0) checkHeader(file, header, schema);
 }
 
 /** Records that this process has the file open; the returned function removes the record. */
@@ -127,8 +148,9 @@ function readHeader(file: string): Buffer {
   }
 }
 
-/** Undefined if the file does not exist. */
+/** Undefined if the file does not exist, or cannot be reached. */
 export function fileIdentity(file: string): string | undefined {
+  if (!existsSync(file)) return undefined;
   const stat = statSync(file, { bigint: true, throwIfNoEntry: false });
   return stat && `${stat.dev}:${stat.ino}`;
 }

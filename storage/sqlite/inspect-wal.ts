@@ -1,4 +1,5 @@
-import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync, statSync } from "node:fs";
+import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync } from "node:fs";
+import { lockedError, walOf } from "./file.js";
 import { matchesWal, parseSealPage, type Seal } from "./seal.js";
 
 /** Source: sqlite.org/fileformat2.html, 4.1. */
@@ -25,52 +26,41 @@ export interface WalStatus {
 }
 
 interface WalHeader {
-  readonly inode: bigint;
   readonly size: number;
   readonly page: number;
   readonly pageSize: number;
   readonly seal?: Seal;
 }
 
-/** Checks the WAL of a file before SQLite reads it, and renames it if it belongs to another file. */
-export function inspectWal(file: string): WalStatus {
-  const wal = `${file}-wal`;
-  const begins = readWalHeader(wal);
-  if (!begins) return { isThere: false, isUnsealed: false };
-  const { seal, inode, size } = begins;
+/**
+ * Checks the WAL of a file before SQLite reads it, and renames it if it belongs to another file. The caller holds the
+ * guard. `isLocked` finds an owner that does not use the guard. Throws StorageError: locked.
+ */
+export function inspectWal(file: string, isLocked: () => boolean): WalStatus {
+  const wal = walOf(file);
+  const header = readWalHeader(wal);
+  if (!header) return { isThere: false, isUnsealed: false };
+  const { seal, size } = header;
   if (!seal) return { isThere: true, isUnsealed: size > 0 };
-  // checked twice, because another process may be writing to both files: this one does not have the lock yet
-  if (!isForeignWal(file, begins) || !isForeignWal(file, begins)) return { isThere: true, isUnsealed: false, seal };
+  if (matchesWal(seal, ...readFileSeal(file, header))) return { isThere: true, isUnsealed: false, seal };
+  // such an owner may have written to both files while they were read, and may have exited since
+  if (isLocked() || readWalHeader(wal)?.seal?.id !== seal.id) throw lockedError(file);
+  if (matchesWal(seal, ...readFileSeal(file, header))) throw lockedError(file);
   const aside = unusedFileName(`${wal}-old`);
   renameSync(wal, aside);
-  if (statSync(aside, { bigint: true }).ino === inode) return { isThere: false, isUnsealed: false, aside };
-  // another process has just replaced the WAL by its own
-  renameSync(aside, wal);
-  return { isThere: true, isUnsealed: false };
-}
-
-/**
- * Whether the WAL belongs to another file. While another process writes, the result only counts if the WAL is the same
- * before and after.
- */
-function isForeignWal(file: string, { seal, ...begins }: WalHeader): boolean {
-  return (
-    seal !== undefined &&
-    !matchesWal(seal, ...readFileSeal(file, begins)) &&
-    readWalHeader(`${file}-wal`)?.seal?.id === seal.id
-  );
+  return { isThere: false, isUnsealed: false, aside };
 }
 
 function readWalHeader(wal: string): WalHeader | undefined {
   return withOpenFile(wal, (descriptor) => {
-    const { ino: inode, size } = fstatSync(descriptor, { bigint: true });
+    const { size } = fstatSync(descriptor);
     const head = read(descriptor, 0, WAL_HEADER_BYTES + FRAME_HEADER_BYTES);
-    if (head.length < WAL_HEADER_BYTES + FRAME_HEADER_BYTES) return { inode, size: Number(size), page: 0, pageSize: 0 };
+    if (head.length < WAL_HEADER_BYTES + FRAME_HEADER_BYTES) return { size, page: 0, pageSize: 0 };
     const pageSize = head.readUInt32BE(PAGE_SIZE_AT);
     const page = head.readUInt32BE(WAL_HEADER_BYTES);
     const content = read(descriptor, head.length, Math.min(pageSize, 65536));
     const seal = isFirstFrameValid(head, content) ? parseSealPage(content) : undefined;
-    return { inode, size: Number(size), page, pageSize, seal };
+    return { size, page, pageSize, seal };
   });
 }
 

@@ -1,4 +1,6 @@
+import { pathToFileURL } from "node:url";
 import type { Database, SqliteStatement } from "./driver.js";
+import { fileIdentity } from "./file.js";
 import type { RowMapper } from "./node-sqlite.js";
 
 /**
@@ -24,6 +26,7 @@ interface LibsqlStatement {
 /** Opens a database with libsql, and adapts it to the interface of better-sqlite3. */
 export function openLibsql(Installed: Libsql, file: string): Database {
   const db = openConnection(Installed, file);
+  const identity = file === ":memory:" ? undefined : fileIdentity(file);
   const prepare = (sql: string): SqliteStatement => new LibsqlStatementAdapter(db.prepare(sql));
   const pragma: Database["pragma"] = (text, options) => {
     const statement = db.prepare(`PRAGMA ${text}`);
@@ -41,7 +44,27 @@ export function openLibsql(Installed: Libsql, file: string): Database {
     exec: (sql) => db.exec(sql),
     pragma,
     close() {
-      if (file !== ":memory:") releaseLock(db, pragma);
+      // releaseLock removes the WAL by its path, which may be another database's by now
+      if (identity !== undefined && fileIdentity(file) === identity) releaseLock(db, pragma);
+      db.close();
+    },
+  };
+}
+
+/** libsql has no read-only option, and only DETACH closes a file at once. */
+export function openLibsqlReadOnly(Installed: Libsql, file: string): Database {
+  const db = openLibsql(Installed, ":memory:");
+  try {
+    db.pragma("locking_mode = EXCLUSIVE");
+    db.prepare("ATTACH ? AS attached").run(`${pathToFileURL(file)}?mode=ro`);
+  } catch (error) {
+    db.close();
+    throw error;
+  }
+  return {
+    ...db,
+    close() {
+      db.exec("DETACH attached");
       db.close();
     },
   };

@@ -6,6 +6,7 @@ import type { LiveView, LogState, RevisionLog } from "../revision-log.js";
 import { FIRST_REVISION, type KeyValue, type StoreEvent } from "../store.js";
 import { type DiskEntries, type DiskRow, RowReader } from "./disk-entries.js";
 import type { Database, SqliteStatement } from "./driver.js";
+import type { FileMonitor } from "./file-monitor.js";
 import { BEYOND_ALL_KEYS, type LiveOptions, readLiveEntries } from "./live-entries.js";
 import { type OpenDatabase, toStorageError } from "./open.js";
 import type { FileReserve } from "./reserve.js";
@@ -54,12 +55,14 @@ export class SqliteLog implements RevisionLog {
   readonly #live: LiveOptions;
   readonly #wal: Wal | undefined;
   readonly reserve: FileReserve | undefined;
+  readonly monitor: FileMonitor | undefined;
 
-  constructor({ db, wal, reserve, close }: OpenDatabase, live: LiveOptions = {}) {
+  constructor({ db, wal, reserve, monitor, close }: OpenDatabase, live: LiveOptions = {}) {
     this.#live = live;
     this.#db = db;
     this.#wal = wal;
     this.reserve = reserve;
+    this.monitor = monitor;
     this.#close = close;
     this.#begin = db.prepare("BEGIN");
     this.#commit = db.prepare("COMMIT");
@@ -101,6 +104,8 @@ export class SqliteLog implements RevisionLog {
     this.#atomically(() => {
       for (let i = 0; i < events.length; i += ROWS_PER_INSERT) this.#insert(events.slice(i, i + ROWS_PER_INSERT));
     }, events.length <= ROWS_PER_INSERT);
+    // the files can have been replaced during the commit
+    this.monitor?.assertIntact();
     const bytes = events.reduce((sum, { entry }) => sum + entrySize(entry), 0);
     this.#appended += bytes;
     this.#wal?.afterWrite(events.length, bytes);

@@ -1,8 +1,8 @@
-import type { Database, SqliteStatement } from "./driver.js";
+import type { ConnectionOptions, Database, SqliteStatement } from "./driver.js";
 
 /** The parts of node:sqlite that are used; those that were added after Node 22.13 may be missing. */
 export interface NodeSqlite {
-  readonly DatabaseSync: new (file: string) => NodeSqliteDatabase;
+  readonly DatabaseSync: new (file: string, options: ConnectionOptions) => NodeSqliteDatabase;
 }
 interface NodeSqliteDatabase {
   readonly isTransaction?: boolean;
@@ -18,8 +18,8 @@ interface NodeSqliteStatement {
 }
 
 /** Opens a database with Node's own SQLite, and adapts it to the interface of better-sqlite3. */
-export function openNodeSqlite({ DatabaseSync }: NodeSqlite, file: string): Database {
-  const db = new DatabaseSync(file);
+export function openNodeSqlite({ DatabaseSync }: NodeSqlite, file: string, options: ConnectionOptions = {}): Database {
+  const db = new DatabaseSync(file, options);
   const prepare = (sql: string): SqliteStatement => new NodeSqliteStatementAdapter(db.prepare(sql));
   return {
     get inTransaction() {

@@ -1,4 +1,4 @@
-import { existsSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { StorageError } from "../errors.js";
 import { checkCopiedFile } from "./copy-check.js";
@@ -10,11 +10,16 @@ import {
   inspectFile,
   lockedError,
   markFileOpen,
+  prepareFile,
   unwritableError,
+  walOf,
 } from "./file.js";
+import { FileMonitor } from "./file-monitor.js";
+import { acquireGuard } from "./guard.js";
 import { inspectWal } from "./inspect-wal.js";
+import { isLockedBySqlite, retryWhileLocked } from "./lock.js";
 import { readAhead } from "./read-ahead.js";
-import { FileReserve } from "./reserve.js";
+import { FileReserve, isDiskFullError, removeReserve } from "./reserve.js";
 import { APPLICATION_ID, type SqliteSchema } from "./schema.js";
 import { firstSeal, writeSeal } from "./seal.js";
 import { enableIncrementalVacuum, vacuumIfMostlyFree } from "./vacuum.js";
@@ -26,6 +31,7 @@ export interface OpenDatabase {
   /** Only for a database in a file. */
   readonly wal?: Wal;
   readonly reserve?: FileReserve;
+  readonly monitor?: FileMonitor;
   close(): void;
 }
 
@@ -38,6 +44,10 @@ export interface OpenOptions {
   readonly sqlite?: SqliteDriver;
   /** Called with a notice if the file was copied, or replaced by another one, but can be used. */
   onNotice?(notice: string): void;
+  /** Called once if the open file or its WAL is found to be removed, moved or replaced. All later writes fail. */
+  onLost?(error: StorageError): void;
+  /** The caller already holds the guard, from `claimStore`. */
+  readonly isClaimed?: boolean;
 }
 
 /** The page size. Objects are a few KB of JSON, so several fit into a page of 8 KB with little waste. */
@@ -47,11 +57,6 @@ const PAGE_BYTES = 8192;
  * the file.
  */
 const CACHE_KIB = 4096;
-/**
- * If two processes start at the same moment, each can lock the other out. Then both release the file and try again, for
- * about 100 ms.
- */
-const LOCK_ATTEMPTS = 6;
 
 /**
  * Opens a file (made if missing) or ":memory:", migrates its schema, and locks it for this process. The lock belongs to
@@ -59,40 +64,64 @@ const LOCK_ATTEMPTS = 6;
  * corrupt, no-sqlite.
  */
 export function openDatabase(name: string, schema: SqliteSchema, options: OpenOptions = {}): OpenDatabase {
-  const { open } = options.sqlite ?? driver();
+  const sqlite = options.sqlite ?? driver();
   if (name === ":memory:") {
-    const db = open(name);
+    const db = sqlite.open(name);
     initializeSchema(db, name, schema);
     return { db, close: () => db.close() };
   }
   const file = resolve(name);
-  inspectFile(file, schema);
-  for (let attempt = 1; ; attempt++) {
-    // the process that had the file open may have removed it
-    if (!existsSync(file)) inspectFile(file, schema);
+  return retryWhileLocked(() => {
+    // in each attempt, because the process that had the file open may have removed it
+    prepareFile(file);
+    const id = fileIdentity(file);
+    const release = options.isClaimed ? undefined : acquireGuard(file);
     try {
-      return openFile(file, schema, open, options);
+      if (fileIdentity(file) !== id) throw lockedError(file);
+      inspectFile(file, schema);
+      const database = retryWithReserve(file, () => openFile(file, id, schema, sqlite, options));
+      return {
+        ...database,
+        close() {
+          try {
+            database.close();
+          } finally {
+            release?.();
+          }
+        },
+      };
     } catch (error) {
-      if (!(error instanceof StorageError && error.code === "locked") || attempt === LOCK_ATTEMPTS) throw error;
-      sleep(5 + Math.random() * 25);
+      release?.();
+      throw error;
     }
+  });
+}
+
+/** Opening needs a few pages, and a cluster must start on a full disk so that its user can delete objects. */
+function retryWithReserve(file: string, open: () => OpenDatabase): OpenDatabase {
+  try {
+    return open();
+  } catch (error) {
+    if (!isDiskFullError(error) || !removeReserve(file)) throw error;
+    return open();
   }
 }
 
+/** `id`: the identity of the file whose guard this process holds. */
 function openFile(
   file: string,
+  id: string | undefined,
   schema: SqliteSchema,
-  open: SqliteDriver["open"],
-  { fsync = false, readAheadFrom, onNotice }: OpenOptions,
+  sqlite: SqliteDriver,
+  { fsync = false, readAheadFrom, onNotice, onLost }: OpenOptions,
 ): OpenDatabase {
-  const beside = inspectWal(file);
-  const id = fileIdentity(file);
+  const beside = inspectWal(file, () => isLockedBySqlite(file, sqlite));
   // SQLite would wait for the disk nine times to make an empty file, where no data can be lost. The first checkpoint
   // comes within seconds and waits for everything.
   const isHurried = !fsync && statSync(file).size === 0;
   let db: Database | undefined;
   try {
-    db = open(file);
+    db = sqlite.open(file);
     // Before the first access, so that the lock is kept between transactions, and the WAL needs no shared memory file.
     db.pragma("locking_mode = EXCLUSIVE");
     initializeSchema(db, file, schema, isHurried ? "OFF" : "NORMAL");
@@ -100,10 +129,11 @@ function openFile(
     // what the system has not put on the disk yet, but never damages the file. fsync is called only at checkpoints, or
     // with every commit if the option is set.
     db.pragma("journal_mode = WAL");
+    // On macOS, fsync leaves data in the disk's own cache, where a power cut during a checkpoint can damage the file.
+    db.pragma("checkpoint_fullfsync = ON");
     if (isHurried) db.pragma("synchronous = NORMAL");
     if (fsync) {
       db.pragma("synchronous = FULL");
-      // macOS: fsync alone leaves the data in the disk's own cache
       db.pragma("fullfsync = ON");
     }
     if (fileIdentity(file) !== id) throw lockedError(file);
@@ -112,14 +142,18 @@ function openFile(
     const stopReading = readAhead(file, readAheadFrom);
     const release = markFileOpen(file);
     const opened = db;
-    const wal = new Wal(db, { file, fsync, begunWith: beside.seal?.id });
+    const walFile = walOf(file);
+    const monitor = new FileMonitor(file, walFile, onLost);
+    const wal = new Wal(db, { walFile, monitor, fsync, begunWith: beside.seal?.id });
     for (const notice of notices) onNotice?.(notice);
     return {
       db,
       wal,
-      reserve: new FileReserve(file, wal),
+      reserve: new FileReserve(file, wal, monitor),
+      monitor,
       close() {
         wal.close();
+        monitor.stop();
         opened.close();
         stopReading();
         release();
@@ -191,8 +225,4 @@ export function toStorageError(file: string, error: unknown): unknown {
     );
   if (/^SQLITE_(CANTOPEN|READONLY|PERM|AUTH|FULL|IOERR)/.test(code)) return unwritableError(file, error);
   return error;
-}
-
-function sleep(milliseconds: number): void {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds);
 }

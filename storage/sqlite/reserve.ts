@@ -3,6 +3,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import type { DiskReserve } from "../reserve.js";
 import { sqliteErrorCode } from "./driver.js";
+import type { FileMonitor } from "./file-monitor.js";
 import type { Wal } from "./wal.js";
 
 const RESERVE_BYTES = 4 * 1024 * 1024;
@@ -11,19 +12,37 @@ const MIN_FREE_BYTES = 4 * RESERVE_BYTES;
 
 const write = promisify(writeFile);
 
+const reserveOf = (database: string): string => `${database}-reserve`;
+
+/** Whether an error of SQLite or Node, or its cause, is that the disk is full. */
+export function isDiskFullError(error: unknown): boolean {
+  if (typeof error !== "object" || error === null) return false;
+  const { code, cause } = error as NodeJS.ErrnoException;
+  return code === "ENOSPC" || code === "EDQUOT" || sqliteErrorCode(error) === "SQLITE_FULL" || isDiskFullError(cause);
+}
+
+/** Returns whether there was a reserve. */
+export function removeReserve(database: string): boolean {
+  if (!statSync(reserveOf(database), { throwIfNoEntry: false })) return false;
+  rmSync(reserveOf(database), { force: true });
+  return true;
+}
+
 /** Reserves space with a file of zeros next to the database. */
 export class FileReserve implements DiskReserve {
   readonly #file: string;
 
   constructor(
-    file: string,
+    private readonly database: string,
     private readonly wal: Wal,
+    private readonly monitor?: FileMonitor,
   ) {
-    this.#file = `${file}-reserve`;
+    this.#file = reserveOf(database);
   }
 
   /** Makes the file in the background if it is missing. A disk that is nearly full gets none. */
   async fill(): Promise<void> {
+    if (this.monitor?.findLoss()) return;
     if (statSync(this.#file, { throwIfNoEntry: false })?.size === RESERVE_BYTES || !this.#isPlenty()) return;
     try {
       // An incomplete file is written again. It has its final name from the start, so that `spend` can remove it at any
@@ -36,12 +55,11 @@ export class FileReserve implements DiskReserve {
   }
 
   isFull(error: unknown): boolean {
-    return sqliteErrorCode(error)?.startsWith("SQLITE_FULL") ?? false;
+    return isDiskFullError(error);
   }
 
   spend(): boolean {
-    if (!statSync(this.#file, { throwIfNoEntry: false })) return false;
-    rmSync(this.#file, { force: true });
+    if (!removeReserve(this.database)) return false;
     this.wal.isDiskFull = true;
     return true;
   }

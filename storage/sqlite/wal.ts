@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import type { Database } from "./driver.js";
+import type { FileMonitor } from "./file-monitor.js";
 import { sealedBytes } from "./inspect-wal.js";
 import { newSealId, readSeal, writeSeal } from "./seal.js";
 
@@ -17,7 +18,8 @@ const CHECKPOINT_DELAY_MS = 1000;
 type CheckpointMode = "RESTART" | "TRUNCATE";
 
 interface WalOptions {
-  readonly file: string;
+  readonly walFile: string;
+  readonly monitor: FileMonitor;
   /** The id of the seal at the beginning of an existing WAL. */
   readonly begunWith?: string;
   readonly fsync: boolean;
@@ -51,8 +53,9 @@ export class Wal {
     this.#limit = isFull ? WAL_BYTES_WHEN_FULL : WAL_BYTES;
   }
 
-  /** To be called before a write. A store that is only read keeps its seal. */
+  /** To be called before a write. A store that is only read keeps its seal. Throws StorageError: lost. */
   beforeWrite(): void {
+    this.options.monitor.assertIntact();
     if (!this.#isSealed) this.#fold("RESTART");
   }
 
@@ -77,6 +80,7 @@ export class Wal {
   /** To be called before the database is closed; closing copies the WAL into the file. */
   close(): void {
     clearTimeout(this.#timer);
+    if (this.options.monitor.findLoss()) return;
     try {
       // completes the seal after a process that ended between the checkpoint and the new seal
       const seal = readSeal(this.db);
@@ -87,6 +91,7 @@ export class Wal {
   }
 
   #tryToFold(how: CheckpointMode): void {
+    if (this.options.monitor.findLoss()) return;
     try {
       this.#fold(how);
     } catch {
@@ -114,7 +119,7 @@ export class Wal {
     // the writes of about the next half minute.
     const isQuick =
       !this.options.fsync &&
-      (statSync(`${this.options.file}-wal`, { throwIfNoEntry: false })?.size ?? 0) <= sealedBytes(this.#pageSize);
+      (statSync(this.options.walFile, { throwIfNoEntry: false })?.size ?? 0) <= sealedBytes(this.#pageSize);
     try {
       if (isQuick) this.db.pragma("synchronous = OFF");
       return this.db.pragma(`wal_checkpoint(${how})`, { simple: true }) === 0;
@@ -122,6 +127,7 @@ export class Wal {
       // the disk may be full: the WAL still has all data
       return false;
     } finally {
+      this.options.monitor.allowShrinking();
       if (isQuick) this.db.pragma("synchronous = NORMAL");
     }
   }

@@ -4,6 +4,7 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { spawn as spawnInTerminal } from "@lydell/node-pty";
+import request from "supertest";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ClusterStatus } from "../../cli/lifecycle/types.js";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
@@ -254,5 +255,37 @@ describe("mockube down --delete", () => {
     fs.writeFileSync(file, fs.readFileSync(file).fill(0xff, 100));
     expect(await cli("down", "--delete", "--yes")).toMatchObject({ code: 0, stderr: "" });
     expect(tree(home)).toEqual([]);
+  });
+});
+
+describe("mockube up --detach", () => {
+  it("exits and logs the reason when its state folder is moved", async () => {
+    await detach();
+    const moved = path.join(home, "moved");
+    fs.renameSync(state, moved);
+    await expect.poll(() => fs.readFileSync(path.join(moved, "mockube.log"), "utf8")).toContain("was removed or moved");
+    await expect.poll(() => status("--state", moved)).toMatchObject({ status: "stopped" });
+    expect(fs.existsSync(state)).toBe(false);
+  });
+
+  it("prints a startup error that cannot be written to the log", async () => {
+    const preload = path.join(home, "full-disk.cjs");
+    write(preload, `if (process.send) process.stderr._write = (_, __, done) => done({ code: "ENOSPC" });`);
+    write(path.join(state, "store.db"));
+    const env = { HOME: home, NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
+    const { code, stderr } = await run([...UP, "--detach"], { cwd: home, env });
+    expect([code, stderr]).toEqual([1, expect.stringMatching(/^mockube: .*was not written by mockube.*\n$/)]);
+  });
+
+  it.each([
+    { result: "admits anonymous clients with a warning", flags: [], code: 200, warns: true },
+    { result: "refuses them with --no-anonymous-auth", flags: ["--no-anonymous-auth"], code: 401, warns: false },
+  ])("under AlwaysAllow $result", async ({ flags, code, warns }) => {
+    const { stdout, stderr } = await cli(...UP, "--detach", "--json", "--authorization", "AlwaysAllow", ...flags);
+    const { pid, url } = JSON.parse(stdout);
+    started.push(pid);
+    expect(stderr.includes("without credentials")).toBe(warns);
+    await request(url).get(CONFIG_MAPS).disableTLSCerts().expect(code);
+    expect(await status()).toMatchObject({ status: "running" });
   });
 });

@@ -35,8 +35,8 @@ function numbered<T>(work: () => T): T {
 const imitated: NodeSqlite = {
   DatabaseSync: class {
     readonly #db: Database;
-    constructor(file: string) {
-      this.#db = numbered(() => driver().open(file));
+    constructor(file: string, options: object) {
+      this.#db = numbered(() => driver().open(file, options));
     }
     exec(sql: string): void {
       numbered(() => this.#db.exec(sql));
@@ -71,7 +71,10 @@ const imitated: NodeSqlite = {
     }
   },
 };
-const imitation: DriverCandidate = { name: "node:sqlite", find: () => (file) => openNodeSqlite(imitated, file) };
+const imitation: DriverCandidate = {
+  name: "node:sqlite",
+  find: () => (file, options) => openNodeSqlite(imitated, file, options),
+};
 
 const known = [...candidates, ...(process.getBuiltinModule?.("node:sqlite") ? [] : [imitation])];
 

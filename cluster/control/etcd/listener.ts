@@ -39,6 +39,7 @@ export async function openEtcd(plane: ControlPlane, port: number, shutdown: Shut
   const folder = path.join(plane.folder, "etcd");
   await mkdir(folder, { recursive: true });
   shutdown.add(async () => {
+    if (store.findLoss?.()) return;
     // the folder may hold the user's files, too
     for (const name of ETCD_FILES) await rm(path.join(folder, name), { force: true });
     await removeEmpty([folder]);

@@ -8,13 +8,13 @@ export const POD_DATA_FOLDERS = ["logs", "nodes", "pods", "volumes"];
 
 /**
  * Copies the folders in one turn of the event loop. The simulated programs run in this process, so they write nothing
- * meanwhile.
+ * meanwhile. `to` is their new parent, or gives the destination of each.
  */
-export function copyPodData(from: string, to: string): void {
+export function copyPodData(from: string, to: string | ((part: string) => string)): void {
   for (const part of POD_DATA_FOLDERS) {
     const source = path.join(from, part);
     // the user may have made the folder a link, and a copy of the link would share the files
-    if (existsSync(source)) copyTree(realpathSync(source), path.join(to, part));
+    if (existsSync(source)) copyTree(realpathSync(source), typeof to === "string" ? path.join(to, part) : to(part));
   }
 }
 

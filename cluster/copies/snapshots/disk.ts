@@ -6,6 +6,7 @@ import { serveDefinitions } from "../../../server/definitions.js";
 import { bareError } from "../../../server/errors.js";
 import { openStore, type Store } from "../../../storage/index.js";
 import { syncFile, syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
+import { assertFolderOwned } from "../../state/store.js";
 import type { ControlPlane } from "../../types.js";
 import { copyPodData } from "../fork/folder.js";
 import type { SnapshotRepository, SnapshotSummary, SnapshotsFolder } from "./types.js";
@@ -19,6 +20,7 @@ const PARTIAL = ".partial-";
  * snapshot. Earlier versions of mockube ignore these folders.
  */
 export function createDiskSnapshots(plane: ControlPlane, { folder, store }: SnapshotsFolder): SnapshotRepository {
+  assertFolderOwned(store);
   const at = ({ name }: Pick<SnapshotSummary, "name">): string => path.join(folder, name);
   const names = async (): Promise<string[]> =>
     readdir(folder).catch((error: NodeJS.ErrnoException) => {
@@ -36,6 +38,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     return text === undefined ? undefined : { ...JSON.parse(text), name };
   };
   const partial = (): string => {
+    assertFolderOwned(store);
     mkdirSync(folder, { recursive: true });
     return mkdtempSync(path.join(folder, PARTIAL));
   };
@@ -53,6 +56,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
   return {
     async list() {
       await tidied;
+      assertFolderOwned(store);
       const found = await Promise.all((await names()).filter((name) => !name.startsWith(".")).map(read));
       return found.flatMap((one) => one ?? []);
     },

@@ -10,6 +10,8 @@
  *
  * So the files in a staging folder without its key belong back in their place, and those in a staging folder with its
  * key are garbage. Everything that needs space or permissions happens before the commit.
+ *
+ * A rename cannot cross mounts, so a folder such as `volumes` on another mount gets a `.restore-ID` of its own.
  */
 import { randomUUID } from "node:crypto";
 import {
@@ -26,6 +28,7 @@ import path from "node:path";
 import type { Store } from "../../../storage/index.js";
 import { entryRules } from "../../state/entries.js";
 import { removeTree } from "../../state/remove-tree.js";
+import { assertFolderOwned } from "../../state/store.js";
 import { copyPodData, POD_DATA_FOLDERS } from "../fork/folder.js";
 
 const FOLDER_PREFIX = ".restore-";
@@ -54,58 +57,102 @@ interface FilesAndStore {
 }
 
 type PodDataEntry = readonly [part: string, name: string];
-const entriesIn = (folder: string): PodDataEntry[] =>
-  POD_DATA_FOLDERS.flatMap((part) => namesIn(path.join(folder, part)).map((name) => [part, name] as const));
+/** Gives the folder that holds the entries of a part, such as `volumes`. */
+type Location = (part: string) => string;
 
-function move([part, name]: PodDataEntry, from: string, to: string): void {
-  const source = path.join(from, part, name);
-  mkdirSync(path.join(to, part), { recursive: true });
+const inPlace =
+  (folder: string): Location =>
+  (part) =>
+    path.join(folder, part);
+
+const staged =
+  (folder: string, id: string, side: "old" | "new"): Location =>
+  (part) => {
+    const inner = stagingFolder(path.join(folder, part), id);
+    return path.join(existsSync(inner) ? inner : stagingFolder(folder, id), side, part);
+  };
+
+const entriesIn = (location: Location): PodDataEntry[] =>
+  POD_DATA_FOLDERS.flatMap((part) => namesIn(location(part)).map((name) => [part, name] as const));
+
+function move([part, name]: PodDataEntry, from: Location, to: Location): void {
+  const source = path.join(from(part), name);
+  mkdirSync(to(part), { recursive: true });
   try {
-    renameSync(source, path.join(to, part, name));
+    renameSync(source, path.join(to(part), name));
   } catch (error) {
     // the files of a deleted pod are removed in another thread
     if (lstatSync(source, { throwIfNoEntry: false })) throw error;
   }
 }
 
+/** Creates the staging folders. Only a rename reveals a bind mount, because it has the same device number. */
+function createStaging(folder: string, id: string): void {
+  const outer = stagingFolder(folder, id);
+  mkdirSync(outer, { recursive: true });
+  for (const part of POD_DATA_FOLDERS.filter((name) => existsSync(path.join(folder, name)))) {
+    const inner = stagingFolder(path.join(folder, part), id);
+    mkdirSync(inner);
+    try {
+      renameSync(inner, path.join(outer, part));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "EXDEV") throw error;
+    }
+  }
+}
+
 /** Copies the files of a snapshot next to the current ones of a cluster. */
 export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): StagedFiles {
   const id = randomUUID();
-  const [fresh, old, list] = ["new", "old", ADDED].map((name) => path.join(stagingFolder(cluster.folder, id), name));
-  mkdirSync(old, { recursive: true });
+  const current = inPlace(cluster.folder);
+  const fresh = staged(cluster.folder, id, "new");
+  const list = path.join(stagingFolder(cluster.folder, id), ADDED);
+  assertFolderOwned(cluster.store);
+  createStaging(cluster.folder, id);
   copyPodData(snapshot.folder, fresh);
   return {
     commitKey: KEY_PREFIX + id,
     swap() {
+      assertFolderOwned(cluster.store);
       const rules = [cluster, snapshot].map(({ folder, store }) => entryRules(folder, store));
       const isOurs = ([part, name]: PodDataEntry): boolean => rules.some((rule) => rule.get(part)?.(name));
-      for (const entry of entriesIn(cluster.folder).filter(isOurs)) move(entry, cluster.folder, old);
+      for (const entry of entriesIn(current).filter(isOurs)) move(entry, current, staged(cluster.folder, id, "old"));
       const added = entriesIn(fresh).filter(isOurs);
       writeFileSync(`${list}.partial`, JSON.stringify(added));
       renameSync(`${list}.partial`, list);
-      for (const entry of added) move(entry, fresh, cluster.folder);
+      for (const entry of added) move(entry, fresh, current);
     },
   };
 }
 
 /** Puts back the files that a restore has replaced without committing. Can be interrupted and repeated. */
 export function rollBackFiles(folder: string, store: Store): void {
+  assertFolderOwned(store);
   for (const id of stagingIds(folder)) {
     if (store.get(KEY_PREFIX + id)) continue;
-    const [old, list] = ["old", ADDED].map((name) => path.join(stagingFolder(folder, id), name));
+    const list = path.join(stagingFolder(folder, id), ADDED);
     if (existsSync(list)) {
       const added: PodDataEntry[] = JSON.parse(readFileSync(list, "utf8"));
       for (const entry of added) rmSync(path.join(folder, ...entry), { recursive: true, force: true });
       // before the old files return, or a second attempt would remove them
       rmSync(list);
     }
-    for (const entry of entriesIn(old)) move(entry, old, folder);
+    const old = staged(folder, id, "old");
+    for (const entry of entriesIn(old)) move(entry, old, inPlace(folder));
   }
+}
+
+/** Removes the staging folders with whatever they hold. */
+export async function removeStagingFolders(folder: string): Promise<void> {
+  for (const id of stagingIds(folder))
+    for (const parent of [...POD_DATA_FOLDERS.map(inPlace(folder)), folder])
+      if (existsSync(stagingFolder(parent, id))) await removeTree(stagingFolder(parent, id));
 }
 
 /** Removes all staging folders and their keys. Call it only after `rollBackFiles` has succeeded. */
 export async function removeStaging(folder: string, store: Store): Promise<void> {
-  for (const id of stagingIds(folder)) await removeTree(stagingFolder(folder, id));
+  assertFolderOwned(store);
+  await removeStagingFolders(folder);
   for (const { key } of store.list(KEY_PREFIX).entries)
     await store.write(key, () => ({ action: "delete", encode: () => ({ bytes: "" }) }));
 }

@@ -1,11 +1,26 @@
+import { openStore, type StorageError } from "../../../storage/index.js";
 import { driver, sqliteErrorCode } from "../../../storage/sqlite/driver.js";
 import { APPLICATION_ID } from "../../../storage/sqlite/schema.js";
 
 // Another process, for the file named on the command line. "read": says how that goes. "newer": leaves what a mockube
-// of later does when it is killed.
+// of later does when it is killed. "store": opens it as a store. "hold": takes only SQLite's lock, as older
+// releases do.
 const [file, what] = process.argv.slice(2);
+if (what === "store") {
+  try {
+    openStore({ file });
+    console.log("open");
+  } catch (error) {
+    console.log((error as StorageError).code);
+  }
+  process.exit();
+}
 const db = driver().open(file);
-if (what === "read") {
+if (what === "hold") {
+  db.exec("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE");
+  console.log("held");
+  process.stdin.resume().on("end", () => db.close());
+} else if (what === "read") {
   try {
     db.prepare("SELECT 1 FROM log").pluck().get();
     console.log("open");

@@ -1,0 +1,50 @@
+/** Opens a cluster's store, which also makes this process the owner of the state folder. */
+import path from "node:path";
+import { event } from "../../api/kinds/core/event/index.js";
+import { storagePrefix } from "../../api/kinds/kind.js";
+import {
+  hasStorageCode,
+  type OpenedStore,
+  openStore,
+  StorageError,
+  type Store,
+  type StoreOptions,
+} from "../../storage/index.js";
+import type { ShutdownStack } from "../shutdown-stack.js";
+import { describeLockHolder, removeProcessFile, writeProcessFile } from "./process-file.js";
+
+/** How often an idle cluster checks that it still has its folder. Every write checks that, too. */
+const CHECK_INTERVAL_MS = 500;
+
+/** Without a folder, the store is in memory. */
+export function openClusterStore(
+  folder: string | undefined,
+  options: Pick<StoreOptions, "fsync" | "onNotice" | "onLost">,
+  shutdown: ShutdownStack,
+): OpenedStore {
+  const file = folder ? path.join(folder, "store.db") : ":memory:";
+  let store: OpenedStore;
+  try {
+    store = openStore({ file, seldomRead: storagePrefix(event), ...options });
+  } catch (error) {
+    if (!(folder && hasStorageCode(error, "locked"))) throw error;
+    const message = `${file} is in use by ${describeLockHolder(folder)}: stop that one or choose another folder`;
+    throw new StorageError("locked", message, error);
+  }
+  shutdown.add(() => store.close());
+  if (folder) {
+    writeProcessFile(folder);
+    const timer = setInterval(() => store.findLoss(), CHECK_INTERVAL_MS).unref();
+    shutdown.add(() => {
+      clearInterval(timer);
+      if (!store.findLoss()) removeProcessFile(folder);
+    });
+  }
+  return store;
+}
+
+/** Call this before using a path in the state folder, which may by now be that of another cluster. */
+export function assertFolderOwned(store: Store): void {
+  const loss = store.findLoss?.();
+  if (loss) throw loss;
+}

@@ -1,0 +1,65 @@
+import { type BigIntStats, statSync } from "node:fs";
+import { StorageError } from "../errors.js";
+
+type FileState = Pick<BigIntStats, "dev" | "ino" | "size">;
+
+function describeChange(before: FileState, now: FileState | undefined): string | undefined {
+  if (!now) return "removed or moved";
+  if (before.dev !== now.dev || before.ino !== now.ino) return "replaced";
+  return now.size < before.size ? "overwritten" : undefined;
+}
+
+/**
+ * Notices when the paths of an open database and its WAL no longer lead to the open files. SQLite would keep committing
+ * to files that no later start reads (sqlite.org/howtocorrupt.html, 1.3 and 2.4).
+ */
+export class FileMonitor {
+  readonly #known = new Map<string, FileState | undefined>();
+  #loss: StorageError | undefined;
+
+  constructor(
+    file: string,
+    wal: string,
+    private readonly onLost?: (error: StorageError) => void,
+  ) {
+    for (const path of [file, wal]) this.#known.set(path, this.#stat(path));
+  }
+
+  /** Examines the files. Once they are lost, they stay lost. */
+  findLoss(): StorageError | undefined {
+    for (const [path, before] of this.#known) {
+      if (this.#loss) break;
+      const now = this.#stat(path);
+      const change = before && describeChange(before, now);
+      if (change) {
+        this.#loss = new StorageError("lost", `${path} was ${change} while it was in use`);
+        this.onLost?.(this.#loss);
+      } else this.#known.set(path, now);
+    }
+    return this.#loss;
+  }
+
+  /** Throws StorageError: lost. */
+  assertIntact(): void {
+    if (this.findLoss()) throw this.#loss;
+  }
+
+  /** Call this after a checkpoint, the only time at which SQLite truncates the files. */
+  allowShrinking(): void {
+    for (const [path, state] of this.#known) if (state) this.#known.set(path, { ...state, size: 0n });
+  }
+
+  /** Call this before closing, which removes the WAL. */
+  stop(): void {
+    this.#known.clear();
+  }
+
+  #stat(path: string): FileState | undefined {
+    try {
+      return statSync(path, { bigint: true, throwIfNoEntry: false });
+    } catch (error) {
+      // other errors, such as a missing permission, do not show that the file is gone
+      return (error as NodeJS.ErrnoException).code === "ENOTDIR" ? undefined : this.#known.get(path);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+/**
+ * A second lock on a database file. SQLite's POSIX lock ends when any code in the process closes any descriptor of the
+ * file, as `fs.cpSync` does (sqlite.org/howtocorrupt.html, 2.2). The guard belongs to a handle outside the folder, and
+ * the operating system releases it with the process, so it is never stale. Older releases and processes in other
+ * network namespaces do not see it, and rely on SQLite's lock.
+ */
+import { randomUUID } from "node:crypto";
+import { closeSync, constants, openSync } from "node:fs";
+import { createServer } from "node:net";
+import { fileIdentity, lockedError } from "./file.js";
+
+export type ReleaseGuard = () => void;
+
+/** For a missing file, and in a sandbox that allows no guard. */
+const NO_GUARD: ReleaseGuard = () => {};
+/** The size of `sun_path`. Some Node versions pad shorter abstract names, so they would bind different addresses. */
+const ABSTRACT_NAME_BYTES = 108;
+/** On macOS and the BSDs, this flag makes open(2) take a lock like flock(2). Node has no constant for it. */
+const O_EXLOCK = 0x20;
+
+/** Takes the guard without opening the file. Throws StorageError: locked. */
+export function acquireGuard(file: string): ReleaseGuard {
+  const identity = fileIdentity(file);
+  if (identity === undefined) return NO_GUARD;
+  const name = `mockube-store-${identity.replace(":", "-")}`;
+  const release = /darwin|bsd/.test(process.platform) ? lockFile(name) : lockSocket(name);
+  if (!release) throw lockedError(file);
+  return release;
+}
+
+function lockSocket(name: string): ReleaseGuard | undefined {
+  const release = bind(name);
+  if (release) return release;
+  // Node reports the reason only later. If an unused name fails too, it is not that the name is taken.
+  const releaseUnused = bind(`mockube-${randomUUID()}`);
+  releaseUnused?.();
+  return releaseUnused ? undefined : NO_GUARD;
+}
+
+/** Binds an abstract socket on Linux, or a named pipe on Windows. Neither has a file. */
+function bind(name: string): ReleaseGuard | undefined {
+  const path = process.platform === "win32" ? `\\\\.\\pipe\\${name}` : `\0${name}`.padEnd(ABSTRACT_NAME_BYTES, "\0");
+  const server = createServer((socket) => socket.destroy()).on("error", () => {});
+  // exclusive: workers of node:cluster would otherwise share the handle
+  server.listen({ path, exclusive: true }).unref();
+  return server.listening ? () => void server.close() : undefined;
+}
+
+/** The empty file stays, because two processes could lock different files if it were removed. */
+function lockFile(name: string): ReleaseGuard | undefined {
+  const { O_CREAT, O_NOFOLLOW, O_NONBLOCK } = constants;
+  try {
+    // not TMPDIR, which can differ between processes
+    const descriptor = openSync(`/tmp/${name}.lock`, O_CREAT | O_EXLOCK | O_NOFOLLOW | O_NONBLOCK, 0o600);
+    return () => closeSync(descriptor);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "EAGAIN" ? undefined : NO_GUARD;
+  }
+}
