@@ -5,31 +5,32 @@
 import { Readable, Writable } from "node:stream";
 import { Backpressure } from "./backpressure.js";
 import type { WireClock } from "./call.js";
-import type { WebSocket } from "./websocket.js";
+import { COPY_BUFFER_BYTES, splitChunks } from "./chunks.js";
+import type { MessageWriter } from "./message-writer.js";
+import type { NegotiatedWebSocket } from "./websocket.js";
 
 /** With v5, the client sends this byte and a channel's number to close the channel. */
 const CLOSE = 255;
 const ZERO = 48;
 /** The maximum size of unread data, above which the client's connection is not read. */
 const HIGH_WATER_MARK = 256 * 1024;
-/** The maximum size of one message. */
-const MESSAGE_BYTES = 64 * 1024;
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
 export class Channels {
   private readonly readers = new Map<number, { take(bytes: Buffer): void; end(): void }>();
   private readonly streams: Readable[] = [];
+  private readonly messages: MessageWriter;
   private readonly valve: Backpressure;
   private readonly isBase64: boolean;
   private readonly canClose: boolean;
 
   /** `count`: the number of channels. */
   constructor(
-    private readonly socket: WebSocket,
+    { socket, messages, protocol }: NegotiatedWebSocket,
     private readonly count: number,
-    protocol: string,
     clock: WireClock,
   ) {
+    this.messages = messages;
     this.valve = new Backpressure(socket, clock);
     this.isBase64 = protocol.includes("base64.");
     this.canClose = protocol.startsWith("v5.");
@@ -66,17 +67,15 @@ export class Channels {
   writer(channel: number): Writable {
     return new Writable({
       write: (bytes: Buffer, _encoding, done) => {
-        let at = 0;
-        for (; bytes.length - at > MESSAGE_BYTES; at += MESSAGE_BYTES)
-          this.send(channel, bytes.subarray(at, at + MESSAGE_BYTES));
-        this.send(channel, bytes.subarray(at), done);
+        const chunks = splitChunks(bytes, COPY_BUFFER_BYTES);
+        for (const chunk of chunks) this.send(channel, chunk, chunk === chunks.at(-1) ? done : undefined);
       },
     }).on("error", () => {});
   }
 
   send(channel: number, bytes: Buffer, done?: (error?: Error | null) => void): void {
-    if (this.isBase64) this.socket.send(String.fromCharCode(ZERO + channel) + bytes.toString("base64"), done);
-    else this.socket.send(Buffer.concat([Buffer.of(channel), bytes]), done);
+    if (this.isBase64) this.messages.send(String.fromCharCode(ZERO + channel) + bytes.toString("base64"), done);
+    else this.messages.send(Buffer.concat([Buffer.of(channel), bytes]), done);
   }
 
   private take(message: Buffer): void {
@@ -92,7 +91,7 @@ export class Channels {
   /** Closes a channel; closes the connection when the message is invalid. */
   private close(message: Buffer): void {
     const channel = message.length === 2 ? message[1] : this.count;
-    if (channel >= this.count) this.socket.close(1000);
+    if (channel >= this.count) this.messages.close();
     this.readers.get(channel)?.end();
     this.readers.delete(channel);
   }

@@ -5,12 +5,16 @@
 import { badRequest } from "../errors.js";
 import { getWebSocketConnection } from "../http/upgrade.js";
 import type { PodCall } from "./call.js";
+import { splitChunks } from "./chunks.js";
 import { validateContainerLogStatus } from "./containers.js";
 import { toLogError } from "./errors.js";
 import { checkNode, getPod, resolveContainer } from "./location.js";
 import { logOptions } from "./options.js";
 import type { LogStream } from "./pods.js";
 import { openWebSocket } from "./websocket.js";
+
+/** The most data in one WebSocket message. Source: wsstream messageCopy. */
+const MESSAGE_BYTES = 2048;
 
 export async function sendLog(call: PodCall): Promise<void> {
   const { services, namespace, name, reply, request } = call;
@@ -31,7 +35,7 @@ export async function sendLog(call: PodCall): Promise<void> {
   reply.hijack();
   const opened = await openWebSocket(reply.raw, connection, ["", "binary.k8s.io", "base64.binary.k8s.io"]);
   if (!opened) return log.end();
-  const { socket, protocol } = opened;
+  const { socket, messages, protocol } = opened;
   const stop = (): void => socket.terminate();
   call.open.add(stop);
   socket.on("close", () => {
@@ -42,15 +46,16 @@ export async function sendLog(call: PodCall): Promise<void> {
     ? (bytes: Uint8Array) => Buffer.from(bytes).toString("base64")
     : (bytes: Uint8Array) => bytes;
   const send = (bytes: Uint8Array): Promise<void> =>
-    new Promise((resolve) => socket.send(encode(bytes), () => resolve()));
+    new Promise((resolve) => messages.send(encode(bytes), () => resolve()));
   // an empty message first, which tells the client that the log exists, even if it is empty
   await send(Buffer.alloc(0));
   try {
-    for await (const bytes of log) await send(bytes);
+    for await (const bytes of log)
+      for (const chunk of splitChunks(Buffer.from(bytes), MESSAGE_BYTES)) await send(chunk);
   } catch {
     // the log ends where the error occurred
   }
-  socket.close(1000);
+  messages.close();
 }
 
 async function sendBody({ reply, open }: PodCall, log: LogStream): Promise<void> {

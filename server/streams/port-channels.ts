@@ -2,6 +2,7 @@ import { publicMessage } from "../../api/machinery/engine-errors.js";
 import type { UpgradeConnection } from "../http/upgrade.js";
 import type { StreamCall } from "./call.js";
 import { Channels } from "./channels.js";
+import { flush } from "./flush.js";
 import type { PodReference } from "./port-streams.js";
 import { pump } from "./pump.js";
 import { openWebSocket } from "./websocket.js";
@@ -21,24 +22,27 @@ export async function forwardChannels(
   reply.hijack();
   const opened = await openWebSocket(reply.raw, connection, PROTOCOLS);
   if (!opened) return;
-  const { socket, protocol } = opened;
+  const { socket, messages } = opened;
   const stop = (): void => socket.terminate();
   open.add(stop);
   socket.on("close", () => open.delete(stop));
-  const channels = new Channels(socket, 2 * ports.length, protocol, clock);
+  const channels = new Channels(opened, 2 * ports.length, clock);
   const forward = async (port: number, index: number): Promise<void> => {
     const [data, error] = [2 * index, 2 * index + 1];
     const source = channels.reader(data);
+    const sink = channels.writer(data);
     const number = Buffer.alloc(2);
     number.writeUInt16LE(port);
     channels.send(data, number);
     channels.send(error, number);
     try {
-      await pump({ source, sink: channels.writer(data) }, await pods.forward(place, port), clock);
+      await pump({ source, sink }, await pods.forward(place, port), clock);
     } catch (failure) {
       channels.send(error, Buffer.from(publicMessage(failure)));
     }
+    // the port can close while its last data still waits for a slow client
+    await flush(sink);
   };
   await Promise.all(ports.map(forward));
-  socket.close(1000);
+  messages.close();
 }

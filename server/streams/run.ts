@@ -1,8 +1,8 @@
 /** Runs a command, or attaches to a container's main process, for a remote client. */
-import type { Readable, Writable } from "node:stream";
-import { finished } from "node:stream/promises";
+import type { Readable } from "node:stream";
 import { publicMessage } from "../../api/machinery/engine-errors.js";
 import type { WireClock } from "./call.js";
+import { flush } from "./flush.js";
 import type { CommandOutcome } from "./outcome.js";
 import type { CommandStreams, ContainerSession, TerminalSize } from "./pods.js";
 import type { TerminalSizes } from "./terminal-sizes.js";
@@ -15,14 +15,6 @@ export interface StreamClient {
   onClose(run: () => void): void;
   /** Sends the result and closes the connection. */
   finish(outcome: CommandOutcome): void;
-}
-
-/** Resolves when all written data is sent. */
-async function flush(stream: Writable | undefined): Promise<void> {
-  if (!stream) return;
-  if (!stream.writableEnded) stream.end();
-  // the client may have disconnected
-  await finished(stream, { readable: false }).catch(() => {});
 }
 
 /**

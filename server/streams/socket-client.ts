@@ -30,9 +30,9 @@ export async function socketClient(
   reply.hijack();
   const opened = await openWebSocket(reply.raw, connection, requestedProtocols(reply.raw).includes(V5) ? [V5] : OLDER);
   if (!opened) return undefined;
-  const { socket, protocol } = opened;
+  const { socket, messages, protocol } = opened;
   const version: StreamVersion = protocol === V5 ? 5 : protocol.startsWith("v4.") ? 4 : 1;
-  const channels = new Channels(socket, CHANNELS, protocol, clock);
+  const channels = new Channels(opened, CHANNELS, clock);
   const output = (isWanted: boolean, channel: number): Writable | undefined =>
     isWanted ? channels.writer(channel) : undefined;
   const streams = {
@@ -52,7 +52,7 @@ export async function socketClient(
     finish(outcome) {
       const text = outcomeText(outcome, version, command);
       if (text !== undefined) channels.send(ERROR, Buffer.from(text));
-      socket.close(1000);
+      messages.close();
     },
   };
 }

@@ -3,8 +3,7 @@ import type { Duplex } from "node:stream";
 import type { WebSocket } from "ws";
 import { loadOnce } from "../codec/lazy.js";
 import type { UpgradeConnection } from "../http/upgrade.js";
-
-export type { WebSocket } from "ws";
+import { MessageWriter } from "./message-writer.js";
 
 /** A longer message ends the connection. Source: x/net/websocket DefaultMaxPayloadBytes. */
 const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
@@ -19,8 +18,9 @@ export const requestedProtocols = (response: ServerResponse): string[] => {
   return named ? named.split(",").map((protocol) => protocol.trim()) : [];
 };
 
-interface NegotiatedWebSocket {
+export interface NegotiatedWebSocket {
   readonly socket: WebSocket;
+  readonly messages: MessageWriter;
   /** "" when the client named none. */
   readonly protocol: string;
 }
@@ -58,7 +58,7 @@ export async function openWebSocket(
   // the library has answered an invalid handshake already
   if (!opened) return undefined;
   socket.setKeepAlive(true, KEEP_ALIVE_MS);
-  return { socket: opened.on("error", () => {}), protocol };
+  return { socket: opened.on("error", () => {}), messages: new MessageWriter(opened, socket), protocol };
 }
 
 /** The bytes of all messages, as one stream in each direction. */

@@ -9,7 +9,9 @@ import { finished } from "node:stream/promises";
 import { WebSocket } from "ws";
 import { systemClock } from "../../../client/clock/clock.js";
 import { Channels } from "../../../server/streams/channels.js";
+import { MessageWriter } from "../../../server/streams/message-writer.js";
 import type { CommandStreams, ContainerSession, TerminalSize } from "../../../server/streams/pods.js";
+import type { NegotiatedWebSocket } from "../../../server/streams/websocket.js";
 
 const [STDIN, STDOUT, STDERR, ERROR, RESIZE, CHANNELS] = [0, 1, 2, 3, 4, 5];
 /** Only the first one can tell the end of the input. */
@@ -38,13 +40,19 @@ function parseExitCode(text: string): number {
 }
 
 /** A WebSocket to a kubelet. Rejects with the text of its refusal. `connection`: made for this request. */
-async function openSocket(connection: Duplex, path: string, protocols: readonly string[]): Promise<WebSocket> {
+async function openSocket(
+  connection: Duplex,
+  path: string,
+  protocols: readonly string[],
+): Promise<NegotiatedWebSocket> {
   const socket = new WebSocket(`ws://kubelet${path}`, [...protocols], {
     createConnection: () => connection as never,
     perMessageDeflate: false,
   });
   return new Promise((resolve, reject) => {
-    socket.once("open", () => resolve(socket));
+    socket.once("open", () =>
+      resolve({ socket, messages: new MessageWriter(socket, connection), protocol: socket.protocol }),
+    );
     socket.once("error", reject);
     socket.once("unexpected-response", async (_, response: IncomingMessage) => {
       let text = "";
@@ -62,8 +70,9 @@ export async function execOverWebSocket(
   streams: CommandStreams,
   terminal?: TerminalSize,
 ): Promise<ContainerSession> {
-  const socket = await openSocket(connection, path, PROTOCOLS);
-  const channels = new Channels(socket, CHANNELS, socket.protocol, systemClock);
+  const opened = await openSocket(connection, path, PROTOCOLS);
+  const { socket, messages, protocol } = opened;
+  const channels = new Channels(opened, CHANNELS, systemClock);
   let status = "";
   channels.listen(ERROR, (bytes) => {
     status += bytes;
@@ -74,8 +83,8 @@ export async function execOverWebSocket(
     else outputs[i].resume();
   }
   if (streams.stdin) {
-    streams.stdin.pipe(channels.writer(STDIN), { end: false });
-    streams.stdin.once("end", () => socket.protocol === PROTOCOLS[0] && socket.send(Buffer.of(CLOSE, STDIN)));
+    const input = streams.stdin.pipe(channels.writer(STDIN));
+    input.once("finish", () => protocol === PROTOCOLS[0] && messages.send(Buffer.of(CLOSE, STDIN)));
   }
   const resize = ({ columns, rows }: TerminalSize): void =>
     channels.send(RESIZE, Buffer.from(JSON.stringify({ Width: columns, Height: rows })));
@@ -96,8 +105,8 @@ const PORT_BYTES = 2;
 
 /** `path`: with one port in the query. */
 export async function portForwardOverWebSocket(connection: Duplex, path: string): Promise<Duplex> {
-  const socket = await openSocket(connection, path, PROTOCOLS.slice(1));
-  const channels = new Channels(socket, 2, socket.protocol, systemClock);
+  const opened = await openSocket(connection, path, PROTOCOLS.slice(1));
+  const channels = new Channels(opened, 2, systemClock);
   const readable = channels.reader(DATA);
   const port = Duplex.from({ readable, writable: channels.writer(DATA) });
   let isNumber = true;
@@ -107,6 +116,6 @@ export async function portForwardOverWebSocket(connection: Duplex, path: string)
   });
   if (readable.readableLength < PORT_BYTES) await once(readable, "readable");
   readable.read(PORT_BYTES);
-  port.once("close", () => socket.terminate());
+  port.once("close", () => opened.socket.terminate());
   return port;
 }

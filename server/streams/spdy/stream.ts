@@ -1,4 +1,5 @@
 import { Duplex } from "node:stream";
+import { COPY_BUFFER_BYTES } from "../chunks.js";
 import type { SpdyHeaders } from "./headers.js";
 
 /** The functions of the connection that a stream needs. */
@@ -12,8 +13,6 @@ export interface SpdyTransport {
 
 /** The maximum size of unread data, above which the client's connection is not read. */
 const HIGH_WATER_MARK = 256 * 1024;
-/** The maximum size of a frame, so that streams take turns. */
-const FRAME_BYTES = 64 * 1024;
 const NOTHING = new Uint8Array();
 
 /** One stream of a connection. Destroying it resets it. */
@@ -42,10 +41,10 @@ export class SpdyStream extends Duplex {
   }
 
   override _write(bytes: Buffer, _encoding: string, done: (error?: Error | null) => void): void {
-    const rest = bytes.subarray(FRAME_BYTES);
+    const rest = bytes.subarray(COPY_BUFFER_BYTES);
     const next =
       rest.length > 0 ? (error?: Error | null) => (error ? done(error) : this._write(rest, _encoding, done)) : done;
-    this.carrier.send(this.id, bytes.subarray(0, FRAME_BYTES), false, next);
+    this.carrier.send(this.id, bytes.subarray(0, COPY_BUFFER_BYTES), false, next);
   }
 
   override _final(done: (error?: Error | null) => void): void {

@@ -1,4 +1,5 @@
-import { describe, expect, it } from "vitest";
+import { PassThrough } from "node:stream";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { createWebSocketStream, WebSocket } from "ws";
 import { until } from "../../support/cluster.js";
 import { heard, POD, served } from "./served.js";
@@ -140,4 +141,17 @@ describe("port-forward: in channels of a WebSocket", () => {
     );
     expect((await server.get(PATH)).body.message).toBe("Upgrade request required");
   });
+});
+
+it("port-forward delivers the data that is still queued when the port closes", async () => {
+  const port = new PassThrough();
+  const lines = Array.from({ length: 100 }, (_, index) => `line ${index}\n`);
+  for (const line of lines) port.write(line);
+  port.end();
+  const forward = vi.spyOn(server.pods, "forward").mockResolvedValue(port);
+  onTestFinished(() => forward.mockRestore());
+  const { messages } = await heard(server.socket(`${PATH}?ports=80`, ["v4.channel.k8s.io"]));
+  // both channels begin with the port number
+  const data = messages.slice(2).map((message) => message.subarray(1));
+  expect(data.join("")).toBe(lines.join(""));
 });

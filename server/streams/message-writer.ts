@@ -1,0 +1,36 @@
+import type { Duplex } from "node:stream";
+import type { WebSocket } from "ws";
+
+const NORMAL_CLOSURE = 1000;
+
+/**
+ * Writes to a WebSocket as Go does: one frame at a time. Node would merge pending frames into one TLS record, and a
+ * client that polls the TCP socket before each frame, like the official Python client, would see only the first.
+ */
+export class MessageWriter {
+  private previous: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    private readonly socket: WebSocket,
+    private readonly connection: Duplex,
+  ) {}
+
+  /** `done` is called when the message is written, or with an error if the connection has closed. */
+  send(message: Uint8Array | string, done?: (error?: Error) => void): void {
+    this.previous = this.previous
+      .then(() => new Promise<Error | undefined>((resolve) => this.socket.send(message, resolve)))
+      .then(done);
+  }
+
+  /**
+   * Sends a close frame after the queued messages, and hangs up without waiting for the client's. Source:
+   * x/net/websocket Conn.Close.
+   */
+  close(): void {
+    this.previous = this.previous.then(() => {
+      this.socket.close(NORMAL_CLOSURE);
+      // only our half is closed: unread input would cause a reset, which can discard the last messages
+      this.connection.end();
+    });
+  }
+}
