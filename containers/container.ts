@@ -106,6 +106,9 @@ export interface ContainerGPU {
 /** Makes the program that runs in a container in place of its image's. */
 export type StandIn = (config: ContainerConfig) => Program;
 
+/** Called when a command is not really run. `missing`: what mockube lacks; undefined for the command as a whole. */
+export type OnSkipped = (missing: string | undefined) => void;
+
 export interface ContainerConfig {
   readonly standIn?: StandIn | undefined;
   /** The full name, as the runtime asks a registry for it: `docker.io/library/nginx:1.27`. */
@@ -127,11 +130,12 @@ export interface ContainerConfig {
   /** The container's ports, when other pods have the same address. */
   readonly ports?: readonly number[];
   readonly mounts: readonly Mount[];
-  /**
-   * Folders that a simulated init container may have put programs into. A command that needs one of those is simulated,
-   * too.
-   */
-  readonly foreign?: readonly string[] | undefined;
+  /** Whether a skipped program of another container could have written to the volume at this mount path. */
+  isForeign?(mountPath: string): boolean;
+  /** A placeholder runs instead of its command. */
+  readonly isOpaque?: boolean;
+  /** Something waits for its end, as for an init container or a Job. If its result is unknown, it succeeds at once. */
+  readonly mustEnd?: boolean;
   readonly isRootReadOnly?: boolean;
   readonly isPrivileged?: boolean;
   /** A seccomp profile filters its system calls. */
@@ -159,8 +163,9 @@ export interface ContainerConfig {
   readonly startedAt: number;
   /** No caller waits for this command: a clock that moves until no work is left does not stop for its timers. */
   readonly isRoutine?: boolean;
-  /** Called when a command of the container, a probe or a hook is not really run. See `Process.skip`. */
-  skipped?(name: string | undefined): void;
+  readonly skipped?: OnSkipped;
+  /** Called when a placeholder takes over, because the result of the container's command is unknown. */
+  abandoned?(): void;
   /** Gets what the container writes, as attached clients do. */
   readonly stdout: ByteSink;
   readonly stderr: ByteSink;
@@ -197,6 +202,8 @@ export interface RunningContainer {
   readonly exited: Promise<number>;
   /** The OOM killer has ended it. */
   readonly isOomKilled: boolean;
+  /** Its command has skipped a program, which may be a server. */
+  readonly hasSkippedProgram?: boolean;
   /** Resolves as soon as all its programs wait or have ended. */
   rest(): Promise<void>;
   /** Whether its program handles the signal; otherwise it goes on. TERM stands for the image's own stop signal. */
@@ -204,10 +211,10 @@ export interface RunningContainer {
   signal(signal: Signal): void;
   kill(): void;
   /**
-   * Runs a command in the container, for a client unless `isForKubelet`. Error: SystemError when the command cannot be
-   * started.
+   * Runs a command in the container. With `skipped` it is a probe or hook, which succeeds if its result is unknown, even
+   * when it is killed. Error: SystemError when the command cannot be started.
    */
-  exec(command: readonly string[], streams: ProcessStreams, tty?: WindowSize, isForKubelet?: true): ContainerCommand;
+  exec(command: readonly string[], streams: ProcessStreams, tty?: WindowSize, skipped?: OnSkipped): ContainerCommand;
   /**
    * Connects a client to the container's program until the program ends, stdin ends, or `end` is called. `exited` is
    * its exit code, or 0.
@@ -222,9 +229,9 @@ export interface RunningContainer {
 }
 
 /**
- * What a container's program does, known before it runs. `none`: mockube has no such program, and the kubelet simulates
- * it. `waits`: it has no visible effect until a client looks into the container or connects to it, so it is started
- * only then; this includes a `sleep` of ten minutes or more. `acts`: it must run at once.
+ * When a container's program must start. `acts`: at once. `waits`: only when a client looks into the container or
+ * connects to it, as it has no visible effect before; this includes a `sleep` of ten minutes or more. `none`: the same,
+ * and it leads straight to a program that mockube lacks, so the container is a placeholder.
  */
 export type ProgramActivity = "none" | "waits" | "acts";
 
@@ -238,14 +245,8 @@ export interface WriteRestriction {
 
 /** Where a command runs. */
 export interface Where {
-  /** The container runs already. */
-  readonly isExecuted?: true;
-  /** The container's volumes, which may contain scripts. Called only when the image has no such command. */
-  mounts?(): readonly Mount[];
   /** The mount paths of the volumes, where they are known. */
   readonly places?: readonly { readonly mountPath: string }[] | undefined;
-  /** See `ContainerConfig.foreign`. */
-  readonly foreign?: readonly string[] | undefined;
   /** For a container that may not write everywhere, so that its server can fail. */
   readonly restriction?: WriteRestriction | undefined;
 }

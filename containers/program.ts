@@ -7,6 +7,8 @@ import type { ProcessFiles, ProcessUser } from "./files/files.js";
 import type { FolderNode } from "./files/node.js";
 import type { Descriptor } from "./kernel/descriptor.js";
 import type { Signal } from "./kernel/signals.js";
+import type { Supervisor } from "./supervision/supervisor.js";
+import type { ProcessTrace } from "./supervision/trace.js";
 
 /** Runs to its end and returns the exit code. An uncaught SystemError is printed, and the exit code is 1. */
 export type Program = (process: Process) => number | Promise<number>;
@@ -92,6 +94,8 @@ export interface Process {
    * the process must fail: under `kubectl exec`, and with the `strict` option.
    */
   skip(name?: string): boolean;
+  /** @internal Absent unless the process belongs to a container's command, a probe or a hook. */
+  readonly trace?: ProcessTrace | undefined;
   /** Replaces or closes one of the process's file descriptors. */
   assign(number: number, descriptor: Descriptor | undefined): void;
 }
@@ -106,6 +110,8 @@ export interface ProcessStart {
   readonly files?: ProcessFiles;
   /** The process leads a new process group, to which a terminal can send its signals. */
   readonly leads?: true;
+  /** @internal Default: the parent's. `null` for a job of a server, whose result is not that of the container. */
+  readonly supervisor?: Supervisor | null;
 }
 
 export interface Child {

@@ -3,11 +3,10 @@ import type { Containers } from "./container.js";
 import { Disks } from "./files/disk.js";
 import { folderVolume } from "./files/mounts.js";
 import { FileQuota } from "./files/quota.js";
-import { readNature } from "./images/classify.js";
+import { classifyCommand } from "./images/classify.js";
 import { type Image, wordsOf } from "./images/image.js";
 import { imageOf as ourImageOf } from "./images/index.js";
 import { laptopImage } from "./images/laptop.js";
-import { lacksProgram } from "./images/present.js";
 import type { KernelOptions, Time } from "./kernel/kernel.js";
 import { MemoryPool } from "./kernel/memory.js";
 import { SharedNumbers } from "./kernel/numbers.js";
@@ -16,7 +15,6 @@ import { Wires, type WiresOptions } from "./kernel/wires.js";
 import { ownImages } from "./own/index.js";
 import type { Programs } from "./own/types.js";
 import type { NetworkStack, Program } from "./program.js";
-import { textIn } from "./runtime/mounted.js";
 import { patient } from "./runtime/patience.js";
 import { mayWrite } from "./runtime/rights.js";
 import { kindAt } from "./runtime/root.js";
@@ -85,18 +83,19 @@ export function createContainers({
   const machine = laptop && laptopImage(laptop);
   const imageOf = (name: string): Image => machine ?? own?.(name) ?? ourImageOf(name);
   return {
-    classifyCommand(name, command, args, { isExecuted, mounts, places, restriction, foreign } = {}) {
+    classifyCommand(name, command, args, { places = [], restriction } = {}) {
       const image = imageOf(name);
-      const nature = readNature(image, command, args, mounts && ((path) => textIn(mounts(), path)), foreign);
+      const nature = classifyCommand(
+        image,
+        wordsOf(image, command, args),
+        places.map(({ mountPath }) => mountPath),
+      );
       const { settings, main } = image;
-      if (nature === "waits" && settings && places?.some(({ mountPath }) => `${mountPath}/`.startsWith(`${settings}/`)))
+      if (nature === "waits" && settings && places.some(({ mountPath }) => `${mountPath}/`.startsWith(`${settings}/`)))
         return "acts";
       if (nature === "waits" && image.writes && restriction && !mayWrite(image, restriction)) return "acts";
-      if (nature !== "none") return nature;
-      // it fails at once
-      if (strict) return "acts";
-      const folders = places?.map(({ mountPath }) => mountPath);
-      return (main && !isExecuted) || lacksProgram(image, wordsOf(image, command, args), folders) ? "acts" : nature;
+      // it fails in strict mode, and a user's own program stands for all that its image lacks
+      return nature === "none" && (strict || main) ? "acts" : nature;
     },
     isOwn: (name) => own?.(name) !== undefined,
     portsOf: (name) => imageOf(name).ports ?? [],

@@ -3,7 +3,7 @@ import { type ContainerCourse, type ContainerEnding, courseOf, KILLED } from "./
 import { pullsAlways } from "./identity.js";
 import { factsOf, type ImageFacts, missing } from "./images/index.js";
 import { fullName, type ImageReference, parseReference } from "./images/reference.js";
-import { isRefused } from "./ports.js";
+import { isRefused, portNameError } from "./ports.js";
 import {
   type ContainerRuntime,
   type ContainerSpec,
@@ -23,6 +23,8 @@ export interface Failing {
   readonly until: number;
   /** The connection is refused, as the container does not listen on the port. */
   readonly isRefused?: true;
+  /** The probe cannot be sent, so it neither passes nor fails. */
+  readonly error?: string;
 }
 
 /** `known`: images that the table lists must have the tag, and unlisted images exist. `any`: all images exist. */
@@ -142,6 +144,8 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
     run: (_, { course }) => course?.run,
     failing(pod, { spec, course }, type) {
       const probe = spec[PROBES[type]];
+      const error = probe && portNameError(spec, probe);
+      if (error) return { from: 0, until: Number.POSITIVE_INFINITY, error };
       return probe && isRefused(pod, spec, probe, course?.ports)
         ? { from: 0, until: Number.POSITIVE_INFINITY, isRefused: true }
         : undefined;

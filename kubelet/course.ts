@@ -124,3 +124,11 @@ export function courseOf(
   // keeps one of these.
   return { user: facts.user ?? 0, ...(isPlain && facts.ports ? { ports: facts.ports } : {}), ...course };
 }
+
+/** The course of a container whose command does not run. What the table knows of its image's user and ports stays. */
+export const placeholderCourse = (known: ContainerCourse | undefined, isWork: boolean): ContainerCourse => ({
+  user: known?.user,
+  ports: known?.ports,
+  run: isWork ? WELL : undefined,
+  stopCode: isWork ? KILLED : 0,
+});

@@ -23,6 +23,13 @@ export function portOf({ ports = [] }: ContainerSpec, { httpGet, tcpSocket }: Pr
   return typeof asked.port === "string" ? ports.find((port) => port.name === asked.port)?.containerPort : asked.port;
 }
 
+/** The error for a port name that the container does not declare. Source: pkg/probe/util.go ResolveContainerPort. */
+export function portNameError({ ports = [] }: ContainerSpec, { httpGet, tcpSocket }: Probe): string | undefined {
+  const port = (httpGet ?? tcpSocket)?.port;
+  if (typeof port !== "string" || ports.some(({ name }) => name === port)) return undefined;
+  return `strconv.Atoi: parsing ${JSON.stringify(port)}: invalid syntax`;
+}
+
 /**
  * Whether the probe's connection is refused. `listens`: the only ports on which the container listens; undefined where
  * they are not known.

@@ -129,8 +129,11 @@ function toldRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, span: 
   const fails = at >= start + span.from * 1000 && at < start + span.until * 1000;
   return {
     at,
+    // nothing comes of it but an Event
+    ...(span.error && memory.round > 0 ? { isRoutine: true } : {}),
     apply() {
       memory.round++;
+      if (span.error) return judge(view, c, type, { result: "errored", output: span.error });
       const answer: ProbeResult = fails
         ? { result: "failed", output: outputOf(view, c, probe, type, span.isRefused) }
         : { result: "passed", output: "" };
@@ -173,9 +176,15 @@ function askedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Inte
       isRoutine: type === "liveness" || c.ready,
       apply() {
         memory.answer = "open";
-        runner?.ask(runtime, c, probe, (heard) => {
-          memory.answer = heard;
-        });
+        runner?.ask(
+          runtime,
+          c,
+          probe,
+          (heard) => {
+            memory.answer = heard;
+          },
+          type,
+        );
         return { events: [], silent: true };
       },
     };

@@ -11,6 +11,7 @@ import {
 import { UNITS } from "./command.js";
 import type { ContainerEnding } from "./course.js";
 import { canonicalImage } from "./identity.js";
+import { CONTAINER_MODES, type ContainerMode } from "./inside/types.js";
 import type { ContainerSpec } from "./runtime-manager/runtime.js";
 
 /**
@@ -30,6 +31,11 @@ export const readContainerAnnotation = (
 ): string | undefined =>
   // every step of every pod asks, and most pods have no annotations
   annotations && (annotations[`${ANNOTATION}${what}.${name}`] ?? annotations[`${ANNOTATION}${what}`]);
+
+export function containerModeOf(pod: Pod, container: ContainerSpec): ContainerMode | undefined {
+  const text = readContainerAnnotation(pod, container, "containers")?.trim();
+  return CONTAINER_MODES.find((mode) => mode === text);
+}
 
 const saidAlone = ({ metadata: { annotations } }: Pod, { name }: ContainerSpec, what: string): string | undefined =>
   annotations?.[`${ANNOTATION}${what}.${name}`];

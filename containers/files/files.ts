@@ -1,5 +1,6 @@
 import type { Program } from "../program.js";
 import type { ContainerVolume } from "./node.js";
+import type { FileObserver } from "./observer.js";
 
 export interface ProcessUser {
   readonly uid: number;
@@ -77,6 +78,8 @@ export interface ProcessFiles {
   umask: number;
   /** The process that `/proc/self` points to. */
   pid: number;
+  /** @internal */
+  observer?: FileObserver | undefined;
   /** Changes the working directory. */
   enter(path: string): void;
   /** Returns what a path refers to, following links, or `undefined` if it is missing or inaccessible. */

@@ -45,6 +45,7 @@ export function mountsOf(
       volume: mounting(paths[i], () => (subPath ? partAt(volume(), subPath) : volume())),
       readOnly: readOnly || source.kind === "files" || source.kind === "image",
       propagation,
+      config: mounts[i],
     };
   });
   const done: TreeMount[] = [];

@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import type { MountPropagation } from "../container.js";
+import type { Mount, MountPropagation } from "../container.js";
 import { type Errno, SystemError } from "../errors.js";
 import type { MountInfo, ProcessUser } from "./files.js";
 import {
@@ -19,6 +19,8 @@ export interface TreeMount {
   readonly propagation?: MountPropagation | undefined;
   /** It was mounted on the node before the container started. */
   readonly isNodes?: true;
+  /** The entry of the container's configuration that it was made from. */
+  readonly config?: Mount;
 }
 
 /** The node at the end of a path. */
@@ -52,6 +54,8 @@ const LONGEST_PATH = 4095;
 /** A user of one process. */
 export interface Viewer extends ProcessUser {
   readonly pid?: number;
+  /** Called when a path ends at a missing name in this folder. `rest`: the parts after it, the last one first. */
+  onMiss?(folder: FolderPlace, name: string, rest: readonly string[]): void;
 }
 
 const BITS = { read: 4, write: 2, execute: 1 } as const;
@@ -225,6 +229,7 @@ export class FileTree {
       const place = this.step(here, name);
       end = { folder: here, name, place };
       if (!place) {
+        user.onMiss?.(here, name, left);
         // the path of a new folder may end with a slash
         if (left.length === 0 || (left.length === 1 && left[0] === "." && path.endsWith("/"))) return end;
         return "ENOENT";

@@ -1,7 +1,9 @@
+import { posix } from "node:path";
 import { SystemError } from "../errors.js";
 import type { Handle, MountInfo, Opening, ProcessFiles, ProcessUser, Stat } from "./files.js";
 import { OpenFile } from "./handle.js";
 import { type ContainerVolume, type FileOwner, type FileTreeNode, partOf } from "./node.js";
+import type { FileAccess, FileObserver } from "./observer.js";
 import {
   type DirectoryEntry,
   type FileTree,
@@ -24,10 +26,17 @@ const STICKY = 0o1000;
 const named = (path: string): string => path.replace(/(?<=[^/])\/+$/, "");
 const isSaidFolder = (path: string): boolean => path.endsWith("/");
 
+const accessOf = (path: string, { path: at, config }: MountedNode["mount"]): FileAccess => ({
+  path,
+  isInImage: at === "/",
+  mount: config,
+});
+
 /** A tree's files as one process sees them. Checks come in the order of Linux. */
 export class FileTreeView implements ProcessFiles {
   umask = 0o022;
   pid = 0;
+  observer: FileObserver | undefined;
   /** The user for the tree, made once, as every path needs it. */
   private seen: Viewer | undefined;
   private readonly opened = new Set<OpenFile>();
@@ -88,6 +97,7 @@ export class FileTreeView implements ProcessFiles {
     }
     const file = new OpenFile(node.open(how.write === true), how, (one) => this.opened.delete(one));
     this.opened.add(file);
+    this.observer?.opened(accessOf(posix.resolve(this.folder, path), mount), how.write === true);
     if (how.truncate && how.write && !isNew) file.truncate(0);
     return file;
   }
@@ -148,6 +158,7 @@ export class FileTreeView implements ProcessFiles {
     if (place.node.kind === "directory") throw new SystemError("EISDIR");
     if (this.tree.holdsMount(place.path)) throw new SystemError("EBUSY");
     folder.node.drop(name);
+    this.observer?.removed(place.path);
   }
 
   removeFolder(path: string): void {
@@ -170,6 +181,7 @@ export class FileTreeView implements ProcessFiles {
     if (target.place) this.checkReplaces(isFolder, target.place);
     if (this.tree.holdsMount(old.place.path)) throw new SystemError("EBUSY");
     old.folder.node.move(old.name, target.folder.node, target.name);
+    this.observer?.removed(old.place.path);
   }
 
   setMode(path: string, mode: number): void {
@@ -212,6 +224,7 @@ export class FileTreeView implements ProcessFiles {
   fork(user = this.user): ProcessFiles {
     const child = new FileTreeView(this.tree, user, this.folder);
     child.umask = this.umask;
+    child.observer = this.observer;
     return child;
   }
 
@@ -232,7 +245,13 @@ export class FileTreeView implements ProcessFiles {
   }
 
   private get viewer(): Viewer {
-    if (this.seen?.pid !== this.pid) this.seen = { ...this.user, pid: this.pid };
+    if (this.seen?.pid !== this.pid)
+      this.seen = {
+        ...this.user,
+        pid: this.pid,
+        onMiss: ({ path, mount }, name, rest) =>
+          this.observer?.missed(accessOf(posix.resolve(path, name, ...rest.toReversed()), mount)),
+      };
     return this.seen as Viewer;
   }
 
@@ -261,6 +280,8 @@ export class FileTreeView implements ProcessFiles {
     if (place && how.exclusive) throw new SystemError("EEXIST");
     if (place) return { ...place, isNew: false };
     if (isSaidFolder(path)) throw new SystemError("EISDIR");
+    // a relative path depends on the image's WORKDIR, which may be in a volume
+    if (folder.mount.readOnly && path.startsWith("/")) this.observer?.refusedWrite();
     this.checkInto(folder);
     const node = folder.node.makeFile(name, (how.mode ?? 0o666) & ~this.umask, this.ownerIn(folder));
     return { node, mount: folder.mount, isNew: true };

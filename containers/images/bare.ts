@@ -20,9 +20,10 @@ const bare = (name: string): Image => ({
     ...files,
     ...(name === "etcd" && ETCD_TOOLS),
     tmp: folder({}, { mode: 0o1777 }),
-    [name]: executable((process) => simulated(process, "")),
+    [name]: executable(simulated),
   }),
   strangers: new Set([name]),
+  isUnknown: true,
 });
 
 const COMPONENTS = [

@@ -1,10 +1,14 @@
-/** Decides from image and command alone whether a container must run before a client looks into it. */
+/**
+ * Recognizes idle containers, whose programs need not start before a client looks into them. This only saves work: any
+ * other command starts at once, and containers/supervision decides what becomes of it.
+ */
+import { posix } from "node:path";
 import type { ProgramActivity } from "../container.js";
 import type { FolderEntry, LayerEntry } from "../files/layer.js";
 import { PACKAGE_FOLDER } from "../kernel/find.js";
 import { lacking } from "../kernel/unsimulated.js";
 import { isBuiltin } from "../shell/language/builtins/index.js";
-import { type Image, wordsOf } from "./image.js";
+import type { Image } from "./image.js";
 import { readScript } from "./script.js";
 
 const set = (words: string): ReadonlySet<string> => new Set(words.split(" "));
@@ -13,6 +17,8 @@ const SHELLS = set("sh ash bash dash");
 const SILENT = set("sleep tail true : wait trap set exec export shift break continue");
 /** Commands that only write to the log, which can happen later. */
 const WRITING = set("echo printf date hostname id env printenv uname");
+/** Commands that come before a server, and neither fail nor take time. */
+const PREAMBLE = set("echo export set trap");
 /** Signal handlers without a visible effect. */
 const WITHOUT_EFFECT = /^(?:-|:|exit(?: \d+)?)?$/;
 /** With these arguments, a server only prints something. */
@@ -57,8 +63,6 @@ export function programsIn(layer: FolderEntry): ProgramNames {
   return names;
 }
 
-/** A command as it is found in PATH. */
-const APPLET = /^(?:\/(?:usr\/)?s?bin\/)?[^/]+$/;
 const base = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
 /** Whether the command is a long sleep. */
@@ -76,85 +80,53 @@ function isLong([name = "", ...args]: readonly string[]): boolean {
   return seconds.reduce((sum, one) => sum + one, 0) >= LONG;
 }
 
-/** Reads a script outside the image; undefined when there is none. */
-type ScriptLookup = (path: string) => string | undefined;
-
-/** How deep scripts that call other scripts are read. */
-const DEEPEST = 3;
-
-interface ScriptPlace {
-  has(path: string): boolean;
-  /** Whether the real image certainly lacks the program, too. */
-  lacks(path: string): boolean;
-  readonly read: ScriptLookup;
-}
-
-function classifyScript(text: string, isBash: boolean, place: ScriptPlace, depth = 0): ProgramActivity {
-  const script = text.length > LONGEST ? undefined : readScript(text, isBash);
-  if (!script) return "acts";
-  const { commands, functions, written, hasLoops, isBusy } = script;
-  const names = commands.map(([name]) => base(name));
-  const isKnown = (name: string, i: number): boolean =>
-    name === "$" || place.has(commands[i][0]) || isBuiltin(name) || functions.has(name) || written.has(commands[i][0]);
-  const others = commands.filter((_, i) => !isKnown(names[i], i));
-  if (!others.every(([path]) => classifyFile(path, place, depth) === "acts")) return "none";
-  if (
-    isBusy ||
-    others.length > 0 ||
-    commands.some(([name, handler = ""]) => name === "trap" && !WITHOUT_EFFECT.test(handler))
-  )
-    return "acts";
-  if (hasLoops) return names.every((name) => SILENT.has(name)) && names.includes("sleep") ? "waits" : "acts";
-  return names.every((name) => SILENT.has(name) || WRITING.has(name)) && isLong(commands.at(-1) ?? [])
-    ? "waits"
-    : "acts";
-}
-
-/** The nature of a command that the image does not have: it may be a script in a volume. */
-function classifyFile(path: string, place: ScriptPlace, depth = 0): ProgramActivity {
-  const text = path.startsWith("/") && depth < DEEPEST ? place.read(path) : undefined;
-  if (text === undefined) return "none";
-  const [, interpreter = "sh"] = /^#![ \t]*(?:\S*\/env[ \t]+)?([^\s-]\S*)/.exec(text) ?? [];
-  // it fails at once. A script that calls it may install the interpreter first
-  if (depth === 0 && place.lacks(interpreter)) return "acts";
-  if (!SHELLS.has(base(interpreter))) return place.has(interpreter) ? "acts" : "none";
-  return classifyScript(text, base(interpreter) === "bash", place, depth + 1) === "none" ? "none" : "acts";
-}
-
-/** The answer of `Containers.natureOf`. */
-export function readNature(
-  image: Image,
-  command: readonly string[] | undefined,
-  args: readonly string[] | undefined,
-  read: ScriptLookup = () => undefined,
-  foreign: readonly string[] = [],
-): ProgramActivity {
-  const words = wordsOf(image, command, args);
-  const name = base(words[0] ?? "");
-  const { known: programs, lacking: others, installed } = programsIn(image.layer);
-  const isAsked = words.some((word) => ASKS.test(word));
-  const isLacking = (path: string): boolean => APPLET.test(path) && others.has(base(path));
-  const has = (path: string): boolean => {
-    if (foreign.some((folder) => path.startsWith(`${folder}/`))) return false;
-    const one = base(path);
-    // the runtime adds it to containers with GPUs, and other containers lack it
-    if (one === "nvidia-smi") return true;
-    return (
-      (image.isWhole || programs.has(one) || SILENT.has(one) || WRITING.has(one)) &&
-      !image.strangers?.has(one) &&
-      !isLacking(path)
-    );
-  };
-  const lacks = (path: string): boolean =>
-    APPLET.test(path) && !installed.has(base(path)) && (image.isWhole || image.hasBesides?.(base(path)) === false);
-  const place = { has, lacks, read };
-  // the word after the entry point
-  const isServer = (word = ""): boolean => image.servers?.has(base(word)) === true;
-  if (isServer(name) || (isServer(words[1]) && programs.has(name) && !SHELLS.has(name)))
-    return isAsked || image.isBusy?.(words) ? "acts" : "waits";
-  if (isLong(words)) return "waits";
-  const flag = SHELLS.has(name) ? words.findIndex((word) => /^-[a-z]*c$/.test(word)) : -1;
-  if (flag > 0) return classifyScript(words[flag + 1] ?? "", name === "bash", place);
+/** Whether the command is certain to be skipped. `mountPaths`: where volumes are, which may contain the program. */
+function isSkipped(image: Image, words: readonly string[], mountPaths: readonly string[]): boolean {
   const [path = ""] = words;
-  return has(path) || image.knows?.(words) ? "acts" : classifyFile(path, place);
+  const name = base(path);
+  const isInVolume = (mountPath: string): boolean =>
+    path.startsWith("/")
+      ? `${path}/`.startsWith(posix.join(mountPath, "/"))
+      : base(mountPath) === name ||
+        /\/s?bin\/?$/.test(mountPath) ||
+        (name !== path && !mountPath.startsWith("/var/run/"));
+  if (name === "$" || name === "nvidia-smi" || isBuiltin(name) || mountPaths.some(isInVolume)) return false;
+  if (image.strangers?.has(name)) return !image.knows?.(words);
+  const { known, lacking: unsimulated } = programsIn(image.layer);
+  return image.isWhole || image.hasBesides
+    ? /^(?:\/usr\/.*bin\/)?[^/]+$/.test(path) && unsimulated.has(name)
+    : !known.has(name);
+}
+
+function classifyScript(image: Image, text: string, isBash: boolean, mountPaths: readonly string[]): ProgramActivity {
+  const script = text.length > LONGEST ? undefined : readScript(text, isBash);
+  if (!script || script.isBusy) return "acts";
+  const { commands, hasLoops, hasBranches } = script;
+  if (commands.some(([name, handler = ""]) => name === "trap" && !WITHOUT_EFFECT.test(handler))) return "acts";
+  const names = commands.map(([name]) => base(name));
+  if (hasLoops) return names.every((name) => SILENT.has(name)) && names.includes("sleep") ? "waits" : "acts";
+  const last = commands.at(-1) ?? [];
+  if (isLong(last)) return names.every((name) => SILENT.has(name) || WRITING.has(name)) ? "waits" : "acts";
+  const isReached = names.length > 0 && !hasBranches && names.slice(0, -1).every((name) => PREAMBLE.has(name));
+  return isReached && isSkipped(image, last, mountPaths) ? "none" : "acts";
+}
+
+/** `words`: the container's whole command line. */
+export function classifyCommand(
+  image: Image,
+  words: readonly string[],
+  mountPaths: readonly string[],
+): ProgramActivity {
+  const name = base(words[0] ?? "");
+  const { known, installed } = programsIn(image.layer);
+  const isServer = (word = ""): boolean => image.servers?.has(base(word)) === true;
+  // the server can be the word after the entry point
+  if (isServer(name) || (isServer(words[1]) && known.has(name) && !SHELLS.has(name)))
+    return words.some((word) => ASKS.test(word)) || image.isBusy?.(words) ? "acts" : "waits";
+  if (isLong(words)) return "waits";
+  const operand = words.findIndex((word, i) => i > 0 && !word.startsWith("-") && !/^-[a-z]*o$/.test(words[i - 1]));
+  const hasScript = operand > 0 && words.slice(1, operand).some((word) => /^-[a-z]*c/.test(word));
+  if (hasScript && SHELLS.has(name) && installed.has(name))
+    return classifyScript(image, words[operand], name === "bash", mountPaths);
+  return isSkipped(image, words, mountPaths) ? "none" : "acts";
 }

@@ -44,6 +44,8 @@ export interface Image {
    * present, and prints that it is simulated.
    */
   readonly isWhole?: true;
+  /** mockube has no description of the image, so the real one may have any file, account or variable. */
+  readonly isUnknown?: true;
 }
 
 /** Images by name, for any tag. */

@@ -64,7 +64,7 @@ function other(name: string): Image {
   const [program = ""] = /[^/:@]+(?=(?::[^/]*)?$)/.exec(name.replace(/@.*/, "")) ?? [];
   const isDebian = /debian|ubuntu|buster|bullseye|bookworm|trixie/.test(name);
   const system = systemOf(name.includes("alpine") ? "alpine" : isDebian ? "debian" : "unknown");
-  const image = { entrypoint: [program], isOpen: true } as const;
+  const image = { entrypoint: [program], isOpen: true, isUnknown: true } as const;
   if (TOOLS_OF_SYSTEM.test(program)) return { ...image, layer: system };
   if (Object.hasOwn(CLIENTS, program)) return { ...image, layer: ALL[CLIENTS[program]]("latest").layer };
   return { ...image, layer: layers(system, installed({ [program]: simulatedImage })), strangers: new Set([program]) };

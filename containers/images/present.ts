@@ -79,10 +79,6 @@ function setOf(words: string): ReadonlySet<string> {
   return found;
 }
 
-/** Whether a server's image has this program besides those of its system and mockube's commands. */
-export const hasOwnProgram = (name: string, program: string): boolean =>
-  setOf(OWN[name]).has(program) && !Object.hasOwn(COMMANDS, program);
-
 const INCOMPLETE_LAYER = nested(PACKAGE_FOLDER.slice(1), folder({ incomplete: file("") }));
 
 /** Marks an image whose programs are not all known, so that any name may be one (`mayExist` in kernel/find.ts). */
@@ -104,27 +100,4 @@ export function withPresent(image: Image, name: string): Image {
     layer: merged(nested(isAlpine(image.layer) ? "bin" : "usr/bin", folder(Object.fromEntries(others))), image.layer),
     hasBesides: (program) => own.has(program) || system.has(program),
   };
-}
-
-/** Where systems have their programs. */
-const SYSTEM_FOLDERS = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
-const covers = (folder: string, path: string): boolean =>
-  path.startsWith(`${folder.replace(/\/$/, "")}/`) || path === folder;
-
-/**
- * Whether the image certainly lacks the program that a command line begins with, unless mockube has it. `folders`:
- * where volumes are mounted, as they can have programs; undefined where that is not known.
- */
-export function lacksProgram(
-  { hasBesides, layer }: Image,
-  [word = ""]: readonly string[],
-  folders: readonly string[] | undefined,
-): boolean {
-  const name = word.slice(word.lastIndexOf("/") + 1);
-  if (name === "nvidia-smi") return true;
-  if (!hasBesides || hasBesides(name)) return false;
-  const isMounted = (path: string): boolean => folders?.some((folder) => covers(folder, path)) ?? false;
-  if (!word.includes("/")) return !SYSTEM_FOLDERS.some(isMounted);
-  // the real image can have mockube's programs in other folders
-  return word.startsWith("/") && !programsIn(layer).installed.has(name) && folders !== undefined && !isMounted(word);
 }

@@ -1,9 +1,9 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../errors.js";
 import { NULL } from "../kernel/descriptor.js";
-import { UNSIMULATED_CODE, unsimulated } from "../kernel/unsimulated.js";
-import type { Process, Program } from "../program.js";
-import { listening } from "./listener.js";
+import { skipSupervised, UNSIMULATED_CODE, unsimulated } from "../kernel/unsimulated.js";
+import { markPlaceholder } from "../kernel/wires.js";
+import type { NetworkStack, Process, Program } from "../program.js";
 import { finish } from "./write.js";
 
 /** How much of a command line the output repeats. */
@@ -11,7 +11,9 @@ const LONGEST = 200;
 /** Longer than the header of any request. */
 const LONGEST_REQUEST = 65_536;
 
-export const lineOf = (process: Process): string => process.args.join(" ").replace(/\s+/g, " ").slice(0, LONGEST);
+export const lineOf = ({ args }: Pick<Process, "args">): string =>
+  args.join(" ").replace(/\s+/g, " ").slice(0, LONGEST);
+const greetingOf = (args: readonly string[]): string => `mockube simulates this container: ${lineOf({ args })}\n`;
 
 /** Stands for a command that mockube does not have. It succeeds at once, unless `Process.skip` forbids that. */
 export const skipped = (process: Process, what = lineOf(process)): Promise<number> =>
@@ -21,6 +23,8 @@ export const skipped = (process: Process, what = lineOf(process)): Promise<numbe
 
 /** Answers an HTTP request, and closes other connections. */
 function answer(connection: Duplex, text: string): void {
+  markPlaceholder(connection);
+  connection.on("error", () => connection.destroy());
   let asked = "";
   connection.on("data", (bytes: Uint8Array) => {
     if (connection.writableEnded) return;
@@ -44,35 +48,46 @@ async function left(process: Process): Promise<number> {
   return Promise.race([interrupted, read()]);
 }
 
-/**
- * Stands for a program that mockube does not have. A container's main program runs until it is stopped. Its ports
- * accept connections, as its probes succeed and other programs may wait for it.
- */
-export async function simulated(
-  process: Process,
-  note = `${unsimulated("the command")}, and was skipped\n`,
-): Promise<number> {
-  if (process.pid !== process.machine.first) return skipped(process);
-  if (!process.skip())
-    return finish(process.stderr, `${unsimulated(lineOf(process))} (strict mode)\n`, UNSIMULATED_CODE);
-  const text = `mockube simulates this container: ${lineOf(process)}\n`;
-  await process.stdout.write(text);
-  if (note) await process.stderr.write(note);
-  const stopped = (): Promise<number> => process.until(new Promise((resolve) => process.on("TERM", () => resolve(0))));
-  const run = process.descriptors.get(0) === NULL ? stopped : () => Promise.race([stopped(), left(process)]);
+/** Accepts connections in place of a skipped server, as other pods may wait for it. The returned function stops that. */
+export function answerOtherPorts(network: NetworkStack, args: readonly string[]): () => void {
   try {
-    return await listening(process, "others", (connection) => answer(connection, text), run);
+    return network.listen("others", (connection) => answer(connection, greetingOf(args)));
   } catch (error) {
     // another container of the pod has the ports, and answers in the same way
-    if (error instanceof SystemError) return run();
+    if (error instanceof SystemError) return () => {};
     throw error;
   }
 }
 
+interface PlaceholderOptions {
+  /** It fails instead. */
+  readonly isStrict?: boolean;
+  /** It succeeds at once, instead of running until it is stopped. */
+  readonly ends?: boolean;
+  /** It stands for a command of the pod's spec, and says so. */
+  readonly hasNote?: boolean;
+}
+
+/** The main program of a container whose own command mockube does not run. */
+export const createPlaceholder =
+  ({ isStrict, ends, hasNote }: PlaceholderOptions = {}): Program =>
+  async (process) => {
+    if (isStrict) return finish(process.stderr, `${unsimulated(lineOf(process))} (strict mode)\n`, UNSIMULATED_CODE);
+    if (!ends) answerOtherPorts(process.machine.network, process.args);
+    await process.stdout.write(greetingOf(process.args));
+    if (hasNote) await process.stderr.write(`${unsimulated("the command")}, and was skipped\n`);
+    if (ends) return 0;
+    const stopped = process.until(new Promise<number>((resolve) => process.on("TERM", () => resolve(0))));
+    return process.descriptors.get(0) === NULL ? stopped : Promise.race([stopped, left(process)]);
+  };
+
+/** Stands for a program of an image that mockube does not have. */
+export const simulated = (process: Process): Promise<number> => skipSupervised(process) ?? skipped(process);
+
 /** The same for an image without a description. With a terminal it continues as a shell, as its user wants to type. */
 export const simulatedImage: Program = async (process) => {
   const isTyped = process.pid === process.machine.first && process.descriptors.get(0)?.terminal;
-  if (!isTyped || !process.skip()) return simulated(process, "");
-  await process.stdout.write(`mockube simulates this container: ${lineOf(process)}\n`);
+  if (!isTyped || !process.skip()) return simulated(process);
+  await process.stdout.write(greetingOf(process.args));
   return process.become(["sh"]);
 };

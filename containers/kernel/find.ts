@@ -1,5 +1,6 @@
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
+import { unobserved } from "../files/observer.js";
 import type { Program } from "../program.js";
 import { possiblyLacking } from "./unsimulated.js";
 
@@ -10,7 +11,7 @@ export interface Executable {
   readonly owner?: number;
 }
 
-const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+export const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const SETUID = 0o4000;
 /** How deep scripts can name scripts as interpreters. */
 const MOST_INTERPRETERS = 4;
@@ -47,7 +48,7 @@ export const PACKAGE_FOLDER = "/usr/lib/mockube";
 export const INCOMPLETE = `${PACKAGE_FOLDER}/incomplete`;
 
 /** Whether a real container may have a program that this one lacks. */
-function mayExist(files: ProcessFiles, name: string): boolean {
+export function mayExist(files: ProcessFiles, name: string): boolean {
   if (name === "" || files.kind(`${PACKAGE_FOLDER}/${name}`)) return false;
   // such as /usr/lib/postgresql/17/bin/pg_dump
   const [, folder, last] = /^(\/.+\/s?bin)\/([^/]+)$/.exec(name) ?? [];
@@ -61,10 +62,15 @@ export const findFile = (files: ProcessFiles, env: ReadonlyMap<string, string>, 
 
 /** As `findFile`, but a program that the real image may have says that it is not simulated. */
 export function find(files: ProcessFiles, env: ReadonlyMap<string, string>, args: readonly string[]): Executable {
-  try {
-    return findFile(files, env, args);
-  } catch (error) {
-    if (!(error instanceof SystemError && error.code === "ENOENT" && mayExist(files, args[0] ?? ""))) throw error;
-    return { program: possiblyLacking, args };
-  }
+  const { observer } = files;
+  return unobserved(files, () => {
+    try {
+      return findFile(files, env, args);
+    } catch (error) {
+      if (!(error instanceof SystemError && error.code === "ENOENT")) throw error;
+      const [name = ""] = args;
+      if (!(observer?.mayHaveProgram(name) ?? mayExist(files, name))) throw error;
+      return { program: possiblyLacking, args };
+    }
+  });
 }

@@ -3,6 +3,7 @@ import { USUAL } from "../files/capabilities.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FolderNode } from "../files/node.js";
 import type { Child, ContainerMachine, NetworkStack, ProcessInfo, ProcessStart } from "../program.js";
+import type { Supervisor } from "../supervision/supervisor.js";
 import { ContainerConnections } from "./connections.js";
 import type { Descriptor } from "./descriptor.js";
 import { type Executable, find } from "./find.js";
@@ -50,6 +51,7 @@ export interface Boot {
   readonly descriptors: ReadonlyMap<number, Descriptor>;
   /** Its children inherit this. Absent: a skipped command fails, and is not reported. */
   readonly skip?: Task["skip"] | undefined;
+  readonly supervisor?: Supervisor | undefined;
 }
 
 /** More processes than a container needs: this stops scripts that start themselves. */
@@ -82,6 +84,7 @@ export class Kernel implements ContainerMachine {
     const listen: NetworkStack["listen"] = (port, accept) => {
       const stop = network.listen(port, (connection) => accept(this.connections.keep(connection)));
       this.ports.add(stop);
+      if (port !== "others") this.tasks.get(this.first)?.trace?.supervisor.serverStarted();
       return () => {
         this.ports.delete(stop);
         stop();
@@ -144,6 +147,23 @@ export class Kernel implements ContainerMachine {
   /** Starts a process: the child of another one, or the container's first. Errors: see Process.run, and EAGAIN. */
   start(start: ProcessStart, from: Task | Boot): Task {
     if (this.tasks.size >= MOST_PROCESSES) throw new SystemError("EAGAIN");
+    return this.spawn(start, from);
+  }
+
+  /** Starts another program in place of the container's first process, without ending the container. */
+  replaceFirst(start: ProcessStart, boot: Boot): Task {
+    const old = this.tasks.get(this.first);
+    const task = this.spawn(start, boot, this.first);
+    old?.end(0);
+    return task;
+  }
+
+  /** Ends the processes of an abandoned command, as if they had succeeded. */
+  endSupervised(supervisor: Supervisor): void {
+    for (const task of [...this.tasks.values()]) if (task.trace?.supervisor === supervisor) task.end(0);
+  }
+
+  private spawn(start: ProcessStart, from: Task | Boot, reusedPid?: number): Task {
     const parent = from instanceof Task ? from : undefined;
     const env = start.env ?? from.env;
     const own = start.files ?? from.files.fork();
@@ -151,15 +171,17 @@ export class Kernel implements ContainerMachine {
       ? { program: start.program, args: start.args }
       : find(own, env, start.args);
     const files = owner === undefined || this.options.isBound ? own : own.fork({ ...own.user, uid: owner });
-    const pid = this.numbers.next();
+    const pid = reusedPid ?? this.numbers.next();
     this.firstPid ??= pid;
     this.numbers.kernels.add(this);
     files.pid = pid;
     const descriptors = start.descriptors ?? from.descriptors;
+    const inherited = from instanceof Task ? from.trace?.supervisor : from.supervisor;
     const task = new Task(this, pid, parent?.pid ?? 0, start.leads || !parent ? pid : parent.group, {
       ...{ program, args, env, files, descriptors },
       ignored: parent?.ignored(),
       skip: from.skip ?? (() => false),
+      supervisor: start.supervisor === null ? undefined : (start.supervisor ?? inherited),
     });
     this.tasks.set(pid, task);
     this.allocate(0);
@@ -265,8 +287,10 @@ export class Kernel implements ContainerMachine {
 
   /** A process has ended: the first process takes over its children, or they end with it. */
   forget(task: Task): void {
-    this.tasks.delete(task.pid);
+    const isReplaced = this.tasks.get(task.pid) !== task;
+    if (!isReplaced) this.tasks.delete(task.pid);
     this.account(-task.memory);
+    if (isReplaced) return;
     if (task.pid === this.first) this.kill();
     else for (const other of this.tasks.values()) if (other.parent === task.pid) other.parent = this.first;
     if (this.tasks.size === 0) this.numbers.kernels.delete(this);

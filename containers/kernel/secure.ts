@@ -61,6 +61,8 @@ export function secure(
         rejectUnauthorized: !isOpen,
       });
       socket.once("error", fail);
+      // Node reports no error if the connection is destroyed during the handshake
+      socket.once("close", () => reject(new TlsError("error:0A000126:SSL routines::unexpected eof while reading")));
       socket.once("secureConnect", () => {
         socket.off("error", fail);
         resolve(socket);

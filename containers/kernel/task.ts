@@ -9,6 +9,8 @@ import type {
   ProgramInput,
   ProgramOutput,
 } from "../program.js";
+import type { Supervisor } from "../supervision/supervisor.js";
+import { ProcessTrace } from "../supervision/trace.js";
 import type { Descriptor } from "./descriptor.js";
 import { find } from "./find.js";
 import { callGuarded, markHandled } from "./guard.js";
@@ -24,6 +26,7 @@ interface TaskStart {
   /** Signals that the parent ignores. The child ignores them too, until it sets a handler. */
   readonly ignored?: Iterable<Signal>;
   readonly skip: Process["skip"];
+  readonly supervisor: Supervisor | undefined;
 }
 
 export class Task implements Process, Child {
@@ -37,6 +40,7 @@ export class Task implements Process, Child {
   readonly stderr: ProgramOutput;
   readonly startedAt: number;
   readonly skip: Process["skip"];
+  readonly trace: ProcessTrace | undefined;
   readonly exited: Promise<number>;
   endedBy: Signal | undefined;
   /** The bytes that the program has declared. */
@@ -52,13 +56,15 @@ export class Task implements Process, Child {
     readonly pid: number,
     public parent: number,
     readonly group: number,
-    { program, args, env, files, descriptors, ignored = [], skip }: TaskStart,
+    { program, args, env, files, descriptors, ignored = [], skip, supervisor }: TaskStart,
   ) {
     for (const signal of ignored) this.actions.set(signal, "ignore");
     this.args = args;
     this.skip = skip;
     this.env = new Map(env);
     this.files = files;
+    this.trace = supervisor?.isActive ? new ProcessTrace(supervisor, this) : undefined;
+    files.observer = this.trace;
     this.descriptors = new Map(descriptors);
     for (const one of descriptors.values()) one.hold();
     this.stdin = {
@@ -188,10 +194,18 @@ export class Task implements Process, Child {
     // the parent continues before its new child
     await undefined;
     try {
-      this.end(await program(this));
+      this.finish(await program(this));
     } catch (error) {
       await this.fail(error);
     }
+  }
+
+  /** The program ends by itself. The supervisor of a command can still replace its result. */
+  private finish(code: number): void {
+    if (this.isOver) return;
+    this.trace?.settle(code);
+    if (this.parent === 0) this.trace?.supervisor.finish(code);
+    this.end(code);
   }
 
   /** Runs a callback of the program. */
@@ -211,7 +225,7 @@ export class Task implements Process, Child {
           : `${this.args[0]}: ${text}\n`,
       )
       .catch(() => {});
-    this.end(1);
+    this.finish(1);
   }
 
   private check(): void {
@@ -229,6 +243,7 @@ export class Task implements Process, Child {
     await this.turn();
     const sink = this.descriptors.get(number)?.sink;
     if (!sink) throw new SystemError("EBADF");
+    if (typeof data === "string") this.trace?.printed(data);
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
     if (await this.wait<boolean>((done) => sink.put(bytes, done))) return;
     this.signal("PIPE");

@@ -6,12 +6,31 @@ export const unsimulated = (what: string): string => `${what} is not simulated b
 /** For a name that may also be a typing error, as mockube has no list of the real ones. */
 export const unsimulatedOrUnknown = (what: string): string => `${unsimulated(what)}, or does not exist`;
 
-/** As for a command that is not found. Probes and hooks recognize it (kubelet/inside/exec.ts). */
+const REFUSAL = /not simulated by mockube(?!, and (?:is |was )?(?:ignored|skipped))/;
+
+/** Whether a program's message refuses something as unsimulated. Warnings about ignored settings do not. */
+export const isRefusal = (text: string): boolean => REFUSAL.test(text) && !text.startsWith("mockube skipped");
+
+/** As for a command that is not found. */
 export const UNSIMULATED_CODE = 127;
+
+/**
+ * Skips a missing program that is part of a container's command, a probe or a hook, and counts it as successful.
+ * Undefined: the process has no supervisor.
+ */
+export function skipSupervised(process: Process): Promise<number> | undefined {
+  const supervisor = process.trace?.supervisor;
+  if (!supervisor?.isActive) return undefined;
+  const [name] = process.args;
+  supervisor.addGap({ kind: "program", name }, supervisor.isCaptured(process) || process.parent === 0);
+  return process.stderr.write(`${unsimulated(name)}, and was skipped\n`).then(() => 0);
+}
 
 const failing =
   (describe: (name: string) => string): Program =>
   async (process) => {
+    const skipped = skipSupervised(process);
+    if (skipped) return skipped;
     process.skip(process.args[0]);
     await process.stderr.write(`${describe(process.args[0])}\n`);
     return UNSIMULATED_CODE;

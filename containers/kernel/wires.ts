@@ -68,8 +68,16 @@ const [FIRST_PORT, LAST_PORT] = [32_768, 60_999];
 const LOOPBACK = "127.0.0.1";
 const DNS_PORT = 53;
 
-/** `isSimulated`: the answer comes from mockube's stand-in for a program that it does not have. */
-export type Connected = Duplex & { readonly isSimulated?: boolean };
+/**
+ * `isSimulated`: the server answers on any port. `isPlaceholder`: it stands for a program that mockube does not have, so
+ * its response means nothing.
+ */
+export type Connected = Duplex & { readonly isSimulated?: boolean; readonly isPlaceholder?: boolean };
+
+/** Lets the client of an accepted connection know that a placeholder answers it. */
+export function markPlaceholder(accepted: Duplex): void {
+  if (accepted instanceof WireEnd) Object.assign(accepted.other, { isPlaceholder: true });
+}
 
 export interface NetworkAddress {
   readonly address: string;

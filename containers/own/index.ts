@@ -4,18 +4,24 @@ import { endsOf, type Image } from "../images/image.js";
 import { ALL_PACKAGES } from "../images/packages.js";
 import { incomplete } from "../images/present.js";
 import { installed, layers } from "../images/system.js";
+import type { Program } from "../program.js";
 import { serving, wrapPodProgram } from "./run.js";
 import type { PodProgram, Programs, WebProgram } from "./types.js";
 
 /** A web server only waits until it gets a request, so it is started only then. */
 function image(name: string, program: PodProgram | WebProgram): Image {
   const [command = name] = /[^/:]+(?=(?::[^/]*)?$)/.exec(name) ?? [];
-  const main = wrapPodProgram(typeof program === "function" ? program : serving(program));
+  const run = wrapPodProgram(typeof program === "function" ? program : serving(program));
+  const main: Program = (process) => {
+    process.trace?.supervisor.handOver();
+    return run(process);
+  };
   const layer = layers(debianSystem("", {}, ALL_PACKAGES), installed({ [command]: main }));
   return incomplete({
     entrypoint: [command],
     layer,
     main,
+    isUnknown: true,
     ...(typeof program === "function" ? {} : { servers: new Set([command]) }),
   });
 }

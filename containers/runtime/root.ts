@@ -52,7 +52,7 @@ export function rootOf(
   layerOf: (image: string) => FolderEntry,
   kernel: Kernel,
   { disks, quota }: ContainerStorage,
-): ProcessFiles {
+): { readonly root: ProcessFiles; readonly writableRoot: ProcessFiles } {
   const now = (): number => kernel.now();
   const root = memoryVolume({
     layer: withTools(config, layerOf(config.image)),
@@ -81,10 +81,7 @@ export function rootOf(
     { path: "/sys/fs/cgroup", volume: cgroupVolume(facts), readOnly: true },
     ...(config.terminationMessagePath ? [{ path: config.terminationMessagePath, volume: lastWords(now) }] : []),
   ];
-  const tree = new FileTree(
-    root,
-    mountsOf(config.mounts, { root, disks, now, system, layerOf }),
-    config.isRootReadOnly,
-  );
-  return new FileTreeView(tree, ROOT);
+  const mounts = mountsOf(config.mounts, { root, disks, now, system, layerOf });
+  const tree: FileTree = new FileTree(root, mounts, config.isRootReadOnly);
+  return { root: new FileTreeView(tree, ROOT), writableRoot: new FileTreeView(new FileTree(root, mounts), ROOT) };
 }

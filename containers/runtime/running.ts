@@ -1,6 +1,7 @@
 import type {
   ContainerCommand,
   Execution,
+  OnSkipped,
   ProcessStreams,
   RunningContainer,
   Signal,
@@ -9,15 +10,18 @@ import type {
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { Boot, Kernel } from "../kernel/kernel.js";
-import type { Task } from "../kernel/task.js";
 import type { OpenTerminal } from "../kernel/terminal.js";
 import type { ContainerInput } from "./input.js";
+import type { MainProcess } from "./main-process.js";
 import type { ContainerOutput } from "./output.js";
+import { startSupervised } from "./supervised-exec.js";
 import { forCommand, lead } from "./wiring.js";
+
+const KILLED = 137;
 
 interface ContainerParts {
   readonly kernel: Kernel;
-  readonly task: Task;
+  readonly main: MainProcess;
   readonly boot: Boot;
   /** The container's files for root. */
   readonly root: ProcessFiles;
@@ -27,7 +31,6 @@ interface ContainerParts {
   /** The input ends with the first client that attaches. */
   readonly isOnce: boolean;
   readonly terminal: OpenTerminal | undefined;
-  readonly stopSignal: Signal | undefined;
 }
 
 /** A started container. Its files stay readable after its end. */
@@ -41,11 +44,15 @@ export class KernelContainer implements RunningContainer {
   }
 
   get exited(): Promise<number> {
-    return this.parts.task.exited;
+    return this.parts.main.exited;
   }
 
   get isOomKilled(): boolean {
     return this.parts.kernel.isOomKilled;
+  }
+
+  get hasSkippedProgram(): boolean {
+    return this.parts.main.supervisor.has("program");
   }
 
   rest(): Promise<void> {
@@ -53,24 +60,24 @@ export class KernelContainer implements RunningContainer {
   }
 
   minds(signal: Signal): boolean {
-    return this.parts.kernel.minds(this.own(signal));
+    return this.parts.kernel.minds(this.parts.main.translate(signal));
   }
 
   signal(signal: Signal): void {
-    this.parts.task.signal(this.own(signal));
+    this.parts.main.signal(signal);
   }
 
   kill(): void {
     this.parts.kernel.kill();
   }
 
-  exec(args: readonly string[], streams: ProcessStreams, size?: WindowSize, isForKubelet?: true): ContainerCommand {
-    const { kernel, boot } = this.parts;
+  exec(args: readonly string[], streams: ProcessStreams, size?: WindowSize, skipped?: OnSkipped): ContainerCommand {
+    const { kernel, boot, main } = this.parts;
     if (this.isOver) throw new SystemError("ESRCH");
     const wiring = forCommand(kernel, streams, size);
     const env = size ? new Map([["TERM", "xterm"], ...boot.env]) : boot.env;
-    const skip = isForKubelet && boot.skip;
-    const task = kernel.start({ args }, { ...boot, env, skip, descriptors: wiring.descriptors });
+    const own = { env, files: boot.files, descriptors: wiring.descriptors };
+    const task = skipped ? startSupervised(kernel, main, args, own, skipped) : kernel.start({ args }, own);
     lead(wiring, task.pid);
     return {
       exited: task.exited,
@@ -82,12 +89,15 @@ export class KernelContainer implements RunningContainer {
         wiring.terminal.hangUp();
         kernel.signal(-task.pid, "HUP");
       },
-      kill: () => void kernel.signal(-task.pid, "KILL"),
+      kill() {
+        task.trace?.supervisor.finish(KILLED);
+        kernel.signal(-task.pid, "KILL");
+      },
     };
   }
 
   attach({ stdin, stdout, stderr }: ProcessStreams): Execution {
-    const { kernel, task, input, isOnce, terminal, ...parts } = this.parts;
+    const { kernel, main, input, isOnce, terminal, ...parts } = this.parts;
     let detach = (): void => {};
     const detached = new Promise<number>((resolve) => {
       detach = () => resolve(0);
@@ -104,7 +114,7 @@ export class KernelContainer implements RunningContainer {
       for (const one of leave) one?.();
     };
     return {
-      exited: Promise.race([task.exited, detached.finally(end)]),
+      exited: Promise.race([main.exited, detached.finally(end)]),
       resize: (size) => terminal?.resize(size),
       end,
     };
@@ -126,10 +136,5 @@ export class KernelContainer implements RunningContainer {
 
   used(): number {
     return this.parts.root.mounts()[0].used;
-  }
-
-  /** The signal for the image: it may have its own stop signal instead of TERM. */
-  private own(signal: Signal): Signal {
-    return signal === "TERM" ? (this.parts.stopSignal ?? signal) : signal;
   }
 }

@@ -1,5 +1,6 @@
 /** `sh`, also called `ash`, `dash` and `bash`. */
 import { SystemError } from "../errors.js";
+import { NULL } from "../kernel/descriptor.js";
 import type { Program } from "../program.js";
 import { folderOf } from "./language/builtins/folders.js";
 import { setOptions } from "./language/builtins/settings.js";
@@ -34,6 +35,8 @@ export const shellOf =
           shell.isNamed = true;
         }
         shell.positional = positional;
+        // an interactive shell handles ^C, so the signal reaches it even as process 1
+        if (found.includes("i")) shell.traps.set("INT", "exit 130");
         return runText(shell, text, true, shell.dialect !== "ash" || shell.isNamed ? 1 : 0);
       }
       const [path, ...positional] = rest;
@@ -41,6 +44,9 @@ export const shellOf =
         shell.positional = rest;
         const [input, errors] = [process.descriptors.get(0), process.descriptors.get(2)];
         const { terminal } = input ?? {};
+        // an attached user gives the commands, and sees their errors as under `kubectl exec`
+        const supervisor = process.trace?.supervisor;
+        if (input !== NULL && input === supervisor?.options.streams.get(0)) supervisor?.release();
         if (input && terminal && (errors?.terminal || found.includes("i"))) {
           return converse(
             shell,

@@ -1,5 +1,6 @@
 /** The users and groups in /etc/passwd and /etc/group. */
 import type { ProcessFiles } from "../files/files.js";
+import { unobserved } from "../files/observer.js";
 
 interface AccountLine {
   readonly name: string;
@@ -32,4 +33,5 @@ export function idIn(list: readonly AccountLine[], word: string): number | undef
 }
 
 /** Debian, and systems based on it, have GNU's commands instead of busybox's. */
-export const isGnu = (files: ProcessFiles): boolean => files.kind("/etc/debian_version") !== undefined;
+export const isGnu = (files: ProcessFiles): boolean =>
+  unobserved(files, () => files.kind("/etc/debian_version")) !== undefined;

@@ -14,6 +14,7 @@ import type { Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { killing, type PodEvent } from "../events.js";
+import type { Runner } from "../inside/runner.js";
 import { atPace, type Pace } from "../pace.js";
 import type { Interrupt } from "../pod-workers/interrupts.js";
 import { rememberExit } from "../runtime-manager/restarts.js";
@@ -66,7 +67,7 @@ export interface Resizing {
    */
   look(pod: Pod, runtime: PodRuntime): { readonly pod: Pod; readonly events: PodEvent[] };
   /** When the containers get the allocated resources. */
-  next(pod: Pod, runtime: PodRuntime): Interrupt | undefined;
+  next(pod: Pod, runtime: PodRuntime, runner?: Pick<Runner, "startIdle">): Interrupt | undefined;
   /** The pods on a node whose resize waits for room, most urgent first. */
   waitingOn(node: string): Pod[];
   forget(pod: Pod): void;
@@ -213,9 +214,22 @@ export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizi
       if (events.length > 0) runtime.dirty = true;
       return { pod: withAllocation(pod, next.actual), events };
     },
-    next(pod, runtime) {
+    next(pod, runtime, runner) {
       const resize = resizes.get(runtime);
       if (!resize?.progress || runtime.terminated) return undefined;
+      // `kubectl logs --previous` needs the log of a container that is restarted
+      const idle = runtime.containers.find(({ spec, program }) => {
+        const to = resize.given.get(spec.name);
+        return program?.isAsleep && to && needsRestart(spec, resize.actual.get(spec.name), to);
+      });
+      if (idle && runner)
+        return {
+          at: now(),
+          apply() {
+            runner.startIdle(runtime, idle);
+            return { events: [], silent: true };
+          },
+        };
       return { at: resize.progress.due, apply: () => ({ events: give(pod, runtime, resize) }) };
     },
     waitingOn: (node) =>

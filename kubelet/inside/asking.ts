@@ -2,12 +2,12 @@
 
 import { NEWEST } from "../../api/kinds/releases/index.js";
 import type { Clock } from "../../client/component/types.js";
-import type { Containers, RunningContainer } from "../../containers/container.js";
+import type { Containers, OnSkipped, RunningContainer } from "../../containers/container.js";
 import { notExecutable } from "../course.js";
 import { execID } from "../identity.js";
 import { portOf, refusal } from "../ports.js";
 import type { Probe, ContainerSpec as Spec } from "../runtime-manager/runtime.js";
-import { isUnknownCommand, NOT_FOUND, run } from "./exec.js";
+import { run } from "./exec.js";
 import { gatewayOf, get, NotTls, type ProbeResponse } from "./http.js";
 
 export interface ProbeResult {
@@ -19,7 +19,8 @@ export interface ProbeResult {
 /** The container that is probed. */
 interface ProbeTarget {
   readonly container: RunningContainer;
-  readonly containers: Pick<Containers, "connect" | "classifyCommand">;
+  readonly containers: Pick<Containers, "connect">;
+  readonly skipped: OnSkipped;
   readonly spec: Spec;
   readonly ip: string;
   readonly clock: Clock;
@@ -33,17 +34,15 @@ const PASSED: ProbeResult = { result: "passed", output: "" };
 const failed = (output: string): ProbeResult => ({ result: "failed", output });
 
 async function command(
-  { container, containers, spec, clock }: ProbeTarget,
+  { container, spec, clock, skipped }: ProbeTarget,
   words: readonly string[],
   seconds: number,
 ): Promise<ProbeResult> {
   try {
-    const ended = await run(container, words, clock, seconds * 1000);
+    const ended = await run(container, words, clock, skipped, seconds * 1000);
     if (!ended) return failed(`command timed out: ${JSON.stringify(words.join(" "))} timed out after ${seconds}s`);
-    if (ended.exitCode === NOT_FOUND && isUnknownCommand(containers, spec, words)) return PASSED;
     return { result: ended.exitCode === 0 ? "passed" : "failed", output: ended.output };
   } catch (error) {
-    if (isUnknownCommand(containers, spec, words)) return PASSED;
     // the same each time, so that the Events are counted together
     const id = execID(spec.name, words, 0);
     const output = `rpc error: code = Unknown desc = ${notExecutable(id, words[0] ?? "", (error as { code?: string }).code)}`;

@@ -1,15 +1,10 @@
+import { posix } from "node:path";
 import type { PodSpec } from "../../api/kinds/schema/api/core.v1.js";
 import type { Containers, ProgramActivity, Where } from "../../containers/container.js";
 import { endsWell, isQuiet } from "../command.js";
 import { heldImage } from "../identity.js";
 import { isAsItComes } from "../ports.js";
-import {
-  type ContainerRuntime,
-  type ContainerSpec,
-  type PodRuntime,
-  PROBES,
-  type Probe,
-} from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, type ContainerSpec, PROBES, type Probe } from "../runtime-manager/runtime.js";
 import type { Recipe } from "./types.js";
 
 /**
@@ -60,25 +55,17 @@ function restrictionOf(
   };
 }
 
-/**
- * Where the container mounts emptyDirs that a simulated init container may write: the real one could put programs
- * there, as Tekton's does.
- */
-export function foreignFolders(
-  { volumes }: Pick<PodSpec, "volumes">,
-  runtime: PodRuntime,
-  own: ContainerSpec,
-  isSimulated: (init: ContainerRuntime) => boolean,
-): string[] | undefined {
-  const done = runtime.containers.filter(({ role, state }) => role === "init" && state.kind === "terminated");
-  if (done.length === 0) return undefined;
-  const writes = ({ spec }: ContainerRuntime, volume: string): boolean =>
-    spec.volumeMounts?.some(({ name, readOnly }) => name === volume && !readOnly) === true;
-  const isForeign = (name: string): boolean =>
-    volumes?.some((volume) => volume.name === name && volume.emptyDir) === true &&
-    done.some((init) => writes(init, name) && isSimulated(init));
-  return own.volumeMounts?.flatMap(({ name, mountPath }) => (isForeign(name) ? [mountPath.replace(/\/$/, "")] : []));
-}
+/** Whether a mount point lies in a read-only emptyDir. Only a start tells if it exists, as the runtime cannot create it. */
+export const hasMountBelowReadOnly = (
+  { volumes = [] }: Pick<PodSpec, "volumes">,
+  { volumeMounts = [] }: ContainerSpec,
+): boolean =>
+  volumeMounts.some(
+    (outer) =>
+      outer.readOnly &&
+      volumes.some(({ name, emptyDir }) => name === outer.name && emptyDir) &&
+      volumeMounts.some((inner) => inner !== outer && inner.mountPath.startsWith(posix.join(outer.mountPath, "/"))),
+  );
 
 /** Whether a container's program starts at once. One that only waits starts when a client or a probe needs it. */
 export function classifyContainer(
@@ -86,17 +73,11 @@ export function classifyContainer(
   c: ContainerRuntime,
   pod: Pick<PodSpec, "restartPolicy" | "securityContext" | "volumes">,
   recipe: () => Recipe,
-  foreign?: readonly string[],
 ): ProgramActivity {
   const { spec } = c;
   const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
   const { command, args } = hasReferences ? recipe() : spec;
-  const where = {
-    mounts: () => recipe().mounts,
-    places: spec.volumeMounts ?? [],
-    restriction: restrictionOf(pod, spec),
-    foreign,
-  };
+  const where = { places: spec.volumeMounts, restriction: restrictionOf(pod, spec) };
   const nature = containers.classifyCommand(heldImage(spec.image ?? "").full, command, args, where);
   if (nature === "none") return nature;
   const isSilent = isQuiet([...(command ?? []), ...(args ?? [])]);

@@ -1,12 +1,7 @@
 /** Runs commands in a container for probes and hooks. */
 import { Writable } from "node:stream";
 import type { Clock } from "../../client/component/types.js";
-import type { Containers, RunningContainer } from "../../containers/container.js";
-import { heldImage } from "../identity.js";
-import type { ContainerSpec as Spec } from "../runtime-manager/runtime.js";
-
-/** The exit code of a shell that does not find the command. */
-export const NOT_FOUND = 127;
+import type { OnSkipped, RunningContainer } from "../../containers/container.js";
 
 interface ExecOutcome {
   readonly exitCode: number;
@@ -31,22 +26,16 @@ function collector(): { readonly stream: Writable; readonly chunks: Uint8Array[]
   return { stream, chunks };
 }
 
-/** Whether mockube lacks a program that the image has. The command is then taken to succeed. */
-export const isUnknownCommand = (
-  containers: Pick<Containers, "classifyCommand">,
-  { image = "" }: Spec,
-  command: readonly string[],
-): boolean => containers.classifyCommand(heldImage(image).full, command, undefined, { isExecuted: true }) === "none";
-
 /** Runs a command to its end; undefined after a timeout. Throws SystemError where it cannot start. */
 export async function run(
   container: RunningContainer,
   command: readonly string[],
   clock: Clock,
+  skipped: OnSkipped,
   withinMs = Number.POSITIVE_INFINITY,
 ): Promise<ExecOutcome | undefined> {
   const [out, error] = [collector(), collector()];
-  const execution = container.exec(command, { stdout: out.stream, stderr: error.stream }, undefined, true);
+  const execution = container.exec(command, { stdout: out.stream, stderr: error.stream }, undefined, skipped);
   let timer: unknown;
   const late = new Promise<undefined>((resolve) => {
     if (Number.isFinite(withinMs)) timer = clock.setTimeout(() => resolve(undefined), withinMs, "periodic");
@@ -55,7 +44,8 @@ export async function run(
   clock.clearTimeout(timer);
   if (exitCode === undefined) {
     execution.kill();
-    return undefined;
+    // a command that waited for something that mockube lacks still succeeds
+    return (await execution.exited) === 0 ? { exitCode: 0, output: "" } : undefined;
   }
   return {
     exitCode,

@@ -3,11 +3,11 @@
 import { NEWEST } from "../../api/kinds/releases/index.js";
 import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import type { Clock } from "../../client/component/types.js";
-import type { Containers } from "../../containers/container.js";
+import type { Containers, OnSkipped } from "../../containers/container.js";
 import { type PodEvent, withoutTls } from "../events.js";
 import { portOf } from "../ports.js";
 import type { ContainerRuntime } from "../runtime-manager/runtime.js";
-import { isUnknownCommand, NOT_FOUND, run } from "./exec.js";
+import { run } from "./exec.js";
 import { gatewayOf, get, NotTls, type ProbeRequest } from "./http.js";
 
 interface Hooked {
@@ -17,6 +17,7 @@ interface Hooked {
   readonly ip: string;
   /** The pod has `hostNetwork`. */
   readonly isOnHost: boolean;
+  readonly skipped: OnSkipped;
   tell(event: PodEvent): void;
 }
 
@@ -26,12 +27,16 @@ const isLoopback = (host: string): boolean => host === "localhost" || host === "
  * Any response is a success. A request to the hook's own pod also succeeds if no program of mockube listens there, as
  * the real one might. The kubelet runs on the node: it reaches the IPs of pods and Services, but does not use cluster DNS.
  */
-async function http({ containers, c, ip, isOnHost, tell }: Hooked, { httpGet }: LifecycleHandler): Promise<boolean> {
+async function http(
+  { containers, c, ip, isOnHost, tell, skipped }: Hooked,
+  { httpGet }: LifecycleHandler,
+): Promise<boolean> {
   const { host: named, path = "/", scheme, httpHeaders: headers = [] } = httpGet ?? {};
   if (named && isLoopback(named) && !isOnHost) return false;
   const host = !named || isLoopback(named) ? ip : named;
   const port = portOf(c.spec, { httpGet: httpGet && { ...httpGet, host: undefined } });
-  if (port === undefined) return true;
+  // Source: resolvePort. The hook names a port that the container does not declare.
+  if (port === undefined) return false;
   const isSecure = scheme === "HTTPS";
   const target = { isSecure, address: host, port, path, headers, agent: `kube-lifecycle/${NEWEST.version}` };
   const network = host === ip ? containers : { connect: (to: string) => containers.dial(to, port, gatewayOf(ip)) };
@@ -48,13 +53,15 @@ async function http({ containers, c, ip, isOnHost, tell }: Hooked, { httpGet }: 
     });
     return true;
   } catch {
-    return host === ip && !containers.listens(host);
+    const isUnknown = host === ip && (!containers.listens(host) || c.program?.hasSkippedProgram === true);
+    if (isUnknown) skipped(undefined);
+    return isUnknown;
   }
 }
 
 /** Whether the hook succeeded. */
 export async function runHook(hooked: Hooked, handler: LifecycleHandler): Promise<boolean> {
-  const { clock, containers, c } = hooked;
+  const { clock, c, skipped } = hooked;
   if (handler.sleep) {
     const ms = handler.sleep.seconds * 1000;
     await new Promise<void>((resolve) => clock.setTimeout(resolve, ms));
@@ -64,11 +71,9 @@ export async function runHook(hooked: Hooked, handler: LifecycleHandler): Promis
   const command = handler.exec?.command ?? [];
   try {
     const container = c.program?.wake();
-    const ended = container && handler.exec && (await run(container, command, clock));
-    return (
-      !ended || ended.exitCode === 0 || (ended.exitCode === NOT_FOUND && isUnknownCommand(containers, c.spec, command))
-    );
+    const ended = container && handler.exec && (await run(container, command, clock, skipped));
+    return !ended || ended.exitCode === 0;
   } catch {
-    return isUnknownCommand(containers, c.spec, command);
+    return false;
   }
 }

@@ -1,6 +1,8 @@
 /** The program of one container. Until a client needs it, it is only this small object, as there can be thousands. */
-import type { RunningContainer, StandIn } from "../../containers/container.js";
+import type { OnSkipped, RunningContainer, StandIn } from "../../containers/container.js";
+import type { Skip, SkipSource } from "../logs/skipped.js";
 import { type ContainerRuntime, NOT_STARTED, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
+import { isForeignVolume } from "./foreign-volumes.js";
 import type { StartSnapshot } from "./recipe/start.js";
 import type { RuntimeHelper } from "./surroundings.js";
 import type { ContainerAttempt, InsideOptions, LogWriter } from "./types.js";
@@ -9,24 +11,26 @@ import type { ContainerAttempt, InsideOptions, LogWriter } from "./types.js";
 const LONGEST_WORDS = 4096;
 const LOG_LINES = 80;
 const LOG_BYTES = 2048;
+const MAX_RECORDED = 100;
 
 /** What programs need from the runner. */
 export interface Keeper extends InsideOptions, Pick<RuntimeHelper, "recipeOf"> {
   /** The program has ended by itself. */
   ended(runtime: PodRuntime, c: ContainerRuntime, exitCode: number, reason: string | undefined): void;
+  /** A placeholder has taken over from the program. */
+  abandoned(runtime: PodRuntime, c: ContainerRuntime): void;
+  record(runtime: PodRuntime, c: ContainerRuntime, skip: Skip): void;
 }
 
 interface ProgramStart {
   readonly kept: StartSnapshot;
   readonly startedAt: number;
   readonly isRoutine: boolean;
-  /**
-   * mockube has this program, so that probes and hooks reach it. Otherwise another program takes its place when a
-   * client looks into the container.
-   */
-  readonly isOurs: boolean;
+  /** Why the container is a placeholder from its start. */
+  readonly placeholder: Skip | undefined;
+  /** See `ContainerConfig.mustEnd`. */
+  readonly mustEnd: boolean;
   readonly standIn?: StandIn | undefined;
-  readonly foreign?: readonly string[] | undefined;
 }
 
 /** The state of a container that is being stopped. */
@@ -41,7 +45,9 @@ export interface Stopping {
 }
 
 export class ContainerProgram {
-  readonly isOurs: boolean;
+  /** The container runs its own command, so that probes and hooks reach it. False for a placeholder. */
+  isOurs: boolean;
+  readonly placeholder: Skip | undefined;
   stopping: Stopping | undefined;
   isOver = false;
   /** No client has needed the program yet. */
@@ -53,22 +59,25 @@ export class ContainerProgram {
   private readonly kept: StartSnapshot;
   private readonly startedAt: number;
   private readonly isRoutine: boolean;
-  private readonly foreign: ProgramStart["foreign"];
+  private readonly mustEnd: boolean;
+  /** What has been recorded, as probes skip the same things again and again. */
+  private recorded: Set<string> | undefined;
   readonly standIn: StandIn | undefined;
 
   constructor(
     private readonly keeper: Keeper,
     private readonly runtime: PodRuntime,
     private readonly c: ContainerRuntime,
-    { kept, startedAt, isRoutine, isOurs, standIn, foreign }: ProgramStart,
+    { kept, startedAt, isRoutine, placeholder, standIn, mustEnd }: ProgramStart,
   ) {
     this.spec = c.spec;
     this.kept = kept;
     this.startedAt = startedAt;
     this.isRoutine = isRoutine;
-    this.isOurs = isOurs;
+    this.isOurs = placeholder === undefined;
+    this.placeholder = placeholder;
     this.standIn = standIn;
-    this.foreign = foreign;
+    this.mustEnd = mustEnd;
   }
 
   private get attempt(): ContainerAttempt {
@@ -83,6 +92,23 @@ export class ContainerProgram {
   /** The program waits for its first client. */
   get isAsleep(): boolean {
     return this.isUntouched && !this.isOver;
+  }
+
+  /** Whether the real container may run a server that this one does not. */
+  get hasSkippedProgram(): boolean {
+    return !this.isOurs || this.container?.hasSkippedProgram === true;
+  }
+
+  /** Records what a command, probe or hook skips. Nothing needs to be added for a placeholder. */
+  onSkipped(source: SkipSource): OnSkipped {
+    return (missing) => {
+      const key = `${source} ${missing}`;
+      this.recorded ??= new Set();
+      if (!this.isOurs || this.isOver || this.recorded.has(key)) return;
+      if (missing !== undefined && this.recorded.size >= MAX_RECORDED) return;
+      this.recorded.add(key);
+      this.keeper.record(this.runtime, this.c, { source, ...(missing === undefined ? {} : { missing }) });
+    };
   }
 
   /** Whether it may have written files since `counted` was called last. */
@@ -119,7 +145,7 @@ export class ContainerProgram {
 
   /** Throws SystemError where the program cannot start. */
   start(): RunningContainer {
-    const { keeper, runtime, c, startedAt, isRoutine, standIn, foreign } = this;
+    const { keeper, runtime, c, startedAt, isRoutine, standIn, mustEnd } = this;
     this.isUntouched = false;
     const log = keeper.logs.writer(this.attempt, startedAt);
     try {
@@ -132,10 +158,15 @@ export class ContainerProgram {
         startedAt,
         isRoutine,
         standIn,
-        foreign,
-        // the runner knows when the whole container is simulated
-        skipped: (missing) =>
-          void (this.isOurs && keeper.logs.skipped.add(runtime.uid, this.spec.name, { source: "command", missing })),
+        mustEnd,
+        isOpaque: this.placeholder?.source === "opaque",
+        isForeign: (mountPath) => isForeignVolume(runtime, c, mountPath, keeper.logs.skipped),
+        skipped: this.onSkipped("command"),
+        abandoned: () => {
+          if (!this.isOurs) return;
+          this.isOurs = false;
+          keeper.abandoned(runtime, c);
+        },
         stdout: log.stdout,
         stderr: log.stderr,
       });

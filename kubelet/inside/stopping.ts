@@ -12,7 +12,7 @@ interface StopperOptions {
   readonly clock: Clock;
   readonly work: Pick<PodWork, "begin">;
   /** Runs a container's hook. Resolves to false where it fails. */
-  hook(runtime: PodRuntime, c: ContainerRuntime, handler: LifecycleHandler): Promise<boolean>;
+  hook(runtime: PodRuntime, c: ContainerRuntime, handler: LifecycleHandler, type: "preStop"): Promise<boolean>;
   moved(runtime: PodRuntime): void;
   tell(runtime: PodRuntime, events: readonly PodEvent[]): void;
 }
@@ -29,7 +29,7 @@ function hasHook({ program, spec }: ContainerRuntime): boolean {
 }
 
 /** Starts a program that waits for a client. Resolves when it has written its first output and handles signals. */
-function startAsleep({ program }: ContainerRuntime): Promise<void> | undefined {
+export function startAsleep({ program }: ContainerRuntime): Promise<void> | undefined {
   try {
     return program?.isAsleep ? program.wake()?.rest() : undefined;
   } catch {
@@ -64,7 +64,7 @@ export function createStopper({ clock, work, hook, moved, tell }: StopperOptions
   /** Runs a container's preStop hook. A hook that only waits needs no program. */
   const beforeStop = async (runtime: PodRuntime, c: ContainerRuntime): Promise<void> => {
     const handler = c.spec.lifecycle?.preStop;
-    if (handler && !(await hook(runtime, c, handler))) tell(runtime, [hookFailed(c, "PreStop")]);
+    if (handler && !(await hook(runtime, c, handler, "preStop"))) tell(runtime, [hookFailed(c, "PreStop")]);
   };
 
   const terminate = async (runtime: PodRuntime, c: ContainerRuntime): Promise<void> => {

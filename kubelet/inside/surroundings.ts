@@ -27,6 +27,7 @@ import { createPodTokens } from "./tokens.js";
 import type { KubeletEnvironment, PodEnvironment, Recipe } from "./types.js";
 
 export interface RuntimeHelper {
+  podOf(runtime: PodRuntime): Pod;
   /** Why a container cannot be created, apart from missing ConfigMaps and Secrets. */
   faultOf(pod: Pod, c: ContainerRuntime): string | undefined;
   /** Why a mount does not fit the files of the container's image. */
@@ -160,6 +161,7 @@ export function createWorld(
       plain ??= kept;
       return plain;
     },
+    podOf: (runtime) => new Around(runtime).pod(),
     recipeOf: (runtime, c, spec, kept) => recipeOf(c, spec, kept, new Around(runtime, runtime)),
     forget({ metadata: { uid = "" } }) {
       place.folders.remove("pod", uid);

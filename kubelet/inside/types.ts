@@ -80,7 +80,7 @@ export type ContainerMode = (typeof CONTAINER_MODES)[number];
 export interface SimulationOptions {
   /** `simulated` by default. A pod's annotation overrides it. */
   readonly containerMode?: ContainerMode | undefined;
-  /** Called when something in a container is not really run. `pod` is as it was when the container started. */
+  /** Called when something in a container is not really run. */
   readonly onSkip?: ((pod: Pod, container: string, skip: Skip) => void) | undefined;
 }
 

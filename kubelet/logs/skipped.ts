@@ -28,6 +28,9 @@ export interface Skip {
   readonly missing?: string | undefined;
 }
 
+/** Whether the container's own command was affected, and not only a probe or hook. */
+export const isOfCommand = ({ source }: Skip): boolean => ["image", "opaque", "command"].includes(source);
+
 /** Limits for the record of one container. */
 const MAX_SKIPS_PER_SOURCE = 5;
 const MAX_NAME_LENGTH = 100;
@@ -60,7 +63,12 @@ export function createSkippedCommands(folder: string, isFolderLost?: () => boole
     add(uid, container, skip) {
       const known = list(uid, container).filter(({ source }) => source === skip.source);
       const line = formatSkip(skip);
-      if (known.map(formatSkip).includes(line) || known.length >= MAX_SKIPS_PER_SOURCE || isFolderLost?.()) return;
+      if (
+        known.map(formatSkip).includes(line) ||
+        (skip.missing && known.length >= MAX_SKIPS_PER_SOURCE) ||
+        isFolderLost?.()
+      )
+        return;
       try {
         mkdirSync(path.join(folder, uid), { recursive: true });
         appendFileSync(fileOf(uid, container), `${line}\n`, { mode: 0o600 });

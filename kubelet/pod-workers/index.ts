@@ -95,7 +95,11 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       const rest = runner?.rest(runtime);
       if (rest) await rest;
       const view = viewOf(pod, runtime);
-      const next = nextStep(view, sooner(nextInterrupt(view), resizing.next(pod, runtime)), repeated(view));
+      const next = nextStep(
+        view,
+        sooner(nextInterrupt(view), resizing.next(pod, runtime, view.runner)),
+        repeated(view),
+      );
       if (!next || next.at > view.now) return next;
       const events = next.apply();
       if (runtime.terminated) {

@@ -17,12 +17,23 @@ const probed = (c: ContainerRuntime, probe: "startupProbe" | "readinessProbe"): 
   return isHeldBack(p) ? { instant: real, brisk: real, real } : { brisk: 250, real };
 };
 
+/** Whether the container ends before the probe's first round, which faster paces would otherwise bring forward. */
+function endsBeforeProbe(view: PodView, c: ContainerRuntime, type: "startupProbe" | "readinessProbe"): boolean {
+  const probe = c.spec[type];
+  if (!probe) return false;
+  const run = view.behaviour.run(view.pod, c);
+  // an annotation can keep a container running after its program has ended
+  const hasEnded = c.program?.isOver === true && run === c.course?.run && !c.course?.outlives;
+  return hasEnded || (run !== undefined && run.seconds <= (probe.initialDelaySeconds ?? 0));
+}
+
 const isStarting = (view: PodView, c: ContainerRuntime): boolean =>
   c.state.kind === "running" &&
   !c.started &&
   c.role !== "init" &&
   c.postStart === undefined &&
-  !isProbed(view, c, "startup");
+  !isProbed(view, c, "startup") &&
+  !endsBeforeProbe(view, c, "startupProbe");
 
 /** When a running container ends by itself, in milliseconds. Infinite: never. Undefined: that is not known. */
 function endOf(
@@ -49,6 +60,7 @@ function endOf(
 function readyAt(view: PodView, c: ContainerRuntime): number {
   if (c.role === "init" || c.state.kind !== "running" || !c.started || c.ready || isProbed(view, c, "readiness"))
     return Number.POSITIVE_INFINITY;
+  if (endsBeforeProbe(view, c, "readinessProbe")) return Number.POSITIVE_INFINITY;
   const { pod, behaviour } = view;
   return Date.parse(c.state.startedAt) + (behaviour.readyAfter?.(pod, c.spec) ?? 0) * 1000;
 }

@@ -62,6 +62,8 @@ export interface ContainerRuntime {
   image?: Held;
   /** The program in the container; undefined where mockube has none for it. */
   program?: ContainerProgram;
+  /** Whether a part of its command was not really run; undefined until that is first needed. */
+  hasSkipped?: boolean;
   /** The state of the postStart hook. The container counts as started only after it. */
   postStart?: "open" | "failed";
   /** Failures in a row, for the back-off. */

@@ -67,7 +67,8 @@ export function startPodContainer(view: PodView, c: ContainerRuntime): PodEvent[
   }
   c.course = course;
   startContainer(runtime, c, timestamp(now));
-  const unstartable = view.runtimes.mountFault(pod, c) ?? course.fault ?? view.runner?.start(pod, runtime, c);
+  const unstartable =
+    view.runtimes.mountFault(pod, c) ?? (view.runner ? view.runner.start(pod, runtime, c) : course.fault);
   if (unstartable === undefined) {
     view.runner?.afterStart(runtime, c);
     return [...events, ...created(c)];

@@ -119,12 +119,12 @@ describe("containers", () => {
     ["alpine:3.22", ["python3", "-V"], true],
     ["debian:12", ["/usr/bin/dpkg", "-l"], false],
     ["redis:8", ["redis-sentinel", "/etc/sentinel.conf"], false],
-    // an init container can have put it there
+    // a volume can have it
     ["alpine:3.22", ["/tools/own"], false, "/tools"],
     ["alpine:3.22", ["own"], false, "/usr/local/bin"],
     ["alpine:3.22", ["own"], true, "/tools"],
   ])("%s lacks %j: %s", async (image, command, isMissing, mount) => {
-    const mounts = mount ? [{ path: mount, source: { kind: "files" as const, files: () => [] } }] : [];
+    const mounts = mount ? [{ path: mount, source: { kind: "image" as const, image: "example.com/tools" } }] : [];
     const start = () => cluster().start({ image: `docker.io/library/${image}`, command, mounts });
     if (isMissing) return expect(start).toThrow("No such file or directory");
     const { container, out } = start();
@@ -148,13 +148,13 @@ describe("containers", () => {
     expect(await container.exited).toBe(3);
     expect(out.text).toMatch(/^mockube simulates this container: tools\r\n.*exit 3/s);
   });
-  it("a script with a command that nobody has is not run, and says so", async () => {
+  it("runs a script up to a command that mockube lacks, and says so", async () => {
     const { container, out } = cluster().start({
       image: "docker.io/library/debian:12",
-      command: ["sh", "-c", "echo one; ruby app.rb"],
+      command: ["sh", "-c", "echo one; perl app.pl"],
     });
     await container.rest();
-    expect(out.text).toBe("mockube simulates this container: sh -c echo one; ruby app.rb\n");
+    expect(out.text).toBe("one\nmockube simulates this container: sh -c echo one; perl app.pl\n");
     expect(await execute(container, ["ls", "-d", "/proc/1"])).toMatchObject({ code: 0 });
   });
   it("runs commands in it, and lets others read along and type", async () => {
@@ -205,23 +205,22 @@ describe("scripts in volumes", () => {
     [
       { path: "/scripts", source: { kind: "files", files: () => [{ path: "start.sh", content: text, mode: 0o755 }] } },
     ] as const;
-  it.each<[ProgramActivity, string, string[]]>([
-    ["acts", "#!/bin/sh\nexec redis-server --port 7000\n", ["/scripts/start.sh"]],
-    ["acts", "#!/bin/bash\nexec redis-server\n", ["sh", "-c", "/scripts/start.sh 1"]],
-    ["none", "#!/bin/sh\nexec no-such-server\n", ["/scripts/start.sh"]],
-    ["none", "#!/bin/sh\nexec redis-server\n", ["/scripts/other.sh"]],
-    ["none", "#!/bin/sh\n/scripts/start.sh\n", ["/scripts/start.sh"]],
-  ])("%s: %j %j", async (nature, text, command) => {
-    const { containers, start } = cluster();
-    const image = "docker.io/library/redis:7";
-    const mounts = script(text);
-    expect(containers.classifyCommand(image, command, undefined, { mounts: () => mounts })).toBe(nature);
-    const { container, out } = start({ image, command, mounts });
+  const image = "docker.io/library/redis:7";
+  it.each<[string, string[], string]>([
+    ["#!/bin/sh\nexec redis-server --port 7000\n", ["/scripts/start.sh"], "Ready to accept connections tcp\n"],
+    ["#!/bin/bash\nexec redis-server\n", ["sh", "-c", "/scripts/start.sh 1"], "Ready to accept connections tcp\n"],
+    ["#!/bin/sh\nexec redis-sentinel\n", ["/scripts/start.sh"], "mockube simulates this container: "],
+    ["#!/bin/sh\nexec no-such-server\n", ["/scripts/start.sh"], "no-such-server: not found"],
+  ])("runs %j as %j", async (text, command, log) => {
+    const { container, out, error } = cluster().start({ image, command, mounts: script(text) });
     await container.rest();
-    expect(out.text).toContain(
-      nature === "acts" ? "Ready to accept connections tcp\n" : "mockube simulates this container: ",
-    );
+    expect(out.text + error.text).toContain(log);
     container.kill();
+  });
+  it.each([image, "example.com/shop:2"])("cannot start a script that the ConfigMap lacks in %s", (image) => {
+    expect(() => cluster().start({ image, command: ["/scripts/other.sh"], mounts: script("") })).toThrow(
+      "No such file",
+    );
   });
 });
 
@@ -243,8 +242,8 @@ describe("what runs before anybody looks", () => {
     ["acts", "docker.io/library/python:3.13", ["python", "--version"]],
     ["none", "docker.io/library/python:3.13", ["python", "app.py"]],
     ["acts", "docker.io/library/debian:12", ["sh", "-c", "apt-get update && apt-get install -y curl"]],
-    ["none", "docker.io/library/debian:12", ["sh", "-c", "apt-get install -y ruby && exec ruby app.rb"]],
-    ["none", "docker.io/library/debian:12", ["sh", "-c", "echo $(ruby app.rb)"]],
+    ["acts", "docker.io/library/debian:12", ["sh", "-c", "apt-get install -y ruby && exec ruby app.rb"]],
+    ["acts", "docker.io/library/debian:12", ["sh", "-c", "echo $(ruby app.rb)"]],
     ["acts", "docker.io/library/debian:12", ["bash", "-c", "items=(foo bar)\necho $items > /input/data.txt"]],
     [
       "acts",
@@ -258,8 +257,10 @@ describe("what runs before anybody looks", () => {
     ["waits", "docker.io/library/busybox:1.37", ["sh", "-c", "trap 'exit 0' TERM; while :; do sleep 1; done"]],
     ["acts", "docker.io/library/busybox:1.37", ["sh", "-c", "trap 'echo bye; exit 0' TERM; while :; do sleep 1; done"]],
     ["acts", "docker.io/library/nginx:1.27", ["sh", "-c", "echo ls > /v/own.sh; chmod +x /v/own.sh; /v/own.sh"]],
-    ["none", "docker.io/library/nginx:1.27", ["sh", "-c", "chmod +x /v/own.sh; /v/own.sh"]],
+    ["acts", "docker.io/library/nginx:1.27", ["sh", "-c", "chmod +x /v/own.sh; /v/own.sh"]],
     ["none", "example.com/shop:2"],
+    ["none", "example.com/shop:2", ["sh", "-ce", "echo starting; exec /app/server"]],
+    ["acts", "example.com/shop:2", ["sh", "-c", "echo starting || /app/server"]],
     ["none", "example.com/shop:2", ["/app/server"]],
     ["none", "example.com/shop:2", undefined, ["install", "now"]],
     // only a program that we know says its version
@@ -269,7 +270,7 @@ describe("what runs before anybody looks", () => {
     // what an image certainly lacks must fail
     ["acts", "docker.io/library/nginx:1.27", ["ngnix"]],
     ["acts", "docker.io/library/alpine:3.22", ["/nope"]],
-    ["none", "docker.io/library/alpine:3.22", ["./nope"]],
+    ["acts", "docker.io/library/alpine:3.22", ["./nope"]],
     ["none", "docker.io/library/nginx:1.27", ["openssl", "version"]],
     ["none", "docker.io/library/python:3.13", ["gunicorn"]],
     ["waits", "curlimages/curl", undefined, ["sleep", "infinity"]],

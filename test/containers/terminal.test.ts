@@ -118,6 +118,11 @@ describe("attach: what stands for a program that we do not have", () => {
 });
 
 describe("attach: a container's own program", () => {
+  it("ends the loop of an interactive shell with ^C", async () => {
+    const inside = container({ command: ["sh", "-ic", "while true; do sleep 2; done"], stdin: true, tty: true });
+    expect(await converse(inside, (streams) => inside.attach(streams), ["\x03"])).toEqual(["^C", 130]);
+  });
+
   it("the first sees how it began, and the next one what comes then", async () => {
     const inside = container(cat);
     await inside.rest();

@@ -61,6 +61,13 @@ describe("under kubectl exec", () => {
     expect(await run(image, line)).toEqual({ code: 0, text: expect.stringContaining(NOT_SIMULATED) });
   });
 
+  it.each([
+    ["teatime", "invalid date 'teatime'"],
+    ["01020304", "Operation not permitted"],
+  ])("date %s fails with %s", async (operand, message) => {
+    expect(await run("debian", `date ${operand}`)).toEqual({ code: 1, text: expect.stringContaining(message) });
+  });
+
   it("nginx has the process title of the real one", async () => {
     const { container } = cluster().start({ image: named("nginx:alpine") });
     await container.rest();

@@ -50,6 +50,7 @@ async function shell(process: Process, command: string): Promise<{ output?: stri
   const read = (): Promise<Uint8Array | undefined> =>
     process.until(new Promise((resolve) => reader.source?.take(resolve)));
   const child = process.run({
+    supervisor: null,
     args: ["/bin/sh", "-c", command],
     descriptors: new Map([...process.descriptors, [1, writer], [2, writer]]),
   });

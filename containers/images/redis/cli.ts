@@ -34,6 +34,7 @@ class RedisConsole {
   private async show(words: readonly string[], reply: RedisReply): Promise<void> {
     const text =
       isReport(words) && typeof reply === "string" ? reply : this.isRaw ? `${raw(reply)}\n` : formatted(reply);
+    if (isUnsimulated(reply)) this.process.trace?.printed(text);
     await this.process.stdout.write(Buffer.from(text, "latin1"));
   }
 

@@ -4,7 +4,7 @@ import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { Allocation } from "../../shell/memory.js";
 import { takeLine } from "../../shell/streams.js";
-import { type ClientConnection, connected } from "../../shell/system/connection.js";
+import { type ClientConnection, connected, openConnection } from "../../shell/system/connection.js";
 import { addressesOf } from "../../shell/system/dns/resolver.js";
 import { SqlError, type SqlFailure } from "./errors.js";
 
@@ -132,7 +132,7 @@ export async function dialSql(
   let failure: SqlDialFailure = {};
   for (const address of await addressesOf(process, host))
     try {
-      return new SqlChannel(process, await process.until(process.machine.network.connect(address, port)), address);
+      return new SqlChannel(process, await openConnection(process, address, port), address);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       failure = { address, isTimeout: error.code === "ETIMEDOUT" };

@@ -1,8 +1,8 @@
 /** What the entry points of the database images have in common. Sources: github.com/docker-library/mysql, /postgres. */
 import { UNSIMULATED_CODE } from "../../kernel/unsimulated.js";
-import type { Process } from "../../program.js";
+import type { Process, ProcessStart } from "../../program.js";
 import { CommandError } from "../../shell/options.js";
-import { hasOwnProgram } from "../present.js";
+import { Supervisor } from "../../supervision/supervisor.js";
 import { filesIn } from "../write.js";
 import type { SqlServer } from "./server.js";
 
@@ -20,6 +20,24 @@ export function settingOf(process: Process, ...names: readonly string[]): string
 
 export const listScripts = ({ files }: Process): string[] => filesIn(files, "/docker-entrypoint-initdb.d");
 
+/**
+ * Runs a script under its own supervisor, so that the server outlives what the script lacks. Undefined: its result is
+ * unknown.
+ */
+async function runScript(process: Process, start: ProcessStart, onGap: () => void): Promise<number | undefined> {
+  const knowledge = process.trace?.supervisor.options.knowledge;
+  let isUnknown = false;
+  const onAbandon = (): void => {
+    isUnknown = true;
+    process.machine.signal(-child.pid, "KILL");
+  };
+  const supervisor = knowledge && new Supervisor({ knowledge, streams: process.descriptors, onGap, onAbandon });
+  const child = process.run({ ...start, supervisor, leads: true });
+  const code = await process.until(child.exited);
+  supervisor?.finish(code);
+  return isUnknown ? undefined : code;
+}
+
 /** Runs the scripts while the server listens. `client`: the command that reads SQL from its input. */
 export async function runScripts(
   server: SqlServer,
@@ -30,6 +48,9 @@ export async function runScripts(
   const { process } = server;
   const state = { hasSkipped: false };
   server.initialization = state;
+  const onGap = (): void => {
+    state.hasSkipped = true;
+  };
   for (const path of listScripts(process)) {
     const [, kind] = /\.(sh|sql|sql\.gz|sql\.(?:bz2|xz|zst))$/.exec(path) ?? [];
     await say(`/usr/local/bin/docker-entrypoint.sh: ${kind ? "running" : "ignoring"} ${path}`);
@@ -38,14 +59,11 @@ export async function runScripts(
     const args =
       kind === "sh" ? ["bash", "-e", path] : ["bash", "-o", "pipefail", "-c", `${reader} "$0" | "$@"`, path, ...client];
     const hadSkipped = state.hasSkipped;
-    const code = reader || kind === "sh" ? await process.until(process.run({ args, env }).exited) : 127;
+    const code = reader || kind === "sh" ? await runScript(process, { args, env }, onGap) : undefined;
     if (state.hasSkipped && !hadSkipped && !process.skip(path)) return UNSIMULATED_CODE;
     if (code === 0) continue;
-    const image = `library/${server.dialect.product.toLowerCase().replace("postgresql", "postgres")}`;
-    const words = kind === "sh" ? readText(process, path).split(/[^\w.-]+/) : [];
-    const usesMissingTool = words.some((word) => hasOwnProgram(image, word));
-    if (code !== 127 && !state.hasSkipped && !usesMissingTool) return code;
-    if (!process.skip(path)) return code;
+    if (code !== undefined && !state.hasSkipped) return code;
+    if (!process.skip(path)) return UNSIMULATED_CODE;
     state.hasSkipped = true;
     await process.stderr.write(
       `mockube skipped the rest of ${path}: it needs something that is not simulated by mockube\n`,

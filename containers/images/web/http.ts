@@ -127,7 +127,7 @@ export function serveHttp(
       return 0;
     };
     try {
-      const { exited } = process.run({ args: process.args, program: work });
+      const { exited } = process.run({ args: process.args, program: work, supervisor: null });
       process.background(exited.then(() => response.headersSent || response.destroy()));
     } catch (error) {
       if (error instanceof SystemError) send(response, { status: 503 }, process.now());

@@ -182,6 +182,7 @@ export function* parameterValue(
     else shell.variables.set(name, text);
     return { value: text };
   }
+  if (value === undefined) shell.process.trace?.missedVariable(parameter.name);
   if (value === undefined && shell.options.has("nounset") && !isAll(parameter))
     throw unsetVariableError(
       parameter.index ? `${name}[${parameter.index.plain ?? (yield* joinedOf(shell, parameter.index))}]` : name,

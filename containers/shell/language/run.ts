@@ -11,6 +11,7 @@ import { redirect } from "./redirect.js";
 import type { Shell } from "./shell.js";
 import { runSimple } from "./simple.js";
 import { type Steps, wait } from "./steps.js";
+import { abandon, afterCommand, type Loop, LoopWatch, supervisorOf } from "./supervised.js";
 import { holds } from "./tests.js";
 import { trace } from "./trace.js";
 import type { Chain, CommandList, Pipeline, ShellCommand } from "./tree.js";
@@ -32,6 +33,8 @@ function* runChain(shell: Shell, { first, rest }: Pick<Chain, "first" | "rest">,
   yield* tested(shell, () => runPipeline(shell, first, false));
   for (const [i, { isAnd, pipeline }] of rest.entries()) {
     if (shell.skip) return;
+    // a script that ends with `a && exit 1` fails whatever `a` returns
+    if (!isLast || !isAnd) supervisorOf(shell)?.branch();
     if (isAnd !== (shell.status === 0)) continue;
     if (i === rest.length - 1) yield* runPipeline(shell, pipeline, isLast);
     else yield* tested(shell, () => runPipeline(shell, pipeline, false));
@@ -150,7 +153,9 @@ function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, 
       ? endHere(shell, commands)
       : statusOf(shell, startPipeline(shell, commands));
   };
-  const status = isNegated ? ((yield* tested(shell, run)) === 0 ? 1 : 0) : yield* run();
+  const result = isNegated ? yield* tested(shell, run) : yield* run();
+  afterCommand(shell, commands[0], result);
+  const status = isNegated ? Number(result === 0) : result;
   shell.status = status;
   if (commands.length === 1) shell.pipeline = [status];
   if (isTimed) yield* wait(shell.print(timeText(shell.process.now() - from, shell.isBash)));
@@ -216,7 +221,12 @@ function* runCompound(
     }
     case "if":
       for (const { test, body } of command.branches) {
+        const supervisor = supervisorOf(shell);
+        const skipped = supervisor?.counts.skippedPrograms;
         const status = yield* tested(shell, () => runList(shell, test));
+        // either branch could be the wrong one, and do harm
+        if (supervisor?.counts.skippedPrograms !== skipped) abandon(shell);
+        supervisor?.branch();
         if (shell.skip) return status;
         if (status === 0) return yield* runList(shell, body, isLast);
       }
@@ -225,12 +235,12 @@ function* runCompound(
       const isWanted = function* (): Steps<boolean> {
         return ((yield* tested(shell, () => runList(shell, command.test))) === 0) !== command.isUntil && !shell.skip;
       };
-      return yield* loop(shell, command.body, isWanted);
+      return yield* loop(shell, command, isWanted);
     }
     case "for": {
       const words = command.words ? yield* fieldsOf(shell, command.words) : [...shell.positional];
       let next = 0;
-      return yield* loop(shell, command.body, () => {
+      return yield* loop(shell, command, () => {
         if (next === words.length) return false;
         if (shell.isBash && shell.options.has("xtrace"))
           shell.process.background(trace(shell, `for ${command.name} in ${command.text ?? '"$@"'}`));
@@ -241,7 +251,7 @@ function* runCompound(
     case "count": {
       const [start, test, step] = command.expressions;
       let isFirst = true;
-      return yield* loop(shell, command.body, function* () {
+      return yield* loop(shell, command, function* () {
         yield* numberOf(shell, isFirst ? start : step);
         isFirst = false;
         return test.parts.length === 0 || (yield* numberOf(shell, test)) !== 0n;
@@ -259,17 +269,23 @@ function* runCompound(
   }
 }
 
-function* loop(shell: Shell, body: CommandList, next: () => Steps<boolean> | boolean): Steps<number> {
+function* loop(shell: Shell, command: Loop, next: () => Steps<boolean> | boolean): Steps<number> {
+  const supervisor = supervisorOf(shell);
+  const watch = supervisor?.isActive ? new LoopWatch(shell, supervisor, command) : undefined;
   let status = 0;
   shell.loops++;
   try {
     for (;;) {
       const more = next();
-      if (!(typeof more === "boolean" ? more : yield* more)) break;
+      const isWanted = typeof more === "boolean" ? more : yield* more;
+      supervisor?.branch();
+      if (!isWanted) break;
+      watch?.beginRound();
       const turn = shell.process.turn();
       if (turn) yield* wait(turn);
       shell.traps.check();
-      status = yield* runList(shell, body);
+      status = yield* runList(shell, command.body);
+      watch?.endRound();
       const { skip } = shell;
       if (!skip) continue;
       if (skip.kind === "return" || --skip.levels > 0) break;
@@ -290,6 +306,7 @@ function* choose(
   isLast: boolean,
 ): Steps<number> {
   const text = yield* joinedOf(shell, word);
+  supervisorOf(shell)?.branch();
   if (shell.isBash && shell.options.has("xtrace")) yield* wait(trace(shell, `case ${written} in`));
   let status = 0;
   let falls = false;

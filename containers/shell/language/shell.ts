@@ -37,7 +37,7 @@ export type Option =
   | "xtrace";
 
 /** What `break`, `continue` and `return` leave. */
-interface Skip {
+interface ControlTransfer {
   readonly kind: "break" | "continue" | "return";
   levels: number;
 }
@@ -99,7 +99,7 @@ export class Shell {
   /** `$$`: the first shell's number, even in its subshells. */
   readonly pid: number;
   line = 0;
-  skip: Skip | undefined;
+  skip: ControlTransfer | undefined;
   /** How many loops surround the running command. */
   loops = 0;
   functionDepth = 0;
@@ -260,6 +260,7 @@ export class Shell {
   /** Runs a text in this shell, and restores the status afterwards. For traps. */
   async evaluate(text: string): Promise<number> {
     const { status } = this;
+    this.process.trace?.supervisor.branch();
     await runText(this, text, false, this.line);
     this.status = status;
     return status;

@@ -13,6 +13,7 @@ import { redirect } from "./redirect.js";
 import { report, runCommand } from "./run.js";
 import type { Shell } from "./shell.js";
 import { type Steps, wait } from "./steps.js";
+import { beforeCommand } from "./supervised.js";
 import { shown, trace } from "./trace.js";
 import type { Assignment, ShellCommand, ShellWord } from "./tree.js";
 
@@ -25,6 +26,7 @@ export function* runSimple(shell: Shell, command: Simple, isLast: boolean): Step
   const args = yield* argumentsOf(shell, command.words);
   if (args.length === 0) return yield* assignAll(shell, command);
   const [name] = args;
+  beforeCommand(shell, name, command.words);
   const called = shell.functions.get(name);
   const builtin = called ? undefined : builtinOf(shell.dialect, name);
   if (shell.options.has("xtrace")) yield* traceCommand(shell, command, args);

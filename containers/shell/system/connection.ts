@@ -53,10 +53,22 @@ export function connected(process: Process, stream: Duplex, address: string): Cl
 /** How long Linux waits for an answer to a connection attempt. Source: tcp_syn_retries in the kernel's ip-sysctl. */
 const UNANSWERED_MS = 131_000;
 
+/** As `dial`, but reports a timeout at once. */
+export async function openConnection(process: Process, address: string, port: number): Promise<Duplex> {
+  try {
+    const connection = await process.until(process.machine.network.connect(address, port));
+    process.trace?.connected(connection, port);
+    return connection;
+  } catch (error) {
+    if (error instanceof SystemError) process.trace?.unreachable(address);
+    throw error;
+  }
+}
+
 /** Errors: SystemError ECONNREFUSED, EHOSTUNREACH, ETIMEDOUT. */
 export async function dial(process: Process, address: string, port: number): Promise<Duplex> {
   try {
-    return await process.until(process.machine.network.connect(address, port));
+    return await openConnection(process, address, port);
   } catch (error) {
     if (error instanceof SystemError && error.code === "ETIMEDOUT") await process.sleep(UNANSWERED_MS);
     throw error;

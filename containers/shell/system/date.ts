@@ -13,6 +13,9 @@ const ISO: Readonly<Record<string, string>> = {
   ns: "%Y-%m-%dT%H:%M:%S,%N%:z",
 };
 
+/** MMDDhhmm[[CC]YY][.ss] */
+const SET_OPERAND = /^(?:\d\d){4,6}(?:\.\d\d)?$/;
+
 export const date = printing((process) => {
   const options = readOptions(
     process.args,
@@ -22,7 +25,11 @@ export const date = printing((process) => {
   const zone = options.has("u") ? UTC : zoneOf(env.get("TZ"));
   const [text, reference] = [options.value("d"), options.value("r")];
   const [format = "+%a %b %e %H:%M:%S %Z %Y", ...others] = options.rest;
-  if (options.has("s") || !format.startsWith("+")) throw new CommandError("can't set date: Operation not permitted");
+  const newDate = options.value("s") ?? (format.startsWith("+") ? undefined : format);
+  if (newDate !== undefined) {
+    const isValid = SET_OPERAND.test(newDate) || parseDate(newDate, process.now(), zone) !== undefined;
+    throw new CommandError(isValid ? "can't set date: Operation not permitted" : `invalid date '${newDate}'`);
+  }
   if (others.length > 0) throw new UsageError(`extra operand '${others[0]}'`);
   if (reference !== undefined && !files.kind(reference))
     throw new UsageError(`can't stat '${reference}': ${new SystemError("ENOENT").message}`);

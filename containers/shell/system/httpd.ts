@@ -124,7 +124,7 @@ async function runScript(process: Process, { home }: Settings, request: WebReque
   output.reader.hold();
   input.writer.hold();
   const descriptors = new Map([...process.descriptors, [0, input.reader] as const, [1, output.writer] as const]);
-  process.run({ args: [script], env, descriptors });
+  process.run({ args: [script], env, descriptors, supervisor: null });
   const sent = writerOf(process, input.writer.sink!)
     .write(request.body)
     .catch(() => {})

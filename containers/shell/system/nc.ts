@@ -80,7 +80,7 @@ async function serve(process: Process, connection: ClientConnection, args: reado
     [0, reading(sourceOf(connection.stream))],
     [1, writing(sinkOf(connection.stream))],
   ]);
-  await process.until(process.run({ args, descriptors }).exited);
+  await process.until(process.run({ args, descriptors, supervisor: null }).exited);
   connection.end();
 }
 

@@ -147,11 +147,10 @@ describe("commands that the image does not have", () => {
     ["acts", "docker.io/library/alpine:3.20", ["/nope"]],
     ["acts", "docker.io/library/alpine:3.20", ["apt-get", "update"]],
     ["acts", "docker.io/library/nginx:1.27-alpine", ["bash", "-c", "ruby"]],
+    ["acts", NGINX, ["/scripts/serve"]],
     // the real image has these
     ["none", NGINX, ["perl", "-e", "1"]],
     ["none", "docker.io/library/postgres:17", ["/usr/lib/postgresql/17/bin/pg_dump"]],
-    // an init container may have put it there
-    ["none", NGINX, ["/scripts/serve"]],
     ["none", "example.com/shop:2", ["shpo"]],
     ["none", "docker.io/library/python:3.13", ["gunicorn"]],
   ])("%s: %s %j", (nature, image, command) => {
@@ -169,11 +168,6 @@ describe("commands that the image does not have", () => {
     await container.rest();
     expect(out.text).toContain(`mockube simulates this container: ${program}\n`);
     container.kill();
-  });
-  it("where nobody knows the volumes, a path may be in one of them", () => {
-    const { containers } = cluster();
-    expect(containers.classifyCommand(NGINX, ["/nope"], undefined)).toBe("none");
-    expect(containers.classifyCommand(NGINX, ["nope"], undefined, { isExecuted: true })).toBe("acts");
   });
 });
 

@@ -325,15 +325,6 @@ describe("hooks", () => {
     ]);
   });
 
-  it("one that the image would have and we do not is taken to go well", async () => {
-    const all = await run(
-      { command: ["forever"], lifecycle: { postStart: { exec: { command: ["strange"] } } } },
-      {},
-      { natures: { strange: "none" } },
-    );
-    expect([now(all), events(all, "FailedPostStartHook")]).toEqual(["Running running 0", []]);
-  });
-
   it("a container has not started before its postStart hook is over", async () => {
     const all = await run({ command: ["forever"], lifecycle: { postStart: { exec: { command: ["nap", "5"] } } } });
     expect(statusOf(all.w).containerStatuses[0]).toMatchObject({

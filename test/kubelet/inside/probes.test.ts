@@ -120,13 +120,8 @@ it.each<[string, object, object]>([
   ["a server that is well", { command: ["serve"] }, { httpGet: { port: 80 } }],
   ["one that nobody has looked at", { image: "server" }, { httpGet: { port: 80 } }],
   ["a program that serves nothing", { command: ["forever"] }, { httpGet: { port: 80 } }],
-  ["a command that the image would have and we do not", { command: ["forever"] }, { exec: { command: ["strange"] } }],
-  ["the same in a shell", { command: ["forever"] }, { exec: { command: ["nap", "0", "127"] } }],
 ])("liveness passes: %s", async (_what, container, probe) => {
-  const all = await run(
-    { ...container, livenessProbe: { ...probe, failureThreshold: 1 } },
-    { server: "waits", strange: "none", nap: "none" },
-  );
+  const all = await run({ ...container, livenessProbe: { ...probe, failureThreshold: 1 } }, { server: "waits" });
   await all.w.pass(120_000);
   expect([seen(all), said(all)]).toEqual([[true, 0], []]);
 });

@@ -105,8 +105,12 @@ export const crond: Program = async (process) => {
     await log(`crond (busybox 1.37.0) started, log level ${level}`);
     return new Crond(own, folder, log).run();
   };
-  if (options.has("f")) return serve(process);
-  process.run({ args: process.args, program: serve, leads: true });
+  // what a job lacks must not end the daemon
+  if (options.has("f")) {
+    process.trace?.supervisor.release();
+    return serve(process);
+  }
+  process.run({ args: process.args, program: serve, leads: true, supervisor: null });
   return 0;
 };
 

@@ -4,6 +4,7 @@
 import { randomInt } from "node:crypto";
 import { ProcessEnded } from "../../../errors.js";
 import type { ProcessFiles } from "../../../files/files.js";
+import { unobserved } from "../../../files/observer.js";
 import type { Process } from "../../../program.js";
 import {
   type DnsRecord,
@@ -22,7 +23,7 @@ interface ResolverConfig {
 }
 
 const linesIn = (files: ProcessFiles, path: string): readonly (readonly string[])[] =>
-  files.may(path, "read")
+  unobserved(files, () => files.may(path, "read"))
     ? Buffer.from(files.read(path))
         .toString()
         .split("\n")
@@ -86,7 +87,16 @@ export async function ask(
   type: RecordType,
   server = resolverConfig(process.files).servers[0],
 ): Promise<LookupAnswer | undefined> {
-  const question = encodeQuestion(randomInt(65_536), name, type);
+  const answer = await exchange(process, encodeQuestion(randomInt(65_536), name, type), server);
+  process.trace?.lookedUp(name, answer?.rcode === 0);
+  return answer;
+}
+
+async function exchange(
+  process: Process,
+  question: Uint8Array,
+  server: string | undefined,
+): Promise<LookupAnswer | undefined> {
   try {
     if (server !== undefined && (await process.until(process.machine.network.isPodServer(server)))) {
       const answer = await askPod(process, server, question);

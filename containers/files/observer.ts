@@ -1,0 +1,33 @@
+import type { Mount } from "../container.js";
+import type { ProcessFiles } from "./files.js";
+
+export interface FileAccess {
+  /** The absolute path. */
+  readonly path: string;
+  /** It is on the container's root file system. */
+  readonly isInImage: boolean;
+  /** The volume that it is in. */
+  readonly mount: Mount | undefined;
+}
+
+/** Follows the file accesses of one process. */
+export interface FileObserver {
+  missed(access: FileAccess): void;
+  opened(access: FileAccess, isWrite: boolean): void;
+  removed(path: string): void;
+  /** A file could not be created on a read-only file system. */
+  refusedWrite(): void;
+  /** Whether a real container may have a program that was not found. */
+  mayHaveProgram(name: string): boolean;
+}
+
+/** Runs lookups that are mockube's own, and not those of the program. */
+export function unobserved<T>(files: ProcessFiles, look: () => T): T {
+  const { observer } = files;
+  files.observer = undefined;
+  try {
+    return look();
+  } finally {
+    files.observer = observer;
+  }
+}

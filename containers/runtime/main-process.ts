@@ -1,0 +1,119 @@
+/** Starts a container's own command, and replaces it with a placeholder if its result is unknown. */
+import type { ContainerConfig } from "../container.js";
+import { SystemError } from "../errors.js";
+import { type Image, wordsOf } from "../images/image.js";
+import { answerOtherPorts, createPlaceholder, simulated } from "../images/simulated.js";
+import { finish } from "../images/write.js";
+import { findFile } from "../kernel/find.js";
+import type { Boot, Kernel } from "../kernel/kernel.js";
+import type { Signal } from "../kernel/signals.js";
+import type { Task } from "../kernel/task.js";
+import type { Program } from "../program.js";
+import { ContainerKnowledge } from "../supervision/knowledge.js";
+import { type Gap, Supervisor } from "../supervision/supervisor.js";
+
+/** runc has already reported the start when `execve` fails. Source: runc's libcontainer/standard_init_linux.go. */
+const noInterpreter: Program = ({ args, stderr }) =>
+  finish(stderr, `exec ${args[0]}: no such file or directory\n`, 255);
+
+export class MainProcess {
+  readonly supervisor: Supervisor;
+  readonly exited: Promise<number>;
+  private readonly args: readonly string[];
+  private task: Task;
+  private isPlaceholder: boolean;
+  private closePorts: (() => void) | undefined;
+
+  /** Error: SystemError when the program cannot be started. */
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly config: ContainerConfig,
+    private readonly image: Image,
+    private readonly boot: Boot,
+    readonly isStrict: boolean,
+  ) {
+    this.args = wordsOf(image, config.command, config.args);
+    this.isPlaceholder = config.isOpaque === true;
+    this.supervisor = new Supervisor({
+      knowledge: new ContainerKnowledge(image, config),
+      streams: boot.descriptors,
+      isServer: !config.mustEnd,
+      // the user's program stands for every program that its image lacks
+      stopsAtProgram: isStrict || image.main !== undefined,
+      isStrict,
+      onGap: (gap) => this.report(gap),
+      onAbandon: () => this.replace(),
+      isUnknown: (code) => this.isUnknown(code),
+    });
+    const program = config.standIn?.(config) ?? (config.isOpaque ? createPlaceholder() : this.findSubstitute());
+    if (config.standIn) this.supervisor.handOver();
+    else if (config.isOpaque || program === noInterpreter) this.supervisor.release();
+    this.task = kernel.start({ args: this.args, program }, { ...boot, supervisor: this.supervisor });
+    this.exited = this.task.exited.then(() => this.task.exited);
+  }
+
+  get pid(): number {
+    return this.task.pid;
+  }
+
+  /** A container that is told to stop must end, and not turn into a placeholder. */
+  signal(signal: Signal): void {
+    this.supervisor.release();
+    this.task.signal(this.translate(signal));
+  }
+
+  /** The image's own program may have another stop signal than TERM. */
+  translate(signal: Signal): Signal {
+    return signal === "TERM" && !this.isPlaceholder ? (this.image.stopSignal ?? signal) : signal;
+  }
+
+  /** Undefined: the container has the program. */
+  private findSubstitute(): Program | undefined {
+    const { image, args } = this;
+    const { files, env } = this.boot;
+    const [name = ""] = args;
+    try {
+      findFile(files, env, args);
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof SystemError) || error.code !== "ENOENT") throw error;
+      const isUnlisted = !image.isWhole && !image.hasBesides && !name.includes("/") && name !== "nvidia-smi";
+      if (isUnlisted || this.supervisor.options.knowledge.mayHaveProgram(files, env, name))
+        return image.main ?? simulated;
+      if (name.includes("/") && files.kind(name) === "file") return noInterpreter;
+      throw error;
+    }
+  }
+
+  private report({ kind, name }: Gap): void {
+    if (this.image.main && kind !== "result") return;
+    // without a script around it, the missing program is the whole command
+    if (kind !== "program" || name !== this.args[0]) this.config.skipped?.(name);
+    if (kind === "program" && !this.config.mustEnd && !this.isStrict)
+      this.closePorts ??= answerOtherPorts(this.kernel.network, this.args);
+  }
+
+  private isUnknown(code: number): boolean {
+    const { supervisor, config } = this;
+    // a skipped program may be a server that would still run
+    if (supervisor.has("program") && !config.mustEnd) return code === 0 || !supervisor.hasCertainError;
+    if (code === 0) return config.isRoutine === true && supervisor.has("content");
+    // an attached user sees the error, as under `kubectl exec`
+    return supervisor.isFailureUncertain && (!config.stdin || config.mustEnd === true || config.isRoutine === true);
+  }
+
+  private replace(): void {
+    const { kernel, supervisor, config, image, args, isStrict } = this;
+    this.closePorts?.();
+    this.isPlaceholder = true;
+    const isClient = !config.isRoutine && !supervisor.has("program") && !supervisor.has("content");
+    const isEntrypoint = args[0] === image.entrypoint?.[0] && image.isUnknown === true;
+    const own = supervisor.has("program") || supervisor.has("content") ? image.main : undefined;
+    const program = own ?? createPlaceholder({ isStrict, ends: config.mustEnd || isClient, hasNote: !isEntrypoint });
+    this.task = kernel.replaceFirst({ args, program }, this.boot);
+    kernel.endSupervised(supervisor);
+    if (own) supervisor.handOver();
+    else config.skipped?.(undefined);
+    if (!own && !isStrict) config.abandoned?.();
+  }
+}

@@ -1,0 +1,44 @@
+import type { OnSkipped } from "../container.js";
+import { SystemError } from "../errors.js";
+import { findFile } from "../kernel/find.js";
+import type { Boot, Kernel } from "../kernel/kernel.js";
+import type { Task } from "../kernel/task.js";
+import { possiblyLacking } from "../kernel/unsimulated.js";
+import { Supervisor } from "../supervision/supervisor.js";
+import type { MainProcess } from "./main-process.js";
+
+/** Starts the command of a probe or hook, which succeeds if its result is unknown. Errors: those of `Kernel.start`. */
+export function startSupervised(
+  kernel: Kernel,
+  main: MainProcess,
+  args: readonly string[],
+  boot: Boot,
+  skipped: OnSkipped,
+): Task {
+  const skip = (name?: string): boolean => {
+    skipped(name);
+    return !main.isStrict;
+  };
+  if (main.isStrict) return kernel.start({ args }, { ...boot, skip });
+  const { knowledge } = main.supervisor.options;
+  const supervisor: Supervisor = new Supervisor({
+    knowledge,
+    streams: boot.descriptors,
+    main: main.supervisor,
+    onGap: ({ name }) => skipped(name),
+    onAbandon() {
+      if (supervisor.counts.gaps === 0) skipped(undefined);
+      kernel.endSupervised(supervisor);
+    },
+  });
+  const supervised = { ...boot, skip, supervisor };
+  try {
+    findFile(boot.files, boot.env, args);
+  } catch (error) {
+    const isMissing = error instanceof SystemError && error.code === "ENOENT";
+    if (!isMissing || !knowledge.mayHaveProgram(boot.files, boot.env, args[0] ?? "", supervisor.has("program")))
+      throw error;
+    return kernel.start({ args, program: possiblyLacking }, supervised);
+  }
+  return kernel.start({ args }, supervised);
+}

@@ -1,0 +1,108 @@
+/** Tells the supervisor of a command (supervision/supervisor.ts) what a script does with its results. */
+import type { Supervisor } from "../../supervision/supervisor.js";
+import type { Shell } from "./shell.js";
+import type { CommandList, ShellCommand, ShellWord } from "./tree.js";
+
+export const supervisorOf = ({ process }: Shell): Supervisor | undefined => process.trace?.supervisor;
+
+/** Commands with which a script reports a failure or passes it on. */
+const REPORTING = new Set(["echo", "printf", "exit", "return", "false", "sleep"]);
+
+export function beforeCommand(shell: Shell, name: string, words: readonly ShellWord[]): void {
+  const supervisor = supervisorOf(shell);
+  if (!REPORTING.has(name)) supervisor?.proceed();
+  else if (name === "false" || (name === "exit" && Number(words[1]?.plain) > 0)) supervisor?.failExplicitly();
+}
+
+export function afterCommand({ process }: Shell, command: ShellCommand, status: number): void {
+  if (!process.trace) return;
+  const [first] = command.kind === "simple" ? (command.words[0]?.parts ?? []) : [];
+  const isTest = command.kind === "test" || (first?.kind === "text" && /^(?:test|\[\[?)$/.test(first.text));
+  process.trace.settle(status, isTest);
+}
+
+/** Abandons the whole command. Throws ProcessEnded, as the shell is one of its processes. */
+export function abandon(shell: Shell): void {
+  supervisorOf(shell)?.abandon();
+  void shell.process.turn();
+}
+
+/** A round that takes this long has waited for something, in milliseconds. */
+const MIN_WAIT_MS = 100;
+/** How many rounds without a known result a loop gets: one that waits and is bounded, and one that never waits. */
+const MAX_RETRIES = 3;
+const MAX_BUSY_ROUNDS = 100;
+
+const textOf = (list: CommandList): string => list.map(({ text }) => text).join("\n");
+const namesIn = (text: string): string[] => text.match(/[\w-]+/g) ?? [];
+
+/** Whether a loop's body, or a function that it calls, can leave the loop. */
+function canLeave({ functions }: Shell, body: CommandList): boolean {
+  const names = new Set(namesIn(textOf(body)));
+  for (const name of names) for (const inner of namesIn(functions.get(name)?.text ?? "")) names.add(inner);
+  return ["break", "exit", "return", "exec"].some((name) => names.has(name));
+}
+
+export type Loop = ShellCommand & { readonly kind: "while" | "for" | "count" };
+
+/** Abandons a loop that polls for something that cannot happen in a simulation. */
+export class LoopWatch {
+  private before: Supervisor["counts"];
+  private beforeCondition: Supervisor["counts"];
+  private since: number;
+  private unknownRounds = 0;
+  private isFirst = true;
+  /** The variables of the condition, as of the last round without a known result. */
+  private values: string | undefined;
+
+  constructor(
+    private readonly shell: Shell,
+    private readonly supervisor: Supervisor,
+    private readonly loop: Loop,
+  ) {
+    this.before = { ...supervisor.counts };
+    this.beforeCondition = this.before;
+    this.since = shell.process.now();
+  }
+
+  endRound(): void {
+    this.beforeCondition = { ...this.supervisor.counts };
+  }
+
+  /** The condition asks for another round. Throws ProcessEnded if the command is abandoned. */
+  beginRound(): void {
+    const { shell, supervisor, before, loop } = this;
+    const { counts } = supervisor;
+    if (counts.gaps === 0 && !supervisor.hasUnknownState) return;
+    if (counts.skippedPrograms > this.beforeCondition.skippedPrograms) abandon(shell);
+    const isUnknown =
+      (counts.gaps > before.gaps || supervisor.hasUnknownState) && counts.certainFailures === before.certainFailures;
+    this.unknownRounds = isUnknown && this.dependsOnResult() ? this.unknownRounds + 1 : 0;
+    const hasWaited = !this.isFirst && shell.process.now() - this.since >= MIN_WAIT_MS;
+    const isBounded = loop.kind !== "while";
+    if (
+      hasWaited
+        ? this.unknownRounds >= (isBounded ? MAX_RETRIES : 1)
+        : !isBounded && this.unknownRounds >= MAX_BUSY_ROUNDS
+    )
+      abandon(shell);
+    this.before = { ...counts };
+    this.since = shell.process.now();
+    this.isFirst = false;
+  }
+
+  /** False for a loop that counts, or that repeats forever whatever its commands return. */
+  private dependsOnResult(): boolean {
+    const { shell, loop } = this;
+    const { counts, options } = this.supervisor;
+    if (counts.gaps > this.beforeCondition.gaps || canLeave(shell, loop.body)) return true;
+    if (loop.kind !== "while") return false;
+    const condition = textOf(loop.test).trim();
+    // such a loop around a skipped program restarts a server, which would not have ended
+    if (/^(?:true|false|:|sleep \S+|\[ \w+ \])$/.test(condition))
+      return options.isServer === true && counts.skippedPrograms > this.before.skippedPrograms;
+    const previous = this.values;
+    this.values = JSON.stringify([shell.positional.length, namesIn(condition).map((name) => shell.get(name))]);
+    return this.values === previous;
+  }
+}

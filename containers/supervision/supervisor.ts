@@ -1,0 +1,150 @@
+/**
+ * Follows one command of the kubelet (a container's own, a probe or a hook) through all its processes, and decides
+ * whether its result is known. Commands of `kubectl exec` have no supervisor.
+ *
+ * A gap is a point where the command needed something that mockube lacks. After a gap, a failure counts only if its
+ * cause is certain. A command that cannot go on without the missing result is abandoned.
+ */
+import { type Descriptor, NULL } from "../kernel/descriptor.js";
+import type { Process } from "../program.js";
+import type { ContainerKnowledge } from "./knowledge.js";
+
+export interface Gap {
+  /**
+   * `program`: it was skipped, and might have done anything. `content`: a file, account or variable that the real
+   * container may have. `result`: the outcome of a statement or request.
+   */
+  readonly kind: "program" | "content" | "result";
+  readonly name: string;
+  /** Nothing has failed yet, so it is reported only if the command's result turns out to be unknown. */
+  readonly isLatent?: true;
+}
+
+export interface SupervisorOptions {
+  readonly knowledge: ContainerKnowledge;
+  /** The command's standard streams. */
+  readonly streams: ReadonlyMap<number, Descriptor>;
+  /** For a probe or hook: the supervisor of the container's own command. */
+  readonly main?: Supervisor | undefined;
+  /** The command is expected to run until it is stopped. */
+  readonly isServer?: boolean;
+  /** It is abandoned at the first missing program. */
+  readonly stopsAtProgram?: boolean;
+  /** Only missing programs are gaps. */
+  readonly isStrict?: boolean;
+  onGap(gap: Gap): void;
+  /** Must end the command's processes. */
+  onAbandon(): void;
+  /** Whether the result is unknown when the command ends. Default: if it fails for an uncertain cause. */
+  isUnknown?(code: number): boolean;
+}
+
+export class Supervisor {
+  /** Running totals, from which a shell learns what happened during a condition or a round of a loop. */
+  readonly counts = { gaps: 0, skippedPrograms: 0, certainFailures: 0 };
+  isActive = true;
+  private readonly kinds = new Set<Gap["kind"]>();
+  private latent: Gap | undefined;
+  private hasBranched = false;
+  /** A script has captured the output of a program that missed a file, so any later argument may be wrong. */
+  private hasUnknownData = false;
+  /** Why the latest command failed, if it would also have failed on a real node. */
+  private cause: "error" | "exit" | undefined;
+
+  constructor(readonly options: SupervisorOptions) {}
+
+  has(kind: Gap["kind"]): boolean {
+    return this.kinds.has(kind) || (kind === "program" && this.options.main?.has(kind) === true);
+  }
+
+  /** Whether anything in the container may differ from the real one. */
+  get hasUnknownState(): boolean {
+    return this.has("program") || this.hasUnknownData;
+  }
+
+  get isFailureUncertain(): boolean {
+    return (this.kinds.size > 0 || this.has("program")) && this.cause === undefined;
+  }
+
+  get hasCertainError(): boolean {
+    return this.cause === "error";
+  }
+
+  /** Whether the process writes to a pipe or a file, where something else can read it. */
+  isCaptured({ descriptors }: Process): boolean {
+    const { streams } = this.options;
+    return ![NULL, undefined, streams.get(1), streams.get(2)].includes(descriptors.get(1));
+  }
+
+  addGap(gap: Gap, isCaptured = false): void {
+    if (!this.isActive || (this.options.isStrict && gap.kind !== "program")) return;
+    this.counts.gaps++;
+    this.kinds.add(gap.kind);
+    if (gap.isLatent) {
+      this.latent = gap;
+      return;
+    }
+    this.cause = undefined;
+    this.options.onGap(gap);
+    if (gap.kind === "content") this.hasUnknownData ||= isCaptured;
+    if (gap.kind !== "program") return;
+    this.counts.skippedPrograms++;
+    if (isCaptured || this.options.stopsAtProgram) this.abandon();
+  }
+
+  /** The running command fails as it would on a real node, whatever was skipped before. */
+  failCertainly(): void {
+    if (this.hasUnknownData) return;
+    this.counts.certainFailures++;
+    this.cause = "error";
+  }
+
+  /** A script fails on purpose, as with `exit 1`. That is certain unless a condition led there after a gap. */
+  failExplicitly(): void {
+    if (!this.hasBranched) this.cause ??= "exit";
+  }
+
+  /** A script has evaluated a condition. */
+  branch(): void {
+    if (this.kinds.size === 0 && !this.has("program")) return;
+    this.hasBranched = true;
+    if (this.cause === "exit") this.cause = undefined;
+  }
+
+  /** A script goes on with other work, so the last failure does not explain a later one. */
+  proceed(): void {
+    this.cause = undefined;
+  }
+
+  /** A built-in server has started, so the files and results that were missing on the way did not matter. */
+  serverStarted(): void {
+    this.kinds.delete("content");
+    this.kinds.delete("result");
+  }
+
+  /** The command's first process ends, or has timed out. */
+  finish(code: number): void {
+    if (!this.isActive) return;
+    if (this.options.isUnknown?.(code) ?? (code !== 0 && this.isFailureUncertain)) this.abandon();
+    this.release();
+  }
+
+  abandon(): void {
+    if (!this.isActive) return;
+    this.release();
+    if (this.latent) this.options.onGap(this.latent);
+    this.options.onAbandon();
+  }
+
+  /** The user's own program takes over, and its results are real. */
+  handOver(): void {
+    this.release();
+    this.kinds.clear();
+    this.options.knowledge.hasOwnProgram = true;
+  }
+
+  /** Ends the supervision: from now on, results count as they are. */
+  release(): void {
+    this.isActive = false;
+  }
+}

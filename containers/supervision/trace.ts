@@ -1,0 +1,116 @@
+/**
+ * Collects what one supervised process has touched. Programs look for many things that they can do without, so most of
+ * it becomes a gap only if the process then fails.
+ */
+import type { Duplex } from "node:stream";
+import { type FileAccess, type FileObserver, unobserved } from "../files/observer.js";
+import { isRefusal } from "../kernel/unsimulated.js";
+import { type Connected, isOwn } from "../kernel/wires.js";
+import type { Process } from "../program.js";
+import { isInternetHost } from "./knowledge.js";
+import type { Gap, Supervisor } from "./supervisor.js";
+
+const MAX_MISSES = 16;
+const ACCOUNT_FILES = ["/etc/passwd", "/etc/group"];
+
+export class ProcessTrace implements FileObserver {
+  private misses: FileAccess[] = [];
+  /** An account or variable that the real image may define. */
+  private definition: string | undefined;
+  /** The response of a placeholder, or the lack of one from the internet. */
+  private response: Gap | undefined;
+  private hasWritten = false;
+  private hasCertainError = false;
+
+  constructor(
+    readonly supervisor: Supervisor,
+    private readonly process: Process,
+  ) {}
+
+  private get knowledge() {
+    return this.supervisor.options.knowledge;
+  }
+
+  missed(access: FileAccess): void {
+    if (this.misses.push(access) > MAX_MISSES) this.misses.shift();
+  }
+
+  opened(access: FileAccess, isWrite: boolean): void {
+    if (isWrite) this.hasWritten = true;
+    else if (this.knowledge.isForeign(access))
+      this.supervisor.addGap({ kind: "result", name: access.path, isLatent: true });
+    else if (this.knowledge.isUnknownImage && ACCOUNT_FILES.includes(access.path)) this.definition ??= access.path;
+  }
+
+  removed(path: string): void {
+    this.knowledge.noteRemoval(path);
+  }
+
+  refusedWrite(): void {
+    // the path may be wrong for lack of a variable
+    if (this.definition === undefined) this.hasCertainError = true;
+  }
+
+  mayHaveProgram(name: string): boolean {
+    const { supervisor, process } = this;
+    if (this.knowledge.mayHaveProgram(process.files, process.env, name, supervisor.has("program"))) return true;
+    // a failed download might have installed it
+    if (!supervisor.has("result")) supervisor.failCertainly();
+    return false;
+  }
+
+  missedVariable(name: string): void {
+    if (this.knowledge.isUnknownImage && /^[A-Z]/.test(name)) this.definition = `$${name}`;
+  }
+
+  /** A resolver tries the names of its search list until one exists, so the last query counts. */
+  lookedUp(name: string, exists: boolean): void {
+    const isOutside = !exists && isInternetHost(name);
+    if (isOutside) this.response = { kind: "result", name: `the request to ${name}` };
+    this.hasCertainError = !exists && !isOutside;
+  }
+
+  connected(connection: Duplex & Pick<Connected, "isPlaceholder">, port: number): void {
+    if (connection.isPlaceholder) this.response = { kind: "result", name: `the request to port ${port}` };
+  }
+
+  unreachable(address: string): void {
+    // a skipped program might have started the server
+    if (!isOwn(address) && !this.supervisor.has("program")) this.hasCertainError = true;
+  }
+
+  /** Servers refuse unsimulated statements through their clients, so the message is what all refusals share. */
+  printed(text: string): void {
+    if (isRefusal(text)) this.supervisor.addGap({ kind: "result", name: this.process.args[0] });
+  }
+
+  /**
+   * The process, or one command of a shell, has ended. `isTest`: the command only asks a question, so a missing file
+   * matters even if it succeeds, and an unset variable is an answer.
+   */
+  settle(code: number, isTest = false): void {
+    const { supervisor, response } = this;
+    if (isTest) this.definition = undefined;
+    if (code !== 0 || isTest) this.explainFailure();
+    else if (response && (this.hasWritten || supervisor.isCaptured(this.process)))
+      supervisor.addGap({ ...response, isLatent: true });
+    if (this.misses.length > 0) this.misses = [];
+    this.definition = undefined;
+    this.hasCertainError = false;
+  }
+
+  private explainFailure(): void {
+    const { supervisor, knowledge, process, response } = this;
+    const { files } = process;
+    const misses = unobserved(files, () => this.misses.filter(({ path }) => files.kind(path) === undefined));
+    if (this.hasCertainError || misses.some((access) => knowledge.isFromApi(access))) {
+      supervisor.failCertainly();
+      return;
+    }
+    const unknown = unobserved(files, () => misses.findLast((access) => knowledge.mayHaveFile(files, access)));
+    const name = unknown?.path ?? (misses.length === 0 ? this.definition : undefined);
+    if (response) supervisor.addGap(response);
+    else if (name !== undefined && !(unknown === undefined && supervisor.hasCertainError))
+      supervisor.addGap({ kind: "content", name }, supervisor.isCaptured(process));
+  }
+}
