@@ -1,4 +1,4 @@
-/** What the kubelet asks of a container runtime. The kubelet knows only this file of `programs`. */
+/** What the kubelet asks of a container runtime. The kubelet knows only this file and syntax.ts. */
 import type { Readable, Writable } from "node:stream";
 import type { CapabilityChanges } from "./files/capabilities.js";
 import type { ByteSink } from "./kernel/descriptor.js";

@@ -2,7 +2,8 @@
  * Predicts how a command ends without running it: `sleep` takes its time, `false` and `exit` fail, `echo` succeeds at
  * once.
  */
-import { DONE, readScript, type ScriptOutcome, UNKNOWN } from "./shell.js";
+import { inlineScriptOf } from "../containers/syntax.js";
+import { DONE, type ScriptOutcome, scriptOutcome, UNKNOWN } from "./script-outcome.js";
 
 const SHELLS = new Set(["sh", "bash", "ash", "dash", "zsh"]);
 /** Seconds per time unit of `sleep`. */
@@ -60,7 +61,7 @@ function read(words: readonly string[]): ScriptOutcome {
   if (start < 0) return DONE;
   const [program = "", ...rest] = words.slice(start);
   const name = base(program);
-  if (SHELLS.has(name)) return shell(rest);
+  if (SHELLS.has(name)) return shell(rest, name === "bash");
   if (BRIEF.has(name)) return DONE;
   if (SERVERS.has(name) || Object.hasOwn(FOREGROUND, name)) return serve(name, rest);
   switch (name) {
@@ -84,11 +85,10 @@ function read(words: readonly string[]): ScriptOutcome {
 }
 
 /** Predicts a shell with its arguments. The text of a script file is not known. */
-function shell(args: readonly string[]): ScriptOutcome {
-  const flag = args.findIndex((word) => /^-[a-z]*c$/.test(word));
-  if (flag < 0) return args.some((word) => !word.startsWith("-")) ? UNKNOWN : DONE;
-  const isStrict = args.slice(0, flag + 1).some((word) => /^-[a-z]*e/.test(word));
-  return readScript(args[flag + 1] ?? "", read, isStrict);
+function shell(args: readonly string[], isBash: boolean): ScriptOutcome {
+  const script = inlineScriptOf(args);
+  if (!script) return args.some((word) => !word.startsWith("-")) ? UNKNOWN : DONE;
+  return scriptOutcome(script.text, isBash, read, script.options.includes("e"));
 }
 
 /** Whether the command is a shell without a script, which only reads its standard input. */

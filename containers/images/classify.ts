@@ -8,6 +8,7 @@ import type { FolderEntry, LayerEntry } from "../files/layer.js";
 import { PACKAGE_FOLDER } from "../kernel/find.js";
 import { lacking } from "../kernel/unsimulated.js";
 import { isBuiltin } from "../shell/language/builtins/index.js";
+import { inlineScriptOf } from "../syntax.js";
 import type { Image } from "./image.js";
 import { readScript } from "./script.js";
 
@@ -25,8 +26,6 @@ const WITHOUT_EFFECT = /^(?:-|:|exit(?: \d+)?)?$/;
 const ASKS = /^(?:-v|-V|-t|-T|-h|-{0,2}version|--help)$/;
 /** In seconds. A shorter sleep must run, as its container ends soon. */
 const LONG = 600;
-/** The longest script that is read. */
-const LONGEST = 20_000;
 const UNITS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
 
 interface ProgramNames {
@@ -99,7 +98,7 @@ function isSkipped(image: Image, words: readonly string[], mountPaths: readonly 
 }
 
 function classifyScript(image: Image, text: string, isBash: boolean, mountPaths: readonly string[]): ProgramActivity {
-  const script = text.length > LONGEST ? undefined : readScript(text, isBash);
+  const script = readScript(text, isBash);
   if (!script || script.isBusy) return "acts";
   const { commands, hasLoops, hasBranches } = script;
   if (commands.some(([name, handler = ""]) => name === "trap" && !WITHOUT_EFFECT.test(handler))) return "acts";
@@ -124,9 +123,7 @@ export function classifyCommand(
   if (isServer(name) || (isServer(words[1]) && known.has(name) && !SHELLS.has(name)))
     return words.some((word) => ASKS.test(word)) || image.isBusy?.(words) ? "acts" : "waits";
   if (isLong(words)) return "waits";
-  const operand = words.findIndex((word, i) => i > 0 && !word.startsWith("-") && !/^-[a-z]*o$/.test(words[i - 1]));
-  const hasScript = operand > 0 && words.slice(1, operand).some((word) => /^-[a-z]*c/.test(word));
-  if (hasScript && SHELLS.has(name) && installed.has(name))
-    return classifyScript(image, words[operand], name === "bash", mountPaths);
+  const script = SHELLS.has(name) && installed.has(name) && inlineScriptOf(words.slice(1));
+  if (script) return classifyScript(image, script.text, name === "bash", mountPaths);
   return isSkipped(image, words, mountPaths) ? "none" : "acts";
 }

@@ -1,6 +1,7 @@
 /** Finds the commands of a script without running it. */
-import { ShellParser } from "../shell/language/parser.js";
+
 import type { CommandList, Redirection, ShellCommand, ShellWord } from "../shell/language/tree.js";
+import { parseScript } from "../syntax.js";
 
 export interface Script {
   /**
@@ -77,18 +78,11 @@ class Outline implements Script {
   }
 }
 
-/** The last script is remembered, as all pods of a set have the same one. */
-let last: { readonly text: string; readonly isBash: boolean; readonly script: Script | undefined } | undefined;
-
-/** Undefined: the script has a syntax error. */
+/** Undefined: the script cannot be parsed. */
 export function readScript(text: string, isBash: boolean): Script | undefined {
-  if (last?.text === text && last.isBash === isBash) return last.script;
-  let script: Outline | undefined = new Outline();
-  try {
-    script.list(new ShellParser(text, { dialect: isBash ? "bash" : "ash" }).all());
-  } catch {
-    script = undefined;
-  }
-  last = { text, isBash, script };
-  return script;
+  const list = parseScript(text, isBash);
+  if (!list) return undefined;
+  const outline = new Outline();
+  outline.list(list);
+  return outline;
 }

@@ -17,6 +17,7 @@ describe("kubelet: what commands come to", () => {
     [["sleep", "infinity"], 0, Number.POSITIVE_INFINITY],
     [["sh", "-c", "sleep 2; echo done"], 0, 2],
     [["/bin/bash", "-ec", "sleep 1 && exit 3\nsleep 100"], 3, 1],
+    [["sh", "-ce", "sleep 2; false; sleep 5"], 1, 2],
     [["sh", "-c", "exit 256"], 0, 0],
     [["sh", "-c", "false; true"], 0, 0],
     [["sh", "-c"], 0, 0],

@@ -26,7 +26,7 @@ const ONLY: Readonly<Record<string, readonly string[]>> = {
   "controllers/statefulset": ["controllers/history", "controllers/runtime", "client", ...KNOWLEDGE],
   "controllers/daemonset": ["controllers/history", "controllers/runtime", "client", ...KNOWLEDGE],
   "controllers/*": ["controllers/runtime", "client", ...KNOWLEDGE],
-  kubelet: ["client", "containers/container.ts", ...KNOWLEDGE],
+  kubelet: ["client", "containers/container.ts", "containers/syntax.ts", ...KNOWLEDGE],
   dns: ["client", "api"],
   containers: KNOWLEDGE,
   "storage/etcd": ["storage", "api/grpc", "api/machinery"],

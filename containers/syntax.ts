@@ -1,0 +1,37 @@
+/** The shell's parser, for code that looks at a script without running it. */
+import { ShellParser } from "./shell/language/parser.js";
+import type { CommandList } from "./shell/language/tree.js";
+
+export type { CommandList, Pipeline, ShellCommand } from "./shell/language/tree.js";
+
+const MAX_SCRIPT_LENGTH = 20_000;
+
+/** The last script is remembered, as all pods of a workload have the same one. */
+let last: { readonly text: string; readonly isBash: boolean; readonly script: CommandList | undefined } | undefined;
+
+function parse(text: string, isBash: boolean): CommandList | undefined {
+  try {
+    return new ShellParser(text, { dialect: isBash ? "bash" : "ash" }).all();
+  } catch {
+    return undefined;
+  }
+}
+
+/** Undefined: the script has a syntax error, or is too long. */
+export function parseScript(text: string, isBash: boolean): CommandList | undefined {
+  if (text.length > MAX_SCRIPT_LENGTH) return undefined;
+  if (last?.text !== text || last.isBash !== isBash) last = { text, isBash, script: parse(text, isBash) };
+  return last.script;
+}
+
+/** The script and the options of a shell with these arguments; undefined without `-c`. */
+export function inlineScriptOf(
+  args: readonly string[],
+): { readonly text: string; readonly options: string } | undefined {
+  const operand = args.findIndex((word, i) => !word.startsWith("-") && !/^-[a-z]*o$/.test(args[i - 1] ?? ""));
+  const options = args
+    .slice(0, Math.max(0, operand))
+    .filter((word) => /^-[a-z]/.test(word))
+    .join("");
+  return options.includes("c") ? { text: args[operand], options } : undefined;
+}

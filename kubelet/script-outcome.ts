@@ -1,0 +1,103 @@
+/**
+ * Computes when and how a simple script ends, so that an idle container such as `sleep 5 && exit 3` needs no process.
+ * The result of a script that really runs replaces this.
+ */
+import { type CommandList, type Pipeline, parseScript, type ShellCommand } from "../containers/syntax.js";
+
+/** How a command or script ends. */
+export interface ScriptOutcome {
+  readonly exitCode: number;
+  /** How long it takes; infinite where it never ends by itself. */
+  readonly seconds: number;
+  /** Some of it could not be read. That part counts as an immediate success. */
+  readonly unknown?: boolean;
+  /** It ends the script. */
+  readonly exits?: boolean;
+  /** It runs until it gets SIGTERM, and then succeeds. */
+  readonly isServer?: true;
+}
+
+export const DONE: ScriptOutcome = { exitCode: 0, seconds: 0 };
+export const UNKNOWN: ScriptOutcome = { exitCode: 0, seconds: 0, unknown: true };
+
+/** Predicts one simple command. */
+type ReadWords = (words: readonly string[]) => ScriptOutcome;
+
+const ALWAYS_TRUE = /^(?:true|:|\[ 1 \]|\[ true \])$/;
+/** Commands that can leave a loop. */
+const LEAVES = /(?<![^\s;&|(])(?:break|exit|return|exec)(?![^\s;&|)])/;
+
+const wordsOf = (command: ShellCommand): string[] =>
+  command.kind === "simple" ? command.words.map(({ plain }) => plain ?? "$") : [];
+
+function commandOutcome(command: ShellCommand, read: ReadWords): ScriptOutcome {
+  if (command.redirections.some(({ operator }) => operator.startsWith("<<"))) return UNKNOWN;
+  switch (command.kind) {
+    case "simple":
+      return read(wordsOf(command));
+    case "group":
+      return listOutcome(command.body, read);
+    case "subshell":
+      return { ...listOutcome(command.body, read), exits: false };
+    case "while": {
+      const { isUntil, test, body } = command;
+      const isEndless =
+        !isUntil &&
+        test.every(({ text }) => ALWAYS_TRUE.test(text.trim())) &&
+        !body.some(({ text }) => LEAVES.test(text));
+      return isEndless ? { exitCode: 0, seconds: Number.POSITIVE_INFINITY } : UNKNOWN;
+    }
+    case "for": {
+      const { words, body } = command;
+      if (!words?.every(({ plain }) => plain !== undefined)) return UNKNOWN;
+      const round = listOutcome(body, read);
+      return words.length === 0 ? DONE : { ...round, seconds: round.seconds * (round.exits ? 1 : words.length) };
+    }
+    default:
+      return UNKNOWN;
+  }
+}
+
+/** A pipeline takes as long as its slowest command, and has the exit code of the last one. */
+function pipelineOutcome({ commands, isNegated }: Pipeline, read: ReadWords): ScriptOutcome {
+  const outcomes = commands.map((command) => commandOutcome(command, read));
+  const last = outcomes.at(-1) ?? DONE;
+  const seconds = Math.max(0, ...outcomes.map((outcome) => outcome.seconds));
+  if (isNegated) return { ...UNKNOWN, seconds };
+  return outcomes.length < 2
+    ? last
+    : { exitCode: last.exitCode, seconds, unknown: outcomes.some(({ unknown }) => unknown) };
+}
+
+function listOutcome(list: CommandList, read: ReadWords, hasErrexit = false): ScriptOutcome {
+  let stopsAtFailure = hasErrexit;
+  let total = DONE;
+  /** When the last background command ends. */
+  let background = 0;
+  for (const { first, rest, isBackground } of list)
+    for (const [i, pipeline] of [first, ...rest.map((next) => next.pipeline)].entries()) {
+      if (i > 0 && rest[i - 1].isAnd !== (total.exitCode === 0)) continue;
+      const [name, option = ""] = pipeline.commands.slice(0, 1).flatMap(wordsOf);
+      stopsAtFailure ||= name === "set" && /^-[a-z]*e/.test(option);
+      const outcome =
+        name === "wait"
+          ? { ...DONE, seconds: Math.max(0, background - total.seconds) }
+          : pipelineOutcome(pipeline, read);
+      const [seconds, unknown] = [total.seconds + outcome.seconds, total.unknown || outcome.unknown];
+      if (isBackground) {
+        background = Math.max(background, seconds);
+        total = { ...total, unknown };
+        continue;
+      }
+      total = { ...outcome, seconds, unknown };
+      const hasFailed = stopsAtFailure && outcome.exitCode !== 0 && i === rest.length;
+      if (outcome.exits || hasFailed || seconds === Number.POSITIVE_INFINITY) return { ...total, exits: true };
+    }
+  return total;
+}
+
+/** With `hasErrexit` (`sh -e`) the first failure ends the script. */
+export function scriptOutcome(text: string, isBash: boolean, read: ReadWords, hasErrexit: boolean): ScriptOutcome {
+  const script = parseScript(text, isBash);
+  return script ? listOutcome(script, read, hasErrexit) : UNKNOWN;
+}
