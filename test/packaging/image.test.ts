@@ -17,6 +17,10 @@ const instructions = stage
   .map((line) => line.split(/ (.*)/s) as [string, string]);
 const said = (name: string): string => instructions.find(([word]) => word === name)?.[1] ?? "";
 
+/** Some builds of Node, such as conda-forge's, bring their own libraries. Those go where the loader looks by default. */
+const libraryPathInImage = (library: string): string =>
+  /^(\/usr)?\/lib/.test(library) ? library : path.join("/usr/lib", path.basename(library));
+
 /** The programs of this machine that the base image has, too, and the libraries they need. */
 function baseImage(): string {
   const root = project({
@@ -32,7 +36,8 @@ function baseImage(): string {
     const parts = libraries
       .filter((file) => file.endsWith("/libc.so.6"))
       .map((file) => path.join(path.dirname(file), "librt.so.1"));
-    for (const [place, file] of [[to, from], ...[...libraries, ...parts].map((library) => [library, library])])
+    const copies = [...libraries, ...parts].map((library) => [libraryPathInImage(library), library]);
+    for (const [place, file] of [[to, from], ...copies])
       if (!existsSync(path.join(root, place))) cpSync(realpathSync(file), path.join(root, place));
   }
   return root;

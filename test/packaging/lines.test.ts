@@ -137,7 +137,8 @@ describe("one line for each kind of user, outside the repository", () => {
   });
 
   if (works("go", "version"))
-    it("Go: go get", () => {
+    // with an empty build cache, Go first compiles its standard library
+    it("Go: go get", { timeout: 600_000 }, () => {
       const folder = shop({ "shop_test.go": IN_GO, "go.mod": "module example.com/shop\n\ngo 1.22\n" });
       const modules = { GOPROXY: `file://${packages}/go`, GOMODCACHE: path.join(folder, "cache") };
       const env = { ...surroundings(), ...modules, MOCKUBE_COMMAND: path.join(buildOnce(), "bin/mockube") };

@@ -45,6 +45,7 @@ export function surroundings(): NodeJS.ProcessEnv {
   return {
     ...Object.fromEntries(others),
     PATH: PATH.split(path.delimiter).map(withoutMockube).join(path.delimiter),
+    MOCKUBE_WAIT_TIMEOUT_MS: env.MOCKUBE_WAIT_TIMEOUT_MS,
     // npm takes FOLDER/FILE for a repository of GitHub, and would ask there: only ./FOLDER/FILE is a file
     GIT_ALLOW_PROTOCOL: "file",
     npm_config_offline: "true",
