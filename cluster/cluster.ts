@@ -11,12 +11,13 @@ import type { RecordedRequests } from "./audit/request-recorder.js";
 import { type App, createRequestHandler } from "./calls/app.js";
 import { type ClusterMethods, createClusterMethods } from "./calls/index.js";
 import { type ClusterClient, createPublicClient } from "./calls/public-client.js";
-import { assertRunning, whileRunning } from "./calls/stopped.js";
+import { abortedByStop, assertRunning, guardCall, whileRunning } from "./calls/stopped.js";
 import type { Why } from "./calls/why.js";
+import { clusterStoppedError } from "./copies/fork/child-forks.js";
 import { restore } from "./copies/snapshots/restore.js";
 import { snapshotCluster } from "./copies/snapshots/take.js";
 import type { Snapshot } from "./copies/snapshots/types.js";
-import type { AddFault } from "./faults/index.js";
+import type { AddFault, Fault, FaultOptions, NodeFault } from "./faults/index.js";
 import { urlHost } from "./identity/certificate-names.js";
 import { kubeconfigFileGetter, lazyKubeconfigFile } from "./identity/kubeconfig-file.js";
 import { type UserCredential, type UserOptions, validateUserOptions } from "./identity/users.js";
@@ -176,7 +177,7 @@ export interface Cluster extends ClusterMethods {
   restore(snapshot: Snapshot): Promise<void>;
   /**
    * Stops the cluster and its forks. No acknowledged write is lost, and an in-memory cluster leaves no files behind.
-   * Later calls of its methods fail with "this cluster has stopped".
+   * Pending and later calls of its methods fail with "this cluster has stopped".
    *
    * @example
    * await cluster.stop();
@@ -228,6 +229,20 @@ interface ClusterHandleOptions extends Pick<Cluster, "port" | "made" | "context"
   forkCluster(origin: ControlPlane): Promise<Cluster>;
 }
 
+/** Ending this fault is a write, which a stopped cluster skips: cleanup code may run in any order. */
+function addNodeFault(plane: ControlPlane, options: NodeFault): Promise<Fault> {
+  if (plane.childForks.isClosed) return Promise.reject(clusterStoppedError());
+  // invalid options throw synchronously, as for other faults
+  const adding = plane.faults.add(options);
+  return guardCall(plane, async () => {
+    const fault = await adding;
+    const end = async (): Promise<void> => {
+      if (!plane.childForks.isClosed) await guardCall(plane, fault.end);
+    };
+    return { ...fault, end, [Symbol.asyncDispose]: end };
+  });
+}
+
 /** Creates the public `Cluster` for a control plane whose API server listens on `port`. */
 export function createClusterHandle(
   plane: ControlPlane,
@@ -274,12 +289,12 @@ export function createClusterHandle(
       return getKubeconfigFile();
     },
     volumesDir,
-    client: trackCalls(clock, createPublicClient(client, check)),
+    client: trackCalls(clock, createPublicClient(client, plane)),
     informers,
     clock,
     time: (time && {
       now: guarded(time.now),
-      ...whileRunning(plane, { advance: time.advance, settle: time.settle }),
+      ...abortedByStop(plane, { advance: time.advance, settle: time.settle }),
     }) as ManualTime,
     user(userOptions) {
       check();
@@ -287,7 +302,11 @@ export function createClusterHandle(
       return createUserHandle(credential, renderUserKubeconfig(connection, credential));
     },
     ...trackCalls(clock, createClusterMethods(plane)),
-    fault: guarded(plane.faults.add) as AddFault,
+    fault: ((options: FaultOptions | NodeFault) => {
+      if (options?.node !== undefined) return addNodeFault(plane, options);
+      check();
+      return plane.faults.add(options);
+    }) as AddFault,
     requests: Object.defineProperties(guarded(plane.requests) as RecordedRequests, {
       clear: { value: guarded(plane.requests.clear) },
       dropped: { get: () => plane.requests.dropped },
@@ -296,9 +315,9 @@ export function createClusterHandle(
       assertNoOptions("fork", args);
       return forkCluster(plane);
     },
+    ...abortedByStop(plane, { settle: () => context.activity.idle() }),
     ...whileRunning(plane, {
       why,
-      settle: () => context.activity.idle(),
       snapshot: () => snapshotCluster(plane),
       restore: (snapshot: Snapshot) => restore(plane, snapshot),
     }),

@@ -22,6 +22,8 @@ export interface CallContext {
   recordedRequests(): readonly AuditEvent[];
   /** Throws if the cluster has stopped. */
   assertRunning(): void;
+  /** Calls `listener` when the cluster begins to stop. Returns a function that unsubscribes. */
+  onStop(listener: () => void): () => void;
   /** Resolves when no controller has work to do. */
   idle(): Promise<void>;
 }

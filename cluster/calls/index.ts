@@ -11,7 +11,7 @@ import { createExecCall, type Exec } from "./exec.js";
 import { createLogsCall, type LogsCall } from "./logs.js";
 import { createPatchCall, createScaleCall, type PatchCall, type ScaleCall } from "./patch.js";
 import { createGetCall, createListCall, type Get, type ListCall } from "./read.js";
-import { assertRunning, whileRunning } from "./stopped.js";
+import { abortedByStop, assertRunning, whileRunning } from "./stopped.js";
 import { createWaitCall, type Wait } from "./wait.js";
 
 /**
@@ -143,6 +143,7 @@ export function createClusterMethods(plane: ControlPlane): ClusterMethods {
     pendingWaits: plane.pendingWaits,
     recordedRequests: () => (plane.requests.isRecording ? plane.requests() : []),
     assertRunning: () => assertRunning(plane),
+    onStop: (listener) => plane.childForks.onClose(listener),
     idle: () => context.activity.idle(),
   };
   return {
@@ -154,11 +155,11 @@ export function createClusterMethods(plane: ControlPlane): ClusterMethods {
       patch: createPatchCall(parts),
       scale: createScaleCall(parts),
       delete: createDeleteCall(parts),
-      exec: createExecCall(parts),
       events: createEventsCall(parts),
       diagnose: createDiagnoseCall(parts),
     }),
-    logs: createLogsCall(parts),
+    ...abortedByStop(plane, { exec: createExecCall(parts) }),
+    logs: createLogsCall(parts, plane),
   };
 }
 

@@ -5,6 +5,7 @@ import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import { findContainer } from "./container.js";
 import type { CallContext } from "./context.js";
 import { BOOLEAN_RULE, CONTAINER_RULE, LINE_COUNT_RULE, NAMESPACE_RULES } from "./options.js";
+import { assertRunning, guardCall, type Stoppable } from "./stopped.js";
 import type { NamespacedOptions, ObjectLike } from "./types.js";
 
 /** The options of `cluster.logs`. */
@@ -55,28 +56,35 @@ async function readLogText(log: LogStream): Promise<string> {
   return text + decoder.decode();
 }
 
-async function* readLogLines(opened: () => Promise<LogStream>): AsyncGenerator<string, undefined> {
-  const log = await opened();
+async function* readLogLines(plane: Stoppable, opened: () => Promise<LogStream>): AsyncGenerator<string, undefined> {
+  const log = await guardCall(plane, opened);
+  const unsubscribe = plane.childForks.onClose(() => log.end());
   const decoder = new TextDecoder();
   let rest = "";
   try {
+    assertRunning(plane);
     for await (const piece of log) {
       const lines = (rest + decoder.decode(piece, { stream: true })).split("\n");
       rest = lines.pop() ?? "";
       yield* lines;
     }
+    // the end of the lines would say that the container has exited
+    assertRunning(plane);
     if (rest) yield rest;
+  } catch (error) {
+    assertRunning(plane);
+    throw error;
   } finally {
+    unsubscribe();
     log.end();
   }
 }
 
-export const createLogsCall = (parts: CallContext): LogsCall =>
+export const createLogsCall = (parts: CallContext, plane: Stoppable): LogsCall =>
   ((text: string | ObjectLike, options: LogOptions = {}) => {
     const start = async (): Promise<LogStream> => {
-      parts.assertRunning();
       validateCallOptions("logs", options, LOGS);
       return openLog(parts, text, options);
     };
-    return options?.follow ? readLogLines(start) : start().then(readLogText);
+    return options?.follow ? readLogLines(plane, start) : guardCall(plane, () => start().then(readLogText));
   }) as LogsCall;

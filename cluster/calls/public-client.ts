@@ -3,6 +3,7 @@ import type { KubeObject } from "../../api/kinds/object.js";
 import { bindResource } from "../../client/bind.js";
 import type { Client, ResourceClient, ResourceRef, WriteOptions } from "../../client/index.js";
 import { toPlainJson } from "./plain-json.js";
+import { guardCall, type Stoppable } from "./stopped.js";
 import type { ObjectLike } from "./types.js";
 
 /** Write methods that also accept the objects of other libraries, such as @kubernetes/client-node. */
@@ -40,22 +41,21 @@ const OBJECT_ARGUMENT: Readonly<Record<string, number>> = {
 };
 
 /** Its methods also work on their own: `const { get } = client.resource(pods)`. */
-export function createPublicClient(client: Client, assertRunning: () => void): ClusterClient {
+export function createPublicClient(client: Client, plane: Stoppable): ClusterClient {
   const resource = (ref: ResourceRef): object => {
     const methods = Object.entries(bindResource(client.resource(ref))).map(([name, method]) => [
       name,
       async (...args: unknown[]) => {
-        assertRunning();
         const at = OBJECT_ARGUMENT[name];
         if (at !== undefined) args[at] = { metadata: {}, ...(toPlainJson(args[at]) as object) };
         else if (name === "patch" && !ArrayBuffer.isView(args[3])) args[3] = toPlainJson(args[3]);
-        return method(...args);
+        return await guardCall(plane, () => method(...args));
       },
     ]);
     return Object.fromEntries(methods);
   };
   return {
-    as: (user, fieldManager) => createPublicClient(client.as(user, fieldManager), assertRunning),
+    as: (user, fieldManager) => createPublicClient(client.as(user, fieldManager), plane),
     resource: resource as ClusterClient["resource"],
   };
 }

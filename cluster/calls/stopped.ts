@@ -2,21 +2,53 @@
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
 import type { ControlPlane } from "../types.js";
 
+export type Stoppable = Pick<ControlPlane, "childForks">;
+
+/** How long a request in flight may still take. One that waits for a webhook or an injected delay might never end. */
+const GRACE_MS = 1000;
+
 /** A cluster closes its list of forks first when it stops. */
-export function assertRunning({ childForks }: Pick<ControlPlane, "childForks">): void {
+export function assertRunning({ childForks }: Stoppable): void {
   if (childForks.isClosed) throw clusterStoppedError();
+}
+
+/** Runs a call that may still succeed for `graceMs` after the cluster begins to stop. Otherwise it says "stopped". */
+export async function guardCall<T>(plane: Stoppable, call: () => Promise<T>, graceMs = GRACE_MS): Promise<T> {
+  assertRunning(plane);
+  let timer: NodeJS.Timeout | undefined;
+  let unsubscribe = (): void => {};
+  const stopped = new Promise<never>((_, reject) => {
+    unsubscribe = plane.childForks.onClose(() => {
+      if (graceMs === 0) reject();
+      else timer = setTimeout(reject, graceMs);
+    });
+  });
+  try {
+    return await Promise.race([call(), stopped]);
+  } catch (error) {
+    assertRunning(plane);
+    throw error;
+  } finally {
+    unsubscribe();
+    clearTimeout(timer);
+  }
 }
 
 type AsyncMethod = (...args: never[]) => Promise<unknown>;
 
-/** The same methods, which reject once the cluster has stopped. */
-export const whileRunning = <T extends Record<keyof T, AsyncMethod>>(plane: ControlPlane, methods: T): T =>
+/** The same methods, each run by `guardCall`. */
+export const whileRunning = <T extends Record<keyof T, AsyncMethod>>(
+  plane: Stoppable,
+  methods: T,
+  graceMs?: number,
+): T =>
   Object.fromEntries(
     Object.entries<AsyncMethod>(methods).map(([name, method]) => [
       name,
-      async (...args: never[]) => {
-        assertRunning(plane);
-        return await method(...args);
-      },
+      (...args: never[]) => guardCall(plane, () => method(...args), graceMs),
     ]),
   ) as T;
+
+/** For methods that would mistake the shutdown for their result, such as an exit code or an idle cluster. */
+export const abortedByStop = <T extends Record<keyof T, AsyncMethod>>(plane: Stoppable, methods: T): T =>
+  whileRunning(plane, methods, 0);

@@ -117,6 +117,7 @@ export async function awaitGoal(
   goal: WaitGoal,
   timeoutMs?: number,
 ): Promise<readonly CheckedObject[]> {
+  parts.assertRunning();
   const failsFast = timeoutMs === undefined && STATES_NEEDING_VOLUMES.includes(goal.state?.toLowerCase() ?? "");
   const describe = (): string => describePendingWait(goal);
   parts.pendingWaits.add(describe);
@@ -146,8 +147,10 @@ function watchUntil(
       clearTimeout(limit);
       clearTimeout(hope);
       unhandle();
+      unsubscribe();
       end();
     };
+    const unsubscribe = parts.onStop(() => finish(() => resolve("failed")));
     // the test's function may throw
     const fail = (error: unknown): void => finish(() => reject(error));
     const conclude = (): void => {

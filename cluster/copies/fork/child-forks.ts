@@ -7,6 +7,8 @@ import { badRequest } from "../../../server/errors.js";
 export interface ChildForks {
   /** Whether the cluster has stopped or is stopping, and accepts no more forks. */
   readonly isClosed: boolean;
+  /** Calls `listener` when the cluster begins to stop, unless the returned function was called before. */
+  onClose(listener: () => void): () => void;
   /** `stop` ends a fork. */
   add(stop: () => Promise<void>): void;
   /** The fork has stopped by itself. */
@@ -19,15 +21,22 @@ export const clusterStoppedError = () => badRequest("this cluster has stopped");
 
 export function createChildForks(): ChildForks {
   const forks = new Set<() => Promise<void>>();
+  const listeners = new Set<() => void>();
   let isClosed = false;
   return {
     get isClosed() {
       return isClosed;
     },
+    onClose(listener) {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
     add: (stop) => void forks.add(stop),
     delete: (stop) => void forks.delete(stop),
     async end() {
       isClosed = true;
+      for (const listener of listeners) listener();
+      listeners.clear();
       await Promise.all([...forks].map((stop) => stop()));
     },
   };
