@@ -5,13 +5,20 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import type { MessagePort } from "node:worker_threads";
 
-/** One test's cluster. The arrays are shared memory with one number each. */
+/** The cluster of a test or hook. The arrays are shared memory with one number each. */
 export interface DeadlockWatch {
   readonly port: number;
   /** The test's thread increases it while its event loop runs. Negative once the test has ended. */
   readonly heartbeats: Int32Array;
   /** How many commands were terminated. */
   readonly terminated: Int32Array;
+}
+
+/** The child processes that the test's thread does not wait for. */
+export interface BackgroundCommands {
+  readonly pids: readonly number[];
+  /** Whether the thread is about to start another, which has no process ID yet. */
+  readonly isSpawning: boolean;
 }
 
 const CHECK_MS = 250;
@@ -27,23 +34,41 @@ function unlessGone<T>(read: () => T): T | undefined {
   }
 }
 
-/** `id`: a folder below /proc. Source: proc_pid_stat(5), fields 3, 4 and 22. */
-function readProcessStat(id: string) {
-  const text = readFileSync(`/proc/${id}/stat`, "utf8");
-  const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
-  return { pid: Number.parseInt(text, 10), state: fields[0], parent: Number(fields[1]), started: Number(fields[19]) };
+const readProc = (file: string): string => unlessGone(() => readFileSync(`/proc/${file}`, "utf8")) ?? "";
+
+const isSleeping = (thread: string): boolean => /^State:\s+S/m.test(readProc(`${thread}/status`));
+
+/** Oldest first. `thread`: a folder below /proc. Source: proc_tid_children(5). */
+export const childrenOfThread = (thread: string): number[] =>
+  readProc(`${thread}/children`).match(/\d+/g)?.map(Number) ?? [];
+
+const childrenOf = (pid: number): number[] =>
+  unlessGone(() => readdirSync(`/proc/${pid}/task`))?.flatMap((id) => childrenOfThread(`${pid}/task/${id}`)) ?? [];
+
+const ignoresSigint = (pid: number): boolean => /^SigIgn:.*[2367abef]$/m.test(readProc(`${pid}/status`));
+const readsDevNull = (pid: number): boolean => unlessGone(() => readlinkSync(`/proc/${pid}/fd/0`)) === "/dev/null";
+
+/**
+ * The children that a process waits for. A shell starts `command &` with SIGINT ignored and /dev/null as its input
+ * (POSIX, "Asynchronous Lists"). If it has only such children, it is in `wait`.
+ */
+function awaitedChildrenOf(pid: number): number[] {
+  const children = childrenOf(pid);
+  const foreground = children.filter((child) => ![ignoresSigint, readsDevNull].some((has) => has(child) && !has(pid)));
+  return foreground.length > 0 ? foreground : children;
 }
 
-/** The command that a blocked thread waits for is the last one that it started. Returns it and its descendants. */
-function newestCommand(): number[] {
-  const all = readdirSync("/proc")
-    .filter((name) => /^\d+$/.test(name))
-    .flatMap((name) => unlessGone(() => readProcessStat(name)) ?? []);
-  const childrenOf = (pid: number) => all.filter(({ parent }) => parent === pid);
-  const tree = (pid: number): number[] => [pid, ...childrenOf(pid).flatMap((child) => tree(child.pid))];
-  const [newest] = childrenOf(process.pid).sort((a, b) => b.started - a.started || b.pid - a.pid);
-  return newest ? tree(newest.pid) : [];
-}
+const processTree = (pid: number, children: (pid: number) => number[]): number[] => [
+  pid,
+  ...children(pid).flatMap((child) => processTree(child, children)),
+];
+
+/** Undefined if something else blocks the thread, such as `Atomics.wait`. */
+const findSynchronousCommand = (thread: string, { pids, isSpawning }: BackgroundCommands): number | undefined =>
+  childrenOfThread(thread)
+    .filter((pid) => !pids.includes(pid))
+    .slice(isSpawning ? 1 : 0)
+    .at(-1);
 
 /** Whether one of the processes has a connection to a port. Source: proc_net(5). */
 function isConnected(pids: readonly number[], port: number): boolean {
@@ -61,20 +86,26 @@ function isConnected(pids: readonly number[], port: number): boolean {
 
 /** `thread`: the folder of the test's thread below /proc. `tests` receives a `DeadlockWatch` for each test. */
 export function watchForDeadlocks(thread: string, tests: MessagePort): void {
-  tests.on("message", ({ port, heartbeats, terminated }: DeadlockWatch) => {
+  let background: BackgroundCommands = { pids: [], isSpawning: false };
+  tests.on("message", (message: DeadlockWatch | BackgroundCommands) => {
+    if ("pids" in message) {
+      background = message;
+      return;
+    }
+    const { port, heartbeats, terminated } = message;
     let seen = 0;
     let missed = 0;
     const timer = setInterval(() => {
       const beats = Atomics.load(heartbeats, 0);
       if (beats < 0) return clearInterval(timer);
       // a thread that computes, or waits for a CPU, will respond by itself
-      missed = beats === seen && readProcessStat(thread).state === "S" ? missed + 1 : 0;
+      missed = beats === seen && isSleeping(thread) ? missed + 1 : 0;
       seen = beats;
       if (missed < MISSED_CHECKS) return;
-      const command = newestCommand();
-      if (!isConnected(command, port)) return;
+      const command = findSynchronousCommand(thread, background);
+      if (command === undefined || !isConnected(processTree(command, awaitedChildrenOf), port)) return;
       Atomics.add(terminated, 0, 1);
-      for (const pid of command) unlessGone(() => process.kill(pid, "SIGTERM"));
+      for (const pid of processTree(command, childrenOf)) unlessGone(() => process.kill(pid, "SIGTERM"));
       missed = 0;
     }, CHECK_MS);
   });

@@ -1,7 +1,10 @@
 /** Applies what Vitest's `test.beforeAll` writes to the clusters of all tests in a file or a `describe`. */
 import type { Cluster, ThreadCluster } from "mockube";
 import { type BaseClusterCache, createBaseClusterCache } from "./base-clusters.js";
+import { createFailureReporter } from "./failure-report.js";
 import { pushKubeconfig } from "./kubeconfig-env.js";
+
+export const THREAD_ADVICE = "Use the threadCluster fixture instead of cluster.";
 
 /** The fixtures that provide a cluster. */
 interface FixtureClusters {
@@ -46,6 +49,18 @@ const given = (name: FixtureName, cluster: Cluster | ThreadCluster): Partial<Fix
     },
   });
 
+/** Runs a hook, which fails if mockube has to terminate one of its commands. */
+async function runHook(cluster: Cluster | ThreadCluster, hook: () => unknown): Promise<unknown> {
+  const reporter = createFailureReporter(cluster, THREAD_ADVICE);
+  const [outcome] = await Promise.allSettled([(async () => hook())()]);
+  reporter.stop();
+  const termination = reporter.takeTermination();
+  if (outcome.status === "rejected")
+    throw termination ? Object.assign(termination, { cause: outcome.reason }) : outcome.reason;
+  if (termination) throw termination;
+  return outcome.value;
+}
+
 /** `first`: the clusters before any hook. */
 export function createHookLayers(
   first: { readonly [name in FixtureName]: BaseClusterCache<object, FixtureClusters[name]> },
@@ -78,8 +93,8 @@ export function createHookLayers(
               const copy = await (await last(name, suite, own).getOrStart(wanted)).fork();
               const leave = pushKubeconfig(copy.kubeconfigFile, own);
               try {
-                const end = await write(given(name, copy));
-                if (typeof end === "function") ends.push(end as () => unknown);
+                const end = await runHook(copy, () => write(given(name, copy)));
+                if (typeof end === "function") ends.push(() => runHook(copy, () => end()));
               } finally {
                 leave();
               }

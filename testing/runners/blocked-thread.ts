@@ -10,7 +10,7 @@ import type { Socket } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
-import type { DeadlockWatch } from "../process/deadlock.js";
+import { type BackgroundCommands, childrenOfThread, type DeadlockWatch } from "../process/deadlock.js";
 
 const HEARTBEAT_MS = 100;
 /** A shorter pause may be work of the cluster itself. */
@@ -18,6 +18,8 @@ const BLOCKED_MS = 1000;
 /** A busy machine pauses threads too, so a pause counts only if the test failed because of a command. */
 const COMMAND_FAILURE = /Command failed|spawnSync|TLS handshake timeout/;
 const NEW_CONNECTIONS = "net.server.socket";
+/** Node publishes here just before it starts a command asynchronously. */
+const NEW_CHILD_PROCESSES = "child_process";
 
 /** Shared by the tests of this thread. Null where it cannot run. */
 let watchdog: Worker | null | undefined;
@@ -25,7 +27,7 @@ let watchdog: Worker | null | undefined;
 function startWatchdog(): Worker | null {
   // the script does not exist when mockube runs from source
   const script = fileURLToPath(new URL("../cluster/deadlock.js", import.meta.url));
-  if (!existsSync("/proc/thread-self") || !existsSync(script)) return null;
+  if (!existsSync("/proc/thread-self/children") || !existsSync(script)) return null;
   // a thread at a breakpoint looks like a blocked one
   if (process.features.inspector && createRequire(script)("node:inspector").url()) return null;
   const worker = new Worker(script, { workerData: readlinkSync("/proc/thread-self"), execArgv: [], env: {} });
@@ -34,18 +36,34 @@ function startWatchdog(): Worker | null {
   return worker;
 }
 
+/** While this code runs, the thread waits for none of its children. */
+function reportBackgroundCommands(isSpawning = false): void {
+  watchdog?.postMessage({ pids: childrenOfThread("thread-self"), isSpawning } satisfies BackgroundCommands);
+}
+
 export interface BlockingWatch {
   /** Says that the test blocked its cluster, or returns an empty text. `failure`: its error message. */
   describe(failure?: string): Promise<string>;
+  /**
+   * The error for terminated commands that neither method has reported yet. The test must fail with it, because it may
+   * have taken the termination for the failure that it expected.
+   */
+  takeTermination(): Error | undefined;
   stop(): void;
 }
 
-/** `port`: that of a cluster in this thread. */
-export function watchForBlocking(port: number): BlockingWatch {
+/** `port`: that of a cluster in this thread. `advice`: how to avoid the problem with this runner. */
+export function watchForBlocking(port: number, advice: string): BlockingWatch {
   const shared = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
   const watch: DeadlockWatch = { port, heartbeats: shared(), terminated: shared() };
   if (watchdog === undefined) watchdog = startWatchdog();
+  reportBackgroundCommands();
   watchdog?.postMessage(watch);
+  const onSpawn = (): void => {
+    reportBackgroundCommands(true);
+    void Promise.resolve().then(() => reportBackgroundCommands());
+  };
+  subscribe(NEW_CHILD_PROCESSES, onSpawn);
 
   let lastBeat = performance.now();
   let lastPauseMs = 0;
@@ -62,18 +80,23 @@ export function watchForBlocking(port: number): BlockingWatch {
   };
   subscribe(NEW_CONNECTIONS, onConnection);
 
+  const explain = (outcome: string): string =>
+    `A client waited for the cluster while a test or hook blocked the cluster's thread, so ${outcome}.\nexecSync, execFileSync and spawnSync block the thread. ${advice}`;
+  const takeTermination = (): Error | undefined =>
+    Atomics.exchange(watch.terminated, 0, 0) > 0 ? new Error(explain("mockube terminated the command")) : undefined;
+
   return {
+    takeTermination,
     async describe(failure = "") {
       // the test may have failed before the event loop could accept the connection
       await setImmediate();
       await setImmediate();
-      const wasTerminated = Atomics.load(watch.terminated, 0) > 0;
-      if (!wasTerminated && !(blockedMs >= BLOCKED_MS && COMMAND_FAILURE.test(failure))) return "";
-      const outcome = wasTerminated ? "so mockube terminated the command" : "so it got no response";
-      return `A client waited for the cluster while the test blocked the cluster's thread, ${outcome}.\nexecSync, execFileSync and spawnSync block the thread.`;
+      const gaveUp = blockedMs >= BLOCKED_MS && COMMAND_FAILURE.test(failure);
+      return takeTermination()?.message ?? (gaveUp ? explain("it got no response") : "");
     },
     stop() {
       clearInterval(heartbeat);
+      unsubscribe(NEW_CHILD_PROCESSES, onSpawn);
       unsubscribe(NEW_CONNECTIONS, onConnection);
       Atomics.store(watch.heartbeats, 0, -1);
     },

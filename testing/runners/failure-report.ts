@@ -15,6 +15,8 @@ export interface TestFailure {
 export interface FailureReporter {
   /** What may have caused the failure and is not in its message, or an empty text. It never rejects. */
   describe(message?: string): Promise<string>;
+  /** The error to fail with, if mockube has terminated a command and `describe` has not said so. */
+  takeTermination(): Error | undefined;
   /** Call it when the test has ended. */
   stop(): void;
 }
@@ -32,7 +34,7 @@ function hasFakeTimers(): boolean {
 
 /** `threadAdvice`: how to get a cluster in a worker thread with this runner. */
 export function createFailureReporter(cluster: Cluster | ThreadCluster, threadAdvice: string): FailureReporter {
-  const blocking = "client" in cluster ? watchForBlocking(cluster.port) : undefined;
+  const blocking = "client" in cluster ? watchForBlocking(cluster.port, threadAdvice) : undefined;
   // sampled while the test runs, because its hooks restore the timers before the report is made
   let usedFakeTimers = false;
   const sampler = setInterval(() => {
@@ -41,13 +43,10 @@ export function createFailureReporter(cluster: Cluster | ThreadCluster, threadAd
   return {
     async describe(failure) {
       const blocked = await blocking?.describe(failure);
-      const sections = [
-        blocked && `${blocked} ${threadAdvice}`,
-        await cluster.diagnose({ failure }).catch(() => ""),
-        usedFakeTimers && FAKE_TIMERS,
-      ];
+      const sections = [blocked, await cluster.diagnose({ failure }).catch(() => ""), usedFakeTimers && FAKE_TIMERS];
       return sections.filter(Boolean).join("\n\n");
     },
+    takeTermination: () => blocking?.takeTermination(),
     stop() {
       clearInterval(sampler);
       blocking?.stop();

@@ -5,6 +5,8 @@ import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 
 interface MochaContext {
   timeout(ms: number): void;
+  /** The running hook. */
+  readonly test: { error(error: Error): void };
   readonly currentTest?: { readonly state?: string; readonly err?: TestFailure };
 }
 type MochaHook = (run: (this: MochaContext) => Promise<void>) => void;
@@ -33,7 +35,7 @@ function hook(names: readonly string[], run: Parameters<MochaHook>[0]): void {
  * // Inside describe():
  * const cluster = clusterPerTest({ from: "manifests" });
  */
-export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext["currentTest"]>({
+export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext>({
   before: (run) =>
     hook(["before", "suiteSetup"], function () {
       this.timeout(START_MS);
@@ -42,13 +44,15 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext[
   after: (run) => hook(["after", "suiteTeardown"], () => run()),
   beforeEach: (run) =>
     hook(["beforeEach", "setup"], function () {
-      return run(this.currentTest);
+      return run(this);
     }),
   afterEach: (run) =>
     hook(["afterEach", "teardown"], function () {
-      return run(this.currentTest);
+      return run(this);
     }),
-  async explain(test, reporter) {
+  async explain({ currentTest: test }, reporter) {
     if (test?.state === "failed") await explainFailure(test.err, reporter);
   },
+  // a hook that throws would make Mocha skip the remaining tests
+  fail: ({ test: runningHook }, error) => runningHook.error(error),
 });

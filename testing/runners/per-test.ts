@@ -33,6 +33,8 @@ export interface RunnerHooks<T> {
   isSubtest?(test: T, running: T): boolean;
   /** Shows the report if the test has failed. */
   explain(test: T, reporter: FailureReporter): Promise<void>;
+  /** Fails the test from `afterEach`. Default: the hook throws. */
+  fail?(test: T, error: Error): void;
 }
 
 const THREAD_ADVICE = "Use clusterPerTest({ thread: true }), which is like threadCluster in Vitest.";
@@ -88,12 +90,20 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
   let origin: Cluster | undefined;
   let running: RunningTest<T> | undefined;
   let leaveOrigin: (() => void) | undefined;
+  /** Observes hooks, which use the original. Runners have no event for their end, so our next hook reports for them. */
+  let originReporter: FailureReporter | undefined;
+  const fail = (test: T, error: Error | undefined): void => {
+    if (!error) return;
+    if (!hooks.fail) throw error;
+    hooks.fail(test, error);
+  };
   /** The number of tests that began while another one was running. */
   let others = 0;
   hooks.before(async () => {
     starting = start();
     origin = await starting;
     leaveOrigin = pushKubeconfig(origin.kubeconfigFile);
+    originReporter = createFailureReporter(origin, THREAD_ADVICE);
   });
   hooks.beforeEach(async (test) => {
     if (running) {
@@ -118,7 +128,7 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
   hooks.afterEach(async (test) => {
     if (others > 0) {
       others--;
-      return;
+      return fail(test, running?.reporter?.takeTermination());
     }
     const { cluster, reporter } = running ?? {};
     running?.leave?.();
@@ -127,6 +137,7 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
     await hooks.explain(test, reporter);
     reporter.stop();
     await cluster.stop();
+    fail(test, reporter.takeTermination() ?? originReporter?.takeTermination());
   });
   hooks.after(async () => {
     const ended = starting;
@@ -134,6 +145,9 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
     origin = undefined;
     leaveOrigin?.();
     await (await ended?.catch(() => {}))?.stop();
+    originReporter?.stop();
+    const termination = originReporter?.takeTermination();
+    if (termination) throw termination;
   });
   const present = (): Cluster | undefined => running?.cluster ?? origin;
   return new Proxy({} as Cluster, {

@@ -4,7 +4,7 @@ import { afterAll, test as base, beforeAll, type TestAPI, type TestContext } fro
 import { validateOptionsStrictly } from "../../cluster/options/validate.js";
 import { removeProcessTempFolder } from "../../cluster/state/temporary/process-folder.js";
 import { createBaseClusterCache } from "./base-clusters.js";
-import { createHookLayers, requestedFixture, type Suite } from "./before-all.js";
+import { createHookLayers, requestedFixture, type Suite, THREAD_ADVICE } from "./before-all.js";
 import { createFailureReporter, explainFailure } from "./failure-report.js";
 import { hideUserKubeconfig, pushKubeconfig } from "./kubeconfig-env.js";
 
@@ -50,14 +50,24 @@ async function provideCluster<Name extends "cluster" | "threadCluster">(
   const origin = await layers.clusterFor(name, options, (task.suite ?? task.file) as Suite);
   const cluster = (await origin.fork()) as ClusterFixtures[Name];
   const leave = pushKubeconfig(cluster.kubeconfigFile, task);
-  const reporter = createFailureReporter(cluster, "Use the threadCluster fixture instead of cluster.");
+  const reporter = createFailureReporter(cluster, THREAD_ADVICE);
   await use(cluster);
   leave();
+  // `test.fails` would turn the failure into a pass
+  const unexpected = task.fails ? reporter.takeTermination() : undefined;
+  if (unexpected) Reflect.set(task, "fails", false);
   if (task.result?.state === "fail") await explainFailure(task.result.errors?.at(-1), reporter);
   reporter.stop();
   await cluster.stop();
   // Vitest keeps the fixtures of all tests until the end of the file: a thousand clusters would take a gigabyte
   Reflect.deleteProperty(task.context, name);
+  const termination = unexpected ?? reporter.takeTermination();
+  // not thrown, because Vitest would skip the teardown of other fixtures
+  if (termination && task.result) {
+    const { name: errorName, message, stack } = termination;
+    task.result.state = "fail";
+    task.result.errors = [...(task.result.errors ?? []), { name: errorName, message, stack }];
+  }
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: Vitest's own types have a shape for each way to call it
