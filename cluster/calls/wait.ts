@@ -11,6 +11,7 @@ import type { AnyObject, NamespacedOptions, ObjectForKind, ObjectForName, Object
 import { WaitError } from "./wait-error.js";
 import { describePendingWait, describeWaitFailure, findPermanentBlocker, type WaitGoal } from "./wait-failure.js";
 import { type AsyncWaitCheck, type CheckedObject, isPromise, trackDeletion, trackState } from "./wait-progress.js";
+import { defaultWaitTimeoutMs } from "./wait-timeout.js";
 
 /** The options of `cluster.wait`. */
 export interface WaitOptions extends NamespacedOptions {
@@ -60,7 +61,6 @@ const RULES: Readonly<Record<keyof WaitSelectorOptions, OptionRule>> = {
   count: { expected: "a number of objects", isValid: isNonNegativeInteger },
 };
 
-const TIMEOUT_MS = 4000;
 /** How far a manual clock is moved: as far as by `settle`. */
 const MAX_ADVANCE_MS = 3_600_000;
 
@@ -118,15 +118,14 @@ export async function awaitGoal(
   timeoutMs?: number,
 ): Promise<readonly CheckedObject[]> {
   parts.assertRunning();
+  const limitMs = timeoutMs ?? defaultWaitTimeoutMs(process.env);
   const failsFast = timeoutMs === undefined && STATES_NEEDING_VOLUMES.includes(goal.state?.toLowerCase() ?? "");
   const describe = (): string => describePendingWait(goal);
   parts.pendingWaits.add(describe);
-  const outcome = await watchUntil(parts, goal, timeoutMs ?? TIMEOUT_MS, failsFast).finally(() =>
-    parts.pendingWaits.delete(describe),
-  );
+  const outcome = await watchUntil(parts, goal, limitMs, failsFast).finally(() => parts.pendingWaits.delete(describe));
   if (typeof outcome === "object") return outcome;
   parts.assertRunning();
-  const waitedMs = outcome === "timeout" ? (timeoutMs ?? TIMEOUT_MS) : undefined;
+  const waitedMs = outcome === "timeout" ? limitMs : undefined;
   throw new WaitError(await describeWaitFailure(parts, goal, waitedMs));
 }
 
