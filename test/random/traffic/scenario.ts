@@ -25,8 +25,6 @@ import {
 const CONNECT_TIMEOUTS_MS = 600_000;
 /** Why `cluster.exec` may reject while pods and forks come and go. */
 const EXPECTED_REFUSAL = /has stopped|not running|not found|does not have a host/;
-/** The messages of errors in a simulated program's own code. */
-const PROGRAM_BUG = /is not a function|Cannot read properties|is not iterable|bug in mockube|internal error/i;
 
 const runClient = (cluster: Cluster, { container, script }: ClientCommand, host: string): Promise<ExecResult> =>
   cluster.exec("pod/client-0", ["sh", "-c", script, "sh", host], { container });
@@ -114,7 +112,7 @@ export class TrafficScenario {
       if (problem) this.problems.push(`${name}: ${problem}`);
     };
     runClient(this.#cluster, command, host).then(
-      ({ stderr }) => finish(PROGRAM_BUG.test(stderr) && stderr),
+      () => finish(false),
       ({ message }: Error) => finish(!EXPECTED_REFUSAL.test(message) && message),
     );
   }

@@ -4,6 +4,7 @@ import { inspect } from "node:util";
 import { describe, expect, it, vi } from "vitest";
 import { type Logger, manualClock, startCluster } from "../../../cluster/index.js";
 import { ContainerConnections } from "../../../containers/kernel/connections.js";
+import { Task } from "../../../containers/kernel/task.js";
 import { longRun } from "../../support/long.js";
 import { waitFor } from "../../support/wait-for.js";
 import { TrafficScenario } from "./scenario.js";
@@ -25,6 +26,10 @@ async function runSeed(seed: number): Promise<void> {
   const scenario = new TrafficScenario(cluster, seed);
   const keep = vi.spyOn(ContainerConnections.prototype, "keep");
   const openConnections = (): Duplex[] => keep.mock.calls.flat().filter(({ destroyed }) => !destroyed);
+  // the kernel ends only the container of a program with a bug, and the kubelet would restart it unnoticed
+  const fail = vi.spyOn(Task.prototype, "fail");
+  const programBugs = (): unknown[] =>
+    fail.mock.calls.flat().filter((error) => error instanceof TypeError || error instanceof RangeError);
   process.on("unhandledRejection", record).on("uncaughtException", record);
   try {
     await scenario.deploy();
@@ -37,13 +42,14 @@ async function runSeed(seed: number): Promise<void> {
     await waitFor(() => expect(openConnections().length, "hanging connections").toBe(0));
     await cluster.stop();
     await setImmediate();
-    expect([...errors, ...scenario.problems]).toEqual([]);
+    expect([...errors, ...scenario.problems, ...programBugs()]).toEqual([]);
   } catch (cause) {
     throw new Error(`MOCKUBE_SEED=${seed} failed after:\n${scenario.history.join("\n")}`, { cause });
   } finally {
     await cluster.stop();
     process.off("unhandledRejection", record).off("uncaughtException", record);
     keep.mockRestore();
+    fail.mockRestore();
   }
 }
 
