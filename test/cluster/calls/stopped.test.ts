@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { type Cluster, type ClusterMethods, startCluster } from "../../../cluster/index.js";
+import { expectStopToRejectPendingCalls } from "./pending-calls.js";
 
 const MAP = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" } };
 
@@ -23,6 +24,7 @@ it("every call of a stopped cluster or fork says that it has stopped", async () 
   for (const cluster of [await origin.fork(), origin]) {
     const snapshot = await cluster.snapshot();
     const maps = cluster.client.resource({ group: "", version: "v1", resource: "configmaps" });
+    const nodeFault = await cluster.fault({ node: "node-0" });
     const fault = cluster.fault({ error: 500 });
     await cluster.stop();
     const calls = [
@@ -31,6 +33,7 @@ it("every call of a stopped cluster or fork says that it has stopped", async () 
       () => cluster.why(MAP),
       () => cluster.settle(),
       () => cluster.fork(),
+      () => cluster.fault({ node: "node-0" }),
       () => cluster.snapshot(),
       () => cluster.restore(snapshot),
       () => cluster.time.advance(1),
@@ -42,6 +45,24 @@ it("every call of a stopped cluster or fork says that it has stopped", async () 
     for (const call of syncCalls) expect(call).toThrow("this cluster has stopped");
     // cleanup code may run in any order
     await fault.end();
+    await nodeFault.end();
     await cluster.stop();
   }
+});
+
+it.each(["cluster", "fork"])("stopping a cluster rejects the pending calls of the %s", async (subject) => {
+  const origin = await startCluster({ nodes: 1, dnsPort: false, requests: true });
+  await expectStopToRejectPendingCalls(subject === "fork" ? await origin.fork() : origin, origin.stop);
+});
+
+it("stopping a cluster rejects a pending advance of its clock, and lets a write in flight finish", async () => {
+  const cluster = await startCluster({ nodes: 1, dnsPort: false, clock: "manual" });
+  const maps = cluster.client.resource({ group: "", version: "v1", resource: "configmaps" });
+  const [advance, write] = await Promise.allSettled([
+    cluster.time.advance(60_000),
+    maps.create("default", MAP),
+    cluster.stop(),
+  ]);
+  expect(advance).toMatchObject({ reason: { message: "this cluster has stopped" } });
+  expect(write).toMatchObject({ value: MAP });
 });

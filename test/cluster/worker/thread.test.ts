@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ThreadCluster } from "../../../cluster/index.js";
 import { buildOnce } from "../../cli/mockube.js";
 import { WAIT_MS } from "../../support/wait-for.js";
+import { expectStopToRejectPendingCalls } from "../calls/pending-calls.js";
 
 // a thread begins with a file that Node can read, so this is the built library
 let library: typeof import("../../../cluster/index.js");
@@ -213,4 +214,9 @@ describe("a cluster in a thread", () => {
     await origin.stop();
     expect(existsSync(folder)).toBe(false);
   });
+});
+
+it("stopping a cluster in a thread rejects its pending calls, and those of a fork", async () => {
+  const cluster = await library.startClusterInThread({ nodes: 1, dnsPort: false, requests: true });
+  for (const subject of [await cluster.fork(), cluster]) await expectStopToRejectPendingCalls(subject, subject.stop);
 });

@@ -5,7 +5,7 @@ import { hasTool } from "../../support/tools.js";
 import { installedProject, like, VITEST } from "./project.js";
 
 const { run } = installedProject();
-const canTerminate = existsSync("/proc/thread-self");
+const canTerminate = existsSync("/proc/thread-self/children");
 
 describe.skipIf(!hasTool("kubectl"))("operator tests that fail on purpose", () => {
   let output: string;
@@ -62,5 +62,80 @@ describe("a test that blocks its thread", () => {
         execFileSync(process.execPath, ["-e", script]);
       });`;
     expect(run("gives-up.cjs", text, like("jest.cjs"))).toMatch(/blocked the cluster's thread.*thread: true/s);
+  });
+});
+
+describe.runIf(canTerminate)("a terminated command", () => {
+  const REASON = /mockube terminated the command/g;
+  const OPTIONS = "{ nodes: 0, dnsPort: false }";
+  const IMPORTS = 'import { spawn, spawnSync } from "node:child_process";';
+  /** `block` ignores the command's failure, like a test that expects one. */
+  const helpers = `
+    const client = ({ port }) => ["-e", \`require("net").connect(\${port}, "127.0.0.1"); setTimeout(process.exit, 60000)\`];
+    const block = (cluster) => void spawnSync(process.execPath, client(cluster));`;
+  const suite = (before: string, test: string): string => `${helpers}
+    const cluster = clusterPerTest(${OPTIONS});
+    ${before}(async () => { await cluster.list("nodes"); block(cluster); });
+    ${test}("hook", () => {});
+    ${test}("body", () => block(cluster));
+    ${test}("innocent", () => {});`;
+
+  it.each([
+    [
+      "Jest",
+      "terminated.cjs",
+      like("jest.cjs"),
+      `const { spawnSync } = require("node:child_process"), { beforeAll, test } = require("@jest/globals"), { clusterPerTest } = require("mockube/jest"); ${suite("beforeAll", "test")}`,
+    ],
+    [
+      "Mocha",
+      "terminated.mjs",
+      like("mocha.mjs"),
+      `${IMPORTS} import { clusterPerTest } from "mockube/mocha"; ${suite("before", "it")}`,
+    ],
+    [
+      "node:test",
+      "terminated-node.mjs",
+      "--test-reporter=tap",
+      `${IMPORTS} import { before, test } from "node:test"; import { clusterPerTest } from "mockube/node-test"; ${suite("before", "test")}`,
+    ],
+  ])("fails the test with %s", (_, file, runner, text) => {
+    const output = run(file, text, runner)
+      .replace(/^not ok \d -/gm, "failed")
+      .replace(/^ok \d -/gm, "passed");
+    expect(output.match(/^(passed|failed) \w+/gm), output).toEqual(["failed hook", "failed body", "passed innocent"]);
+    expect(output.match(REASON)).toHaveLength(2);
+  });
+
+  it("fails the test or hook with Vitest, even under test.fails", () => {
+    const text = `${IMPORTS} import { describe } from "vitest"; import { test } from "mockube/vitest"; ${helpers}
+      test("body", ({ cluster }) => block(cluster));
+      test.fails("inverted", ({ cluster }) => { block(cluster); throw new Error("refused"); });
+      test("innocent", ({ cluster }) => {});
+      describe("hook", () => {
+        test.beforeAll(({ cluster }) => block(cluster));
+        test("skipped", () => {});
+      });`;
+    const output = run("terminated.test.mjs", text, ...VITEST);
+    expect(output).toContain("2 failed | 1 passed | 1 skipped");
+    for (const name of ["body", "inverted", "hook"])
+      expect(output).toMatch(new RegExp(`> ${name}\n[^⎯]*${REASON.source}`));
+  });
+
+  it("is never one that runs in the background", () => {
+    const text = `${IMPORTS} import { clusterPerTest } from "mockube/mocha"; ${helpers}
+      const cluster = clusterPerTest(${OPTIONS});
+      it("spawn", async () => {
+        const operator = spawn(process.execPath, client(cluster));
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3500);
+        operator.kill("SIGKILL");
+        const signal = await new Promise((resolve) => operator.on("exit", (_, signal) => resolve(signal)));
+        if (signal !== "SIGKILL") throw new Error(signal);
+      });
+      it("shell", () => {
+        const { signal } = spawnSync("sh", ["-c", '"$0" "$@" & sleep 3.5; kill $!', process.execPath, ...client(cluster)]);
+        if (signal) throw new Error(signal);
+      });`;
+    expect(run("background.mjs", text, like("mocha.mjs"))).toBe("passed spawn \npassed shell \n");
   });
 });
