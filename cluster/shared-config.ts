@@ -17,6 +17,7 @@ import { normalizeHost, type ServerNames, serverNames } from "./identity/certifi
 import { createClientCaProvider, FRONT_PROXY_USER } from "./identity/client-ca.js";
 import { tokenSettings } from "./identity/service-accounts.js";
 import { issueClientCertificate } from "./identity/users.js";
+import { launcherSettings } from "./launcher-settings.js";
 import { parseServiceOverrides } from "./network/service-overrides.js";
 import { type ControllerFilter, createControllerFilter } from "./options/controller-names.js";
 import type { ClusterOptions } from "./options/index.js";
@@ -67,7 +68,10 @@ const withCaChain = ({ ca, server }: Certificates): KeyAndCert => ({
 /** Throws an error with one sentence about an invalid option. */
 export function resolveSettings(options: ClusterOptions): ClusterSettings {
   const host = normalizeHost(options.host ?? "127.0.0.1");
-  const ranges = { ...DEFAULT_RANGES, clusterIPs: options.serviceClusterIPRange ?? DEFAULT_RANGES.clusterIPs };
+  const ranges = {
+    nodePorts: launcherSettings(options).nodePorts ?? DEFAULT_RANGES.nodePorts,
+    clusterIPs: options.serviceClusterIPRange ?? DEFAULT_RANGES.clusterIPs,
+  };
   return {
     options,
     log: options.log ?? silentLog,

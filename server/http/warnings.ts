@@ -1,3 +1,4 @@
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { FastifyReply } from "fastify";
 
 /**
@@ -18,6 +19,17 @@ function formatWarningHeader(text: string): string | undefined {
   if (CONTROL.test(text) || LONE_SURROGATE.test(text)) return undefined;
   // Node writes header values as latin1, so this passes the bytes of UTF-8
   return Buffer.from(`299 - "${text.replace(/\\/g, "\\\\").replace(/"/g, '\\"')}"`).toString("latin1");
+}
+
+/** Adds warnings to the first API response. Health checks do not count, because their clients show no warnings. */
+export function warnFirstClient(server: Server, texts: readonly string[]): void {
+  const headers = texts.flatMap((text) => formatWarningHeader(text) ?? []);
+  const onRequest = ({ url = "" }: IncomingMessage, response: ServerResponse): void => {
+    if (!/^\/apis?\b/.test(url)) return;
+    response.setHeader("warning", headers);
+    server.off("request", onRequest);
+  };
+  if (headers.length > 0) server.prependListener("request", onRequest);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Reads a command line as kube-apiserver does. Source: spf13/pflag flag.go, errors.go. */
 import { parseDuration } from "../../api/kinds/time.js";
 import { FLAGS } from "../../server/http/flags.js";
+import { parsePortRange } from "./port-range.js";
 
 /** The values of each flag, in their order; a flag can be repeated. */
 export type EnvtestFlags = ReadonlyMap<string, readonly string[]>;
@@ -20,9 +21,9 @@ function wrong(name: string, value: string): string | undefined {
       : `strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`;
   if (/^\d+$/.test(usual) && !FRACTIONS.test(name))
     return /^[-+]?\d+$/.test(value) ? undefined : `strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`;
-  if (!/^(\d+(h|m|s))+$/.test(usual)) return undefined;
   try {
-    parseDuration(value);
+    if (name === "service-node-port-range") parsePortRange(value);
+    else if (/^(\d+(h|m|s))+$/.test(usual)) parseDuration(value);
   } catch (error) {
     return (error as Error).message;
   }

@@ -2,16 +2,20 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import path from "node:path";
+import { releaseOf } from "../../api/kinds/releases/index.js";
 import type { Logger } from "../../client/component/types.js";
 import { type AuditLog, openAuditLog } from "../../cluster/audit/flags.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/launcher-settings.js";
 import { createControllerFilter } from "../../cluster/options/controller-names.js";
 import { getFlagValue, readArguments } from "./arguments.js";
 import type { Etcd } from "./etcd.js";
+import { describeIgnoredSettings } from "./ignored-settings.js";
 import { klogError, klogLine } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
 import { auditFlagsOf, optionsOf } from "./options.js";
 import { whenOrphaned } from "./parent.js";
+import { parsePortRange } from "./port-range.js";
 import { servingCertificates, whenSeen } from "./serving-certs.js";
 import { type EnvtestStart, hear, say } from "./wire.js";
 
@@ -86,7 +90,12 @@ async function run(
     const auditFlags = auditFlagsOf(given, cwd);
     const log = logOf(verbosity, (stderr) => say(connection, { stderr }));
     audit = auditFlags && (await openAuditLog(auditFlags, (line) => log.warn({}, line)));
-    cluster = await startCluster({
+    const warnings = describeIgnoredSettings(given, releaseOf(kubernetesVersion).version);
+    for (const warning of warnings) log.warn({}, warning);
+    const nodePorts = parsePortRange(getFlagValue(given, "service-node-port-range") ?? "");
+    const options: LauncherOptions = {
+      // envtest hides the output, but its clients log the server's warnings
+      [LAUNCHER_SETTINGS]: { nodePorts, warnings },
       state: path.join(dataDir, STATE),
       environment: "none",
       nodes: createControllerFilter(wanted)("kubelet") ? 1 : 0,
@@ -97,7 +106,8 @@ async function run(
       log,
       audit: audit?.settings,
       ...(await optionsOf(given, cwd, warn)),
-    });
+    };
+    cluster = await startCluster(options);
   } catch (error) {
     return refuse(connection, (error as Error).message);
   }

@@ -7,6 +7,7 @@ import { defaultTolerationSeconds } from "./defaulttolerationseconds.js";
 import { definitionTerminating } from "./definition-terminating.js";
 import { limitRanger } from "./limitranger.js";
 import { namespaceLifecycle } from "./namespace-lifecycle.js";
+import { ownerReferencesPermissionEnforcement } from "./owner-references.js";
 import type { AdmissionSettings } from "./plugin-flags.js";
 import { nodeDeclaredFeatures, podResize } from "./pod-resize.js";
 import { podSecurity } from "./podsecurity/index.js";
@@ -37,6 +38,7 @@ const builtInPlugins = (settings: AdmissionSettings): readonly AdmissionPlugin[]
   defaultTolerationSeconds, // pods tolerate short node outages
   defaultStorageClass, // a claim without a class gets the default one
   storageObjectInUseProtection, // finalizers protect volumes and claims that are in use
+  ownerReferencesPermissionEnforcement, // off by default: setting owner references needs extra permissions
   claimResize, // claims can only grow, and only if their class allows it
   runtimeClass, // adds the overhead and the node selector of a pod's runtime class
   certificateApproval, // approving and signing certificate requests needs rights on the signer

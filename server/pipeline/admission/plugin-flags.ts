@@ -68,9 +68,11 @@ const DEFAULT_OFF = [
 /** All plugins that can be named. */
 export const PLUGINS: readonly string[] = [...DEFAULT_ON, ...DEFAULT_OFF];
 const isKnown = (name: string): boolean => PLUGINS.includes(name);
-/** Plugins that can be enabled, but have no effect in mockube. The first has no effect upstream, either. */
+/** The plugins of `DEFAULT_OFF` that behave as upstream's. The first does nothing there, either. */
+const IMPLEMENTED = ["AlwaysAdmit", "OwnerReferencesPermissionEnforcement"];
+/** Plugins that can be enabled, but have no effect in mockube. */
 export const unimplementedPlugins = (names: readonly string[]): string[] =>
-  names.filter((name) => name !== "AlwaysAdmit" && DEFAULT_OFF.includes(name));
+  names.filter((name) => !IMPLEMENTED.includes(name) && DEFAULT_OFF.includes(name));
 
 /** The error in the switches, with upstream's text. Source: apiserver pkg/server/options/admission.go Validate. */
 export function validatePluginFlags({ enable = [], disable = [] }: AdmissionPluginFlags): string[] {

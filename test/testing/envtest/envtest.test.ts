@@ -216,3 +216,28 @@ describe("a control plane for envtest", () => {
     expect(there.folders.filter(existsSync)).toEqual([]);
   });
 });
+
+describe("the launcher's flags", () => {
+  it("set the node port range, and are named in the output and the first response if they are ignored", async () => {
+    const running = await suite([
+      "--service-node-port-range=8000-8000",
+      "--feature-gates=WatchList=true,MaxUnavailableStatefulSet=true",
+      "--service-cluster-ip-range=10.0.0.0/24,fd00::/108",
+    ]);
+    const create = (name: string, nodePort?: number) =>
+      running.ask("POST", "/api/v1/namespaces/default/services", {
+        metadata: { name },
+        spec: { type: "NodePort", ports: [{ port: 80, nodePort }] },
+      });
+    const [first, second] = [await create("first"), await create("second", 30000)];
+    await running.stop();
+    expect(first.body.spec.ports[0].nodePort).toBe(8000);
+    expect(second.body.message).toContain("The range of valid ports is 8000-8000");
+    const warnings = [
+      "mockube ignores --service-cluster-ip-range=fd00::/108: dual-stack is not supported",
+      "mockube ignores --feature-gates=MaxUnavailableStatefulSet=true",
+    ];
+    expect([first.warning, second.warning]).toEqual([warnings.map((text) => `299 - "${text}"`).join(", "), undefined]);
+    expect(running.stderr().match(/mockube ignores[^"]*/g)).toEqual(warnings);
+  });
+});

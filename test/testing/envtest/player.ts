@@ -5,6 +5,7 @@ import { ROOT } from "../../repository/files.js";
 
 interface Answer {
   readonly code: number;
+  readonly warning?: string;
   // biome-ignore lint/suspicious/noExplicitAny: documents of the wire are looked into, not typed
   readonly body: any;
 }
@@ -70,7 +71,9 @@ const ask = (url: string, method: string, body?: object): Promise<Answer> =>
       response.setEncoding("utf8").on("data", (more: string) => {
         text += more;
       });
-      response.on("end", () => resolve({ code: response.statusCode ?? 0, body: JSON.parse(text) }));
+      response.on("end", () =>
+        resolve({ code: response.statusCode ?? 0, warning: response.headers.warning, body: JSON.parse(text) }),
+      );
     });
     request.on("error", reject).end(body && JSON.stringify(body));
   });

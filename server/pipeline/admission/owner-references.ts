@@ -1,0 +1,73 @@
+import type { KindCatalogue } from "../../../api/kinds/catalogue.js";
+import type { Kind } from "../../../api/kinds/kind.js";
+import type { OwnerReference } from "../../../api/kinds/object.js";
+import { reflectEqual } from "../../../api/kinds/validation/equality.js";
+import { admissionForbidden } from "./errors.js";
+import type { AdmissionPlugin } from "./types.js";
+
+/** The kind of an owner, or the error of upstream's RESTMapper. */
+function findOwnerKind(kinds: KindCatalogue, { apiVersion, kind }: OwnerReference): Kind | string {
+  const [version, group = ""] = apiVersion.split("/").reverse();
+  return (
+    kinds.findKind(group, version, kind) ??
+    `no matches for kind ${JSON.stringify(kind)} in version ${JSON.stringify(apiVersion)}`
+  );
+}
+
+/**
+ * An owner reference can get its object deleted, and delay the deletion of the owner, so setting one needs the
+ * permissions to do that directly. Off by default. Source: plugin/pkg/admission/gc.
+ */
+export const ownerReferencesPermissionEnforcement: AdmissionPlugin = {
+  name: "OwnerReferencesPermissionEnforcement",
+  operations: ["CREATE", "UPDATE"],
+  validate(attributes, { user, trusted }, { authorizer, kinds }) {
+    const { operation, subresource, namespace, name, object, old } = attributes;
+    const { group, resource } = attributes.kind;
+    if (trusted || (group === "" && resource === "pods" && subresource === "status")) return;
+    const references = object?.metadata?.ownerReferences ?? [];
+    const oldReferences = old?.metadata.ownerReferences ?? [];
+    if (reflectEqual(references, oldReferences)) return;
+    const refuse = (why: string): Error => admissionForbidden(attributes, `cannot set ${why}`);
+
+    if (operation === "UPDATE") {
+      const { allowed, reason } = authorizer.authorize({
+        user,
+        verb: "delete",
+        group,
+        resource,
+        subresource,
+        namespace,
+        name,
+      });
+      if (!allowed) throw refuse(`an ownerRef on a resource you can't delete: ${reason}, <nil>`);
+    }
+
+    const wasBlocking = new Map(oldReferences.map(({ uid, blockOwnerDeletion }) => [uid, blockOwnerDeletion]));
+    const newlyBlocking = references.filter(
+      ({ uid, blockOwnerDeletion }) => blockOwnerDeletion && !wasBlocking.get(uid),
+    );
+    if (newlyBlocking.length === 0) return;
+    const finalize = { user, verb: "update", subresource: "finalizers" };
+    // such a user may also refer to kinds that are not served yet
+    if (authorizer.authorize({ ...finalize, group: "*", resource: "*", namespace: "", name: "*" }).allowed) return;
+    for (const reference of newlyBlocking) {
+      const owner = findOwnerKind(kinds, reference);
+      if (typeof owner === "string")
+        throw refuse(
+          `blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion ${reference.apiVersion} Kind ${reference.kind}: ${owner}`,
+        );
+      const { allowed, reason } = authorizer.authorize({
+        ...finalize,
+        group: owner.group,
+        resource: owner.resource,
+        namespace: owner.namespaced ? namespace : "",
+        name: reference.name,
+      });
+      if (!allowed)
+        throw refuse(
+          `blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on: ${reason}, <nil>`,
+        );
+    }
+  },
+};
