@@ -25,10 +25,22 @@ type NodeTestContext = TestContext & {
  */
 export const clusterPerTest: ClusterPerTest = createClusterPerTest<NodeTestContext>({
   before,
-  after,
+  after: (run) =>
+    after(() =>
+      run().catch((error: Error) => {
+        // node:test shows only the first error of a suite, which may be that of the terminated command
+        console.error(error.message);
+        throw error;
+      }),
+    ),
   beforeEach: (run) => beforeEach((test) => run(test as NodeTestContext)),
   afterEach: (run) => afterEach((test) => run(test as NodeTestContext)),
   isSubtest: (test, running) => test.fullName?.startsWith(`${running.fullName} > `) ?? true,
+  fail(test, error) {
+    // a test that has failed already keeps its first error
+    if (test.passed === false) for (const line of error.message.split("\n")) test.diagnostic(line);
+    throw error;
+  },
   async explain(test, reporter) {
     if (test.passed !== false) return;
     const report = await reporter.describe(test.error?.message);

@@ -107,6 +107,21 @@ describe.runIf(canTerminate)("a terminated command", () => {
     expect(output.match(REASON)).toHaveLength(2);
   });
 
+  it("is named when a hook or subtest of node:test has failed because of it", () => {
+    const text = `${IMPORTS} import { before, describe, test } from "node:test"; import { clusterPerTest } from "mockube/node-test"; ${helpers}
+      const refuse = (cluster) => { block(cluster); throw new Error("refused"); };
+      describe("hook", () => {
+        const cluster = clusterPerTest(${OPTIONS});
+        before(() => refuse(cluster));
+        test("cancelled", () => {});
+      });
+      describe("subtest", () => {
+        const cluster = clusterPerTest(${OPTIONS});
+        test("outer", (t) => t.test("inner", () => refuse(cluster)));
+      });`;
+    expect(run("failed-hook.mjs", text, "--test-reporter=tap").match(REASON)).toHaveLength(2);
+  });
+
   it("fails the test or hook with Vitest, even under test.fails", () => {
     const text = `${IMPORTS} import { describe } from "vitest"; import { test } from "mockube/vitest"; ${helpers}
       test("body", ({ cluster }) => block(cluster));
