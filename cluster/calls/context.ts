@@ -4,10 +4,11 @@ import type { Client, Informers } from "../../client/index.js";
 import type { AuditEvent } from "../../server/audit/index.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
 import type { ManualTime } from "../time/settle.js";
+import type { Stoppable } from "./stopped.js";
 import type { Why } from "./why.js";
 
 /** What the methods need from the cluster. */
-export interface CallContext {
+export interface CallContext extends Stoppable {
   readonly kinds: KindCatalogue;
   readonly client: Client;
   readonly informers: Informers;
@@ -20,10 +21,6 @@ export interface CallContext {
   readonly pendingWaits: Set<() => string>;
   /** Empty if the cluster does not record requests. */
   recordedRequests(): readonly AuditEvent[];
-  /** Throws if the cluster has stopped. */
-  assertRunning(): void;
-  /** Calls `listener` when the cluster begins to stop. Returns a function that unsubscribes. */
-  onStop(listener: () => void): () => void;
   /** Resolves when no controller has work to do. */
   idle(): Promise<void>;
 }

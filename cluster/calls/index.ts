@@ -11,7 +11,7 @@ import { createExecCall, type Exec } from "./exec.js";
 import { createLogsCall, type LogsCall } from "./logs.js";
 import { createPatchCall, createScaleCall, type PatchCall, type ScaleCall } from "./patch.js";
 import { createGetCall, createListCall, type Get, type ListCall } from "./read.js";
-import { abortedByStop, assertRunning, whileRunning } from "./stopped.js";
+import { abortedByStop, whileRunning } from "./stopped.js";
 import { createWaitCall, type Wait } from "./wait.js";
 
 /**
@@ -142,8 +142,7 @@ export function createClusterMethods(plane: ControlPlane): ClusterMethods {
     pods: pods?.serving,
     pendingWaits: plane.pendingWaits,
     recordedRequests: () => (plane.requests.isRecording ? plane.requests() : []),
-    assertRunning: () => assertRunning(plane),
-    onStop: (listener) => plane.childForks.onClose(listener),
+    childForks: plane.childForks,
     idle: () => context.activity.idle(),
   };
   return {
@@ -159,7 +158,7 @@ export function createClusterMethods(plane: ControlPlane): ClusterMethods {
       diagnose: createDiagnoseCall(parts),
     }),
     ...abortedByStop(plane, { exec: createExecCall(parts) }),
-    logs: createLogsCall(parts, plane),
+    logs: createLogsCall(parts),
   };
 }
 

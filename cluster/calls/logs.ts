@@ -80,11 +80,11 @@ async function* readLogLines(plane: Stoppable, opened: () => Promise<LogStream>)
   }
 }
 
-export const createLogsCall = (parts: CallContext, plane: Stoppable): LogsCall =>
+export const createLogsCall = (parts: CallContext): LogsCall =>
   ((text: string | ObjectLike, options: LogOptions = {}) => {
     const start = async (): Promise<LogStream> => {
       validateCallOptions("logs", options, LOGS);
       return openLog(parts, text, options);
     };
-    return options?.follow ? readLogLines(plane, start) : guardCall(plane, () => start().then(readLogText));
+    return options?.follow ? readLogLines(parts, start) : guardCall(parts, () => start().then(readLogText));
   }) as LogsCall;

@@ -1,8 +1,9 @@
 /** Makes the calls of a stopped cluster say so, instead of answering from its last state or failing somewhere inside. */
-import { clusterStoppedError } from "../copies/fork/child-forks.js";
-import type { ControlPlane } from "../types.js";
+import { type ChildForks, clusterStoppedError } from "../copies/fork/child-forks.js";
 
-export type Stoppable = Pick<ControlPlane, "childForks">;
+export interface Stoppable {
+  readonly childForks: Pick<ChildForks, "isClosed" | "onClose">;
+}
 
 /** How long a request in flight may still take. One that waits for a webhook or an injected delay might never end. */
 const GRACE_MS = 1000;

@@ -7,6 +7,7 @@ import { createWaitCheck, type WaitCondition, type WaitVerdict } from "./conditi
 import type { CallContext } from "./context.js";
 import { NAMESPACE_RULES, SELECTOR_RULE, TIMEOUT_RULE } from "./options.js";
 import { resolveSelection, type SelectorInput, selectedObjects } from "./selection.js";
+import { assertRunning } from "./stopped.js";
 import type { AnyObject, NamespacedOptions, ObjectForKind, ObjectForName, ObjectLike } from "./types.js";
 import { WaitError } from "./wait-error.js";
 import { describePendingWait, describeWaitFailure, findPermanentBlocker, type WaitGoal } from "./wait-failure.js";
@@ -117,14 +118,14 @@ export async function awaitGoal(
   goal: WaitGoal,
   timeoutMs?: number,
 ): Promise<readonly CheckedObject[]> {
-  parts.assertRunning();
+  assertRunning(parts);
   const limitMs = timeoutMs ?? defaultWaitTimeoutMs(process.env);
   const failsFast = timeoutMs === undefined && STATES_NEEDING_VOLUMES.includes(goal.state?.toLowerCase() ?? "");
   const describe = (): string => describePendingWait(goal);
   parts.pendingWaits.add(describe);
   const outcome = await watchUntil(parts, goal, limitMs, failsFast).finally(() => parts.pendingWaits.delete(describe));
   if (typeof outcome === "object") return outcome;
-  parts.assertRunning();
+  assertRunning(parts);
   const waitedMs = outcome === "timeout" ? limitMs : undefined;
   throw new WaitError(await describeWaitFailure(parts, goal, waitedMs));
 }
@@ -149,7 +150,7 @@ function watchUntil(
       unsubscribe();
       end();
     };
-    const unsubscribe = parts.onStop(() => finish(() => resolve("failed")));
+    const unsubscribe = parts.childForks.onClose(() => finish(() => resolve("failed")));
     // the test's function may throw
     const fail = (error: unknown): void => finish(() => reject(error));
     const conclude = (): void => {
