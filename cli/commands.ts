@@ -21,6 +21,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, LoadCommand>>>> = 
   },
   "Inspection commands:": {
     why: async () => (await import("./why.js")).whyCommand(),
+    check: async () => (await import("./check.js")).checkCommand(),
     requests: async () => (await import("./requests.js")).requestsCommand(),
     ui: async () => (await import("./ui.js")).uiCommand(),
   },

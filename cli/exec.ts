@@ -13,6 +13,7 @@ import { withWatchdog } from "../testing/process/watchdog.js";
 import { addAuditFlags } from "./audit.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
 import { addClusterFlags, anonymousAccessWarning, type ClusterFlags } from "./flags.js";
+import { watchForMissingDefaultClass } from "./default-class-notice.js";
 import { programsOf } from "./images.js";
 import { withPools } from "./node-pools.js";
 import { warn } from "./print.js";
@@ -75,6 +76,8 @@ async function exec(
       pace,
       images,
       strict: flags.strict,
+      containers: flags.containers,
+      placeholderSecrets: flags.placeholderSecrets,
       programs: programsOf(flags),
       authorization,
       anonymousAuth: flags.anonymousAuth,
@@ -86,7 +89,8 @@ async function exec(
       shortestStopMs: SHORTEST_STOP_MS,
     });
     try {
-      process.exitCode = await runInTerminal(words, environmentFor(cluster, kubeconfig));
+      const endWatch = watchForMissingDefaultClass(cluster.informers, "exec", warn);
+      process.exitCode = await runInTerminal(words, environmentFor(cluster, kubeconfig)).finally(endWatch);
       isKept = keepOnFailure === true && process.exitCode !== 0;
       await exportOnExit(cluster, flags);
     } finally {

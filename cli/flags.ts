@@ -7,6 +7,7 @@ import { normalizeHost } from "../cluster/identity/certificate-names.js";
 import type { ClusterOptions } from "../cluster/index.js";
 import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, PACES } from "../cluster/options/index.js";
 import { PODS_MODES, type PodsMode } from "../dns/plugins/kubernetes/answer.js";
+import { CONTAINER_MODES } from "../kubelet/inside/types.js";
 import { addImageFlag, type ImageFlags } from "./images.js";
 
 /** The default folder of a cluster. */
@@ -21,6 +22,8 @@ export interface ClusterFlags extends ImageFlags {
   readonly pace: NonNullable<ClusterOptions["pace"]>;
   readonly images: NonNullable<ClusterOptions["images"]>;
   readonly strict?: boolean;
+  readonly containers: NonNullable<ClusterOptions["containers"]>;
+  readonly placeholderSecrets?: boolean;
   readonly authorization: NonNullable<ClusterOptions["authorization"]>;
   readonly anonymousAuth: boolean;
   readonly clock: "real" | "manual" | "skipping";
@@ -80,6 +83,14 @@ export const kubernetesVersionOption = (): Option =>
     return release.version;
   });
 
+export const containersOption = (): Option =>
+  new Option(
+    "--containers <mode>",
+    "opaque: run no built-in programs, so servers become ready, and init containers and Jobs succeed",
+  )
+    .choices([...CONTAINER_MODES])
+    .default("simulated");
+
 export function addClusterFlags(command: Command, pace: string): Command {
   command
     .optionsGroup("Cluster:")
@@ -114,6 +125,11 @@ export function addClusterFlags(command: Command, pace: string): Command {
       )
         .choices([...IMAGE_MODES])
         .default("known"),
+    )
+    .addOption(containersOption())
+    .option(
+      "--placeholder-secrets",
+      "create a placeholder for a missing Secret that a skipped container had permission to create",
     )
     .option(
       "--strict",

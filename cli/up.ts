@@ -10,6 +10,7 @@ import { kubeconfigDestinations } from "../cluster/identity/kubeconfig-file.js";
 import type { ServiceAccountOptions } from "../cluster/identity/service-accounts.js";
 import type { Cluster, ClusterOptions } from "../cluster/index.js";
 import { admissionSettings } from "../cluster/options/admission-config.js";
+import { createControllerFilter } from "../cluster/options/controller-names.js";
 import { SHORTEST_STOP_MS } from "../cluster/options/index.js";
 import { unsupportedNodeMessage } from "../cluster/options/node-version.js";
 import { readTextFile } from "../cluster/options/text-file.js";
@@ -25,6 +26,7 @@ import { addAuditFlags } from "./audit.js";
 import { probePipe, untilBrokenPipe } from "./broken-pipe.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
 import { missingClassesIn } from "./data/storage-classes.js";
+import { watchForMissingDefaultClass } from "./default-class-notice.js";
 import {
   addClusterFlags,
   addDnsFlags,
@@ -242,6 +244,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
       setImmediate(stopRequest.fulfill);
     },
   };
+  const controllers = flags.controllers?.[0] === "none" ? false : flags.controllers;
   const pageAt = { host: flags.pageHost, port: flags.pagePort };
   try {
     if (flags.page) await mustBeFree(pageAt);
@@ -249,7 +252,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
     cluster = await startCluster({
       state: flags.memory ? undefined : flags.state,
       fsync: flags.fsync,
-      controllers: flags.controllers?.[0] === "none" ? false : flags.controllers,
+      controllers,
       host: flags.host,
       san: flags.san,
       port: flags.port,
@@ -267,6 +270,8 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
       pace: flags.pace,
       images: flags.images,
       strict: flags.strict,
+      containers: flags.containers,
+      placeholderSecrets: flags.placeholderSecrets,
       programs: programsOf(flags),
       authorization: flags.authorization,
       anonymousAuth: flags.anonymousAuth,
@@ -316,6 +321,8 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
   warn(...notices, ...anonymousAccessWarning(flags));
   warn(...(await ignoredByOld(command, cluster, flags)));
   if (flags.from !== undefined) warn(...(await missingClassesIn(cluster)));
+  if (createControllerFilter(controllers ?? true)("persistentvolume"))
+    watchForMissingDefaultClass(cluster.informers, "up", warn);
   launcher?.report(report);
   giveBackWhenIdle();
   probePipe();

@@ -27,7 +27,8 @@ Supports pods (including those not created yet), StatefulSets, Deployments,
 ReplicaSets, DaemonSets, Jobs, CronJobs, PersistentVolumeClaims,
 PersistentVolumes, nodes, Services, Ingresses, HorizontalPodAutoscalers,
 PodDisruptionBudgets, CertificateSigningRequests and namespaces. For other
-objects, it explains only what is blocking their deletion.
+objects, it explains only what is blocking their deletion. It also shows what
+\`mockube check\` finds for the object.
 
 Examples:
   $ mockube why pod/web-1

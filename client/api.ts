@@ -34,6 +34,7 @@ const ref = (group: string, resource: string): ResourceRef => ({ group, version:
 export const PODS = ref("", "pods");
 export const NODES = ref("", "nodes");
 export const NAMESPACES = ref("", "namespaces");
+export const CONFIG_MAPS = ref("", "configmaps");
 export const SECRETS = ref("", "secrets");
 export const SERVICE_ACCOUNTS = ref("", "serviceaccounts");
 export const SERVICES = ref("", "services");

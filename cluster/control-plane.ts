@@ -25,8 +25,9 @@ import type { ControlRoutes } from "../server/http/control.js";
 import { auditedClient } from "./audit/audited-client.js";
 import { recordRequests, resolveRecordingOptions } from "./audit/request-recorder.js";
 import { createLibraryClient } from "./calls/library-client.js";
-import { explainSkippedCommands } from "./calls/skipped-commands.js";
 import { createWhy } from "./calls/why.js";
+import type { CheckContext } from "./check/context.js";
+import { SkipHistory } from "./check/skip-history.js";
 import { lazyNodeLeases } from "./components/lazy-node-leases.js";
 import { metricsReaderRole } from "./components/metrics-server.js";
 import { createSimulatedPods, type SimulatedPods } from "./components/simulated-pods.js";
@@ -199,14 +200,25 @@ export function createControlPlane(
   const informers = createInformers(services, planeOptions.deferredStart?.initialSync);
   shutdown.add(() => informers.stop());
   const journal = createJournal(clock);
-  const why = createWhy({
+  const skipHistory = new SkipHistory({
+    folder: path.join(folder, "logs"),
+    informers,
+    authorizer: services.authorizer,
+    log,
+  });
+  const checkContext: CheckContext = {
     kinds: services.kinds,
-    client,
+    informers,
     journal,
+    skipHistory,
     now: () => clock.now(),
+    skipped: (uid, container) => pods?.kubelet.inside.skipped(uid, container) ?? [],
+  };
+  const why = createWhy({
+    context: checkContext,
+    client,
     still: time !== undefined && !isSkipping(clock),
     refused: async (service) => (pods ? explainClosedPorts(informers, pods.serving.connect, service) : []),
-    skipped: (kind, object) => (pods ? explainSkippedCommands(informers, pods.kubelet.inside, kind, object) : []),
   });
   const pods: SimulatedPods | undefined = !runs("kubelet")
     ? undefined
@@ -235,6 +247,11 @@ export function createControlPlane(
         images: options.images ?? "known",
         programs: options.programs,
         strict: options.strict,
+        containerMode: options.containers,
+        onSkip(pod, container, skip) {
+          // in strict mode, the command fails instead
+          if (!options.strict || skip.source === "opaque") skipHistory.record(pod, container, skip);
+        },
         programMemory: options.programMemory,
         shortestStopMs: options.shortestStopMs ?? 0,
       });
@@ -277,6 +294,7 @@ export function createControlPlane(
     }),
     time,
     why: (...args) => waitForComponents().then(() => why(...args)),
+    checkContext,
     volumesDir: path.join(folder, "volumes"),
     pods,
     apiListener: undefined,

@@ -29,6 +29,7 @@ export {
   type WaitSelectorOptions,
 } from "./calls/index.js";
 export type { Explanation, Reason, Why, WhyOptions } from "./calls/why.js";
+export type { Finding } from "./check/finding.js";
 export type { Cluster, User } from "./cluster.js";
 export type { Snapshot } from "./copies/snapshots/types.js";
 export * from "./deprecated.js";

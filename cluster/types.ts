@@ -12,6 +12,7 @@ import type { ControlRoutes } from "../server/http/control.js";
 import type { Store } from "../storage/index.js";
 import type { RequestRecorder } from "./audit/request-recorder.js";
 import type { Why } from "./calls/why.js";
+import type { CheckContext } from "./check/context.js";
 import type { SimulatedPods } from "./components/simulated-pods.js";
 import type { ChildForks } from "./copies/fork/child-forks.js";
 import type { ForkLease, LeasedFork } from "./copies/fork/types.js";
@@ -76,6 +77,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   /** Undefined if the clock cannot be moved by hand. */
   readonly time: ManualTime | undefined;
   readonly why: Why;
+  readonly checkContext: CheckContext;
   readonly volumesDir: string;
   /** Undefined if nodes are not simulated. */
   readonly pods: SimulatedPods | undefined;

@@ -2,7 +2,7 @@
 
 import { type PageApi, PageRefusal } from "./api.js";
 import { pathOf, whyPath } from "./paths.js";
-import { type Explained, summarizeReasons } from "./picture/reasons.js";
+import { type Explained, summarizeFindings, summarizeReasons } from "./picture/reasons.js";
 import type { Details, PodContainer } from "./state.js";
 import type { Words } from "./words/index.js";
 
@@ -44,6 +44,7 @@ export async function detailsOf(server: PageApi, key: string, words: Words): Pro
   return {
     key,
     ...(why ? { why: summarizeReasons(why, words) || why.text, isAtRest: why.reasons.length === 0 } : {}),
+    ...(why?.findings ? { findings: summarizeFindings(why) } : {}),
     ...(why?.skipped ? { skipped: why.skipped } : {}),
     ...(yaml ? { yaml: yaml.replace(MANAGED_FIELDS, "") } : {}),
     ...(pod ? { containers: containersOf(pod) } : {}),

@@ -18,6 +18,8 @@ export interface Details {
   readonly why?: string;
   /** The explanation only says that it waits for nothing. */
   readonly isAtRest?: boolean;
+  /** The findings of `mockube check`. */
+  readonly findings?: readonly string[];
   /** A sentence for each command that was not really run. */
   readonly skipped?: readonly string[];
   readonly yaml?: string;

@@ -5,7 +5,7 @@ import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 import { giveBackWhenIdle } from "../../cluster/gc-tuning.js";
 import type { NodePool } from "../../cluster/index.js";
 import { IMAGE_MODES, PACES, SHORTEST_STOP_MS } from "../../cluster/options/index.js";
-import { DEFAULT_STATE, number } from "../flags.js";
+import { type ClusterFlags, containersOption, DEFAULT_STATE, number } from "../flags.js";
 import { addImageFlag, type ImageFlags, programsOf } from "../images.js";
 import { createLog, LEVELS } from "../log.js";
 import { dim, print, tell } from "../print.js";
@@ -29,6 +29,7 @@ interface NodesFlags extends ImageFlags {
   readonly state: string;
   readonly pace: (typeof PACES)[number];
   readonly images: (typeof IMAGE_MODES)[number];
+  readonly containers: ClusterFlags["containers"];
   readonly remove?: boolean;
   readonly yes?: boolean;
   readonly logLevel: string;
@@ -78,6 +79,7 @@ export const nodesCommand = (): Command =>
         .choices([...IMAGE_MODES])
         .default("known"),
     )
+    .addOption(containersOption())
     .option("--remove", "remove all simulated nodes from the cluster and exit")
     .option("--yes", "do not ask before writing to a cluster that has real nodes")
     .addOption(new Option("--log-level <level>", "log to stderr as JSON lines").choices(LEVELS).default("warn"))
@@ -120,6 +122,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
     storageClass: flags.storageClass,
     pace: flags.pace,
     images: flags.images,
+    containerMode: flags.containers,
     programs: programsOf(flags),
     shortestStopMs: SHORTEST_STOP_MS,
     log: await createLog(flags.logLevel),

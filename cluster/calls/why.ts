@@ -1,8 +1,7 @@
-import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { apiVersionOf } from "../../api/kinds/kind.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { oneLine } from "../../api/kinds/text.js";
-import type { ControllerDecision, DecisionJournal, NamedObject } from "../../client/component/journal.js";
+import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
 import { formatPhraseValue, inEnglish, type Phrase, say } from "../../client/component/phrase.js";
 import type { Client } from "../../client/index.js";
 import { explain } from "../../controllers/why/explain.js";
@@ -15,6 +14,9 @@ import {
   subject,
 } from "../../controllers/why/sentence.js";
 import { isNotFound } from "../../server/errors.js";
+import type { CheckContext } from "../check/context.js";
+import { type Finding, formatFinding, NOT_RUN, translateFinding } from "../check/finding.js";
+import { hasRules, inspect } from "../check/inspect.js";
 import { type OptionRule, text, validateCallOptions } from "../options/rules.js";
 import { NAMESPACE_RULES } from "./options.js";
 import { resolveTarget } from "./targets.js";
@@ -59,6 +61,8 @@ export interface Explanation {
   readonly reasons: readonly Reason[];
   /** A sentence for each command in the object's pods that was not really run. Omitted if there is none. */
   readonly skipped?: readonly string[];
+  /** What `mockube check` would report for the object right now. Omitted if there is nothing. */
+  readonly findings?: readonly Finding[];
   /** Set if the cluster has a manual clock, so that timers fire only when you advance it. */
   readonly timeStandsStill?: true;
   /** The explanation as `mockube why` prints it. */
@@ -147,18 +151,16 @@ const loadTranslator = async (language: string | undefined): Promise<PhraseTelle
   language === "ko" ? (await import("../../controllers/why/korean.js")).inKorean : inEnglish;
 
 interface WhyDeps {
-  readonly kinds: KindCatalogue;
+  readonly context: CheckContext;
   readonly client: Client;
-  readonly journal: DecisionJournal;
-  now(): number;
   /** Time passes only when the user or a test moves the clock. */
   readonly still?: boolean;
   /** Tries the endpoints of a service, because only a connection shows whether their ports are open. */
   refused?(service: NamedObject): Promise<readonly ControllerDecision[]>;
-  skipped?(kind: string, object: KubeObject): readonly Phrase[];
 }
 
-export function createWhy({ kinds, client, journal, now, still = false, refused, skipped }: WhyDeps): Why {
+export function createWhy({ context, client, still = false, refused }: WhyDeps): Why {
+  const { kinds, journal, now } = context;
   return async (named, options = {}) => {
     validateCallOptions("why", options, OPTIONS, true);
     const { namespace = "default", language } = options;
@@ -177,22 +179,29 @@ export function createWhy({ kinds, client, journal, now, still = false, refused,
         throw error;
       });
     const moment = now();
-    const notes = found && skipped ? skipped(kind.kind, found).map((phrase) => oneLine(tell(phrase))) : [];
-    const rest = found
-      ? [
-          tell(
-            EXPLAINED_KINDS.has(kind.kind)
-              ? describeIdleObject(object, found)
-              : say`${subject(object)} waits for nothing that is known here`,
-          ),
-        ]
-      : [];
+    const raw = found && hasRules(kind) ? inspect(context, { ref: object, object: found }, tell) : [];
+    const findings = raw.map((finding) => translateFinding(finding, tell));
+    const notes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
+    const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !raw[i].repeatsReasons);
+    const rest =
+      found && !problems.some(({ severity }) => severity === "error")
+        ? [
+            tell(
+              EXPLAINED_KINDS.has(kind.kind)
+                ? describeIdleObject(object, found)
+                : say`${subject(object)} waits for nothing that is known here`,
+            ),
+          ]
+        : [];
+    // findings are details of the sentence above them, if there is one
+    const indent = links.length > 0 || rest.length > 0 ? "  " : "";
     return {
       apiVersion: "mockube.dev/v1",
       kind: "Explanation",
       object: { apiVersion: apiVersionOf(kind), ...object, exists: found !== undefined },
       reasons: links.map((link) => toReason(link, moment, tell)),
       ...(notes.length > 0 ? { skipped: notes } : {}),
+      ...(findings.length > 0 ? { findings } : {}),
       ...(still ? { timeStandsStill: true } : {}),
       text: (links.length > 0
         ? [
@@ -203,7 +212,10 @@ export function createWhy({ kinds, client, journal, now, still = false, refused,
       )
         // other clients chose these messages and names
         .map(oneLine)
-        .concat(notes)
+        .concat(
+          problems.flatMap((finding) => formatFinding(finding, tell)).map((line) => indent + line),
+          notes,
+        )
         .join("\n"),
     };
   };

@@ -1,5 +1,6 @@
 import { isManual } from "../../client/clock/clock.js";
 import type { Controller, RunningController } from "../../client/component/types.js";
+import { createPlaceholderSecretController } from "../../controllers/placeholder-secrets/index.js";
 import { startDns } from "../../dns/index.js";
 import { signRequest } from "../../server/auth/sign.js";
 import { certificateTime } from "../identity/credential-clock.js";
@@ -72,6 +73,9 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
   });
   yield* apiServerControllers(ranges, server.aggregator).map(toStartStep);
   if (!runs("external-addresses")) return;
+  const { skipHistory } = plane.checkContext;
+  if (pods) yield toStartStep(skipHistory);
+  if (pods && config.options.placeholderSecrets) yield toStartStep(createPlaceholderSecretController(skipHistory));
   const components = createControllers({
     kinds: server.services.kinds,
     caCert: ca.cert,

@@ -10,6 +10,7 @@ import { runRoutes } from "../run/index.js";
 import { trackCalls } from "../time/skipping/track-calls.js";
 import type { ControlPlane } from "../types.js";
 import { loadRoutes } from "./apply.js";
+import { checkRoutes } from "./check.js";
 import { clockRoutes } from "./clock.js";
 import { dnsRoutes } from "./dns.js";
 import { faultRoutes } from "./faults.js";
@@ -38,6 +39,7 @@ export function createControlRoutes(plane: ControlPlane): ControlRoutes {
     ...waitRoutes(wait),
     ...objectRoutes(tracked),
     ...whyRoutes(plane.why),
+    ...checkRoutes(plane, calls.logs),
     ...faultRoutes(plane.faults),
     ...recordedRoutes(plane.requests),
     ...requestRoutes(auditBroadcaster, () => clock.now(), plane.server.services.kinds),

@@ -2,7 +2,7 @@ import type { Clock, Logger } from "../../client/component/types.js";
 import type { Programs } from "../../containers/own/types.js";
 import type { Environment } from "../../controllers/volume/index.js";
 import type { PodsMode } from "../../dns/plugins/kubernetes/answer.js";
-import type { Images, NodePool, Pace } from "../../kubelet/index.js";
+import type { ContainerMode, Images, NodePool, Pace } from "../../kubelet/index.js";
 import type { AdmissionSettings } from "../../server/pipeline/admission/plugin-flags.js";
 import type { UserInfo } from "../../server/pipeline/types.js";
 import type { AuditSettings } from "../audit/log.js";
@@ -103,6 +103,16 @@ export interface ClusterOptions extends ServiceAccountOptions {
    * command is skipped, and `cluster.why` says so.
    */
   readonly strict?: boolean;
+  /**
+   * With `"opaque"`, containers run no built-in program: servers become ready, and init containers and Jobs succeed.
+   * Your own `programs` still run. Default: `"simulated"`.
+   */
+  readonly containers?: ContainerMode;
+  /**
+   * Creates a placeholder for a missing Secret that a pod requires, if a container in the same namespace was not really
+   * run and had permission to create Secrets. Default: `false`.
+   */
+  readonly placeholderSecrets?: boolean;
   /**
    * JavaScript programs to run in containers, by image name. They run in this process:
    * `{ "example.com/shop": { fetch: () => new Response("hello") } }`.

@@ -9,6 +9,7 @@ import type { PodSecuritySettings } from "../../api/kinds/podsecurity/settings.j
 import { MODES } from "../../api/kinds/podsecurity/standards.js";
 import { findRelease, KUBERNETES_VERSIONS } from "../../api/kinds/releases/index.js";
 import { PODS_MODES } from "../../dns/plugins/kubernetes/answer.js";
+import { CONTAINER_MODES } from "../../kubelet/inside/types.js";
 import { FORMATS } from "../../server/audit/event.js";
 import { PLUGINS, unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
 import type { AuditSettings } from "../audit/log.js";
@@ -153,6 +154,8 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   pace: oneOf(PACES, isFalsy),
   images: oneOf(IMAGE_MODES),
   strict: flag,
+  containers: oneOf(CONTAINER_MODES),
+  placeholderSecrets: flag,
   programs: {
     expected: "an object that maps image names to programs: functions, or objects with a function `fetch`",
     isValid: (value) =>

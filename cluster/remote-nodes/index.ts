@@ -39,7 +39,7 @@ import { ensureStorageClass } from "./storageclass.js";
 import { remoteTokens } from "./tokens.js";
 import { informerSelections, WATCHED_RESOURCES } from "./watched-resources.js";
 
-export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "shortestStopMs"> {
+export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "containerMode" | "shortestStopMs"> {
   readonly access: ServerAccess;
   /** The nodes that the cluster should have. Processes share all simulated nodes, also those of earlier starts. */
   readonly pools: readonly NodePool[];
@@ -168,6 +168,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       token: tokens.issue,
       hasTokens: tokens.has,
       programs: options.programs,
+      containerMode: options.containerMode,
       shortestStopMs: options.shortestStopMs ?? 0,
       reach: ports.of,
       async waitForComponents(uid) {

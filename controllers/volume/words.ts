@@ -8,10 +8,12 @@ import {
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
+  type StorageClass,
   splitKey,
   VOLUME_PROTECTION,
 } from "./api.js";
 import type { ClaimAction, VolumeAction } from "./binder/plan.js";
+import { defaultClassCommand, needsDefaultClass } from "./default-class.js";
 
 const claimRef = (key: string): NamedObject => ({ kind: "PersistentVolumeClaim", ...splitKey(key) });
 const refOf = (claim: PersistentVolumeClaim): NamedObject => claimRef(keyOf(claim));
@@ -52,6 +54,7 @@ export function aboutClaim(
   claim: PersistentVolumeClaim,
   action: ClaimAction,
   waitingPods: readonly string[],
+  classes: readonly StorageClass[],
 ): DecisionStatement | undefined {
   const about = refOf(claim);
   const wanted = claim.spec.volumeName;
@@ -66,7 +69,10 @@ export function aboutClaim(
         state: NOT_BOUND,
         because: verbatim(`storageclass.storage.k8s.io "${action.className}" not found`),
         rule: "storageClassName",
-        unblocks: say`the class is created, or a volume of that class`,
+        unblocks:
+          classes.length > 0
+            ? say`the class is created, or the claim is recreated with one of: ${classes.map(({ metadata }) => metadata.name).join(", ")}`
+            : say`the class is created, or a volume of that class`,
       };
     case "lost":
       return {
@@ -97,7 +103,9 @@ export function aboutClaim(
           state: NOT_BOUND,
           because: verbatim(note.message),
           rule: "storageClassName",
-          unblocks: say`a matching volume or a default class is created`,
+          unblocks: needsDefaultClass(claim, classes)
+            ? say`you set a default StorageClass: ${defaultClassCommand(classes)}`
+            : say`a matching volume is created`,
         };
       const waitsFor = waitingPods.map((name) => ({ kind: "Pod", namespace: claim.metadata.namespace, name }));
       const unblocks = waitingPods.length > 0 ? say`the pod has a node` : say`a pod that uses it is created`;

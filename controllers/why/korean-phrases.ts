@@ -33,6 +33,67 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "{0} h {1} min": "{0}시간 {1}분",
   "{0} h": "{0}시간",
 
+  // findings
+  error: "오류",
+  warning: "경고",
+  note: "참고",
+  "field: {0}": "필드: {0}",
+  "fix: {0}": "해결: {0}",
+  "it continues when {0}": "{0} 계속됩니다",
+  "look at its Events, or wait longer": "이벤트를 확인하거나 더 기다리세요",
+  "add the key {0} to {1} {2}": "{1} {2}에 키 {0}을(를) 추가하세요",
+  "use one of: {0}": "다음 중 하나를 사용하세요: {0}",
+  "create {0} {1}, or correct the name": "{0} {1}을(를) 만들거나 이름을 고치세요",
+  "Secret {0} does not exist, probably because a program with permission to create it was not really run: {1}":
+    "시크릿 {0}이(가) 없습니다. 생성 권한이 있는 프로그램이 실제로 실행되지 않았기 때문일 수 있습니다: {1}",
+  "start mockube with --placeholder-secrets, or create the Secret yourself":
+    "--placeholder-secrets 옵션으로 mockube를 시작하거나 시크릿을 직접 만드세요",
+  "correct what ends the container with exit code {0} ({1})":
+    "컨테이너가 종료 코드 {0}(으)로 끝나는 원인을 고치세요 ({1})",
+  "correct the probe, or wait longer if the container starts slowly":
+    "프로브를 고치거나, 컨테이너의 시작이 느리다면 더 기다리세요",
+  "container {0} of pod {1} keeps restarting ({2} restarts)": "파드 {1}의 컨테이너 {0}이(가) 계속 재시작됩니다 ({2}회)",
+  "{0}, such as a failing livenessProbe": "{0}. livenessProbe 실패가 원인일 수 있습니다",
+  "add it to the container's ports": "컨테이너의 ports에 추가하세요",
+  "the {0} of container {1} uses port {2}, which the container does not declare":
+    "컨테이너 {1}의 {0}이(가) 선언되지 않은 포트 {2}을(를) 사용합니다",
+  "port {0} has no endpoints, because no selected pod has a port named {1}":
+    "선택된 파드에 이름이 {1}인 포트가 없어서 포트 {0}에 엔드포인트가 없습니다",
+  "port {0} forwards to port {1}, which no selected pod declares":
+    "포트 {0}이(가) 선택된 파드에 선언되지 않은 포트 {1}(으)로 전달됩니다",
+  "use the label of the pods: {0}={1}": "파드의 레이블을 사용하세요: {0}={1}",
+  "its pods get no DNS names: {0}": "파드에 DNS 이름이 생기지 않습니다: {0}",
+  "Service {0} does not select them": "서비스 {0}이(가) 파드를 선택하지 않습니다",
+  "set the selector of that Service to the labels of the pods": "그 서비스의 셀렉터를 파드의 레이블에 맞추세요",
+  "Service {0} does not exist": "서비스 {0}이(가) 없습니다",
+  "it names no Service": "서비스가 지정되지 않았습니다",
+  "create a headless Service that selects the pods, and name it here":
+    "파드를 선택하는 헤드리스 서비스를 만들고 여기에 지정하세요",
+  "it can never allow a drain: {0}": "노드 드레인을 허용할 수 없습니다: {0}",
+  "no pod may be unavailable": "어떤 파드도 중단될 수 없습니다",
+  "set maxUnavailable to 1 or more": "maxUnavailable을 1 이상으로 설정하세요",
+  "{0} of {1} pods must stay available": "파드 {1}개 중 {0}개가 항상 사용 가능해야 합니다",
+  "lower minAvailable, or run more replicas": "minAvailable을 낮추거나 레플리카를 늘리세요",
+  "use minAvailable with an absolute number": "minAvailable을 정수로 지정하세요",
+  "the budget {0} selects the same pods": "버짓 {0}도 같은 파드를 선택합니다",
+  "select each pod with only one budget": "각 파드를 하나의 버짓으로만 선택하세요",
+  "it is a placeholder created by mockube{0}": "mockube가 만든 플레이스홀더입니다{0}",
+  " (keys: {0})": " (키: {0})",
+  "verify that the real program{0} creates a Secret with this name and these keys":
+    "실제 프로그램{0}에서 이 이름과 키로 시크릿을 만드는지 확인하세요",
+  "it grants permissions to ServiceAccount {0}/{1}, which does not exist":
+    "존재하지 않는 서비스 어카운트 {0}/{1}에 권한을 부여합니다",
+  "container {0} of pod {1} was not really run: it is opaque":
+    "파드 {1}의 컨테이너 {0}은(는) 실제로 실행되지 않았습니다: opaque 모드입니다",
+  "run the real program with mockube run, or test it on a real cluster":
+    "mockube run으로 실제 프로그램을 실행하거나 실제 클러스터에서 테스트하세요",
+  "this Helm test passed without really running": "이 Helm 테스트는 실제로 실행되지 않고 통과했습니다",
+  "the data directory {0} of container {1} is not on its claim":
+    "컨테이너 {1}의 데이터 디렉터리 {0}이(가) 클레임에 있지 않습니다",
+  "mount the volume {0} at {1}": "볼륨 {0}을(를) {1}에 마운트하세요",
+  "the image's VOLUME {0} covers the claim at {1}, so a real node loses the data when container {2} restarts":
+    "이미지의 VOLUME {0}이(가) {1}의 클레임을 가리므로, 실제 노드에서는 컨테이너 {2}이(가) 재시작되면 데이터가 사라집니다",
+
   // kinds
   certificatesigningrequest: "인증서 서명 요청",
   claim: "클레임",
@@ -327,7 +388,10 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "the class is created, or a volume of that class": "그 클래스나 그 클래스의 볼륨을 만들면",
   "it names volume {0}, which does not exist": "지정한 볼륨 {0}이(가) 없습니다",
   "that volume exists, is available, and matches": "그 볼륨이 있고, 비어 있고, 맞으면",
-  "a matching volume or a default class is created": "맞는 볼륨이나 기본 스토리지클래스를 만들면",
+  "the class is created, or the claim is recreated with one of: {0}":
+    "그 클래스를 만들거나 기존 클래스({0})로 클레임을 다시 만들면",
+  "you set a default StorageClass: {0}": "기본 스토리지클래스를 지정하면 ({0})",
+  "a matching volume is created": "맞는 볼륨을 만들면",
   "the pod has a node": "파드의 노드가 정해지면",
   "a pod that uses it is created": "사용하는 파드를 만들면",
   "no matching claim has requested it": "이 볼륨을 요청한 맞는 클레임이 없습니다",

@@ -23,6 +23,7 @@ export interface ReasonSummary {
 export interface Explained {
   readonly reasons: readonly ReasonSummary[];
   readonly skipped?: readonly string[];
+  readonly findings?: readonly { readonly code: string; readonly message: string; readonly fix: string }[];
   readonly timeStandsStill?: true;
   readonly text: string;
 }
@@ -47,10 +48,18 @@ export function summarizeReasons(
     // without a rule, the line would only repeat what the picture shows
     ...(reason.below.length > 0 && reason.rule ? [ownWords(reason)] : []),
   ]);
-  // the last line of the text says how to move the clock
-  if (timeStandsStill) lines.push(text.slice(text.lastIndexOf("\n") + 1).trim());
+  // one line of the text says how to move the clock
+  const advice = timeStandsStill && text.split("\n").find((line) => line.includes("mockube clock"));
+  if (advice) lines.push(advice.trim());
   return [...new Set(lines)].join("\n");
 }
+
+/** Findings that the reasons or the skipped commands already show. */
+const REDUNDANT_FINDINGS: ReadonlySet<string> = new Set(["NotReady", "Failed", "UnboundClaim", "NotRun"]);
+
+/** The other findings of `mockube check`, each with its fix in a second line. */
+export const summarizeFindings = ({ findings = [] }: Explained): string[] =>
+  findings.filter(({ code }) => !REDUNDANT_FINDINGS.has(code)).map(({ message, fix }) => `${message}\n${fix}`);
 
 /** What an object waits for. */
 export interface WaitReason {

@@ -75,7 +75,11 @@ function Rest({ of, words }: { readonly of: ObjectSummary; readonly words: Words
 }
 
 /** The details of the selected object. */
-export function Details({ of: { key, gone, why, isAtRest, skipped, yaml, containers }, state, actions }: DetailsProps) {
+export function Details({
+  of: { key, gone, why, isAtRest, findings, skipped, yaml, containers },
+  state,
+  actions,
+}: DetailsProps) {
   const { words, moment, film, lab } = state;
   const { kind, namespace, name } = parseSummaryKey(key);
   const one = film.now.get(key);
@@ -111,6 +115,9 @@ export function Details({ of: { key, gone, why, isAtRest, skipped, yaml, contain
           <Reason text={why} isFault={one?.kind === "Pod" && lookOf(one) === "failing"} />
         </>
       )}
+      {findings?.map((text) => (
+        <Reason key={text} text={text} />
+      ))}
       {skipped?.map((sentence) => (
         <p class="why" key={sentence}>
           {sentence}

@@ -1,6 +1,7 @@
 /** The report for a failed test. To report something new, add a section to `SECTIONS`. */
 import { text, validateCallOptions } from "../../options/rules.js";
 import type { CallContext } from "../context.js";
+import { describeOtherErrors } from "./errors.js";
 import { describeRefusedRequests } from "./refused-requests.js";
 import { describeSkippedCommands } from "./skipped-commands.js";
 import { describeUnreadyObjects } from "./unready-objects.js";
@@ -25,6 +26,7 @@ interface DiagnosisSection {
 const SECTIONS: readonly DiagnosisSection[] = [
   { title: "Still waiting", max: 3, find: ({ pendingWaits }) => [...pendingWaits].map((describe) => describe()) },
   { title: "Not ready in this test's cluster", max: 3, find: describeUnreadyObjects },
+  { title: "Other errors", max: 3, find: describeOtherErrors },
   { title: "Skipped commands", max: 3, find: describeSkippedCommands },
   { title: "Refused requests", max: 5, find: describeRefusedRequests },
 ];

@@ -97,7 +97,9 @@ export class Binder {
     const facts = this.facts(claim);
     const action = planClaim(claim, facts);
     const held =
-      action.do === "bind" ? undefined : aboutClaim(claim, action, action.do === "pending" ? facts.waitingPods() : []);
+      action.do === "bind"
+        ? undefined
+        : aboutClaim(claim, action, action.do === "pending" ? facts.waitingPods() : [], facts.classes());
     this.claimNotes.state(key, held && [held]);
     switch (action.do) {
       case "bind":

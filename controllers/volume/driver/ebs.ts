@@ -32,16 +32,38 @@ const MAX_GIB: ReadonlyMap<string, number> = new Map(
 /** That of io2, and of the default type, gp3. */
 const DEFAULT_MAX_GIB = 65_536;
 
+const VOLUME_TYPES: ReadonlySet<string> = new Set([...MAX_GIB.keys(), "gp3", "io2"]);
+
+const typeOf = (parameters: Parameters): string =>
+  Object.entries(parameters).findLast(([key]) => key.toLowerCase() === "type")?.[1] || "gp3";
+
+/** EC2's error for a volume type that does not exist. It speaks of creation for both operations. */
+function typeError(operation: string, parameters: Parameters): string | undefined {
+  const type = typeOf(parameters);
+  if (VOLUME_TYPES.has(type.toLowerCase())) return undefined;
+  return `operation error EC2: ${operation}, api error UnknownVolumeType: Unsupported volume type '${type}' for volume creation.`;
+}
+
+const invalidModification = (handle: string, error: string): DriverError =>
+  new DriverError(
+    "InvalidArgument",
+    `Could not modify volume (invalid argument) ${quote(handle)}: invalid argument: ${error}`,
+  );
+
+export function checkEbsModify(handle: string, parameters: Parameters): void {
+  const error = typeError("ModifyVolume", parameters);
+  if (error) throw invalidModification(handle, error);
+}
+
 /** EC2's error for a volume that is too large for its type; undefined if it fits. */
 function sizeError(operation: string, bytes: number, parameters: Parameters): string | undefined {
-  const type = Object.entries(parameters).findLast(([key]) => key.toLowerCase() === "type")?.[1] ?? "";
-  const [size, max] = [Math.ceil(bytes / 2 ** 30), MAX_GIB.get(type) ?? DEFAULT_MAX_GIB];
+  const [size, max] = [Math.ceil(bytes / 2 ** 30), MAX_GIB.get(typeOf(parameters)) ?? DEFAULT_MAX_GIB];
   if (size <= max) return undefined;
   return `operation error EC2: ${operation}, api error InvalidParameterValue: Volume of ${size}GiB is too large; maximum is ${max}GiB.`;
 }
 
-export function checkEbsCreateSize(name: string, bytes: number, parameters: Parameters): void {
-  const error = sizeError("CreateVolume", bytes, parameters);
+export function checkEbsCreate(name: string, bytes: number, parameters: Parameters): void {
+  const error = typeError("CreateVolume", parameters) ?? sizeError("CreateVolume", bytes, parameters);
   if (error)
     throw new DriverError("Aborted", `Could not create volume "${name}": could not create volume in EC2: ${error}`);
 }
@@ -50,9 +72,6 @@ export function checkEbsCreateSize(name: string, bytes: number, parameters: Para
 export function checkEbsExpandSize(handle: string, bytes: number, parameters: Parameters): void {
   const error = sizeError("ModifyVolume", bytes, parameters);
   if (!error) return;
-  const cause = new DriverError(
-    "InvalidArgument",
-    `Could not modify volume (invalid argument) ${quote(handle)}: invalid argument: ${error}`,
-  );
+  const cause = invalidModification(handle, error);
   throw new DriverError("Internal", `Could not resize volume ${quote(handle)}: ${cause.message}`);
 }

@@ -7,7 +7,14 @@ import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../api
 import { translateToCsi } from "../../../client/helpers/attachable-volumes.js";
 import { digest, provisionedHandle, uidOf } from "../../../client/helpers/disk-identity.js";
 import { amount, quantityOf } from "../amount.js";
-import { annotation, type Node, type PersistentVolumeClaim, SELECTED_NODE, type StorageClass } from "../api.js";
+import {
+  annotation,
+  type Node,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  SELECTED_NODE,
+  type StorageClass,
+} from "../api.js";
 import {
   type AccessRule,
   azureDiskAccess,
@@ -19,7 +26,7 @@ import {
   refusedAccess,
 } from "./access-modes.js";
 import type { Expanded, ExpandRequest, Parameters, Provisioned, ProvisionRequest, VolumeDriver } from "./driver.js";
-import { checkEbsCreateSize, checkEbsExpandSize, checkEbsParameters } from "./ebs.js";
+import { checkEbsCreate, checkEbsExpandSize, checkEbsModify, checkEbsParameters } from "./ebs.js";
 import { DriverError } from "./errors.js";
 import {
   AZURE_DISK_SNAPSHOTS,
@@ -35,7 +42,7 @@ export interface Model extends Pick<VolumeDriver, "name" | "pod" | "finalizer" |
   /** Whether a volume must be attached to the node that uses it. */
   readonly attaches: boolean;
   expand?(request: ExpandRequest): Expanded;
-  modify?(parameters: Parameters): void;
+  modify?(volume: PersistentVolume, parameters: Parameters): void;
   /** The handle of a new snapshot, for the parameters of its class; absent where the driver has no snapshots. */
   snapshotHandle?(name: string, parameters: Parameters): string;
 }
@@ -95,6 +102,8 @@ interface CsiOptions {
    * undefined for text.
    */
   readonly mutable?: Readonly<Record<string, string | undefined>>;
+  /** Throws for values of these parameters that the cloud refuses. */
+  readonly checkModify?: (handle: string, parameters: Parameters) => void;
   /** The in-tree plugin that this driver replaces: volumes of its classes keep the in-tree source. */
   readonly inTree?: {
     readonly plugin: string;
@@ -125,7 +134,12 @@ function csi(name: string, options: CsiOptions = {}): Model {
     },
     // Volumes with a device must be attached; others are reached over the network.
     attaches: options.fsType !== "",
-    ...(mutable && { modify: (parameters) => checkParameters(mutable, parameters) }),
+    ...(mutable && {
+      modify(volume, parameters) {
+        checkParameters(mutable, parameters);
+        options.checkModify?.(translateToCsi(volume)?.handle ?? "", parameters);
+      },
+    }),
     clones: options.copies?.includes("clones"),
     ...(options.copies?.includes("snapshots") && {
       snapshotHandle: options.snapshotHandle ?? ((snapshot) => uidOf(`${name}/${snapshot}`)),
@@ -235,8 +249,9 @@ const MODELS: readonly Model[] = [
     pod: "ebs-csi-controller-7f5959c7c9-x7k2p",
     topology: [ZONE, "topology.ebs.csi.aws.com/zone"],
     checkClass: checkEbsParameters,
-    checkCreateSize: checkEbsCreateSize,
+    checkCreateSize: checkEbsCreate,
     checkExpandSize: checkEbsExpandSize,
+    checkModify: checkEbsModify,
     access: ebsAccess,
     copies: BOTH,
     snapshotHandle(name, parameters) {

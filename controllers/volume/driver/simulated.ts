@@ -78,7 +78,7 @@ function play(model: Model, directories: Directories, localPathRoot?: string): V
     // The volume is a directory, so attaching needs no work and gives the node no parameters.
     ...(attaches && { attach: async () => ({}), detach: async () => {} }),
     ...(expand && { expand: async (request) => expand(request) }),
-    ...(modify && { modify: async (_, parameters) => modify(parameters) }),
+    ...(modify && { modify: async (volume, parameters) => modify(volume, parameters) }),
     ...(snapshotHandle && { snapshots: storageOf(directories, snapshotHandle) }),
   };
 }

@@ -1,0 +1,90 @@
+import { Command, InvalidArgumentError, Option } from "commander";
+import { parseDuration, TimeError } from "../api/kinds/time.js";
+import { inEnglish } from "../client/component/phrase.js";
+import { connect, requireSuccess } from "../client/remote/cluster-api.js";
+import { UserError } from "../client/user-error.js";
+import { type Finding, formatFinding, NOT_RUN } from "../cluster/check/finding.js";
+import type { CheckReport } from "../cluster/check/index.js";
+import { green, print, printJson, progress, red } from "./print.js";
+import { addTargetFlags, kubeconfigOf, type ListFlags } from "./target.js";
+
+interface CheckFlags extends ListFlags {
+  readonly namespace?: string;
+  readonly timeout: string;
+  readonly minUptime: string;
+  readonly failOnWarnings?: boolean;
+}
+
+function duration(text: string): string {
+  try {
+    if (parseDuration(text) >= 0) return text;
+  } catch (error) {
+    if (!(error instanceof TimeError)) throw error;
+  }
+  throw new InvalidArgumentError("must be a duration, such as 30s or 2m.");
+}
+
+export function checkCommand(): Command {
+  const command = new Command("check")
+    .description("wait for rollouts, then report what is wrong and what was not run")
+    .option("-n, --namespace <name>", "check only this namespace")
+    .addOption(new Option("-A, --all-namespaces", "check all namespaces, which is the default").conflicts("namespace"))
+    .option("--timeout <duration>", "how long to wait for rollouts and Jobs; 0 does not wait", duration, "60s")
+    .option(
+      "--min-uptime <duration>",
+      "within the timeout, also wait until each container has run this long",
+      duration,
+      "3s",
+    )
+    .option("--fail-on-warnings", "exit with code 1 if there are warnings")
+    .option("--json", "print the report as JSON");
+  return addTargetFlags(command)
+    .addHelpText(
+      "after",
+      `
+Errors, such as a workload that is not ready, give exit code 1. Warnings are
+likely mistakes. Notes say what was not really run. A manual clock is advanced
+while the command waits.
+
+Examples:
+  $ mockube exec --from manifests -- mockube check
+  $ helm install shop ./chart && mockube check --timeout 2m
+  $ mockube check -n shop --fail-on-warnings --json
+`,
+    )
+    .action(check);
+}
+
+const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+function formatReport({ workloads, findings }: CheckReport, passed: boolean): string[] {
+  const count = (severity: Finding["severity"]): string =>
+    counted(findings.filter((finding) => finding.severity === severity).length, severity);
+  return [
+    // most containers of a chart get such a note, and all have the same fix
+    ...findings.flatMap((finding) =>
+      formatFinding(finding, inEnglish).slice(0, finding.code === NOT_RUN ? 1 : undefined),
+    ),
+    `${passed ? green("passed") : red("failed")}: ${counted(workloads, "workload")}, ${count("error")}, ${count("warning")}, ${count("note")}`,
+  ];
+}
+
+async function check(flags: CheckFlags, command: Command): Promise<void> {
+  if (flags.namespace === "") throw new UserError("--namespace may not be empty");
+  const api = await connect(kubeconfigOf(command, flags));
+  const query = new URLSearchParams({
+    namespace: flags.namespace ?? "",
+    within: flags.timeout,
+    minUptime: flags.minUptime,
+  });
+  progress(`Waiting up to ${flags.timeout} for rollouts`);
+  const report: CheckReport = await requireSuccess(api.ask("POST", `/mockube/check?${query}`)).finally(() =>
+    progress(),
+  );
+  const passed = !report.findings.some(
+    ({ severity }) => severity === "error" || (severity === "warning" && flags.failOnWarnings),
+  );
+  if (flags.json) printJson(JSON.stringify({ ...report, passed }, null, 2));
+  else print(...formatReport(report, passed));
+  if (!passed) process.exitCode = 1;
+}

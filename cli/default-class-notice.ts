@@ -1,0 +1,49 @@
+/** Tells the user of `up` or `exec`, once, that a claim waits for a default StorageClass. */
+import { keyOf } from "../client/api.js";
+import type { Informers } from "../client/index.js";
+import { CLAIMS, CLASSES, type PersistentVolumeClaim, type StorageClass } from "../controllers/volume/api.js";
+import { defaultClassCommand, needsDefaultClass } from "../controllers/volume/default-class.js";
+
+/** Time for the claim to bind to a volume, or for a class that follows in the same manifest. */
+const GRACE_MS = 1000;
+
+/** Returns a function that ends the watch, after a last look. */
+export function watchForMissingDefaultClass(
+  informers: Informers,
+  command: "up" | "exec",
+  warn: (line: string) => void,
+): () => void {
+  const claims = informers.informer<PersistentVolumeClaim>(CLAIMS);
+  /** The claims without a class that were created since the last look. */
+  const candidates: PersistentVolumeClaim[] = [];
+  let timer: NodeJS.Timeout | undefined;
+  const report = (): void => {
+    clearTimeout(timer);
+    timer = undefined;
+    if (candidates.length === 0) return;
+    const classes = informers.informer<StorageClass>(CLASSES).list();
+    const waiting = candidates
+      .splice(0)
+      .map(({ metadata: { namespace = "", name = "" } }) => claims.get(namespace, name))
+      .find((claim) => claim && needsDefaultClass(claim, classes));
+    if (!waiting) return;
+    unwatch();
+    const inPlace = defaultClassCommand(classes);
+    const fix =
+      command === "up"
+        ? `Run: ${inPlace}`
+        : `Use mockube exec --environment kind${inPlace.startsWith("kubectl") ? `, or run: ${inPlace}` : ""}`;
+    warn(`claim ${keyOf(waiting)} is waiting, because this cluster has no default StorageClass. ${fix}`);
+  };
+  const add = (claim: PersistentVolumeClaim): void => {
+    if (!needsDefaultClass(claim, [])) return;
+    candidates.push(claim);
+    timer ??= setTimeout(report, GRACE_MS).unref();
+  };
+  const unwatch = claims.handle({ add }, ['"Pending"']);
+  report();
+  return () => {
+    report();
+    unwatch();
+  };
+}

@@ -1,0 +1,21 @@
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import type { DecisionJournal } from "../../client/component/journal.js";
+import type { Informers } from "../../client/index.js";
+import type { PhraseTeller } from "../../controllers/why/sentence.js";
+import type { Skip } from "../../kubelet/logs/skipped.js";
+import type { RawFinding } from "./finding.js";
+import type { SkipHistory } from "./skip-history.js";
+import type { Subject } from "./workloads.js";
+
+/** What the rules can read. */
+export interface CheckContext {
+  readonly kinds: KindCatalogue;
+  readonly informers: Informers;
+  readonly journal: DecisionJournal;
+  readonly skipHistory: SkipHistory;
+  now(): number;
+  skipped(podUid: string, container: string): readonly Skip[];
+}
+
+/** Inspects one object, without effects. */
+export type Rule = (context: CheckContext, subject: Subject, tell: PhraseTeller) => RawFinding[];

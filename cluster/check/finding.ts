@@ -1,0 +1,75 @@
+import { oneLine } from "../../api/kinds/text.js";
+import type { NamedObject } from "../../client/component/journal.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
+import type { PhraseTeller } from "../../controllers/why/sentence.js";
+
+/** A problem, or something that was not really run, as reported by `mockube check` and `cluster.why`. */
+export interface Finding {
+  /** An error fails `mockube check`, a warning is a likely mistake, and a note says what was not verified. */
+  readonly severity: "error" | "warning" | "note";
+  /** A stable identifier for the type of finding, such as `UnknownTargetPort`. */
+  readonly code: string;
+  /** The object to change. */
+  readonly object: NamedObject;
+  /** The field to look at. List items are identified by name if they have one: `spec.ports[http].targetPort`. */
+  readonly field: string;
+  /** What is wrong. */
+  readonly message: string;
+  /** How to fix it. */
+  readonly fix: string;
+  /** The last log lines of the container that failed. Only `mockube check` sets it. */
+  readonly log?: readonly string[];
+}
+
+/** The code of the notes about skipped commands. */
+export const NOT_RUN = "NotRun";
+
+/** A finding before it is translated. */
+export interface RawFinding extends Omit<Finding, "message" | "fix" | "log"> {
+  readonly message: Phrase;
+  readonly fix: Phrase;
+  /** It adds only the field to the reasons that `why` prints. */
+  readonly repeatsReasons?: boolean;
+  readonly failedContainer?: { readonly pod: string; readonly container: string };
+}
+
+export const translateFinding = (
+  { severity, code, object, field, message, fix }: RawFinding,
+  tell: PhraseTeller,
+): Finding => ({
+  severity,
+  code,
+  object,
+  field,
+  message: oneLine(tell(message)),
+  fix: oneLine(tell(fix)),
+});
+
+export const formatObject = ({ kind, name }: NamedObject): string => `${kind.toLowerCase()}/${name}`;
+
+const SEVERITIES: Readonly<Record<Finding["severity"], Phrase>> = {
+  error: say`error`,
+  warning: say`warning`,
+  note: say`note`,
+};
+
+export function formatFinding(
+  { severity, object, field, message, fix, log = [] }: Finding,
+  tell: PhraseTeller,
+): string[] {
+  const namespace = object.namespace && object.namespace !== "default" ? ` -n ${object.namespace}` : "";
+  return [
+    `${tell(SEVERITIES[severity])}: ${formatObject(object)}${namespace}: ${message}`,
+    `  ${tell(say`field: ${field}`)}`,
+    `  ${tell(say`fix: ${fix}`)}`,
+    ...log.map((line) => `  | ${line}`),
+  ].map(oneLine);
+}
+
+const MAX_LISTED = 8;
+
+/** Lists each value once, and shortens a long list. */
+export function formatList(values: readonly (string | number)[]): string {
+  const unique = [...new Set(values)];
+  return `${unique.slice(0, MAX_LISTED).join(", ")}${unique.length > MAX_LISTED ? ", …" : ""}`;
+}

@@ -1,0 +1,78 @@
+/** `mockube check`: the findings of all objects in a namespace or cluster, once their rollouts are over. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { NAMESPACES, PODS, type Pod } from "../../client/api.js";
+import { inEnglish } from "../../client/component/phrase.js";
+import type { LogsCall } from "../calls/logs.js";
+import type { ControlPlane } from "../types.js";
+import { type Finding, type RawFinding, translateFinding } from "./finding.js";
+import { inspect, listSubjects } from "./inspect.js";
+import { checkDeletedHooks } from "./rules/skipped.js";
+import { type CheckOptions, settle } from "./settle.js";
+import { containerStatusesOf, WORKLOADS } from "./workloads.js";
+
+export interface CheckReport {
+  readonly apiVersion: "mockube.dev/v1";
+  readonly kind: "CheckReport";
+  /** How many workloads were checked, including pods that belong to none. */
+  readonly workloads: number;
+  /** Errors, then warnings, then notes. */
+  readonly findings: readonly Finding[];
+}
+
+const SEVERITIES: readonly Finding["severity"][] = ["error", "warning", "note"];
+const LOG_LINES = 5;
+const MAX_LOG_LINE_LENGTH = 300;
+/** Other clients are served after this many objects. */
+const BATCH_SIZE = 50;
+
+/** Under `mockube exec`, the cluster and its logs are gone by the time that the user reads the report. */
+async function readLogTail(
+  { informers }: ControlPlane,
+  logs: LogsCall,
+  { object, failedContainer }: RawFinding,
+): Promise<string[]> {
+  const { namespace = "" } = object;
+  const pod = failedContainer && informers.informer<Pod>(PODS).get(namespace, failedContainer.pod);
+  if (!pod) return [];
+  const { container } = failedContainer;
+  const previous = containerStatusesOf(pod).some(
+    ({ name, state, lastState }) => name === container && state?.running && lastState?.terminated,
+  );
+  // a container that never started has no log
+  const text = await logs(`pod/${failedContainer.pod}`, { namespace, container, previous, tail: LOG_LINES }).catch(
+    () => "",
+  );
+  return text
+    .split("\n")
+    .filter(Boolean)
+    .map((line) => line.slice(0, MAX_LOG_LINE_LENGTH));
+}
+
+export async function checkCluster(plane: ControlPlane, logs: LogsCall, options: CheckOptions): Promise<CheckReport> {
+  const { informers, client, checkContext } = plane;
+  const { namespace } = options;
+  // a misspelt namespace must not pass
+  if (namespace) await client.resource(NAMESPACES).get("", namespace);
+  await settle(plane, options);
+  const subjects = listSubjects(informers, namespace);
+  const found: RawFinding[] = [];
+  for (const [i, subject] of subjects.entries()) {
+    found.push(...inspect(checkContext, subject, inEnglish));
+    if ((i + 1) % BATCH_SIZE === 0) await nextTurn();
+  }
+  for (const { metadata } of informers.informer(NAMESPACES).list())
+    if (!namespace || metadata.name === namespace) found.push(...checkDeletedHooks(checkContext, metadata.name ?? ""));
+  // several workloads can lead to the same finding, such as that of a Secret
+  const unique = new Map<string, Finding>();
+  for (const raw of found) {
+    const finding = translateFinding(raw, inEnglish);
+    const log = await readLogTail(plane, logs, raw);
+    unique.set(JSON.stringify(finding), log.length > 0 ? { ...finding, log } : finding);
+  }
+  return {
+    apiVersion: "mockube.dev/v1",
+    kind: "CheckReport",
+    workloads: subjects.filter(({ ref }) => WORKLOADS.has(ref.kind)).length,
+    findings: [...unique.values()].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity)),
+  };
+}

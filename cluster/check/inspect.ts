@@ -1,0 +1,57 @@
+/** The rules for each kind. `why` applies them to one object, and `check` to all. */
+import { CLAIMS, POD_DISRUPTION_BUDGETS, SECRETS, SERVICES } from "../../client/api.js";
+import type { Informers, ResourceRef } from "../../client/index.js";
+import type { Rule } from "./context.js";
+import { checkDataDirectories } from "./rules/data-directories.js";
+import { checkDisruptionBudget } from "./rules/disruption-budgets.js";
+import { checkPlaceholder, checkUsedPlaceholders } from "./rules/placeholders.js";
+import { checkProbePorts, checkTargetPorts } from "./rules/ports.js";
+import { checkClaim, checkReadiness } from "./rules/readiness.js";
+import { checkRestarts } from "./rules/restarts.js";
+import { checkRoleBinding } from "./rules/role-bindings.js";
+import { checkGoverningService, checkServiceSelector } from "./rules/services.js";
+import { checkSkipped } from "./rules/skipped.js";
+import { ownerOf, type Subject, subjectOf, WORKLOADS } from "./workloads.js";
+
+const WORKLOAD_RULES: readonly Rule[] = [
+  checkReadiness,
+  checkRestarts,
+  checkProbePorts,
+  checkGoverningService,
+  checkDataDirectories,
+  checkUsedPlaceholders,
+  checkSkipped,
+];
+
+const rbac = (resource: string): ResourceRef => ({ group: "rbac.authorization.k8s.io", version: "v1", resource });
+
+const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: readonly Rule[] }>([
+  ...[...WORKLOADS].map(([kind, resource]) => [kind, { resource, rules: WORKLOAD_RULES }] as const),
+  ["PersistentVolumeClaim", { resource: CLAIMS, rules: [checkClaim] }],
+  ["Service", { resource: SERVICES, rules: [checkTargetPorts, checkServiceSelector] }],
+  ["PodDisruptionBudget", { resource: POD_DISRUPTION_BUDGETS, rules: [checkDisruptionBudget] }],
+  ["Secret", { resource: SECRETS, rules: [checkPlaceholder] }],
+  ["RoleBinding", { resource: rbac("rolebindings"), rules: [checkRoleBinding] }],
+  ["ClusterRoleBinding", { resource: rbac("clusterrolebindings"), rules: [checkRoleBinding] }],
+]);
+
+/** A custom kind can have the name of a built-in one, as Knative's Service does. */
+export const hasRules = ({ group, kind }: { readonly group: string; readonly kind: string }): boolean =>
+  KINDS.get(kind)?.resource.group === group;
+
+export const inspect: Rule = (context, subject, tell) =>
+  (subject.object.metadata.deletionTimestamp ? [checkSkipped] : (KINDS.get(subject.ref.kind)?.rules ?? [])).flatMap(
+    (rule) => rule(context, subject, tell),
+  );
+
+/** The objects to check in a namespace, or in all. A workload stands for the objects that it manages. */
+export const listSubjects = (informers: Informers, namespace?: string): Subject[] =>
+  [...KINDS]
+    .flatMap(([kind, { resource }]) =>
+      informers
+        .informer(resource)
+        .list(namespace)
+        .map((object) => subjectOf(kind, object)),
+    )
+    .filter((subject) => !namespace || subject.ref.namespace === namespace)
+    .filter((subject) => !subject.object.metadata.deletionTimestamp && !ownerOf(informers, subject));

@@ -1,0 +1,121 @@
+/** Databases that have a claim, but keep their data elsewhere. */
+import { posix } from "node:path";
+import type { Container, PodSpec } from "../../../api/kinds/schema/api/core.v1.js";
+import type { PersistentVolumeClaim } from "../../../client/api.js";
+import { say } from "../../../client/component/phrase.js";
+import { type ConfigReference, configReferences } from "../../../client/helpers/config-references.js";
+import type { Rule } from "../context.js";
+import type { RawFinding } from "../finding.js";
+import { podSpecField, templateOf } from "../workloads.js";
+import { type DatabaseImage, findDatabaseImage } from "./database-images.js";
+import { findConfig } from "./pod-causes.js";
+
+/** The decoded data of a ConfigMap or Secret in the pod's namespace. */
+type ReadConfig = (kind: ConfigReference["kind"], name?: string) => Readonly<Partial<Record<string, string>>>;
+
+const normalize = (path: string): string => posix.resolve("/", path);
+const contains = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
+
+/** Database images also run clients, such as backup Jobs. */
+function runsServer({ command = [], args = [] }: Container, { server }: DatabaseImage): boolean {
+  const words = [...command, ...args];
+  if (words.length === 0 || words[0].startsWith("-") || words[0].endsWith(".conf")) return true;
+  const invocation = new RegExp(`(^|[;&\\n]|\\bexec |entrypoint\\.sh )[ \\t]*([\\w./-]{0,200}/)?(${server})(\\s|$)`);
+  return [words.join(" "), ...words.filter((word) => /\s/.test(word))].some((line) => invocation.test(line));
+}
+
+/** "" if the variable is set, but its value is unknown. */
+function readVariable({ env = [], envFrom = [] }: Container, name: string, read: ReadConfig): string | undefined {
+  const variable = env.findLast((candidate) => candidate.name === name);
+  const { configMapKeyRef: configMap, secretKeyRef: secret } = variable?.valueFrom ?? {};
+  if (configMap) return read("ConfigMap", configMap.name)[configMap.key] ?? "";
+  if (secret) return read("Secret", secret.name)[secret.key] ?? "";
+  if (variable) return variable.value ?? "";
+  return envFrom
+    .filter(({ prefix = "" }) => name.startsWith(prefix))
+    .map(
+      ({ prefix = "", configMapRef, secretRef }) =>
+        (secretRef ? read("Secret", secretRef.name) : read("ConfigMap", configMapRef?.name))[name.slice(prefix.length)],
+    )
+    .findLast((value) => value !== undefined);
+}
+
+/** Undefined if the directory is computed at run time. */
+function findDataDirectory(
+  spec: PodSpec,
+  container: Container,
+  image: DatabaseImage,
+  read: ReadConfig,
+): string | undefined {
+  // all of the pod's files count, because init containers often copy the configuration
+  const files = configReferences(spec).flatMap(({ kind, name, volume }) =>
+    volume ? Object.values(read(kind, name)) : [],
+  );
+  const setting = new RegExp(`(?:${image.setting})[ =:"']+([^\\s"';]+)`, "m");
+  const directory =
+    [[...(container.command ?? []), ...(container.args ?? [])].join(" "), ...files]
+      .map((text = "") => setting.exec(text.replace(/^[ \t]*#.*/gm, ""))?.[1])
+      .find(Boolean) ??
+    (image.variable && readVariable(container, image.variable, read)) ??
+    (image.usesWorkingDir && container.workingDir) ??
+    image.dataDirectory;
+  return directory.startsWith("/") && !directory.includes("$") ? normalize(directory) : undefined;
+}
+
+function findMisplacedData(
+  spec: PodSpec,
+  container: Container,
+  claims: readonly string[],
+  read: ReadConfig,
+): Pick<RawFinding, "message" | "fix"> | undefined {
+  const image = findDatabaseImage(container.image ?? "");
+  if (!image || !runsServer(container, image)) return undefined;
+  const uses = ({ volumeMounts = [] }: Container, claim: string): boolean =>
+    volumeMounts.some(({ name }) => name === claim);
+  const claim =
+    claims.find((name) => uses(container, name)) ??
+    claims.find((name) => !spec.containers.some((other) => uses(other, name)));
+  const directory = claim && findDataDirectory(spec, container, image, read);
+  if (!directory) return undefined;
+  const mount = container.volumeMounts
+    ?.map(({ name, mountPath }) => ({ name, path: normalize(mountPath) }))
+    .filter(({ path }) => contains(path, directory))
+    .sort((a, b) => b.path.length - a.path.length)
+    .at(0);
+  const isInImageVolume = contains(image.volume, directory);
+  if (!mount || !claims.includes(mount.name))
+    return {
+      message: say`the data directory ${directory} of container ${container.name} is not on its claim`,
+      fix: say`mount the volume ${claim} at ${isInImageVolume ? image.volume : directory}`,
+    };
+  // containerd mounts a temporary folder at each VOLUME, unless the pod has a mount at exactly that path
+  if (!isInImageVolume || contains(image.volume, mount.path)) return undefined;
+  return {
+    message: say`the image's VOLUME ${image.volume} covers the claim at ${mount.path}, so a real node loses the data when container ${container.name} restarts`,
+    fix: say`mount the volume ${mount.name} at ${image.volume}`,
+  };
+}
+
+export const checkDataDirectories: Rule = ({ informers }, subject) => {
+  const { ref, object } = subject;
+  const spec = templateOf(subject)?.spec;
+  if (!spec) return [];
+  const templates: readonly PersistentVolumeClaim[] = object.spec.volumeClaimTemplates ?? [];
+  const claims = [
+    ...templates.map(({ metadata }) => metadata.name ?? ""),
+    ...(spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim }) => (persistentVolumeClaim ? [name] : [])),
+  ];
+  if (claims.length === 0) return [];
+  const read: ReadConfig = (kind, name = "") => {
+    const { data = {} } = findConfig(informers, ref.namespace, { kind, name }) ?? {};
+    if (kind === "ConfigMap") return data;
+    return Object.fromEntries(
+      Object.entries(data).map(([key, value]) => [key, Buffer.from(value ?? "", "base64").toString()]),
+    );
+  };
+  return spec.containers.flatMap((container) => {
+    const problem = findMisplacedData(spec, container, claims, read);
+    const field = podSpecField(ref, `containers[${container.name}].volumeMounts`);
+    return problem ? { severity: "warning", code: "DataNotOnClaim", object: ref, field, ...problem } : [];
+  });
+};

@@ -1,0 +1,49 @@
+/** Where the Docker Official Images of databases keep their data. */
+import { parseReference } from "../../../kubelet/images/reference.js";
+
+export interface DatabaseImage {
+  /** A regular expression for the name of the server's executable. */
+  readonly server: string;
+  readonly dataDirectory: string;
+  /** The `VOLUME` of the Dockerfile. */
+  readonly volume: string;
+  /** A regular expression for the flags and configuration keys that set the data directory. */
+  readonly setting: string;
+  /** The environment variable that sets it. */
+  readonly variable?: string;
+  readonly usesWorkingDir?: true;
+}
+
+const at = (path: string): Pick<DatabaseImage, "dataDirectory" | "volume"> => ({ dataDirectory: path, volume: path });
+
+const MYSQL: DatabaseImage = { server: "mysqld|mariadbd", setting: "datadir", ...at("/var/lib/mysql") };
+const POSTGRES: DatabaseImage = {
+  server: "postgres",
+  setting: "data[-_]directory|(?:^|postgres )-D|(?<![\\w${])PGDATA(?==)",
+  variable: "PGDATA",
+  ...at("/var/lib/postgresql/data"),
+};
+
+const IMAGES: ReadonlyMap<string, DatabaseImage> = new Map([
+  ["mariadb", MYSQL],
+  ["mongo", { server: "mongod", setting: "db[Pp]ath", ...at("/data/db") }],
+  ["mysql", MYSQL],
+  ["postgres", POSTGRES],
+  ["redis", { server: "redis-server", setting: "--dir|^[ \\t]*dir(?= )", usesWorkingDir: true, ...at("/data") }],
+]);
+
+/** Since this version, the data is in a folder for each major version, and the `VOLUME` is one level higher. */
+const POSTGRES_VERSIONED_LAYOUT = 18;
+
+export function findDatabaseImage(image: string): DatabaseImage | undefined {
+  const reference = parseReference(image);
+  if (typeof reference === "string") return undefined;
+  // mirrors keep `library/` in the path
+  const found = IMAGES.get(/(?:^|\/)library\/([^/]+)$/.exec(reference.path)?.[1] ?? "");
+  if (found !== POSTGRES) return found;
+  const version = Number.parseInt(reference.tag ?? "", 10);
+  if (!version && reference.digest) return undefined;
+  const major = version || POSTGRES_VERSIONED_LAYOUT;
+  if (major < POSTGRES_VERSIONED_LAYOUT) return found;
+  return { ...found, dataDirectory: `/var/lib/postgresql/${major}/docker`, volume: "/var/lib/postgresql" };
+}

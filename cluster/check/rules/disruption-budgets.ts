@@ -1,0 +1,74 @@
+/** PodDisruptionBudgets that block a drain even when all their pods are healthy. */
+import { matchesLabelSelector } from "../../../api/kinds/labels.js";
+import { POD_DISRUPTION_BUDGETS, PODS, type Pod, type PodDisruptionBudget } from "../../../client/api.js";
+import { type Phrase, say, verbatim } from "../../../client/component/phrase.js";
+import { isPodActive } from "../../../client/helpers/pod-util.js";
+import type { Informers } from "../../../client/index.js";
+import { scaledValueFromIntOrPercent } from "../../../controllers/runtime/int-or-percent.js";
+import type { Rule } from "../context.js";
+import type { RawFinding } from "../finding.js";
+import { templateOf, topWorkloadOf } from "../workloads.js";
+
+const selects = ({ spec }: PodDisruptionBudget, labels: Pod["metadata"]["labels"]): boolean =>
+  matchesLabelSelector(spec?.selector, labels);
+
+/** How many pods the budget covers when their workloads are fully rolled out. */
+function countDesiredPods(informers: Informers, budget: PodDisruptionBudget, pods: readonly Pod[]): number {
+  const counts = new Map<string | undefined, number>();
+  for (const pod of pods) {
+    const workload = topWorkloadOf(informers, pod);
+    const { metadata, spec } = workload.object;
+    if (spec.replicas && selects(budget, templateOf(workload)?.metadata?.labels))
+      counts.set(metadata.uid, spec.replicas);
+    else counts.set(pod.metadata.uid, 1);
+  }
+  return [...counts.values()].reduce((sum, count) => sum + count, 0);
+}
+
+export const checkDisruptionBudget: Rule = ({ informers }, { ref, object }) => {
+  const budget = object as PodDisruptionBudget;
+  const pods = informers
+    .informer<Pod>(PODS)
+    .list(ref.namespace)
+    .filter((pod) => isPodActive(pod) && selects(budget, pod.metadata.labels));
+  if (pods.length === 0) return [];
+  const warning = (field: string, cause: Phrase, fix: Phrase): RawFinding[] => [
+    {
+      severity: "warning",
+      code: "BudgetBlocksDrain",
+      object: ref,
+      field,
+      message: say`it can never allow a drain: ${cause}`,
+      fix,
+    },
+  ];
+  const { minAvailable, maxUnavailable } = budget.spec ?? {};
+  const total = countDesiredPods(informers, budget, pods);
+  // both percentages are rounded up. Source: pkg/controller/disruption getExpectedPodCount
+  if (maxUnavailable !== undefined && scaledValueFromIntOrPercent(maxUnavailable, total, true) === 0)
+    return warning("spec.maxUnavailable", say`no pod may be unavailable`, say`set maxUnavailable to 1 or more`);
+  const required = scaledValueFromIntOrPercent(minAvailable, total, true);
+  if (required >= total)
+    return warning(
+      "spec.minAvailable",
+      say`${required} of ${total} pods must stay available`,
+      say`lower minAvailable, or run more replicas`,
+    );
+  const failure = budget.status?.conditions?.find(({ reason }) => reason === "SyncFailed");
+  if (failure) return warning("spec", verbatim(failure.message), say`use minAvailable with an absolute number`);
+  // the eviction API refuses a pod that has several budgets
+  const other = informers
+    .informer<PodDisruptionBudget>(POD_DISRUPTION_BUDGETS)
+    .list(ref.namespace)
+    .find(
+      (candidate) =>
+        candidate.metadata.name !== ref.name && pods.some(({ metadata }) => selects(candidate, metadata.labels)),
+    );
+  return other
+    ? warning(
+        "spec.selector",
+        say`the budget ${other.metadata.name} selects the same pods`,
+        say`select each pod with only one budget`,
+      )
+    : [];
+};

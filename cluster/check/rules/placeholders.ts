@@ -1,0 +1,33 @@
+/** Placeholder Secrets, each of which may hide a misspelt name. */
+import { say } from "../../../client/component/phrase.js";
+import { configReferences } from "../../../client/helpers/config-references.js";
+import { isPlaceholder } from "../../../controllers/placeholder-secrets/plan.js";
+import type { Rule } from "../context.js";
+import { formatList, formatObject } from "../finding.js";
+import { subjectOf, templateOf } from "../workloads.js";
+import { findConfig } from "./pod-causes.js";
+
+export const checkPlaceholder: Rule = ({ skipHistory }, { ref, object }) => {
+  if (!isPlaceholder(object)) return [];
+  const keys = formatList(Object.keys(object.data ?? {}));
+  const creators = formatList(skipHistory.of(ref.namespace).secretCreators.map(formatObject));
+  return [
+    {
+      severity: "warning",
+      code: "PlaceholderSecret",
+      object: ref,
+      field: "metadata.name",
+      message: say`it is a placeholder created by mockube${keys && say` (keys: ${keys})`}`,
+      fix: say`verify that the real program${creators && ` (${creators})`} creates a Secret with this name and these keys`,
+    },
+  ];
+};
+
+export const checkUsedPlaceholders: Rule = (context, subject, tell) => {
+  const spec = templateOf(subject)?.spec;
+  const references = spec ? configReferences(spec).filter(({ kind }) => kind === "Secret") : [];
+  const secrets = new Set(
+    references.flatMap((reference) => findConfig(context.informers, subject.ref.namespace, reference) ?? []),
+  );
+  return [...secrets].flatMap((secret) => checkPlaceholder(context, subjectOf("Secret", secret), tell));
+};

@@ -1,0 +1,81 @@
+/** Finds the field of a pod's spec that keeps the pod from becoming ready. */
+import { CONFIG_MAPS, type Pod, SECRETS } from "../../../client/api.js";
+import { say } from "../../../client/component/phrase.js";
+import {
+  type ConfigReference,
+  configReferences,
+  containersWithFields,
+} from "../../../client/helpers/config-references.js";
+import type { Informers } from "../../../client/index.js";
+import type { ConfigObject } from "../../../kubelet/config.js";
+import { ROOT_CA } from "../../../kubelet/volume-manager/volumes.js";
+import type { CheckContext } from "../context.js";
+import { formatList, formatObject, type RawFinding } from "../finding.js";
+import { containerStatusesOf } from "../workloads.js";
+
+/** `field` is relative to the pod spec. `message` is set only if it says more than the kubelet's reason. */
+type PodCause = Pick<RawFinding, "field"> & Partial<Pick<RawFinding, "code" | "message" | "fix" | "failedContainer">>;
+
+export const findConfig = (
+  informers: Informers,
+  namespace: string | undefined,
+  { kind, name }: Pick<ConfigReference, "kind" | "name">,
+): ConfigObject | undefined =>
+  informers.informer<ConfigObject>(kind === "Secret" ? SECRETS : CONFIG_MAPS).get(namespace ?? "", name);
+
+function findMissingConfig({ informers, skipHistory }: CheckContext, { metadata, spec }: Pod): PodCause | undefined {
+  for (const reference of configReferences(spec)) {
+    const { kind, name, keys, field, isOptional } = reference;
+    if (isOptional || name === ROOT_CA) continue;
+    const config = findConfig(informers, metadata.namespace, reference);
+    if (config) {
+      const present = Object.keys({ ...config.data, ...config.binaryData });
+      const key = keys.find((wanted) => !present.includes(wanted));
+      if (key === undefined) continue;
+      const add = say`add the key ${key} to ${kind} ${name}`;
+      return { field, fix: present.length > 0 ? say`${add}, or ${say`use one of: ${formatList(present)}`}` : add };
+    }
+    const creators = kind === "Secret" ? skipHistory.of(metadata.namespace).secretCreators : [];
+    if (creators.length === 0) return { field, fix: say`create ${kind} ${name}, or correct the name` };
+    return {
+      code: "SecretNotCreated",
+      field,
+      message: say`Secret ${name} does not exist, probably because a program with permission to create it was not really run: ${formatList(creators.map(formatObject))}`,
+      fix: say`start mockube with --placeholder-secrets, or create the Secret yourself`,
+    };
+  }
+  return undefined;
+}
+
+function findUnreadyContainer(pod: Pod): PodCause | undefined {
+  const statuses = containerStatusesOf(pod);
+  for (const [container, field] of containersWithFields(pod.spec)) {
+    const status = statuses.find(({ name }) => name === container.name);
+    if (!status || status.ready) continue;
+    const { state = {}, lastState, started } = status;
+    const waiting = state.waiting?.reason ?? "";
+    if (waiting.includes("Image")) return { field: `${field}.image` };
+    if (waiting === "ContainerCreating" || waiting === "PodInitializing") continue;
+    const failedContainer = { pod: pod.metadata.name ?? "", container: container.name };
+    const exit = state.running ? undefined : (state.terminated ?? lastState?.terminated);
+    if (exit?.exitCode === 0 && pod.spec.restartPolicy !== "Always") continue;
+    if (exit) {
+      const fix = say`correct what ends the container with exit code ${exit.exitCode} (${exit.reason})`;
+      return { field, fix, failedContainer };
+    }
+    const probe = started ? "readinessProbe" : "startupProbe";
+    if (!state.running || !container[probe]) return { field, failedContainer };
+    return { field: `${field}.${probe}`, fix: say`correct the probe, or wait longer if the container starts slowly` };
+  }
+  return undefined;
+}
+
+export function findPodCause(context: CheckContext, pod: Pod): PodCause | undefined {
+  if (!pod.spec.nodeName) return undefined;
+  const isCreating = containerStatusesOf(pod).some(
+    ({ state }) => state?.waiting?.reason === "CreateContainerConfigError",
+  );
+  const container = findUnreadyContainer(pod);
+  const needsConfig = isCreating || (!container && pod.status?.phase === "Pending");
+  return (needsConfig ? findMissingConfig(context, pod) : undefined) ?? container;
+}

@@ -1,0 +1,75 @@
+/** Probes and Services that refer to ports which containers do not declare. */
+import { isSidecar } from "../../../api/kinds/core/pod/visit.js";
+import type { ContainerPort, PodSpec, ServiceSpec } from "../../../api/kinds/schema/api/core.v1.js";
+import { type Phrase, say } from "../../../client/component/phrase.js";
+import { containersWithFields } from "../../../client/helpers/config-references.js";
+import type { Rule } from "../context.js";
+import { formatList, type RawFinding } from "../finding.js";
+import { podSpecField, templateOf } from "../workloads.js";
+import { selectedPodSpecs } from "./services.js";
+
+/** The containers of a pod share their ports. Source: pkg/api/v1/pod/util.go FindPort. */
+const declaredPorts = ({ containers, initContainers = [] }: PodSpec): ContainerPort[] =>
+  [...containers, ...initContainers.filter(isSidecar)].flatMap(({ ports = [] }) => ports);
+
+const declares = (ports: readonly ContainerPort[], port: string | number, protocol?: string): boolean =>
+  ports.some(
+    (declared) =>
+      (declared.name === port || declared.containerPort === port) &&
+      (!protocol || (declared.protocol ?? "TCP") === protocol),
+  );
+
+const formatPort = (port: string | number, protocol = "TCP"): string =>
+  protocol === "TCP" ? `${port}` : `${port}/${protocol}`;
+
+function fixPort(ports: readonly ContainerPort[]): Phrase {
+  const declare = say`add it to the container's ports`;
+  const choices = ports.map(
+    ({ name, containerPort, protocol }) => `${formatPort(containerPort, protocol)}${name ? ` (${name})` : ""}`,
+  );
+  return choices.length > 0 ? say`${declare}, or ${say`use one of: ${formatList(choices)}`}` : declare;
+}
+
+export const checkProbePorts: Rule = (_context, subject) => {
+  const spec = templateOf(subject)?.spec;
+  if (!spec) return [];
+  const findings: RawFinding[] = [];
+  for (const [container, field] of containersWithFields(spec))
+    for (const probe of ["startupProbe", "readinessProbe", "livenessProbe"] as const)
+      for (const handler of ["httpGet", "tcpSocket", "grpc"] as const) {
+        const { port, host }: { port?: string | number; host?: string } = container[probe]?.[handler] ?? {};
+        const { ports = [], name } = container;
+        if (port === undefined || declares(ports, port)) continue;
+        // the kubelet resolves a name only among the container's own ports
+        const isNamed = typeof port === "string";
+        if (!isNamed && (host || ports.length === 0 || declares(declaredPorts(spec), port))) continue;
+        findings.push({
+          severity: "warning",
+          code: "UndeclaredProbePort",
+          object: subject.ref,
+          field: podSpecField(subject.ref, `${field}.${probe}.${handler}.port`),
+          message: say`the ${probe} of container ${name} uses port ${port}, which the container does not declare`,
+          fix: fixPort(ports),
+        });
+      }
+  return findings;
+};
+
+export const checkTargetPorts: Rule = ({ informers }, service) => {
+  const { ports = [], clusterIP }: ServiceSpec = service.object.spec;
+  const specs = selectedPodSpecs(informers, service);
+  const declared = specs.flatMap(declaredPorts);
+  return ports.flatMap(({ name, port, targetPort = port, protocol = "TCP" }, i): RawFinding[] => {
+    if (specs.length === 0 || declares(declared, targetPort, protocol)) return [];
+    const target = formatPort(targetPort, protocol);
+    const common = { object: service.ref, field: `spec.ports[${name || i}].targetPort`, fix: fixPort(declared) };
+    if (typeof targetPort === "string") {
+      const message = say`port ${port} has no endpoints, because no selected pod has a port named ${target}`;
+      return [{ ...common, severity: "error", code: "UnknownTargetPort", message }];
+    }
+    // the clients of a headless Service connect to the pods directly, at any port
+    if (declared.length === 0 || clusterIP === "None") return [];
+    const message = say`port ${port} forwards to port ${target}, which no selected pod declares`;
+    return [{ ...common, severity: "warning", code: "UndeclaredTargetPort", message }];
+  });
+};

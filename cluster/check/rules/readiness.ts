@@ -1,0 +1,117 @@
+/** Workloads that are not ready, failed Jobs and unbound claims, explained with the reasons of `why`. */
+import type { Pod } from "../../../client/api.js";
+import { type Phrase, say, verbatim } from "../../../client/component/phrase.js";
+import { isPodReady, isTerminating } from "../../../client/helpers/pod-util.js";
+import { explain } from "../../../controllers/why/explain.js";
+import { chain, type DecisionChain, sentence } from "../../../controllers/why/sentence.js";
+import { createWaitCheck, type WaitVerdict } from "../../calls/conditions.js";
+import type { CheckContext, Rule } from "../context.js";
+import { childrenOf, podSpecField, podsOf, type Subject, WORKLOADS } from "../workloads.js";
+import { findPodCause } from "./pod-causes.js";
+
+const reasonsOf = ({ journal }: CheckContext, { ref }: Subject): DecisionChain[] =>
+  explain(ref, (object) => journal.about(object));
+
+/** A CronJob is judged by its latest Job. */
+function judgedSubject({ informers }: CheckContext, subject: Subject): Subject | undefined {
+  if (subject.ref.kind !== "CronJob") return subject;
+  const created = ({ object }: Subject): number => Date.parse(object.metadata.creationTimestamp ?? "");
+  return childrenOf(informers, subject)
+    .sort((a, b) => created(a) - created(b))
+    .at(-1);
+}
+
+/** A claim that waits for its first consumer is fine: if a pod uses it, that pod is reported. */
+const claimBlockers = (context: CheckContext, claim: Subject): DecisionChain[] =>
+  claim.object.status?.phase === "Bound"
+    ? []
+    : reasonsOf(context, claim).filter(({ rule }) => rule !== "WaitForFirstConsumer");
+
+export function readinessOf(context: CheckContext, subject: Subject): WaitVerdict {
+  if (subject.ref.kind === "PersistentVolumeClaim")
+    return claimBlockers(context, subject).length === 0 || { because: "it is not bound" };
+  const judged = judgedSubject(context, subject);
+  const resource = judged && WORKLOADS.get(judged.ref.kind);
+  const kind = resource && context.kinds.findKind(resource.group, resource.version, judged.ref.kind);
+  if (!kind) return true;
+  const { spec, status } = judged.object;
+  if (status?.phase === "Succeeded" || spec.suspend) return true;
+  if (status?.phase === "Failed") return { because: "it has failed", never: true };
+  return createWaitCheck(kind, "ready")(judged.object);
+}
+
+/** What unblocks the last link of the chain, which is the root cause. */
+function fixFromReason(reason: DecisionChain | undefined): Phrase {
+  const unblocks = reason && chain(reason).findLast((link) => link.unblocks)?.unblocks;
+  return unblocks ? say`it continues when ${unblocks}` : say`look at its Events, or wait longer`;
+}
+
+function claimField({ ref, object }: Subject, reason: DecisionChain | undefined): string | undefined {
+  const claim = reason && chain(reason).find(({ about }) => about.kind === "PersistentVolumeClaim")?.about.name;
+  if (!claim) return undefined;
+  const templates: readonly { metadata: { name: string } }[] = object.spec.volumeClaimTemplates ?? [];
+  const template = templates.find(({ metadata }) => claim.startsWith(`${metadata.name}-${ref.name}-`));
+  return template ? `spec.volumeClaimTemplates[${template.metadata.name}]` : podSpecField(ref, "volumes");
+}
+
+/** The fields of a pod spec that the scheduler's filter plugins read. */
+const SCHEDULING_FIELDS: Readonly<Partial<Record<string, string>>> = {
+  InterPodAffinity: "affinity",
+  NodeAffinity: "affinity.nodeAffinity",
+  NodePorts: "containers[*].ports[*].hostPort",
+  NodeResourcesFit: "containers[*].resources.requests",
+  PodTopologySpread: "topologySpreadConstraints",
+  TaintToleration: "tolerations",
+  VolumeBinding: "volumes",
+};
+
+function schedulingField(reason: DecisionChain | undefined, pod: Pod | undefined): string | undefined {
+  const plugins = (reason ? chain(reason) : []).flatMap(({ rule }) =>
+    typeof rule === "string" ? rule.split(", ") : [],
+  );
+  if (plugins.includes("NodeAffinity") && !pod?.spec.affinity?.nodeAffinity) return "nodeSelector";
+  return plugins.map((plugin) => SCHEDULING_FIELDS[plugin]).find(Boolean);
+}
+
+const isUnready = (pod: Pod): boolean => !isPodReady(pod) && !isTerminating(pod) && pod.status?.phase !== "Succeeded";
+
+export const checkReadiness: Rule = (context, subject, tell) => {
+  const verdict = readinessOf(context, subject);
+  const judged = judgedSubject(context, subject);
+  if (verdict === true || !judged) return [];
+  const { ref } = subject;
+  // the longest chain comes closest to the cause
+  const reason = reasonsOf(context, judged)
+    .sort((a, b) => chain(b).length - chain(a).length)
+    .at(0);
+  const unready = podsOf(context.informers, judged).filter(isUnready);
+  const mentioned = reason && chain(reason).findLast(({ about }) => about.kind === "Pod")?.about.name;
+  const pod = unready.find(({ metadata }) => metadata.name === mentioned) ?? unready.at(0);
+  const cause = pod && findPodCause(context, pod);
+  const field = cause?.field ?? schedulingField(reason, pod);
+  return [
+    {
+      severity: "error",
+      code: cause?.code ?? (verdict.never && ref.kind !== "Deployment" ? "Failed" : "NotReady"),
+      object: ref,
+      field: ((!field || field === "volumes") && claimField(subject, reason)) || podSpecField(ref, field),
+      message: cause?.message ?? verbatim(reason ? sentence(reason, context.now(), tell) : verdict.because),
+      fix: cause?.fix ?? fixFromReason(reason),
+      repeatsReasons: !cause?.message && (judged === subject || !verdict.never),
+      failedContainer: cause?.failedContainer,
+    },
+  ];
+};
+
+export const checkClaim: Rule = (context, subject, tell) =>
+  claimBlockers(context, subject)
+    .slice(-1)
+    .map((reason) => ({
+      severity: "error",
+      code: "UnboundClaim",
+      object: subject.ref,
+      field: typeof reason.rule === "string" && reason.rule.startsWith("spec.") ? reason.rule : "spec.storageClassName",
+      message: verbatim(sentence(reason, context.now(), tell)),
+      fix: fixFromReason(reason),
+      repeatsReasons: true,
+    }));

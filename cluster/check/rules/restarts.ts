@@ -1,0 +1,50 @@
+/** Containers that keep restarting, even if they are ready at the moment. */
+import type { ContainerStatus } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../../client/api.js";
+import { say } from "../../../client/component/phrase.js";
+import { isPodActive } from "../../../client/helpers/pod-util.js";
+import { parseTime } from "../../../client/helpers/time.js";
+import type { Rule } from "../context.js";
+import { containerField, containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
+
+/** After a run of this length, the kubelet resets a container's back-off. */
+const BACKOFF_RESET_MS = 600_000;
+const MARGIN_MS = 10_000;
+
+/**
+ * The running containers that have restarted, and may do so again. Many programs exit a few times until their database
+ * is up, so a container has recovered once it has run clearly longer than the last time.
+ */
+export const recentlyRestarted = (pod: Pod, now: number): ContainerStatus[] =>
+  (isPodActive(pod) ? containerStatusesOf(pod) : []).filter(({ state, lastState }) => {
+    const [since, started, finished] = [
+      state?.running?.startedAt,
+      lastState?.terminated?.startedAt,
+      lastState?.terminated?.finishedAt,
+    ].map((time) => parseTime(time));
+    if (since === undefined || started === undefined || finished === undefined) return false;
+    const lastRun = finished - started;
+    return lastRun < BACKOFF_RESET_MS && now - since < Math.min(2 * lastRun + MARGIN_MS, BACKOFF_RESET_MS);
+  });
+
+export const checkRestarts: Rule = ({ informers, now }, subject) => {
+  for (const pod of podsOf(informers, subject))
+    for (const { name, restartCount = 0, lastState } of recentlyRestarted(pod, now())) {
+      if (restartCount < 2) continue;
+      const { exitCode, reason } = lastState?.terminated ?? {};
+      const isProbed = pod.spec.containers.some((container) => container.name === name && container.livenessProbe);
+      const fix = say`correct what ends the container with exit code ${exitCode} (${reason})`;
+      return [
+        {
+          severity: "error",
+          code: "Restarting",
+          object: subject.ref,
+          field: podSpecField(subject.ref, containerField(pod.spec, name)),
+          message: say`container ${name} of pod ${pod.metadata.name} keeps restarting (${restartCount} restarts)`,
+          fix: isProbed ? say`${fix}, such as a failing livenessProbe` : fix,
+          failedContainer: { pod: pod.metadata.name ?? "", container: name },
+        },
+      ];
+    }
+  return [];
+};

@@ -1,0 +1,115 @@
+/** Services that do not select the pods that they are meant for. */
+import { selectorFromSet } from "../../../api/kinds/labels.js";
+import { slipOf } from "../../../api/kinds/nearest.js";
+import type { PodSpec } from "../../../api/kinds/schema/api/core.v1.js";
+import {
+  DAEMON_SETS,
+  DEPLOYMENTS,
+  type KubeObject,
+  PODS,
+  type Pod,
+  SERVICES,
+  STATEFUL_SETS,
+} from "../../../client/api.js";
+import { type Phrase, say } from "../../../client/component/phrase.js";
+import { isPodActive } from "../../../client/helpers/pod-util.js";
+import type { Informers } from "../../../client/index.js";
+import type { Rule } from "../context.js";
+import { formatList, type RawFinding } from "../finding.js";
+import { podsOf, type Subject, templateOf } from "../workloads.js";
+
+type Labels = Readonly<Record<string, string>>;
+
+/** Undefined if Kubernetes does not manage the Service's endpoints. */
+const selectorOf = ({ spec }: KubeObject): Labels | undefined =>
+  spec.type !== "ExternalName" && Object.keys(spec.selector ?? {}).length > 0 ? spec.selector : undefined;
+
+/** The pods of a namespace, and the templates of workloads, which may have no pods at the moment. */
+const podsAndTemplates = (informers: Informers, namespace?: string): Pick<Pod, "metadata" | "spec">[] => [
+  ...informers.informer<Pod>(PODS).list(namespace).filter(isPodActive),
+  ...[DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS].flatMap((resource) =>
+    informers
+      .informer(resource)
+      .list(namespace)
+      .map(({ spec }) => spec.template),
+  ),
+];
+
+export function selectedPodSpecs(informers: Informers, { ref, object }: Subject): PodSpec[] {
+  const labels = selectorOf(object);
+  if (!labels) return [];
+  const selector = selectorFromSet(labels);
+  return podsAndTemplates(informers, ref.namespace)
+    .filter(({ metadata }) => selector.matches(metadata?.labels))
+    .map(({ spec }) => spec);
+}
+
+/**
+ * A Service without pods is often correct here, because an operator that was not run would create or label them. So only
+ * a selector that looks like a misspelling of some pod's labels is reported.
+ */
+export const checkServiceSelector: Rule = ({ informers }, service) => {
+  const selector = selectorOf(service.object);
+  if (!selector || selectedPodSpecs(informers, service).length > 0) return [];
+  for (const { metadata } of podsAndTemplates(informers, service.ref.namespace)) {
+    const { labels = {} } = metadata ?? {};
+    const [key, ...others] = Object.keys(selector).filter((name) => labels[name] !== selector[name]);
+    if (others.length > 0 || !Object.hasOwn(labels, key) || !isMisspelling(selector[key], labels[key])) continue;
+    return [
+      {
+        severity: "warning",
+        code: "MisspeltSelector",
+        object: service.ref,
+        field: "spec.selector",
+        message: say`no pod matches its selector: ${`${key}=${selector[key]}`}`,
+        fix: say`use the label of the pods: ${key}=${labels[key]}`,
+      },
+    ];
+  }
+  return [];
+};
+
+/** Values that differ only in numbers, such as `db-0` and `db-1`, are different on purpose. */
+const isMisspelling = (wanted: string, actual: string): boolean =>
+  wanted.replace(/\d+/g, "") !== actual.replace(/\d+/g, "") && slipOf(actual, [wanted]) !== undefined;
+
+/** CoreDNS has a record for each endpoint with a host name, whether or not the Service is headless. */
+export const checkGoverningService: Rule = ({ informers }, subject) => {
+  const { ref, object } = subject;
+  if (ref.kind !== "StatefulSet") return [];
+  const name: string = object.spec.serviceName ?? "";
+  const pods = [templateOf(subject), ...podsOf(informers, subject)];
+  const selectsPods = (service: KubeObject): boolean => {
+    const labels = selectorOf(service);
+    return labels !== undefined && pods.some((pod) => selectorFromSet(labels).matches(pod?.metadata?.labels));
+  };
+  const warning = (cause: Phrase, fix: Phrase): RawFinding[] => [
+    {
+      severity: "warning",
+      code: "NoPodDNSNames",
+      object: ref,
+      field: "spec.serviceName",
+      message: say`its pods get no DNS names: ${cause}`,
+      fix,
+    },
+  ];
+  const services = informers.informer(SERVICES);
+  const service = services.get(ref.namespace ?? "", name);
+  if (service)
+    return selectsPods(service)
+      ? []
+      : warning(
+          say`Service ${name} does not select them`,
+          say`set the selector of that Service to the labels of the pods`,
+        );
+  const candidates = services
+    .list(ref.namespace)
+    .filter((candidate) => candidate.spec.clusterIP === "None" && selectsPods(candidate))
+    .map(({ metadata }) => metadata.name ?? "");
+  return warning(
+    name ? say`Service ${name} does not exist` : say`it names no Service`,
+    candidates.length > 0
+      ? say`use one of: ${formatList(candidates)}`
+      : say`create a headless Service that selects the pods, and name it here`,
+  );
+};

@@ -1,0 +1,68 @@
+/** What was not really run. */
+import { type Phrase, say } from "../../../client/component/phrase.js";
+import type { CheckContext, Rule } from "../context.js";
+import { NOT_RUN, type RawFinding } from "../finding.js";
+import { isMainProcess, type SkippedContainer } from "../skip-history.js";
+import { containerField, isHelmTest, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
+
+function describeSkip({ pod, container, skip }: SkippedContainer): Phrase {
+  if (skip.source === "opaque") return say`container ${container} of pod ${pod} was not really run: it is opaque`;
+  const what = skip.missing ?? (isMainProcess(skip) ? say`the command` : skip.source);
+  return say`${what} in container ${container} of pod ${pod} was not really run: it is not simulated by mockube`;
+}
+
+function skipField({ workload, field, skip: { source } }: SkippedContainer): string {
+  const isHook = source === "postStart" || source === "preStop";
+  return podSpecField(workload, source === "opaque" ? field : `${field}.${isHook ? "lifecycle." : ""}${source}`);
+}
+
+const FIX = say`run the real program with mockube run, or test it on a real cluster`;
+
+const toNote = (skipped: SkippedContainer): RawFinding => ({
+  severity: "note",
+  code: NOT_RUN,
+  object: skipped.workload,
+  field: skipField(skipped),
+  message: describeSkip(skipped),
+  fix: FIX,
+});
+
+const toTestWarning = (skipped: SkippedContainer): RawFinding => ({
+  ...toNote(skipped),
+  severity: "warning",
+  code: "HelmTestNotRun",
+  field: podSpecField(skipped.workload),
+  message: say`this Helm test passed without really running`,
+});
+
+/** The pods of a workload are alike, so each command is reported for only one of them. */
+export const checkSkipped: Rule = (context, subject) => {
+  const found = new Map<string, SkippedContainer>();
+  for (const { metadata, spec } of podsOf(context.informers, subject))
+    for (const { name } of [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])])
+      for (const skip of context.skipped(metadata.uid ?? "", name)) {
+        const key = `${name} ${skip.missing ?? skip.source}`;
+        if (found.has(key)) continue;
+        found.set(key, {
+          workload: subject.ref,
+          pod: metadata.name ?? "",
+          container: name,
+          field: containerField(spec, name),
+          skip,
+        });
+      }
+  const skipped = [...found.values()];
+  const { phase, completionTime } = subject.object.status ?? {};
+  const hasPassed = isHelmTest(subject.object) && (phase === "Succeeded" || completionTime);
+  const test = hasPassed ? skipped.find(({ skip }) => isMainProcess(skip)) : undefined;
+  return [...(test ? [toTestWarning(test)] : []), ...skipped.map(toNote)];
+};
+
+/** Helm usually deletes a hook as soon as it has succeeded. */
+export const checkDeletedHooks = ({ informers, skipHistory }: CheckContext, namespace: string): RawFinding[] =>
+  skipHistory.of(namespace).hooks.flatMap((hook) => {
+    const resource = WORKLOADS.get(hook.workload.kind);
+    const workload = resource && informers.informer(resource).get(namespace, hook.workload.name);
+    if (workload && !workload.metadata.deletionTimestamp) return [];
+    return hook.isTest ? [toTestWarning(hook), toNote(hook)] : [toNote(hook)];
+  });

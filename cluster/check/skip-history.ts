@@ -1,0 +1,173 @@
+/**
+ * Remembers the skipped containers that still matter after their pods are deleted: those that had permission to create
+ * Secrets, and those of Helm hooks. A namespace's history is a file in `logs/NAMESPACE_UID`, so restarts, forks and
+ * snapshots keep it like a pod's log, and a new namespace of the same name starts without one.
+ */
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { type KubeObject, NAMESPACES, PODS, type Pod } from "../../client/api.js";
+import { isSameObject, type NamedObject } from "../../client/component/journal.js";
+import type { Controller, Logger } from "../../client/component/types.js";
+import { CHANGES_ONLY, type Informers } from "../../client/index.js";
+import { stoppable } from "../../client/workqueue/work-queue.js";
+import type { SecretCreators } from "../../controllers/placeholder-secrets/index.js";
+import { isPodFolder } from "../../kubelet/inside/folders.js";
+import type { Skip } from "../../kubelet/logs/skipped.js";
+import type { Authorizer } from "../../server/auth/authorizer.js";
+import { serviceAccountUser } from "../../server/auth/serviceaccounts/claims.js";
+import { containerField, helmHooksOf, isHelmTest, topWorkloadOf } from "./workloads.js";
+
+export interface SkippedContainer {
+  /** The pod's workload, or the pod itself if it has none. */
+  readonly workload: NamedObject;
+  readonly pod: string;
+  readonly container: string;
+  /** The container's path within the pod spec. */
+  readonly field: string;
+  readonly skip: Skip;
+}
+
+interface NamespaceHistory {
+  /** Workloads, oldest first. */
+  readonly secretCreators: readonly NamedObject[];
+  /** From the latest run of each hook, unless that was deleted without having succeeded. */
+  readonly hooks: readonly (SkippedContainer & { readonly isTest: boolean })[];
+}
+
+interface SkipHistoryDeps {
+  /** The folder of the pods' logs. */
+  readonly folder: string;
+  readonly informers: Informers;
+  readonly authorizer: Authorizer;
+  readonly log: Logger;
+}
+
+const EMPTY: NamespaceHistory = { secretCreators: [], hooks: [] };
+const FILE = "skipped.json";
+/** Limits for one namespace. */
+const MAX_SECRET_CREATORS = 20;
+const MAX_HOOK_CONTAINERS = 200;
+
+export class SkipHistory implements SecretCreators, Controller {
+  readonly name = "skip-history";
+  /** By the UID of the namespace. */
+  private readonly cache = new Map<string, NamespaceHistory>();
+  private readonly listeners = new Set<(namespace: string) => void>();
+
+  constructor(private readonly deps: SkipHistoryDeps) {}
+
+  start(): ReturnType<Controller["start"]> {
+    const { informers } = this.deps;
+    // a restore may have replaced the files
+    this.cache.clear();
+    return stoppable(
+      informers.informer(NAMESPACES).handle({ delete: (namespace) => this.remove(namespace) }, CHANGES_ONLY),
+      informers.informer<Pod>(PODS).handle(
+        {
+          add: (pod) =>
+            this.forgetHooks(pod, ({ workload }) => isSameObject(workload, topWorkloadOf(informers, pod).ref)),
+          delete: (pod) =>
+            this.forgetHooks(pod, (hook) => hook.pod === pod.metadata.name && pod.status?.phase !== "Succeeded"),
+        },
+        CHANGES_ONLY,
+      ),
+    );
+  }
+
+  of(namespace = ""): NamespaceHistory {
+    const uid = this.uidOf(namespace);
+    if (!uid) return EMPTY;
+    const history = this.cache.get(uid) ?? this.load(uid);
+    this.cache.set(uid, history);
+    return history;
+  }
+
+  hasSecretCreator(namespace: string): boolean {
+    return this.of(namespace).secretCreators.length > 0;
+  }
+
+  onSecretCreator(listener: (namespace: string) => void): () => void {
+    this.listeners.add(listener);
+    return () => void this.listeners.delete(listener);
+  }
+
+  /** Call it at the moment of skipping, because Helm deletes a hook's Role together with its Job. */
+  record(pod: Pod, container: string, skip: Skip): void {
+    if (!isMainProcess(skip)) return;
+    const { namespace = "", name = "" } = pod.metadata;
+    const { ref: workload, object } = topWorkloadOf(this.deps.informers, pod);
+    const { secretCreators, hooks } = this.of(namespace);
+    if (helmHooksOf(object).length > 0 && !hooks.some((hook) => hook.pod === name && hook.container === container)) {
+      const field = containerField(pod.spec, container);
+      const hook = { workload, pod: name, container, field, skip, isTest: isHelmTest(object) };
+      this.save(namespace, { hooks: [...hooks, hook].slice(-MAX_HOOK_CONTAINERS) });
+    }
+    if (secretCreators.length >= MAX_SECRET_CREATORS || secretCreators.some((known) => isSameObject(known, workload)))
+      return;
+    if (!this.mayCreateSecrets(pod)) return;
+    this.save(namespace, { secretCreators: [...secretCreators, workload] });
+    for (const listener of this.listeners) listener(namespace);
+  }
+
+  private mayCreateSecrets({ metadata: { namespace = "" }, spec }: Pod): boolean {
+    const account = serviceAccountUser(namespace, spec.serviceAccountName || "default");
+    const user = { ...account, groups: [...account.groups, "system:authenticated"] };
+    const access = { verb: "create", group: "", resource: "secrets", subresource: "", name: "" };
+    return this.deps.authorizer.authorize({ user, namespace, ...access }).allowed;
+  }
+
+  private forgetHooks({ metadata: { namespace = "" } }: Pod, isOutdated: (hook: SkippedContainer) => boolean): void {
+    const { hooks } = this.of(namespace);
+    if (hooks.some(isOutdated)) this.save(namespace, { hooks: hooks.filter((hook) => !isOutdated(hook)) });
+  }
+
+  private uidOf(namespace: string): string | undefined {
+    return this.deps.informers.informer(NAMESPACES).get("", namespace)?.metadata.uid;
+  }
+
+  /** An object that was written through the etcd API can have any UID. */
+  private folderOf(uid: string): string {
+    if (!isPodFolder(uid)) throw new Error(`${uid} is not a UUID`);
+    return path.join(this.deps.folder, uid);
+  }
+
+  private load(uid: string): NamespaceHistory {
+    try {
+      return { ...EMPTY, ...JSON.parse(readFileSync(path.join(this.folderOf(uid), FILE), "utf8")) };
+    } catch {
+      // most namespaces have no file
+      return EMPTY;
+    }
+  }
+
+  private save(namespace: string, changes: Partial<NamespaceHistory>): void {
+    const uid = this.uidOf(namespace);
+    if (!uid) return;
+    const history = { ...this.of(namespace), ...changes };
+    this.cache.set(uid, history);
+    this.changeFolder(uid, (folder) => {
+      const file = path.join(folder, FILE);
+      mkdirSync(folder, { recursive: true });
+      writeFileSync(`${file}.new`, JSON.stringify(history), { mode: 0o600 });
+      renameSync(`${file}.new`, file);
+    });
+  }
+
+  private remove({ metadata: { uid = "" } }: KubeObject): void {
+    this.cache.delete(uid);
+    this.changeFolder(uid, (folder) => rmSync(folder, { recursive: true, force: true }));
+  }
+
+  /** A full disk must not keep a container from starting. */
+  private changeFolder(uid: string, change: (folder: string) => void): void {
+    try {
+      change(this.folderOf(uid));
+    } catch (error) {
+      this.deps.log.warn({ error: String(error) }, "failed to update the record of skipped containers");
+    }
+  }
+}
+
+/** As opposed to a probe or a lifecycle hook. */
+export const isMainProcess = ({ source }: Skip): boolean =>
+  source === "image" || source === "opaque" || source === "command";

@@ -1,0 +1,107 @@
+/** Relates pods, their workloads and their templates. */
+import type { ContainerStatus, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
+import {
+  CRON_JOBS,
+  DAEMON_SETS,
+  DEPLOYMENTS,
+  JOBS,
+  type KubeObject,
+  PODS,
+  type Pod,
+  type PodTemplateSpec,
+  REPLICA_SETS,
+  REPLICATION_CONTROLLERS,
+  STATEFUL_SETS,
+} from "../../client/api.js";
+import type { NamedObject } from "../../client/component/journal.js";
+import { controllerOf } from "../../client/helpers/pod-template.js";
+import type { Informers, ResourceRef } from "../../client/index.js";
+import { addControllerIndex, ownedBy } from "../../controllers/runtime/adoption.js";
+
+/** An object with its kind, which cached objects may lack. */
+export interface Subject<T = KubeObject> {
+  readonly ref: NamedObject;
+  readonly object: T;
+}
+
+export const WORKLOADS: ReadonlyMap<string, ResourceRef> = new Map([
+  ["Deployment", DEPLOYMENTS],
+  ["StatefulSet", STATEFUL_SETS],
+  ["DaemonSet", DAEMON_SETS],
+  ["ReplicaSet", REPLICA_SETS],
+  ["ReplicationController", REPLICATION_CONTROLLERS],
+  ["CronJob", CRON_JOBS],
+  ["Job", JOBS],
+  ["Pod", PODS],
+]);
+
+/** Workloads that own their pods through another kind. */
+const INTERMEDIATE_KINDS: Readonly<Partial<Record<string, string>>> = { CronJob: "Job", Deployment: "ReplicaSet" };
+const childKindOf = (kind: string): string | undefined =>
+  kind === "Pod" ? undefined : (INTERMEDIATE_KINDS[kind] ?? "Pod");
+
+export function subjectOf(kind: string, object: KubeObject): Subject {
+  const { namespace, name = "" } = object.metadata;
+  return { ref: { kind, ...(namespace ? { namespace } : {}), name }, object };
+}
+
+/** The built-in workload that manages the object. */
+export function ownerOf(informers: Informers, { ref, object }: Subject): Subject | undefined {
+  const reference = controllerOf(object);
+  const resource = reference && WORKLOADS.get(reference.kind);
+  if (!resource || childKindOf(reference.kind) !== ref.kind) return undefined;
+  const owner = informers.informer(resource).get(ref.namespace ?? "", reference.name);
+  return owner && owner.metadata.uid === reference.uid ? subjectOf(reference.kind, owner) : undefined;
+}
+
+/** The workload that a user would edit to change the pod, or the pod itself. */
+export function topWorkloadOf(informers: Informers, pod: Pod): Subject {
+  const subject = subjectOf("Pod", pod);
+  const owner = ownerOf(informers, subject);
+  return owner ? (ownerOf(informers, owner) ?? owner) : subject;
+}
+
+export function childrenOf(informers: Informers, { ref, object }: Subject): Subject[] {
+  const kind = childKindOf(ref.kind) ?? "";
+  const resource = WORKLOADS.get(kind);
+  if (!resource || !WORKLOADS.has(ref.kind)) return [];
+  const informer = informers.informer(resource);
+  addControllerIndex(informer);
+  return ownedBy(informer, object.metadata.uid ?? "")
+    .map((child) => subjectOf(kind, child))
+    .sort((a, b) => (a.ref.name < b.ref.name ? -1 : 1));
+}
+
+export const podsOf = (informers: Informers, subject: Subject): Pod[] =>
+  subject.ref.kind === "Pod"
+    ? [subject.object as Pod]
+    : childrenOf(informers, subject).flatMap((child) => podsOf(informers, child));
+
+export function templateOf({ ref, object }: Subject): PodTemplateSpec | undefined {
+  if (ref.kind === "Pod") return object as PodTemplateSpec;
+  if (ref.kind === "CronJob") return object.spec.jobTemplate.spec.template;
+  return WORKLOADS.has(ref.kind) ? object.spec.template : undefined;
+}
+
+/** The path of a field of the pod spec in a pod or workload. */
+export function podSpecField({ kind }: NamedObject, field?: string): string {
+  const spec = kind === "Pod" ? "spec" : `${kind === "CronJob" ? "spec.jobTemplate." : ""}spec.template.spec`;
+  return field ? `${spec}.${field}` : spec;
+}
+
+export function containerField(spec: PodSpec, container: string): string {
+  const lists = ["initContainers", "ephemeralContainers"] as const;
+  return `${lists.find((list) => spec[list]?.some(({ name }) => name === container)) ?? "containers"}[${container}]`;
+}
+
+export const containerStatusesOf = ({ status }: Pod): ContainerStatus[] => [
+  ...(status?.initContainerStatuses ?? []),
+  ...(status?.containerStatuses ?? []),
+];
+
+export const helmHooksOf = ({ metadata }: KubeObject): string[] =>
+  metadata.annotations?.["helm.sh/hook"]?.split(",").map((hook) => hook.trim().toLowerCase()) ?? [];
+
+/** `test-success` is Helm 2's name, which later versions accept. */
+export const isHelmTest = (object: KubeObject): boolean =>
+  helmHooksOf(object).some((hook) => hook === "test" || hook === "test-success");

@@ -1,0 +1,15 @@
+import type { ControlRoutes } from "../../server/http/control.js";
+import type { LogsCall } from "../calls/logs.js";
+import { checkCluster } from "../check/index.js";
+import type { ControlPlane } from "../types.js";
+import { durationParameter } from "./parameters.js";
+
+/** A POST request, because the report contains logs, and waiting advances a manual clock. */
+export const checkRoutes = (plane: ControlPlane, logs: LogsCall): ControlRoutes => ({
+  "POST check": (query) =>
+    checkCluster(plane, logs, {
+      namespace: query.get("namespace") || undefined,
+      timeoutMs: durationParameter(query, "within") ?? 0,
+      minUptimeMs: durationParameter(query, "minUptime") ?? 0,
+    }),
+});

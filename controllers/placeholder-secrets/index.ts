@@ -1,0 +1,51 @@
+/** Creates placeholders for Secrets that a skipped program might have created. Kubernetes has no such controller. */
+import { keyOf, PODS, type Pod, SECRETS, splitKey } from "../../client/api.js";
+import { controllerClient } from "../../client/component/context.js";
+import type { Controller } from "../../client/component/types.js";
+import { CHANGES_ONLY } from "../../client/index.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { neededSecrets, planPlaceholder, type Secret } from "./plan.js";
+
+/** The skipped containers that had permission to create Secrets. */
+export interface SecretCreators {
+  hasSecretCreator(namespace: string): boolean;
+  /** Returns a function that removes the listener. */
+  onSecretCreator(listener: (namespace: string) => void): () => void;
+}
+
+const NAME = "placeholder-secret-controller";
+const BY_NEEDED_SECRET = "pods/needed-secret";
+
+const neededKeys = (pod: Pod): string[] => [
+  ...new Set(neededSecrets(pod).map(({ name }) => `${pod.metadata.namespace}/${name}`)),
+];
+
+export const createPlaceholderSecretController = (creators: SecretCreators): Controller => ({
+  name: NAME,
+  start(ctx) {
+    const pods = ctx.informers.informer<Pod>(PODS);
+    const secrets = ctx.informers.informer<Secret>(SECRETS);
+    const client = controllerClient(ctx.client, NAME).resource<Secret>(SECRETS);
+    pods.addIndex(BY_NEEDED_SECRET, neededKeys);
+    const queue = createWorkQueue(ctx, {
+      name: "placeholder-secret",
+      async reconcile(key) {
+        const { namespace, name } = splitKey(key);
+        if (!creators.hasSecretCreator(namespace)) return;
+        const existing = secrets.get(namespace, name);
+        const secret = planPlaceholder(name, existing, pods.byIndex(BY_NEEDED_SECRET, key));
+        // both writes fail if a client has written the Secret in the meantime
+        if (secret) await (existing ? client.update(namespace, secret) : client.create(namespace, secret));
+      },
+    });
+    const enqueue = (pod: Pod): void => {
+      for (const key of neededKeys(pod)) queue.add(key);
+    };
+    return stoppable(
+      pods.handle({ canWait: true, add: enqueue, update: enqueue }),
+      secrets.handle({ delete: (secret) => queue.add(keyOf(secret)) }, CHANGES_ONLY),
+      creators.onSecretCreator((namespace) => pods.list(namespace).forEach(enqueue)),
+      queue.stop,
+    );
+  },
+});

@@ -1,0 +1,50 @@
+/** Decides which placeholder Secrets pods need. Pure. */
+import type * as core from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod, WithObjectMeta } from "../../client/api.js";
+import {
+  type ConfigReference,
+  configReferences,
+  containersWithFields,
+} from "../../client/helpers/config-references.js";
+import { isPodActive } from "../../client/helpers/pod-util.js";
+
+export type Secret = WithObjectMeta<core.Secret>;
+
+const PLACEHOLDER_LABEL = "mockube.dev/placeholder";
+/** Not empty, because programs refuse an empty password. */
+const PLACEHOLDER_VALUE = Buffer.from("placeholder").toString("base64");
+const VALID_KEY = /^(?!\.$|\.\.)[-.\w]{1,253}$/;
+
+/** A Secret stops being a placeholder as soon as a client stores a value of its own in it. */
+export const isPlaceholder = ({ metadata, data = {} }: Secret): boolean =>
+  metadata.labels?.[PLACEHOLDER_LABEL] === "true" && Object.values(data).every((value) => value === PLACEHOLDER_VALUE);
+
+/** A running pod needs nothing, so a Secret that is deleted before its pods does not come back. */
+const isStarting = (pod: Pod): boolean =>
+  isPodActive(pod) &&
+  (pod.status?.phase !== "Running" ||
+    pod.status.containerStatuses?.some(({ state }) => state?.waiting?.reason === "CreateContainerConfigError") ===
+      true);
+
+/** The references to Secrets that the pod needs in order to start. */
+export const neededSecrets = (pod: Pod): ConfigReference[] =>
+  isStarting(pod) ? configReferences(pod.spec).filter(({ kind, isOptional }) => kind === "Secret" && !isOptional) : [];
+
+/** In a volume without `items`, a `subPath` is a key. */
+function referencedKeys({ spec }: Pod, { keys, volume }: ConfigReference): readonly string[] {
+  if (keys.length > 0 || !spec.volumes?.some(({ name, secret }) => name === volume && secret)) return keys;
+  return containersWithFields(spec)
+    .flatMap(([{ volumeMounts = [] }]) => volumeMounts)
+    .flatMap(({ name, subPath }) => (name === volume && subPath ? [subPath] : []));
+}
+
+/** The Secret to write for the pods that need it: a new placeholder, or an existing one with more keys. */
+export function planPlaceholder(name: string, existing: Secret | undefined, pods: readonly Pod[]): Secret | undefined {
+  if (pods.length === 0 || (existing && (!isPlaceholder(existing) || existing.immutable))) return undefined;
+  const keys = pods
+    .flatMap((pod) => neededSecrets(pod).flatMap((needed) => (needed.name === name ? referencedKeys(pod, needed) : [])))
+    .filter((key) => VALID_KEY.test(key) && !Object.hasOwn(existing?.data ?? {}, key));
+  const data = Object.fromEntries(keys.map((key) => [key, PLACEHOLDER_VALUE]));
+  if (existing) return keys.length > 0 ? { ...existing, data: { ...existing.data, ...data } } : undefined;
+  return { apiVersion: "v1", kind: "Secret", metadata: { name, labels: { [PLACEHOLDER_LABEL]: "true" } }, data };
+}

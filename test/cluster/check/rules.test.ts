@@ -1,0 +1,229 @@
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { type Cluster, startCluster } from "../../../cluster/index.js";
+import {
+  claim,
+  deployment,
+  job,
+  jobSpec,
+  type Manifest,
+  manifest,
+  OPTIONS,
+  pod,
+  problems,
+  script,
+  secretVariable,
+  service,
+  statefulSet,
+} from "./support.js";
+
+let base: Cluster;
+beforeAll(async () => {
+  base = await startCluster(OPTIONS);
+});
+afterAll(() => base.stop());
+
+async function forkWith(objects: Manifest[]): Promise<Cluster> {
+  const cluster = await base.fork();
+  onTestFinished(() => cluster.stop());
+  await cluster.apply(objects);
+  return cluster;
+}
+
+const ports = [{ name: "http", containerPort: 80 }];
+const MAIN = "spec.template.spec.containers[main]";
+const HEADLESS = service({}, { clusterIP: "None" });
+const budget = (spec: object, name = "shop") =>
+  manifest("policy/v1", "PodDisruptionBudget", name, { spec: { selector: { matchLabels: { app: "shop" } }, ...spec } });
+
+describe("the rules of check", () => {
+  it.each<[string, Manifest[], string, string]>([
+    [
+      "a missing ConfigMap",
+      [
+        deployment(
+          {},
+          {
+            volumes: [{ name: "v", configMap: { name: "gone" } }],
+            containers: [{ name: "main", image: "nginx", volumeMounts: [{ name: "v", mountPath: "/v" }] }],
+          },
+          3,
+        ),
+      ],
+      "error NotReady spec.template.spec.volumes[v].configMap",
+      "create ConfigMap gone",
+    ],
+    [
+      "a missing key",
+      [manifest("v1", "Secret", "db", { stringData: { password: "x" } }), deployment(secretVariable("db", "pass"))],
+      `error NotReady ${MAIN}.env[TOKEN].valueFrom.secretKeyRef`,
+      "use one of: password",
+    ],
+    ["an unpublished tag", [deployment({ image: "nginx:99.99" })], `error NotReady ${MAIN}.image`, "can be pulled"],
+    [
+      "an unschedulable pod",
+      [pod("shop", {}, { nodeSelector: { disk: "ssd" } })],
+      "error NotReady spec.nodeSelector",
+      "continues when",
+    ],
+    [
+      "a failing readiness probe",
+      [deployment({ ...script("sleep 9999"), readinessProbe: { exec: { command: ["false"] } } })],
+      `error NotReady ${MAIN}.readinessProbe`,
+      "correct the probe",
+    ],
+    ["a failed Job", [job("shop", script("exit 3"))], `error Failed ${MAIN}`, "exit code 3"],
+    [
+      "a claim of an unknown class",
+      [claim({ storageClassName: "fast" })],
+      "error UnboundClaim spec.storageClassName",
+      "one of: standard",
+    ],
+    [
+      "an unknown targetPort name",
+      [deployment({ ports }), service({ targetPort: "web" })],
+      "error UnknownTargetPort spec.ports[0].targetPort",
+      "80 (http)",
+    ],
+    [
+      "a targetPort name of another protocol",
+      [deployment({ ports }), service({ targetPort: "http", protocol: "UDP" })],
+      "error UnknownTargetPort spec.ports[0].targetPort",
+      "80 (http)",
+    ],
+    [
+      "an undeclared targetPort number",
+      [deployment({ ports }), service({ name: "web", targetPort: 8080 })],
+      "warning UndeclaredTargetPort spec.ports[web].targetPort",
+      "80 (http)",
+    ],
+    [
+      "an undeclared probe port",
+      [deployment({ ports, livenessProbe: { tcpSocket: { port: 81 } } })],
+      `warning UndeclaredProbePort ${MAIN}.livenessProbe.tcpSocket.port`,
+      "80 (http)",
+    ],
+    [
+      "a misspelt selector",
+      [deployment(), service({}, { selector: { app: "shp" } })],
+      "warning MisspeltSelector spec.selector",
+      "app=shop",
+    ],
+    [
+      "a wrong serviceName",
+      [statefulSet(), { ...HEADLESS, metadata: { name: "peers" } }],
+      "warning NoPodDNSNames spec.serviceName",
+      "peers",
+    ],
+    [
+      "a governing Service for other pods",
+      [statefulSet(), service({}, { selector: { tier: "db" } })],
+      "warning NoPodDNSNames spec.serviceName",
+      "selector",
+    ],
+    [
+      "a budget that rounds up to all pods",
+      [deployment({}, {}, 2), budget({ minAvailable: "51%" })],
+      "warning BudgetBlocksDrain spec.minAvailable",
+      "more replicas",
+    ],
+    [
+      "a budget without unavailable pods",
+      [deployment(), budget({ maxUnavailable: "0%" })],
+      "warning BudgetBlocksDrain spec.maxUnavailable",
+      "1 or more",
+    ],
+  ])("report %s once, and so does why", async (_, objects, summary, fix) => {
+    const cluster = await forkWith(objects);
+    const found = await problems(cluster);
+    expect(found.map(({ severity, code, field }) => `${severity} ${code} ${field}`)).toEqual([summary]);
+    const [finding] = found;
+    expect(finding.fix).toContain(fix);
+    const { findings, text } = await cluster.why(`${finding.object.kind}/${finding.object.name}`);
+    expect(findings).toContainEqual(finding);
+    expect(text).toContain(finding.message);
+  });
+
+  it.each<[string, Manifest[]]>([
+    [
+      "a StatefulSet with its Service and a budget",
+      [statefulSet({ ports }), HEADLESS, budget({ maxUnavailable: "1%" })],
+    ],
+    ["a governing Service with a cluster IP", [statefulSet(), service()]],
+    [
+      "any port number of a pod that declares none",
+      [deployment({ readinessProbe: { httpGet: { port: 81 } } }), service({ targetPort: 82 })],
+    ],
+    [
+      "the port of a sidecar",
+      [
+        deployment(
+          {},
+          { initContainers: [{ name: "proxy", image: "example.com/proxy", restartPolicy: "Always", ports }] },
+        ),
+        service({ targetPort: "http" }),
+      ],
+    ],
+    [
+      "a Service for the pods of an operator",
+      [deployment(), service({ targetPort: "web" }, { selector: { app: "prometheus" } })],
+    ],
+    ["a workload without replicas", [deployment({}, {}, 0), service(), budget({ minAvailable: 1 })]],
+    ["a claim that waits for its first consumer", [claim()]],
+    [
+      "a completed pod and a Job that takes a while",
+      [pod("once", script("true"), { restartPolicy: "Never" }), job("slow", script("sleep 10"))],
+    ],
+    ["a suspended Job", [manifest("batch/v1", "Job", "later", { spec: { ...jobSpec(), suspend: true } })]],
+  ])("accept %s", async (_, objects) => {
+    expect(await problems(await forkWith(objects))).toEqual([]);
+  });
+
+  it("report budgets that overlap", async () => {
+    const cluster = await forkWith([
+      deployment(),
+      budget({ maxUnavailable: 1 }, "a"),
+      budget({ maxUnavailable: 1 }, "b"),
+    ]);
+    expect((await problems(cluster)).map(({ field }) => field)).toEqual(["spec.selector", "spec.selector"]);
+  });
+
+  it("do not blame a budget for a stuck rollout", async () => {
+    const cluster = await forkWith([statefulSet({ image: "nginx:99.99" }), HEADLESS, budget({ minAvailable: 2 })]);
+    await cluster.scale("sts/shop", 3);
+    expect((await problems(cluster)).map(({ code }) => code)).toEqual(["NotReady"]);
+  });
+});
+
+describe("the data directory rule", () => {
+  const pgdata = (value: string) => ({ env: [{ name: "PGDATA", value }] });
+  const settings = manifest("v1", "ConfigMap", "settings", {
+    data: { PGDATA: "/pg/data", "mongod.conf": "storage:\n  # dbPath: /old\n  dbPath: /mongo\n" },
+  });
+
+  it.each<[string, string, object, string | undefined]>([
+    ["postgres:16", "/var/lib/postgresql", {}, "/var/lib/postgresql/data"],
+    ["postgres:16", "/var/lib/postgresql/data/", {}, undefined],
+    ["postgres:16", "/var/lib/postgresql", pgdata("/var/lib/postgresql/pgdata"), undefined],
+    ["postgres:16", "/var/lib/postgresql/data", pgdata("/pg"), "/pg"],
+    ["postgres:16", "/pg", pgdata("$(ROOT)/data"), undefined],
+    ["postgres:16", "/pg", { envFrom: [{ configMapRef: { name: "settings" } }] }, undefined],
+    ["postgres:16", "/backup", { command: ["sh", "-c", "pg_dump -U postgres shop"] }, undefined],
+    ["postgres:18", "/var/lib/postgresql", {}, undefined],
+    ["postgres", "/var/lib/postgresql/data", {}, "/var/lib/postgresql"],
+    ["mirror.example.com/library/mysql:8", "/data", {}, "/var/lib/mysql"],
+    ["mariadb:11", "/data", { args: ["--datadir=/data/db"] }, undefined],
+    ["mongo:7", "/mongo", {}, undefined],
+    ["redis:7", "/var/lib/redis", { command: ["sh", "-c", "exec redis-server"] }, "/data"],
+    ["example.com/postgres:16", "/data", {}, undefined],
+  ])("for %s with its claim at %s and %j, suggests %s", async (image, mountPath, rest, suggested) => {
+    const container = { image, volumeMounts: [{ name: "data", mountPath }], ...rest };
+    const spec = {
+      volumes: [{ name: "settings", configMap: { name: "settings" } }],
+      schedulingGates: [{ name: "example.com/hold" }],
+    };
+    const { findings = [] } = await (await forkWith([settings, statefulSet(container, spec)])).why("sts/shop");
+    expect(findings.find(({ code }) => code === "DataNotOnClaim")?.fix).toBe(
+      suggested && `mount the volume data at ${suggested}`,
+    );
+  });
+});
