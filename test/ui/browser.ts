@@ -11,6 +11,9 @@ export function openBrowser(language = "en"): HTMLElement {
     HTMLElement,
     Event,
     KeyboardEvent,
+    // Node 26 has its own, which would carry one test's choices into the next
+    localStorage: window.localStorage,
+    sessionStorage: window.sessionStorage,
     navigator: { language, languages: [language] },
     requestAnimationFrame: (draw: () => void) => setImmediate(draw),
   };
