@@ -75,6 +75,7 @@ export const METHODS: Readonly<Record<Capitalize<keyof typeof Control.method>, C
   Exec: { route: "POST exec", body: "stdin" },
   Diagnose: { route: "POST diagnose", body: "failure" },
   Why: { route: "GET why" },
+  Check: { route: "POST check" },
   GetClock: { route: "GET clock" },
   AdvanceClock: { route: "POST clock/advance" },
   SettleClock: { route: "POST clock/settle" },

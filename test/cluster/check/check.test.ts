@@ -38,9 +38,7 @@ describe("check", () => {
   it("reports a ready pod that keeps restarting, as do why and diagnose", async () => {
     const cluster = await start();
     await cluster.apply(pod("shop", script("sleep 30; echo lost; exit 1")));
-    await cluster.wait("pod/shop", ({ status }) =>
-      status?.containerStatuses?.some(({ ready, restartCount }) => ready && restartCount === 2),
-    );
+    await cluster.time?.advance(80_000);
     expect(await problems(cluster, "within=0")).toMatchObject([{ code: "Restarting", log: ["lost"] }]);
     expect((await cluster.why("pod/shop")).text).toMatch(/^error: pod\/shop: .* keeps restarting/);
     expect((await cluster.why("pod/shop", { language: "ko" })).text).toContain("계속 재시작됩니다");

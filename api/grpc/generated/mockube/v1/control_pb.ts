@@ -23,7 +23,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file mockube/v1/control.proto.
  */
 export const file_mockube_v1_control: GenFile = /*@__PURE__*/
-  fileDesc("Chhtb2NrdWJlL3YxL2NvbnRyb2wucHJvdG8SCm1vY2t1YmUudjEiSQoRQ3JlYXRlRm9ya1JlcXVlc3QSJwoEaWRsZRgBIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbhILCgN2aWEYAiABKAkibAoERm9yaxIKCgJpZBgBIAEoCRILCgN1cmwYAiABKAkSDQoFdG9rZW4YAyABKAkSCgoCY2EYBCABKAkSEgoKa3ViZWNvbmZpZxgFIAEoCRILCgNkbnMYBiABKAkSDwoHY29udHJvbBgHIAEoCSISChBMaXN0Rm9ya3NSZXF1ZXN0IjQKEUxpc3RGb3Jrc1Jlc3BvbnNlEh8KBWZvcmtzGAEgAygLMhAubW9ja3ViZS52MS5Gb3JrIh8KEURlbGV0ZUZvcmtSZXF1ZXN0EgoKAmlkGAEgASgJIhQKEkRlbGV0ZUZvcmtSZXNwb25zZSIjChNTYXZlU25hcHNob3RSZXF1ZXN0EgwKBG5hbWUYASABKAkiVwoIU25hcHNob3QSDAoEbmFtZRgBIAEoCRIQCghyZXZpc2lvbhgCIAEoAxIrCgdjcmVhdGVkGAMgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcCIWChRMaXN0U25hcHNob3RzUmVxdWVzdCJAChVMaXN0U25hcHNob3RzUmVzcG9uc2USJwoJc25hcHNob3RzGAEgAygLMhQubW9ja3ViZS52MS5TbmFwc2hvdCImChZSZXN0b3JlU25hcHNob3RSZXF1ZXN0EgwKBG5hbWUYASABKAkiJQoVRGVsZXRlU25hcHNob3RSZXF1ZXN0EgwKBG5hbWUYASABKAkiGAoWRGVsZXRlU25hcHNob3RSZXNwb25zZSIzCgtMb2FkUmVxdWVzdBIRCgltYW5pZmVzdHMYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJIjwKDExvYWRSZXNwb25zZRIsCgdvYmplY3RzGAEgAygLMhsubW9ja3ViZS52MS5PYmplY3RSZWZlcmVuY2UiVQoPT2JqZWN0UmVmZXJlbmNlEhMKC2FwaV92ZXJzaW9uGAEgASgJEgwKBGtpbmQYAiABKAkSEQoJbmFtZXNwYWNlGAMgASgJEgwKBG5hbWUYBCABKAkiagoLV2FpdFJlcXVlc3QSDgoGb2JqZWN0GAEgASgJEg0KBXVudGlsGAIgASgJEhEKCW5hbWVzcGFjZRgDIAEoCRIpCgZ3aXRoaW4YBCABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24iHgoMV2FpdFJlc3BvbnNlEg4KBm9iamVjdBgBIAEoCSI1ChBHZXRPYmplY3RSZXF1ZXN0Eg4KBm9iamVjdBgBIAEoCRIRCgluYW1lc3BhY2UYAiABKAkiIwoRR2V0T2JqZWN0UmVzcG9uc2USDgoGb2JqZWN0GAEgASgJIm0KEkxpc3RPYmplY3RzUmVxdWVzdBIMCgRraW5kGAEgASgJEhEKCW5hbWVzcGFjZRgCIAEoCRIWCg5hbGxfbmFtZXNwYWNlcxgDIAEoCBIOCgZsYWJlbHMYBCABKAkSDgoGZmllbGRzGAUgASgJIiYKE0xpc3RPYmplY3RzUmVzcG9uc2USDwoHb2JqZWN0cxgBIAMoCSKOAQoTRGVsZXRlT2JqZWN0UmVxdWVzdBIOCgZvYmplY3QYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJEg8KB25vX3dhaXQYAyABKAgSGAoQaWdub3JlX25vdF9mb3VuZBgEIAEoCBIpCgZ3aXRoaW4YBSABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24iFgoURGVsZXRlT2JqZWN0UmVzcG9uc2UidAoOR2V0TG9nc1JlcXVlc3QSDgoGb2JqZWN0GAEgASgJEhEKCW5hbWVzcGFjZRgCIAEoCRIRCgljb250YWluZXIYAyABKAkSEQoEdGFpbBgEIAEoDUgAiAEBEhAKCHByZXZpb3VzGAUgASgIQgcKBV90YWlsIh8KD0dldExvZ3NSZXNwb25zZRIMCgR0ZXh0GAEgASgJImMKC0V4ZWNSZXF1ZXN0Eg4KBm9iamVjdBgBIAEoCRIRCgluYW1lc3BhY2UYAiABKAkSEQoJY29udGFpbmVyGAMgASgJEg8KB2NvbW1hbmQYBCADKAkSDQoFc3RkaW4YBSABKAkiPAoMRXhlY1Jlc3BvbnNlEg4KBnN0ZG91dBgBIAEoCRIOCgZzdGRlcnIYAiABKAkSDAoEY29kZRgDIAEoBSIiCg9EaWFnbm9zZVJlcXVlc3QSDwoHZmFpbHVyZRgBIAEoCSIgChBEaWFnbm9zZVJlc3BvbnNlEgwKBHRleHQYASABKAkiQQoKV2h5UmVxdWVzdBIOCgZvYmplY3QYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJEhAKCGxhbmd1YWdlGAMgASgJIkAKC1doeVJlc3BvbnNlEgwKBHRleHQYASABKAkSIwoHcmVhc29ucxgCIAMoCzISLm1vY2t1YmUudjEuUmVhc29uIoICCgZSZWFzb24SCgoCYnkYASABKAkSKgoFYWJvdXQYAiABKAsyGy5tb2NrdWJlLnYxLk9iamVjdFJlZmVyZW5jZRINCgVzdGF0ZRgDIAEoCRIPCgdiZWNhdXNlGAQgASgJEi4KCXdhaXRzX2ZvchgFIAMoCzIbLm1vY2t1YmUudjEuT2JqZWN0UmVmZXJlbmNlEhAKCHVuYmxvY2tzGAYgASgJEikKBXNpbmNlGAcgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIQCghzZW50ZW5jZRgIIAEoCRIhCgViZWxvdxgJIAMoCzISLm1vY2t1YmUudjEuUmVhc29uIhEKD0dldENsb2NrUmVxdWVzdCI/CgVDbG9jaxInCgNub3cYASABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEg0KBWNsb2NrGAIgASgJIjwKE0FkdmFuY2VDbG9ja1JlcXVlc3QSJQoCYnkYASABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24iPwoSU2V0dGxlQ2xvY2tSZXF1ZXN0EikKBndpdGhpbhgBIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbiJhChNTZXR0bGVDbG9ja1Jlc3BvbnNlEicKA25vdxgBIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASEAoIbW92ZWRfbXMYAiABKAMSDwoHcGVuZGluZxgDIAEoCCKEAwoFRmF1bHQSDAoEdmVyYhgBIAMoCRIQCghyZXNvdXJjZRgCIAMoCRITCgtzdWJyZXNvdXJjZRgDIAMoCRIRCgluYW1lc3BhY2UYBCADKAkSDAoEbmFtZRgFIAMoCRIMCgR1c2VyGAYgAygJEg0KBXRpbWVzGAcgASgFEgwKBHNraXAYCCABKAUSDgoGY2hhbmNlGAkgASgBEg0KBWVycm9yGAogASgFEg4KBnJlYXNvbhgLIAEoCRIPCgdtZXNzYWdlGAwgASgJEhMKC3JldHJ5X2FmdGVyGA0gASgFEg0KBXJlc2V0GA4gASgIEigKBWRlbGF5GA8gASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uEhEKCWNvbW1pdHRlZBgQIAEoCBINCgV3YXRjaBgRIAEoCRINCgVzdGFsZRgSIAEoCRILCgNkbnMYEyABKAkSDQoFY2xhaW0YFCADKAkSEQoJb3BlcmF0aW9uGBYgASgJEgwKBG5vZGUYFSABKAkiHgoQQWRkRmF1bHRSZXNwb25zZRIKCgJpZBgBIAEoCSITChFMaXN0RmF1bHRzUmVxdWVzdCI9ChJMaXN0RmF1bHRzUmVzcG9uc2USJwoGZmF1bHRzGAEgAygLMhcubW9ja3ViZS52MS5MaXN0ZWRGYXVsdCJLCgtMaXN0ZWRGYXVsdBIKCgJpZBgBIAEoCRIMCgRoaXRzGAIgASgFEiIKB29wdGlvbnMYAyABKAsyES5tb2NrdWJlLnYxLkZhdWx0IiAKElJlbW92ZUZhdWx0UmVxdWVzdBIKCgJpZBgBIAEoCSIVChNSZW1vdmVGYXVsdFJlc3BvbnNlInkKE0xpc3RSZXF1ZXN0c1JlcXVlc3QSDAoEdmVyYhgBIAMoCRIQCghyZXNvdXJjZRgCIAMoCRITCgtzdWJyZXNvdXJjZRgDIAMoCRIRCgluYW1lc3BhY2UYBCADKAkSDAoEbmFtZRgFIAMoCRIMCgR1c2VyGAYgAygJIk4KFExpc3RSZXF1ZXN0c1Jlc3BvbnNlEiUKCHJlcXVlc3RzGAEgAygLMhMubW9ja3ViZS52MS5SZXF1ZXN0Eg8KB2Ryb3BwZWQYAiABKAMiFgoUQ2xlYXJSZXF1ZXN0c1JlcXVlc3QiFwoVQ2xlYXJSZXF1ZXN0c1Jlc3BvbnNlIosBChRXYXRjaFJlcXVlc3RzUmVxdWVzdBIPCgdvYmplY3RzGAEgASgIEgwKBHZlcmIYAiADKAkSEAoIcmVzb3VyY2UYAyADKAkSEwoLc3VicmVzb3VyY2UYBCADKAkSEQoJbmFtZXNwYWNlGAUgAygJEgwKBG5hbWUYBiADKAkSDAoEdXNlchgHIAMoCSLZAQoHUmVxdWVzdBIMCgR2ZXJiGAEgASgJEgwKBHVzZXIYAiABKAkSEgoKdXNlcl9hZ2VudBgDIAEoCRIQCghyZXNvdXJjZRgEIAEoCRITCgtzdWJyZXNvdXJjZRgFIAEoCRIRCgluYW1lc3BhY2UYBiABKAkSDAoEbmFtZRgHIAEoCRILCgN1cmkYCCABKAkSDAoEY29kZRgJIAEoBRIsCghyZWNlaXZlZBgKIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASDQoFZXZlbnQYCyABKAkiXgoRQ3JlYXRlVXNlclJlcXVlc3QSDAoEbmFtZRgBIAEoCRIOCgZncm91cHMYAiADKAkSKwoIbGlmZXRpbWUYAyABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24ibAoEVXNlchIMCgRuYW1lGAEgASgJEg4KBmdyb3VwcxgCIAMoCRIrCgdleHBpcmVzGAMgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIMCgRjZXJ0GAQgASgJEgsKA2tleRgFIAEoCSIQCg5HZXRQYWdlUmVxdWVzdCITCgRQYWdlEgsKA3VybBgBIAEoCSIPCg1HZXREbnNSZXF1ZXN0IjQKA0RucxIPCgdhZGRyZXNzGAEgASgJEgwKBHBvcnQYAiABKAUSDgoGZG9tYWluGAMgASgJIj0KD1F1ZXJ5RG5zUmVxdWVzdBIMCgRuYW1lGAEgASgJEgwKBHR5cGUYAiABKAkSDgoGY2xpZW50GAMgASgJIm0KEFF1ZXJ5RG5zUmVzcG9uc2USDAoEbmFtZRgBIAEoCRIMCgR0eXBlGAIgASgJEg0KBXJjb2RlGAMgASgJEg8KB2Fuc3dlcnMYBCADKAkSDAoEcnVsZRgFIAEoCRIPCgdvYmplY3RzGAYgAygJMpUQCgdDb250cm9sEj0KCkNyZWF0ZUZvcmsSHS5tb2NrdWJlLnYxLkNyZWF0ZUZvcmtSZXF1ZXN0GhAubW9ja3ViZS52MS5Gb3JrEkgKCUxpc3RGb3JrcxIcLm1vY2t1YmUudjEuTGlzdEZvcmtzUmVxdWVzdBodLm1vY2t1YmUudjEuTGlzdEZvcmtzUmVzcG9uc2USSwoKRGVsZXRlRm9yaxIdLm1vY2t1YmUudjEuRGVsZXRlRm9ya1JlcXVlc3QaHi5tb2NrdWJlLnYxLkRlbGV0ZUZvcmtSZXNwb25zZRJFCgxTYXZlU25hcHNob3QSHy5tb2NrdWJlLnYxLlNhdmVTbmFwc2hvdFJlcXVlc3QaFC5tb2NrdWJlLnYxLlNuYXBzaG90ElQKDUxpc3RTbmFwc2hvdHMSIC5tb2NrdWJlLnYxLkxpc3RTbmFwc2hvdHNSZXF1ZXN0GiEubW9ja3ViZS52MS5MaXN0U25hcHNob3RzUmVzcG9uc2USSwoPUmVzdG9yZVNuYXBzaG90EiIubW9ja3ViZS52MS5SZXN0b3JlU25hcHNob3RSZXF1ZXN0GhQubW9ja3ViZS52MS5TbmFwc2hvdBJXCg5EZWxldGVTbmFwc2hvdBIhLm1vY2t1YmUudjEuRGVsZXRlU25hcHNob3RSZXF1ZXN0GiIubW9ja3ViZS52MS5EZWxldGVTbmFwc2hvdFJlc3BvbnNlEjkKBExvYWQSFy5tb2NrdWJlLnYxLkxvYWRSZXF1ZXN0GhgubW9ja3ViZS52MS5Mb2FkUmVzcG9uc2USOQoEV2FpdBIXLm1vY2t1YmUudjEuV2FpdFJlcXVlc3QaGC5tb2NrdWJlLnYxLldhaXRSZXNwb25zZRJICglHZXRPYmplY3QSHC5tb2NrdWJlLnYxLkdldE9iamVjdFJlcXVlc3QaHS5tb2NrdWJlLnYxLkdldE9iamVjdFJlc3BvbnNlEk4KC0xpc3RPYmplY3RzEh4ubW9ja3ViZS52MS5MaXN0T2JqZWN0c1JlcXVlc3QaHy5tb2NrdWJlLnYxLkxpc3RPYmplY3RzUmVzcG9uc2USUQoMRGVsZXRlT2JqZWN0Eh8ubW9ja3ViZS52MS5EZWxldGVPYmplY3RSZXF1ZXN0GiAubW9ja3ViZS52MS5EZWxldGVPYmplY3RSZXNwb25zZRJCCgdHZXRMb2dzEhoubW9ja3ViZS52MS5HZXRMb2dzUmVxdWVzdBobLm1vY2t1YmUudjEuR2V0TG9nc1Jlc3BvbnNlEjkKBEV4ZWMSFy5tb2NrdWJlLnYxLkV4ZWNSZXF1ZXN0GhgubW9ja3ViZS52MS5FeGVjUmVzcG9uc2USRQoIRGlhZ25vc2USGy5tb2NrdWJlLnYxLkRpYWdub3NlUmVxdWVzdBocLm1vY2t1YmUudjEuRGlhZ25vc2VSZXNwb25zZRI2CgNXaHkSFi5tb2NrdWJlLnYxLldoeVJlcXVlc3QaFy5tb2NrdWJlLnYxLldoeVJlc3BvbnNlEjoKCEdldENsb2NrEhsubW9ja3ViZS52MS5HZXRDbG9ja1JlcXVlc3QaES5tb2NrdWJlLnYxLkNsb2NrEkIKDEFkdmFuY2VDbG9jaxIfLm1vY2t1YmUudjEuQWR2YW5jZUNsb2NrUmVxdWVzdBoRLm1vY2t1YmUudjEuQ2xvY2sSTgoLU2V0dGxlQ2xvY2sSHi5tb2NrdWJlLnYxLlNldHRsZUNsb2NrUmVxdWVzdBofLm1vY2t1YmUudjEuU2V0dGxlQ2xvY2tSZXNwb25zZRI7CghBZGRGYXVsdBIRLm1vY2t1YmUudjEuRmF1bHQaHC5tb2NrdWJlLnYxLkFkZEZhdWx0UmVzcG9uc2USSwoKTGlzdEZhdWx0cxIdLm1vY2t1YmUudjEuTGlzdEZhdWx0c1JlcXVlc3QaHi5tb2NrdWJlLnYxLkxpc3RGYXVsdHNSZXNwb25zZRJOCgtSZW1vdmVGYXVsdBIeLm1vY2t1YmUudjEuUmVtb3ZlRmF1bHRSZXF1ZXN0Gh8ubW9ja3ViZS52MS5SZW1vdmVGYXVsdFJlc3BvbnNlElEKDExpc3RSZXF1ZXN0cxIfLm1vY2t1YmUudjEuTGlzdFJlcXVlc3RzUmVxdWVzdBogLm1vY2t1YmUudjEuTGlzdFJlcXVlc3RzUmVzcG9uc2USVAoNQ2xlYXJSZXF1ZXN0cxIgLm1vY2t1YmUudjEuQ2xlYXJSZXF1ZXN0c1JlcXVlc3QaIS5tb2NrdWJlLnYxLkNsZWFyUmVxdWVzdHNSZXNwb25zZRJICg1XYXRjaFJlcXVlc3RzEiAubW9ja3ViZS52MS5XYXRjaFJlcXVlc3RzUmVxdWVzdBoTLm1vY2t1YmUudjEuUmVxdWVzdDABEj0KCkNyZWF0ZVVzZXISHS5tb2NrdWJlLnYxLkNyZWF0ZVVzZXJSZXF1ZXN0GhAubW9ja3ViZS52MS5Vc2VyEjQKBkdldERucxIZLm1vY2t1YmUudjEuR2V0RG5zUmVxdWVzdBoPLm1vY2t1YmUudjEuRG5zEkUKCFF1ZXJ5RG5zEhsubW9ja3ViZS52MS5RdWVyeURuc1JlcXVlc3QaHC5tb2NrdWJlLnYxLlF1ZXJ5RG5zUmVzcG9uc2USNwoHR2V0UGFnZRIaLm1vY2t1YmUudjEuR2V0UGFnZVJlcXVlc3QaEC5tb2NrdWJlLnYxLlBhZ2VCPQoOZGV2Lm1vY2t1YmUudjFQAVocbW9ja3ViZS5kZXYvYXBpL3YxO21vY2t1YmV2MaoCCk1vY2t1YmUuVjFiBnByb3RvMw", [file_google_protobuf_duration, file_google_protobuf_timestamp]);
+  fileDesc("Chhtb2NrdWJlL3YxL2NvbnRyb2wucHJvdG8SCm1vY2t1YmUudjEiSQoRQ3JlYXRlRm9ya1JlcXVlc3QSJwoEaWRsZRgBIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbhILCgN2aWEYAiABKAkibAoERm9yaxIKCgJpZBgBIAEoCRILCgN1cmwYAiABKAkSDQoFdG9rZW4YAyABKAkSCgoCY2EYBCABKAkSEgoKa3ViZWNvbmZpZxgFIAEoCRILCgNkbnMYBiABKAkSDwoHY29udHJvbBgHIAEoCSISChBMaXN0Rm9ya3NSZXF1ZXN0IjQKEUxpc3RGb3Jrc1Jlc3BvbnNlEh8KBWZvcmtzGAEgAygLMhAubW9ja3ViZS52MS5Gb3JrIh8KEURlbGV0ZUZvcmtSZXF1ZXN0EgoKAmlkGAEgASgJIhQKEkRlbGV0ZUZvcmtSZXNwb25zZSIjChNTYXZlU25hcHNob3RSZXF1ZXN0EgwKBG5hbWUYASABKAkiVwoIU25hcHNob3QSDAoEbmFtZRgBIAEoCRIQCghyZXZpc2lvbhgCIAEoAxIrCgdjcmVhdGVkGAMgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcCIWChRMaXN0U25hcHNob3RzUmVxdWVzdCJAChVMaXN0U25hcHNob3RzUmVzcG9uc2USJwoJc25hcHNob3RzGAEgAygLMhQubW9ja3ViZS52MS5TbmFwc2hvdCImChZSZXN0b3JlU25hcHNob3RSZXF1ZXN0EgwKBG5hbWUYASABKAkiJQoVRGVsZXRlU25hcHNob3RSZXF1ZXN0EgwKBG5hbWUYASABKAkiGAoWRGVsZXRlU25hcHNob3RSZXNwb25zZSIzCgtMb2FkUmVxdWVzdBIRCgltYW5pZmVzdHMYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJIjwKDExvYWRSZXNwb25zZRIsCgdvYmplY3RzGAEgAygLMhsubW9ja3ViZS52MS5PYmplY3RSZWZlcmVuY2UiVQoPT2JqZWN0UmVmZXJlbmNlEhMKC2FwaV92ZXJzaW9uGAEgASgJEgwKBGtpbmQYAiABKAkSEQoJbmFtZXNwYWNlGAMgASgJEgwKBG5hbWUYBCABKAkiagoLV2FpdFJlcXVlc3QSDgoGb2JqZWN0GAEgASgJEg0KBXVudGlsGAIgASgJEhEKCW5hbWVzcGFjZRgDIAEoCRIpCgZ3aXRoaW4YBCABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24iHgoMV2FpdFJlc3BvbnNlEg4KBm9iamVjdBgBIAEoCSI1ChBHZXRPYmplY3RSZXF1ZXN0Eg4KBm9iamVjdBgBIAEoCRIRCgluYW1lc3BhY2UYAiABKAkiIwoRR2V0T2JqZWN0UmVzcG9uc2USDgoGb2JqZWN0GAEgASgJIm0KEkxpc3RPYmplY3RzUmVxdWVzdBIMCgRraW5kGAEgASgJEhEKCW5hbWVzcGFjZRgCIAEoCRIWCg5hbGxfbmFtZXNwYWNlcxgDIAEoCBIOCgZsYWJlbHMYBCABKAkSDgoGZmllbGRzGAUgASgJIiYKE0xpc3RPYmplY3RzUmVzcG9uc2USDwoHb2JqZWN0cxgBIAMoCSKOAQoTRGVsZXRlT2JqZWN0UmVxdWVzdBIOCgZvYmplY3QYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJEg8KB25vX3dhaXQYAyABKAgSGAoQaWdub3JlX25vdF9mb3VuZBgEIAEoCBIpCgZ3aXRoaW4YBSABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24iFgoURGVsZXRlT2JqZWN0UmVzcG9uc2UidAoOR2V0TG9nc1JlcXVlc3QSDgoGb2JqZWN0GAEgASgJEhEKCW5hbWVzcGFjZRgCIAEoCRIRCgljb250YWluZXIYAyABKAkSEQoEdGFpbBgEIAEoDUgAiAEBEhAKCHByZXZpb3VzGAUgASgIQgcKBV90YWlsIh8KD0dldExvZ3NSZXNwb25zZRIMCgR0ZXh0GAEgASgJImMKC0V4ZWNSZXF1ZXN0Eg4KBm9iamVjdBgBIAEoCRIRCgluYW1lc3BhY2UYAiABKAkSEQoJY29udGFpbmVyGAMgASgJEg8KB2NvbW1hbmQYBCADKAkSDQoFc3RkaW4YBSABKAkiPAoMRXhlY1Jlc3BvbnNlEg4KBnN0ZG91dBgBIAEoCRIOCgZzdGRlcnIYAiABKAkSDAoEY29kZRgDIAEoBSIiCg9EaWFnbm9zZVJlcXVlc3QSDwoHZmFpbHVyZRgBIAEoCSIgChBEaWFnbm9zZVJlc3BvbnNlEgwKBHRleHQYASABKAkiQQoKV2h5UmVxdWVzdBIOCgZvYmplY3QYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJEhAKCGxhbmd1YWdlGAMgASgJImcKC1doeVJlc3BvbnNlEgwKBHRleHQYASABKAkSIwoHcmVhc29ucxgCIAMoCzISLm1vY2t1YmUudjEuUmVhc29uEiUKCGZpbmRpbmdzGAMgAygLMhMubW9ja3ViZS52MS5GaW5kaW5nIoICCgZSZWFzb24SCgoCYnkYASABKAkSKgoFYWJvdXQYAiABKAsyGy5tb2NrdWJlLnYxLk9iamVjdFJlZmVyZW5jZRINCgVzdGF0ZRgDIAEoCRIPCgdiZWNhdXNlGAQgASgJEi4KCXdhaXRzX2ZvchgFIAMoCzIbLm1vY2t1YmUudjEuT2JqZWN0UmVmZXJlbmNlEhAKCHVuYmxvY2tzGAYgASgJEikKBXNpbmNlGAcgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIQCghzZW50ZW5jZRgIIAEoCRIhCgViZWxvdxgJIAMoCzISLm1vY2t1YmUudjEuUmVhc29uInsKDENoZWNrUmVxdWVzdBIRCgluYW1lc3BhY2UYASABKAkSKQoGd2l0aGluGAIgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uEi0KCm1pbl91cHRpbWUYAyABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24iSQoNQ2hlY2tSZXNwb25zZRIRCgl3b3JrbG9hZHMYASABKAUSJQoIZmluZGluZ3MYAiADKAsyEy5tb2NrdWJlLnYxLkZpbmRpbmcikAEKB0ZpbmRpbmcSEAoIc2V2ZXJpdHkYASABKAkSDAoEY29kZRgCIAEoCRIrCgZvYmplY3QYAyABKAsyGy5tb2NrdWJlLnYxLk9iamVjdFJlZmVyZW5jZRINCgVmaWVsZBgEIAEoCRIPCgdtZXNzYWdlGAUgASgJEgsKA2ZpeBgGIAEoCRILCgNsb2cYByADKAkiEQoPR2V0Q2xvY2tSZXF1ZXN0Ij8KBUNsb2NrEicKA25vdxgBIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASDQoFY2xvY2sYAiABKAkiPAoTQWR2YW5jZUNsb2NrUmVxdWVzdBIlCgJieRgBIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbiI/ChJTZXR0bGVDbG9ja1JlcXVlc3QSKQoGd2l0aGluGAEgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uImEKE1NldHRsZUNsb2NrUmVzcG9uc2USJwoDbm93GAEgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIQCghtb3ZlZF9tcxgCIAEoAxIPCgdwZW5kaW5nGAMgASgIIoQDCgVGYXVsdBIMCgR2ZXJiGAEgAygJEhAKCHJlc291cmNlGAIgAygJEhMKC3N1YnJlc291cmNlGAMgAygJEhEKCW5hbWVzcGFjZRgEIAMoCRIMCgRuYW1lGAUgAygJEgwKBHVzZXIYBiADKAkSDQoFdGltZXMYByABKAUSDAoEc2tpcBgIIAEoBRIOCgZjaGFuY2UYCSABKAESDQoFZXJyb3IYCiABKAUSDgoGcmVhc29uGAsgASgJEg8KB21lc3NhZ2UYDCABKAkSEwoLcmV0cnlfYWZ0ZXIYDSABKAUSDQoFcmVzZXQYDiABKAgSKAoFZGVsYXkYDyABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24SEQoJY29tbWl0dGVkGBAgASgIEg0KBXdhdGNoGBEgASgJEg0KBXN0YWxlGBIgASgJEgsKA2RucxgTIAEoCRINCgVjbGFpbRgUIAMoCRIRCglvcGVyYXRpb24YFiABKAkSDAoEbm9kZRgVIAEoCSIeChBBZGRGYXVsdFJlc3BvbnNlEgoKAmlkGAEgASgJIhMKEUxpc3RGYXVsdHNSZXF1ZXN0Ij0KEkxpc3RGYXVsdHNSZXNwb25zZRInCgZmYXVsdHMYASADKAsyFy5tb2NrdWJlLnYxLkxpc3RlZEZhdWx0IksKC0xpc3RlZEZhdWx0EgoKAmlkGAEgASgJEgwKBGhpdHMYAiABKAUSIgoHb3B0aW9ucxgDIAEoCzIRLm1vY2t1YmUudjEuRmF1bHQiIAoSUmVtb3ZlRmF1bHRSZXF1ZXN0EgoKAmlkGAEgASgJIhUKE1JlbW92ZUZhdWx0UmVzcG9uc2UieQoTTGlzdFJlcXVlc3RzUmVxdWVzdBIMCgR2ZXJiGAEgAygJEhAKCHJlc291cmNlGAIgAygJEhMKC3N1YnJlc291cmNlGAMgAygJEhEKCW5hbWVzcGFjZRgEIAMoCRIMCgRuYW1lGAUgAygJEgwKBHVzZXIYBiADKAkiTgoUTGlzdFJlcXVlc3RzUmVzcG9uc2USJQoIcmVxdWVzdHMYASADKAsyEy5tb2NrdWJlLnYxLlJlcXVlc3QSDwoHZHJvcHBlZBgCIAEoAyIWChRDbGVhclJlcXVlc3RzUmVxdWVzdCIXChVDbGVhclJlcXVlc3RzUmVzcG9uc2UiiwEKFFdhdGNoUmVxdWVzdHNSZXF1ZXN0Eg8KB29iamVjdHMYASABKAgSDAoEdmVyYhgCIAMoCRIQCghyZXNvdXJjZRgDIAMoCRITCgtzdWJyZXNvdXJjZRgEIAMoCRIRCgluYW1lc3BhY2UYBSADKAkSDAoEbmFtZRgGIAMoCRIMCgR1c2VyGAcgAygJItkBCgdSZXF1ZXN0EgwKBHZlcmIYASABKAkSDAoEdXNlchgCIAEoCRISCgp1c2VyX2FnZW50GAMgASgJEhAKCHJlc291cmNlGAQgASgJEhMKC3N1YnJlc291cmNlGAUgASgJEhEKCW5hbWVzcGFjZRgGIAEoCRIMCgRuYW1lGAcgASgJEgsKA3VyaRgIIAEoCRIMCgRjb2RlGAkgASgFEiwKCHJlY2VpdmVkGAogASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBINCgVldmVudBgLIAEoCSJeChFDcmVhdGVVc2VyUmVxdWVzdBIMCgRuYW1lGAEgASgJEg4KBmdyb3VwcxgCIAMoCRIrCghsaWZldGltZRgDIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbiJsCgRVc2VyEgwKBG5hbWUYASABKAkSDgoGZ3JvdXBzGAIgAygJEisKB2V4cGlyZXMYAyABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEgwKBGNlcnQYBCABKAkSCwoDa2V5GAUgASgJIhAKDkdldFBhZ2VSZXF1ZXN0IhMKBFBhZ2USCwoDdXJsGAEgASgJIg8KDUdldERuc1JlcXVlc3QiNAoDRG5zEg8KB2FkZHJlc3MYASABKAkSDAoEcG9ydBgCIAEoBRIOCgZkb21haW4YAyABKAkiPQoPUXVlcnlEbnNSZXF1ZXN0EgwKBG5hbWUYASABKAkSDAoEdHlwZRgCIAEoCRIOCgZjbGllbnQYAyABKAkibQoQUXVlcnlEbnNSZXNwb25zZRIMCgRuYW1lGAEgASgJEgwKBHR5cGUYAiABKAkSDQoFcmNvZGUYAyABKAkSDwoHYW5zd2VycxgEIAMoCRIMCgRydWxlGAUgASgJEg8KB29iamVjdHMYBiADKAky0xAKB0NvbnRyb2wSPQoKQ3JlYXRlRm9yaxIdLm1vY2t1YmUudjEuQ3JlYXRlRm9ya1JlcXVlc3QaEC5tb2NrdWJlLnYxLkZvcmsSSAoJTGlzdEZvcmtzEhwubW9ja3ViZS52MS5MaXN0Rm9ya3NSZXF1ZXN0Gh0ubW9ja3ViZS52MS5MaXN0Rm9ya3NSZXNwb25zZRJLCgpEZWxldGVGb3JrEh0ubW9ja3ViZS52MS5EZWxldGVGb3JrUmVxdWVzdBoeLm1vY2t1YmUudjEuRGVsZXRlRm9ya1Jlc3BvbnNlEkUKDFNhdmVTbmFwc2hvdBIfLm1vY2t1YmUudjEuU2F2ZVNuYXBzaG90UmVxdWVzdBoULm1vY2t1YmUudjEuU25hcHNob3QSVAoNTGlzdFNuYXBzaG90cxIgLm1vY2t1YmUudjEuTGlzdFNuYXBzaG90c1JlcXVlc3QaIS5tb2NrdWJlLnYxLkxpc3RTbmFwc2hvdHNSZXNwb25zZRJLCg9SZXN0b3JlU25hcHNob3QSIi5tb2NrdWJlLnYxLlJlc3RvcmVTbmFwc2hvdFJlcXVlc3QaFC5tb2NrdWJlLnYxLlNuYXBzaG90ElcKDkRlbGV0ZVNuYXBzaG90EiEubW9ja3ViZS52MS5EZWxldGVTbmFwc2hvdFJlcXVlc3QaIi5tb2NrdWJlLnYxLkRlbGV0ZVNuYXBzaG90UmVzcG9uc2USOQoETG9hZBIXLm1vY2t1YmUudjEuTG9hZFJlcXVlc3QaGC5tb2NrdWJlLnYxLkxvYWRSZXNwb25zZRI5CgRXYWl0EhcubW9ja3ViZS52MS5XYWl0UmVxdWVzdBoYLm1vY2t1YmUudjEuV2FpdFJlc3BvbnNlEkgKCUdldE9iamVjdBIcLm1vY2t1YmUudjEuR2V0T2JqZWN0UmVxdWVzdBodLm1vY2t1YmUudjEuR2V0T2JqZWN0UmVzcG9uc2USTgoLTGlzdE9iamVjdHMSHi5tb2NrdWJlLnYxLkxpc3RPYmplY3RzUmVxdWVzdBofLm1vY2t1YmUudjEuTGlzdE9iamVjdHNSZXNwb25zZRJRCgxEZWxldGVPYmplY3QSHy5tb2NrdWJlLnYxLkRlbGV0ZU9iamVjdFJlcXVlc3QaIC5tb2NrdWJlLnYxLkRlbGV0ZU9iamVjdFJlc3BvbnNlEkIKB0dldExvZ3MSGi5tb2NrdWJlLnYxLkdldExvZ3NSZXF1ZXN0GhsubW9ja3ViZS52MS5HZXRMb2dzUmVzcG9uc2USOQoERXhlYxIXLm1vY2t1YmUudjEuRXhlY1JlcXVlc3QaGC5tb2NrdWJlLnYxLkV4ZWNSZXNwb25zZRJFCghEaWFnbm9zZRIbLm1vY2t1YmUudjEuRGlhZ25vc2VSZXF1ZXN0GhwubW9ja3ViZS52MS5EaWFnbm9zZVJlc3BvbnNlEjYKA1doeRIWLm1vY2t1YmUudjEuV2h5UmVxdWVzdBoXLm1vY2t1YmUudjEuV2h5UmVzcG9uc2USPAoFQ2hlY2sSGC5tb2NrdWJlLnYxLkNoZWNrUmVxdWVzdBoZLm1vY2t1YmUudjEuQ2hlY2tSZXNwb25zZRI6CghHZXRDbG9jaxIbLm1vY2t1YmUudjEuR2V0Q2xvY2tSZXF1ZXN0GhEubW9ja3ViZS52MS5DbG9jaxJCCgxBZHZhbmNlQ2xvY2sSHy5tb2NrdWJlLnYxLkFkdmFuY2VDbG9ja1JlcXVlc3QaES5tb2NrdWJlLnYxLkNsb2NrEk4KC1NldHRsZUNsb2NrEh4ubW9ja3ViZS52MS5TZXR0bGVDbG9ja1JlcXVlc3QaHy5tb2NrdWJlLnYxLlNldHRsZUNsb2NrUmVzcG9uc2USOwoIQWRkRmF1bHQSES5tb2NrdWJlLnYxLkZhdWx0GhwubW9ja3ViZS52MS5BZGRGYXVsdFJlc3BvbnNlEksKCkxpc3RGYXVsdHMSHS5tb2NrdWJlLnYxLkxpc3RGYXVsdHNSZXF1ZXN0Gh4ubW9ja3ViZS52MS5MaXN0RmF1bHRzUmVzcG9uc2USTgoLUmVtb3ZlRmF1bHQSHi5tb2NrdWJlLnYxLlJlbW92ZUZhdWx0UmVxdWVzdBofLm1vY2t1YmUudjEuUmVtb3ZlRmF1bHRSZXNwb25zZRJRCgxMaXN0UmVxdWVzdHMSHy5tb2NrdWJlLnYxLkxpc3RSZXF1ZXN0c1JlcXVlc3QaIC5tb2NrdWJlLnYxLkxpc3RSZXF1ZXN0c1Jlc3BvbnNlElQKDUNsZWFyUmVxdWVzdHMSIC5tb2NrdWJlLnYxLkNsZWFyUmVxdWVzdHNSZXF1ZXN0GiEubW9ja3ViZS52MS5DbGVhclJlcXVlc3RzUmVzcG9uc2USSAoNV2F0Y2hSZXF1ZXN0cxIgLm1vY2t1YmUudjEuV2F0Y2hSZXF1ZXN0c1JlcXVlc3QaEy5tb2NrdWJlLnYxLlJlcXVlc3QwARI9CgpDcmVhdGVVc2VyEh0ubW9ja3ViZS52MS5DcmVhdGVVc2VyUmVxdWVzdBoQLm1vY2t1YmUudjEuVXNlchI0CgZHZXREbnMSGS5tb2NrdWJlLnYxLkdldERuc1JlcXVlc3QaDy5tb2NrdWJlLnYxLkRucxJFCghRdWVyeURucxIbLm1vY2t1YmUudjEuUXVlcnlEbnNSZXF1ZXN0GhwubW9ja3ViZS52MS5RdWVyeURuc1Jlc3BvbnNlEjcKB0dldFBhZ2USGi5tb2NrdWJlLnYxLkdldFBhZ2VSZXF1ZXN0GhAubW9ja3ViZS52MS5QYWdlQj0KDmRldi5tb2NrdWJlLnYxUAFaHG1vY2t1YmUuZGV2L2FwaS92MTttb2NrdWJldjGqAgpNb2NrdWJlLlYxYgZwcm90bzM", [file_google_protobuf_duration, file_google_protobuf_timestamp]);
 
 /**
  * @generated from message mockube.v1.CreateForkRequest
@@ -833,6 +833,13 @@ export type WhyResponse = Message<"mockube.v1.WhyResponse"> & {
    * @generated from field: repeated mockube.v1.Reason reasons = 2;
    */
   reasons: Reason[];
+
+  /**
+   * What `Check` would report for the object right now.
+   *
+   * @generated from field: repeated mockube.v1.Finding findings = 3;
+   */
+  findings: Finding[];
 };
 
 /**
@@ -908,6 +915,120 @@ export const ReasonSchema: GenMessage<Reason> = /*@__PURE__*/
   messageDesc(file_mockube_v1_control, 32);
 
 /**
+ * @generated from message mockube.v1.CheckRequest
+ */
+export type CheckRequest = Message<"mockube.v1.CheckRequest"> & {
+  /**
+   * Default: all namespaces.
+   *
+   * @generated from field: string namespace = 1;
+   */
+  namespace: string;
+
+  /**
+   * How long to wait for rollouts and Jobs. Default: not at all.
+   *
+   * @generated from field: google.protobuf.Duration within = 2;
+   */
+  within?: Duration | undefined;
+
+  /**
+   * Within that time, also wait until each container has run this long.
+   *
+   * @generated from field: google.protobuf.Duration min_uptime = 3;
+   */
+  minUptime?: Duration | undefined;
+};
+
+/**
+ * Describes the message mockube.v1.CheckRequest.
+ * Use `create(CheckRequestSchema)` to create a new message.
+ */
+export const CheckRequestSchema: GenMessage<CheckRequest> = /*@__PURE__*/
+  messageDesc(file_mockube_v1_control, 33);
+
+/**
+ * @generated from message mockube.v1.CheckResponse
+ */
+export type CheckResponse = Message<"mockube.v1.CheckResponse"> & {
+  /**
+   * How many workloads were checked.
+   *
+   * @generated from field: int32 workloads = 1;
+   */
+  workloads: number;
+
+  /**
+   * Errors, then warnings, then notes.
+   *
+   * @generated from field: repeated mockube.v1.Finding findings = 2;
+   */
+  findings: Finding[];
+};
+
+/**
+ * Describes the message mockube.v1.CheckResponse.
+ * Use `create(CheckResponseSchema)` to create a new message.
+ */
+export const CheckResponseSchema: GenMessage<CheckResponse> = /*@__PURE__*/
+  messageDesc(file_mockube_v1_control, 34);
+
+/**
+ * A problem, or something that was not really run.
+ *
+ * @generated from message mockube.v1.Finding
+ */
+export type Finding = Message<"mockube.v1.Finding"> & {
+  /**
+   * `error`, `warning` or `note`.
+   *
+   * @generated from field: string severity = 1;
+   */
+  severity: string;
+
+  /**
+   * The type of finding, such as `UnknownTargetPort`.
+   *
+   * @generated from field: string code = 2;
+   */
+  code: string;
+
+  /**
+   * @generated from field: mockube.v1.ObjectReference object = 3;
+   */
+  object?: ObjectReference | undefined;
+
+  /**
+   * @generated from field: string field = 4;
+   */
+  field: string;
+
+  /**
+   * @generated from field: string message = 5;
+   */
+  message: string;
+
+  /**
+   * @generated from field: string fix = 6;
+   */
+  fix: string;
+
+  /**
+   * The last log lines of the container that failed.
+   *
+   * @generated from field: repeated string log = 7;
+   */
+  log: string[];
+};
+
+/**
+ * Describes the message mockube.v1.Finding.
+ * Use `create(FindingSchema)` to create a new message.
+ */
+export const FindingSchema: GenMessage<Finding> = /*@__PURE__*/
+  messageDesc(file_mockube_v1_control, 35);
+
+/**
  * @generated from message mockube.v1.GetClockRequest
  */
 export type GetClockRequest = Message<"mockube.v1.GetClockRequest"> & {
@@ -918,7 +1039,7 @@ export type GetClockRequest = Message<"mockube.v1.GetClockRequest"> & {
  * Use `create(GetClockRequestSchema)` to create a new message.
  */
 export const GetClockRequestSchema: GenMessage<GetClockRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 33);
+  messageDesc(file_mockube_v1_control, 36);
 
 /**
  * @generated from message mockube.v1.Clock
@@ -942,7 +1063,7 @@ export type Clock = Message<"mockube.v1.Clock"> & {
  * Use `create(ClockSchema)` to create a new message.
  */
 export const ClockSchema: GenMessage<Clock> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 34);
+  messageDesc(file_mockube_v1_control, 37);
 
 /**
  * @generated from message mockube.v1.AdvanceClockRequest
@@ -959,7 +1080,7 @@ export type AdvanceClockRequest = Message<"mockube.v1.AdvanceClockRequest"> & {
  * Use `create(AdvanceClockRequestSchema)` to create a new message.
  */
 export const AdvanceClockRequestSchema: GenMessage<AdvanceClockRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 35);
+  messageDesc(file_mockube_v1_control, 38);
 
 /**
  * @generated from message mockube.v1.SettleClockRequest
@@ -979,7 +1100,7 @@ export type SettleClockRequest = Message<"mockube.v1.SettleClockRequest"> & {
  * Use `create(SettleClockRequestSchema)` to create a new message.
  */
 export const SettleClockRequestSchema: GenMessage<SettleClockRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 36);
+  messageDesc(file_mockube_v1_control, 39);
 
 /**
  * @generated from message mockube.v1.SettleClockResponse
@@ -1010,7 +1131,7 @@ export type SettleClockResponse = Message<"mockube.v1.SettleClockResponse"> & {
  * Use `create(SettleClockResponseSchema)` to create a new message.
  */
 export const SettleClockResponseSchema: GenMessage<SettleClockResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 37);
+  messageDesc(file_mockube_v1_control, 40);
 
 /**
  * An injected failure. A fault has exactly one effect: `error`, `reset`, `delay`, `watch`, `stale`, `dns`, `claim` or
@@ -1175,7 +1296,7 @@ export type Fault = Message<"mockube.v1.Fault"> & {
  * Use `create(FaultSchema)` to create a new message.
  */
 export const FaultSchema: GenMessage<Fault> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 38);
+  messageDesc(file_mockube_v1_control, 41);
 
 /**
  * @generated from message mockube.v1.AddFaultResponse
@@ -1194,7 +1315,7 @@ export type AddFaultResponse = Message<"mockube.v1.AddFaultResponse"> & {
  * Use `create(AddFaultResponseSchema)` to create a new message.
  */
 export const AddFaultResponseSchema: GenMessage<AddFaultResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 39);
+  messageDesc(file_mockube_v1_control, 42);
 
 /**
  * @generated from message mockube.v1.ListFaultsRequest
@@ -1207,7 +1328,7 @@ export type ListFaultsRequest = Message<"mockube.v1.ListFaultsRequest"> & {
  * Use `create(ListFaultsRequestSchema)` to create a new message.
  */
 export const ListFaultsRequestSchema: GenMessage<ListFaultsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 40);
+  messageDesc(file_mockube_v1_control, 43);
 
 /**
  * @generated from message mockube.v1.ListFaultsResponse
@@ -1224,7 +1345,7 @@ export type ListFaultsResponse = Message<"mockube.v1.ListFaultsResponse"> & {
  * Use `create(ListFaultsResponseSchema)` to create a new message.
  */
 export const ListFaultsResponseSchema: GenMessage<ListFaultsResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 41);
+  messageDesc(file_mockube_v1_control, 44);
 
 /**
  * @generated from message mockube.v1.ListedFault
@@ -1253,7 +1374,7 @@ export type ListedFault = Message<"mockube.v1.ListedFault"> & {
  * Use `create(ListedFaultSchema)` to create a new message.
  */
 export const ListedFaultSchema: GenMessage<ListedFault> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 42);
+  messageDesc(file_mockube_v1_control, 45);
 
 /**
  * @generated from message mockube.v1.RemoveFaultRequest
@@ -1270,7 +1391,7 @@ export type RemoveFaultRequest = Message<"mockube.v1.RemoveFaultRequest"> & {
  * Use `create(RemoveFaultRequestSchema)` to create a new message.
  */
 export const RemoveFaultRequestSchema: GenMessage<RemoveFaultRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 43);
+  messageDesc(file_mockube_v1_control, 46);
 
 /**
  * @generated from message mockube.v1.RemoveFaultResponse
@@ -1283,7 +1404,7 @@ export type RemoveFaultResponse = Message<"mockube.v1.RemoveFaultResponse"> & {
  * Use `create(RemoveFaultResponseSchema)` to create a new message.
  */
 export const RemoveFaultResponseSchema: GenMessage<RemoveFaultResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 44);
+  messageDesc(file_mockube_v1_control, 47);
 
 /**
  * Selects requests, with the same fields as Fault.
@@ -1327,7 +1448,7 @@ export type ListRequestsRequest = Message<"mockube.v1.ListRequestsRequest"> & {
  * Use `create(ListRequestsRequestSchema)` to create a new message.
  */
 export const ListRequestsRequestSchema: GenMessage<ListRequestsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 45);
+  messageDesc(file_mockube_v1_control, 48);
 
 /**
  * @generated from message mockube.v1.ListRequestsResponse
@@ -1351,7 +1472,7 @@ export type ListRequestsResponse = Message<"mockube.v1.ListRequestsResponse"> & 
  * Use `create(ListRequestsResponseSchema)` to create a new message.
  */
 export const ListRequestsResponseSchema: GenMessage<ListRequestsResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 46);
+  messageDesc(file_mockube_v1_control, 49);
 
 /**
  * @generated from message mockube.v1.ClearRequestsRequest
@@ -1364,7 +1485,7 @@ export type ClearRequestsRequest = Message<"mockube.v1.ClearRequestsRequest"> & 
  * Use `create(ClearRequestsRequestSchema)` to create a new message.
  */
 export const ClearRequestsRequestSchema: GenMessage<ClearRequestsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 47);
+  messageDesc(file_mockube_v1_control, 50);
 
 /**
  * @generated from message mockube.v1.ClearRequestsResponse
@@ -1377,7 +1498,7 @@ export type ClearRequestsResponse = Message<"mockube.v1.ClearRequestsResponse"> 
  * Use `create(ClearRequestsResponseSchema)` to create a new message.
  */
 export const ClearRequestsResponseSchema: GenMessage<ClearRequestsResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 48);
+  messageDesc(file_mockube_v1_control, 51);
 
 /**
  * @generated from message mockube.v1.WatchRequestsRequest
@@ -1428,7 +1549,7 @@ export type WatchRequestsRequest = Message<"mockube.v1.WatchRequestsRequest"> & 
  * Use `create(WatchRequestsRequestSchema)` to create a new message.
  */
 export const WatchRequestsRequestSchema: GenMessage<WatchRequestsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 49);
+  messageDesc(file_mockube_v1_control, 52);
 
 /**
  * A request to the Kubernetes API.
@@ -1507,7 +1628,7 @@ export type Request = Message<"mockube.v1.Request"> & {
  * Use `create(RequestSchema)` to create a new message.
  */
 export const RequestSchema: GenMessage<Request> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 50);
+  messageDesc(file_mockube_v1_control, 53);
 
 /**
  * @generated from message mockube.v1.CreateUserRequest
@@ -1536,7 +1657,7 @@ export type CreateUserRequest = Message<"mockube.v1.CreateUserRequest"> & {
  * Use `create(CreateUserRequestSchema)` to create a new message.
  */
 export const CreateUserRequestSchema: GenMessage<CreateUserRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 51);
+  messageDesc(file_mockube_v1_control, 54);
 
 /**
  * @generated from message mockube.v1.User
@@ -1577,7 +1698,7 @@ export type User = Message<"mockube.v1.User"> & {
  * Use `create(UserSchema)` to create a new message.
  */
 export const UserSchema: GenMessage<User> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 52);
+  messageDesc(file_mockube_v1_control, 55);
 
 /**
  * @generated from message mockube.v1.GetPageRequest
@@ -1590,7 +1711,7 @@ export type GetPageRequest = Message<"mockube.v1.GetPageRequest"> & {
  * Use `create(GetPageRequestSchema)` to create a new message.
  */
 export const GetPageRequestSchema: GenMessage<GetPageRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 53);
+  messageDesc(file_mockube_v1_control, 56);
 
 /**
  * @generated from message mockube.v1.Page
@@ -1609,7 +1730,7 @@ export type Page = Message<"mockube.v1.Page"> & {
  * Use `create(PageSchema)` to create a new message.
  */
 export const PageSchema: GenMessage<Page> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 54);
+  messageDesc(file_mockube_v1_control, 57);
 
 /**
  * @generated from message mockube.v1.GetDnsRequest
@@ -1622,7 +1743,7 @@ export type GetDnsRequest = Message<"mockube.v1.GetDnsRequest"> & {
  * Use `create(GetDnsRequestSchema)` to create a new message.
  */
 export const GetDnsRequestSchema: GenMessage<GetDnsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 55);
+  messageDesc(file_mockube_v1_control, 58);
 
 /**
  * @generated from message mockube.v1.Dns
@@ -1653,7 +1774,7 @@ export type Dns = Message<"mockube.v1.Dns"> & {
  * Use `create(DnsSchema)` to create a new message.
  */
 export const DnsSchema: GenMessage<Dns> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 56);
+  messageDesc(file_mockube_v1_control, 59);
 
 /**
  * @generated from message mockube.v1.QueryDnsRequest
@@ -1686,7 +1807,7 @@ export type QueryDnsRequest = Message<"mockube.v1.QueryDnsRequest"> & {
  * Use `create(QueryDnsRequestSchema)` to create a new message.
  */
 export const QueryDnsRequestSchema: GenMessage<QueryDnsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 57);
+  messageDesc(file_mockube_v1_control, 60);
 
 /**
  * @generated from message mockube.v1.QueryDnsResponse
@@ -1738,7 +1859,7 @@ export type QueryDnsResponse = Message<"mockube.v1.QueryDnsResponse"> & {
  * Use `create(QueryDnsResponseSchema)` to create a new message.
  */
 export const QueryDnsResponseSchema: GenMessage<QueryDnsResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 58);
+  messageDesc(file_mockube_v1_control, 61);
 
 /**
  * @generated from service mockube.v1.Control
@@ -1906,6 +2027,16 @@ export const Control: GenService<{
     methodKind: "unary";
     input: typeof WhyRequestSchema;
     output: typeof WhyResponseSchema;
+  },
+  /**
+   * Waits for rollouts, then reports what is wrong and what was not really run.
+   *
+   * @generated from rpc mockube.v1.Control.Check
+   */
+  check: {
+    methodKind: "unary";
+    input: typeof CheckRequestSchema;
+    output: typeof CheckResponseSchema;
   },
   /**
    * Returns the cluster's time.
