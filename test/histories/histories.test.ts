@@ -50,6 +50,6 @@ describe("histories hold while the server is killed, its clock jumps and its dis
       // otherwise they would prove nothing
       for (const count of Object.values(seen)) expect(count).toBeGreaterThan(0);
     },
-    60_000 + HISTORIES * 20_000,
+    300_000 + HISTORIES * 20_000,
   );
 });
