@@ -132,8 +132,8 @@ export interface ContainerConfig {
   readonly mounts: readonly Mount[];
   /** Whether a skipped program of another container could have written to the volume at this mount path. */
   isForeign?(mountPath: string): boolean;
-  /** A placeholder runs instead of its command. */
-  readonly isOpaque?: boolean;
+  /** A placeholder runs instead of its command. One that is `resumed` has already written its log. */
+  readonly placeholder?: "new" | "resumed" | undefined;
   /** Something waits for its end, as for an init container or a Job. If its result is unknown, it succeeds at once. */
   readonly mustEnd?: boolean;
   readonly isRootReadOnly?: boolean;
@@ -204,6 +204,8 @@ export interface RunningContainer {
   readonly isOomKilled: boolean;
   /** Its command has skipped a program, which may be a server. */
   readonly hasSkippedProgram?: boolean;
+  /** Its programs have created or written files outside its volumes. */
+  readonly hasWritten?: boolean;
   /** Resolves as soon as all its programs wait or have ended. */
   rest(): Promise<void>;
   /** Whether its program handles the signal; otherwise it goes on. TERM stands for the image's own stop signal. */

@@ -7,6 +7,8 @@ import { SystemError } from "../errors.js";
 /** Counts bytes and directory entries against limits, and against those of its parent. */
 export class FileQuota {
   bytes = 0;
+  /** How often space was taken or given back. */
+  changes = 0;
   private entries = 0;
 
   constructor(
@@ -22,6 +24,7 @@ export class FileQuota {
     this.parent?.take(bytes, entries);
     this.bytes += bytes;
     this.entries += entries;
+    this.changes++;
   }
 
   /** From now on it also counts against `parent`, even if that is full already. */

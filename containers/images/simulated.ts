@@ -66,15 +66,16 @@ interface PlaceholderOptions {
   readonly ends?: boolean;
   /** It stands for a command of the pod's spec, and says so. */
   readonly hasNote?: boolean;
+  readonly isSilent?: boolean;
 }
 
 /** The main program of a container whose own command mockube does not run. */
 export const createPlaceholder =
-  ({ isStrict, ends, hasNote }: PlaceholderOptions = {}): Program =>
+  ({ isStrict, ends, hasNote, isSilent }: PlaceholderOptions = {}): Program =>
   async (process) => {
     if (isStrict) return finish(process.stderr, `${unsimulated(lineOf(process))} (strict mode)\n`, UNSIMULATED_CODE);
     if (!ends) answerOtherPorts(process.machine.network, process.args);
-    await process.stdout.write(greetingOf(process.args));
+    if (!isSilent) await process.stdout.write(greetingOf(process.args));
     if (hasNote) await process.stderr.write(`${unsimulated("the command")}, and was skipped\n`);
     if (ends) return 0;
     const stopped = process.until(new Promise<number>((resolve) => process.on("TERM", () => resolve(0))));

@@ -33,7 +33,7 @@ export class MainProcess {
     readonly isStrict: boolean,
   ) {
     this.args = wordsOf(image, config.command, config.args);
-    this.isPlaceholder = config.isOpaque === true;
+    this.isPlaceholder = config.placeholder !== undefined;
     this.supervisor = new Supervisor({
       knowledge: new ContainerKnowledge(image, config),
       streams: boot.descriptors,
@@ -45,9 +45,11 @@ export class MainProcess {
       onAbandon: () => this.replace(),
       isUnknown: (code) => this.isUnknown(code),
     });
-    const program = config.standIn?.(config) ?? (config.isOpaque ? createPlaceholder() : this.findSubstitute());
+    const program =
+      config.standIn?.(config) ??
+      (config.placeholder ? createPlaceholder({ isSilent: config.placeholder === "resumed" }) : this.findSubstitute());
     if (config.standIn) this.supervisor.handOver();
-    else if (config.isOpaque || program === noInterpreter) this.supervisor.release();
+    else if (config.placeholder || program === noInterpreter) this.supervisor.release();
     this.task = kernel.start({ args: this.args, program }, { ...boot, supervisor: this.supervisor });
     this.exited = this.task.exited.then(() => this.task.exited);
   }

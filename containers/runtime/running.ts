@@ -25,6 +25,7 @@ interface ContainerParts {
   readonly boot: Boot;
   /** The container's files for root. */
   readonly root: ProcessFiles;
+  hasWritten(): boolean;
   readonly stdout: ContainerOutput;
   readonly stderr: ContainerOutput;
   readonly input: ContainerInput | undefined;
@@ -53,6 +54,10 @@ export class KernelContainer implements RunningContainer {
 
   get hasSkippedProgram(): boolean {
     return this.parts.main.supervisor.has("program");
+  }
+
+  get hasWritten(): boolean {
+    return this.parts.hasWritten();
   }
 
   rest(): Promise<void> {

@@ -78,6 +78,7 @@ export function startContainer(
   };
   const boot = { env, files, descriptors: wiring.descriptors, skip };
   const main = new MainProcess(kernel, config, image, boot, isStrict);
+  const { changes } = quota;
   quota.attach(storage.quota);
   void main.exited.then(() => quota.detach());
   lead(wiring, main.pid);
@@ -87,6 +88,7 @@ export function startContainer(
     main,
     boot,
     root,
+    hasWritten: () => quota.changes !== changes,
     stdout,
     stderr,
     input,

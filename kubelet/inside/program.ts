@@ -52,6 +52,8 @@ export class ContainerProgram {
   isOver = false;
   /** No client has needed the program yet. */
   private isUntouched = true;
+  private hasClients = false;
+  private isReleased = false;
   private isCounted = false;
   private container: RunningContainer | undefined;
   private log: LogWriter | undefined;
@@ -131,6 +133,7 @@ export class ContainerProgram {
    */
   wake(): RunningContainer | undefined {
     if (this.isOver) return undefined;
+    this.hasClients = true;
     try {
       return this.container ?? this.start();
     } catch (error) {
@@ -159,13 +162,14 @@ export class ContainerProgram {
         isRoutine,
         standIn,
         mustEnd,
-        isOpaque: this.placeholder?.source === "opaque",
+        placeholder: this.isReleased ? "resumed" : this.placeholder?.source === "opaque" ? "new" : undefined,
         isForeign: (mountPath) => isForeignVolume(runtime, c, mountPath, keeper.logs.skipped),
         skipped: this.onSkipped("command"),
         abandoned: () => {
           if (!this.isOurs) return;
           this.isOurs = false;
           keeper.abandoned(runtime, c);
+          if (isRoutine && !mustEnd && !stdin && !recipe.processes?.isPod) void this.rest().then(() => this.release());
         },
         stdout: log.stdout,
         stderr: log.stderr,
@@ -176,12 +180,24 @@ export class ContainerProgram {
     }
     this.log = log;
     void this.container.rest().then(() => log.arrived());
-    void this.container.exited.then((code) => {
-      if (this.isOver) return;
+    const { container } = this;
+    void container.exited.then((code) => {
+      if (this.isOver || this.container !== container) return;
       this.isOver = true;
       keeper.ended(runtime, c, code, this.container?.isOomKilled ? "OOMKilled" : undefined);
     });
     return this.container;
+  }
+
+  /** Frees the process and files of a placeholder that has nothing to keep. It starts again when a client needs it. */
+  private release(): void {
+    const { container, log } = this;
+    if (!container || container.hasWritten || this.hasClients || this.isOver || this.stopping) return;
+    this.container = undefined;
+    this.log = undefined;
+    this.isReleased = true;
+    container.kill();
+    log?.end();
   }
 
   async rest(): Promise<void> {

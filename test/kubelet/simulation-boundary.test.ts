@@ -64,6 +64,18 @@ describe("a pod that needs something that mockube lacks", () => {
     expect([state, await stateOf(fork)]).toEqual([expected, expected]);
   });
 
+  it.each(["/tmp", "/work"])(
+    "keeps its log and what it wrote to %s, and does not run its script again",
+    async (folder) => {
+      const main = { image: SHOP, command: sh(`echo once | tee -a ${folder}/runs; exec serve`), volumeMounts };
+      const { cluster } = await run(pod(main, { volumes: [{ name: "work", emptyDir: {} }] }));
+      const { stdout } = await cluster.exec("pod/app", sh(`cat ${folder}/runs; curl -s localhost`));
+      expect(stdout).toMatch(/^once\nmockube simulates/);
+      expect((await cluster.logs("pod/app")).match(/^(?:once|mockube simulates)/gm)).toHaveLength(2);
+      expect(await stateOf(cluster)).toBe("Ready");
+    },
+  );
+
   it("starts in a missing working directory of a read-only root", async () => {
     const securityContext = { readOnlyRootFilesystem: true };
     const { state } = await run(pod({ image: SHOP, command: sh("ls; ./serve"), workingDir: "/app", securityContext }));
