@@ -73,6 +73,7 @@ export class FileTreeView implements ProcessFiles {
   names(path: string): readonly string[] {
     const place = this.folderAt(path);
     if (!may(this.user, place, "read")) throw new SystemError("EACCES");
+    this.observer?.opened(accessOf(place.path, place.mount), false);
     return [...place.node.names()].sort();
   }
 

@@ -22,7 +22,9 @@ export function skipSupervised(process: Process): Promise<number> | undefined {
   const supervisor = process.trace?.supervisor;
   if (!supervisor?.isActive) return undefined;
   const [name] = process.args;
-  supervisor.addGap({ kind: "program", name }, supervisor.isCaptured(process) || process.parent === 0);
+  // a script that must end is likely to wait for what it starts in the background
+  const isAwaited = process.trace?.isBackground === true && !supervisor.options.isServer;
+  supervisor.addGap({ kind: "program", name }, supervisor.isCaptured(process) || process.parent === 0 || isAwaited);
   return process.stderr.write(`${unsimulated(name)}, and was skipped\n`).then(() => 0);
 }
 

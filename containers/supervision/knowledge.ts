@@ -7,10 +7,15 @@ import type { Image } from "../images/image.js";
 import { INCOMPLETE, mayExist, PATH } from "../kernel/find.js";
 
 /** Images ship nothing directly in these folders. */
-const RUNTIME_FILE = /^\/(?:tmp|run|var\/run|var\/tmp)\/[^/]+$/;
+const RUNTIME_FILE = /^\/(?:tmp|run|var\/run|var\/tmp)(?:\/[^/]+)?$/;
 /** Where packages put their files. */
 const PACKAGE_FILE = /^\/(?:s?bin|etc|lib|opt|usr)\//;
-const MAX_REMOVALS = 1000;
+/** Of these folders, mockube has only a part even in the images that it describes. */
+const LIBRARY_FILE = /^\/(?:etc\/(?:ssl|pki)|usr\/(?:local\/)?(?:lib|share))\/(?!nginx\/html)/;
+const ENTRYPOINT_FILE = /^\/(?:docker-)?entrypoint\.(?:sh$|d\/)/;
+/** mockube's kernel has only the most used of these files. */
+const KERNEL_FILE = /^\/(?:sys|proc)\/\D/;
+const MAX_CHANGED = 1000;
 
 /**
  * Other top-level domains, such as `dev` and `app`, are also common names of namespaces. RFC 2606 reserves the example
@@ -22,19 +27,25 @@ export const isInternetHost = (name: string): boolean =>
 export class ContainerKnowledge {
   /** The user's program stands for the image from now on, so a file that it has not written is missing. */
   hasOwnProgram = false;
-  private readonly removals = new Set<string>();
+  private readonly changed = new Set<string>();
 
   constructor(
     private readonly image: Image,
-    private readonly config: Pick<ContainerConfig, "mounts" | "isForeign">,
+    private readonly config: Pick<ContainerConfig, "uid" | "mounts" | "isForeign">,
   ) {}
 
   get isUnknownImage(): boolean {
     return this.image.isUnknown === true && !this.hasOwnProgram;
   }
 
-  noteRemoval(path: string): void {
-    if (this.removals.size < MAX_REMOVALS) this.removals.add(path);
+  /** Whether the container's user comes from an image that mockube does not know. */
+  get isUnknownUser(): boolean {
+    return this.isUnknownImage && this.config.uid === undefined;
+  }
+
+  /** The container has written or removed a file, so what the image has there no longer matters. */
+  noteChange(path: string): void {
+    if (this.changed.size < MAX_CHANGED) this.changed.add(path);
   }
 
   /** Whether the path is in a volume such as a ConfigMap, whose contents are always known. */
@@ -49,10 +60,15 @@ export class ContainerKnowledge {
 
   mayHaveFile(files: ProcessFiles, access: FileAccess): boolean {
     const { path, isInImage } = access;
-    if (this.hasOwnProgram || this.removals.has(path)) return false;
-    if (!isInImage) return this.isForeign(access);
+    if (this.hasOwnProgram || this.changed.has(path)) return false;
+    if (!isInImage) return access.mount ? this.isForeign(access) : KERNEL_FILE.test(path);
     if (this.isUnknownImage) return !RUNTIME_FILE.test(path);
-    return PACKAGE_FILE.test(path) && files.kind(INCOMPLETE) !== undefined;
+    return this.isUndescribed(path) || (PACKAGE_FILE.test(path) && files.kind(INCOMPLETE) !== undefined);
+  }
+
+  /** Whether a file or folder is only mockube's substitute for that of an unknown image. */
+  isSubstitute({ path, isInImage }: FileAccess): boolean {
+    return isInImage && this.isUnknownImage && !this.changed.has(path) && !RUNTIME_FILE.test(path);
   }
 
   /** `hasSkipped`: a program was skipped before, which could have created any file. */
@@ -69,7 +85,12 @@ export class ContainerKnowledge {
     if (mount) return mount.source.kind !== "files" && (hasSkipped || this.mayHoldPrograms(mount));
     // the real image can have mockube's programs in other folders
     const isElsewhere = !isWhole && folders.some((folder) => files.kind(`${folder}/${posix.basename(name)}`));
-    return hasSkipped || isInImage || isElsewhere;
+    return hasSkipped || isInImage || isElsewhere || this.isUndescribed(name);
+  }
+
+  private isUndescribed(path: string): boolean {
+    const { isWhole, entrypoint } = this.image;
+    return !isWhole && (LIBRARY_FILE.test(path) || (entrypoint !== undefined && ENTRYPOINT_FILE.test(path)));
   }
 
   private mayHoldPrograms(mount: Mount | undefined): boolean {

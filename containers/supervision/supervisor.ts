@@ -39,6 +39,9 @@ export interface SupervisorOptions {
   isUnknown?(code: number): boolean;
 }
 
+/** Ends repetitions that no shell loop reveals, such as a recursion. */
+const MAX_SKIPPED_PROGRAMS = 1000;
+
 export class Supervisor {
   /** Running totals, from which a shell learns what happened during a condition or a round of a loop. */
   readonly counts = { gaps: 0, skippedPrograms: 0, certainFailures: 0 };
@@ -76,7 +79,8 @@ export class Supervisor {
     return ![NULL, undefined, streams.get(1), streams.get(2)].includes(descriptors.get(1));
   }
 
-  addGap(gap: Gap, isCaptured = false): void {
+  /** `isNeeded`: something uses the missing result, as when it reads the output. */
+  addGap(gap: Gap, isNeeded = false): void {
     if (!this.isActive || (this.options.isStrict && gap.kind !== "program")) return;
     this.counts.gaps++;
     this.kinds.add(gap.kind);
@@ -86,10 +90,10 @@ export class Supervisor {
     }
     this.cause = undefined;
     this.options.onGap(gap);
-    if (gap.kind === "content") this.hasUnknownData ||= isCaptured;
+    if (gap.kind === "content") this.hasUnknownData ||= isNeeded;
     if (gap.kind !== "program") return;
     this.counts.skippedPrograms++;
-    if (isCaptured || this.options.stopsAtProgram) this.abandon();
+    if (isNeeded || this.options.stopsAtProgram || this.counts.skippedPrograms >= MAX_SKIPPED_PROGRAMS) this.abandon();
   }
 
   /** The running command fails as it would on a real node, whatever was skipped before. */

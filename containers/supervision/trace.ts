@@ -14,10 +14,12 @@ const MAX_MISSES = 16;
 const ACCOUNT_FILES = ["/etc/passwd", "/etc/group"];
 
 export class ProcessTrace implements FileObserver {
+  /** A shell has started the process with `&`. */
+  isBackground = false;
   private misses: FileAccess[] = [];
   /** An account or variable that the real image may define. */
   private definition: string | undefined;
-  /** The response of a placeholder, or the lack of one from the internet. */
+  /** Something that it has read, and that may differ on a real node, such as a placeholder's response. */
   private response: Gap | undefined;
   private hasWritten = false;
   private hasCertainError = false;
@@ -36,14 +38,23 @@ export class ProcessTrace implements FileObserver {
   }
 
   opened(access: FileAccess, isWrite: boolean): void {
-    if (isWrite) this.hasWritten = true;
-    else if (this.knowledge.isForeign(access))
-      this.supervisor.addGap({ kind: "result", name: access.path, isLatent: true });
-    else if (this.knowledge.isUnknownImage && ACCOUNT_FILES.includes(access.path)) this.definition ??= access.path;
+    const { knowledge } = this;
+    const { path } = access;
+    if (isWrite) {
+      this.hasWritten = true;
+      if (access.isInImage) knowledge.noteChange(path);
+    } else if (knowledge.isForeign(access)) this.supervisor.addGap({ kind: "result", name: path, isLatent: true });
+    else if (!knowledge.isSubstitute(access)) return;
+    else if (ACCOUNT_FILES.includes(path)) this.definition ??= path;
+    else this.response ??= { kind: "result", name: path };
+  }
+
+  readUser(): void {
+    if (this.knowledge.isUnknownUser) this.response = { kind: "result", name: "the image's user" };
   }
 
   removed(path: string): void {
-    this.knowledge.noteRemoval(path);
+    this.knowledge.noteChange(path);
   }
 
   refusedWrite(): void {
@@ -109,7 +120,7 @@ export class ProcessTrace implements FileObserver {
     }
     const unknown = unobserved(files, () => misses.findLast((access) => knowledge.mayHaveFile(files, access)));
     const name = unknown?.path ?? (misses.length === 0 ? this.definition : undefined);
-    if (response) supervisor.addGap(response);
+    if (response && !unknown) supervisor.addGap(response);
     else if (name !== undefined && !(unknown === undefined && supervisor.hasCertainError))
       supervisor.addGap({ kind: "content", name }, supervisor.isCaptured(process));
   }

@@ -85,6 +85,13 @@ const UNKNOWN_RESULTS: [image: string, command: string[], missing: string][] = [
   [UNKNOWN, sh("wget -q http://db$(cat /app/suffix)"), "/app/suffix"],
   [UNKNOWN, sh("set -u; echo $SHOP_HOME"), "$SHOP_HOME"],
   [UNKNOWN, sh("chown shop /tmp"), "/etc/passwd"],
+  [UNKNOWN, sh("mkfifo /tmp/p; tool /tmp/p & read line < /tmp/p"), "tool"],
+  [UNKNOWN, sh("while :; do tool; done"), "tool"],
+  [UNKNOWN, sh("ls /opt | grep shop"), "/opt"],
+  [UNKNOWN, sh("grep -q Photon /etc/os-release"), "/etc/os-release"],
+  [UNKNOWN, sh("[ $(id -u) != 0 ]"), "the image's user"],
+  [BUSYBOX, sh("cat /proc/net/tcp"), "/proc/net/tcp"],
+  [NGINX, sh("cp /etc/ssl/openssl.cnf /tmp"), "/etc/ssl/openssl.cnf"],
   [NGINX, sh("openssl version | grep 3"), "openssl"],
   [BUSYBOX, sh("df -i | grep overlay"), "df"],
   [BUSYBOX, sh("wget -q https://kubernetes.io"), "the request to kubernetes.io"],
@@ -109,6 +116,8 @@ const REAL_RESULTS: [image: string, script: string, outcome: number | "running"]
   [UNKNOWN, "tool; until nslookup db; do sleep 1; done", "running"],
   [UNKNOWN, "tool; exit 3", 3],
   [UNKNOWN, "false && tool", 1],
+  [NGINX, "cat /usr/share/nginx/html/ready", 1],
+  [UNKNOWN, "echo bad > /status; grep ok /status", 1],
   [UNKNOWN, "cat /tmp/healthy", 1],
   [UNKNOWN, "touch /healthy; rm /healthy; cat /healthy", 1],
   [UNKNOWN, '[ -n "$PASSWORD" ] || exit 2', 2],
@@ -125,10 +134,15 @@ describe("a command whose result is unknown", () => {
     expect([await outcome(), [...skipped][0]]).toEqual([0, missing]);
   });
 
-  it.each(UNKNOWN_RESULTS)("leaves a server running as a placeholder: %s %j", async (image, command) => {
-    const { outcome, get, container } = launch(image, command, { isRoutine: true });
+  it.each(UNKNOWN_RESULTS)("leaves a server running and answering: %s %j", async (image, command) => {
+    const { outcome, get } = launch(image, command, { isRoutine: true });
     expect(await outcome()).toBe("running");
     expect((await get("/", 9000)).body).toContain("mockube simulates this container");
+  });
+
+  it("stops a placeholder with SIGTERM, whatever its image's stop signal is", async () => {
+    const { container } = launch(NGINX, sh("openssl s_server"));
+    await container.rest();
     container.signal("TERM");
     expect(await container.exited).toBe(0);
   });

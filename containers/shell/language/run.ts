@@ -54,6 +54,7 @@ function* tested<T>(shell: Shell, run: () => Steps<T>): Steps<T> {
 function* startJob(shell: Shell, chain: Chain): Steps<void> {
   const { process, isInteractive } = shell;
   const background = (one: Shell): void => {
+    if (one.process.trace) one.process.trace.isBackground = true;
     if (!isInteractive) for (const signal of ["INT", "QUIT"] as const) one.process.on(signal, "ignore");
   };
   const gated = gateFor(shell);
