@@ -56,6 +56,13 @@ describe.each([
     await expect.poll(() => sh(`${client("localhost", "secret")} 'SELECT a FROM t'`)).toBe("1\n2");
   });
 
+  it("is served after an init script that polls an unsimulated program", async () => {
+    const before = `${SCRIPTS}; echo 'until openssl version | grep ok; do sleep 1; done' > 1.sh`;
+    const { log } = await databases().server(image, { env: SHOP, before });
+    await expect.poll(log).toMatch(/init process (?:done|complete)/);
+    expect(log()).toContain("mockube skipped the rest of /docker-entrypoint-initdb.d/1.sh");
+  });
+
   it("is not served after an error in an init script", async () => {
     const { container, log } = await databases().server(image, {
       env: SHOP,
