@@ -5,7 +5,7 @@ cd "$(dirname "$0")"
 
 case "${1:-typescript}" in
   # Node.js 22.18 and later run website.ts as it is
-  typescript) operator() { npx --no-install esbuild --loader=ts < website.ts | node --input-type=module -; } ;;
+  typescript) operator() { npx --loglevel=error --no-install esbuild --loader=ts < website.ts | node --input-type=module -; } ;;
   python)
     command -v kopf > /dev/null || { echo "kopf is missing: pip install -r examples/operators/requirements.txt" >&2 && exit 1; }
     operator() { kopf run --quiet --all-namespaces website.py; }
@@ -14,17 +14,17 @@ case "${1:-typescript}" in
 esac
 
 kubectl apply -f definition.yaml
-kubectl wait --for=condition=Established crd/websites.example.com --timeout=10s
+kubectl wait --for=condition=Established crd/websites.example.com --timeout=60s
 set -m # so that the operator can be ended with all that it has started
 operator > /dev/null &
 disown
 trap 'kill -- -$! || true; kubectl delete -f definition.yaml' EXIT
 
 kubectl apply -f website.yaml
-kubectl wait --for=jsonpath='{.status.ready}'=2 website/shop --timeout=20s
+kubectl wait --for=jsonpath='{.status.ready}'=2 website/shop --timeout=60s
 kubectl get websites
 kubectl scale website/shop --replicas=1 || true
 kubectl scale website/shop --replicas=3
-kubectl wait --for=jsonpath='{.status.ready}'=3 website/shop --timeout=20s
+kubectl wait --for=jsonpath='{.status.ready}'=3 website/shop --timeout=60s
 kubectl delete website/shop
-kubectl wait --for=delete deployment/shop --timeout=20s
+kubectl wait --for=delete deployment/shop --timeout=60s

@@ -5,5 +5,5 @@ cd "$(dirname "$0")"
 url=$(node --print 'JSON.stringify(url.pathToFileURL("main.ts"))')
 # esbuild makes one program out of the TypeScript files
 exec node --input-type=module - "$@" < <(
-  npx --no-install esbuild main.ts --bundle --packages=external --platform=node --format=esm --define:import.meta.url="$url" --log-level=warning
+  npx --loglevel=error --no-install esbuild main.ts --bundle --packages=external --platform=node --format=esm --define:import.meta.url="$url" --log-level=warning
 )
