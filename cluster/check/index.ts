@@ -6,6 +6,7 @@ import type { LogsCall } from "../calls/logs.js";
 import type { ControlPlane } from "../types.js";
 import { type Finding, type RawFinding, translateFinding } from "./finding.js";
 import { inspect, listSubjects } from "./inspect.js";
+import { findFailingLivenessProbes } from "./liveness.js";
 import { checkDeletedHooks } from "./rules/skipped.js";
 import { type CheckOptions, settle } from "./settle.js";
 import { containerStatusesOf, WORKLOADS } from "./workloads.js";
@@ -55,7 +56,7 @@ export async function checkCluster(plane: ControlPlane, logs: LogsCall, options:
   if (namespace) await client.resource(NAMESPACES).get("", namespace);
   await settle(plane, options);
   const subjects = listSubjects(informers, namespace);
-  const found: RawFinding[] = [];
+  const found = await findFailingLivenessProbes(plane, namespace);
   for (const [i, subject] of subjects.entries()) {
     found.push(...inspect(checkContext, subject, inEnglish));
     if ((i + 1) % BATCH_SIZE === 0) await nextTurn();

@@ -1,11 +1,12 @@
 /** Waits until more waiting is unlikely to change the result of a check. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { EVENTS, type Event, type Pod } from "../../client/api.js";
+import type { Pod } from "../../client/api.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { assertRunning } from "../calls/stopped.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";
 import { listSubjects } from "./inspect.js";
+import { findFailingLivenessProbes } from "./liveness.js";
 import { readinessOf } from "./rules/readiness.js";
 import { recentlyRestarted } from "./rules/restarts.js";
 import { containerStatusesOf, podsOf } from "./workloads.js";
@@ -23,25 +24,6 @@ const MANUAL_CLOCK_STEP_MS = 1000;
 /** The longest wait for the controllers to finish their queued work. A busy cluster is never idle. */
 const MAX_IDLE_WAIT_MS = 1000;
 
-/** A container stays ready while its liveness probe fails, and only an Event shows that it is about to be killed. */
-async function hasFailingLivenessProbe(
-  { client, clock }: ControlPlane,
-  pods: readonly Pod[],
-  namespace = "",
-): Promise<boolean> {
-  const periods = new Map<string, number>();
-  for (const { metadata, spec } of pods)
-    for (const { name, livenessProbe } of spec.containers)
-      if (livenessProbe) periods.set(`${metadata.uid} spec.containers{${name}}`, livenessProbe.periodSeconds ?? 0);
-  if (periods.size === 0) return false;
-  const { items } = await client.resource<Event>(EVENTS).list(namespace, { fieldSelector: "reason=Unhealthy" });
-  return items.some(({ involvedObject, message, lastTimestamp }) => {
-    const period = periods.get(`${involvedObject.uid} ${involvedObject.fieldPath}`);
-    const age = clock.now() - (parseTime(lastTimestamp) ?? 0);
-    return period !== undefined && message?.startsWith("Liveness probe failed") && age <= (2 * period + 1) * 1000;
-  });
-}
-
 async function isSettled(plane: ControlPlane, { namespace, minUptimeMs }: CheckOptions): Promise<boolean> {
   const { informers, checkContext, clock } = plane;
   const subjects = listSubjects(informers, namespace);
@@ -56,7 +38,7 @@ async function isSettled(plane: ControlPlane, { namespace, minUptimeMs }: CheckO
     );
   const pods = subjects.flatMap((subject) => podsOf(informers, subject));
   if (pods.some((pod) => isYoung(pod) || recentlyRestarted(pod, now).length > 0)) return false;
-  return !(await hasFailingLivenessProbe(plane, pods, namespace));
+  return (await findFailingLivenessProbes(plane, namespace)).length === 0;
 }
 
 /** Like `cluster.wait`, it advances a manual clock. The timeout is then measured on that clock. */

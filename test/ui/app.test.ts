@@ -296,9 +296,13 @@ describe("the page", () => {
   });
 });
 
-it("shows the commands of a pod that were not really run", async () => {
+it("shows a pod's findings, and its commands that were not really run", async () => {
   const key = "Pod/shop/web-0";
-  const explained = { reasons: [], text: "web-0 waits for nothing", skipped: ["pg_dump was not really run"] };
+  const findings = [
+    { code: "Restarting", message: "it keeps restarting", fix: "correct it" },
+    { code: "NotRun", message: "pg_dump was not really run", fix: "run it" },
+  ];
+  const explained = { reasons: [], findings, text: "web-0 waits for nothing", skipped: ["pg_dump was not really run"] };
   const server = {
     ask: async (path: string) => (path.startsWith("/mockube/why") ? explained : { spec: { containers: [] } }),
     text: async () => "",
@@ -306,7 +310,10 @@ it("shows the commands of a pod that were not really run", async () => {
   const of = await detailsOf(server as never, key, en);
   const state = { words: en, film: new Film({ at: 0, scene: [], changes: [] }), told: [] } as unknown as PageState;
   render(h(Details, { of, state, actions: {} as Actions }), page);
-  expect(page.querySelector(".why")?.textContent).toBe("pg_dump was not really run");
+  expect([...page.querySelectorAll(".why")].map(({ textContent }) => textContent)).toEqual([
+    "it keeps restarting correct it",
+    "pg_dump was not really run",
+  ]);
 });
 
 describe("a lab on the page", () => {

@@ -1,4 +1,5 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { Control } from "../../support/control.js";
 import {
   check,
   deployment,
@@ -26,6 +27,16 @@ describe("check", () => {
       expect(await check(await start(options))).toMatchObject({ workloads: 0, findings: [] });
     },
   );
+
+  it("is served over gRPC", async () => {
+    const cluster = await start({ control: { port: 0 } });
+    const control = new Control(`127.0.0.1:${cluster.controlPort}`, cluster.ca, cluster.token);
+    onTestFinished(() => control.close());
+    await cluster.apply(job("migrate", script("sleep 5; exit 1")));
+    const findings = [{ code: "Failed", object: { kind: "Job", name: "migrate" } }];
+    expect(await control.call("Check", { within: "20s", minUptime: "1s" })).toMatchObject({ workloads: 1, findings });
+    expect(await control.call("Why", { object: "job/migrate" })).toMatchObject({ findings });
+  });
 
   it("covers all namespaces unless given one, which must exist", async () => {
     const cluster = await start();
@@ -64,9 +75,11 @@ describe("check", () => {
       { ...script("sleep 9999"), livenessProbe: { exec: { command: ["false"] } } },
     ],
   ])("does not pass a container that is ready at first, but %s", async (_, container) => {
-    const cluster = await start();
+    const cluster = await start({ pace: "real" });
     await cluster.apply(deployment(container));
-    expect(await problems(cluster, "within=60s&minUptime=3s")).toMatchObject([{ severity: "error" }]);
+    expect(await problems(cluster, "within=60s&minUptime=3s")).toContainEqual(
+      expect.objectContaining({ severity: "error" }),
+    );
   });
 
   it("judges a CronJob by its latest Job", async () => {

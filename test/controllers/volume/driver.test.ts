@@ -1,7 +1,7 @@
 import { access, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import type { VolumeDriver } from "../../../controllers/volume/driver/driver.js";
 import { DriverError } from "../../../controllers/volume/driver/errors.js";
 import { createSimulatedDrivers } from "../../../controllers/volume/driver/simulated.js";
@@ -66,6 +66,23 @@ describe("one interface for all a driver does", () => {
     await cluster.clock.advance(60_000);
     await cluster.settle();
     expect(cluster.get("persistentvolumeclaims/c").status.phase).toBe("Bound");
+  });
+
+  it("EBS refuses an unknown volume type, for new and existing volumes", async () => {
+    const dir = await mkdtemp(join(tmpdir(), "mockube-drivers-"));
+    onTestFinished(() => rm(dir, { recursive: true }));
+    const ebs = createSimulatedDrivers(createDirectories(dir))("ebs.csi.aws.com");
+    const existing = volume("pvc-1", "1Gi");
+    await ebs?.modify?.(existing, { type: "io2" });
+    await expect(ebs?.modify?.(existing, { type: "gp9" })).rejects.toThrow(/InvalidArgument.*UnknownVolumeType/);
+    const request = {
+      claim: { metadata: { name: "c", namespace: "default" }, spec: {} },
+      storageClass: { metadata: { name: "s" }, provisioner: "ebs.csi.aws.com" },
+      parameters: { type: "gp9" },
+      name: "pvc-2",
+      node: undefined,
+    };
+    await expect(ebs?.provision(request)).rejects.toThrow("Unsupported volume type 'gp9'");
   });
 
   it("those that are played keep a directory for each volume; only what is made on a device is attached", async () => {

@@ -1,0 +1,77 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { watchForMissingDefaultClass } from "../../cli/default-class-notice.js";
+import { claim, job, pod, script, secretVariable, start, statefulSet } from "../cluster/check/support.js";
+import { several } from "../support/manifests.js";
+import { buildOnce, mockube, run } from "./mockube.js";
+
+let folder: string;
+beforeAll(() => {
+  buildOnce();
+  folder = mkdtempSync(join(tmpdir(), "mockube-check-"));
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+function from(...objects: object[]): string[] {
+  const file = join(folder, "manifests.yaml");
+  writeFileSync(file, several(...objects));
+  return ["--from", file];
+}
+const checkCommand = (...flags: string[]): string[] => ["--", join(buildOnce(), "mockube"), "check", ...flags];
+
+describe("mockube check", () => {
+  it("fails for warnings only with --fail-on-warnings", async () => {
+    const kubeconfig = join(folder, "kubeconfig");
+    await (await start({ kubeconfig })).apply(statefulSet());
+    expect(await run(["check", "--kubeconfig", kubeconfig])).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/\npassed: 1 workload, 0 errors, 1 warning, 1 note\n$/),
+    });
+    const { code, stdout } = await run(["check", "--kubeconfig", kubeconfig, "--fail-on-warnings", "--json"]);
+    expect([code, JSON.parse(stdout)]).toMatchObject([1, { passed: false, findings: [{ code: "NoPodDNSNames" }, {}] }]);
+  });
+
+  it("passes under exec with opaque containers and placeholder Secrets", async () => {
+    const flags = ["--containers", "opaque", "--placeholder-secrets", "--authorization", "AlwaysAllow"];
+    const objects = from(job("hook", script("exit 1")), pod("app", secretVariable("token", "key")));
+    const { code, stdout } = await run(["exec", ...flags, ...objects, ...checkCommand("--min-uptime", "0")]);
+    expect(stdout).toMatch(/^warning: secret\/token.*it is opaque/s);
+    expect(code).toBe(0);
+  });
+
+  it("rejects a timeout without a unit", async () => {
+    expect((await run(["check", "--timeout", "30"])).stderr).toContain("must be a duration");
+  });
+});
+
+describe("a claim that waits for a default StorageClass", () => {
+  const NOTICE = /^mockube: claim default\/data.* no default StorageClass.*kubectl annotate .* gp2 /gm;
+
+  it("gets one line from exec, and fails check", async () => {
+    const { code, stderr } = await run(["exec", ...from(claim(), statefulSet()), ...checkCommand("--timeout", "0")]);
+    expect(stderr.match(NOTICE)).toHaveLength(1);
+    expect(code).toBe(1);
+  });
+
+  it("gets one line from up", async () => {
+    const up = mockube(["up", "--memory", "--no-page", "--port", "0", "--dns-port", "0", ...from(claim())]);
+    await up.shows(/mockube is ready/).finally(() => up.kill("SIGTERM"));
+    expect((await up.ended).stderr.match(NOTICE)).toHaveLength(1);
+  });
+
+  it.each([
+    ["eks", {}, ["kubectl annotate"]],
+    ["none", {}, ["--environment kind"]],
+    ["eks", { storageClassName: "" }, []],
+    ["kind", {}, []],
+  ] as const)("created later in %s with %j suggests %j", async (environment, spec, fixes) => {
+    const cluster = await start({ environment });
+    const lines: string[] = [];
+    const end = watchForMissingDefaultClass(cluster.informers, "up", (line) => lines.push(line));
+    await cluster.apply(claim(spec));
+    end();
+    expect(lines).toEqual(fixes.map((fix) => expect.stringContaining(fix)));
+  });
+});
