@@ -3,6 +3,7 @@ import type { Clock } from "../../client/component/types.js";
 import type { Client, Informers } from "../../client/index.js";
 import type { AuditEvent } from "../../server/audit/index.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
+import type { CheckContext } from "../check/context.js";
 import type { ManualTime } from "../time/settle.js";
 import type { Stoppable } from "./stopped.js";
 import type { Why } from "./why.js";
@@ -15,6 +16,7 @@ export interface CallContext extends Stoppable {
   readonly clock: Clock;
   readonly time: ManualTime | undefined;
   readonly why: Why;
+  readonly checkContext: CheckContext;
   /** Undefined if no kubelet runs. */
   readonly pods: StreamingRuntime | undefined;
   /** Functions that describe the waits in progress. */

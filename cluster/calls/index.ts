@@ -139,6 +139,7 @@ export function createClusterMethods(plane: ControlPlane): ClusterMethods {
     // a skipping clock moves on by itself
     time: isSkipping(clock) ? undefined : time,
     why,
+    checkContext: plane.checkContext,
     pods: pods?.serving,
     pendingWaits: plane.pendingWaits,
     recordedRequests: () => (plane.requests.isRecording ? plane.requests() : []),

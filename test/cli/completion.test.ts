@@ -11,7 +11,7 @@ describe("completion", () => {
     ["snapshot re", ["restore", "remove"]],
     ["image ls --j", ["--json"]],
     ["down --de", ["--delete"]],
-    ["up --no-", ["--no-page"]],
+    ["up --no-", ["--no-anonymous-auth", "--no-page"]],
     ["up --pace ", ["instant", "brisk", "real"]],
     ["up --detach --pace=r", ["--pace=real"]],
     ["up --state --pace ", []],

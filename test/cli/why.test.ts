@@ -43,6 +43,9 @@ beforeAll(async () => {
   const made = await api.ask("POST", "/apis/apps/v1/namespaces/default/statefulsets", {
     body: set("StatefulSet", "web", { annotations: tell("exit", "1") }),
   });
+  await api.ask("POST", "/api/v1/namespaces/default/services", {
+    body: { metadata: { name: "web" }, spec: { clusterIP: "None", selector: made.body.spec.selector.matchLabels } },
+  });
   const pod = {
     metadata: { name: "forged" },
     spec: { containers: [{ name: "a", image: "\x1b[2Jno\nweb-0 waits for nothing" }] },

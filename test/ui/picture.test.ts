@@ -195,9 +195,16 @@ describe("what is waited for", () => {
     expect(summarizeReasons({ reasons: [order], text: "" }, en)).toBe(
       `${cause}\nweb-1 is not created: web-0 is not Ready (OrderedReady)`,
     );
-    expect(summarizeReasons({ reasons: [without], timeStandsStill: true, text: "…\n  time is paused" }, en)).toBe(
-      `${cause}\ntime is paused`,
-    );
+    expect(
+      summarizeReasons(
+        {
+          reasons: [without],
+          timeStandsStill: true,
+          text: "…\n  time is paused: mockube clock advance 5s\n  warning: …",
+        },
+        en,
+      ),
+    ).toBe(`${cause}\ntime is paused: mockube clock advance 5s`);
     expect(summarizeReasons({ reasons: [], text: "web waits for nothing" }, en)).toBe("");
   });
 });

@@ -5,6 +5,7 @@ import { type Phrase, say, verbatim } from "../../../client/component/phrase.js"
 import { isPodActive } from "../../../client/helpers/pod-util.js";
 import type { Informers } from "../../../client/index.js";
 import { scaledValueFromIntOrPercent } from "../../../controllers/runtime/int-or-percent.js";
+import { listByLabels } from "../../../controllers/runtime/label-index.js";
 import type { Rule } from "../context.js";
 import type { RawFinding } from "../finding.js";
 import { templateOf, topWorkloadOf } from "../workloads.js";
@@ -27,10 +28,12 @@ function countDesiredPods(informers: Informers, budget: PodDisruptionBudget, pod
 
 export const checkDisruptionBudget: Rule = ({ informers }, { ref, object }) => {
   const budget = object as PodDisruptionBudget;
-  const pods = informers
-    .informer<Pod>(PODS)
-    .list(ref.namespace)
-    .filter((pod) => isPodActive(pod) && selects(budget, pod.metadata.labels));
+  const pods = listByLabels(
+    informers.informer<Pod>(PODS),
+    ref.namespace ?? "",
+    budget.spec?.selector?.matchLabels,
+    (pod) => isPodActive(pod) && selects(budget, pod.metadata.labels),
+  );
   if (pods.length === 0) return [];
   const warning = (field: string, cause: Phrase, fix: Phrase): RawFinding[] => [
     {

@@ -14,6 +14,7 @@ import {
 import { type Phrase, say } from "../../../client/component/phrase.js";
 import { isPodActive } from "../../../client/helpers/pod-util.js";
 import type { Informers } from "../../../client/index.js";
+import { listByLabels } from "../../../controllers/runtime/label-index.js";
 import type { Rule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
 import { podsOf, type Subject, templateOf } from "../workloads.js";
@@ -24,24 +25,21 @@ type Labels = Readonly<Record<string, string>>;
 const selectorOf = ({ spec }: KubeObject): Labels | undefined =>
   spec.type !== "ExternalName" && Object.keys(spec.selector ?? {}).length > 0 ? spec.selector : undefined;
 
-/** The pods of a namespace, and the templates of workloads, which may have no pods at the moment. */
-const podsAndTemplates = (informers: Informers, namespace?: string): Pick<Pod, "metadata" | "spec">[] => [
-  ...informers.informer<Pod>(PODS).list(namespace).filter(isPodActive),
-  ...[DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS].flatMap((resource) =>
-    informers
-      .informer(resource)
-      .list(namespace)
-      .map(({ spec }) => spec.template),
-  ),
-];
+/** The pods with these labels. If there are none at the moment, the templates of workloads take their place. */
+function selectPods(informers: Informers, namespace = "", labels: Labels = {}): Pick<Pod, "metadata" | "spec">[] {
+  const selector = selectorFromSet(labels);
+  const matches = ({ metadata }: Pod): boolean => selector.matches(metadata?.labels);
+  const pods = listByLabels(informers.informer<Pod>(PODS), namespace, labels, matches).filter(isPodActive);
+  if (pods.length > 0) return pods;
+  return [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS]
+    .flatMap((resource) => informers.informer(resource).list(namespace))
+    .map(({ spec }) => spec.template)
+    .filter(matches);
+}
 
 export function selectedPodSpecs(informers: Informers, { ref, object }: Subject): PodSpec[] {
   const labels = selectorOf(object);
-  if (!labels) return [];
-  const selector = selectorFromSet(labels);
-  return podsAndTemplates(informers, ref.namespace)
-    .filter(({ metadata }) => selector.matches(metadata?.labels))
-    .map(({ spec }) => spec);
+  return labels ? selectPods(informers, ref.namespace, labels).map(({ spec }) => spec) : [];
 }
 
 /**
@@ -51,7 +49,7 @@ export function selectedPodSpecs(informers: Informers, { ref, object }: Subject)
 export const checkServiceSelector: Rule = ({ informers }, service) => {
   const selector = selectorOf(service.object);
   if (!selector || selectedPodSpecs(informers, service).length > 0) return [];
-  for (const { metadata } of podsAndTemplates(informers, service.ref.namespace)) {
+  for (const { metadata } of selectPods(informers, service.ref.namespace)) {
     const { labels = {} } = metadata ?? {};
     const [key, ...others] = Object.keys(selector).filter((name) => labels[name] !== selector[name]);
     if (others.length > 0 || !Object.hasOwn(labels, key) || !isMisspelling(selector[key], labels[key])) continue;
