@@ -1,4 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
+import { summarizeReasons } from "../../../ui/picture/reasons.js";
+import { en } from "../../../ui/words/en.js";
 import { Control } from "../../support/control.js";
 import {
   check,
@@ -109,6 +111,7 @@ describe("check", () => {
       { code: "UnboundClaim", fix },
     ]);
     expect((await cluster.why("sts/shop")).text).toEqual(fix);
+    expect(summarizeReasons(await cluster.why("sts/shop"), en), "in the web UI").toEqual(fix);
     await cluster.patch("sc/gp2", {
       metadata: { annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
     });
