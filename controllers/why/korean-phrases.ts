@@ -50,6 +50,7 @@ export const KOREAN: Readonly<Record<string, string>> = {
     "--placeholder-secrets 옵션으로 mockube를 시작하거나 시크릿을 직접 만드세요",
   "correct what ends the container with exit code {0} ({1})":
     "컨테이너가 종료 코드 {0}(으)로 끝나는 원인을 고치세요 ({1})",
+  "correct what keeps the container from starting: {0}": "컨테이너가 시작되지 못하는 원인을 고치세요: {0}",
   "correct the probe, or wait longer if the container starts slowly":
     "프로브를 고치거나, 컨테이너의 시작이 느리다면 더 기다리세요",
   "container {0} of pod {1} keeps restarting ({2} restarts)": "파드 {1}의 컨테이너 {0}이(가) 계속 재시작됩니다 ({2}회)",

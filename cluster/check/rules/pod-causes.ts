@@ -59,6 +59,12 @@ function findUnreadyContainer(pod: Pod): PodCause | undefined {
     const failedContainer = { pod: pod.metadata.name ?? "", container: container.name };
     const exit = state.running ? undefined : (state.terminated ?? lastState?.terminated);
     if (exit?.exitCode === 0 && pod.spec.restartPolicy !== "Always") continue;
+    // such a container has no log
+    if (exit?.reason === "StartError" && exit.message)
+      return {
+        field: `${field}.${exit.message.includes("error mounting") ? "volumeMounts" : "command"}`,
+        fix: say`correct what keeps the container from starting: ${exit.message}`,
+      };
     if (exit) {
       const fix = say`correct what ends the container with exit code ${exit.exitCode} (${exit.reason})`;
       return { field, fix, failedContainer };

@@ -59,16 +59,23 @@ export const checkTargetPorts: Rule = ({ informers }, service) => {
   const { ports = [], clusterIP }: ServiceSpec = service.object.spec;
   const specs = selectedPodSpecs(informers, service);
   const declared = specs.flatMap(declaredPorts);
+  // The clients of a headless Service connect to the pods directly. While one of its ports has endpoints, DNS has the
+  // pods' addresses, and an unknown name costs only the SRV records of that port.
+  const isHeadless = clusterIP === "None";
+  const hasEndpoints = ports.some(
+    ({ targetPort, protocol }) => typeof targetPort !== "string" || declares(declared, targetPort, protocol),
+  );
   return ports.flatMap(({ name, port, targetPort = port, protocol = "TCP" }, i): RawFinding[] => {
     if (specs.length === 0 || declares(declared, targetPort, protocol)) return [];
     const target = formatPort(targetPort, protocol);
     const common = { object: service.ref, field: `spec.ports[${name || i}].targetPort`, fix: fixPort(declared) };
     if (typeof targetPort === "string") {
       const message = say`port ${port} has no endpoints, because no selected pod has a port named ${target}`;
-      return [{ ...common, severity: "error", code: "UnknownTargetPort", message }];
+      return [
+        { ...common, severity: isHeadless && hasEndpoints ? "warning" : "error", code: "UnknownTargetPort", message },
+      ];
     }
-    // the clients of a headless Service connect to the pods directly, at any port
-    if (declared.length === 0 || clusterIP === "None") return [];
+    if (declared.length === 0 || isHeadless) return [];
     const message = say`port ${port} forwards to port ${target}, which no selected pod declares`;
     return [{ ...common, severity: "warning", code: "UndeclaredTargetPort", message }];
   });

@@ -71,6 +71,12 @@ describe("the rules of check", () => {
       `error NotReady ${MAIN}.readinessProbe`,
       "correct the probe",
     ],
+    [
+      "a command that cannot start",
+      [job("shop", { image: "busybox", command: ["slep"] })],
+      `error Failed ${MAIN}.command`,
+      "executable file not found",
+    ],
     ["a failed Job", [job("shop", script("exit 3"))], `error Failed ${MAIN}`, "exit code 3"],
     [
       "a claim of an unknown class",
@@ -88,6 +94,24 @@ describe("the rules of check", () => {
       "a targetPort name of another protocol",
       [deployment({ ports }), service({ targetPort: "http", protocol: "UDP" })],
       "error UnknownTargetPort spec.ports[0].targetPort",
+      "80 (http)",
+    ],
+    [
+      "an unknown targetPort name of a headless Service that has a working port",
+      [
+        deployment({ ports }),
+        service(
+          {},
+          {
+            clusterIP: "None",
+            ports: [
+              { name: "a", port: 80 },
+              { name: "b", port: 81, targetPort: "peer" },
+            ],
+          },
+        ),
+      ],
+      "warning UnknownTargetPort spec.ports[b].targetPort",
       "80 (http)",
     ],
     [
