@@ -19,6 +19,8 @@ export interface FileObserver {
   refusedWrite(): void;
   /** Whether a real container may have a program that was not found. */
   mayHaveProgram(name: string): boolean;
+  /** Whether a skipped program might have made this file executable. */
+  isForeignProgram(name: string): boolean;
 }
 
 /** Runs lookups that are mockube's own, and not those of the program. */

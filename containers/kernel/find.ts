@@ -2,7 +2,7 @@ import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import { unobserved } from "../files/observer.js";
 import type { Program } from "../program.js";
-import { possiblyLacking } from "./unsimulated.js";
+import { lacking, possiblyLacking } from "./unsimulated.js";
 
 export interface Executable {
   readonly program: Program;
@@ -20,8 +20,10 @@ const MOST_INTERPRETERS = 4;
 function load(files: ProcessFiles, path: string, args: readonly string[], depth = 0): Executable {
   const { program, mode, uid } = files.stat(path);
   if (program) return { program, args, ...((mode & SETUID) === 0 ? {} : { owner: uid }) };
-  const [, interpreter, argument] =
-    /^#![ \t]*(\S+)(?:[ \t]+(.*?))?[ \t]*\n/.exec(Buffer.from(files.read(path, 256)).toString("latin1")) ?? [];
+  const head = Buffer.from(files.read(path, 256)).toString("latin1");
+  // a real binary, or a copy of one of mockube's programs
+  if (head.startsWith("\x7fELF")) return { program: lacking, args };
+  const [, interpreter, argument] = /^#![ \t]*(\S+)(?:[ \t]+(.*?))?[ \t]*\n/.exec(head) ?? [];
   if (interpreter === undefined) throw new SystemError("ENOEXEC");
   if (depth === MOST_INTERPRETERS) throw new SystemError("ELOOP");
   return load(files, interpreter, [interpreter, ...(argument ? [argument] : []), path, ...args.slice(1)], depth + 1);
@@ -67,9 +69,13 @@ export function find(files: ProcessFiles, env: ReadonlyMap<string, string>, args
     try {
       return findFile(files, env, args);
     } catch (error) {
-      if (!(error instanceof SystemError && error.code === "ENOENT")) throw error;
+      if (!(error instanceof SystemError)) throw error;
       const [name = ""] = args;
-      if (!(observer?.mayHaveProgram(name) ?? mayExist(files, name))) throw error;
+      const mayRun =
+        error.code === "ENOENT"
+          ? (observer?.mayHaveProgram(name) ?? mayExist(files, name))
+          : error.code === "EACCES" && observer?.isForeignProgram(name);
+      if (!mayRun) throw error;
       return { program: possiblyLacking, args };
     }
   });

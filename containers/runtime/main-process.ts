@@ -78,7 +78,9 @@ export class MainProcess {
       findFile(files, env, args);
       return undefined;
     } catch (error) {
-      if (!(error instanceof SystemError) || error.code !== "ENOENT") throw error;
+      if (!(error instanceof SystemError)) throw error;
+      if (this.supervisor.options.knowledge.isForeignProgram(files, name)) return image.main ?? simulated;
+      if (error.code !== "ENOENT") throw error;
       const isUnlisted = !image.isWhole && !image.hasBesides && !name.includes("/") && name !== "nvidia-smi";
       if (isUnlisted || this.supervisor.options.knowledge.mayHaveProgram(files, env, name))
         return image.main ?? simulated;

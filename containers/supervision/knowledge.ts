@@ -58,6 +58,11 @@ export class ContainerKnowledge {
     return mount?.source.kind === "folder" && this.config.isForeign?.(mount.path) === true;
   }
 
+  /** Whether the command is a file in such a volume, which the skipped program may have left unfinished. */
+  isForeignProgram(files: ProcessFiles, name: string): boolean {
+    return name.includes("/") && this.isForeign({ mount: this.mountOf(posix.resolve(files.folder, name)) });
+  }
+
   mayHaveFile(files: ProcessFiles, access: FileAccess): boolean {
     const { path, isInImage } = access;
     if (this.hasOwnProgram || this.changed.has(path)) return false;

@@ -70,6 +70,10 @@ export class ProcessTrace implements FileObserver {
     return false;
   }
 
+  isForeignProgram(name: string): boolean {
+    return this.knowledge.isForeignProgram(this.process.files, name);
+  }
+
   missedVariable(name: string): void {
     if (this.knowledge.isUnknownImage && /^[A-Z]/.test(name)) this.definition = `$${name}`;
   }

@@ -76,6 +76,16 @@ describe("a pod that needs something that mockube lacks", () => {
     },
   );
 
+  it.each([
+    ["cp /usr/local/bin/shop /work/run", ["/work/run"], "Ready"],
+    ["tool > /work/run; chmod +x /work/run", ["/work/run"], "Ready"],
+    ["tool > /work/run; chmod +x /work/run", sh("/work/run"), "Ready"],
+    ["touch /work/run", ["/work/run"], "Restarted"],
+  ])("after %s, starts %j: %s", async (script, command, expected) => {
+    const init = afterInit({ image: SHOP, command: sh(script) });
+    expect((await run(pod({ image: "busybox", command, volumeMounts }, init))).state).toBe(expected);
+  });
+
   it("starts in a missing working directory of a read-only root", async () => {
     const securityContext = { readOnlyRootFilesystem: true };
     const { state } = await run(pod({ image: SHOP, command: sh("ls; ./serve"), workingDir: "/app", securityContext }));
