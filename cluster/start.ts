@@ -231,11 +231,12 @@ async function finishRestore(folder: string, store: Store, onNotice: (notice: st
 }
 
 async function stopAfterLoss(
-  { store, config }: ControlPlane,
+  { store, config, childForks }: ControlPlane,
   stop: () => Promise<void>,
   onNotice: (notice: string) => void,
 ): Promise<void> {
-  const error = new UserError(`the cluster has stopped, because ${store.findLoss?.()?.message}`);
+  childForks.stopCause = store.findLoss?.();
+  const error = new UserError(`the cluster has stopped, because ${childForks.stopCause?.message}`);
   const { onStateLost = () => onNotice(error.message) } = config.options;
   // outside of the promise chain, so that an error in the user's callback stays theirs
   await stop().finally(() => queueMicrotask(() => onStateLost(error)));

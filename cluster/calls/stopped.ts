@@ -2,7 +2,7 @@
 import { type ChildForks, clusterStoppedError } from "../copies/fork/child-forks.js";
 
 export interface Stoppable {
-  readonly childForks: Pick<ChildForks, "isClosed" | "onClose">;
+  readonly childForks: Pick<ChildForks, "isClosed" | "onClose" | "stopCause">;
 }
 
 /** How long a request in flight may still take. One that waits for a webhook or an injected delay might never end. */
@@ -10,7 +10,7 @@ const GRACE_MS = 1000;
 
 /** A cluster closes its list of forks first when it stops. */
 export function assertRunning({ childForks }: Stoppable): void {
-  if (childForks.isClosed) throw clusterStoppedError();
+  if (childForks.isClosed) throw clusterStoppedError(childForks.stopCause);
 }
 
 /** Runs a call that may still succeed for `graceMs` after the cluster begins to stop. Otherwise it says "stopped". */

@@ -7,6 +7,8 @@ import { badRequest } from "../../../server/errors.js";
 export interface ChildForks {
   /** Whether the cluster has stopped or is stopping, and accepts no more forks. */
   readonly isClosed: boolean;
+  /** Why the cluster has stopped by itself. */
+  stopCause?: Error;
   /** Calls `listener` when the cluster begins to stop, unless the returned function was called before. */
   onClose(listener: () => void): () => void;
   /** `stop` ends a fork. */
@@ -17,7 +19,8 @@ export interface ChildForks {
   end(): Promise<void>;
 }
 
-export const clusterStoppedError = () => badRequest("this cluster has stopped");
+export const clusterStoppedError = (cause?: Error) =>
+  badRequest(`this cluster has stopped${cause ? `, because ${cause.message}` : ""}`);
 
 export function createChildForks(): ChildForks {
   const forks = new Set<() => Promise<void>>();

@@ -47,7 +47,7 @@ export interface Fork {
 export async function createFork(origin: ControlPlane, forkLease?: ForkLease): Promise<Fork> {
   const { config, childForks, createControlRoutes } = origin;
   while (origin.pendingRestore) await origin.pendingRestore;
-  if (childForks.isClosed) throw clusterStoppedError();
+  if (childForks.isClosed) throw clusterStoppedError(childForks.stopCause);
   const shutdown = createShutdownStack();
   let starting: Promise<void> | undefined;
   let stopping: Promise<void> | undefined;

@@ -71,7 +71,7 @@ describe("a cluster that loses its state folder", () => {
     fs.rmSync(state, { recursive: true });
     const reason = `${path.join(state, "store.db")} was removed or moved while it was in use`;
     await expect.poll(() => onNotice.mock.calls).toEqual([[expect.stringContaining(reason)]]);
-    await expect(cluster.list("pods")).rejects.toThrow("stopped");
+    await expect(cluster.list("pods")).rejects.toThrow(`this cluster has stopped, because ${reason}`);
     await other.apply(configMap("kept"));
     expect(fs.existsSync(state)).toBe(false);
   });
