@@ -48,6 +48,8 @@ export function endFailedContainer(error: unknown): boolean {
   const isIn = (url: string): boolean => stack.includes(`${url}:`) || stack.includes(`${fileURLToPath(url)}:`);
   const urls = [...running.keys()];
   const own = urls.filter((url) => stack.includes(`${url}:`));
+  // its container has ended, as when a listener of `pod.signal` throws
+  if (own.length === 0 && [...files].some((file) => stack.includes(`${file}?container=`))) return true;
   // all containers of an image share its CommonJS modules
   const alike = own.length > 0 ? own : urls.filter((url) => isIn(url.replace(/\?.*/, "")));
   // code in a package that the module uses does not show the module's name

@@ -52,7 +52,7 @@ mariadb-import mariadb-install-db mariadb-secure-installation mariadb-show maria
 mbstream pwgen socat wsrep_sst_mariabackup wsrep_sst_rsync`,
   "library/mongo":
     "bsondump gosu jq mongodump mongoexport mongofiles mongoimport mongorestore mongos mongostat mongotop numactl openssl",
-  "library/mysql": MYSQL,
+  "library/mysql": `${MYSQL} python3`,
   "library/nginx": NGINX,
   "library/postgres": `\
 bash clusterdb createdb createuser docker-enforce-initdb.sh docker-ensure-initdb.sh dropdb dropuser ecpg gosu initdb oid2name openssl pg_amcheck pg_archivecleanup \

@@ -29,6 +29,15 @@ interface TaskStart {
   readonly supervisor: Supervisor | undefined;
 }
 
+/** A user's program can throw anything, even an object without `toString`. */
+function describeValue(value: unknown): string {
+  try {
+    return String(value);
+  } catch {
+    return Object.prototype.toString.call(value);
+  }
+}
+
 export class Task implements Process, Child {
   args: readonly string[];
   title?: string;
@@ -217,7 +226,7 @@ export class Task implements Process, Child {
   async fail(error: unknown): Promise<void> {
     if (this.isOver) return;
     if (error instanceof OutOfMemory) return this.kernel.oomKill(this);
-    const text = error instanceof Error ? error.message : String(error);
+    const text = error instanceof Error ? error.message : describeValue(error);
     await this.stderr
       .write(
         this.kernel.isTracing

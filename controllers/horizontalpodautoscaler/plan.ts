@@ -56,7 +56,7 @@ export interface AutoscalerPlan {
 
 type AutoscalerConditions = readonly HorizontalPodAutoscalerCondition[];
 /** A condition to set. */
-type Finding = readonly [type: string, status: "True" | "False", reason: string, message: string];
+type ConditionUpdate = readonly [type: string, status: "True" | "False", reason: string, message: string];
 
 /** --horizontal-pod-autoscaler-tolerance. */
 const TOLERANCE = 0.1;
@@ -64,7 +64,7 @@ const TOLERANCE = 0.1;
 /** The conditions with one set; its transition time changes only with its status. */
 function setCondition(
   conditions: AutoscalerConditions,
-  [type, status, reason, message]: Finding,
+  [type, status, reason, message]: ConditionUpdate,
   now: number,
 ): AutoscalerConditions {
   const old = conditions.find((c) => c.type === type);

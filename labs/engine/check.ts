@@ -46,7 +46,7 @@ export const holds = (expression: string, object: unknown): boolean | string =>
   evaluate(compile(expression), { object });
 
 /** Where checks look: the cluster, and the learner's folder. */
-export interface CheckContext {
+export interface LabCheckContext {
   readonly api: ClusterApi;
   readonly desk: CommandEnvironment;
   /** Runs a command in the learner's own folder, where that is not the one of `desk`. */
@@ -56,10 +56,10 @@ export interface CheckContext {
 }
 
 /** Commands that ask the cluster run at the desk, where kubectl is set up for it whatever the learner does. */
-const runCheck = (script: string, { desk, runAtHome }: CheckContext): Promise<Ran> =>
+const runCheck = (script: string, { desk, runAtHome }: LabCheckContext): Promise<Ran> =>
   runAtHome && !/\bkubectl\b/.test(script) ? runAtHome(script) : run(script, desk);
 
-async function gotten(what: string, { api, desk }: CheckContext): Promise<Got> {
+async function gotten(what: string, { api, desk }: LabCheckContext): Promise<Got> {
   const got = await get(api, what);
   if (got) return got;
   const { code, stdout, stderr } = await run(`kubectl get ${what} -o json`, desk);
@@ -67,7 +67,7 @@ async function gotten(what: string, { api, desk }: CheckContext): Promise<Got> {
 }
 
 /** Records `before` for the checks of a step that read it. */
-export async function recordStart({ checks }: StepDefinition, place: CheckContext): Promise<void> {
+export async function recordStart({ checks }: StepDefinition, place: LabCheckContext): Promise<void> {
   const results = new Map<string, unknown>();
   for (const { get, holds = "" } of checks) {
     // compiling every expression here would let a mistake in one keep the step from starting
@@ -78,7 +78,11 @@ export async function recordStart({ checks }: StepDefinition, place: CheckContex
   if (results.size > 0) await saveUids(place.api, place.progress.step, results);
 }
 
-async function isTrue({ get = "", holds = "false" }: LabCheck, object: unknown, place: CheckContext): Promise<boolean> {
+async function isTrue(
+  { get = "", holds = "false" }: LabCheck,
+  object: unknown,
+  place: LabCheckContext,
+): Promise<boolean> {
   const program = compile(holds);
   const variables: Record<string, unknown> = { object };
   for (const name of program.variables) {
@@ -91,7 +95,7 @@ async function isTrue({ get = "", holds = "false" }: LabCheck, object: unknown, 
   return evaluate(program, variables) === true;
 }
 
-async function lookAt(check: LabCheck, place: CheckContext): Promise<CheckFailure | undefined> {
+async function lookAt(check: LabCheck, place: LabCheckContext): Promise<CheckFailure | undefined> {
   if (check.run !== undefined) {
     const { stdout, stderr, isCutOff } = await runCheck(check.run, place);
     const wanted = String(check.prints).trim();
@@ -105,12 +109,12 @@ async function lookAt(check: LabCheck, place: CheckContext): Promise<CheckFailur
 }
 
 /** Whether all checks succeed at this moment. Stops at the first that fails. */
-export async function isDone({ checks }: StepDefinition, place: CheckContext): Promise<boolean> {
+export async function isDone({ checks }: StepDefinition, place: LabCheckContext): Promise<boolean> {
   for (const check of checks) if (await lookAt(check, place)) return false;
   return true;
 }
 
-async function failuresNow({ checks }: StepDefinition, place: CheckContext): Promise<readonly CheckFailure[]> {
+async function failuresNow({ checks }: StepDefinition, place: LabCheckContext): Promise<readonly CheckFailure[]> {
   const failures: CheckFailure[] = [];
   for (const check of checks) {
     // checks with the same name share one message
@@ -122,7 +126,7 @@ async function failuresNow({ checks }: StepDefinition, place: CheckContext): Pro
 }
 
 /** The cluster's revision, which grows with every write. */
-const revisionOf = async ({ api }: CheckContext): Promise<string> =>
+const revisionOf = async ({ api }: LabCheckContext): Promise<string> =>
   (await api.ask("GET", "/api/v1/namespaces?limit=1")).body.metadata?.resourceVersion;
 
 /**
@@ -131,7 +135,7 @@ const revisionOf = async ({ api }: CheckContext): Promise<string> =>
  */
 export async function failuresOf(
   step: StepDefinition,
-  place: CheckContext,
+  place: LabCheckContext,
   patienceMs: number,
   stillMs?: number,
 ): Promise<readonly CheckFailure[]> {

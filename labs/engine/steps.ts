@@ -1,13 +1,13 @@
 /** What learners do in a lab, independent of the terminal. */
 import { UserError } from "../../client/user-error.js";
-import { type CheckContext, type CheckFailure, failuresOf, recordStart } from "./check.js";
+import { type LabCheckContext, type CheckFailure, failuresOf, recordStart } from "./check.js";
 import { inTurnAt, run } from "./commands.js";
 import type { Lab, StepDefinition } from "./format.js";
 import { wishOf } from "./get.js";
 import { type ExamScore, markStep, type Progress, saveProgress } from "./progress.js";
 
 /** A lab that a learner works on. */
-export interface LabSession extends CheckContext {
+export interface LabSession extends LabCheckContext {
   readonly lab: Lab;
   readonly progress: Progress;
   /** The language that a page asked for. Unlike that of `progress`, it is not saved. */
@@ -23,7 +23,7 @@ export const localized = ({ progress, language = progress.language }: LabSession
 export const stepAt = ({ lab, progress }: LabSession): StepDefinition | undefined => lab.steps[progress.step];
 
 /** The session as the checks of any step see it. */
-const atStep = (session: LabSession, step: number): CheckContext => ({ ...session, progress: { step } });
+const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...session, progress: { step } });
 
 /** Runs the commands that prepare a step, and records its objects. The namespace of an exam's task is made anew. */
 export async function prepare(session: LabSession, step: number): Promise<void> {

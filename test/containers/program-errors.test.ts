@@ -104,3 +104,10 @@ describe.each([
     expect(unhandled).toEqual([]);
   });
 });
+
+describe("a program that throws", () => {
+  it("exits with 1 even if the value cannot be converted to a string", async () => {
+    const { run } = boot({ programs: { odd: () => Promise.reject(Object.create(null)) } });
+    expect(await run(["odd"])).toEqual({ code: 1, out: "", error: "odd: [object Object]\n" });
+  });
+});

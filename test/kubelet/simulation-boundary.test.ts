@@ -33,7 +33,7 @@ async function run(manifest: ReturnType<typeof pod>, options?: ClusterOptions) {
   return { cluster, state, skipped: (await cluster.why("pod/app")).skipped?.join("\n") ?? "" };
 }
 
-const volumeMounts = [{ name: "work", mountPath: "/work" }];
+const volumeMounts = [{ name: "work", mountPath: "/data" }];
 const afterInit = (init: object) => ({
   initContainers: [{ name: "init", volumeMounts, ...init }],
   volumes: [{ name: "work", emptyDir: {} }],
@@ -53,18 +53,18 @@ describe("a pod that needs something that mockube lacks", () => {
   });
 
   it.each([
-    [SHOP, "tool > /work/status", "Ready"],
-    [SHOP, "cp /opt/status /work", "Ready"],
-    ["busybox", "touch /work/status", "Restarted"],
+    [SHOP, "tool > /data/status", "Ready"],
+    [SHOP, "cp /opt/status /data", "Ready"],
+    ["busybox", "touch /data/status", "Restarted"],
   ])("reads a volume after %s ran %s: %s, also in a fork", async (image, script, expected) => {
-    const main = { image: "busybox", command: sh("grep ok /work/status && sleep 9999"), volumeMounts };
+    const main = { image: "busybox", command: sh("grep ok /data/status && sleep 9999"), volumeMounts };
     const { state, cluster } = await run(pod(main, afterInit({ image, command: sh(script) })));
     const fork = await cluster.fork();
     onTestFinished(() => fork.stop());
     expect([state, await stateOf(fork)]).toEqual([expected, expected]);
   });
 
-  it.each(["/tmp", "/work"])(
+  it.each(["/tmp", "/data"])(
     "keeps its log and what it wrote to %s, and does not run its script again",
     async (folder) => {
       const main = { image: SHOP, command: sh(`echo once | tee -a ${folder}/runs; exec serve`), volumeMounts };
@@ -77,10 +77,10 @@ describe("a pod that needs something that mockube lacks", () => {
   );
 
   it.each([
-    ["cp /usr/local/bin/shop /work/run", ["/work/run"], "Ready"],
-    ["tool > /work/run; chmod +x /work/run", ["/work/run"], "Ready"],
-    ["tool > /work/run; chmod +x /work/run", sh("/work/run"), "Ready"],
-    ["touch /work/run", ["/work/run"], "Restarted"],
+    ["cp /usr/local/bin/shop /data/run", ["/data/run"], "Ready"],
+    ["tool > /data/run; chmod +x /data/run", ["/data/run"], "Ready"],
+    ["tool > /data/run; chmod +x /data/run", sh("/data/run"), "Ready"],
+    ["touch /data/run", ["/data/run"], "Restarted"],
   ])("after %s, starts %j: %s", async (script, command, expected) => {
     const init = afterInit({ image: SHOP, command: sh(script) });
     expect((await run(pod({ image: "busybox", command, volumeMounts }, init))).state).toBe(expected);

@@ -9,7 +9,7 @@ import type { PodEnvironment } from "../types.js";
 import { type EnvFileValue, valueIn } from "./env-file.js";
 import { emptyDirFolder } from "./folders.js";
 
-type ConfigReference = readonly [kind: ConfigKind, name: string | undefined];
+type ConfigSourceName = readonly [kind: ConfigKind, name: string | undefined];
 
 export interface StartSnapshot {
   readonly services: readonly StoredService[];
@@ -32,7 +32,7 @@ function mountedBy({ volumeMounts = [] }: Container, { volumes = [] }: PodSpec):
   return volumes.filter(({ name }) => names.has(name));
 }
 
-function* namesOf(container: Container, spec: PodSpec): Generator<ConfigReference> {
+function* namesOf(container: Container, spec: PodSpec): Generator<ConfigSourceName> {
   for (const { configMapRef, secretRef } of container.envFrom ?? []) {
     if (configMapRef) yield ["ConfigMap", configMapRef.name];
     if (secretRef) yield ["Secret", secretRef.name];

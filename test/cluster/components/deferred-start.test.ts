@@ -143,7 +143,7 @@ describe("a large cluster that starts again", () => {
     const errors: unknown[] = [];
     const log = { debug() {}, info() {}, warn() {}, error: (...said: unknown[]) => void errors.push(said) };
     const cluster = await startCluster({ state: largeState("stopped"), log });
-    const settled = cluster.settle();
+    const settled = expect(cluster.settle()).rejects.toThrow("this cluster has stopped");
     await cluster.stop();
     await settled;
     expect(errors).toEqual([]);
