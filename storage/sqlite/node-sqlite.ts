@@ -54,6 +54,11 @@ const asBuffer = (value: unknown): unknown =>
  */
 const rowValues = (row: unknown): unknown[] => (Array.isArray(row) ? row : Object.values(row as object)).map(asBuffer);
 
+/** Node 22 binds an empty buffer as NULL if no memory is behind it. This view has some. */
+const EMPTY_BLOB = Buffer.from(new ArrayBuffer(1), 0, 0);
+const toParameter = (value: unknown): unknown =>
+  value instanceof Uint8Array && value.length === 0 ? EMPTY_BLOB : value;
+
 class NodeSqliteStatementAdapter implements SqliteStatement {
   #shape: RowMapper = (row) =>
     Object.fromEntries(Object.entries(row as object).map(([name, value]) => [name, asBuffer(value)]));
@@ -64,16 +69,16 @@ class NodeSqliteStatementAdapter implements SqliteStatement {
   }
 
   run(...values: unknown[]): unknown {
-    return this.#statement.run(...values);
+    return this.#statement.run(...values.map(toParameter));
   }
 
   get(...values: unknown[]): unknown {
-    const row = this.#statement.get(...values);
+    const row = this.#statement.get(...values.map(toParameter));
     return row === undefined ? undefined : this.#shape(row);
   }
 
   all(...values: unknown[]): unknown[] {
-    return this.#statement.all(...values).map(this.#shape);
+    return this.#statement.all(...values.map(toParameter)).map(this.#shape);
   }
 
   raw(): SqliteStatement {
