@@ -24,8 +24,10 @@ beforeAll(() => {
   try {
     for (const file of [...ours, ...others.values(), "package.json"]) {
       mkdirSync(path.join(empty, path.dirname(file)), { recursive: true });
-      writeFileSync(path.join(empty, file), file === "package.json" ? read(file) : "");
+      writeFileSync(path.join(empty, file), "");
     }
+    // npm 10 runs `prepare` despite --ignore-scripts
+    writeFileSync(path.join(empty, "package.json"), JSON.stringify({ ...manifest, scripts: {} }));
     const told = execFileSync("npm", ["pack", "--dry-run", "--json", "--ignore-scripts"], {
       cwd: empty,
       encoding: "utf8",
