@@ -1,6 +1,6 @@
 /** What learners do in a lab, independent of the terminal. */
 import { UserError } from "../../client/user-error.js";
-import { type LabCheckContext, type CheckFailure, failuresOf, recordStart } from "./check.js";
+import { type CheckFailure, failuresOf, type LabCheckContext, recordStart } from "./check.js";
 import { inTurnAt, run } from "./commands.js";
 import type { Lab, StepDefinition } from "./format.js";
 import { wishOf } from "./get.js";
