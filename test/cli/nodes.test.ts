@@ -53,17 +53,19 @@ it("joins nodes that run pods, with logs, exec and volumes through the API serve
   });
   try {
     await joined.shows(/^2 of 2 simulated nodes run in this process/m);
-    const { items } = (await api.ask("GET", "/api/v1/nodes")).body;
-    expect(items).toMatchObject([
-      {
-        metadata: { name: "mockube-0" },
-        spec: {
-          podCIDR: "10.244.0.0/24",
-          taints: [{ key: "mockube.dev/node", value: "simulated", effect: "NoSchedule" }],
+    // the node lifecycle controller removes the not-ready taint only after the node has reported
+    await expect
+      .poll(async () => (await api.ask("GET", "/api/v1/nodes")).body.items)
+      .toMatchObject([
+        {
+          metadata: { name: "mockube-0" },
+          spec: {
+            podCIDR: "10.244.0.0/24",
+            taints: [{ key: "mockube.dev/node", value: "simulated", effect: "NoSchedule" }],
+          },
         },
-      },
-      { metadata: { name: "mockube-1" }, spec: { podCIDR: "10.244.1.0/24" } },
-    ]);
+        { metadata: { name: "mockube-1" }, spec: { podCIDR: "10.244.1.0/24" } },
+      ]);
     const resources = { requests: { storage: "1Gi" } };
     await api.ask("POST", "/api/v1/namespaces/default/persistentvolumeclaims", {
       metadata: { name: "data" },
