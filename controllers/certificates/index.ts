@@ -5,8 +5,8 @@ import { explainKind } from "../../client/component/journal.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { aboutRequest } from "./explanations.js";
 import { isOverdue, planApproval, planSigning } from "./plan.js";
-import { aboutRequest } from "./words.js";
 
 const REQUESTS: ResourceRef = { group: "certificates.k8s.io", version: "v1", resource: "certificatesigningrequests" };
 const REVIEWS: ResourceRef = { group: "authorization.k8s.io", version: "v1", resource: "subjectaccessreviews" };

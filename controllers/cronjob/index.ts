@@ -5,10 +5,10 @@ import { explainKind } from "../../client/component/journal.js";
 import type { Controller } from "../../client/component/types.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { resolveControllerRef } from "../runtime/enqueue-owners.js";
+import { aboutCronJob } from "./explanations.js";
 import { CRON_JOB, untilNext } from "./plan.js";
 import { createReconcile } from "./reconcile.js";
 import { scheduleOf } from "./schedule.js";
-import { aboutCronJob } from "./words.js";
 
 /** Starts Jobs on a schedule. plan.ts decides. */
 export const cronJobController: Controller = {

@@ -9,7 +9,7 @@ import type { Client, ResourceRef } from "../../client/client.js";
 import type { DecisionNotes } from "../../client/component/journal.js";
 import type { ControllerContext, ReconcileResult } from "../../client/component/types.js";
 import { aggregate, errorMessage, isConflict, isNotFound } from "../../client/errors.js";
-import { explainTerminatingDefinition } from "./words.js";
+import { explainTerminatingDefinition } from "./explanations.js";
 
 /**
  * How often a definition that waits for its objects is checked, in case an event was missed. Source: crd_finalizer.go.

@@ -12,7 +12,7 @@ import type {
 import { isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { createCleanup } from "./cleanup.js";
-import { explainUnservedDefinition } from "./words.js";
+import { explainUnservedDefinition } from "./explanations.js";
 
 const DEFINITIONS: ResourceRef = {
   group: "apiextensions.k8s.io",

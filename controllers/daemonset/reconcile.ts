@@ -20,6 +20,7 @@ import { createPodControl } from "../runtime/pod-control.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
+import { statementsOf } from "./explanations.js";
 import { Failures } from "./failures.js";
 import { DAEMON_SET, podFor, targetNode } from "./nodes.js";
 import {
@@ -31,7 +32,6 @@ import {
 } from "./plan.js";
 import { DaemonRevisions } from "./revisions.js";
 import { calculateStatus } from "./status.js";
-import { statementsOf } from "./words.js";
 
 /** Most pods made, and most deleted, in one sync. */
 const BURST = 250;

@@ -32,6 +32,7 @@ import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/a
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { annotationsAfterRollback, lastRevision, REVISION, ROLLBACK_TO, revisionOf } from "./annotations.js";
+import { failed, statementsOf } from "./explanations.js";
 import { desiredReplicas, sizeOf } from "./numbers.js";
 import {
   allOf,
@@ -61,7 +62,6 @@ import {
   sameStatus,
   withCondition,
 } from "./status.js";
-import { failed, statementsOf } from "./words.js";
 
 interface DeploymentContext extends ReconcilerDeps {
   readonly deployments: ResourceClient<Deployment>;

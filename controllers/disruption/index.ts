@@ -20,6 +20,7 @@ import { formatLabelSelectorAsGo } from "../runtime/format-selector.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { indexBySelector, listByLabels } from "../runtime/label-index.js";
 import type { ServedResources } from "../runtime/served-resources.js";
+import { aboutBudget } from "./explanations.js";
 import {
   asksControllers,
   disrupted,
@@ -30,7 +31,6 @@ import {
   statusOf,
 } from "./plan.js";
 import { createScaleFinder } from "./scale.js";
-import { aboutBudget } from "./words.js";
 
 const GVK = { apiVersion: "policy/v1", kind: "PodDisruptionBudget" };
 const POD = { apiVersion: "v1", kind: "Pod" };

@@ -13,11 +13,11 @@ import {
   podsForService,
   TriggerTimeTracker,
 } from "../runtime/endpoints/pods.js";
+import { aboutService } from "./explanations.js";
 import { hasHintsByTopology } from "./hints.js";
 import { CONTROLLER_NAME, planSlices } from "./plan.js";
 import { type EndpointSlice, isChanged, MANAGED_BY, SERVICE_NAME, serviceOf, withTriggerTime } from "./slices.js";
 import { HintState } from "./topology.js";
-import { aboutService } from "./words.js";
 import { followZones } from "./zones.js";
 
 export { endpointSliceMirroringController } from "./mirroring.js";

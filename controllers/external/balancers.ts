@@ -9,6 +9,7 @@ import { exponentialBackoff } from "../../client/workqueue/backoff.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
+import { refusedBalancer } from "./explanations.js";
 import {
   addressesOf,
   balancerAddresses,
@@ -18,7 +19,6 @@ import {
   isBalanced,
   neededStep,
 } from "./plan.js";
-import { refusedBalancer } from "./words.js";
 
 const BY_ADDRESS = "external/address";
 /** How long the controller waits after a failure. */

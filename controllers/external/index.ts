@@ -3,8 +3,8 @@ import type { KubeObject, WithObjectMeta } from "../../client/api.js";
 import { SERVICES } from "../../client/api.js";
 import type { Controller } from "../../client/component/types.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
+import { aboutIngress, aboutLoadBalancer } from "./explanations.js";
 import { hasBalancers } from "./plan.js";
-import { aboutIngress, aboutLoadBalancer } from "./words.js";
 
 const INGRESSES = { group: "networking.k8s.io", version: "v1", resource: "ingresses" };
 

@@ -16,6 +16,7 @@ import {
   syncWatchedResources,
   type WatchedResource,
 } from "../runtime/served-resources.js";
+import { aboutDeleted } from "./explanations.js";
 import { Graph, type GraphKey, parsePlace, placeKey } from "./graph.js";
 import {
   blocks,
@@ -28,7 +29,6 @@ import {
   type OwnerState,
   sameReferences,
 } from "./plan.js";
-import { aboutDeleted } from "./words.js";
 
 const USER = "system:serviceaccount:kube-system:generic-garbage-collector";
 /** Events are never collected: DefaultIgnoredResources in graph_builder.go. */

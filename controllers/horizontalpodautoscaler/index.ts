@@ -5,9 +5,9 @@ import type { Controller } from "../../client/component/types.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../runtime/served-resources.js";
 import { type AskServer, createAdapters } from "./adapters.js";
+import { aboutAutoscaler } from "./explanations.js";
 import type { Autoscaler } from "./plan.js";
 import { AUTOSCALERS, createReconcile, SYNC_MS } from "./reconcile.js";
-import { aboutAutoscaler } from "./words.js";
 
 /**
  * Scales the targets of HorizontalPodAutoscalers to what their metrics ask for, within their bounds. As upstream, the

@@ -6,13 +6,13 @@ import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { timestamp } from "../../client/helpers/time.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { type BackoffRecord, NO_FAILURES } from "./backoff.js";
+import { explainFinishedJob, explainRunningJob } from "./explanations.js";
 import { createJobPods, type ManagedPods } from "./manage-pods.js";
 import { condition, deadline, isComplete, plan, verdict } from "./plan.js";
 import { JOB } from "./pod-of.js";
 import { survey } from "./survey.js";
 import { track, withCondition } from "./track.js";
 import { createStatusTracker } from "./track-status.js";
-import { explainFinishedJob, explainRunningJob } from "./words.js";
 
 /** Whether another controller manages the Job. */
 export const isManagedElsewhere = (job: Job): boolean =>

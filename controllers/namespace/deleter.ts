@@ -13,8 +13,8 @@ import { timestamp } from "../../client/helpers/time.js";
 import { MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 import type { ServedResource } from "../runtime/served-resources.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
+import { explainTerminatingNamespace } from "./explanations.js";
 import { type Content, conditionsAfter } from "./plan.js";
-import { explainTerminatingNamespace } from "./words.js";
 
 const FINALIZER = "kubernetes";
 

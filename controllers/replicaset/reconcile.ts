@@ -10,10 +10,10 @@ import { createPodControl } from "../runtime/pod-control.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
+import { statementsOf } from "./explanations.js";
 import type { Flavour } from "./flavours.js";
 import { plan, type ReplicaSetPlan } from "./plan.js";
 import { calculateStatus, isStatusStale } from "./status.js";
-import { statementsOf } from "./words.js";
 
 interface ReplicaSetDeps extends ReconcilerDeps {
   readonly flavour: Flavour;

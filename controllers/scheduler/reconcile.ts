@@ -24,13 +24,6 @@ import { BindingCycle } from "./binding.js";
 import { withPodScheduled } from "./conditions.js";
 import { deviceClaims } from "./devices.js";
 import { Evictions } from "./evictions.js";
-import type { SchedulingChoice } from "./filters.js";
-import { type Changed, same, shouldRequeuePod } from "./hints.js";
-import { type PodInfo, podInfo } from "./node-info.js";
-import { type NoFit, planPod } from "./plan.js";
-import { SchedulingQueue } from "./queue.js";
-import { resizeState } from "./resources.js";
-import { SchedulerCache } from "./view.js";
 import {
   explainSkippedPod,
   explainUnscheduledClaim,
@@ -39,7 +32,14 @@ import {
   refused,
   unschedulable,
   waitsForClaims,
-} from "./words.js";
+} from "./explanations.js";
+import type { SchedulingChoice } from "./filters.js";
+import { type Changed, same, shouldRequeuePod } from "./hints.js";
+import { type PodInfo, podInfo } from "./node-info.js";
+import { type NoFit, planPod } from "./plan.js";
+import { SchedulingQueue } from "./queue.js";
+import { resizeState } from "./resources.js";
+import { SchedulerCache } from "./view.js";
 
 const NAME = "default-scheduler";
 /** How long one turn may plan, in milliseconds, before other work gets its turn. */

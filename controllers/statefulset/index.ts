@@ -12,9 +12,9 @@ import type { Controller } from "../../client/component/types.js";
 import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
 import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
+import { aboutPod } from "./explanations.js";
 import { parentAndOrdinal } from "./identity.js";
 import { createReconcile } from "./reconcile.js";
-import { aboutPod } from "./words.js";
 
 const NAME = "statefulset-controller";
 

@@ -6,7 +6,7 @@ import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.j
 import { isPodAvailable, isPodReady, isPodTerminal, isTerminating } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import {
-  type Hold,
+  type Blocker,
   type HoldFacts,
   heldAtRest,
   heldByCondemned,
@@ -14,7 +14,7 @@ import {
   isMissing,
   NO_HOLDS,
   type StatefulSetReplica,
-} from "./holds.js";
+} from "./blockers.js";
 import {
   claimNames,
   identityMatches,
@@ -68,7 +68,7 @@ export interface StatefulSetPhase {
 export interface StatefulSetPlan {
   readonly phases: readonly StatefulSetPhase[];
   /** What is not done yet, and why. */
-  readonly holds: readonly Hold[];
+  readonly holds: readonly Blocker[];
   /** The status to write after the plan; a deletion for an update first reduces `currentReplicas` by one. */
   readonly status: ReplicaCounts;
 }
@@ -151,7 +151,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
     isMissing(replica) || !isAvailable(replica) || isTerminating(replica);
 
   const facts: HoldFacts = { set, update: input.update.name, replicas, isUnavailable };
-  const planned = (holds: readonly Hold[]): StatefulSetPlan => ({
+  const planned = (holds: readonly Blocker[]): StatefulSetPlan => ({
     phases: phases.filter((phase) => phase.work.some((steps) => steps.length > 0)),
     holds,
     status,
@@ -159,7 +159,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
 
   const living = planReplicas(input, replicas, ordered, isAvailable);
   phases.push({ ordered, work: living.work });
-  const stale: readonly Hold[] =
+  const stale: readonly Blocker[] =
     living.stale === undefined ? NO_HOLDS : [{ held: "create", ordinal: living.stale, rule: "whenScaled" }];
   if (living.blocked)
     return planned(isMissing(living.blocked) ? stale : heldByReplica(facts, living.blocked, condemned[0]));

@@ -20,11 +20,11 @@ import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { Effects } from "./effects.js";
+import { type StepFailure, statementsOf } from "./explanations.js";
 import { isMemberOf, revisionOf, STATEFUL_SET } from "./identity.js";
 import { plan, replaceableAt, type StatefulSetPhase, type StatefulSetStep } from "./plan.js";
 import { type StatefulSetRevisions, syncRevisions } from "./revisions.js";
 import { completeRollingUpdate, isStatusStale, type ReplicaCounts, statusFields } from "./status.js";
-import { type StepFailure, statementsOf } from "./words.js";
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const sets = deps.informers.informer<StatefulSet>(STATEFUL_SETS);

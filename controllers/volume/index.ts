@@ -43,6 +43,7 @@ import { createVolumeEvents, type VolumeQueues, WAITING_CLAIMS } from "./events.
 import { wantsExpansion } from "./expansion/plan.js";
 import { ExpandController, expansionMessage } from "./expansion/reconcile.js";
 import { Resizer } from "./expansion/resizer.js";
+import { waitsForResizer } from "./explanations.js";
 import { differs, wantedClass } from "./modify/plan.js";
 import { VolumeModifier } from "./modify/reconcile.js";
 import { Protection } from "./protection/reconcile.js";
@@ -50,7 +51,6 @@ import { createDirectories } from "./provisioner/directory.js";
 import { ExternalProvisioner } from "./provisioner/reconcile.js";
 import { CLAIMS_BY_SOURCE, sourceKeys } from "./provisioner/source.js";
 import { followSnapshots } from "./snapshots/index.js";
-import { waitsForResizer } from "./words.js";
 
 export { type ClusterEnvironment as Environment, storageClassesFor } from "./classes.js";
 export { csiDriversFor } from "./csidrivers.js";

@@ -23,7 +23,7 @@ import {
   VOLUMES,
 } from "../api.js";
 import type { Drivers } from "../driver/driver.js";
-import { attachFailed } from "../words.js";
+import { attachFailed } from "../explanations.js";
 import {
   BY_NODE,
   BY_UNIQUE_NAME,

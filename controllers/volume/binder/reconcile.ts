@@ -29,9 +29,9 @@ import {
   VOLUMES,
   withoutFinalizer,
 } from "../api.js";
+import { aboutClaim, aboutVolume, failedFor, waitsForProvisioner } from "../explanations.js";
 import type { Directories } from "../provisioner/directory.js";
 import { deleteHostPath, HOST_PATH, hostPathVolume, inTreePlugin } from "../provisioner/hostpath.js";
-import { aboutClaim, aboutVolume, failedFor, waitsForProvisioner } from "../words.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import {
   type ClaimFacts,

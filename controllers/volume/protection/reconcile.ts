@@ -16,7 +16,7 @@ import {
   withFinalizer,
   withoutFinalizer,
 } from "../api.js";
-import { protectedClaim, protectedVolume } from "../words.js";
+import { protectedClaim, protectedVolume } from "../explanations.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import { type ProtectionAction, planClaimProtection, planVolumeProtection, podHoldsClaim } from "./plan.js";
 

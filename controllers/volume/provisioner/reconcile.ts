@@ -41,9 +41,9 @@ import type {
   VolumeDriver,
 } from "../driver/driver.js";
 import { driverComponent } from "../driver/models.js";
+import { failedFor, waitsForPopulator } from "../explanations.js";
 import { requireSecret } from "../secrets.js";
 import { SNAPSHOT_CONTENTS, SNAPSHOTS, type VolumeSnapshot, type VolumeSnapshotContent } from "../snapshots/api.js";
-import { failedFor, waitsForPopulator } from "../words.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import { diskKeys, findDeletionBlocker, shouldDelete, VOLUMES_BY_DISK, volumesOnDisk } from "./deletion.js";
 import { readSidecarParameters, type SidecarParameters } from "./parameters.js";

@@ -4,7 +4,7 @@ import { inEnglish } from "../../../client/component/phrase.js";
 import {
   explainTerminatingDefinition,
   explainUnservedDefinition,
-} from "../../../controllers/customresourcedefinition/words.js";
+} from "../../../controllers/customresourcedefinition/explanations.js";
 
 const definition = (...conditions: object[]): KubeObject => ({
   metadata: { name: "cars.example.com" },

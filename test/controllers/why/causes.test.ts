@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { inEnglish } from "../../../client/component/phrase.js";
 import type { Cluster, KubeObject } from "../../../cluster/index.js";
-import { aboutRequest } from "../../../controllers/certificates/words.js";
+import { aboutRequest } from "../../../controllers/certificates/explanations.js";
 import { claim, pod, Stage, set, still, storageClass } from "./support.js";
 
 const mounted = (name: string, volume: object, spec: object = {}) =>

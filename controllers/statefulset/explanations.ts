@@ -5,7 +5,7 @@ import { joinPhrases, type Phrase, say, verbatim } from "../../client/component/
 import { errorMessage, isAlreadyExists } from "../../client/errors.js";
 import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../../client/helpers/pod-util.js";
 import { adviceForRejectedWrite, explainUnavailablePods, formatNameList } from "../runtime/explanations.js";
-import { type Hold, isMissing, type StatefulSetReplica } from "./holds.js";
+import { type Blocker, isMissing, type StatefulSetReplica } from "./blockers.js";
 import { claimNames, ordinalOf, podName, replicasOf, startOrdinal } from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";
 import type { ReplicaCounts } from "./status.js";
@@ -135,7 +135,7 @@ function atRest(set: StatefulSet, by: readonly Pod[], counts: ReplicaCounts): De
   };
 }
 
-function worded(set: StatefulSet, hold: Hold, counts: ReplicaCounts): DecisionStatement {
+function worded(set: StatefulSet, hold: Blocker, counts: ReplicaCounts): DecisionStatement {
   switch (hold.held) {
     case "create": {
       const name = podName(set, hold.ordinal);
@@ -194,7 +194,7 @@ function refused(set: StatefulSet, { step, error }: StepFailure): DecisionStatem
 /** The statements after a sync with these holds and failed steps. */
 export const statementsOf = (
   set: StatefulSet,
-  holds: readonly Hold[],
+  holds: readonly Blocker[],
   failures: readonly StepFailure[],
   counts: ReplicaCounts,
 ): readonly DecisionStatement[] =>

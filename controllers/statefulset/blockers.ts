@@ -12,7 +12,7 @@ export const isMissing = (replica: StatefulSetReplica): replica is Extract<State
   "missing" in replica;
 
 /** `by`: the pod that must be available, or gone, first. */
-export type Hold =
+export type Blocker =
   /** Neither the pod of this ordinal nor later ones are created. */
   | { readonly held: "create"; readonly ordinal: number; readonly rule: "OrderedReady"; readonly by: Pod }
   /** The claim of the ordinal's earlier pod still exists. */
@@ -42,7 +42,7 @@ export interface HoldFacts {
 
 /** Most pods that one hold names. */
 const FEW = 3;
-export const NO_HOLDS: readonly Hold[] = [];
+export const NO_HOLDS: readonly Blocker[] = [];
 
 const partitionOf = (set: StatefulSet): number => set.spec.updateStrategy?.rollingUpdate?.partition ?? 0;
 const isOnDelete = (set: StatefulSet): boolean => set.spec.updateStrategy?.type === "OnDelete";
@@ -65,9 +65,9 @@ function outdatedBelow(facts: HoldFacts, below = Number.POSITIVE_INFINITY): Pod 
 }
 
 /** An ordered set waits for `by`. `next`: the first pod to delete once all replicas are available. */
-export function heldByReplica(facts: HoldFacts, by: Pod, next: Pod | undefined): readonly Hold[] {
+export function heldByReplica(facts: HoldFacts, by: Pod, next: Pod | undefined): readonly Blocker[] {
   const { replicas } = facts;
-  const holds: Hold[] = [];
+  const holds: Blocker[] = [];
   const at = indexOf(facts.set, by);
   if (outdatedBelow(facts, at + 1) === by && !isPodTerminal(by))
     holds.push({ held: "update", pod: by, rule: "OrderedReady", by });
@@ -80,7 +80,7 @@ export function heldByReplica(facts: HoldFacts, by: Pod, next: Pod | undefined):
 }
 
 /** An ordered set waits for `by` before it deletes `pod`; without `pod`, only an update waits, if there is one. */
-export function heldByCondemned(facts: HoldFacts, by: StatefulSetReplica, pod: Pod | undefined): readonly Hold[] {
+export function heldByCondemned(facts: HoldFacts, by: StatefulSetReplica, pod: Pod | undefined): readonly Blocker[] {
   if (pod) return [{ held: "scale-in", pod, by }];
   const outdated = outdatedBelow(facts);
   if (outdated) return [{ held: "update", pod: outdated, rule: "OrderedReady", by }];
@@ -92,9 +92,9 @@ export function heldAtRest(
   facts: HoldFacts,
   by: StatefulSetReplica | undefined,
   condemned: readonly Pod[],
-): readonly Hold[] {
+): readonly Blocker[] {
   const { set, replicas } = facts;
-  const holds: Hold[] = [];
+  const holds: Blocker[] = [];
   const waits = by && outdatedBelow(facts, indexOf(set, by));
   if (waits) holds.push({ held: "update", pod: waits, rule: "RollingUpdate", by });
   const kept = outdatedPods(facts).filter((pod) => isOnDelete(set) || indexOf(set, pod) < partitionOf(set));
