@@ -31,7 +31,7 @@ export type Blocker =
   /** No work is left, but these pods are not available, or not gone. */
   | { readonly held: "rest"; readonly by: readonly Pod[] };
 
-export interface HoldFacts {
+export interface BlockerFacts {
   readonly set: StatefulSet;
   /** Name of the update revision. */
   readonly update: string;
@@ -41,8 +41,8 @@ export interface HoldFacts {
 }
 
 /** Most pods that one hold names. */
-const FEW = 3;
-export const NO_HOLDS: readonly Blocker[] = [];
+const MAX_NAMED_PODS = 3;
+export const NO_BLOCKERS: readonly Blocker[] = [];
 
 const partitionOf = (set: StatefulSet): number => set.spec.updateStrategy?.rollingUpdate?.partition ?? 0;
 const isOnDelete = (set: StatefulSet): boolean => set.spec.updateStrategy?.type === "OnDelete";
@@ -51,60 +51,69 @@ const indexOf = (set: StatefulSet, replica: StatefulSetReplica): number =>
   (isMissing(replica) ? replica.missing : ordinalOf(replica)) - startOrdinal(set);
 
 /** The pods that are not at the update revision, and not terminating. */
-const outdatedPods = ({ update, replicas }: HoldFacts): Pod[] =>
+const outdatedPods = ({ update, replicas }: BlockerFacts): Pod[] =>
   replicas.filter(
     (replica): replica is Pod => !isMissing(replica) && revisionOf(replica) !== update && !isTerminating(replica),
   );
 
 /** The highest pod below an index that the next update would replace. */
-function outdatedBelow(facts: HoldFacts, below = Number.POSITIVE_INFINITY): Pod | undefined {
+function outdatedBelow(facts: BlockerFacts, below = Number.POSITIVE_INFINITY): Pod | undefined {
   const { set } = facts;
   if (isOnDelete(set)) return undefined;
-  const pod = outdatedPods(facts).findLast((one) => indexOf(set, one) < below);
+  const pod = outdatedPods(facts).findLast((candidate) => indexOf(set, candidate) < below);
   return pod && indexOf(set, pod) >= partitionOf(set) ? pod : undefined;
 }
 
 /** An ordered set waits for `by`. `next`: the first pod to delete once all replicas are available. */
-export function heldByReplica(facts: HoldFacts, by: Pod, next: Pod | undefined): readonly Blocker[] {
+export function blockersForReplica(facts: BlockerFacts, by: Pod, next: Pod | undefined): readonly Blocker[] {
   const { replicas } = facts;
-  const holds: Blocker[] = [];
-  const at = indexOf(facts.set, by);
-  if (outdatedBelow(facts, at + 1) === by && !isPodTerminal(by))
-    holds.push({ held: "update", pod: by, rule: "OrderedReady", by });
+  const blockers: Blocker[] = [];
+  const index = indexOf(facts.set, by);
+  if (outdatedBelow(facts, index + 1) === by && !isPodTerminal(by))
+    blockers.push({ held: "update", pod: by, rule: "OrderedReady", by });
   const missing = replicas.find(isMissing);
   const outdated = outdatedBelow(facts);
-  if (missing) holds.push({ held: "create", ordinal: missing.missing, rule: "OrderedReady", by });
-  else if (next && !isTerminating(next)) holds.push({ held: "scale-in", pod: next, by });
-  else if (outdated && outdated !== by) holds.push({ held: "update", pod: outdated, rule: "OrderedReady", by });
-  return holds.length > 0 ? holds : [{ held: "rest", by: [by] }];
+  if (missing) blockers.push({ held: "create", ordinal: missing.missing, rule: "OrderedReady", by });
+  else if (next && !isTerminating(next)) blockers.push({ held: "scale-in", pod: next, by });
+  else if (outdated && outdated !== by) blockers.push({ held: "update", pod: outdated, rule: "OrderedReady", by });
+  return blockers.length > 0 ? blockers : [{ held: "rest", by: [by] }];
 }
 
 /** An ordered set waits for `by` before it deletes `pod`; without `pod`, only an update waits, if there is one. */
-export function heldByCondemned(facts: HoldFacts, by: StatefulSetReplica, pod: Pod | undefined): readonly Blocker[] {
+export function blockersForScaleDown(
+  facts: BlockerFacts,
+  by: StatefulSetReplica,
+  pod: Pod | undefined,
+): readonly Blocker[] {
   if (pod) return [{ held: "scale-in", pod, by }];
   const outdated = outdatedBelow(facts);
   if (outdated) return [{ held: "update", pod: outdated, rule: "OrderedReady", by }];
-  return isMissing(by) ? NO_HOLDS : [{ held: "rest", by: [by] }];
+  return isMissing(by) ? NO_BLOCKERS : [{ held: "rest", by: [by] }];
 }
 
 /** Only an update is left, and it waits for `by`; `condemned` are still terminating. */
-export function heldAtRest(
-  facts: HoldFacts,
+export function remainingBlockers(
+  facts: BlockerFacts,
   by: StatefulSetReplica | undefined,
   condemned: readonly Pod[],
 ): readonly Blocker[] {
   const { set, replicas } = facts;
-  const holds: Blocker[] = [];
-  const waits = by && outdatedBelow(facts, indexOf(set, by));
-  if (waits) holds.push({ held: "update", pod: waits, rule: "RollingUpdate", by });
+  const blockers: Blocker[] = [];
+  const blockedPod = by && outdatedBelow(facts, indexOf(set, by));
+  if (blockedPod) blockers.push({ held: "update", pod: blockedPod, rule: "RollingUpdate", by });
   const kept = outdatedPods(facts).filter((pod) => isOnDelete(set) || indexOf(set, pod) < partitionOf(set));
-  if (kept.length > 0) holds.push({ held: "update", pods: kept, rule: isOnDelete(set) ? "OnDelete" : "partition" });
-  const unwell: Pod[] = [];
+  if (kept.length > 0) blockers.push({ held: "update", pods: kept, rule: isOnDelete(set) ? "OnDelete" : "partition" });
+  const unavailable: Pod[] = [];
   for (const replica of replicas) {
-    if (unwell.length < FEW && !isMissing(replica) && !(waits && replica === by) && facts.isUnavailable(replica))
-      unwell.push(replica);
+    if (
+      unavailable.length < MAX_NAMED_PODS &&
+      !isMissing(replica) &&
+      !(blockedPod && replica === by) &&
+      facts.isUnavailable(replica)
+    )
+      unavailable.push(replica);
   }
-  if (unwell.length === 0) unwell.push(...condemned.slice(0, FEW));
-  if (unwell.length > 0) holds.push({ held: "rest", by: unwell });
-  return holds;
+  if (unavailable.length === 0) unavailable.push(...condemned.slice(0, MAX_NAMED_PODS));
+  if (unavailable.length > 0) blockers.push({ held: "rest", by: unavailable });
+  return blockers;
 }

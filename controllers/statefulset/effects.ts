@@ -41,7 +41,7 @@ export class Effects {
         return this.deletePod(set, step.pod);
       case "claims":
         await this.createClaims(set, step.pod);
-        return this.reporting("Update", set, step.pod, () => this.setOwners(set, step.pod));
+        return this.withFailureEvent("Update", set, step.pod, () => this.setOwners(set, step.pod));
       case "correct":
         return this.correctPod(set, step.pod);
       case "retain":
@@ -50,7 +50,7 @@ export class Effects {
   }
 
   private async createPod(set: StatefulSet, pod: Pod): Promise<void> {
-    await this.reporting("Create", set, pod, () => this.createClaims(set, pod));
+    await this.withFailureEvent("Create", set, pod, () => this.createClaims(set, pod));
     let failure: unknown;
     try {
       await this.deps.pods.create(set.metadata.namespace ?? "", pod);
@@ -59,24 +59,24 @@ export class Effects {
       if (isAlreadyExists(error)) throw error;
       failure = error;
     }
-    await this.reporting("Update", set, pod, () => this.setOwners(set, pod));
+    await this.withFailureEvent("Update", set, pod, () => this.setOwners(set, pod));
     this.record("Create", set, pod, failure);
     if (failure) throw failure;
   }
 
   private async deletePod(set: StatefulSet, pod: Pod): Promise<void> {
     // As upstream, it fails when the pod is gone already.
-    await this.reporting("Delete", set, pod, () =>
+    await this.withFailureEvent("Delete", set, pod, () =>
       this.deps.pods.delete(set.metadata.namespace ?? "", pod.metadata.name ?? ""),
     );
     this.record("Delete", set, pod);
   }
 
   private async correctPod(set: StatefulSet, pod: Pod): Promise<void> {
-    if (!storageMatches(set, pod)) await this.reporting("Update", set, pod, () => this.createClaims(set, pod));
-    await this.reporting("Update", set, pod, () => this.setOwners(set, pod));
+    if (!storageMatches(set, pod)) await this.withFailureEvent("Update", set, pod, () => this.createClaims(set, pod));
+    await this.withFailureEvent("Update", set, pod, () => this.setOwners(set, pod));
     // The pod is written, with an Event, even when only its claims were wrong.
-    await this.reporting("Update", set, pod, () =>
+    await this.withFailureEvent("Update", set, pod, () =>
       this.deps.pods.modify(set.metadata.namespace ?? "", pod.metadata.name ?? "", (current) => {
         const next: Pod = { ...current, metadata: { ...current.metadata }, spec: { ...current.spec } };
         if (!identityMatches(set, current)) setIdentity(set, next);
@@ -133,7 +133,12 @@ export class Effects {
     }
   }
 
-  private async reporting(verb: WriteVerb, set: StatefulSet, pod: Pod, run: () => Promise<unknown>): Promise<void> {
+  private async withFailureEvent(
+    verb: WriteVerb,
+    set: StatefulSet,
+    pod: Pod,
+    run: () => Promise<unknown>,
+  ): Promise<void> {
     try {
       await run();
     } catch (error) {

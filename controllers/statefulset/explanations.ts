@@ -39,13 +39,13 @@ const STATES: Readonly<Record<StatefulSetStep["do"], Phrase>> = {
 const NOT_UPDATED = say`is not updated`;
 
 /** Why a replica is not available, and what it needs. */
-interface Trouble {
+interface Unavailability {
   readonly because: Phrase;
   readonly unblocks: Phrase;
   readonly next?: DecisionStatement["next"];
 }
 
-function troubleOf(set: StatefulSet, replica: StatefulSetReplica): Trouble {
+function explainUnavailability(set: StatefulSet, replica: StatefulSetReplica): Unavailability {
   const name = nameOf(set, replica);
   if (isMissing(replica)) return { because: say`${name} does not exist`, unblocks: say`${name} is created, and Ready` };
   if (isTerminating(replica)) return { because: say`${name} is being deleted`, unblocks: say`${name} is gone` };
@@ -70,7 +70,7 @@ const RULES = {
   RollingUpdate: say`RollingUpdate goes from the highest ordinal down, one pod at a time`,
 };
 
-function heldBy(
+function explainBlockedPod(
   set: StatefulSet,
   pod: string,
   state: Phrase,
@@ -80,14 +80,14 @@ function heldBy(
   return {
     about: podRef(set, pod),
     state,
-    ...troubleOf(set, by),
+    ...explainUnavailability(set, by),
     rule: RULES[rule],
     waitsFor: [podRef(set, nameOf(set, by))],
   };
 }
 
 /** A pod of an old template that does not become Ready: an ordered set waits for it, and so never replaces it. */
-function trap(set: StatefulSet, pod: Pod): DecisionStatement {
+function explainStuckRollout(set: StatefulSet, pod: Pod): DecisionStatement {
   const name = pod.metadata.name ?? "";
   return {
     about: podRef(set, name),
@@ -99,7 +99,11 @@ function trap(set: StatefulSet, pod: Pod): DecisionStatement {
   };
 }
 
-function keptAt(set: StatefulSet, pods: readonly Pod[], rule: "partition" | "OnDelete"): DecisionStatement {
+function explainPartialUpdate(
+  set: StatefulSet,
+  pods: readonly Pod[],
+  rule: "partition" | "OnDelete",
+): DecisionStatement {
   const are = pods.length === 1 ? "is" : "are";
   return {
     about: setRef(set),
@@ -114,13 +118,13 @@ const partition = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unblocks
   unblocks: say`the partition is lowered`,
 });
 
-function atRest(set: StatefulSet, by: readonly Pod[], counts: ReplicaCounts): DecisionStatement {
-  const troubles = by.map((pod) => troubleOf(set, pod));
-  const leaving = by.every(
+function explainPendingPods(set: StatefulSet, by: readonly Pod[], counts: ReplicaCounts): DecisionStatement {
+  const causes = by.map((pod) => explainUnavailability(set, pod));
+  const allCondemned = by.every(
     (pod) => ordinalOf(pod) < startOrdinal(set) || ordinalOf(pod) >= startOrdinal(set) + replicasOf(set),
   );
-  const next = troubles.find((trouble) => trouble.next)?.next;
-  const state = leaving
+  const next = causes.find((cause) => cause.next)?.next;
+  const state = allCondemned
     ? say`is not down to ${replicasOf(set)} pods`
     : say`has ${counts.availableReplicas} of ${replicasOf(set)} pods available`;
   if (by.every(isPodActive))
@@ -128,24 +132,24 @@ function atRest(set: StatefulSet, by: readonly Pod[], counts: ReplicaCounts): De
   return {
     about: setRef(set),
     state,
-    because: joinPhrases(troubles.map((trouble) => trouble.because)),
+    because: joinPhrases(causes.map((cause) => cause.because)),
     waitsFor: by.map((pod) => podRef(set, pod.metadata.name ?? "")),
-    unblocks: joinPhrases(troubles.map((trouble) => trouble.unblocks)),
+    unblocks: joinPhrases(causes.map((cause) => cause.unblocks)),
     ...(next ? { next } : {}),
   };
 }
 
-function worded(set: StatefulSet, hold: Blocker, counts: ReplicaCounts): DecisionStatement {
-  switch (hold.held) {
+function explainBlocker(set: StatefulSet, blocker: Blocker, counts: ReplicaCounts): DecisionStatement {
+  switch (blocker.held) {
     case "create": {
-      const name = podName(set, hold.ordinal);
-      if (hold.rule === "OrderedReady") return heldBy(set, name, STATES.create, hold.by, hold.rule);
+      const name = podName(set, blocker.ordinal);
+      if (blocker.rule === "OrderedReady") return explainBlockedPod(set, name, STATES.create, blocker.by, blocker.rule);
       return {
         about: podRef(set, name),
         state: STATES.create,
         because: say`a claim of the earlier ${name} still exists, and is deleted first`,
         rule: "persistentVolumeClaimRetentionPolicy whenScaled: Delete",
-        waitsFor: claimNames(set, hold.ordinal).map((claim) => ({
+        waitsFor: claimNames(set, blocker.ordinal).map((claim) => ({
           kind: "PersistentVolumeClaim",
           namespace: set.metadata.namespace,
           name: claim,
@@ -154,26 +158,27 @@ function worded(set: StatefulSet, hold: Blocker, counts: ReplicaCounts): Decisio
       };
     }
     case "scale-in":
-      return heldBy(
+      return explainBlockedPod(
         set,
-        hold.pod.metadata.name ?? "",
+        blocker.pod.metadata.name ?? "",
         say`is not deleted despite the scale-down`,
-        hold.by,
+        blocker.by,
         "OrderedReady",
       );
     case "update":
-      if (!("pod" in hold)) return keptAt(set, hold.pods, hold.rule);
-      if (hold.pod !== hold.by) return heldBy(set, hold.pod.metadata.name ?? "", NOT_UPDATED, hold.by, hold.rule);
+      if (!("pod" in blocker)) return explainPartialUpdate(set, blocker.pods, blocker.rule);
+      if (blocker.pod !== blocker.by)
+        return explainBlockedPod(set, blocker.pod.metadata.name ?? "", NOT_UPDATED, blocker.by, blocker.rule);
       // the pod is Ready, and becomes available with time alone
-      return isPodReady(hold.pod)
-        ? heldBy(set, hold.pod.metadata.name ?? "", NOT_UPDATED, hold.by, hold.rule)
-        : trap(set, hold.pod);
+      return isPodReady(blocker.pod)
+        ? explainBlockedPod(set, blocker.pod.metadata.name ?? "", NOT_UPDATED, blocker.by, blocker.rule)
+        : explainStuckRollout(set, blocker.pod);
     case "rest":
-      return atRest(set, hold.by, counts);
+      return explainPendingPods(set, blocker.by, counts);
   }
 }
 
-function refused(set: StatefulSet, { step, error }: StepFailure): DecisionStatement {
+function explainFailure(set: StatefulSet, { step, error }: StepFailure): DecisionStatement {
   const name = step.do === "create" ? podName(set, step.ordinal) : (step.pod.metadata.name ?? "");
   const claims = claimNames(set, step.do === "create" ? step.ordinal : ordinalOf(step.pod));
   return {
@@ -194,30 +199,33 @@ function refused(set: StatefulSet, { step, error }: StepFailure): DecisionStatem
 /** The statements after a sync with these holds and failed steps. */
 export const statementsOf = (
   set: StatefulSet,
-  holds: readonly Blocker[],
+  blockers: readonly Blocker[],
   failures: readonly StepFailure[],
   counts: ReplicaCounts,
 ): readonly DecisionStatement[] =>
-  holds.length + failures.length === 0
+  blockers.length + failures.length === 0
     ? []
-    : [...failures.map((failure) => refused(set, failure)), ...holds.map((hold) => worded(set, hold, counts))];
+    : [
+        ...failures.map((failure) => explainFailure(set, failure)),
+        ...blockers.map((blocker) => explainBlocker(set, blocker, counts)),
+      ];
 
 /**
  * What the set's statements mean for one of its pods. `pod`: undefined where it does not exist. A set states each hold
  * only once, for the first pod.
  */
-export function aboutPod(
+export function explainPod(
   set: StatefulSet,
   name: string,
   ordinal: number,
   pod: Pod | undefined,
-  stated: readonly DecisionStatement[],
+  statements: readonly DecisionStatement[],
 ): readonly DecisionStatement[] {
-  if (stated.some(({ about }) => about.kind === "Pod" && about.name === name)) return [];
+  if (statements.some(({ about }) => about.kind === "Pod" && about.name === name)) return [];
   const index = ordinal - startOrdinal(set);
   if (index < 0 || index >= replicasOf(set)) return [];
   if (!pod) {
-    const first = stated.find(({ state, about }) => state === STATES.create && about.kind === "Pod");
+    const first = statements.find(({ state, about }) => state === STATES.create && about.kind === "Pod");
     return first
       ? [
           {
@@ -241,7 +249,7 @@ export function aboutPod(
     return [{ ...kept, because: say`it is at an old revision`, ...onDelete(say`you delete it`) }];
   if (index < (set.spec.updateStrategy?.rollingUpdate?.partition ?? 0))
     return [{ ...kept, because: say`it is at an old revision`, ...partition(set) }];
-  const first = stated.find(({ state, about }) => state === kept.state && about.kind === "Pod");
+  const first = statements.find(({ state, about }) => state === kept.state && about.kind === "Pod");
   return first
     ? [
         {

@@ -20,7 +20,7 @@ const MAX_INT32 = 0x7fffffff;
 
 /** Splits a pod's name into the set's name and the ordinal; the ordinal is -1 when there is none. */
 export function parentAndOrdinal(podName: string): { parent: string; ordinal: number } {
-  const start = digitsAt(podName);
+  const start = ordinalOffset(podName);
   if (start < 0) return { parent: "", ordinal: -1 };
   return { parent: podName.slice(0, start - 1), ordinal: ordinalAt(podName, start) };
 }
@@ -29,7 +29,7 @@ export function parentAndOrdinal(podName: string): { parent: string; ordinal: nu
  * The index of the digits after the last dash; -1 when the name does not end in digits. Compares characters for speed,
  * as each sync calls this for each pod.
  */
-function digitsAt(podName: string): number {
+function ordinalOffset(podName: string): number {
   let i = podName.length;
   while (i > 0 && podName.charCodeAt(i - 1) >= 0x30 && podName.charCodeAt(i - 1) <= 0x39) i--;
   return i < podName.length && i > 0 && podName.charCodeAt(i - 1) === 0x2d ? i : -1;
@@ -42,12 +42,12 @@ function ordinalAt(podName: string, start: number): number {
 
 export function ordinalOf(pod: KubeObject): number {
   const name = pod.metadata.name ?? "";
-  const start = digitsAt(name);
+  const start = ordinalOffset(name);
   return start < 0 ? -1 : ordinalAt(name, start);
 }
 export function isMemberOf(set: StatefulSet, pod: KubeObject): boolean {
   const name = pod.metadata.name ?? "";
-  const start = digitsAt(name);
+  const start = ordinalOffset(name);
   return start === (set.metadata.name ?? "").length + 1 && name.startsWith(set.metadata.name ?? "");
 }
 export const startOrdinal = (set: StatefulSet): number => set.spec.ordinals?.start ?? 0;

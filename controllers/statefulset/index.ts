@@ -12,7 +12,7 @@ import type { Controller } from "../../client/component/types.js";
 import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
 import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
-import { aboutPod } from "./explanations.js";
+import { explainPod } from "./explanations.js";
 import { parentAndOrdinal } from "./identity.js";
 import { createReconcile } from "./reconcile.js";
 
@@ -32,14 +32,14 @@ export const statefulSetController: Controller = {
       sizeOf: sizeBy(sets, (set) => set.status?.replicas),
       reconcile,
     });
-    const look = (set: StatefulSet): void => queue.add(keyOf(set));
+    const enqueue = (set: StatefulSet): void => queue.add(keyOf(set));
 
-    const remove = [
+    const unsubscribes = [
       ctx.journal.source(NAME, ({ kind, namespace = "", name }) => {
         const { parent, ordinal } = parentAndOrdinal(name);
         const set = kind === "Pod" && ordinal >= 0 ? sets.get(namespace, parent) : undefined;
         if (!set) return [];
-        return aboutPod(
+        return explainPod(
           set,
           name,
           ordinal,
@@ -47,7 +47,7 @@ export const statefulSetController: Controller = {
           ctx.journal.about({ kind: "StatefulSet", namespace, name: parent }),
         );
       }),
-      sets.handle({ canWait: true, add: look, update: look }),
+      sets.handle({ canWait: true, add: enqueue, update: enqueue }),
       pods.handle(
         enqueueOwnersHandler({
           owners: sets,
@@ -65,11 +65,11 @@ export const statefulSetController: Controller = {
           for (const ref of ownerReferences) {
             if (ref.kind !== "Pod") continue;
             const set = sets.get(namespace, parentAndOrdinal(ref.name).parent);
-            if (set) look(set);
+            if (set) enqueue(set);
           }
         },
       }),
     ];
-    return stoppable(...remove, queue.stop);
+    return stoppable(...unsubscribes, queue.stop);
   },
 };

@@ -7,12 +7,12 @@ import { isPodAvailable, isPodReady, isPodTerminal, isTerminating } from "../../
 import { parseTime } from "../../client/helpers/time.js";
 import {
   type Blocker,
-  type HoldFacts,
-  heldAtRest,
-  heldByCondemned,
-  heldByReplica,
+  type BlockerFacts,
+  blockersForReplica,
+  blockersForScaleDown,
   isMissing,
-  NO_HOLDS,
+  NO_BLOCKERS,
+  remainingBlockers,
   type StatefulSetReplica,
 } from "./blockers.js";
 import {
@@ -88,15 +88,15 @@ function revisionFor(input: PlanInput, ordinal: number): Revision {
 }
 
 /** How long a pod stays after its node has refused it, in milliseconds. */
-const REFUSED_MS = 1_000;
+const REJECTED_POD_DELAY_MS = 1_000;
 
 /**
  * When (milliseconds) a refused pod may be replaced; undefined for other pods. Upstream replaces it at once. A
  * simulated node refuses so fast that set and node would never rest.
  */
 export function replaceableAt(pod: Pod): number | undefined {
-  const refused = pod.status?.phase === "Failed" && !!pod.status.reason && !pod.status.containerStatuses?.length;
-  return refused ? (parseTime(pod.metadata.creationTimestamp) ?? 0) + REFUSED_MS : undefined;
+  const rejected = pod.status?.phase === "Failed" && !!pod.status.reason && !pod.status.containerStatuses?.length;
+  return rejected ? (parseTime(pod.metadata.creationTimestamp) ?? 0) + REJECTED_POD_DELAY_MS : undefined;
 }
 
 const isRunningAndReady = (pod: Pod): boolean => pod.status?.phase === "Running" && isPodReady(pod);
@@ -133,7 +133,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
     now,
   );
   const phases: StatefulSetPhase[] = [];
-  if (set.metadata.deletionTimestamp) return { phases, holds: NO_HOLDS, status };
+  if (set.metadata.deletionTimestamp) return { phases, holds: NO_BLOCKERS, status };
 
   const members = new Map<number, Pod>();
   const condemned: Pod[] = [];
@@ -150,36 +150,44 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const isUnavailable = (replica: StatefulSetReplica): boolean =>
     isMissing(replica) || !isAvailable(replica) || isTerminating(replica);
 
-  const facts: HoldFacts = { set, update: input.update.name, replicas, isUnavailable };
-  const planned = (holds: readonly Blocker[]): StatefulSetPlan => ({
+  const facts: BlockerFacts = { set, update: input.update.name, replicas, isUnavailable };
+  const finishPlan = (blockers: readonly Blocker[]): StatefulSetPlan => ({
     phases: phases.filter((phase) => phase.work.some((steps) => steps.length > 0)),
-    holds,
+    holds: blockers,
     status,
   });
 
-  const living = planReplicas(input, replicas, ordered, isAvailable);
-  phases.push({ ordered, work: living.work });
+  const replicaPlan = planReplicas(input, replicas, ordered, isAvailable);
+  phases.push({ ordered, work: replicaPlan.work });
   const stale: readonly Blocker[] =
-    living.stale === undefined ? NO_HOLDS : [{ held: "create", ordinal: living.stale, rule: "whenScaled" }];
-  if (living.blocked)
-    return planned(isMissing(living.blocked) ? stale : heldByReplica(facts, living.blocked, condemned[0]));
+    replicaPlan.stale === undefined
+      ? NO_BLOCKERS
+      : [{ held: "create", ordinal: replicaPlan.stale, rule: "whenScaled" }];
+  if (replicaPlan.blocked)
+    return finishPlan(
+      isMissing(replicaPlan.blocked) ? stale : blockersForReplica(facts, replicaPlan.blocked, condemned[0]),
+    );
 
   // The owners of claims must be right before their pod is deleted.
-  const unclaimed = condemned.map((pod): StatefulSetStep[] =>
+  const ownerUpdates = condemned.map((pod): StatefulSetStep[] =>
     claimsUpToDate(input, pod) ? [] : [{ do: "retain", pod }],
   );
-  phases.push({ ordered, work: unclaimed });
+  phases.push({ ordered, work: ownerUpdates });
 
   const firstUnavailable = replicas.find(isUnavailable) ?? condemned.findLast(isUnavailable);
-  const leaving = planCondemned(condemned, firstUnavailable, ordered, isAvailable);
-  phases.push({ ordered, work: leaving.work });
-  if (leaving.blocked) return planned(leaving.by ? heldByCondemned(facts, leaving.by, leaving.held) : NO_HOLDS);
+  const condemnedPlan = planCondemned(condemned, firstUnavailable, ordered, isAvailable);
+  phases.push({ ordered, work: condemnedPlan.work });
+  if (condemnedPlan.blocked)
+    return finishPlan(
+      condemnedPlan.by ? blockersForScaleDown(facts, condemnedPlan.by, condemnedPlan.held) : NO_BLOCKERS,
+    );
 
   const { outdated, by } =
     set.spec.updateStrategy?.type === "OnDelete" ? ALL_UPDATED : nextToUpdate(input, members, isUnavailable);
   if (outdated) phases.push({ ordered: true, work: [[{ do: "delete", pod: outdated, why: "update" }]] });
-  if (stale === NO_HOLDS && !firstUnavailable && status.updatedReplicas === pods.length) return planned(NO_HOLDS);
-  return planned([...stale, ...heldAtRest(facts, by, condemned)]);
+  if (stale === NO_BLOCKERS && !firstUnavailable && status.updatedReplicas === pods.length)
+    return finishPlan(NO_BLOCKERS);
+  return finishPlan([...stale, ...remainingBlockers(facts, by, condemned)]);
 }
 
 /** Whether the claims' owners follow the policy; claims that do not exist yet do not matter. */
@@ -224,11 +232,11 @@ function planReplica(
   }
   // A finished pod is replaced for any exit code; the new one is created once the old one is gone.
   if (isPodTerminal(replica)) {
-    const stays = isTerminating(replica) || (replaceableAt(replica) ?? 0) > input.now;
-    return { steps: stays ? [] : [{ do: "delete", pod: replica, why: "finished" }], waits: true };
+    const keep = isTerminating(replica) || (replaceableAt(replica) ?? 0) > input.now;
+    return { steps: keep ? [] : [{ do: "delete", pod: replica, why: "finished" }], waits: true };
   }
   const steps: StatefulSetStep[] = [];
-  const syncsClaims = replica.status?.phase === "Pending" && lacksClaim(input, replica);
+  const syncsClaims = replica.status?.phase === "Pending" && needsClaimSync(input, replica);
   if (syncsClaims) steps.push({ do: "claims", pod: replica });
   // An ordered set does not correct a pod that it waits for; a parallel one does.
   const waits = isTerminating(replica) || !isRunningAndReady(replica) || !isAvailable(replica);
@@ -248,15 +256,15 @@ function planReplica(
  */
 function hasStaleClaim(input: PlanInput, ordinal: number): boolean {
   if (!deletesWhenScaled(input.set)) return false;
-  const unborn: Pod = { metadata: { name: `${input.set.metadata.name}-${ordinal}` }, spec: { containers: [] } };
+  const placeholderPod: Pod = { metadata: { name: `${input.set.metadata.name}-${ordinal}` }, spec: { containers: [] } };
   return claimNames(input.set, ordinal).some((name) => {
     const claim = input.claim(name);
-    return claim !== undefined && isClaimStale(claim, unborn);
+    return claim !== undefined && isClaimStale(claim, placeholderPod);
   });
 }
 
 /** Whether a claim is missing, being deleted (an error to report), or has the wrong owners. */
-function lacksClaim(input: PlanInput, pod: Pod): boolean {
+function needsClaimSync(input: PlanInput, pod: Pod): boolean {
   return claimNames(input.set, ordinalOf(pod)).some((name) => {
     const claim = input.claim(name);
     return !claim || claim.metadata.deletionTimestamp !== undefined || !isOwnerUpToDate(claim, input.set, pod);
@@ -274,9 +282,9 @@ function planCondemned(
   isAvailable: (pod: Pod) => boolean,
 ): { work: StatefulSetStep[][]; blocked: boolean; held?: Pod; by?: StatefulSetReplica } {
   const work: StatefulSetStep[][] = [];
-  for (const [at, pod] of condemned.entries()) {
+  for (const [index, pod] of condemned.entries()) {
     if (isTerminating(pod)) {
-      if (ordered) return { work, blocked: true, held: condemned[at + 1], by: pod };
+      if (ordered) return { work, blocked: true, held: condemned[index + 1], by: pod };
       work.push([]);
       continue;
     }

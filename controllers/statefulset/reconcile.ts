@@ -77,7 +77,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     await modifyIfSameUid(setClient, set, (current) => ({ ...current, status }), "status");
   };
 
-  const truncate = async (
+  const truncateHistory = async (
     set: StatefulSet,
     members: readonly Pod[],
     revisions: StatefulSetRevisions,
@@ -97,7 +97,11 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const members = await claimPods(set, selector);
     const now = deps.clock.now();
     const revisions = await syncRevisions(history, set, history.list(set, selector));
-    const { phases, holds, status } = plan({
+    const {
+      phases,
+      holds: blockers,
+      status,
+    } = plan({
       set,
       pods: members,
       claim: (claimName) => claimInformer.get(namespace, claimName),
@@ -107,7 +111,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
 
     const errors: unknown[] = [];
     const failures: StepFailure[] = [];
-    const act = (step: StatefulSetStep): Promise<void> =>
+    const runStep = (step: StatefulSetStep): Promise<void> =>
       effects.run(set, step).catch((error: unknown) => {
         failures.push({ step, error });
         throw error;
@@ -117,20 +121,20 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     try {
       for (const phase of phases) {
         last = phase;
-        await runPhase(phase, act);
+        await runPhase(phase, runStep);
       }
     } catch (error) {
       errors.push(error);
     }
-    deps.notes.state(key, statementsOf(set, holds, failures, status));
+    deps.notes.state(key, statementsOf(set, blockers, failures, status));
     // Counts even when the pod was gone already: the error is reported, and the deletion tried again.
     const updating = last?.work.some((steps) => steps.some((step) => step.do === "delete" && step.why === "update"));
     if (updating && errors.every(isNotFound)) counts = { ...counts, currentReplicas: counts.currentReplicas - 1 };
     counts = completeRollingUpdate(set, counts);
     // Writes the status even after an error, as the counts are still right.
-    for (const after of [() => writeStatus(set, counts), () => truncate(set, members, revisions)]) {
+    for (const finalStep of [() => writeStatus(set, counts), () => truncateHistory(set, members, revisions)]) {
       try {
-        await after();
+        await finalStep();
       } catch (error) {
         if (!isNotFound(error)) errors.push(error);
       }
@@ -139,10 +143,10 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     if (failure) throw failure;
 
     const minReadySeconds = set.spec.minReadySeconds ?? 0;
-    const waits = members.map((pod) => (replaceableAt(pod) ?? 0) - now).filter((ms) => ms > 0);
+    const delays = members.map((pod) => (replaceableAt(pod) ?? 0) - now).filter((ms) => ms > 0);
     if (minReadySeconds > 0 && counts.readyReplicas !== counts.availableReplicas)
-      waits.push(nextAvailabilityCheck(members, minReadySeconds, now) ?? minReadySeconds * 1000);
-    if (waits.length > 0) return { requeueAfterMs: Math.min(...waits) };
+      delays.push(nextAvailabilityCheck(members, minReadySeconds, now) ?? minReadySeconds * 1000);
+    if (delays.length > 0) return { requeueAfterMs: Math.min(...delays) };
   };
 }
 

@@ -8,7 +8,7 @@ import { inRange, ordinalOf, STATEFUL_SET } from "./identity.js";
 
 const POD: Gvk = { apiVersion: "v1", kind: "Pod" };
 
-const refers = (ref: OwnerReference, object: KubeObject, gvk: Gvk): boolean =>
+const refersTo = (ref: OwnerReference, object: KubeObject, gvk: Gvk): boolean =>
   ref.apiVersion === gvk.apiVersion && ref.kind === gvk.kind && ref.name === object.metadata.name;
 const uidOf = (object: KubeObject): string => object.metadata.uid ?? "";
 const refsOf = (claim: PersistentVolumeClaim): readonly OwnerReference[] => claim.metadata.ownerReferences ?? [];
@@ -17,7 +17,7 @@ const ownedBy = (claim: PersistentVolumeClaim, owner: KubeObject): boolean =>
 
 /** Whether the claim refers to an earlier owner with the same name. */
 function hasStaleOwner(claim: PersistentVolumeClaim, owner: KubeObject, gvk: Gvk): boolean {
-  const ref = refsOf(claim).find((r) => refers(r, owner, gvk));
+  const ref = refsOf(claim).find((r) => refersTo(r, owner, gvk));
   return ref !== undefined && ref.uid !== uidOf(owner);
 }
 
@@ -35,9 +35,9 @@ export const deletesWhenScaled = (set: StatefulSet): boolean =>
 export function hasUnexpectedController(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): boolean {
   if (!deletesWhenDeleted(set) && !deletesWhenScaled(set)) return false;
   for (const ref of refsOf(claim)) {
-    if (refers(ref, set, STATEFUL_SET)) {
+    if (refersTo(ref, set, STATEFUL_SET)) {
       if (ref.uid !== uidOf(set)) return true;
-    } else if (refers(ref, pod, POD)) {
+    } else if (refersTo(ref, pod, POD)) {
       if (ref.uid !== uidOf(pod)) return true;
     } else if (ref.controller) return true;
   }
@@ -45,7 +45,7 @@ export function hasUnexpectedController(claim: PersistentVolumeClaim, set: State
 }
 
 /** Whether the policy wants the set or the pod as owner. The pod becomes owner only when it is scaled away. */
-function wanted(set: StatefulSet, pod: Pod): { set: boolean; pod: boolean } {
+function desiredOwners(set: StatefulSet, pod: Pod): { set: boolean; pod: boolean } {
   const condemned = !inRange(set, ordinalOf(pod));
   const byPod = deletesWhenScaled(set) && condemned;
   return { set: deletesWhenDeleted(set) && !byPod, pod: byPod };
@@ -56,15 +56,15 @@ export function isOwnerUpToDate(claim: PersistentVolumeClaim, set: StatefulSet, 
   if (hasStaleOwner(claim, set, STATEFUL_SET) || hasStaleOwner(claim, pod, POD)) return true;
   if (hasUnexpectedController(claim, set, pod)) return !ownedBy(claim, set) && !ownedBy(claim, pod);
   if (refsOf(claim).some((ref) => (ref.uid === uidOf(set) || ref.uid === uidOf(pod)) && !ref.controller)) return false;
-  const want = wanted(set, pod);
+  const want = desiredOwners(set, pod);
   return want.set === ownedBy(claim, set) && want.pod === ownedBy(claim, pod);
 }
 
 /** The claim's owner references for the policy; undefined for none. */
 export function ownersFor(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): OwnerReference[] | undefined {
-  const refs = refsOf(claim).filter((ref) => !refers(ref, set, STATEFUL_SET) && !refers(ref, pod, POD));
+  const refs = refsOf(claim).filter((ref) => !refersTo(ref, set, STATEFUL_SET) && !refersTo(ref, pod, POD));
   if (!hasUnexpectedController(claim, set, pod)) {
-    const want = wanted(set, pod);
+    const want = desiredOwners(set, pod);
     const add = (owner: KubeObject, gvk: Gvk): void => {
       if (!refs.some((ref) => ref.uid === uidOf(owner))) refs.push(controllerRef(owner, gvk));
     };

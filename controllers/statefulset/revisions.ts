@@ -45,9 +45,9 @@ export async function syncRevisions(
     ({ revision: update, collisionCount } = await history.create(set, wanted, collisionCount));
   }
   const current = sorted.find((revision) => revision.metadata.name === set.status?.currentRevision) ?? update;
-  const named = (revision: ControllerRevision): Revision => ({
+  const toRevision = (revision: ControllerRevision): Revision => ({
     name: revision.metadata.name ?? "",
     template: revision === equivalent ? set.spec.template : templateOf(revision, set),
   });
-  return { current: named(current), update: named(update), collisionCount, sorted };
+  return { current: toRevision(current), update: toRevision(update), collisionCount, sorted };
 }

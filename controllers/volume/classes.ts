@@ -7,7 +7,7 @@ import { DEFAULT_CLASS, type StorageClass } from "./api.js";
 
 export type { ClusterEnvironment } from "../runtime/environment.js";
 
-interface ClassFacts {
+interface ClassPreset {
   readonly name: string;
   readonly provisioner: string;
   readonly isDefault?: boolean;
@@ -42,52 +42,52 @@ function lastApplied(storageClass: Partial<StorageClass>): string {
   return `${JSON.stringify(sorted({ ...storageClass, metadata }))}\n`;
 }
 
-function build(facts: ClassFacts): StorageClass {
+function build(preset: ClassPreset): StorageClass {
   const annotations: Record<string, string> = {
-    ...facts.annotations,
-    ...(facts.isDefault ? { [DEFAULT_CLASS]: "true" } : {}),
+    ...preset.annotations,
+    ...(preset.isDefault ? { [DEFAULT_CLASS]: "true" } : {}),
   };
-  const made: StorageClass = {
+  const storageClass: StorageClass = {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
     metadata: {
-      name: facts.name,
-      ...(facts.labels && { labels: facts.labels }),
+      name: preset.name,
+      ...(preset.labels && { labels: preset.labels }),
       ...(Object.keys(annotations).length ? { annotations } : {}),
     },
-    provisioner: facts.provisioner,
-    ...(facts.parameters && { parameters: facts.parameters }),
-    ...(facts.mountOptions && { mountOptions: facts.mountOptions }),
-    ...(facts.allowedTopologies && { allowedTopologies: facts.allowedTopologies }),
-    ...(facts.expands === undefined ? {} : { allowVolumeExpansion: facts.expands }),
+    provisioner: preset.provisioner,
+    ...(preset.parameters && { parameters: preset.parameters }),
+    ...(preset.mountOptions && { mountOptions: preset.mountOptions }),
+    ...(preset.allowedTopologies && { allowedTopologies: preset.allowedTopologies }),
+    ...(preset.expands === undefined ? {} : { allowVolumeExpansion: preset.expands }),
     reclaimPolicy: "Delete",
-    volumeBindingMode: facts.binding,
+    volumeBindingMode: preset.binding,
   };
-  if (!facts.applied) return made;
-  const manifest: Partial<StorageClass> = { ...made };
+  if (!preset.applied) return storageClass;
+  const manifest: Partial<StorageClass> = { ...storageClass };
   for (const field of ["reclaimPolicy", "volumeBindingMode"] as const)
-    if (!facts.applied.includes(field)) delete manifest[field];
-  made.metadata.annotations = {
+    if (!preset.applied.includes(field)) delete manifest[field];
+  storageClass.metadata.annotations = {
     ...annotations,
     "kubectl.kubernetes.io/last-applied-configuration": lastApplied(manifest),
   };
-  return made;
+  return storageClass;
 }
 
 const ADDON = { "addonmanager.kubernetes.io/mode": "EnsureExists", "kubernetes.io/cluster-service": "true" };
 const ADDON_RECONCILED = { "addonmanager.kubernetes.io/mode": "EnsureExists" };
 
-const gkeDisk = (name: string, type: string, more: Partial<ClassFacts> = {}): ClassFacts => ({
+const gkeDisk = (name: string, type: string, overrides: Partial<ClassPreset> = {}): ClassPreset => ({
   name,
   provisioner: "pd.csi.storage.gke.io",
   parameters: { type },
   binding: "WaitForFirstConsumer",
   expands: true,
   annotations: { "components.gke.io/component-name": "pdcsi", "components.gke.io/layer": "addon" },
-  ...more,
+  ...overrides,
 });
 
-const azureDisk = (name: string, skuname: string, isDefault = false): ClassFacts => ({
+const azureDisk = (name: string, skuname: string, isDefault = false): ClassPreset => ({
   name,
   provisioner: "disk.csi.azure.com",
   isDefault,
@@ -97,7 +97,7 @@ const azureDisk = (name: string, skuname: string, isDefault = false): ClassFacts
   labels: ADDON,
 });
 
-const azureFile = (name: string, skuName: string): ClassFacts => ({
+const azureFile = (name: string, skuName: string): ClassPreset => ({
   name,
   provisioner: "file.csi.azure.com",
   parameters: { skuName },
@@ -107,7 +107,7 @@ const azureFile = (name: string, skuName: string): ClassFacts => ({
   mountOptions: ["mfsymlinks", "actimeo=30", "nosharesock"],
 });
 
-const FACTS: Readonly<Record<ClusterEnvironment, readonly ClassFacts[]>> = {
+const PRESETS: Readonly<Record<ClusterEnvironment, readonly ClassPreset[]>> = {
   // Since version 1.30, EKS no longer marks gp2 as the default class. It still names the in-tree provisioner, which CSI
   // migration maps to ebs.csi.aws.com.
   eks: [
@@ -181,4 +181,4 @@ const FACTS: Readonly<Record<ClusterEnvironment, readonly ClassFacts[]>> = {
 
 /** The StorageClasses an environment ships, new objects each time. */
 export const storageClassesFor = (environment: ClusterEnvironment): StorageClass[] =>
-  FACTS[environment].map((facts) => structuredClone(build(facts)));
+  PRESETS[environment].map((preset) => structuredClone(build(preset)));

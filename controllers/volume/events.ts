@@ -15,9 +15,9 @@ import {
 import { affectsBoundClaim } from "./binder/plan.js";
 import type { Drivers } from "./driver/driver.js";
 import { wantsExpansion } from "./expansion/plan.js";
-import { isExpansionNews } from "./expansion/reconcile.js";
-import { concernsResizer, isResizeNews } from "./expansion/resizer.js";
-import { isModifyNews } from "./modify/reconcile.js";
+import { shouldEnqueueExpansion } from "./expansion/reconcile.js";
+import { concernsResizer, shouldEnqueueResize } from "./expansion/resizer.js";
+import { shouldEnqueueModify } from "./modify/reconcile.js";
 import { isDueForDeletion, volumesOnDisk } from "./provisioner/deletion.js";
 import { driverForVolume } from "./provisioner/reconcile.js";
 import { CLAIMS_BY_SOURCE, CLONING_PROTECTION, dataSourceOf, sourceKey } from "./provisioner/source.js";
@@ -42,7 +42,7 @@ export interface VolumeQueues {
 interface VolumeEvents {
   onClaim(claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): void;
   /** A claim is no longer Pending, or is gone: the one that it copies may go, too. */
-  onCopied(claim: PersistentVolumeClaim): void;
+  onCloneFinished(claim: PersistentVolumeClaim): void;
   onVolume(volume: PersistentVolume, old?: PersistentVolume): void;
   /** A volume is detached, released or gone: the deletion of its disk may have waited for that. */
   onDiskFreed(volume: PersistentVolume): void;
@@ -58,10 +58,10 @@ export function createVolumeEvents(
   queues: VolumeQueues,
   drivers: Drivers,
 ): VolumeEvents {
-  const wake = (key: string): void => {
+  const enqueueWaitingClaims = (key: string): void => {
     for (const claim of claims.byIndex(WAITING_CLAIMS, key)) queues.claims.add(keyOf(claim));
   };
-  const onCopied = (claim: PersistentVolumeClaim): void => {
+  const onCloneFinished = (claim: PersistentVolumeClaim): void => {
     const source = dataSourceOf(claim);
     if (source?.kind === "PersistentVolumeClaim") queues.provision.add(`${claim.metadata.namespace}/${source.name}`);
   };
@@ -73,13 +73,13 @@ export function createVolumeEvents(
     if (claim.status?.phase === "Bound" && old?.status?.phase !== "Bound") {
       for (const copy of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("PersistentVolumeClaim", key)))
         queues.provision.add(keyOf(copy));
-      onCopied(claim);
+      onCloneFinished(claim);
     }
     if (claim.spec.volumeName) {
       const volume = volumes.get("", claim.spec.volumeName);
-      if (volume && wantsExpansion(claim, volume) && isExpansionNews(claim, old)) queues.expand.add(key);
-      if (volume && concernsResizer(claim, volume) && isResizeNews(claim, old)) queues.resize.add(key);
-      if (isModifyNews(claim, old)) queues.modify.add(key);
+      if (volume && wantsExpansion(claim, volume) && shouldEnqueueExpansion(claim, old)) queues.expand.add(key);
+      if (volume && concernsResizer(claim, volume) && shouldEnqueueResize(claim, old)) queues.resize.add(key);
+      if (shouldEnqueueModify(claim, old)) queues.modify.add(key);
     }
     if (claim.metadata.deletionTimestamp || !claim.metadata.finalizers?.includes(CLAIM_PROTECTION))
       queues.claimProtection.add(key);
@@ -95,7 +95,7 @@ export function createVolumeEvents(
     if (old && old.status?.phase !== "Released" && volume.status?.phase === "Released") onDiskFreed(volume);
     if (volume.metadata.deletionTimestamp || !volume.metadata.finalizers?.includes(VOLUME_PROTECTION))
       queues.volumeProtection.add(name);
-    if (!old || old.spec.claimRef?.uid !== volume.spec.claimRef?.uid) wake(`volume:${name}`);
+    if (!old || old.spec.claimRef?.uid !== volume.spec.claimRef?.uid) enqueueWaitingClaims(`volume:${name}`);
     // Upstream finds a changed volume by checking all bound claims every 15 seconds (syncBoundClaim).
     const bound = old?.spec.claimRef;
     if (old && bound?.uid && affectsBoundClaim(volume, old)) queues.claims.add(`${bound.namespace}/${bound.name}`);
@@ -106,12 +106,12 @@ export function createVolumeEvents(
     ) {
       const ref = volume.spec.claimRef;
       if (ref?.namespace && ref.name) queues.claims.add(`${ref.namespace}/${ref.name}`);
-      else wake(`class:${volume.spec.storageClassName ?? ""}`);
+      else enqueueWaitingClaims(`class:${volume.spec.storageClassName ?? ""}`);
     }
   };
   const onClass = (storageClass: StorageClass): void => {
-    wake(`class:${storageClass.metadata.name}`);
-    wake("no-class");
+    enqueueWaitingClaims(`class:${storageClass.metadata.name}`);
+    enqueueWaitingClaims("no-class");
     for (const claim of claims.byIndex(WAITING_CLAIMS, `class:${storageClass.metadata.name}`))
       queues.provision.add(keyOf(claim));
   };
@@ -120,13 +120,13 @@ export function createVolumeEvents(
     if (!pod.spec?.volumes?.length) return;
     if (pod.spec.volumes.some((volume) => volume.ephemeral)) queues.ephemeral.add(keyOf(pod));
     const keys = claimKeysOf(pod);
-    const refused = (p: Pod | undefined): boolean =>
+    const isUnschedulable = (p: Pod | undefined): boolean =>
       p?.status?.conditions?.some((c) => c.type === "PodScheduled" && c.status === "False") ?? false;
     for (const key of keys) {
       if (pod.metadata.deletionTimestamp) queues.claimProtection.add(key);
-      if (old && !refused(old) && refused(pod)) queues.claims.add(key);
+      if (old && !isUnschedulable(old) && isUnschedulable(pod)) queues.claims.add(key);
     }
   };
 
-  return { onClaim, onCopied, onVolume, onDiskFreed, onClass, onPod };
+  return { onClaim, onCloneFinished, onVolume, onDiskFreed, onClass, onPod };
 }

@@ -21,7 +21,7 @@ const volumeRef = (name: string): NamedObject => ({ kind: "PersistentVolume", na
 const NOT_BOUND = say`is not bound`;
 
 /** A step for a claim that has failed. */
-export const failedFor = (claim: PersistentVolumeClaim, because: string): DecisionStatement => ({
+export const explainClaimFailure = (claim: PersistentVolumeClaim, because: string): DecisionStatement => ({
   about: refOf(claim),
   state: NOT_BOUND,
   because: verbatim(because),
@@ -50,7 +50,7 @@ export const waitsForPopulator = (
 });
 
 /** `waitingPods`: names of the pods that use the claim and have no node. */
-export function aboutClaim(
+export function explainClaim(
   claim: PersistentVolumeClaim,
   action: ClaimAction,
   waitingPods: readonly string[],
@@ -82,7 +82,7 @@ export function aboutClaim(
         unblocks: say`it is deleted and created again`,
       };
     case "fail":
-      return { ...failedFor(claim, action.error), ...(wanted ? { waitsFor: [volumeRef(wanted)] } : {}) };
+      return { ...explainClaimFailure(claim, action.error), ...(wanted ? { waitsFor: [volumeRef(wanted)] } : {}) };
     case "pending": {
       const { note } = action;
       if (wanted) {
@@ -122,7 +122,7 @@ export function aboutClaim(
 }
 
 /** `volume`: as it is after the action. */
-export function aboutVolume(volume: PersistentVolume, action: VolumeAction): DecisionStatement | undefined {
+export function explainVolume(volume: PersistentVolume, action: VolumeAction): DecisionStatement | undefined {
   const about = volumeRef(volume.metadata.name ?? "");
   const { claimRef: ref, persistentVolumeReclaimPolicy: policy } = volume.spec;
   const key = ref ? `${ref.namespace}/${ref.name}` : "";

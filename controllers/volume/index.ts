@@ -44,7 +44,7 @@ import { wantsExpansion } from "./expansion/plan.js";
 import { ExpandController, expansionMessage } from "./expansion/reconcile.js";
 import { Resizer } from "./expansion/resizer.js";
 import { waitsForResizer } from "./explanations.js";
-import { differs, wantedClass } from "./modify/plan.js";
+import { needsModification, wantedClass } from "./modify/plan.js";
 import { VolumeModifier } from "./modify/reconcile.js";
 import { Protection } from "./protection/reconcile.js";
 import { createDirectories } from "./provisioner/directory.js";
@@ -107,7 +107,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
   attachments.addIndex(BY_VOLUME, volumeKeys);
   claims.addIndex(WAITING_CLAIMS, waitingKeys);
   claims.addIndex(CLAIMS_BY_SOURCE, sourceKeys);
-  claims.addIndex(CLAIMS_TO_MODIFY, (claim) => (differs(claim) ? [wantedClass(claim)] : []));
+  claims.addIndex(CLAIMS_TO_MODIFY, (claim) => (needsModification(claim) ? [wantedClass(claim)] : []));
   volumes.addIndex(VOLUMES_BY_CLAIM, (volume) => {
     const ref = volume.spec.claimRef;
     return [ref ? `${ref.namespace}/${ref.name}` : ""];
@@ -140,11 +140,14 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
     modify: queue("external-resizer modify", (key) => modifier.syncClaim(key)),
     ephemeral: queue("ephemeral", (key) => ephemeral.syncPod(key)),
   };
-  const { onClaim, onCopied, onVolume, onDiskFreed, onClass, onPod } = createVolumeEvents(
-    { claims, volumes },
-    queues,
-    drivers,
-  );
+  const {
+    onClaim,
+    onCloneFinished: onCopied,
+    onVolume,
+    onDiskFreed,
+    onClass,
+    onPod,
+  } = createVolumeEvents({ claims, volumes }, queues, drivers);
   const adoptDisk = (volume: PersistentVolume): void => {
     try {
       directories.disks.adopt(volume);
@@ -232,6 +235,6 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
     () => ctx.clock.clearTimeout(timer),
     stopSnapshots,
     ...stops,
-    ...Object.values(queues).map((one) => one.stop),
+    ...Object.values(queues).map((workQueue) => workQueue.stop),
   );
 }

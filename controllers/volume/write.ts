@@ -1,6 +1,6 @@
 /**
  * The writes of claims and volumes. Each one succeeds only while the object is still the planned one, and resolves to
- * the written object. Otherwise it throws `Stale`, and the key is tried again.
+ * the written object. Otherwise it throws `StaleObjectError`, and the key is tried again.
  */
 
 import type { KubeObject } from "../../client/api.js";
@@ -23,17 +23,17 @@ import {
 import { isVolumeBoundToClaim } from "./match.js";
 
 /** The object has changed since it was planned. */
-export class Stale extends Error {}
+export class StaleObjectError extends Error {}
 
 export interface VolumeWriter {
   /** Changes metadata and spec; when `change` returns undefined, nothing is written. */
   claim(
     planned: PersistentVolumeClaim,
-    change: (now: PersistentVolumeClaim) => PersistentVolumeClaim | undefined,
+    change: (latest: PersistentVolumeClaim) => PersistentVolumeClaim | undefined,
   ): Promise<PersistentVolumeClaim>;
   volume(
     planned: PersistentVolume,
-    change: (now: PersistentVolume) => PersistentVolume | undefined,
+    change: (latest: PersistentVolume) => PersistentVolume | undefined,
   ): Promise<PersistentVolume>;
   /** Returns whether the phase changed, and the claim as it is now. */
   claimStatus(
@@ -42,9 +42,9 @@ export interface VolumeWriter {
     volume: PersistentVolume | undefined,
   ): Promise<{ claim: PersistentVolumeClaim; changed: boolean }>;
   /** Changes the status, and annotations in the same write. */
-  claimStatusAs(
+  updateClaimStatus(
     planned: PersistentVolumeClaim,
-    change: (now: PersistentVolumeClaim) => PersistentVolumeClaim | undefined,
+    change: (latest: PersistentVolumeClaim) => PersistentVolumeClaim | undefined,
   ): Promise<PersistentVolumeClaim>;
   volumePhase(
     planned: PersistentVolume,
@@ -73,9 +73,9 @@ function claimWithStatus(
   phase: string,
   volume: PersistentVolume | undefined,
 ): PersistentVolumeClaim | undefined {
-  const now = claim.status ?? {};
-  const next = { ...now };
-  let dirty = now.phase !== phase;
+  const latest = claim.status ?? {};
+  const next = { ...latest };
+  let dirty = latest.phase !== phase;
   next.phase = phase;
   if (!volume) {
     for (const field of ["accessModes", "capacity", "currentVolumeAttributesClassName"] as const)
@@ -84,25 +84,25 @@ function claimWithStatus(
         dirty = true;
       }
   } else {
-    if (JSON.stringify(now.accessModes) !== JSON.stringify(volume.spec.accessModes)) {
+    if (JSON.stringify(latest.accessModes) !== JSON.stringify(volume.spec.accessModes)) {
       next.accessModes = volume.spec.accessModes;
       dirty = true;
     }
     // Only when the claim becomes Bound: later its capacity may differ from the volume's while the file system is
     // expanded.
-    if (now.phase !== phase) {
+    if (latest.phase !== phase) {
       // While a file system must still be expanded, the claim keeps its earlier capacity.
       const capacity = annotation(volume, PRE_RESIZE_CAPACITY) ?? volume.spec.capacity?.storage;
       if (capacity === undefined)
         throw new Error(`PersistentVolume "${volume.metadata.name}" is without a storage capacity`);
-      const before = now.capacity?.storage;
+      const before = latest.capacity?.storage;
       if (before === undefined || amount(before) !== amount(capacity))
         next.capacity = { ...volume.spec.capacity, storage: capacity };
     }
     if (
-      now.phase === "Pending" &&
+      latest.phase === "Pending" &&
       phase === "Bound" &&
-      now.currentVolumeAttributesClassName !== volume.spec.volumeAttributesClassName
+      latest.currentVolumeAttributesClassName !== volume.spec.volumeAttributesClassName
     ) {
       next.currentVolumeAttributesClassName = volume.spec.volumeAttributesClassName;
       dirty = true;
@@ -119,15 +119,15 @@ export function createWriter(client: Client): VolumeWriter {
     kind: string,
     resource: ResourceClient<T>,
     planned: T,
-    change: (now: T) => T | undefined,
+    change: (latest: T) => T | undefined,
     subresource?: string,
   ) => {
     const result = await modifyIfSameUid(resource, planned, change, subresource);
     if (result.metadata.uid !== planned.metadata.uid)
-      throw new Stale(`${kind} ${keyOf(planned)} is another one by now`);
+      throw new StaleObjectError(`${kind} ${keyOf(planned)} is another one by now`);
     return result;
   };
-  type ChangeOf<T> = (planned: T, change: (now: T) => T | undefined, subresource?: string) => Promise<T>;
+  type ChangeOf<T> = (planned: T, change: (latest: T) => T | undefined, subresource?: string) => Promise<T>;
   const changeClaim: ChangeOf<PersistentVolumeClaim> = (...args) => changePlanned("claim", claims, ...args);
   const changeVolume: ChangeOf<PersistentVolume> = (...args) => changePlanned("volume", volumes, ...args);
   const writer: VolumeWriter = {
@@ -138,25 +138,25 @@ export function createWriter(client: Client): VolumeWriter {
       let changed = false;
       const claim = await changeClaim(
         planned,
-        (now) => {
-          changed = now.status?.phase !== phase;
-          return claimWithStatus(now, phase, volume);
+        (latest) => {
+          changed = latest.status?.phase !== phase;
+          return claimWithStatus(latest, phase, volume);
         },
         "status",
       );
       return { claim, changed };
     },
-    claimStatusAs: (planned, change) => changeClaim(planned, change, "status"),
+    updateClaimStatus: (planned, change) => changeClaim(planned, change, "status"),
     async volumePhase(planned, phase, message = "") {
       if (planned.status?.phase === phase) return { volume: planned, changed: false };
       let changed = false;
       const volume = await changeVolume(
         planned,
-        (now) => {
-          changed = now.status?.phase !== phase && now.spec.claimRef?.uid === planned.spec.claimRef?.uid;
+        (latest) => {
+          changed = latest.status?.phase !== phase && latest.spec.claimRef?.uid === planned.spec.claimRef?.uid;
           if (!changed) return undefined;
-          const { message: _, ...status } = now.status ?? {};
-          return { ...now, status: { ...status, phase, ...(message ? { message } : {}) } };
+          const { message: _, ...status } = latest.status ?? {};
+          return { ...latest, status: { ...status, phase, ...(message ? { message } : {}) } };
         },
         "status",
       );
@@ -164,45 +164,47 @@ export function createWriter(client: Client): VolumeWriter {
     },
     async bindVolume(planned, claim) {
       if (isVolumeBoundToClaim(planned, claim) && planned.spec.claimRef?.uid === claim.metadata.uid) return planned;
-      const volume = await changeVolume(planned, (now) => {
-        const current = now.spec.claimRef;
-        const [hasUid, isForClaim] = [current?.uid === claim.metadata.uid, isVolumeBoundToClaim(now, claim)];
+      const volume = await changeVolume(planned, (latest) => {
+        const current = latest.spec.claimRef;
+        const [hasUid, isForClaim] = [current?.uid === claim.metadata.uid, isVolumeBoundToClaim(latest, claim)];
         // Another claim has the volume now: it is not changed, and the check below reports it.
         if (current && !hasUid && !isForClaim) return undefined;
         if (hasUid && isForClaim) return undefined;
-        const bound: PersistentVolume = { ...now, spec: { ...now.spec, claimRef: claimReference(claim) } };
-        return current || hasAnnotation(now, BOUND_BY_CONTROLLER)
+        const bound: PersistentVolume = { ...latest, spec: { ...latest.spec, claimRef: claimReference(claim) } };
+        return current || hasAnnotation(latest, BOUND_BY_CONTROLLER)
           ? bound
           : withAnnotations(bound, { [BOUND_BY_CONTROLLER]: "yes" });
       });
       if (volume.spec.claimRef?.uid !== claim.metadata.uid)
-        throw new Stale(`volume ${planned.metadata.name} went to another claim`);
+        throw new StaleObjectError(`volume ${planned.metadata.name} went to another claim`);
       return volume;
     },
     async bindClaim(planned, volume) {
       const name = volume.metadata.name ?? "";
       if (planned.spec.volumeName === name && hasAnnotation(planned, BIND_COMPLETED)) return planned;
-      const claim = await changeClaim(planned, (now) => {
-        if (now.spec.volumeName && now.spec.volumeName !== name) return undefined;
+      const claim = await changeClaim(planned, (latest) => {
+        if (latest.spec.volumeName && latest.spec.volumeName !== name) return undefined;
         const add: Record<string, string> = {};
-        if (now.spec.volumeName !== name && !hasAnnotation(now, BOUND_BY_CONTROLLER)) add[BOUND_BY_CONTROLLER] = "yes";
-        if (!hasAnnotation(now, BIND_COMPLETED)) add[BIND_COMPLETED] = "yes";
-        return withAnnotations({ ...now, spec: { ...now.spec, volumeName: name } }, add);
+        if (latest.spec.volumeName !== name && !hasAnnotation(latest, BOUND_BY_CONTROLLER))
+          add[BOUND_BY_CONTROLLER] = "yes";
+        if (!hasAnnotation(latest, BIND_COMPLETED)) add[BIND_COMPLETED] = "yes";
+        return withAnnotations({ ...latest, spec: { ...latest.spec, volumeName: name } }, add);
       });
-      if (claim.spec.volumeName !== name) throw new Stale(`claim ${planned.metadata.name} went to another volume`);
+      if (claim.spec.volumeName !== name)
+        throw new StaleObjectError(`claim ${planned.metadata.name} went to another volume`);
       return claim;
     },
     async unbindVolume(planned) {
-      const volume = await changeVolume(planned, (now) => {
-        if (!now.spec.claimRef || now.spec.claimRef.uid !== planned.spec.claimRef?.uid) return undefined;
-        if (!hasAnnotation(now, BOUND_BY_CONTROLLER)) {
-          const { uid: _, ...claimRef } = now.spec.claimRef;
-          return { ...now, spec: { ...now.spec, claimRef } };
+      const volume = await changeVolume(planned, (latest) => {
+        if (!latest.spec.claimRef || latest.spec.claimRef.uid !== planned.spec.claimRef?.uid) return undefined;
+        if (!hasAnnotation(latest, BOUND_BY_CONTROLLER)) {
+          const { uid: _, ...claimRef } = latest.spec.claimRef;
+          return { ...latest, spec: { ...latest.spec, claimRef } };
         }
-        const { claimRef: _, ...spec } = now.spec;
-        const { [BOUND_BY_CONTROLLER]: __, ...annotations } = now.metadata.annotations ?? {};
-        const { annotations: ___, ...metadata } = now.metadata;
-        return { ...now, metadata: Object.keys(annotations).length ? { ...metadata, annotations } : metadata, spec };
+        const { claimRef: _, ...spec } = latest.spec;
+        const { [BOUND_BY_CONTROLLER]: __, ...annotations } = latest.metadata.annotations ?? {};
+        const { annotations: ___, ...metadata } = latest.metadata;
+        return { ...latest, metadata: Object.keys(annotations).length ? { ...metadata, annotations } : metadata, spec };
       });
       return (await writer.volumePhase(volume, "Available")).volume;
     },

@@ -32,7 +32,7 @@ export class ExternalAttacher {
 
   private change(
     attachment: VolumeAttachment,
-    change: (now: VolumeAttachment) => VolumeAttachment | undefined,
+    change: (current: VolumeAttachment) => VolumeAttachment | undefined,
     subresource = "",
   ): Promise<VolumeAttachment> {
     return modifyIfSameUid(this.client.resource<VolumeAttachment>(VOLUME_ATTACHMENTS), attachment, change, subresource);
@@ -46,7 +46,7 @@ export class ExternalAttacher {
     try {
       if (attachment.metadata.deletionTimestamp) await this.detach(attachment, driver);
       else if (!attachment.status?.attached)
-        await (driver.attach ? this.attach(attachment, driver) : this.agree(attachment));
+        await (driver.attach ? this.attach(attachment, driver) : this.markAttached(attachment));
     } catch (error) {
       // The attachment is gone.
       if (!isNotFound(error)) throw error;
@@ -54,10 +54,11 @@ export class ExternalAttacher {
   }
 
   /** Marks the volume as attached, for a driver without ControllerPublishVolume. Source: trivial_handler.go. */
-  private async agree(attachment: VolumeAttachment): Promise<void> {
+  private async markAttached(attachment: VolumeAttachment): Promise<void> {
     await this.change(
       attachment,
-      (now) => (now.metadata.deletionTimestamp ? undefined : { ...now, status: { ...now.status, attached: true } }),
+      (current) =>
+        current.metadata.deletionTimestamp ? undefined : { ...current, status: { ...current.status, attached: true } },
       "status",
     );
   }
@@ -76,16 +77,20 @@ export class ExternalAttacher {
       if (!hasFinalizer(volume, finalizer)) {
         if (volume.metadata.deletionTimestamp)
           throw new Error(`PersistentVolume "${volume.metadata.name}" is marked for deletion`);
-        const kept = await this.client
+        const updated = await this.client
           .resource<PersistentVolume>(VOLUMES)
-          .modify("", volume.metadata.name ?? "", (now) =>
-            now.metadata.deletionTimestamp || hasFinalizer(now, finalizer) ? undefined : withFinalizer(now, finalizer),
+          .modify("", volume.metadata.name ?? "", (current) =>
+            current.metadata.deletionTimestamp || hasFinalizer(current, finalizer)
+              ? undefined
+              : withFinalizer(current, finalizer),
           );
-        if (!hasFinalizer(kept, finalizer))
+        if (!hasFinalizer(updated, finalizer))
           throw new Error(`PersistentVolume "${volume.metadata.name}" is marked for deletion`);
       }
-      const finalized = await this.change(attachment, (now) =>
-        now.metadata.deletionTimestamp || hasFinalizer(now, finalizer) ? undefined : withFinalizer(now, finalizer),
+      const finalized = await this.change(attachment, (current) =>
+        current.metadata.deletionTimestamp || hasFinalizer(current, finalizer)
+          ? undefined
+          : withFinalizer(current, finalizer),
       );
       if (finalized.metadata.deletionTimestamp) return;
       const secret = volume.spec.csi?.controllerPublishSecretRef;
@@ -93,8 +98,8 @@ export class ExternalAttacher {
       const metadata = await driver.attach?.({ volume, node: nodeName, readOnly: false });
       await this.change(
         attachment,
-        (now) => ({
-          ...now,
+        (current) => ({
+          ...current,
           status: {
             attached: true,
             ...(metadata && Object.keys(metadata).length ? { attachmentMetadata: { ...metadata } } : {}),
@@ -107,7 +112,7 @@ export class ExternalAttacher {
       const attachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
       await this.change(
         attachment,
-        (now) => ({ ...now, status: { ...now.status, attached: false, attachError } }),
+        (current) => ({ ...current, status: { ...current.status, attached: false, attachError } }),
         "status",
       );
       throw error;
@@ -128,15 +133,18 @@ export class ExternalAttacher {
       const detachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
       await this.change(
         attachment,
-        (now) => ({ ...now, status: { attached: now.status?.attached ?? false, ...now.status, detachError } }),
+        (current) => ({
+          ...current,
+          status: { attached: current.status?.attached ?? false, ...current.status, detachError },
+        }),
         "status",
       );
       throw error;
     }
     if (attachment.status?.attached)
-      await this.change(attachment, (now) => ({ ...now, status: { attached: false } }), "status");
-    await this.change(attachment, (now) =>
-      hasFinalizer(now, finalizer) ? withoutFinalizer(now, finalizer) : undefined,
+      await this.change(attachment, (current) => ({ ...current, status: { attached: false } }), "status");
+    await this.change(attachment, (current) =>
+      hasFinalizer(current, finalizer) ? withoutFinalizer(current, finalizer) : undefined,
     );
   }
 
@@ -146,8 +154,8 @@ export class ExternalAttacher {
     if (!volume?.metadata.deletionTimestamp || this.informers.attachments.byIndex(BY_VOLUME, name).length > 0) return;
     for (const finalizer of volume.metadata.finalizers ?? []) {
       if (!finalizer.startsWith("external-attacher/")) continue;
-      const detached = (now: PersistentVolume): PersistentVolume | undefined =>
-        hasFinalizer(now, finalizer) ? withoutFinalizer(now, finalizer) : undefined;
+      const detached = (current: PersistentVolume): PersistentVolume | undefined =>
+        hasFinalizer(current, finalizer) ? withoutFinalizer(current, finalizer) : undefined;
       await modifyIfSameUid(this.client.resource<PersistentVolume>(VOLUMES), volume, detached).catch(
         ignoreErrors(isNotFound),
       );

@@ -45,7 +45,7 @@ import { AttachDetach } from "./reconcile.js";
 const WORKERS = 64;
 
 /** The attach/detach controller of kube-controller-manager, and the drivers' external attachers. */
-export const createAttachDetachController = (played: Drivers): Controller => ({
+export const createAttachDetachController = (installedDrivers: Drivers): Controller => ({
   name: "attachdetach",
   start(ctx) {
     const pods = ctx.informers.informer<Pod>(PODS);
@@ -61,7 +61,7 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
     const podsOn = indexByNode(pods);
 
     const controller = new AttachDetach(ctx, { pods, nodes, claims, volumes, drivers, attachments });
-    const attacher = new ExternalAttacher(ctx, { volumes, attachments }, played);
+    const attacher = new ExternalAttacher(ctx, { volumes, attachments }, installedDrivers);
     const queue = (name: string, reconcile: (key: string) => ReturnType<AttachDetach["syncVolume"]>): WorkQueue =>
       createWorkQueue(ctx, { name, workers: WORKERS, reconcile });
     const volumeQueue = queue("attachdetach volumes", (key) => controller.syncVolume(key));
@@ -72,7 +72,7 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
     );
     const releaseQueue = queue("external-attacher volumes", async (key) => void (await attacher.syncVolume(key)));
 
-    const lookAtPod = (pod: Pod): void => {
+    const enqueueForPod = (pod: Pod): void => {
       if (!pod.spec.nodeName) return;
       for (const key of claimKeysOf(pod)) {
         const { namespace, name } = splitKey(key);
@@ -80,16 +80,16 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
         if (volume) volumeQueue.add(volume);
       }
     };
-    const lookAtNode = (name: string): void => {
+    const enqueueForNode = (name: string): void => {
       for (const attachment of attachments.byIndex(BY_NODE, name))
         for (const volume of volumeKeys(attachment)) volumeQueue.add(volume);
     };
-    const lookAtVolume = (volume: PersistentVolume): void => {
+    const enqueueVolume = (volume: PersistentVolume): void => {
       if (!translateToCsi(volume)) return;
       volumeQueue.add(volume.metadata.name ?? "");
       if (volume.metadata.deletionTimestamp) releaseQueue.add(volume.metadata.name ?? "");
     };
-    const lookAtClaim = (claim: PersistentVolumeClaim): void => {
+    const enqueueForClaim = (claim: PersistentVolumeClaim): void => {
       if (
         claim.spec.volumeName &&
         claim.status?.phase === "Bound" &&
@@ -97,14 +97,14 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
       )
         volumeQueue.add(claim.spec.volumeName);
     };
-    const lookAtAttachment = (attachment: VolumeAttachment): void => {
+    const enqueueAttachment = (attachment: VolumeAttachment): void => {
       for (const volume of volumeKeys(attachment)) volumeQueue.add(volume);
       nodeQueue.add(attachment.spec.nodeName);
       attachQueue.add(attachment.metadata.name ?? "");
     };
-    const lookAtDriver = (driver: CSIDriver): void => {
+    const enqueueForDriver = (driver: CSIDriver): void => {
       for (const volume of volumes.list())
-        if (translateToCsi(volume)?.driver === driver.metadata.name) lookAtVolume(volume);
+        if (translateToCsi(volume)?.driver === driver.metadata.name) enqueueVolume(volume);
     };
     const taints = (node: Node): string => (node.spec.taints ?? []).map((taint) => taint.key).join();
     const inUse = (node: Node): string => (node.status?.volumesInUse ?? []).join();
@@ -117,53 +117,53 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
       ),
       pods.handle({
         canWait: true,
-        add: lookAtPod,
+        add: enqueueForPod,
         update(pod, old) {
-          if (pod.metadata.uid !== old.metadata.uid || needsVolumes(pod) !== needsVolumes(old)) lookAtPod(pod);
+          if (pod.metadata.uid !== old.metadata.uid || needsVolumes(pod) !== needsVolumes(old)) enqueueForPod(pod);
         },
-        delete: lookAtPod,
+        delete: enqueueForPod,
       }),
       nodes.handle(
         {
           add(node) {
-            lookAtNode(node.metadata.name ?? "");
-            if (isControllerAttached(node)) for (const pod of podsOn(node.metadata.name ?? "")) lookAtPod(pod);
+            enqueueForNode(node.metadata.name ?? "");
+            if (isControllerAttached(node)) for (const pod of podsOn(node.metadata.name ?? "")) enqueueForPod(pod);
           },
           update(node, old) {
             const name = node.metadata.name ?? "";
             if (isControllerAttached(node) !== isControllerAttached(old))
-              for (const pod of podsOn(name)) lookAtPod(pod);
+              for (const pod of podsOn(name)) enqueueForPod(pod);
             if (inUse(node) !== inUse(old) || isNodeReady(node) !== isNodeReady(old) || taints(node) !== taints(old))
-              lookAtNode(name);
+              enqueueForNode(name);
           },
-          delete: (node) => lookAtNode(node.metadata.name ?? ""),
+          delete: (node) => enqueueForNode(node.metadata.name ?? ""),
         },
         CHANGES_ONLY,
       ),
-      claims.handle({ canWait: true, add: lookAtClaim, update: lookAtClaim }),
+      claims.handle({ canWait: true, add: enqueueForClaim, update: enqueueForClaim }),
       volumes.handle({
         canWait: true,
-        add: lookAtVolume,
-        update: lookAtVolume,
+        add: enqueueVolume,
+        update: enqueueVolume,
         delete(volume) {
           // another volume of the disk may have waited for this one's attachment to go
           const [other] = uniqueNameKeys(volume).flatMap((key) => volumes.byIndex(BY_UNIQUE_NAME, key));
-          if (other) lookAtVolume(other);
+          if (other) enqueueVolume(other);
         },
       }),
       drivers.handle({
         canWait: true,
-        add: lookAtDriver,
-        update: (driver, old) => driver.spec.attachRequired !== old.spec.attachRequired && lookAtDriver(driver),
-        delete: lookAtDriver,
+        add: enqueueForDriver,
+        update: (driver, old) => driver.spec.attachRequired !== old.spec.attachRequired && enqueueForDriver(driver),
+        delete: enqueueForDriver,
       }),
       attachments.handle({
         canWait: true,
-        add: lookAtAttachment,
-        update: lookAtAttachment,
+        add: enqueueAttachment,
+        update: enqueueAttachment,
         delete(attachment) {
           controller.forget(attachment);
-          lookAtAttachment(attachment);
+          enqueueAttachment(attachment);
           for (const volume of volumeKeys(attachment)) releaseQueue.add(volume);
         },
       }),

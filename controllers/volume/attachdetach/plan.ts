@@ -64,7 +64,7 @@ export interface AttachPlan {
 }
 
 /** Pods of other namespaces are counted, but not named. Source: reportMultiAttachError. */
-function refusal(volume: PersistentVolume, pod: Pod, users: readonly Pod[]): string {
+function multiAttachMessage(volume: PersistentVolume, pod: Pod, users: readonly Pod[]): string {
   const local = users
     .filter((user) => user.metadata.namespace === pod.metadata.namespace)
     .map((user) => user.metadata.name);
@@ -77,7 +77,7 @@ function refusal(volume: PersistentVolume, pod: Pod, users: readonly Pod[]): str
 }
 
 /** Milliseconds until an unneeded attachment may be deleted: 0 at once, undefined when it has to wait for a change. */
-function detachWait(attachment: VolumeAttachment, facts: AttachFacts): number | undefined {
+function detachDelay(attachment: VolumeAttachment, facts: AttachFacts): number | undefined {
   const node = facts.node(attachment.spec.nodeName);
   if (!isInUse(node, facts.attachable)) return 0;
   if (node?.spec.taints?.some((taint) => taint.key === OUT_OF_SERVICE)) return 0;
@@ -92,21 +92,21 @@ const byAge = (a: Pod, b: Pod): number =>
 /** Detaches come first, so that a volume whose pod has moved is free for its new node. */
 export function planAttachments(facts: AttachFacts): AttachPlan {
   const { volume, attachments } = facts;
-  const wanted = new Map<string, Pod[]>();
+  const podsByNode = new Map<string, Pod[]>();
   for (const pod of [...facts.pods].sort(byAge)) {
     const node = pod.spec.nodeName ?? "";
-    wanted.set(node, [...(wanted.get(node) ?? []), pod]);
+    podsByNode.set(node, [...(podsByNode.get(node) ?? []), pod]);
   }
   const detach: VolumeAttachment[] = [];
   let again: number | undefined;
   for (const attachment of attachments) {
-    if (wanted.has(attachment.spec.nodeName) || attachment.metadata.deletionTimestamp) continue;
-    const wait = detachWait(attachment, facts);
+    if (podsByNode.has(attachment.spec.nodeName) || attachment.metadata.deletionTimestamp) continue;
+    const wait = detachDelay(attachment, facts);
     if (wait === 0) detach.push(attachment);
     else if (wait !== undefined) again = Math.min(again ?? wait, wait);
   }
-  const there = new Map(attachments.map((a) => [a.spec.nodeName, a]));
-  const missing = [...wanted.keys()].filter((node) => !there.has(node));
+  const attachmentByNode = new Map(attachments.map((a) => [a.spec.nodeName, a]));
+  const missing = [...podsByNode.keys()].filter((node) => !attachmentByNode.has(node));
   const plan = { detach, refuse: [], ...(again === undefined ? {} : { again }) };
   if (allowsMultiAttach(volume)) return { ...plan, attach: missing };
   if (attachments.length === 0) return { ...plan, attach: missing.slice(0, 1) };
@@ -115,9 +115,9 @@ export function planAttachments(facts: AttachFacts): AttachPlan {
     return { ...plan, attach: [] };
   const refuse = missing.map((node) => ({
     node,
-    texts: (wanted.get(node) ?? []).map((pod): readonly [Pod, string] => {
-      const users = [...there.keys()].flatMap((other) => wanted.get(other) ?? []);
-      return [pod, refusal(volume, pod, users)];
+    texts: (podsByNode.get(node) ?? []).map((pod): readonly [Pod, string] => {
+      const users = [...attachmentByNode.keys()].flatMap((other) => podsByNode.get(other) ?? []);
+      return [pod, multiAttachMessage(volume, pod, users)];
     }),
   }));
   return { ...plan, attach: [], refuse };

@@ -51,9 +51,9 @@ export class AttachDetach {
   /** Attachments that no pod needs, and since when. */
   private readonly unneeded = new Map<string, number>();
   /** Attachments that are about to be deleted: they leave the list in the node's status first. */
-  private readonly leaving = new Set<string>();
+  private readonly detaching = new Set<string>();
   /** Events that were written: refusals by volume and node, failures by attachment. */
-  private readonly refused = new Map<string, Set<string>>();
+  private readonly multiAttachReported = new Map<string, Set<string>>();
   private readonly failures = new Map<string, string>();
   private readonly attempts = new Map<string, number>();
 
@@ -86,7 +86,7 @@ export class AttachDetach {
       );
   }
 
-  private tell(pod: Pod, type: "Normal" | "Warning", reason: string, text: string): void {
+  private recordEvent(pod: Pod, type: "Normal" | "Warning", reason: string, text: string): void {
     this.recorder.event({ apiVersion: "v1", kind: "Pod", ...pod }, type, reason, text);
   }
 
@@ -99,11 +99,13 @@ export class AttachDetach {
     const attachable = getAttachableVolume(named, (driver) => drivers.get("", driver));
     const now = this.ctx.clock.now();
     const all = attachable ? volumes.byIndex(BY_UNIQUE_NAME, known.uniqueName) : [named];
-    const ours = all.flatMap((one) => attachments.byIndex(BY_VOLUME, nameOf(one))).filter((a) => isOurs(a, known));
-    const users = new Map(attachable && all.flatMap((one) => this.usersOf(one).map((pod) => [pod, one] as const)));
+    const ours = all.flatMap((alias) => attachments.byIndex(BY_VOLUME, nameOf(alias))).filter((a) => isOurs(a, known));
+    const users = new Map(
+      attachable && all.flatMap((alias) => this.usersOf(alias).map((pod) => [pod, alias] as const)),
+    );
     const pods = [...users.keys()];
     if (ours.length === 0 && pods.length === 0) {
-      this.refused.delete(known.uniqueName);
+      this.multiAttachReported.delete(known.uniqueName);
       return undefined;
     }
     const volumeOn = (node: string): PersistentVolume =>
@@ -127,20 +129,23 @@ export class AttachDetach {
     for (const attachment of plan.detach) await this.detach(attachment, known);
     for (const node of plan.attach) await this.attach(volumeOn(node), known, node);
     // The Event is written once, for as long as the node's pods wait.
-    const told = new Set(
-      [...(this.refused.get(known.uniqueName) ?? [])].filter((node) => pods.some((pod) => pod.spec.nodeName === node)),
+    const reportedNodes = new Set(
+      [...(this.multiAttachReported.get(known.uniqueName) ?? [])].filter((node) =>
+        pods.some((pod) => pod.spec.nodeName === node),
+      ),
     );
     for (const { node, texts } of plan.refuse) {
-      if (!told.has(node)) for (const [pod, text] of texts) this.tell(pod, "Warning", "FailedAttachVolume", text);
-      told.add(node);
+      if (!reportedNodes.has(node))
+        for (const [pod, text] of texts) this.recordEvent(pod, "Warning", "FailedAttachVolume", text);
+      reportedNodes.add(node);
     }
-    for (const attachment of ours) told.delete(attachment.spec.nodeName);
-    if (told.size) this.refused.set(known.uniqueName, told);
-    else this.refused.delete(known.uniqueName);
-    const waits = ours.map((a) => this.watchAttempt(a, volumeOn(a.spec.nodeName), known, pods));
-    const again = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...waits);
-    return Number.isFinite(again)
-      ? { requeueAfterMs: again, ...(plan.again === undefined ? { periodic: "periodic" as const } : {}) }
+    for (const attachment of ours) reportedNodes.delete(attachment.spec.nodeName);
+    if (reportedNodes.size) this.multiAttachReported.set(known.uniqueName, reportedNodes);
+    else this.multiAttachReported.delete(known.uniqueName);
+    const waits = ours.map((a) => this.reportAttachFailures(a, volumeOn(a.spec.nodeName), known, pods));
+    const delayMs = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...waits);
+    return Number.isFinite(delayMs)
+      ? { requeueAfterMs: delayMs, ...(plan.again === undefined ? { periodic: "periodic" as const } : {}) }
       : undefined;
   }
 
@@ -160,16 +165,16 @@ export class AttachDetach {
   /** Removes the volume from the node's status first, so that the kubelet stops using it. */
   private async detach(attachment: VolumeAttachment, attachable: AttachableVolume): Promise<void> {
     const name = nameOf(attachment);
-    this.leaving.add(name);
+    this.detaching.add(name);
     try {
-      await this.list(attachment.spec.nodeName, (attached) =>
+      await this.updateVolumesAttached(attachment.spec.nodeName, (attached) =>
         attached.filter((other) => other !== attachable.uniqueName),
       );
       await this.client
         .resource(VOLUME_ATTACHMENTS)
         .delete("", name, { preconditions: { uid: attachment.metadata.uid } });
     } catch (error) {
-      this.leaving.delete(name);
+      this.detaching.delete(name);
       if (!isNotFound(error)) throw error;
     }
   }
@@ -178,7 +183,7 @@ export class AttachDetach {
    * Writes Events about an attachment that fails, or that its driver does not answer. Returns the milliseconds until
    * the next Event.
    */
-  private watchAttempt(
+  private reportAttachFailures(
     attachment: VolumeAttachment,
     volume: PersistentVolume,
     { driver, handle }: AttachableVolume,
@@ -193,7 +198,7 @@ export class AttachDetach {
     }
     const fail = (why: string): void => {
       for (const pod of users)
-        this.tell(
+        this.recordEvent(
           pod,
           "Warning",
           "FailedAttachVolume",
@@ -217,7 +222,7 @@ export class AttachDetach {
     return givesUpAt(since, attempt) - now;
   }
 
-  private async list(node: string, change: (attached: string[]) => string[]): Promise<void> {
+  private async updateVolumesAttached(node: string, change: (attached: string[]) => string[]): Promise<void> {
     await this.client
       .resource<Node>(NODES)
       .modify(
@@ -248,7 +253,7 @@ export class AttachDetach {
         !isOurs(a, attachable) ||
         !a.status?.attached ||
         a.metadata.deletionTimestamp ||
-        this.leaving.has(nameOf(a))
+        this.detaching.has(nameOf(a))
       )
         continue;
       attached.set(attachable.uniqueName, volume);
@@ -257,18 +262,19 @@ export class AttachDetach {
     for (const [uniqueName, volume] of attached) {
       if (node.status?.volumesAttached?.some((v) => v.name === uniqueName)) continue;
       for (const pod of this.usersOf(volume).filter((p) => p.spec.nodeName === name))
-        this.tell(
+        this.recordEvent(
           pod,
           "Normal",
           "SuccessfulAttachVolume",
           `AttachVolume.Attach succeeded for volume "${nameOf(volume)}" `,
         );
     }
-    await this.list(name, () => [...attached.keys()]);
+    await this.updateVolumesAttached(name, () => [...attached.keys()]);
   }
 
   /** Forgets an attachment that is gone. */
   forget(attachment: VolumeAttachment): void {
-    for (const kept of [this.unneeded, this.leaving, this.failures, this.attempts]) kept.delete(nameOf(attachment));
+    for (const collection of [this.unneeded, this.detaching, this.failures, this.attempts])
+      collection.delete(nameOf(attachment));
   }
 }

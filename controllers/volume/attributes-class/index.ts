@@ -53,33 +53,34 @@ export const attributesClassProtectionController: Controller = {
     const queue = createWorkQueue(ctx, {
       name: "vacprotection",
       reconcile: async (name) => {
-        const found = classes.get("", name);
-        if (!found || !planFinalizers(found, inUse(name))) return;
+        const attributesClass = classes.get("", name);
+        if (!attributesClass || !planFinalizers(attributesClass, inUse(name))) return;
         // the object is gone with its last finalizer
         await client
           .resource<AttributesClass>(ATTRIBUTES_CLASSES)
-          .modify("", name, (now) => {
-            const finalizers = planFinalizers(now, inUse(name));
-            return finalizers && { ...now, metadata: { ...now.metadata, finalizers } };
+          .modify("", name, (current) => {
+            const finalizers = planFinalizers(current, inUse(name));
+            return finalizers && { ...current, metadata: { ...current.metadata, finalizers } };
           })
           .catch(ignoreErrors(isNotFound));
       },
     });
-    const look = (found: AttributesClass): void => {
-      if (planFinalizers(found, false)) queue.add(found.metadata.name ?? "");
+    const enqueue = (attributesClass: AttributesClass): void => {
+      if (planFinalizers(attributesClass, false)) queue.add(attributesClass.metadata.name ?? "");
     };
-    const released = (names: readonly string[]): void => {
+    const enqueueAll = (names: readonly string[]): void => {
       for (const name of names) queue.add(name);
     };
     const stops = [
-      classes.handle({ add: look, update: look }),
+      classes.handle({ add: enqueue, update: enqueue }),
       claims.handle({
-        update: (now, old) => released(claimClasses(old).filter((name) => !claimClasses(now).includes(name))),
-        delete: (old) => released(claimClasses(old)),
+        update: (current, old) => enqueueAll(claimClasses(old).filter((name) => !claimClasses(current).includes(name))),
+        delete: (old) => enqueueAll(claimClasses(old)),
       }),
       volumes.handle({
-        update: (now, old) => released(volumeClasses(old).filter((name) => !volumeClasses(now).includes(name))),
-        delete: (old) => released(volumeClasses(old)),
+        update: (current, old) =>
+          enqueueAll(volumeClasses(old).filter((name) => !volumeClasses(current).includes(name))),
+        delete: (old) => enqueueAll(volumeClasses(old)),
       }),
     ];
     return stoppable(...stops, queue.stop);

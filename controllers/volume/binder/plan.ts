@@ -79,7 +79,7 @@ export function defaultClass(classes: readonly StorageClass[]): StorageClass | u
   )[0];
 }
 
-const waitNote = (pods: readonly string[]): BinderEvent => {
+const waitingEvent = (pods: readonly string[]): BinderEvent => {
   if (pods.length === 0)
     return {
       type: "Normal",
@@ -103,7 +103,8 @@ function planUnbound(claim: PersistentVolumeClaim, facts: ClaimFacts): ClaimActi
       const fallback = defaultClass(facts.classes());
       if (fallback) return { do: "assign-class", storageClass: fallback.metadata.name ?? "" };
     }
-    if (delay && !hasAnnotation(claim, SELECTED_NODE)) return { do: "pending", note: waitNote(facts.waitingPods()) };
+    if (delay && !hasAnnotation(claim, SELECTED_NODE))
+      return { do: "pending", note: waitingEvent(facts.waitingPods()) };
     const className = claimClass(claim);
     if (className !== "") return { do: "provision", storageClass: facts.storageClass(className), className };
     return {
@@ -253,17 +254,17 @@ export function migrationAnnotations(
 export function deletionFinalizers(volume: PersistentVolume): string[] | undefined {
   const provisioner = annotation(volume, PROVISIONED_BY);
   if (provisioner === undefined) return undefined;
-  const now = volume.metadata.finalizers ?? [];
-  const has = now.includes(IN_TREE_FINALIZER);
+  const current = volume.metadata.finalizers ?? [];
+  const has = current.includes(IN_TREE_FINALIZER);
   const without = (name: string, from: string[]): string[] => from.filter((f) => f !== name);
-  if (migratedDriver(provisioner) !== undefined) return has ? without(IN_TREE_FINALIZER, now) : undefined;
+  if (migratedDriver(provisioner) !== undefined) return has ? without(IN_TREE_FINALIZER, current) : undefined;
   if (!provisioner.startsWith("kubernetes.io/")) return undefined;
   const policy = volume.spec.persistentVolumeReclaimPolicy;
-  let next = now;
+  let next = current;
   if (policy === "Delete" && !has) next = [...next, IN_TREE_FINALIZER];
   else if ((policy === "Retain" || policy === "Recycle") && has) next = without(IN_TREE_FINALIZER, next);
   if (next.includes(EXTERNAL_FINALIZER)) next = without(EXTERNAL_FINALIZER, next);
-  return next === now ? undefined : next;
+  return next === current ? undefined : next;
 }
 
 /** The index keys of an unbound or lost claim: `class:<name>`, or `volume:<name>` when it names a volume. */

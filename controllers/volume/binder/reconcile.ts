@@ -29,7 +29,7 @@ import {
   VOLUMES,
   withoutFinalizer,
 } from "../api.js";
-import { aboutClaim, aboutVolume, failedFor, waitsForProvisioner } from "../explanations.js";
+import { explainClaim, explainClaimFailure, explainVolume, waitsForProvisioner } from "../explanations.js";
 import type { Directories } from "../provisioner/directory.js";
 import { deleteHostPath, HOST_PATH, hostPathVolume, inTreePlugin } from "../provisioner/hostpath.js";
 import { createWriter, type VolumeWriter } from "../write.js";
@@ -90,17 +90,17 @@ export class Binder {
     if (!claim) return this.forgetClaim(key);
     const planned = claim;
     if (migrationAnnotations(claim, "claim"))
-      claim = await this.write.claim(claim, (now) => {
-        const annotations = migrationAnnotations(now, "claim");
-        return annotations && { ...now, metadata: { ...now.metadata, annotations } };
+      claim = await this.write.claim(claim, (latest) => {
+        const annotations = migrationAnnotations(latest, "claim");
+        return annotations && { ...latest, metadata: { ...latest.metadata, annotations } };
       });
     const facts = this.facts(claim);
     const action = planClaim(claim, facts);
-    const held =
+    const statement =
       action.do === "bind"
         ? undefined
-        : aboutClaim(claim, action, action.do === "pending" ? facts.waitingPods() : [], facts.classes());
-    this.claimNotes.state(key, held && [held]);
+        : explainClaim(claim, action, action.do === "pending" ? facts.waitingPods() : [], facts.classes());
+    this.claimNotes.state(key, statement && [statement]);
     switch (action.do) {
       case "bind":
         return this.bind(action.volume, claim);
@@ -116,15 +116,15 @@ export class Binder {
         return;
       }
       case "assign-class":
-        await this.write.claim(claim, (now) =>
-          now.spec.storageClassName === undefined
-            ? { ...now, spec: { ...now.spec, storageClassName: action.storageClass } }
+        await this.write.claim(claim, (latest) =>
+          latest.spec.storageClassName === undefined
+            ? { ...latest, spec: { ...latest.spec, storageClassName: action.storageClass } }
             : undefined,
         );
         return;
       case "provision":
         return this.provision(claim, action.storageClass, action.className).catch((error: unknown) => {
-          this.claimNotes.state(key, [failedFor(planned, errorMessage(error))]);
+          this.claimNotes.state(key, [explainClaimFailure(planned, errorMessage(error))]);
           throw error;
         });
       case "fail":
@@ -137,20 +137,20 @@ export class Binder {
     let volume = this.informers.volumes.get("", name);
     if (!volume) return this.forgetVolume(name);
     if (migrationAnnotations(volume, "volume") || deletionFinalizers(volume))
-      volume = await this.write.volume(volume, (now) => {
-        const annotations = migrationAnnotations(now, "volume");
-        const finalizers = deletionFinalizers(now);
+      volume = await this.write.volume(volume, (latest) => {
+        const annotations = migrationAnnotations(latest, "volume");
+        const finalizers = deletionFinalizers(latest);
         return annotations || finalizers
           ? {
-              ...now,
-              metadata: { ...now.metadata, ...(annotations && { annotations }), ...(finalizers && { finalizers }) },
+              ...latest,
+              metadata: { ...latest.metadata, ...(annotations && { annotations }), ...(finalizers && { finalizers }) },
             }
           : undefined;
       });
     const claim = this.claimOf(volume);
     const action = planVolume(volume, claim);
-    const held = action.do === "reclaim" ? undefined : aboutVolume(volume, action);
-    this.volumeNotes.state(name, held && [held]);
+    const statement = action.do === "reclaim" ? undefined : explainVolume(volume, action);
+    this.volumeNotes.state(name, statement && [statement]);
     switch (action.do) {
       case "phase":
         await this.write.volumePhase(volume, action.phase);
@@ -159,7 +159,7 @@ export class Binder {
         this.enqueueClaim(keyOf(claim!));
         return;
       case "mismatch":
-        this.noteVolume(volume, action.onVolume);
+        this.recordVolumeEvent(volume, action.onVolume);
         this.note(claim!, action.onClaim);
         return;
       case "unbind":
@@ -170,9 +170,9 @@ export class Binder {
         if (volume.status?.phase !== "Released" && volume.status?.phase !== "Failed")
           volume = (await this.write.volumePhase(volume, "Released")).volume;
         return this.reclaim(volume).finally(() => {
-          const now = this.informers.volumes.get("", name);
-          const left = now && aboutVolume(now, action);
-          this.volumeNotes.state(name, left && [left]);
+          const latest = this.informers.volumes.get("", name);
+          const remaining = latest && explainVolume(latest, action);
+          this.volumeNotes.state(name, remaining && [remaining]);
         });
     }
   }
@@ -215,13 +215,13 @@ export class Binder {
   ): void {
     this.events.event(asClaim(claim), note.type, note.reason, note.message);
   }
-  private noteVolume(
+  private recordVolumeEvent(
     volume: PersistentVolume,
     note: { type: "Normal" | "Warning"; reason: string; message: string },
   ): void {
     this.events.event(asVolume(volume), note.type, note.reason, note.message);
   }
-  private failed(claim: PersistentVolumeClaim, message: string): void {
+  private recordProvisioningFailure(claim: PersistentVolumeClaim, message: string): void {
     this.note(claim, { type: "Warning", reason: "ProvisioningFailed", message });
   }
 
@@ -230,19 +230,20 @@ export class Binder {
     storageClass: StorageClass | undefined,
     className: string,
   ): Promise<void> {
-    if (!storageClass) return this.failed(claim, `storageclass.storage.k8s.io "${className}" not found`);
+    if (!storageClass)
+      return this.recordProvisioningFailure(claim, `storageclass.storage.k8s.io "${className}" not found`);
     const { provisioner } = storageClass;
     if (provisioner === HOST_PATH) return this.provisionHostPath(claim, storageClass);
     const driver = migratedDriver(provisioner);
     if (driver === undefined && provisioner.startsWith("kubernetes.io/")) {
       const text = `no volume plugin matched name: ${provisioner}`;
-      this.claimNotes.state(keyOf(claim), [failedFor(claim, text)]);
-      return this.failed(claim, text);
+      this.claimNotes.state(keyOf(claim), [explainClaimFailure(claim, text)]);
+      return this.recordProvisioningFailure(claim, text);
     }
     const name = driver ?? provisioner;
     this.claimNotes.state(keyOf(claim), [waitsForProvisioner(claim, name)]);
-    const asked = await this.setProvisioner(claim, name);
-    this.note(asked, {
+    const annotated = await this.setProvisioner(claim, name);
+    this.note(annotated, {
       type: "Normal",
       reason: "ExternalProvisioning",
       message: `Waiting for a volume to be created either by the external provisioner '${name}' or manually by the system administrator. If volume creation is delayed, please verify that the provisioner is running and correctly registered.`,
@@ -251,16 +252,16 @@ export class Binder {
 
   private setProvisioner(claim: PersistentVolumeClaim, provisioner: string): Promise<PersistentVolumeClaim> {
     if (annotation(claim, STORAGE_PROVISIONER) === provisioner) return Promise.resolve(claim);
-    return this.write.claim(claim, (now) => {
+    return this.write.claim(claim, (latest) => {
       const annotations: Record<string, string> = {
-        ...now.metadata.annotations,
+        ...latest.metadata.annotations,
         [BETA_STORAGE_PROVISIONER]: provisioner,
         [STORAGE_PROVISIONER]: provisioner,
       };
       return {
-        ...now,
+        ...latest,
         metadata: {
-          ...now.metadata,
+          ...latest.metadata,
           annotations: migrationAnnotations({ metadata: { annotations } }, "claim") ?? annotations,
         },
       };
@@ -270,7 +271,7 @@ export class Binder {
   private async provisionHostPath(planned: PersistentVolumeClaim, storageClass: StorageClass): Promise<void> {
     if (planned.spec.dataSource) {
       const text = `plugin "${HOST_PATH}" is not a CSI plugin. Only CSI plugin can provision a claim with a datasource`;
-      this.failed(planned, text);
+      this.recordProvisioningFailure(planned, text);
       throw new Error(text);
     }
     const claim = await this.setProvisioner(planned, HOST_PATH);
@@ -278,7 +279,7 @@ export class Binder {
     if (this.informers.volumes.get("", name)) return;
     if (storageClass.mountOptions?.length) {
       const options = storageClass.mountOptions.join(" ");
-      this.failed(
+      this.recordProvisioningFailure(
         claim,
         `Mount options are not supported by the provisioner but StorageClass "${storageClass.metadata.name}" has mount options [${options}]`,
       );
@@ -286,18 +287,21 @@ export class Binder {
     }
     const node = annotation(claim, SELECTED_NODE);
     if (node !== undefined && !this.ctx.informers.informer<Node>(NODES).get("", node)) {
-      this.failed(claim, `Failed to get target node: node "${node}" not found`);
+      this.recordProvisioningFailure(claim, `Failed to get target node: node "${node}" not found`);
       throw new Error(`node "${node}" not found`);
     }
     if (claim.spec.volumeMode === "Block") {
       // Without the selected node, the scheduler chooses again.
       if (node !== undefined)
-        await this.write.claim(claim, (now) => {
-          const { [SELECTED_NODE]: _, ...annotations } = now.metadata.annotations ?? {};
-          return { ...now, metadata: { ...now.metadata, annotations } };
+        await this.write.claim(claim, (latest) => {
+          const { [SELECTED_NODE]: _, ...annotations } = latest.metadata.annotations ?? {};
+          return { ...latest, metadata: { ...latest.metadata, annotations } };
         });
       const text = `${HOST_PATH} does not support block volume provisioning`;
-      this.failed(claim, `Failed to provision volume with StorageClass "${storageClass.metadata.name}": ${text}`);
+      this.recordProvisioningFailure(
+        claim,
+        `Failed to provision volume with StorageClass "${storageClass.metadata.name}": ${text}`,
+      );
       throw new Error(text);
     }
     const path = await this.directories.create(name);
@@ -305,7 +309,7 @@ export class Binder {
       await this.client.resource<PersistentVolume>(VOLUMES).create("", hostPathVolume(claim, storageClass, name, path));
     } catch (error) {
       if (isAlreadyExists(error)) return;
-      this.failed(
+      this.recordProvisioningFailure(
         claim,
         `Error creating provisioned PV object for claim ${keyOf(claim)}: ${errorMessage(error)}. Deleting the volume.`,
       );
@@ -329,74 +333,82 @@ export class Binder {
       case "Delete":
         return this.remove(volume);
       default:
-        await this.fail(volume, "VolumeUnknownReclaimPolicy", "Volume has unrecognized PersistentVolumeReclaimPolicy");
+        await this.markFailed(
+          volume,
+          "VolumeUnknownReclaimPolicy",
+          "Volume has unrecognized PersistentVolumeReclaimPolicy",
+        );
     }
   }
 
   /** Marks the volume as Failed, and writes one Event. */
-  private async fail(volume: PersistentVolume, reason: string, text: string): Promise<void> {
+  private async markFailed(volume: PersistentVolume, reason: string, text: string): Promise<void> {
     const { volume: after, changed } = await this.write.volumePhase(volume, "Failed", text);
-    if (changed) this.noteVolume(after, { type: "Warning", reason, message: text });
+    if (changed) this.recordVolumeEvent(after, { type: "Warning", reason, message: text });
   }
 
   private async remove(volume: PersistentVolume): Promise<void> {
     const name = volume.metadata.name ?? "";
-    const by = annotation(volume, PROVISIONED_BY);
-    if (by && by !== HOST_PATH && !by.startsWith("kubernetes.io/")) return;
-    if (!by && volume.spec.csi) return;
-    const plugin = by ? (by === HOST_PATH ? { deletes: true } : undefined) : inTreePlugin(volume);
+    const provisioner = annotation(volume, PROVISIONED_BY);
+    if (provisioner && provisioner !== HOST_PATH && !provisioner.startsWith("kubernetes.io/")) return;
+    if (!provisioner && volume.spec.csi) return;
+    const plugin = provisioner ? (provisioner === HOST_PATH ? { deletes: true } : undefined) : inTreePlugin(volume);
     if (!plugin?.deletes) {
-      const why = by
-        ? `no volume plugin matched name: ${by}`
+      const why = provisioner
+        ? `no volume plugin matched name: ${provisioner}`
         : plugin
           ? "no deletable volume plugin matched"
           : "no volume plugin matched";
-      return this.fail(
+      return this.markFailed(
         volume,
         "VolumeFailedDelete",
-        by ? why : `error getting deleter volume plugin for volume "${name}": ${why}`,
+        provisioner ? why : `error getting deleter volume plugin for volume "${name}": ${why}`,
       );
     }
     // Decides again from the latest objects, as a claim may have come back meanwhile.
-    const now = this.informers.volumes.get("", name);
-    if (!now || !isVolumeReleased(now, this.claimOf(now))) return;
+    const latest = this.informers.volumes.get("", name);
+    if (!latest || !isVolumeReleased(latest, this.claimOf(latest))) return;
     try {
-      await deleteHostPath(now, this.directories);
+      await deleteHostPath(latest, this.directories);
     } catch (error) {
-      await this.fail(now, "VolumeFailedDelete", errorMessage(error));
+      await this.markFailed(latest, "VolumeFailedDelete", errorMessage(error));
       throw error;
     }
     try {
-      if (hasFinalizer(now, IN_TREE_FINALIZER))
-        await this.write.volume(now, (current) => withoutFinalizer(current, IN_TREE_FINALIZER));
-      await this.client.resource(VOLUMES).delete("", name, { preconditions: { uid: now.metadata.uid } });
+      if (hasFinalizer(latest, IN_TREE_FINALIZER))
+        await this.write.volume(latest, (current) => withoutFinalizer(current, IN_TREE_FINALIZER));
+      await this.client.resource(VOLUMES).delete("", name, { preconditions: { uid: latest.metadata.uid } });
     } catch (error) {
       if (!isNotFound(error)) throw error;
     }
   }
 
   private async recycle(volume: PersistentVolume): Promise<void> {
-    const now = this.informers.volumes.get("", volume.metadata.name ?? "");
-    const ref = now?.spec.claimRef;
-    if (!now || !ref || !isVolumeReleased(now, this.claimOf(now))) return;
+    const latest = this.informers.volumes.get("", volume.metadata.name ?? "");
+    const ref = latest?.spec.claimRef;
+    if (!latest || !ref || !isVolumeReleased(latest, this.claimOf(latest))) return;
     const users = this.informers.pods
       .byIndex(PODS_BY_CLAIM, `${ref.namespace}/${ref.name}`)
       .filter((pod) => !isPodTerminal(pod));
-    if (users.length > 0 && !this.claimOf(now)) {
+    if (users.length > 0 && !this.claimOf(latest)) {
       const names = [...new Set(users.map(keyOf))].sort().join(",");
-      return this.noteVolume(now, {
+      return this.recordVolumeEvent(latest, {
         type: "Normal",
         reason: "VolumeFailedRecycle",
         message: `Volume is used by pods: ${names}`,
       });
     }
-    if (!inTreePlugin(now)?.recycles)
-      return this.fail(now, "VolumeFailedRecycle", "No recycler plugin found for the volume!");
-    const { nfs, hostPath } = now.spec;
-    if (nfs && this.directories.disks.find(now)?.path)
-      return this.fail(now, "VolumeFailedRecycle", "mockube does not recycle an NFS export inside another one");
-    if (nfs || (hostPath && this.directories.contains(hostPath.path))) await this.directories.scrub(now);
-    this.noteVolume(now, { type: "Normal", reason: "VolumeRecycled", message: "Volume recycled" });
-    await this.write.unbindVolume(now);
+    if (!inTreePlugin(latest)?.recycles)
+      return this.markFailed(latest, "VolumeFailedRecycle", "No recycler plugin found for the volume!");
+    const { nfs, hostPath } = latest.spec;
+    if (nfs && this.directories.disks.find(latest)?.path)
+      return this.markFailed(
+        latest,
+        "VolumeFailedRecycle",
+        "mockube does not recycle an NFS export inside another one",
+      );
+    if (nfs || (hostPath && this.directories.contains(hostPath.path))) await this.directories.scrub(latest);
+    this.recordVolumeEvent(latest, { type: "Normal", reason: "VolumeRecycled", message: "Volume recycled" });
+    await this.write.unbindVolume(latest);
   }
 }

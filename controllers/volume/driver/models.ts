@@ -36,7 +36,7 @@ import {
 } from "./snapshot-parameters.js";
 
 /** A driver's answers, without the storage behind them. */
-export interface Model extends Pick<VolumeDriver, "name" | "pod" | "finalizer" | "clones"> {
+export interface DriverModel extends Pick<VolumeDriver, "name" | "pod" | "finalizer" | "clones"> {
   /** `localPathRoot`: the directory on the nodes where local-path makes its volumes. */
   provision(request: ProvisionRequest, localPathRoot?: string): Provisioned;
   /** Whether a volume must be attached to the node that uses it. */
@@ -49,8 +49,8 @@ export interface Model extends Pick<VolumeDriver, "name" | "pod" | "finalizer" |
 
 const GiB = 2 ** 30;
 const TiB = 2 ** 40;
-const asAsked = (claim: PersistentVolumeClaim): string => claim.spec.resources?.requests?.storage ?? "0";
-const inGiB = (size: string): string => quantityOf(Math.max(1, Math.ceil(amount(size) / GiB)) * GiB);
+const requestedSize = (claim: PersistentVolumeClaim): string => claim.spec.resources?.requests?.storage ?? "0";
+const roundUpToGiB = (size: string): string => quantityOf(Math.max(1, Math.ceil(amount(size) / GiB)) * GiB);
 const label = (node: Node | undefined, ...keys: string[]): { key: string; value: string } | undefined => {
   for (const key of keys) {
     const value = node?.metadata.labels?.[key];
@@ -65,7 +65,9 @@ const zoneOf = (node: Node | undefined): string => label(node, ZONE)?.value ?? "
 type SizeCheck = (disk: string, bytes: number, parameters: Parameters) => void;
 
 /** The same limit for new and expanded volumes, with the error that the CSI specification gives. */
-function largest(limitOf: (parameters: Parameters) => number): Pick<CsiOptions, "checkCreateSize" | "checkExpandSize"> {
+function sizeLimit(
+  limitOf: (parameters: Parameters) => number,
+): Pick<CsiOptions, "checkCreateSize" | "checkExpandSize"> {
   const check: SizeCheck = (_, bytes, parameters) => {
     const limit = limitOf(parameters);
     if (bytes > limit)
@@ -87,12 +89,12 @@ interface CsiOptions {
   readonly isDirectory?: boolean;
   readonly rounds?: boolean;
   /** Volumes grow without a node's help: a network file system has no device. */
-  readonly expandsAlone?: boolean;
+  readonly skipsNodeExpansion?: boolean;
   /** Which access modes it refuses; none by default. */
   readonly access?: AccessRule;
   /** What it reports as capabilities: CLONE_VOLUME and CREATE_DELETE_SNAPSHOT. */
-  readonly copies?: readonly ("clones" | "snapshots")[];
-  readonly snapshotHandle?: Model["snapshotHandle"];
+  readonly capabilities?: readonly ("clones" | "snapshots")[];
+  readonly snapshotHandle?: DriverModel["snapshotHandle"];
   readonly checkCreateSize?: SizeCheck;
   readonly checkExpandSize?: SizeCheck;
   /** Throws for parameters of a StorageClass that it refuses. */
@@ -115,9 +117,9 @@ interface CsiOptions {
  * A CSI driver with its csi-provisioner sidecar. Source: kubernetes-csi/external-provisioner pkg/controller,
  * csi-translation-lib.
  */
-function csi(name: string, options: CsiOptions = {}): Model {
+function csi(name: string, options: CsiOptions = {}): DriverModel {
   const { mutable } = options;
-  const rounded = (size: string): string => (options.rounds === false ? size : inGiB(size));
+  const rounded = (size: string): string => (options.rounds === false ? size : roundUpToGiB(size));
   const pod = options.pod ?? `${name.split(".")[0]}-csi-controller-0`;
   return {
     name,
@@ -129,7 +131,7 @@ function csi(name: string, options: CsiOptions = {}): Model {
       // A driver answers in bytes. A device without a file system needs no expansion on a node.
       return {
         capacity: quantityOf(Math.ceil(amount(capacity))),
-        nodeExpansion: !options.expandsAlone && volume.spec.volumeMode !== "Block",
+        nodeExpansion: !options.skipsNodeExpansion && volume.spec.volumeMode !== "Block",
       };
     },
     // Volumes with a device must be attached; others are reached over the network.
@@ -140,8 +142,8 @@ function csi(name: string, options: CsiOptions = {}): Model {
         options.checkModify?.(translateToCsi(volume)?.handle ?? "", parameters);
       },
     }),
-    clones: options.copies?.includes("clones"),
-    ...(options.copies?.includes("snapshots") && {
+    clones: options.capabilities?.includes("clones"),
+    ...(options.capabilities?.includes("snapshots") && {
       snapshotHandle: options.snapshotHandle ?? ((snapshot) => uidOf(`${name}/${snapshot}`)),
     }),
     provision(request) {
@@ -154,7 +156,7 @@ function csi(name: string, options: CsiOptions = {}): Model {
       if (mutableParameters) checkParameters(mutable ?? {}, mutableParameters);
       const refused = options.access && refusedAccess(options.access, request);
       if (refused !== undefined) throw new DriverError("InvalidArgument", refused);
-      options.checkCreateSize?.(request.name, Math.ceil(amount(asAsked(claim))), {
+      options.checkCreateSize?.(request.name, Math.ceil(amount(requestedSize(claim))), {
         ...parameters,
         ...mutableParameters,
       });
@@ -162,8 +164,8 @@ function csi(name: string, options: CsiOptions = {}): Model {
       const block = claim.spec.volumeMode === "Block";
       const fsType = block || options.fsType === "" ? undefined : (request.fsType ?? options.fsType ?? "ext4");
       const format = options.isDirectory ? undefined : fsType;
-      const capacity = rounded(asAsked(claim));
-      const at = options.topology ? label(node, ...options.topology, ZONE) : undefined;
+      const capacity = rounded(requestedSize(claim));
+      const topologyLabel = options.topology ? label(node, ...options.topology, ZONE) : undefined;
       if (inTree) {
         // As csi-translation-lib does, sets the zone under its Kubernetes name, with the region where the node has one,
         // and as a label.
@@ -194,7 +196,7 @@ function csi(name: string, options: CsiOptions = {}): Model {
         },
         format,
         capacity,
-        ...(at && { topology: [requires(at.key, at.value)] }),
+        ...(topologyLabel && { topology: [requires(topologyLabel.key, topologyLabel.value)] }),
       };
     },
   };
@@ -205,22 +207,22 @@ function checkParameters(known: Readonly<Record<string, string | undefined>>, pa
   const unknown = Object.keys(parameters).filter((key) => !(key in known));
   if (unknown.length) throw new DriverError("InvalidArgument", `invalid parameters: [${unknown.sort().join(" ")}]`);
   for (const [key, value] of Object.entries(parameters)) {
-    const called = known[key];
-    if (called && !/^[+-]?\d+$/.test(value))
-      throw new DriverError("InvalidArgument", `Could not parse ${called}: ${JSON.stringify(value)}`);
+    const displayName = known[key];
+    if (displayName && !/^[+-]?\d+$/.test(value))
+      throw new DriverError("InvalidArgument", `Could not parse ${displayName}: ${JSON.stringify(value)}`);
   }
 }
 
 const azureGroup = `/subscriptions/${uidOf("azure-subscription")}/resourceGroups/mc_mockube_mockube_eastus`;
 
-const BOTH = ["clones", "snapshots"] as const;
-const RBD = { access: rbdAccess, copies: BOTH };
+const CLONES_AND_SNAPSHOTS = ["clones", "snapshots"] as const;
+const RBD = { access: rbdAccess, copies: CLONES_AND_SNAPSHOTS };
 
 /** The provisioner that `mockube nodes` brings into a cluster. It works like local-path. */
 export const NODE_VOLUMES = "nodes.mockube.dev";
 
 /** rancher/local-path-provisioner makes a directory on the node of the first consumer. */
-const LOCAL_PATH: Model = {
+const LOCAL_PATH: DriverModel = {
   name: "rancher.io/local-path",
   pod: "local-path-provisioner-57c5987fd4-7x9bq",
   finalizer: false,
@@ -237,14 +239,14 @@ const LOCAL_PATH: Model = {
     const local = localVolumeType(claim, storageClass) === "local";
     return {
       source: local ? { local: { path } } : { hostPath: { path, type: "DirectoryOrCreate" } },
-      capacity: asAsked(claim),
+      capacity: requestedSize(claim),
       annotations: { "local.path.provisioner/selected-node": host },
       ...(hostname && { topology: [requires(HOSTNAME, hostname.value)] }),
     };
   },
 };
 
-const MODELS: readonly Model[] = [
+const MODELS: readonly DriverModel[] = [
   csi("ebs.csi.aws.com", {
     pod: "ebs-csi-controller-7f5959c7c9-x7k2p",
     topology: [ZONE, "topology.ebs.csi.aws.com/zone"],
@@ -253,7 +255,7 @@ const MODELS: readonly Model[] = [
     checkExpandSize: checkEbsExpandSize,
     checkModify: checkEbsModify,
     access: ebsAccess,
-    copies: BOTH,
+    capabilities: CLONES_AND_SNAPSHOTS,
     snapshotHandle(name, parameters) {
       checkSnapshotParameters(EBS_SNAPSHOTS, parameters);
       return `snap-0${digest(name).slice(0, 16)}`;
@@ -267,8 +269,8 @@ const MODELS: readonly Model[] = [
   csi("pd.csi.storage.gke.io", {
     pod: "gke-pd-csi-controller-0",
     access: gceDiskAccess,
-    ...largest(() => 64 * TiB),
-    copies: BOTH,
+    ...sizeLimit(() => 64 * TiB),
+    capabilities: CLONES_AND_SNAPSHOTS,
     snapshotHandle(name, parameters) {
       checkSnapshotParameters(GCE_DISK_SNAPSHOTS, parameters);
       return `projects/mockube/global/snapshots/${name}`;
@@ -281,7 +283,7 @@ const MODELS: readonly Model[] = [
       source: (_handle, fsType, { name }) => ({ gcePersistentDisk: { pdName: name, ...(fsType && { fsType }) } }),
     },
   }),
-  csi("filestore.csi.storage.gke.io", { fsType: "", expandsAlone: true, copies: ["snapshots"] }),
+  csi("filestore.csi.storage.gke.io", { fsType: "", skipsNodeExpansion: true, capabilities: ["snapshots"] }),
   csi("disk.csi.azure.com", {
     pod: "csi-azuredisk-controller-6d8c6b9d5f-4tqzk",
     topology: ["topology.disk.csi.azure.com/zone"],
@@ -295,10 +297,10 @@ const MODELS: readonly Model[] = [
     }),
     fsType: undefined,
     access: azureDiskAccess,
-    ...largest((parameters) =>
+    ...sizeLimit((parameters) =>
       Object.values(parameters).some((value) => /^(UltraSSD|PremiumV2)_LRS$/i.test(value)) ? 64 * TiB : 32_767 * GiB,
     ),
-    copies: BOTH,
+    capabilities: CLONES_AND_SNAPSHOTS,
     snapshotHandle(name, parameters) {
       checkSnapshotParameters(AZURE_DISK_SNAPSHOTS, parameters);
       return `${azureGroup}/providers/Microsoft.Compute/snapshots/${name}`;
@@ -322,8 +324,8 @@ const MODELS: readonly Model[] = [
     pod: "csi-azurefile-controller-5c9b7d8f6c-m2xwd",
     handle: ({ name }) => `mc_mockube_mockube_eastus#f${digest("azure-account").slice(0, 20)}#${name}###default`,
     fsType: "",
-    expandsAlone: true,
-    copies: BOTH,
+    skipsNodeExpansion: true,
+    capabilities: CLONES_AND_SNAPSHOTS,
     inTree: {
       plugin: "kubernetes.io/azure-file",
       source: (_handle, _fsType, { name, claim }) => ({
@@ -338,28 +340,31 @@ const MODELS: readonly Model[] = [
   csi("efs.csi.aws.com", {
     fsType: "",
     rounds: false,
-    expandsAlone: true,
+    skipsNodeExpansion: true,
   }),
-  csi("fsx.csi.aws.com", { fsType: "", expandsAlone: true }),
-  csi("cinder.csi.openstack.org", { topology: ["topology.cinder.csi.openstack.org/zone"], copies: BOTH }),
-  csi("csi.vsphere.vmware.com", { copies: ["snapshots"] }),
-  csi("dobs.csi.digitalocean.com", { topology: ["region"], access: digitalOceanAccess, copies: ["snapshots"] }),
-  csi("linodebs.csi.linode.com", { topology: ["topology.linode.com/region"], copies: ["clones"] }),
+  csi("fsx.csi.aws.com", { fsType: "", skipsNodeExpansion: true }),
+  csi("cinder.csi.openstack.org", {
+    topology: ["topology.cinder.csi.openstack.org/zone"],
+    capabilities: CLONES_AND_SNAPSHOTS,
+  }),
+  csi("csi.vsphere.vmware.com", { capabilities: ["snapshots"] }),
+  csi("dobs.csi.digitalocean.com", { topology: ["region"], access: digitalOceanAccess, capabilities: ["snapshots"] }),
+  csi("linodebs.csi.linode.com", { topology: ["topology.linode.com/region"], capabilities: ["clones"] }),
   csi("csi.hetzner.cloud", { topology: ["csi.hetzner.cloud/location"], access: hetznerAccess }),
   csi("hostpath.csi.k8s.io", {
     topology: ["topology.hostpath.csi/node", HOSTNAME],
     isDirectory: true,
     rounds: false,
-    ...largest(() => TiB),
-    copies: BOTH,
+    ...sizeLimit(() => TiB),
+    capabilities: CLONES_AND_SNAPSHOTS,
     mutable: { iops: "iops", throughput: "throughput" },
   }),
-  csi("driver.longhorn.io", { rounds: false, copies: BOTH }),
+  csi("driver.longhorn.io", { rounds: false, capabilities: CLONES_AND_SNAPSHOTS }),
   csi("rook-ceph.rbd.csi.ceph.com", RBD),
-  csi("rook-ceph.cephfs.csi.ceph.com", { fsType: "", expandsAlone: true, copies: BOTH }),
+  csi("rook-ceph.cephfs.csi.ceph.com", { fsType: "", skipsNodeExpansion: true, capabilities: CLONES_AND_SNAPSHOTS }),
   csi("rbd.csi.ceph.com", RBD),
-  csi("cephfs.csi.ceph.com", { fsType: "", expandsAlone: true, copies: BOTH }),
-  csi("nfs.csi.k8s.io", { fsType: "", rounds: false, expandsAlone: true, copies: BOTH }),
+  csi("cephfs.csi.ceph.com", { fsType: "", skipsNodeExpansion: true, capabilities: CLONES_AND_SNAPSHOTS }),
+  csi("nfs.csi.k8s.io", { fsType: "", rounds: false, skipsNodeExpansion: true, capabilities: CLONES_AND_SNAPSHOTS }),
   LOCAL_PATH,
   { ...LOCAL_PATH, name: NODE_VOLUMES, pod: "mockube-nodes" },
   {
@@ -372,7 +377,7 @@ const MODELS: readonly Model[] = [
       source: {
         hostPath: { path: `/tmp/hostpath-provisioner/${claim.metadata.namespace}/${claim.metadata.name}`, type: "" },
       },
-      capacity: asAsked(claim),
+      capacity: requestedSize(claim),
       annotations: { hostPathProvisionerIdentity: uidOf("minikube-hostpath") },
     }),
   },
@@ -383,10 +388,10 @@ function localVolumeType(claim: PersistentVolumeClaim, storageClass: StorageClas
   return claim.metadata.annotations?.volumeType ?? storageClass.metadata.annotations?.defaultVolumeType;
 }
 
-const BY_NAME: ReadonlyMap<string, Model> = new Map(MODELS.map((model) => [model.name, model]));
+const BY_NAME: ReadonlyMap<string, DriverModel> = new Map(MODELS.map((model) => [model.name, model]));
 
 /** The model with this name; undefined for a driver that is not simulated. */
-export const modelOf = (name: string | undefined): Model | undefined =>
+export const modelOf = (name: string | undefined): DriverModel | undefined =>
   name === undefined ? undefined : BY_NAME.get(name);
 
 /** A driver's name as the source of Events: `<driver>_<pod>_<uid>`. */

@@ -7,18 +7,18 @@ import { volumeCapacity } from "../match.js";
 import type { Directories } from "../provisioner/directory.js";
 import type { ContentSource, Drivers, SnapshotStorage, TakenSnapshot, VolumeDriver } from "./driver.js";
 import { DriverError } from "./errors.js";
-import { type Model, modelOf } from "./models.js";
+import { type DriverModel, modelOf } from "./models.js";
 
 /** `localPathRoot`: the directory on the nodes where local-path makes its volumes. */
 export function createSimulatedDrivers(directories: Directories, localPathRoot?: string): Drivers {
-  const playing = new Map<string, VolumeDriver>();
+  const cache = new Map<string, VolumeDriver>();
   return (name) => {
-    const known = playing.get(name ?? "");
-    if (known) return known;
+    const existing = cache.get(name ?? "");
+    if (existing) return existing;
     const model = modelOf(name);
     if (!model) return undefined;
-    const driver = play(model, directories, localPathRoot);
-    playing.set(model.name, driver);
+    const driver = createDriver(model, directories, localPathRoot);
+    cache.set(model.name, driver);
     return driver;
   };
 }
@@ -31,7 +31,7 @@ function folderToCopy({ disks }: Directories, volume: PersistentVolume): string 
 }
 
 /** Makes a volume's directory, with the files of its source. */
-async function fill(directories: Directories, name: string, source: ContentSource | undefined): Promise<void> {
+async function populate(directories: Directories, name: string, source: ContentSource | undefined): Promise<void> {
   const { snapshots } = directories;
   if (!source) await directories.create(name);
   else if ("volume" in source) snapshots.copy(folderToCopy(directories, source.volume), name);
@@ -40,13 +40,13 @@ async function fill(directories: Directories, name: string, source: ContentSourc
 }
 
 /** A snapshot is complete at once. */
-function storageOf(directories: Directories, handleOf: NonNullable<Model["snapshotHandle"]>): SnapshotStorage {
+function storageOf(directories: Directories, handleOf: NonNullable<DriverModel["snapshotHandle"]>): SnapshotStorage {
   const { snapshots } = directories;
   return {
     async take({ name, volume, parameters, now }) {
       const handle = handleOf(name, parameters);
-      const known = snapshots.find(handle);
-      if (known) return known as TakenSnapshot;
+      const existing = snapshots.find(handle);
+      if (existing) return existing as TakenSnapshot;
       const taken: TakenSnapshot = { handle, size: Math.ceil(amount(volumeCapacity(volume))), created: now };
       snapshots.take(handle, folderToCopy(directories, volume), taken);
       return taken;
@@ -56,7 +56,7 @@ function storageOf(directories: Directories, handleOf: NonNullable<Model["snapsh
   };
 }
 
-function play(model: Model, directories: Directories, localPathRoot?: string): VolumeDriver {
+function createDriver(model: DriverModel, directories: Directories, localPathRoot?: string): VolumeDriver {
   const { name, pod, finalizer, clones, attaches, expand, modify, snapshotHandle } = model;
   return {
     name,
@@ -64,12 +64,12 @@ function play(model: Model, directories: Directories, localPathRoot?: string): V
     finalizer,
     clones,
     async provision(request) {
-      const made = model.provision(request, localPathRoot);
-      await fill(directories, request.name, request.source);
+      const provisioned = model.provision(request, localPathRoot);
+      await populate(directories, request.name, request.source);
       // mke2fs creates this directory, and some databases refuse to initialize next to it
-      if (!request.source && made.format?.startsWith("ext"))
+      if (!request.source && provisioned.format?.startsWith("ext"))
         await mkdir(join(directories.path(request.name), "lost+found"), { recursive: true, mode: 0o700 });
-      return made;
+      return provisioned;
     },
     async delete(volume) {
       // Drivers of network file systems delete only what they have provisioned, never a whole share.

@@ -22,11 +22,11 @@ export function checkSnapshotParameters(
   if (unknown !== undefined) throw new DriverError(code, text(unknown));
 }
 
-const listed = (names: string): string[] => names.split(" ");
+const splitNames = (names: string): string[] => names.split(" ");
 
 /** Source: aws-ebs-csi-driver pkg/driver/controller.go CreateSnapshot. */
 export const EBS_SNAPSHOTS: SnapshotParameters = {
-  known: listed(
+  known: splitNames(
     "fastsnapshotrestoreavailabilityzones outpostarn lockmode lockduration lockexpirationdate lockcooloffperiod",
   ),
   prefix: "tagSpecification",
@@ -36,14 +36,14 @@ export const EBS_SNAPSHOTS: SnapshotParameters = {
 
 /** Source: gcp-compute-persistent-disk-csi-driver pkg/parameters ExtractAndDefaultSnapshotParameters. */
 export const GCE_DISK_SNAPSHOTS: SnapshotParameters = {
-  known: listed("storage-locations snapshot-type image-family labels resource-tags"),
+  known: splitNames("storage-locations snapshot-type image-family labels resource-tags"),
   code: "InvalidArgument",
   text: (name) => `Invalid snapshot parameters: parameters contains invalid option "${name}"`,
 };
 
 /** Source: azuredisk-csi-driver pkg/azuredisk/controllerserver.go CreateSnapshot. */
 export const AZURE_DISK_SNAPSHOTS: SnapshotParameters = {
-  known: listed(
+  known: splitNames(
     "tags incremental resourcegroup location useragent subscriptionid dataaccessauthmode networkaccesspolicy publicnetworkaccess tagvaluedelimiter instantaccessdurationminutes",
   ),
   code: "Internal",

@@ -11,7 +11,7 @@ export const RETRY_MAX_MS = 300_000;
  * Claims with an infeasible request, each with its pause before the next try. Source: external-resizer pkg/util
  * slowset.
  */
-export class Pauses {
+export class SlowSet {
   private readonly since = new Map<string, number>();
 
   constructor(private readonly clock: Clock) {}
@@ -23,9 +23,9 @@ export class Pauses {
     this.since.delete(key);
   }
   /** Milliseconds until the claim's pause ends. */
-  left(key: string): number {
-    const left = (this.since.get(key) ?? Number.NEGATIVE_INFINITY) + RETRY_MAX_MS - this.clock.now();
-    if (left <= 0) this.end(key);
-    return Math.max(0, left);
+  remainingMs(key: string): number {
+    const remainingMs = (this.since.get(key) ?? Number.NEGATIVE_INFINITY) + RETRY_MAX_MS - this.clock.now();
+    if (remainingMs <= 0) this.end(key);
+    return Math.max(0, remainingMs);
   }
 }

@@ -24,7 +24,7 @@ export function wantsExpansion(claim: PersistentVolumeClaim, volume: PersistentV
 }
 
 /** What the resizer remembers of a claim. */
-interface ResizeMemory {
+interface ResizeRetryState {
   /** The last error was final: no operation runs any more. */
   readonly finalError: boolean;
   /** The last request was infeasible, and must wait. */
@@ -42,7 +42,11 @@ export type ResizePlan =
  * An expansion that has begun is finished before a newer request is read, unless it has failed for good: so a user can
  * reduce a request that was too large.
  */
-export function planResize(claim: PersistentVolumeClaim, volume: PersistentVolume, memory: ResizeMemory): ResizePlan {
+export function planResize(
+  claim: PersistentVolumeClaim,
+  volume: PersistentVolume,
+  retryState: ResizeRetryState,
+): ResizePlan {
   const wanted = requestedStorage(claim);
   const allocated = claim.status?.allocatedResources?.storage;
   const state = resizeState(claim);
@@ -52,7 +56,7 @@ export function planResize(claim: PersistentVolumeClaim, volume: PersistentVolum
     else if (state === "NodeResizePending" || state === "NodeResizeInProgress") {
       size = allocated ?? wanted;
       if (amount(volumeCapacity(volume)) >= amount(size)) return { do: "nothing" };
-    } else if (state === "ControllerResizeInProgress" && !memory.finalError) size = allocated ?? wanted;
+    } else if (state === "ControllerResizeInProgress" && !retryState.finalError) size = allocated ?? wanted;
   } else {
     // The volume has its size: a node must expand the file system, or the status must be written.
     if (state === "NodeResizePending" || state === "NodeResizeInProgress") return { do: "nothing" };
@@ -60,7 +64,7 @@ export function planResize(claim: PersistentVolumeClaim, volume: PersistentVolum
     size = allocated ?? wanted;
   }
   const fresh = allocated === undefined || amount(allocated) !== amount(size);
-  return !fresh && memory.slow ? { do: "wait" } : { do: "resize", size, fresh };
+  return !fresh && retryState.slow ? { do: "wait" } : { do: "resize", size, fresh };
 }
 
 const isFileSystemPending = (claim: PersistentVolumeClaim): boolean =>
@@ -73,10 +77,10 @@ function withoutAnnotation<T extends PersistentVolumeClaim | PersistentVolume>(o
   return { ...object, metadata: Object.keys(others).length ? { ...metadata, annotations: others } : metadata };
 }
 
-const condition = (type: string, at: string, message?: string): PersistentVolumeClaimCondition => ({
+const condition = (type: string, time: string, message?: string): PersistentVolumeClaimCondition => ({
   type,
   status: "True",
-  lastTransitionTime: at,
+  lastTransitionTime: time,
   ...(message && { message }),
 });
 
@@ -84,20 +88,20 @@ const condition = (type: string, at: string, message?: string): PersistentVolume
 export function resizeBegun(
   claim: PersistentVolumeClaim,
   plan: ResizePlan & { do: "resize" },
-  at: string,
+  time: string,
 ): PersistentVolumeClaim {
   return withClaimStatus(withoutAnnotation(claim, NODE_EXPANSION_NOT_REQUIRED), {
-    conditions: mergeResizeConditions(claim.status?.conditions, [condition("Resizing", at)], !plan.fresh),
+    conditions: mergeResizeConditions(claim.status?.conditions, [condition("Resizing", time)], !plan.fresh),
     allocatedResources: { ...claim.status?.allocatedResources, storage: plan.size },
     ...(plan.fresh && { allocatedResourceStatuses: resizeStates(claim, "ControllerResizeInProgress") }),
   });
 }
 
 /** The volume has grown, and a node must expand its file system. */
-export function nodeResizePending(claim: PersistentVolumeClaim, at: string): PersistentVolumeClaim {
+export function nodeResizePending(claim: PersistentVolumeClaim, time: string): PersistentVolumeClaim {
   const pending = condition(
     "FileSystemResizePending",
-    at,
+    time,
     "Waiting for user to (re-)start a pod to finish file system resize of volume on node.",
   );
   return withClaimStatus(withoutAnnotation(claim, NODE_EXPANSION_NOT_REQUIRED), {
@@ -123,12 +127,12 @@ export function resizeFailed(
   claim: PersistentVolumeClaim,
   error: string,
   infeasible: boolean,
-  at: string,
+  time: string,
 ): PersistentVolumeClaim {
   return withClaimStatus(claim, {
     conditions: mergeResizeConditions(
       claim.status?.conditions,
-      [condition("ControllerResizeError", at, `failed to expand pvc with ${error}`)],
+      [condition("ControllerResizeError", time, `failed to expand pvc with ${error}`)],
       true,
     ),
     ...(infeasible && { allocatedResourceStatuses: resizeStates(claim, "ControllerResizeInfeasible") }),
@@ -139,7 +143,7 @@ export function resizeFailed(
  * The volume with its new size. While a file system must still be expanded, an annotation keeps the claim's old
  * capacity.
  */
-export function grownVolume(
+export function expandedVolume(
   volume: PersistentVolume,
   size: string,
   before: string,

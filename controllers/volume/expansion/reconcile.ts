@@ -23,7 +23,7 @@ import { claimCapacity, wantsExpansion } from "./plan.js";
  * Whether the controller handles a change of a claim: a new claim, a larger request, or more capacity. Source:
  * NewExpandController.
  */
-export const isExpansionNews = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
+export const shouldEnqueueExpansion = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
   !old ||
   amount(requestedStorage(claim)) > amount(requestedStorage(old)) ||
   amount(claimCapacity(claim)) > amount(claimCapacity(old));
@@ -59,9 +59,12 @@ export class ExpandController {
     this.events.event(asClaim(claim), "Normal", "ExternalExpanding", expansionMessage(volume));
     const migrated = annotation(volume, MIGRATED_TO);
     if (migrated && annotation(claim, STORAGE_RESIZER) !== migrated)
-      await this.write.claimStatusAs(claim, (now) => ({
-        ...now,
-        metadata: { ...now.metadata, annotations: { ...now.metadata.annotations, [STORAGE_RESIZER]: migrated } },
+      await this.write.updateClaimStatus(claim, (current) => ({
+        ...current,
+        metadata: {
+          ...current.metadata,
+          annotations: { ...current.metadata.annotations, [STORAGE_RESIZER]: migrated },
+        },
       }));
   }
 }

@@ -30,11 +30,11 @@ import { DriverError } from "../driver/errors.js";
 import { requestedStorage } from "../match.js";
 import { requireSecret } from "../secrets.js";
 import { createWriter, type VolumeWriter } from "../write.js";
-import { Pauses, RETRY_MAX_MS, RETRY_START_MS } from "./pauses.js";
+import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "./pauses.js";
 import {
   claimCapacity,
   clearPreResizeCapacity,
-  grownVolume,
+  expandedVolume,
   nodeResizePending,
   planResize,
   type ResizePlan,
@@ -48,7 +48,7 @@ import {
  * Whether a resizer handles a change of a claim: its request, its resizer, its capacity or its resize status. Source:
  * resizeController.updatePVC.
  */
-export const isResizeNews = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
+export const shouldEnqueueResize = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
   !old ||
   amount(requestedStorage(claim)) !== amount(requestedStorage(old)) ||
   annotation(claim, STORAGE_RESIZER) !== annotation(old, STORAGE_RESIZER) ||
@@ -86,7 +86,7 @@ export class Resizer {
   private readonly backoff = exponentialBackoff(RETRY_START_MS, RETRY_MAX_MS);
   /** Claims whose last error was final. */
   private readonly finalErrors = new Set<string>();
-  private readonly pauses: Pauses;
+  private readonly slowSet: SlowSet;
   /** Claims whose driver does not expand volumes in use. */
   private readonly inUse = new Set<string>();
 
@@ -95,7 +95,7 @@ export class Resizer {
     private readonly informers: ResizerInformers,
     private readonly drivers: Drivers,
   ) {
-    this.pauses = new Pauses(ctx.clock);
+    this.slowSet = new SlowSet(ctx.clock);
     this.client = ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer");
     this.write = createWriter(this.client);
   }
@@ -104,7 +104,7 @@ export class Resizer {
   forget(key: string): void {
     this.backoff.forget(key);
     this.finalErrors.delete(key);
-    this.pauses.end(key);
+    this.slowSet.end(key);
     this.inUse.delete(key);
   }
 
@@ -115,20 +115,20 @@ export class Resizer {
     const driver = claim && volume && resizerOf(this.drivers, claim, volume);
     if (!claim || !volume || !driver || !canExpand(driver)) return undefined;
     if (clearPreResizeCapacity(volume, claim))
-      await this.write.volume(volume, (now) => clearPreResizeCapacity(now, claim));
+      await this.write.volume(volume, (current) => clearPreResizeCapacity(current, claim));
     if (!wantsExpansion(claim, volume)) return undefined;
-    const slowFor = this.pauses.left(key);
-    if (resizeState(claim) === "ControllerResizeInfeasible") this.pauses.begin(key);
-    const plan = planResize(claim, volume, { finalError: this.finalErrors.has(key), slow: slowFor > 0 });
+    const delayMs = this.slowSet.remainingMs(key);
+    if (resizeState(claim) === "ControllerResizeInfeasible") this.slowSet.begin(key);
+    const plan = planResize(claim, volume, { finalError: this.finalErrors.has(key), slow: delayMs > 0 });
     if (plan.do === "nothing") return undefined;
-    if (plan.do === "wait") return { requeueAfterMs: slowFor };
+    if (plan.do === "wait") return { requeueAfterMs: delayMs };
     const failed = await this.resize(key, claim, volume, driver, plan);
     if (failed) return { requeueAfterMs: this.backoff.next(key) };
     this.backoff.forget(key);
     return undefined;
   }
 
-  private at = (): string => timestamp(this.ctx.clock.now());
+  private currentTimestamp = (): string => timestamp(this.ctx.clock.now());
 
   /** Returns whether it failed. */
   private async resize(
@@ -139,7 +139,9 @@ export class Resizer {
     plan: ResizePlan & { do: "resize" },
   ): Promise<boolean> {
     const events = this.ctx.recorder(`external-resizer ${driver.name}`);
-    const claim = await this.write.claimStatusAs(planned, (now) => resizeBegun(now, plan, this.at()));
+    const claim = await this.write.updateClaimStatus(planned, (current) =>
+      resizeBegun(current, plan, this.currentTimestamp()),
+    );
     if (this.inUse.has(key) && this.isInUse(key)) {
       const text = `Unable to expand ${key} because CSI driver ${driver.name} only supports offline expansion and volume is currently in-use`;
       events.event(asClaim(claim), "Warning", "VolumeResizeFailed", text);
@@ -147,10 +149,10 @@ export class Resizer {
     }
     events.event(asClaim(claim), "Normal", "Resizing", `External resizer is resizing volume ${volume.metadata.name}`);
     this.inUse.delete(key);
-    let grown: Expanded;
+    let expanded: Expanded;
     try {
       await requireSecret(this.client, volume.spec.csi?.controllerExpandSecretRef);
-      grown = await driver.expand({ volume, size: plan.size, parameters: this.parametersOf(volume) });
+      expanded = await driver.expand({ volume, size: plan.size, parameters: this.parametersOf(volume) });
     } catch (error) {
       await this.failed(key, claim, error);
       const text = `resize volume "${volume.metadata.name}" by resizer "${driver.name}" failed: ${errorMessage(error)}`;
@@ -158,13 +160,13 @@ export class Resizer {
       return true;
     }
     this.finalErrors.delete(key);
-    this.pauses.end(key);
+    this.slowSet.end(key);
     // The volume is written first: after a restart, the resizer asks the driver again for what it has already done.
-    await this.write.volume(volume, (now) =>
-      grownVolume(now, grown.capacity, claimCapacity(planned), grown.nodeExpansion),
+    await this.write.volume(volume, (current) =>
+      expandedVolume(current, expanded.capacity, claimCapacity(planned), expanded.nodeExpansion),
     );
-    if (grown.nodeExpansion) {
-      await this.write.claimStatusAs(claim, (now) => nodeResizePending(now, this.at()));
+    if (expanded.nodeExpansion) {
+      await this.write.updateClaimStatus(claim, (current) => nodeResizePending(current, this.currentTimestamp()));
       events.event(
         asClaim(claim),
         "Normal",
@@ -172,7 +174,7 @@ export class Resizer {
         "Require file system resize of volume on node",
       );
     } else {
-      await this.write.claimStatusAs(claim, (now) => resizeDone(now, grown.capacity));
+      await this.write.updateClaimStatus(claim, (current) => resizeDone(current, expanded.capacity));
       events.event(asClaim(claim), "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
     }
     return false;
@@ -181,14 +183,16 @@ export class Resizer {
   private async failed(key: string, claim: PersistentVolumeClaim, error: unknown): Promise<void> {
     if (error instanceof DriverError && error.code === "FailedPrecondition") this.inUse.add(key);
     if (!DriverError.isFinal(error)) {
-      this.pauses.end(key);
+      this.slowSet.end(key);
       this.finalErrors.delete(key);
       return;
     }
     this.finalErrors.add(key);
     const infeasible = DriverError.isInfeasible(error);
-    if (!infeasible) this.pauses.end(key);
-    await this.write.claimStatusAs(claim, (now) => resizeFailed(now, errorMessage(error), infeasible, this.at()));
+    if (!infeasible) this.slowSet.end(key);
+    await this.write.updateClaimStatus(claim, (current) =>
+      resizeFailed(current, errorMessage(error), infeasible, this.currentTimestamp()),
+    );
   }
 
   private parametersOf = (volume: PersistentVolume): Parameters => ({

@@ -8,7 +8,7 @@ import type { PersistentVolumeClaim } from "../api.js";
 import { DriverError } from "../driver/errors.js";
 
 /** What the resizer remembers of a claim. */
-interface ModifyMemory {
+interface ModifyRetryState {
   /** The result of the last call is unknown: the driver may still work on it. */
   readonly uncertain: boolean;
   /** The last request was infeasible, and must wait. */
@@ -28,7 +28,7 @@ type ModifyPlan =
 export const wantedClass = (claim: PersistentVolumeClaim): string => claim.spec.volumeAttributesClassName ?? "";
 
 /** Whether the claim names another class than the one that it has or is changing to. */
-export const differs = (claim: PersistentVolumeClaim): boolean =>
+export const needsModification = (claim: PersistentVolumeClaim): boolean =>
   claim.status?.modifyVolumeStatus !== undefined ||
   wantedClass(claim) !== (claim.status?.currentVolumeAttributesClassName ?? "");
 
@@ -37,32 +37,33 @@ export const isSameClassRequested = (claim: PersistentVolumeClaim): boolean =>
   claim.status?.modifyVolumeStatus !== undefined &&
   claim.status.modifyVolumeStatus.targetVolumeAttributesClassName === claim.spec.volumeAttributesClassName;
 
-export function planModify(claim: PersistentVolumeClaim, memory: ModifyMemory): ModifyPlan {
+export function planModify(claim: PersistentVolumeClaim, retryState: ModifyRetryState): ModifyPlan {
   if (claim.status?.phase !== "Bound") return { do: "nothing" };
-  if (isSameClassRequested(claim) && memory.slow) return { do: "wait" };
-  if (!differs(claim)) return { do: "nothing" };
+  if (isSameClassRequested(claim) && retryState.slow) return { do: "wait" };
+  if (!needsModification(claim)) return { do: "nothing" };
   const wanted = wantedClass(claim);
   const status = claim.status.modifyVolumeStatus;
   const inProgress = status?.status === "InProgress";
   if (!wanted && !inProgress)
     return claim.status.conditions?.some(isModifying) ? { do: "roll-back" } : { do: "nothing" };
-  if (inProgress && (memory.uncertain || !wanted))
+  if (inProgress && (retryState.uncertain || !wanted))
     return { do: "go-on", target: status.targetVolumeAttributesClassName ?? "" };
   return { do: "begin", target: wanted };
 }
 
 const isModifying = (c: PersistentVolumeClaimCondition): boolean => c.type === "ModifyingVolume";
-const isOfModifying = (c: PersistentVolumeClaimCondition): boolean => isModifying(c) || c.type === "ModifyVolumeError";
+const isModifyCondition = (c: PersistentVolumeClaimCondition): boolean =>
+  isModifying(c) || c.type === "ModifyVolumeError";
 
 /**
  * Replaces conditions of the same type; their transition time is the last change of status or reason. Source:
  * MergePVCConditions.
  */
-function merge(
+function mergeConditions(
   old: readonly PersistentVolumeClaimCondition[] = [],
-  fresh: readonly PersistentVolumeClaimCondition[],
+  updates: readonly PersistentVolumeClaimCondition[],
 ): PersistentVolumeClaimCondition[] {
-  const turned = (
+  const withTransitionTime = (
     c: PersistentVolumeClaimCondition,
     before?: PersistentVolumeClaimCondition,
   ): PersistentVolumeClaimCondition => {
@@ -70,16 +71,19 @@ function merge(
     return { ...c, lastTransitionTime: same ? before.lastTransitionTime : c.lastProbeTime };
   };
   const kept = old.map((before) => {
-    const c = fresh.find((one) => one.type === before.type);
-    return c ? turned(c, before) : before;
+    const c = updates.find((candidate) => candidate.type === before.type);
+    return c ? withTransitionTime(c, before) : before;
   });
-  return [...kept, ...fresh.filter((c) => !old.some((before) => before.type === c.type)).map((c) => turned(c))];
+  return [
+    ...kept,
+    ...updates.filter((c) => !old.some((before) => before.type === c.type)).map((c) => withTransitionTime(c)),
+  ];
 }
 
-const modifying = (at: string, message: string): PersistentVolumeClaimCondition => ({
+const modifying = (time: string, message: string): PersistentVolumeClaimCondition => ({
   type: "ModifyingVolume",
   status: "True",
-  lastProbeTime: at,
+  lastProbeTime: time,
   message,
 });
 
@@ -88,14 +92,16 @@ export const modifyPending = (claim: PersistentVolumeClaim): PersistentVolumeCla
   withClaimStatus(claim, { modifyVolumeStatus: { ...claim.status?.modifyVolumeStatus, status: "Pending" } });
 
 /** The status before the driver is called. */
-export const modifyBegun = (claim: PersistentVolumeClaim, target: string, at: string): PersistentVolumeClaim =>
+export const modifyBegun = (claim: PersistentVolumeClaim, target: string, time: string): PersistentVolumeClaim =>
   withClaimStatus(claim, {
     modifyVolumeStatus: { targetVolumeAttributesClassName: target, status: "InProgress" },
-    conditions: merge(claim.status?.conditions, [modifying(at, `Modifying volume to "${target}" is in progress.`)]),
+    conditions: mergeConditions(claim.status?.conditions, [
+      modifying(time, `Modifying volume to "${target}" is in progress.`),
+    ]),
   });
 
 /** The driver has refused, or has not answered. Only an invalid argument makes the request infeasible. */
-export function modifyFailed(claim: PersistentVolumeClaim, error: DriverError, at: string): PersistentVolumeClaim {
+export function modifyFailed(claim: PersistentVolumeClaim, error: DriverError, time: string): PersistentVolumeClaim {
   const target = claim.status?.modifyVolumeStatus?.targetVolumeAttributesClassName ?? "";
   const how = DriverError.isFinal(error) ? "failed. Waiting for retry." : "is still in progress.";
   return withClaimStatus(claim, {
@@ -103,16 +109,22 @@ export function modifyFailed(claim: PersistentVolumeClaim, error: DriverError, a
       ...claim.status?.modifyVolumeStatus,
       status: error.code === "InvalidArgument" ? "Infeasible" : "InProgress",
     },
-    conditions: merge(claim.status?.conditions, [
-      modifying(at, `Modifying volume to "${target}" ${how}`),
-      { type: "ModifyVolumeError", status: "True", lastProbeTime: at, reason: error.code, message: error.description },
+    conditions: mergeConditions(claim.status?.conditions, [
+      modifying(time, `Modifying volume to "${target}" ${how}`),
+      {
+        type: "ModifyVolumeError",
+        status: "True",
+        lastProbeTime: time,
+        reason: error.code,
+        message: error.description,
+      },
     ]),
   });
 }
 
 /** The volume has the parameters of the class. */
 export function modifyDone(claim: PersistentVolumeClaim, target: string): PersistentVolumeClaim {
-  const conditions = (claim.status?.conditions ?? []).filter((c) => !isOfModifying(c));
+  const conditions = (claim.status?.conditions ?? []).filter((c) => !isModifyCondition(c));
   const done = withClaimStatus(claim, { currentVolumeAttributesClassName: target, conditions });
   const { modifyVolumeStatus: _, ...status } = done.status ?? {};
   return { ...done, status };

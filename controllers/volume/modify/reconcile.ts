@@ -16,16 +16,16 @@ import {
 } from "../api.js";
 import type { Drivers, VolumeDriver } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
-import { Pauses, RETRY_MAX_MS, RETRY_START_MS } from "../expansion/pauses.js";
+import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "../expansion/pauses.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import {
   clearModifyStatus,
-  differs,
   isSameClassRequested,
   modifyBegun,
   modifyDone,
   modifyFailed,
   modifyPending,
+  needsModification,
   planModify,
   wantedClass,
 } from "./plan.js";
@@ -34,8 +34,9 @@ import {
  * Whether the controller handles a change of a claim: another class, or the end of a change. Source:
  * modifyController.updatePVC.
  */
-export const isModifyNews = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
-  differs(claim) && (!old || wantedClass(claim) !== wantedClass(old) || claim.status?.modifyVolumeStatus === undefined);
+export const shouldEnqueueModify = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
+  needsModification(claim) &&
+  (!old || wantedClass(claim) !== wantedClass(old) || claim.status?.modifyVolumeStatus === undefined);
 
 type Modifier = VolumeDriver & Required<Pick<VolumeDriver, "modify">>;
 const canModify = (driver: VolumeDriver | undefined): driver is Modifier => driver?.modify !== undefined;
@@ -50,14 +51,14 @@ export class VolumeModifier {
   private readonly write: VolumeWriter;
   private readonly backoff = exponentialBackoff(RETRY_START_MS, RETRY_MAX_MS);
   #uncertain: Set<string> | undefined;
-  private readonly pauses: Pauses;
+  private readonly slowSet: SlowSet;
 
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: ModifierInformers,
     private readonly drivers: Drivers,
   ) {
-    this.pauses = new Pauses(ctx.clock);
+    this.slowSet = new SlowSet(ctx.clock);
     this.write = createWriter(ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer"));
   }
 
@@ -75,7 +76,7 @@ export class VolumeModifier {
   forget(key: string): void {
     this.backoff.forget(key);
     this.#uncertain?.delete(key);
-    this.pauses.end(key);
+    this.slowSet.end(key);
   }
 
   async syncClaim(key: string): Promise<ReconcileResult> {
@@ -84,18 +85,18 @@ export class VolumeModifier {
     const volume = claim?.spec.volumeName ? this.informers.volumes.get("", claim.spec.volumeName) : undefined;
     const driver = this.drivers(volume?.spec.csi?.driver);
     if (!claim || !volume || !canModify(driver)) return undefined;
-    if (!isSameClassRequested(claim)) this.pauses.end(key);
-    const slowFor = this.pauses.left(key);
-    const plan = planModify(claim, { uncertain: this.uncertain.has(key), slow: slowFor > 0 });
+    if (!isSameClassRequested(claim)) this.slowSet.end(key);
+    const delayMs = this.slowSet.remainingMs(key);
+    const plan = planModify(claim, { uncertain: this.uncertain.has(key), slow: delayMs > 0 });
     const events = this.ctx.recorder(`external-resizer ${driver.name}`);
     switch (plan.do) {
       case "nothing":
         return undefined;
       case "wait":
-        return { requeueAfterMs: slowFor };
+        return { requeueAfterMs: delayMs };
       case "roll-back":
         events.event(asClaim(claim), "Normal", "VolumeModifyCanceled", "Cancelled modify.");
-        await this.write.claimStatusAs(claim, clearModifyStatus);
+        await this.write.updateClaimStatus(claim, clearModifyStatus);
         return undefined;
       case "begin":
       case "go-on": {
@@ -103,12 +104,14 @@ export class VolumeModifier {
         if (!attributes) {
           events.event(asClaim(claim), "Warning", "VolumeModifyFailed", `VAC "${plan.target}" does not exist.`);
           if (plan.do === "go-on") return { requeueAfterMs: this.backoff.next(key) };
-          await this.write.claimStatusAs(claim, modifyPending);
+          await this.write.updateClaimStatus(claim, modifyPending);
           return undefined;
         }
         let planned = claim;
         if (plan.do === "begin") {
-          planned = await this.write.claimStatusAs(claim, (now) => modifyBegun(now, plan.target, this.at()));
+          planned = await this.write.updateClaimStatus(claim, (current) =>
+            modifyBegun(current, plan.target, this.currentTimestamp()),
+          );
           events.event(
             asClaim(planned),
             "Normal",
@@ -139,8 +142,10 @@ export class VolumeModifier {
       const final = DriverError.isFinal(error);
       if (final) this.uncertain.delete(key);
       else this.uncertain.add(key);
-      const failed = await this.write.claimStatusAs(claim, (now) => modifyFailed(now, error, this.at()));
-      if (failed.status?.modifyVolumeStatus?.status === "Infeasible") this.pauses.begin(key);
+      const failed = await this.write.updateClaimStatus(claim, (current) =>
+        modifyFailed(current, error, this.currentTimestamp()),
+      );
+      if (failed.status?.modifyVolumeStatus?.status === "Infeasible") this.slowSet.begin(key);
       events.event(
         asClaim(failed),
         "Warning",
@@ -151,8 +156,11 @@ export class VolumeModifier {
     }
     this.forget(key);
     // The volume is written first, so that it has the class before its claim does.
-    await this.write.volume(volume, (now) => ({ ...now, spec: { ...now.spec, volumeAttributesClassName: target } }));
-    await this.write.claimStatusAs(claim, (now) => modifyDone(now, target));
+    await this.write.volume(volume, (current) => ({
+      ...current,
+      spec: { ...current.spec, volumeAttributesClassName: target },
+    }));
+    await this.write.updateClaimStatus(claim, (current) => modifyDone(current, target));
     events.event(
       asClaim(claim),
       "Normal",
@@ -162,5 +170,5 @@ export class VolumeModifier {
     return undefined;
   }
 
-  private at = (): string => timestamp(this.ctx.clock.now());
+  private currentTimestamp = (): string => timestamp(this.ctx.clock.now());
 }

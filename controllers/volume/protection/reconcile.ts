@@ -52,15 +52,15 @@ export class Protection {
     const claim = this.claims.get(namespace, name);
     const users = this.pods.byIndex(PODS_BY_CLAIM, key);
     if (!claim || planClaimProtection(claim, users) === "leave") {
-      const held = claim?.metadata.deletionTimestamp && hasFinalizer(claim, CLAIM_PROTECTION);
-      const holders = held ? users.filter((pod) => podHoldsClaim(pod, claim)) : [];
-      this.claimNotes.state(key, held ? [protectedClaim(claim, holders)] : undefined);
+      const isProtected = claim?.metadata.deletionTimestamp && hasFinalizer(claim, CLAIM_PROTECTION);
+      const holders = isProtected ? users.filter((pod) => podHoldsClaim(pod, claim)) : [];
+      this.claimNotes.state(key, isProtected ? [protectedClaim(claim, holders)] : undefined);
       return;
     }
     this.claimNotes.state(key);
     // Decides once more inside the commit: informers are updated in the same turn, so no new pod can be missed.
-    const decide = (now: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
-      apply(now, planClaimProtection(now, this.pods.byIndex(PODS_BY_CLAIM, key)), CLAIM_PROTECTION);
+    const decide = (current: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
+      apply(current, planClaimProtection(current, this.pods.byIndex(PODS_BY_CLAIM, key)), CLAIM_PROTECTION);
     // The object may be gone with its last finalizer, which is no error.
     await this.claimWriter.claim(claim, decide).catch(ignoreErrors(isNotFound));
   }
@@ -68,13 +68,13 @@ export class Protection {
   async syncVolume(name: string): Promise<void> {
     const volume = this.volumes.get("", name);
     if (!volume || planVolumeProtection(volume) === "leave") {
-      const held = volume?.metadata.deletionTimestamp && hasFinalizer(volume, VOLUME_PROTECTION);
-      this.volumeNotes.state(name, held ? [protectedVolume(volume)] : undefined);
+      const isProtected = volume?.metadata.deletionTimestamp && hasFinalizer(volume, VOLUME_PROTECTION);
+      this.volumeNotes.state(name, isProtected ? [protectedVolume(volume)] : undefined);
       return;
     }
     this.volumeNotes.state(name);
     await this.volumeWriter
-      .volume(volume, (now) => apply(now, planVolumeProtection(now), VOLUME_PROTECTION))
+      .volume(volume, (current) => apply(current, planVolumeProtection(current), VOLUME_PROTECTION))
       .catch(ignoreErrors(isNotFound));
   }
 }

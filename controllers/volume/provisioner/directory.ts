@@ -39,12 +39,12 @@ export function createDirectories(root: string): Directories {
   const remove = async (name: string): Promise<void> => {
     // The rename comes first: a container that still writes could replace a folder with a link, and `rm` would follow
     // it elsewhere.
-    const gone = join(root, `.${name}.gone`);
-    await rm(gone, { recursive: true, force: true });
-    await rename(path(name), gone).catch((error: NodeJS.ErrnoException) => {
+    const trash = join(root, `.${name}.gone`);
+    await rm(trash, { recursive: true, force: true });
+    await rename(path(name), trash).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== "ENOENT") throw error;
     });
-    await rm(gone, { recursive: true, force: true });
+    await rm(trash, { recursive: true, force: true });
     // the owners of files in it, as containers set them (containers/files/disk.ts)
     await rm(join(root, `.${name}.owners`), { force: true });
   };

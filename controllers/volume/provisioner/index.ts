@@ -28,7 +28,7 @@ import { CLAIMS_BY_SOURCE, sourceKeys } from "./source.js";
 const WORKERS = 64;
 
 /** How long it waits for further nodes before it looks for what other processes have begun or left. */
-const LOOK_MS = 1000;
+const RESYNC_DELAY_MS = 1000;
 
 /** The informers of its context show only the nodes of this process. */
 export const createNodeProvisioner = (drivers: Drivers): Controller => ({
@@ -60,9 +60,9 @@ export const createNodeProvisioner = (drivers: Drivers): Controller => ({
       if (nodes.list().some(({ metadata }) => volumeFitsNode(volume, metadata.labels ?? {})))
         remove.add(volume.metadata.name ?? "");
     };
-    let looking: Timer;
-    const look = (): void => {
-      looking = undefined;
+    let resyncTimer: Timer;
+    const resync = (): void => {
+      resyncTimer = undefined;
       for (const claim of claims.list()) onClaim(claim);
       for (const volume of volumes.list()) onVolume(volume);
     };
@@ -76,10 +76,10 @@ export const createNodeProvisioner = (drivers: Drivers): Controller => ({
       volumes.handle({ canWait: true, add: onVolume, update: onVolume }),
       nodes.handle({
         add() {
-          looking ??= ctx.clock.setTimeout(look, LOOK_MS);
+          resyncTimer ??= ctx.clock.setTimeout(resync, RESYNC_DELAY_MS);
         },
       }),
-      () => ctx.clock.clearTimeout(looking),
+      () => ctx.clock.clearTimeout(resyncTimer),
       provision.stop,
       remove.stop,
     );

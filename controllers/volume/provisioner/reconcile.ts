@@ -41,7 +41,7 @@ import type {
   VolumeDriver,
 } from "../driver/driver.js";
 import { driverComponent } from "../driver/models.js";
-import { failedFor, waitsForPopulator } from "../explanations.js";
+import { explainClaimFailure, waitsForPopulator } from "../explanations.js";
 import { requireSecret } from "../secrets.js";
 import { SNAPSHOT_CONTENTS, SNAPSHOTS, type VolumeSnapshot, type VolumeSnapshotContent } from "../snapshots/api.js";
 import { createWriter, type VolumeWriter } from "../write.js";
@@ -72,7 +72,7 @@ interface ProvisionerInformers {
 /** How often the deletion of a disk that is still in use is tried again. Its last user's end also triggers a try. */
 const DELETE_RETRY_MS = 60_000;
 
-const UNSERVED = "the server could not find the requested resource";
+const NOT_SERVED_MESSAGE = "the server could not find the requested resource";
 
 /** The driver that must make the claim's volume now; undefined while none must. */
 export function driverForClaim(
@@ -81,12 +81,12 @@ export function driverForClaim(
   storageClass: StorageClass | undefined,
 ): VolumeDriver | undefined {
   if (claim.spec.volumeName || claim.metadata.deletionTimestamp || !storageClass) return undefined;
-  const asked =
+  const provisioner =
     annotation(claim, MIGRATED_TO) ??
     annotation(claim, STORAGE_PROVISIONER) ??
     annotation(claim, BETA_STORAGE_PROVISIONER);
   if (storageClass.volumeBindingMode === "WaitForFirstConsumer" && !annotation(claim, SELECTED_NODE)) return undefined;
-  return drivers(asked);
+  return drivers(provisioner);
 }
 
 /**
@@ -99,7 +99,7 @@ export const driverForVolume = (drivers: Drivers, volume: PersistentVolume): Vol
 /** The PV that a driver creates for a claim. The binder marks it as Bound. `sidecar`: absent without CSI. */
 function provisionedVolume(
   request: ProvisionRequest,
-  made: Provisioned,
+  provisioned: Provisioned,
   sidecar?: SidecarParameters,
 ): PersistentVolume {
   const { claim, storageClass, name } = request;
@@ -109,25 +109,25 @@ function provisionedVolume(
     kind: "PersistentVolume",
     metadata: {
       name,
-      ...(made.labels && { labels: { ...made.labels } }),
-      annotations: { ...made.annotations, ...sidecar?.annotations, [PROVISIONED_BY]: storageClass.provisioner },
+      ...(provisioned.labels && { labels: { ...provisioned.labels } }),
+      annotations: { ...provisioned.annotations, ...sidecar?.annotations, [PROVISIONED_BY]: storageClass.provisioner },
       ...(sidecar && policy === "Delete" ? { finalizers: [EXTERNAL_FINALIZER] } : {}),
     },
     spec: {
-      capacity: { storage: made.capacity },
-      ...made.source,
-      ...(made.source.csi && { csi: { ...made.source.csi, ...sidecar?.secretRefs } }),
+      capacity: { storage: provisioned.capacity },
+      ...provisioned.source,
+      ...(provisioned.source.csi && { csi: { ...provisioned.source.csi, ...sidecar?.secretRefs } }),
       accessModes: claim.spec.accessModes,
       claimRef: claimReference(claim),
       persistentVolumeReclaimPolicy: policy,
       storageClassName: storageClass.metadata.name,
       ...(storageClass.mountOptions?.length ? { mountOptions: storageClass.mountOptions } : {}),
       volumeMode: claim.spec.volumeMode ?? "Filesystem",
-      ...(claim.spec.volumeAttributesClassName && made.source.csi
+      ...(claim.spec.volumeAttributesClassName && provisioned.source.csi
         ? { volumeAttributesClassName: claim.spec.volumeAttributesClassName }
         : {}),
-      ...(made.topology?.length
-        ? { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [...made.topology] }] } } }
+      ...(provisioned.topology?.length
+        ? { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [...provisioned.topology] }] } } }
         : {}),
     },
   };
@@ -167,7 +167,7 @@ export class ExternalProvisioner {
   async syncClaim(key: string): Promise<void> {
     const { namespace, name } = splitKey(key);
     const claim = this.informers.claims.get(namespace, name);
-    if (claim?.metadata.deletionTimestamp) return this.endCloning(claim);
+    if (claim?.metadata.deletionTimestamp) return this.releaseCloneSource(claim);
     const storageClass = claim && this.informers.classes.get("", claimClass(claim));
     const driver = claim && driverForClaim(this.drivers, claim, storageClass);
     if (!claim || !storageClass || !driver) return;
@@ -209,7 +209,7 @@ export class ExternalProvisioner {
   }
 
   private reportFailure(claim: PersistentVolumeClaim, driver: VolumeDriver, why: string, prefix = ""): void {
-    this.notes.state(keyOf(claim), [failedFor(claim, why)]);
+    this.notes.state(keyOf(claim), [explainClaimFailure(claim, why)]);
     this.recorder(driver).event(asClaim(claim), "Warning", "ProvisioningFailed", `${prefix}${why}`);
   }
 
@@ -219,9 +219,9 @@ export class ExternalProvisioner {
     if (await this.client.resource(NODES).get("", node).catch(ignoreErrors(isNotFound)))
       throw new Error(`node "${node}" is not known to this provisioner`);
     this.recorder(driver).event(asClaim(claim), "Warning", "ProvisioningFailed", `node "${node}" not found`);
-    await this.write.claim(claim, (now) => {
-      const { [SELECTED_NODE]: selected, ...annotations } = now.metadata.annotations ?? {};
-      return selected === node ? { ...now, metadata: { ...now.metadata, annotations } } : undefined;
+    await this.write.claim(claim, (current) => {
+      const { [SELECTED_NODE]: selected, ...annotations } = current.metadata.annotations ?? {};
+      return selected === node ? { ...current, metadata: { ...current.metadata, annotations } } : undefined;
     });
   }
 
@@ -250,8 +250,8 @@ export class ExternalProvisioner {
       fsType: sidecar?.fsType,
       mutableParameters: this.mutableParameters(claim, driver),
     };
-    const made = await driver.provision(request);
-    await this.client.resource<PersistentVolume>(VOLUMES).create("", provisionedVolume(request, made, sidecar));
+    const provisioned = await driver.provision(request);
+    await this.client.resource<PersistentVolume>(VOLUMES).create("", provisionedVolume(request, provisioned, sidecar));
   }
 
   /** What the claim's dataSource names; undefined for an empty volume. */
@@ -259,30 +259,30 @@ export class ExternalProvisioner {
     const wanted = dataSourceOf(claim);
     if (!wanted) return undefined;
     const { claims, volumes } = this.informers;
-    const copied =
+    const sourceClaim =
       wanted.kind === "VolumeSnapshot" ? undefined : claims.get(claim.metadata.namespace ?? "", wanted.name);
     let source: ContentSource;
     try {
       source =
         wanted.kind === "VolumeSnapshot"
-          ? await this.restored(claim, storageClass, wanted.name)
+          ? await this.resolveSnapshotSource(claim, storageClass, wanted.name)
           : claimSource(claim, storageClass, {
-              claim: copied,
-              volume: copied?.spec.volumeName ? volumes.get("", copied.spec.volumeName) : undefined,
+              claim: sourceClaim,
+              volume: sourceClaim?.spec.volumeName ? volumes.get("", sourceClaim.spec.volumeName) : undefined,
             });
     } catch (error) {
       throw new Error(
         `error getting handle for DataSource Type ${wanted.kind} by Name ${wanted.name}: ${errorMessage(error)}`,
       );
     }
-    if (copied)
-      await this.write.claim(copied, (now) =>
-        hasFinalizer(now, CLONING_PROTECTION) ? undefined : withFinalizer(now, CLONING_PROTECTION),
+    if (sourceClaim)
+      await this.write.claim(sourceClaim, (current) =>
+        hasFinalizer(current, CLONING_PROTECTION) ? undefined : withFinalizer(current, CLONING_PROTECTION),
       );
     return source;
   }
 
-  private async restored(
+  private async resolveSnapshotSource(
     claim: PersistentVolumeClaim,
     storageClass: StorageClass,
     name: string,
@@ -291,7 +291,7 @@ export class ExternalProvisioner {
     const snapshot = await snapshots.get(claim.metadata.namespace ?? "", name).catch((error: unknown) => {
       // client-go names the request where the kind itself is not served
       const text = errorMessage(error);
-      const request = text === UNSERVED ? ` (get ${SNAPSHOTS.resource}.${SNAPSHOTS.group} ${name})` : "";
+      const request = text === NOT_SERVED_MESSAGE ? ` (get ${SNAPSHOTS.resource}.${SNAPSHOTS.group} ${name})` : "";
       throw new Error(`error getting snapshot ${name} from api server: ${text}${request}`);
     });
     const bound = snapshot.status?.boundVolumeSnapshotContentName;
@@ -301,13 +301,13 @@ export class ExternalProvisioner {
   }
 
   /** A deleted claim may go when no copy of it is being made. Source: clone_controller.go syncClaim. */
-  private async endCloning(claim: PersistentVolumeClaim): Promise<void> {
+  private async releaseCloneSource(claim: PersistentVolumeClaim): Promise<void> {
     if (!hasFinalizer(claim, CLONING_PROTECTION)) return;
     const [copy] = this.informers.claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("PersistentVolumeClaim", keyOf(claim)));
     if (copy) throw new Error(`PVC '${copy.metadata.name}' is in 'Pending' state, cloning in progress`);
     await this.write
-      .claim(claim, (now) =>
-        hasFinalizer(now, CLONING_PROTECTION) ? withoutFinalizer(now, CLONING_PROTECTION) : undefined,
+      .claim(claim, (current) =>
+        hasFinalizer(current, CLONING_PROTECTION) ? withoutFinalizer(current, CLONING_PROTECTION) : undefined,
       )
       .catch(ignoreErrors(isNotFound));
   }
@@ -332,41 +332,41 @@ export class ExternalProvisioner {
     const volume = this.informers.volumes.get("", name);
     const driver = volume && driverForVolume(this.drivers, volume);
     if (!volume || !driver) return;
-    await this.followPolicy(volume, driver);
-    const now = this.informers.volumes.get("", name);
-    if (!now || !shouldDelete(now, driver)) return;
+    await this.syncFinalizer(volume, driver);
+    const current = this.informers.volumes.get("", name);
+    if (!current || !shouldDelete(current, driver)) return;
     const { volumes, attachments } = this.informers;
     const blocker = findDeletionBlocker(
-      volumesOnDisk(now, volumes),
+      volumesOnDisk(current, volumes),
       (other) => attachments?.byIndex(BY_VOLUME, other) ?? [],
     );
     if (blocker !== undefined) {
-      this.recorder(driver).event(asVolume(now), "Warning", "VolumeFailedDelete", blocker);
+      this.recorder(driver).event(asVolume(current), "Warning", "VolumeFailedDelete", blocker);
       return { requeueAfterMs: DELETE_RETRY_MS, periodic: "periodic" };
     }
     try {
-      await driver.delete(now);
-      await this.client.resource(VOLUMES).delete("", name, { preconditions: { uid: now.metadata.uid } });
-      if (hasFinalizer(now, EXTERNAL_FINALIZER)) await this.write.volume(now, released);
+      await driver.delete(current);
+      await this.client.resource(VOLUMES).delete("", name, { preconditions: { uid: current.metadata.uid } });
+      if (hasFinalizer(current, EXTERNAL_FINALIZER)) await this.write.volume(current, removeExternalFinalizer);
     } catch (error) {
       if (isNotFound(error)) return;
-      this.recorder(driver).event(asVolume(now), "Warning", "VolumeFailedDelete", errorMessage(error));
+      this.recorder(driver).event(asVolume(current), "Warning", "VolumeFailedDelete", errorMessage(error));
       throw error;
     }
   }
 
   /** A volume with the reclaim policy Delete gets the finalizer when it is bound. Source: handleProtectionFinalizer. */
-  private async followPolicy(volume: PersistentVolume, driver: VolumeDriver): Promise<void> {
+  private async syncFinalizer(volume: PersistentVolume, driver: VolumeDriver): Promise<void> {
     if (!driver.finalizer) return;
     const has = hasFinalizer(volume, EXTERNAL_FINALIZER);
     const should = volume.spec.persistentVolumeReclaimPolicy === "Delete";
-    if (has && !should) await this.write.volume(volume, released);
+    if (has && !should) await this.write.volume(volume, removeExternalFinalizer);
     else if (!has && should && !volume.metadata.deletionTimestamp && volume.status?.phase === "Bound")
-      await this.write.volume(volume, (now) =>
-        hasFinalizer(now, EXTERNAL_FINALIZER) ? undefined : withFinalizer(now, EXTERNAL_FINALIZER),
+      await this.write.volume(volume, (current) =>
+        hasFinalizer(current, EXTERNAL_FINALIZER) ? undefined : withFinalizer(current, EXTERNAL_FINALIZER),
       );
   }
 }
 
-const released = (volume: PersistentVolume): PersistentVolume | undefined =>
+const removeExternalFinalizer = (volume: PersistentVolume): PersistentVolume | undefined =>
   hasFinalizer(volume, EXTERNAL_FINALIZER) ? withoutFinalizer(volume, EXTERNAL_FINALIZER) : undefined;

@@ -18,7 +18,7 @@ export interface SnapshotFolders {
   /** Makes the directory of one volume as a copy of another's. */
   copy(from: string, to: string): void;
   /** Keeps the files of a volume, with `about` to describe them. */
-  take(handle: string, volumeName: string, about: object): void;
+  take(handle: string, volumeName: string, metadata: object): void;
   /** What describes the snapshot; undefined where there is none. */
   find(handle: string): unknown;
   /** Makes the directory of a volume with the snapshot's files. */
@@ -39,29 +39,29 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
   const nameOf = (handle: string): string =>
     `snapshot_${createHash("sha256").update(handle).digest("hex").slice(0, 32)}`;
   const within = (folder: string): RecordedFolder => ({ files: join(folder, "files"), owners: join(folder, "owners") });
-  const aboutIn = (folder: string): string => join(folder, "about.json");
+  const metadataFile = (folder: string): string => join(folder, "about.json");
   /**
    * Makes a folder whole or not at all. A name such as `.pvc-1.gone` is swept at the next start
    * (kubelet/inside/folders.ts).
    */
-  const build = (name: string, fill: (folder: string) => void): void => {
-    const [begun, done] = [join(root, `.${name}.gone`), join(root, name)];
-    for (const old of [begun, done]) rmSync(old, { recursive: true, force: true });
-    mkdirSync(begun, { recursive: true });
-    fill(begun);
-    renameSync(begun, done);
+  const createAtomically = (name: string, fill: (folder: string) => void): void => {
+    const [staging, target] = [join(root, `.${name}.gone`), join(root, name)];
+    for (const old of [staging, target]) rmSync(old, { recursive: true, force: true });
+    mkdirSync(staging, { recursive: true });
+    fill(staging);
+    renameSync(staging, target);
   };
   const fillVolume = (from: RecordedFolder, to: string): void =>
-    build(to, (files) => copyRecorded(from, { ...ofVolume(to), files }));
+    createAtomically(to, (files) => copyRecorded(from, { ...ofVolume(to), files }));
   return {
     copy: (from, to) => fillVolume(ofVolume(from), to),
-    take: (handle, volumeName, about) =>
-      build(nameOf(handle), (folder) => {
+    take: (handle, volumeName, metadata) =>
+      createAtomically(nameOf(handle), (folder) => {
         copyRecorded(ofVolume(volumeName), within(folder));
-        writeFileSync(aboutIn(folder), JSON.stringify(about));
+        writeFileSync(metadataFile(folder), JSON.stringify(metadata));
       }),
     find(handle) {
-      const file = aboutIn(join(root, nameOf(handle)));
+      const file = metadataFile(join(root, nameOf(handle)));
       return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined;
     },
     restore: (handle, volumeName) => fillVolume(within(join(root, nameOf(handle))), volumeName),

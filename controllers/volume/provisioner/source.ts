@@ -55,7 +55,7 @@ export function unsupportedClaim(claim: PersistentVolumeClaim, driver: VolumeDri
 }
 
 /** The claim that a new one copies, and its volume. */
-interface CopiedClaim {
+interface CloneSource {
   readonly claim: PersistentVolumeClaim | undefined;
   readonly volume: PersistentVolume | undefined;
 }
@@ -67,7 +67,7 @@ const modeOf = (spec: { volumeMode?: string }): string => spec.volumeMode ?? "Fi
 export function claimSource(
   claim: PersistentVolumeClaim,
   { provisioner }: StorageClass,
-  copied: CopiedClaim,
+  copied: CloneSource,
 ): ContentSource {
   const { claim: from, volume } = copied;
   const name = dataSourceOf(claim)?.name;
@@ -80,10 +80,10 @@ export function claimSource(
   if (from.metadata.deletionTimestamp) throw new Error(`the PVC DataSource ${name} is currently being deleted`);
   if (from.spec.storageClassName === undefined)
     throw new Error(`the source PVC (${name}) storageclass cannot be empty`);
-  const [wanted, least] = [bytesOf(claim), bytesOf(from)];
-  if (wanted < least)
+  const [wanted, minimum] = [bytesOf(claim), bytesOf(from)];
+  if (wanted < minimum)
     throw new Error(
-      `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${wanted} but source is ${least}`,
+      `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${wanted} but source is ${minimum}`,
     );
   const isUsable =
     volume?.spec.csi?.driver === provisioner && volume.status?.phase === "Bound" && isVolumeBoundToClaim(volume, from);
@@ -120,10 +120,10 @@ export function snapshotSource(
   if (!snapshot.status?.readyToUse) throw new Error(`snapshot ${name} is not Ready`);
   const handle = content.status?.snapshotHandle;
   if (handle === undefined) throw new Error(`snapshot handle ${name} is not available`);
-  const [wanted, least] = [bytesOf(claim), Math.ceil(amount(snapshot.status.restoreSize))];
-  if (wanted < least)
-    throw new Error(`requested volume size ${wanted} is less than the size ${least} for the source snapshot ${name}`);
-  const refused = refusedMode(claim, content);
+  const [wanted, minimum] = [bytesOf(claim), Math.ceil(amount(snapshot.status.restoreSize))];
+  if (wanted < minimum)
+    throw new Error(`requested volume size ${wanted} is less than the size ${minimum} for the source snapshot ${name}`);
+  const refused = modeChangeError(claim, content);
   if (refused !== undefined)
     throw new Error(
       `requested volume ${keyOf(claim)} modifies the mode of the source volume but does not have permission to do so. ${refused}`,
@@ -132,7 +132,7 @@ export function snapshotSource(
 }
 
 /** Why the claim may not change the mode of the volume; undefined if it does not, or may. */
-function refusedMode(
+function modeChangeError(
   claim: PersistentVolumeClaim,
   { metadata, spec: { sourceVolumeMode } }: VolumeSnapshotContent,
 ): string | undefined {

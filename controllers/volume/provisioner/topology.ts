@@ -41,11 +41,14 @@ export function chooseNode(
   for (const c of keyOf(claim)) hash = (hash * 31 + c.charCodeAt(0)) >>> 0;
   const terms = allowedTerms(storageClass);
   if (terms.length === 0) return nodes[hash % nodes.length];
-  const turn = Math.floor(hash / terms.length);
-  const place = terms[hash % terms.length].map(({ key, values }) => ({ key, values: [values[turn % values.length]] }));
-  const there = nodes.filter((node) => matches(node, place));
-  const labels = Object.fromEntries(place.map(({ key, values }) => [standardKey(key), values[0]]));
-  return there[hash % there.length] ?? { metadata: { labels }, spec: {} };
+  const round = Math.floor(hash / terms.length);
+  const topology = terms[hash % terms.length].map(({ key, values }) => ({
+    key,
+    values: [values[round % values.length]],
+  }));
+  const matching = nodes.filter((node) => matches(node, topology));
+  const labels = Object.fromEntries(topology.map(({ key, values }) => [standardKey(key), values[0]]));
+  return matching[hash % matching.length] ?? { metadata: { labels }, spec: {} };
 }
 
 /**
@@ -63,7 +66,7 @@ export function moveToSource(
   const fits = (node: Node): boolean =>
     volumeFitsNode(source.volume, node.metadata.labels ?? {}) &&
     (terms.length === 0 || terms.some((term) => matches(node, term)));
-  const near = fits(chosen) ? chosen : nodes().find(fits);
-  if (near) return near;
+  const compatible = fits(chosen) ? chosen : nodes().find(fits);
+  if (compatible) return compatible;
   throw new DriverError("ResourceExhausted", "Cannot provision clone with the specified topology constraints");
 }

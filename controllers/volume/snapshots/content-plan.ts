@@ -57,7 +57,7 @@ export function planContentStep(
     };
   }
   if (volumeHandle === undefined) return { do: "nothing" };
-  if (snapshotClass) return planTaking(volumeHandle, snapshotClass.parameters ?? {});
+  if (snapshotClass) return planCreateSnapshot(volumeHandle, snapshotClass.parameters ?? {});
   const why = unknown ?? `failed to take snapshot ${metadata.name} without a snapshot class`;
   return {
     do: "fail",
@@ -67,13 +67,13 @@ export function planContentStep(
 
 const CSI_PREFIX = "csi.storage.k8s.io/";
 /** Parameters for the sidecar itself: the Secrets that a driver needs. */
-const OWN_PARAMETER =
+const SIDECAR_PARAMETER =
   /^csi\.storage\.k8s\.io\/(snapshotter|snapshotter-list|group-snapshotter|group-snapshotter-get)-secret-(name|namespace)$/;
 
 /** Source: createSnapshotWrapper, pkg/utils RemovePrefixedParameters. */
-function planTaking(volumeHandle: string, parameters: Readonly<Record<string, string>>): ContentAction {
+function planCreateSnapshot(volumeHandle: string, parameters: Readonly<Record<string, string>>): ContentAction {
   const prefixed = Object.keys(parameters).filter((name) => name.startsWith(CSI_PREFIX));
-  const unknown = prefixed.find((name) => !OWN_PARAMETER.test(name));
+  const unknown = prefixed.find((name) => !SIDECAR_PARAMETER.test(name));
   if (unknown !== undefined) {
     const why = `found unknown parameter key "${unknown}" with reserved namespace ${CSI_PREFIX}`;
     return { do: "fail", error: `failed to remove CSI Parameters of prefixed keys: ${why}` };

@@ -15,9 +15,9 @@ const text = (description: string, ...rules: readonly object[]): JsonSchema => (
   description,
   ...(rules.length > 0 && { "x-kubernetes-validations": rules }),
 });
-const fixed = (name: string, description: string): JsonSchema =>
+const immutable = (name: string, description: string): JsonSchema =>
   text(description, rule(`${name} is immutable`, "self == oldSelf"));
-const kept = (name: string): object =>
+const requiredOnceSet = (name: string): object =>
   rule(`${name} is required once set`, `!has(oldSelf.${name}) || has(self.${name})`);
 const oneOf = (a: string, b: string): object =>
   rule(
@@ -56,19 +56,19 @@ const SNAPSHOT = {
       source: object(
         "Where the snapshot comes from.",
         {
-          persistentVolumeClaimName: fixed(
+          persistentVolumeClaimName: immutable(
             "persistentVolumeClaimName",
             "The claim to take a snapshot of, in the same namespace.",
           ),
-          volumeSnapshotContentName: fixed(
+          volumeSnapshotContentName: immutable(
             "volumeSnapshotContentName",
             "The VolumeSnapshotContent of a snapshot that exists already.",
           ),
         },
         {
           "x-kubernetes-validations": [
-            kept("persistentVolumeClaimName"),
-            kept("volumeSnapshotContentName"),
+            requiredOnceSet("persistentVolumeClaimName"),
+            requiredOnceSet("volumeSnapshotContentName"),
             oneOf("volumeSnapshotContentName", "persistentVolumeClaimName"),
           ],
         },
@@ -104,18 +104,18 @@ const CONTENT = {
       source: object(
         "A volume to take a snapshot of, or a snapshot that exists already.",
         {
-          snapshotHandle: fixed("snapshotHandle", "The driver's name for an existing snapshot."),
-          volumeHandle: fixed("volumeHandle", "The driver's name for the volume."),
+          snapshotHandle: immutable("snapshotHandle", "The driver's name for an existing snapshot."),
+          volumeHandle: immutable("volumeHandle", "The driver's name for the volume."),
         },
         {
           "x-kubernetes-validations": [
-            kept("volumeHandle"),
-            kept("snapshotHandle"),
+            requiredOnceSet("volumeHandle"),
+            requiredOnceSet("snapshotHandle"),
             oneOf("volumeHandle", "snapshotHandle"),
           ],
         },
       ),
-      sourceVolumeMode: fixed("sourceVolumeMode", "The volumeMode of the volume that the snapshot was taken of."),
+      sourceVolumeMode: immutable("sourceVolumeMode", "The volumeMode of the volume that the snapshot was taken of."),
       volumeSnapshotClassName: text("The VolumeSnapshotClass that it was made with."),
       volumeSnapshotRef: object(
         "The VolumeSnapshot that it is bound to.",
@@ -138,7 +138,7 @@ const CONTENT = {
     },
     {
       required: ["deletionPolicy", "driver", "source", "volumeSnapshotRef"],
-      "x-kubernetes-validations": [kept("sourceVolumeMode")],
+      "x-kubernetes-validations": [requiredOnceSet("sourceVolumeMode")],
     },
   ),
   status: object("What the driver has reported.", {

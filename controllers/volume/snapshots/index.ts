@@ -34,9 +34,9 @@ export function followSnapshots(
 ): RunningController {
   let running: RunningController | undefined;
   const notes = ctx.journal.notes("snapshot-controller", "VolumeSnapshot");
-  const look = (): void => {
+  const startOrStop = (): void => {
     const versions = new Set(
-      served.list().flatMap((one) => (one.group === SNAPSHOT_GROUP ? [`${one.resource}/${one.version}`] : [])),
+      served.list().flatMap((entry) => (entry.group === SNAPSHOT_GROUP ? [`${entry.resource}/${entry.version}`] : [])),
     );
     const isServed = ({ resource, version }: ResourceRef): boolean => versions.has(`${resource}/${version}`);
     if (!isServed(SNAPSHOTS) || !isServed(SNAPSHOT_CONTENTS)) {
@@ -45,10 +45,10 @@ export function followSnapshots(
     } else if (isServed(SNAPSHOT_CLASSES)) running ??= start(ctx, options, notes);
     // without classes, what runs already can still delete the other objects
   };
-  const unfollow = served.onChange?.(look);
-  look();
+  const unsubscribe = served.onChange?.(startOrStop);
+  startOrStop();
   return stoppable(
-    () => unfollow?.(),
+    () => unsubscribe?.(),
     () => running?.stop(),
   );
 }
@@ -84,8 +84,8 @@ function start(
   });
   const onContent = ({ metadata, spec }: VolumeSnapshotContent): void => {
     contents.add(metadata.name ?? "");
-    const to = spec?.volumeSnapshotRef;
-    if (to) snapshots.add(`${to.namespace}/${to.name}`);
+    const ref = spec?.volumeSnapshotRef;
+    if (ref) snapshots.add(`${ref.namespace}/${ref.name}`);
   };
   const onSnapshot = (snapshot: VolumeSnapshot, old?: VolumeSnapshot): void => {
     snapshots.add(keyOf(snapshot));
@@ -106,15 +106,16 @@ function start(
       delete: onClaim,
     }),
     informers.snapshots.handle({
-      add: (one) => onSnapshot(one),
+      add: (snapshot) => onSnapshot(snapshot),
       update: onSnapshot,
-      delete: (one) => snapshots.add(keyOf(one)),
+      delete: (snapshot) => snapshots.add(keyOf(snapshot)),
     }),
     informers.contents.handle({ add: onContent, update: onContent, delete: onContent }),
     // snapshots and contents may name a class before it exists
     informers.classes.handle({
       add() {
-        for (const one of informers.snapshots.list()) if (!one.status?.readyToUse) snapshots.add(keyOf(one));
+        for (const snapshot of informers.snapshots.list())
+          if (!snapshot.status?.readyToUse) snapshots.add(keyOf(snapshot));
         for (const { metadata, status } of informers.contents.list())
           if (!status?.readyToUse) contents.add(metadata.name ?? "");
       },

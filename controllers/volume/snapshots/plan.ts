@@ -67,10 +67,12 @@ export function planSnapshot(snapshot: VolumeSnapshot, facts: SnapshotFacts): Sn
   if (claim && hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION) && !facts.isBeingTaken(claim.metadata.name ?? ""))
     return { do: "release-claim", claim };
   if (metadata.deletionTimestamp) return planDeletion(snapshot, facts);
-  const classless = planClass(snapshot, facts);
-  if (classless) return classless;
+  const classAction = planClass(snapshot, facts);
+  if (classAction) return classAction;
   const found =
-    spec.source.volumeSnapshotContentName === undefined ? takenContent(snapshot, facts) : givenContent(snapshot, facts);
+    spec.source.volumeSnapshotContentName === undefined
+      ? findDynamicContent(snapshot, facts)
+      : findPreprovisionedContent(snapshot, facts);
   if (found && "do" in found) return found;
   const missing = [
     AS_SOURCE_PROTECTION,
@@ -109,7 +111,10 @@ function planClass(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotActi
   if (driver === undefined) return failed(`snapshotting non-CSI volumes is not supported, snapshot:${keyOf(snapshot)}`);
   const defaults = facts
     .classes()
-    .filter((one) => one.metadata.annotations?.[DEFAULT_SNAPSHOT_CLASS] === "true" && one.driver === driver);
+    .filter(
+      (snapshotClass) =>
+        snapshotClass.metadata.annotations?.[DEFAULT_SNAPSHOT_CLASS] === "true" && snapshotClass.driver === driver,
+    );
   if (defaults.length === 0) return failed("cannot find default snapshot class");
   if (defaults.length > 1) return failed(`${defaults.length} default snapshot classes were found`);
   return { do: "set-class", className: defaults[0].metadata.name ?? "" };
@@ -134,7 +139,7 @@ const misbound = (name: string | undefined): SnapshotAction =>
   fail("SnapshotContentMisbound", `VolumeSnapshotContent [${name}] is bound to a different snapshot`);
 
 /** The content that was made for the snapshot. Source: getDynamicallyProvisionedContentFromStore. */
-function takenContent(
+function findDynamicContent(
   snapshot: VolumeSnapshot,
   facts: SnapshotFacts,
 ): VolumeSnapshotContent | SnapshotAction | undefined {
@@ -150,7 +155,7 @@ function takenContent(
 }
 
 /** The content that the user has made by hand. Source: getPreprovisionedContentFromStore. */
-function givenContent(
+function findPreprovisionedContent(
   snapshot: VolumeSnapshot,
   facts: SnapshotFacts,
 ): VolumeSnapshotContent | SnapshotAction | undefined {
@@ -161,11 +166,11 @@ function givenContent(
       "SnapshotContentMismatch",
       "VolumeSnapshotContent is dynamically provisioned while expecting a pre-provisioned one",
     );
-  const to = content.spec.volumeSnapshotRef;
+  const ref = content.spec.volumeSnapshotRef;
   const isOurs =
-    to.name === snapshot.metadata.name &&
-    to.namespace === snapshot.metadata.namespace &&
-    (!to.uid || to.uid === snapshot.metadata.uid);
+    ref.name === snapshot.metadata.name &&
+    ref.namespace === snapshot.metadata.namespace &&
+    (!ref.uid || ref.uid === snapshot.metadata.uid);
   return isOurs ? content : misbound(content.metadata.name);
 }
 
@@ -177,13 +182,13 @@ function planContent(
 ): SnapshotAction {
   const failed = (why: string): SnapshotAction =>
     fail("SnapshotContentCreationFailed", `Failed to create snapshot content with error ${why}`);
-  const unwritten = (name: string | undefined, why: string): SnapshotAction =>
+  const updateFailed = (name: string | undefined, why: string): SnapshotAction =>
     failed(`snapshot controller failed to update ${name} on API server: ${why}`);
   const { name, namespace, uid, resourceVersion } = snapshot.metadata;
-  if (!claim) return unwritten(name, "cannot get claim from snapshot");
+  if (!claim) return updateFailed(name, "cannot get claim from snapshot");
   if (!hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION)) {
     if (!claim.metadata.deletionTimestamp) return { do: "protect-claim", claim };
-    return unwritten(claim.metadata.name, "cannot add finalizer on claim because it is being deleted");
+    return updateFailed(claim.metadata.name, "cannot add finalizer on claim because it is being deleted");
   }
   const volume = volumeOf(snapshot, facts);
   if (typeof volume === "string")
@@ -213,8 +218,8 @@ function planContent(
 
 /** Binds both objects, and shows the content's status on the snapshot. */
 function planBinding(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): SnapshotAction {
-  const { volumeSnapshotRef: to, volumeSnapshotClassName } = content.spec;
-  if (!to.uid || (snapshot.spec.volumeSnapshotClassName !== undefined && volumeSnapshotClassName === undefined))
+  const { volumeSnapshotRef: ref, volumeSnapshotClassName } = content.spec;
+  if (!ref.uid || (snapshot.spec.volumeSnapshotClassName !== undefined && volumeSnapshotClassName === undefined))
     return { do: "bind-content", content };
   return planStatus(snapshot, content);
 }
@@ -236,13 +241,13 @@ function planStatus(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): S
     (key) => JSON.stringify(before[key]) === JSON.stringify(status[key]),
   );
   if (isSame) return { do: "nothing" };
-  const note = (reason: string, message: string): SnapshotEvent => ({ type: "Normal", reason, message });
+  const normalEvent = (reason: string, message: string): SnapshotEvent => ({ type: "Normal", reason, message });
   const events = [
     ...(status.creationTime && !before.creationTime
-      ? [note("SnapshotCreated", `Snapshot ${keyOf(snapshot)} was successfully created by the CSI driver.`)]
+      ? [normalEvent("SnapshotCreated", `Snapshot ${keyOf(snapshot)} was successfully created by the CSI driver.`)]
       : []),
     ...(readyToUse && !before.readyToUse
-      ? [note("SnapshotReady", `Snapshot ${keyOf(snapshot)} is ready to use.`)]
+      ? [normalEvent("SnapshotReady", `Snapshot ${keyOf(snapshot)} is ready to use.`)]
       : []),
   ];
   return { do: "set-status", status, events };
@@ -264,10 +269,11 @@ function planReady(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotActi
 /** With the policy Delete, the content goes first. Source: checkandRemoveSnapshotFinalizersAndCheckandDeleteContent. */
 function planDeletion(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotAction {
   const { finalizers = [] } = snapshot.metadata;
-  if (!finalizers.some((one) => one === AS_SOURCE_PROTECTION || one === BOUND_PROTECTION)) return { do: "nothing" };
+  if (!finalizers.some((finalizer) => finalizer === AS_SOURCE_PROTECTION || finalizer === BOUND_PROTECTION))
+    return { do: "nothing" };
   const found = facts.content(snapshot.status?.boundVolumeSnapshotContentName ?? contentNameOf(snapshot));
   const content = found && isContentOf(found, snapshot) ? found : undefined;
-  const goesFirst = content?.spec.deletionPolicy === "Delete";
+  const deleteContentFirst = content?.spec.deletionPolicy === "Delete";
   if (content) {
     if (facts.isBeingRestored())
       return {
@@ -275,8 +281,10 @@ function planDeletion(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotA
         event: { type: "Warning", reason: "SnapshotDeletePending", message: "Snapshot is being used to restore a PVC" },
       };
     if (!content.metadata.annotations?.[BEING_DELETED]) return { do: "mark-content", content };
-    if (goesFirst && !content.metadata.deletionTimestamp) return { do: "delete-content", content };
+    if (deleteContentFirst && !content.metadata.deletionTimestamp) return { do: "delete-content", content };
   }
-  const left = finalizers.filter((one) => one !== AS_SOURCE_PROTECTION && (one !== BOUND_PROTECTION || goesFirst));
-  return left.length === finalizers.length ? { do: "nothing" } : { do: "set-finalizers", finalizers: left };
+  const remaining = finalizers.filter(
+    (finalizer) => finalizer !== AS_SOURCE_PROTECTION && (finalizer !== BOUND_PROTECTION || deleteContentFirst),
+  );
+  return remaining.length === finalizers.length ? { do: "nothing" } : { do: "set-finalizers", finalizers: remaining };
 }

@@ -63,11 +63,11 @@ export class SnapshotBinder {
     const snapshot = this.informers.snapshots.get(namespace, name);
     const action = snapshot && planSnapshot(snapshot, this.facts(snapshot));
     const because = action && (action.do === "fail" || action.do === "wait") ? action.event.message : undefined;
-    const held =
+    const statement =
       because === undefined
         ? undefined
         : { about: { kind: "VolumeSnapshot", namespace, name }, state: say`is not done`, because: verbatim(because) };
-    this.notes.state(key, held && [held]);
+    this.notes.state(key, statement && [statement]);
     if (!snapshot || !action || action.do === "nothing") return undefined;
     await this.act(snapshot, action).catch(ignoreErrors(isNotFound));
     if (because !== undefined) throw new Error(because);
@@ -91,7 +91,7 @@ export class SnapshotBinder {
     };
   }
 
-  private note(snapshot: VolumeSnapshot, { type, reason, message }: SnapshotEvent): void {
+  private recordEvent(snapshot: VolumeSnapshot, { type, reason, message }: SnapshotEvent): void {
     this.events.event(
       { ...snapshot, apiVersion: `${SNAPSHOT_GROUP}/v1`, kind: "VolumeSnapshot" },
       type,
@@ -105,34 +105,34 @@ export class SnapshotBinder {
       case "nothing":
         return;
       case "wait":
-        return this.note(snapshot, action.event);
+        return this.recordEvent(snapshot, action.event);
       case "fail":
         return this.fail(snapshot, action.event, action.isReady);
       case "set-class":
-        return modifyIfSameUid(this.snapshots, snapshot, (now) => ({
-          ...now,
-          spec: { ...now.spec, volumeSnapshotClassName: action.className },
+        return modifyIfSameUid(this.snapshots, snapshot, (current) => ({
+          ...current,
+          spec: { ...current.spec, volumeSnapshotClassName: action.className },
         }));
       case "set-finalizers":
-        return modifyIfSameUid(this.snapshots, snapshot, (now) => ({
-          ...now,
-          metadata: { ...now.metadata, finalizers: [...action.finalizers] },
+        return modifyIfSameUid(this.snapshots, snapshot, (current) => ({
+          ...current,
+          metadata: { ...current.metadata, finalizers: [...action.finalizers] },
         }));
       case "protect-claim":
       case "release-claim":
         return this.protect(action.claim, action.do === "protect-claim");
       case "create-content":
         await this.contents.create("", action.content).catch(ignoreErrors(isAlreadyExists));
-        return this.note(snapshot, {
+        return this.recordEvent(snapshot, {
           type: "Normal",
           reason: "CreatingSnapshot",
           message: `Waiting for a snapshot ${snapshot.metadata.namespace}/${snapshot.metadata.name} to be created by the CSI driver.`,
         });
       case "bind-content":
-        return modifyIfSameUid(this.contents, action.content, (now) => bound(now, snapshot));
+        return modifyIfSameUid(this.contents, action.content, (current) => boundContent(current, snapshot));
       case "mark-content":
-        return modifyIfSameUid(this.contents, action.content, ({ metadata, ...now }) => ({
-          ...now,
+        return modifyIfSameUid(this.contents, action.content, ({ metadata, ...current }) => ({
+          ...current,
           metadata: { ...metadata, annotations: { ...metadata.annotations, [BEING_DELETED]: "yes" } },
         }));
       case "delete-content":
@@ -140,8 +140,13 @@ export class SnapshotBinder {
           preconditions: { uid: action.content.metadata.uid },
         });
       case "set-status":
-        for (const event of action.events) this.note(snapshot, event);
-        return modifyIfSameUid(this.snapshots, snapshot, (now) => ({ ...now, status: action.status }), "status");
+        for (const event of action.events) this.recordEvent(snapshot, event);
+        return modifyIfSameUid(
+          this.snapshots,
+          snapshot,
+          (current) => ({ ...current, status: action.status }),
+          "status",
+        );
     }
   }
 
@@ -150,22 +155,25 @@ export class SnapshotBinder {
     if (snapshot.status?.error?.message === event.message) return;
     const error = { time: timestamp(this.ctx.clock.now()), message: event.message };
     const status = { ...snapshot.status, error, ...(!isReady && { readyToUse: false }) };
-    await modifyIfSameUid(this.snapshots, snapshot, (now) => ({ ...now, status }), "status");
-    this.note(snapshot, event);
+    await modifyIfSameUid(this.snapshots, snapshot, (current) => ({ ...current, status }), "status");
+    this.recordEvent(snapshot, event);
   }
 
   private protect(claim: PersistentVolumeClaim, isProtected: boolean): Promise<unknown> {
     const change = isProtected ? withFinalizer : withoutFinalizer;
-    return modifyIfSameUid(this.client.resource<PersistentVolumeClaim>(CLAIMS), claim, (now) =>
-      hasFinalizer(now, CLAIM_AS_SOURCE_PROTECTION) === isProtected
+    return modifyIfSameUid(this.client.resource<PersistentVolumeClaim>(CLAIMS), claim, (current) =>
+      hasFinalizer(current, CLAIM_AS_SOURCE_PROTECTION) === isProtected
         ? undefined
-        : change(now, CLAIM_AS_SOURCE_PROTECTION),
+        : change(current, CLAIM_AS_SOURCE_PROTECTION),
     );
   }
 }
 
 /** The content with the snapshot's uid and class. Source: checkandBindSnapshotContent. */
-const bound = (content: VolumeSnapshotContent, { metadata: { uid }, spec }: VolumeSnapshot): VolumeSnapshotContent => ({
+const boundContent = (
+  content: VolumeSnapshotContent,
+  { metadata: { uid }, spec }: VolumeSnapshot,
+): VolumeSnapshotContent => ({
   ...content,
   spec: {
     ...content.spec,

@@ -38,7 +38,7 @@ export class Snapshotter {
     } catch (error) {
       if (isNotFound(error)) return;
       if (action.do !== "delete") await this.fail(content, errorMessage(error));
-      else this.note(content, "SnapshotDeleteError", "Failed to delete snapshot");
+      else this.recordWarning(content, "SnapshotDeleteError", "Failed to delete snapshot");
       throw error;
     }
   }
@@ -50,18 +50,18 @@ export class Snapshotter {
   ): Promise<void> {
     switch (action.do) {
       case "protect":
-        await modifyIfSameUid(this.contents, content, (now) => withFinalizer(now, CONTENT_PROTECTION));
+        await modifyIfSameUid(this.contents, content, (current) => withFinalizer(current, CONTENT_PROTECTION));
         return;
       case "release":
-        await modifyIfSameUid(this.contents, content, (now) => withoutFinalizer(now, CONTENT_PROTECTION));
+        await modifyIfSameUid(this.contents, content, (current) => withoutFinalizer(current, CONTENT_PROTECTION));
         return;
       case "fail":
         throw new Error(action.error);
       case "take":
-        return this.show(content, await this.take(content, action.volumeHandle, action.parameters, storage));
+        return this.markReady(content, await this.take(content, action.volumeHandle, action.parameters, storage));
       case "find": {
         const found = await storage?.find(action.snapshotHandle);
-        if (found) return this.show(content, found);
+        if (found) return this.markReady(content, found);
         const why = `can not find snapshot for snapshotID ${action.snapshotHandle}`;
         throw new Error(`failed to list snapshot for content ${content.metadata.name}: ${quote(why)}`);
       }
@@ -70,7 +70,7 @@ export class Snapshotter {
         await modifyIfSameUid(
           this.contents,
           content,
-          (now) => ({ ...now, status: clearedStatus(now.status) }),
+          (current) => ({ ...current, status: clearedStatus(current.status) }),
           "status",
         );
     }
@@ -98,9 +98,14 @@ export class Snapshotter {
     }
   }
 
-  private async show(content: VolumeSnapshotContent, taken: TakenSnapshot | undefined): Promise<void> {
+  private async markReady(content: VolumeSnapshotContent, taken: TakenSnapshot | undefined): Promise<void> {
     if (taken)
-      await modifyIfSameUid(this.contents, content, (now) => ({ ...now, status: readyStatus(taken) }), "status");
+      await modifyIfSameUid(
+        this.contents,
+        content,
+        (current) => ({ ...current, status: readyStatus(taken) }),
+        "status",
+      );
   }
 
   /** An error that the status has already is not written again. Source: updateContentErrorStatusWithEvent. */
@@ -108,13 +113,13 @@ export class Snapshotter {
     const { reason, message } = failureOf(content, error);
     if (content.status?.error?.message === message) return;
     const status = { ...content.status, readyToUse: false, error: { time: timestamp(this.ctx.clock.now()), message } };
-    await modifyIfSameUid(this.contents, content, (now) => ({ ...now, status }), "status").catch(
+    await modifyIfSameUid(this.contents, content, (current) => ({ ...current, status }), "status").catch(
       ignoreErrors(isNotFound),
     );
-    this.note(content, reason, message);
+    this.recordWarning(content, reason, message);
   }
 
-  private note(content: VolumeSnapshotContent, reason: string, message: string): void {
+  private recordWarning(content: VolumeSnapshotContent, reason: string, message: string): void {
     const about = { ...content, apiVersion: `${SNAPSHOT_GROUP}/v1`, kind: "VolumeSnapshotContent" };
     this.ctx.recorder(`csi-snapshotter ${content.spec.driver}`).event(about, "Warning", reason, message);
   }
