@@ -1,5 +1,5 @@
 /**
- * What a StatefulSet does not do yet, and which rule prevents it. Pure. Only for statements: the controller does not
+ * Determines what blocks a StatefulSet's progress. Pure. Only `mockube why` uses the result; the controller does not
  * act on it.
  */
 import type { Pod, StatefulSet } from "../../client/api.js";
@@ -11,13 +11,13 @@ export type StatefulSetReplica = Pod | { readonly missing: number; readonly revi
 export const isMissing = (replica: StatefulSetReplica): replica is Extract<StatefulSetReplica, { missing: number }> =>
   "missing" in replica;
 
-/** `by`: the pod that must be available, or gone, first. */
+/** An operation that has to wait. `by` is the pod that must first become available or be deleted. */
 export type Blocker =
-  /** Neither the pod of this ordinal nor later ones are created. */
+  /** Creation of this ordinal and all higher ones is blocked. */
   | { readonly held: "create"; readonly ordinal: number; readonly rule: "OrderedReady"; readonly by: Pod }
   /** The claim of the ordinal's earlier pod still exists. */
   | { readonly held: "create"; readonly ordinal: number; readonly rule: "whenScaled" }
-  /** Neither this pod nor lower ones beyond the replicas are deleted. */
+  /** Deletion of this pod and all lower condemned pods is blocked. */
   | { readonly held: "scale-in"; readonly pod: Pod; readonly by: StatefulSetReplica }
   /** Neither this pod nor lower ones are updated. With a broken template, a pod can wait for itself. */
   | {
@@ -28,7 +28,7 @@ export type Blocker =
     }
   /** The rule keeps these pods at another revision. */
   | { readonly held: "update"; readonly pods: readonly Pod[]; readonly rule: "partition" | "OnDelete" }
-  /** No work is left, but these pods are not available, or not gone. */
+  /** No operation is pending, but these pods are unavailable or still terminating. */
   | { readonly held: "rest"; readonly by: readonly Pod[] };
 
 export interface BlockerFacts {
@@ -40,7 +40,7 @@ export interface BlockerFacts {
   isUnavailable(replica: StatefulSetReplica): boolean;
 }
 
-/** Most pods that one hold names. */
+/** The maximum number of pods that a blocker lists. */
 const MAX_NAMED_PODS = 3;
 export const NO_BLOCKERS: readonly Blocker[] = [];
 
@@ -56,7 +56,7 @@ const outdatedPods = ({ update, replicas }: BlockerFacts): Pod[] =>
     (replica): replica is Pod => !isMissing(replica) && revisionOf(replica) !== update && !isTerminating(replica),
   );
 
-/** The highest pod below an index that the next update would replace. */
+/** The next pod to update among those with an index less than `below`. */
 function outdatedBelow(facts: BlockerFacts, below = Number.POSITIVE_INFINITY): Pod | undefined {
   const { set } = facts;
   if (isOnDelete(set)) return undefined;
@@ -64,7 +64,7 @@ function outdatedBelow(facts: BlockerFacts, below = Number.POSITIVE_INFINITY): P
   return pod && indexOf(set, pod) >= partitionOf(set) ? pod : undefined;
 }
 
-/** An ordered set waits for `by`. `next`: the first pod to delete once all replicas are available. */
+/** The blockers of an OrderedReady set that waits for replica `by`. `next` is the next condemned pod to delete. */
 export function blockersForReplica(facts: BlockerFacts, by: Pod, next: Pod | undefined): readonly Blocker[] {
   const { replicas } = facts;
   const blockers: Blocker[] = [];
@@ -79,7 +79,7 @@ export function blockersForReplica(facts: BlockerFacts, by: Pod, next: Pod | und
   return blockers.length > 0 ? blockers : [{ held: "rest", by: [by] }];
 }
 
-/** An ordered set waits for `by` before it deletes `pod`; without `pod`, only an update waits, if there is one. */
+/** The blockers of an OrderedReady scale-down that waits for `by`. `pod` is the next pod to delete, if any. */
 export function blockersForScaleDown(
   facts: BlockerFacts,
   by: StatefulSetReplica,
@@ -91,7 +91,7 @@ export function blockersForScaleDown(
   return isMissing(by) ? NO_BLOCKERS : [{ held: "rest", by: [by] }];
 }
 
-/** Only an update is left, and it waits for `by`; `condemned` are still terminating. */
+/** The blockers that remain after scaling. `by` is the replica that the rolling update waits for, if any. */
 export function remainingBlockers(
   facts: BlockerFacts,
   by: StatefulSetReplica | undefined,

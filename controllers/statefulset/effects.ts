@@ -55,7 +55,7 @@ export class Effects {
     try {
       await this.deps.pods.create(set.metadata.namespace ?? "", pod);
     } catch (error) {
-      // Another owner's pod has the name: no Event, but a later try.
+      // A pod of another owner has this name. Retry without recording an Event.
       if (isAlreadyExists(error)) throw error;
       failure = error;
     }
@@ -87,7 +87,7 @@ export class Effects {
     this.record("Update", set, pod);
   }
 
-  /** Creates the pod's missing claims. Throws when a claim is being deleted, as no pod may be made with it. */
+  /** Creates the pod's missing claims. Throws when a claim is being deleted, because a new pod must not use it. */
   private async createClaims(set: StatefulSet, pod: Pod): Promise<void> {
     const errors: unknown[] = [];
     for (const claim of claimsFor(set, ordinalOf(pod))) {

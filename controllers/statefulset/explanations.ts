@@ -1,4 +1,4 @@
-/** The holds of a set as statements. Pure. */
+/** Turns a StatefulSet's blockers into statements for `mockube why`. Pure. */
 import type { Pod, StatefulSet } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { joinPhrases, type Phrase, say, verbatim } from "../../client/component/phrase.js";
@@ -86,7 +86,7 @@ function explainBlockedPod(
   };
 }
 
-/** A pod of an old template that does not become Ready: an ordered set waits for it, and so never replaces it. */
+/** An OrderedReady set never replaces an outdated pod that is not Ready, so the user has to delete it. */
 function explainStuckRollout(set: StatefulSet, pod: Pod): DecisionStatement {
   const name = pod.metadata.name ?? "";
   return {
@@ -169,7 +169,7 @@ function explainBlocker(set: StatefulSet, blocker: Blocker, counts: ReplicaCount
       if (!("pod" in blocker)) return explainPartialUpdate(set, blocker.pods, blocker.rule);
       if (blocker.pod !== blocker.by)
         return explainBlockedPod(set, blocker.pod.metadata.name ?? "", NOT_UPDATED, blocker.by, blocker.rule);
-      // the pod is Ready, and becomes available with time alone
+      // A Ready pod only has to wait for minReadySeconds.
       return isPodReady(blocker.pod)
         ? explainBlockedPod(set, blocker.pod.metadata.name ?? "", NOT_UPDATED, blocker.by, blocker.rule)
         : explainStuckRollout(set, blocker.pod);
@@ -196,7 +196,7 @@ function explainFailure(set: StatefulSet, { step, error }: StepFailure): Decisio
   };
 }
 
-/** The statements after a sync with these holds and failed steps. */
+/** The statements after a sync with these blockers and failed steps. */
 export const statementsOf = (
   set: StatefulSet,
   blockers: readonly Blocker[],
@@ -211,8 +211,8 @@ export const statementsOf = (
       ];
 
 /**
- * What the set's statements mean for one of its pods. `pod`: undefined where it does not exist. A set states each hold
- * only once, for the first pod.
+ * Derives a pod's explanation from the statements of its set, which name only the first pod that each blocker affects.
+ * `pod` is undefined if it does not exist.
  */
 export function explainPod(
   set: StatefulSet,

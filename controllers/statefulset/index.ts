@@ -18,7 +18,7 @@ import { createReconcile } from "./reconcile.js";
 
 const NAME = "statefulset-controller";
 
-/** Keeps the pods of StatefulSets. plan.ts decides. */
+/** Connects informers to the StatefulSet work queue. The decisions are in plan.ts. */
 export const statefulSetController: Controller = {
   name: NAME,
   start(ctx) {
@@ -57,8 +57,8 @@ export const statefulSetController: Controller = {
         }),
         CHANGES_ONLY,
       ),
-      // The next pod of an ordinal may wait for the deletion of a claim. As upstream, other changes of claims do not
-      // wake the set.
+      // A replacement pod may be waiting for this claim to be deleted. As upstream, other claim changes do not enqueue
+      // the set.
       claims.handle({
         delete: (claim) => {
           const { namespace = "", ownerReferences = [] } = claim.metadata;

@@ -1,7 +1,4 @@
-/**
- * What a StatefulSet needs next. Pure. Source: pkg/controller/statefulset updateStatefulSet; one plan is one call of
- * it.
- */
+/** Computes the next steps for a StatefulSet. Pure. Source: updateStatefulSet in pkg/controller/statefulset. */
 import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
 import { isPodAvailable, isPodReady, isPodTerminal, isTerminating } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
@@ -57,8 +54,7 @@ export type StatefulSetStep =
 /** Work on several pods; the steps of one pod run in order. */
 export interface StatefulSetPhase {
   /**
-   * One after the other, or together in growing batches (upstream's slow start). In both cases an error ends the phase
-   * and the plan.
+   * Whether pods are handled one at a time, rather than in slow-start batches. Either way, an error aborts the plan.
    */
   readonly ordered: boolean;
   /** One entry for each pod. Empty entries count in the batches too. */
@@ -69,7 +65,7 @@ export interface StatefulSetPlan {
   readonly phases: readonly StatefulSetPhase[];
   /** What is not done yet, and why. */
   readonly holds: readonly Blocker[];
-  /** The status to write after the plan; a deletion for an update first reduces `currentReplicas` by one. */
+  /** The status to write afterwards. The caller decrements `currentReplicas` if it deletes a pod for an update. */
   readonly status: ReplicaCounts;
 }
 
@@ -87,12 +83,12 @@ function revisionFor(input: PlanInput, ordinal: number): Revision {
   return old ? current : update;
 }
 
-/** How long a pod stays after its node has refused it, in milliseconds. */
+/** The delay before a pod that the kubelet rejected is replaced. */
 const REJECTED_POD_DELAY_MS = 1_000;
 
 /**
- * When (milliseconds) a refused pod may be replaced; undefined for other pods. Upstream replaces it at once. A
- * simulated node refuses so fast that set and node would never rest.
+ * The time (ms) at which a pod that the kubelet rejected may be replaced; undefined for other pods. Upstream replaces
+ * it immediately, but a simulated kubelet rejects so quickly that this would be a busy loop.
  */
 export function replaceableAt(pod: Pod): number | undefined {
   const rejected = pod.status?.phase === "Failed" && !!pod.status.reason && !pod.status.containerStatuses?.length;
@@ -199,8 +195,8 @@ function claimsUpToDate(input: PlanInput, pod: Pod): boolean {
 }
 
 /**
- * Plans each replica up to the first (`blocked`) for which an ordered set must wait. `stale`: an ordinal whose old
- * claim must be gone first.
+ * Plans the replicas in order. An OrderedReady set stops at the first one that it must wait for (`blocked`). `stale` is
+ * the first ordinal that waits for its old claim to be deleted.
  */
 function planReplicas(
   input: PlanInput,
@@ -219,7 +215,7 @@ function planReplicas(
   return { work, stale };
 }
 
-/** Plans one existing replica. `waits`: an ordered set must wait for it. */
+/** Plans one replica. `waits` is true if an OrderedReady set must not proceed past it. */
 function planReplica(
   input: PlanInput,
   replica: StatefulSetReplica,
@@ -272,8 +268,8 @@ function needsClaimSync(input: PlanInput, pod: Pod): boolean {
 }
 
 /**
- * Deletes pods beyond the replicas, highest first. An ordered set deletes one at a time, and waits for pods that are
- * not available; `firstUnavailable` itself may be deleted. `by`: the pod that `held` and all later steps wait for.
+ * Plans the deletion of condemned pods, highest ordinal first. An OrderedReady set deletes one at a time, and deletes
+ * an unavailable pod only if it is `firstUnavailable`. In the result, the deletion of `held` waits for `by`.
  */
 function planCondemned(
   condemned: readonly Pod[],
@@ -298,7 +294,7 @@ function planCondemned(
 
 interface NextUpdate {
   readonly outdated?: Pod;
-  /** The pod that is not available, so that no lower pod is changed. */
+  /** The unavailable replica that blocks updates of lower ordinals. */
   readonly by?: StatefulSetReplica;
 }
 const ALL_UPDATED: NextUpdate = {};

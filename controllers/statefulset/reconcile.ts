@@ -127,7 +127,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       errors.push(error);
     }
     deps.notes.state(key, statementsOf(set, blockers, failures, status));
-    // Counts even when the pod was gone already: the error is reported, and the deletion tried again.
+    // Decrement currentReplicas even if the pod was already gone. That error is still reported and retried.
     const updating = last?.work.some((steps) => steps.some((step) => step.do === "delete" && step.why === "update"));
     if (updating && errors.every(isNotFound)) counts = { ...counts, currentReplicas: counts.currentReplicas - 1 };
     counts = completeRollingUpdate(set, counts);

@@ -22,8 +22,8 @@ export interface StatefulSetRevisions {
 }
 
 /**
- * Finds or makes the update revision: the last one if it has the template, in any serialization, an equal older one with
- * a new number, or a new one.
+ * Finds or creates the update revision. Reuses the latest revision if it has the same template, or renumbers an older
+ * one that does.
  */
 export async function syncRevisions(
   history: RevisionHistory,

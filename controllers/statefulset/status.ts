@@ -1,4 +1,6 @@
-/** What a StatefulSet reports. Source: pkg/controller/statefulset/stateful_set_control.go, stateful_set_utils.go. */
+/**
+ * Computes a StatefulSet's status. Source: pkg/controller/statefulset/stateful_set_control.go, stateful_set_utils.go.
+ */
 import type { StatefulSetStatus } from "../../api/kinds/schema/api/apps.v1.js";
 import type { Pod, StatefulSet } from "../../client/api.js";
 import { isPodAvailable, isPodReady, isTerminating } from "../../client/helpers/pod-util.js";
@@ -72,7 +74,7 @@ export function completeRollingUpdate(set: StatefulSet, counts: ReplicaCounts): 
     : counts;
 }
 
-/** Whether the set's status must be written. A new collision count alone is no reason. */
+/** Whether the set's status must be written. A new collision count alone does not trigger a write. */
 export function isStatusStale(set: StatefulSet, counts: ReplicaCounts): boolean {
   const status = set.status;
   return (

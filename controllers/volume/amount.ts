@@ -13,6 +13,6 @@ export function amount(quantity: string | number | undefined | null): number {
   }
 }
 
-/** A number of bytes as a quantity, in the format of a driver's answer. */
+/** Formats a number of bytes as a binary quantity, such as `2Gi`. */
 export const quantityOf = (bytes: number): string =>
   formatQuantity({ unscaled: BigInt(bytes), scale: 0, format: "BinarySI" });

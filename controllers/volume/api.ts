@@ -1,4 +1,4 @@
-/** Common names of the volume controllers: types, resources, annotations and finalizers. */
+/** Types, resources, annotations and finalizers that the volume controllers share. */
 
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
@@ -46,7 +46,7 @@ export const ATTRIBUTES_CLASSES: ResourceRef = {
   resource: "volumeattributesclasses",
 };
 
-/** On a claim: it was bound once. The value does not matter. */
+/** Marks a claim whose binding has completed. The value is ignored. */
 export const BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
 /** On a claim or volume: the controller has set the reference, not the user. */
 export const BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
@@ -65,7 +65,7 @@ export const DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
 export const BETA_DEFAULT_CLASS = "storageclass.beta.kubernetes.io/is-default-class";
 /** The annotation that named the class before there was a field. It takes precedence over the field. */
 export const BETA_CLASS = "volume.beta.kubernetes.io/storage-class";
-/** The provisioner of classes whose volumes are made by hand. */
+/** The provisioner name of classes with statically provisioned volumes. */
 export const NO_PROVISIONER = "kubernetes.io/no-provisioner";
 
 export const CLAIM_PROTECTION = "kubernetes.io/pvc-protection";
@@ -146,5 +146,4 @@ export const claimIsForPod = (pod: Pod, claim: PersistentVolumeClaim): boolean =
 /** The index of pods by their claims. */
 export const PODS_BY_CLAIM = "volume.claim";
 
-/** Anything with metadata. */
 export type KubeMeta = { metadata: ObjectMeta };

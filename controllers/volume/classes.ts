@@ -19,7 +19,8 @@ interface ClassPreset {
   readonly mountOptions?: string[];
   readonly allowedTopologies?: StorageClass["allowedTopologies"];
   /**
-   * The object was made by `kubectl apply`, and has its annotation: the fields with a default that the manifest set.
+   * Set if the class was created by `kubectl apply`. Lists the defaulted fields that its last-applied annotation
+   * includes.
    */
   readonly applied?: readonly ("reclaimPolicy" | "volumeBindingMode")[];
 }
@@ -179,6 +180,6 @@ const PRESETS: Readonly<Record<ClusterEnvironment, readonly ClassPreset[]>> = {
   none: [],
 };
 
-/** The StorageClasses an environment ships, new objects each time. */
+/** Returns fresh copies of the StorageClasses that an environment ships. */
 export const storageClassesFor = (environment: ClusterEnvironment): StorageClass[] =>
   PRESETS[environment].map((preset) => structuredClone(build(preset)));

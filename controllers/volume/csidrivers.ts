@@ -43,6 +43,6 @@ const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, readonly CSIDriver[]>
   ],
 };
 
-/** The CSIDrivers of an environment, new objects each time. */
+/** Returns fresh copies of the CSIDrivers that an environment ships. */
 export const csiDriversFor = (environment: ClusterEnvironment): CSIDriver[] =>
   structuredClone([...(DRIVERS[environment] ?? [])]);

@@ -1,4 +1,4 @@
-/** Which volume controller handles a changed object. */
+/** Routes object changes to the work queues of the volume controllers. */
 import type { Informer } from "../../client/client.js";
 import type { WorkQueue } from "../../client/component/types.js";
 import {
@@ -41,10 +41,10 @@ export interface VolumeQueues {
 
 interface VolumeEvents {
   onClaim(claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): void;
-  /** A claim is no longer Pending, or is gone: the one that it copies may go, too. */
+  /** Called when a claim is bound or deleted, so that its clone source can be released. */
   onCloneFinished(claim: PersistentVolumeClaim): void;
   onVolume(volume: PersistentVolume, old?: PersistentVolume): void;
-  /** A volume is detached, released or gone: the deletion of its disk may have waited for that. */
+  /** Called when a volume is detached, released or deleted, which may unblock the deletion of its disk. */
   onDiskFreed(volume: PersistentVolume): void;
   onClass(storageClass: StorageClass): void;
   onPod(pod: Pod, old?: Pod): void;

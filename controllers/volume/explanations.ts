@@ -1,4 +1,4 @@
-/** What claims and volumes wait for, as statements. Pure. */
+/** Explains to `mockube why` what claims and volumes are waiting for. Pure. */
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import { podRef } from "../runtime/explanations.js";
@@ -20,7 +20,7 @@ const refOf = (claim: PersistentVolumeClaim): NamedObject => claimRef(keyOf(clai
 const volumeRef = (name: string): NamedObject => ({ kind: "PersistentVolume", name });
 const NOT_BOUND = say`is not bound`;
 
-/** A step for a claim that has failed. */
+/** Explains a claim whose binding or provisioning failed. */
 export const explainClaimFailure = (claim: PersistentVolumeClaim, because: string): DecisionStatement => ({
   about: refOf(claim),
   state: NOT_BOUND,
@@ -37,7 +37,7 @@ export const waitsForProvisioner = (claim: PersistentVolumeClaim, provisioner: s
   unblocks: say`it provisions one, or you create a matching volume`,
 });
 
-/** A claim whose files come from an object that no provisioner knows. */
+/** Explains a claim whose data source needs a volume populator. */
 export const waitsForPopulator = (
   claim: PersistentVolumeClaim,
   { kind, name }: { readonly kind: string; readonly name: string },

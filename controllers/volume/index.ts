@@ -1,7 +1,6 @@
 /**
  * All volume controllers: binding, provisioning (in-tree and simulated external drivers), protection, expansion,
- * modification, and claims of ephemeral volumes. binder/plan.ts, match.ts, driver/models.ts and protection/plan.ts
- * decide.
+ * modification, and claims of ephemeral volumes. This file only connects informers, queues and reconcilers.
  */
 
 import type {
@@ -57,16 +56,13 @@ export { csiDriversFor } from "./csidrivers.js";
 export { snapshotDefinitionsFor } from "./snapshots/definitions.js";
 
 interface VolumeOptions {
-  /**
-   * The directory for provisioned volumes of all drivers: `<volumesDir>/<name of the PV>`. Made when it is needed
-   * first.
-   */
+  /** The directory for provisioned volumes of all drivers: `<volumesDir>/<name of the PV>`. Created on first use. */
   readonly volumesDir: string;
   /** The environment whose drivers are imitated, where they differ. */
   readonly environment?: ClusterEnvironment;
   /** The drivers that make, attach and expand volumes; by default the simulated ones. */
   readonly drivers?: Drivers;
-  /** Where the kinds of volume snapshots appear. Absent: there are no snapshots. */
+  /** Reports when the snapshot CRDs are served. Without it, snapshots are disabled. */
   readonly served?: ServedResources;
 }
 
@@ -76,7 +72,6 @@ const LOCAL_PATH_ROOT: Readonly<Partial<Record<ClusterEnvironment, string>>> = {
   k3s: "/var/lib/rancher/k3s/storage",
 };
 
-/** The drivers for these options. */
 export const driversOf = ({ drivers, volumesDir, environment = "none" }: VolumeOptions): Drivers =>
   drivers ?? createSimulatedDrivers(createDirectories(volumesDir), LOCAL_PATH_ROOT[environment]);
 

@@ -1,6 +1,6 @@
 /**
- * The writes of claims and volumes. Each one succeeds only while the object is still the planned one, and resolves to
- * the written object. Otherwise it throws `StaleObjectError`, and the key is tried again.
+ * Writes claims and volumes, and returns the written object. If the object was replaced after planning, a write throws
+ * `StaleObjectError`, and the key is retried.
  */
 
 import type { KubeObject } from "../../client/api.js";
@@ -114,7 +114,7 @@ function claimWithStatus(
 export function createWriter(client: Client): VolumeWriter {
   const claims = client.resource<PersistentVolumeClaim>(CLAIMS);
   const volumes = client.resource<PersistentVolume>(VOLUMES);
-  /** `kind`: the word for the object in errors. */
+  /** `kind` names the object in error messages. */
   const changePlanned = async <T extends KubeObject>(
     kind: string,
     resource: ResourceClient<T>,

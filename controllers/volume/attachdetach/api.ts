@@ -1,4 +1,4 @@
-/** Common names of controller and attacher. */
+/** Types and indexes that the attach/detach controller and the attacher share. */
 import type { PersistentVolume, VolumeAttachment } from "../../../client/api.js";
 import { translateToCsi } from "../../../client/helpers/attachable-volumes.js";
 

@@ -38,7 +38,7 @@ export class ExternalAttacher {
     return modifyIfSameUid(this.client.resource<VolumeAttachment>(VOLUME_ATTACHMENTS), attachment, change, subresource);
   }
 
-  /** `name` is the attachment's. */
+  /** Attaches or detaches the VolumeAttachment with this name. */
   async syncAttachment(name: string): Promise<void> {
     const attachment = this.informers.attachments.get("", name);
     const driver = this.drivers(attachment?.spec.attacher);
@@ -148,7 +148,7 @@ export class ExternalAttacher {
     );
   }
 
-  /** Removes the finalizer of a deleted volume once it is attached to no node. `name` is the volume's. */
+  /** Removes the attacher's finalizer from a terminating volume once it is detached from all nodes. */
   async syncVolume(name: string): Promise<void> {
     const volume = this.informers.volumes.get("", name);
     if (!volume?.metadata.deletionTimestamp || this.informers.attachments.byIndex(BY_VOLUME, name).length > 0) return;

@@ -146,7 +146,7 @@ export const createAttachDetachController = (installedDrivers: Drivers): Control
         add: enqueueVolume,
         update: enqueueVolume,
         delete(volume) {
-          // another volume of the disk may have waited for this one's attachment to go
+          // Another volume with the same handle may be waiting for this one to be detached.
           const [other] = uniqueNameKeys(volume).flatMap((key) => volumes.byIndex(BY_UNIQUE_NAME, key));
           if (other) enqueueVolume(other);
         },

@@ -48,7 +48,7 @@ export interface AttachFacts {
   /** The volume's attachments that this controller made. */
   readonly attachments: readonly VolumeAttachment[];
   node(name: string): Node | undefined;
-  /** Since when (milliseconds) no pod has needed the attachment. */
+  /** The time (ms) at which the last pod stopped needing the attachment. */
   unneededSince(attachment: VolumeAttachment): number;
   readonly now: number;
 }
@@ -59,7 +59,7 @@ export interface AttachPlan {
   readonly detach: readonly VolumeAttachment[];
   /** Nodes that must wait while other nodes use the volume, with the Event for each pod there. */
   readonly refuse: readonly { readonly node: string; readonly texts: readonly (readonly [pod: Pod, text: string])[] }[];
-  /** Milliseconds after which the plan changes with time alone. */
+  /** The delay (ms) after which to plan again, even if no object changes. */
   readonly again?: number;
 }
 
@@ -123,7 +123,7 @@ export function planAttachments(facts: AttachFacts): AttachPlan {
   return { ...plan, attach: [], refuse };
 }
 
-/** When (milliseconds) this attempt, counted from 0, gives up waiting for the driver. */
+/** The time (ms) at which the given attempt, counted from 0, times out. */
 export function givesUpAt(since: number, attempt: number): number {
   let at = since + ATTACH_TIMEOUT_MS;
   for (let i = 0; i < attempt; i++) at += Math.min(FIRST_BACKOFF_MS * 2 ** i, MAX_BACKOFF_MS) + ATTACH_TIMEOUT_MS;

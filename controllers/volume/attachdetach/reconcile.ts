@@ -1,7 +1,4 @@
-/**
- * Makes and deletes VolumeAttachments, writes Events about them, and keeps the list of attached volumes in the Nodes'
- * status.
- */
+/** Creates and deletes VolumeAttachments, records their Events, and maintains each Node's `status.volumesAttached`. */
 import type { Client, Informer } from "../../../client/client.js";
 import { controllerClient } from "../../../client/component/context.js";
 import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
@@ -52,7 +49,7 @@ export class AttachDetach {
   private readonly unneeded = new Map<string, number>();
   /** Attachments that are about to be deleted: they leave the list in the node's status first. */
   private readonly detaching = new Set<string>();
-  /** Events that were written: refusals by volume and node, failures by attachment. */
+  /** These maps prevent duplicate Events. The first is keyed by volume, the others by attachment. */
   private readonly multiAttachReported = new Map<string, Set<string>>();
   private readonly failures = new Map<string, string>();
   private readonly attempts = new Map<string, number>();
@@ -66,7 +63,7 @@ export class AttachDetach {
   }
 
   /**
-   * Pods that need the volume on nodes where the controller attaches volumes. Only a claim that is bound to this volume
+   * Pods that need the volume, on nodes with controller-managed attachment. Only a claim that is bound to this volume
    * counts. Source: util.go getPVCFromPVCExtractPV.
    */
   private usersOf(volume: PersistentVolume): Pod[] {
@@ -90,7 +87,7 @@ export class AttachDetach {
     this.recorder.event({ apiVersion: "v1", kind: "Pod", ...pod }, type, reason, text);
   }
 
-  /** `name` is that of a volume. All volumes with its handle are synced together. */
+  /** Syncs the named volume together with all volumes that share its handle. */
   async syncVolume(name: string): Promise<ReconcileResult> {
     const { volumes, attachments, nodes, drivers } = this.informers;
     const named = volumes.get("", name);
@@ -110,7 +107,7 @@ export class AttachDetach {
     }
     const volumeOn = (node: string): PersistentVolume =>
       [...users].find(([pod]) => pod.spec.nodeName === node)?.[1] ?? named;
-    // The volume of a pod that waits decides whether a second node may have the disk.
+    // Whether multi-attach is allowed depends on the access modes of the waiting pod's volume.
     const volume = [...users].find(([pod]) => !ours.some((a) => a.spec.nodeName === pod.spec.nodeName))?.[1] ?? named;
     for (const a of ours) {
       if (pods.some((pod) => pod.spec.nodeName === a.spec.nodeName)) this.unneeded.delete(nameOf(a));
@@ -128,7 +125,7 @@ export class AttachDetach {
     });
     for (const attachment of plan.detach) await this.detach(attachment, known);
     for (const node of plan.attach) await this.attach(volumeOn(node), known, node);
-    // The Event is written once, for as long as the node's pods wait.
+    // Record the Multi-Attach Event only once per node while its pods wait.
     const reportedNodes = new Set(
       [...(this.multiAttachReported.get(known.uniqueName) ?? [])].filter((node) =>
         pods.some((pod) => pod.spec.nodeName === node),

@@ -55,7 +55,7 @@ export const attributesClassProtectionController: Controller = {
       reconcile: async (name) => {
         const attributesClass = classes.get("", name);
         if (!attributesClass || !planFinalizers(attributesClass, inUse(name))) return;
-        // the object is gone with its last finalizer
+        // Removing the last finalizer deletes the object.
         await client
           .resource<AttributesClass>(ATTRIBUTES_CLASSES)
           .modify("", name, (current) => {

@@ -33,7 +33,7 @@ interface BinderEvent {
   readonly message: string;
 }
 
-/** What the decision about a claim may read. */
+/** The cluster state that `planClaim` reads. */
 export interface ClaimFacts {
   volume(name: string): PersistentVolume | undefined;
   /** Volumes without a claimRef, and those whose claimRef names this claim. */
@@ -136,7 +136,7 @@ function planUnbound(claim: PersistentVolumeClaim, facts: ClaimFacts): ClaimActi
     reason: "FailedBinding",
     message: `volume "${volume.metadata.name}" already bound to a different claim.`,
   };
-  // When the controller had bound the claim, a client has removed bind-completed from it, which is an error.
+  // If the controller bound this claim, a client must have removed bind-completed, which is an error.
   if (!hasAnnotation(claim, BOUND_BY_CONTROLLER)) return { do: "pending", note };
   const { namespace, name } = volume.spec.claimRef;
   const key = `${claim.metadata.namespace}/${claim.metadata.name}`;
@@ -171,7 +171,7 @@ export function affectsBoundClaim({ spec }: PersistentVolume, { spec: old }: Per
   );
 }
 
-/** syncClaim: the two functions are for claims that were never bound, and for those that were. */
+/** Source: syncClaim. */
 export const planClaim = (claim: PersistentVolumeClaim, facts: ClaimFacts): ClaimAction =>
   hasAnnotation(claim, BIND_COMPLETED) ? planBound(claim, facts) : planUnbound(claim, facts);
 
@@ -184,11 +184,11 @@ export type VolumeAction =
   | { readonly do: "reclaim" }
   | { readonly do: "unbind" };
 
-/** syncVolume. `claim`: the claim with the name in claimRef, whatever its uid. */
+/** `claim` is the claim that claimRef names, even if its UID differs. Source: syncVolume. */
 export function planVolume(volume: PersistentVolume, claim: PersistentVolumeClaim | undefined): VolumeAction {
   const ref = volume.spec.claimRef;
   if (!ref?.uid) return { do: "phase", phase: "Available" };
-  // Another claim has the name of the one that the volume was bound to.
+  // The bound claim was deleted, or replaced by one with the same name.
   if (!claim || claim.metadata.uid !== ref.uid) return { do: "reclaim" };
   const volumeName = volume.metadata.name;
   if (!claim.spec.volumeName) {

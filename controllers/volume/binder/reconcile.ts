@@ -49,7 +49,7 @@ interface BinderInformers {
   readonly pods: Informer<Pod>;
 }
 
-/** The index of volumes: "" for those without a claimRef, else the claim's key. */
+/** Indexes volumes by the key of their claim, or by "" if they have no claimRef. */
 export const VOLUMES_BY_CLAIM = "volume.claimRef";
 
 export class Binder {
@@ -63,7 +63,6 @@ export class Binder {
     private readonly ctx: ControllerContext,
     private readonly informers: BinderInformers,
     private readonly directories: Directories,
-    /** Puts a claim into the queue again. */
     private readonly enqueueClaim: (key: string) => void,
   ) {
     this.client = ctx.client.as(

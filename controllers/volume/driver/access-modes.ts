@@ -1,4 +1,4 @@
-/** The access modes that block storage refuses, with the texts of the drivers. Pure. */
+/** The access modes that block storage drivers reject, with their error messages. Pure. */
 import type { ProvisionRequest } from "./driver.js";
 
 type CsiAccessMode = "SINGLE_NODE_WRITER" | "MULTI_NODE_READER_ONLY" | "MULTI_NODE_MULTI_WRITER";
@@ -11,9 +11,9 @@ const CSI_MODES: Readonly<Record<string, CsiAccessMode>> = {
 
 interface VolumeCapability {
   readonly mode: CsiAccessMode;
-  /** A device, and no file system. */
+  /** Whether the volume is a raw block device. */
   readonly isBlock: boolean;
-  /** The place in the claim's list of access modes. */
+  /** The index in the claim's `accessModes`. */
   readonly index: number;
 }
 

@@ -1,7 +1,6 @@
 /**
- * The interface between drivers and provisioner, attacher and resizer: the calls of CSI's controller service. models.ts
- * has the simulated drivers. After a restart, calls may be repeated. A call that fails throws a DriverError
- * (errors.ts).
+ * CSI's controller service, as the provisioner, attacher and resizer call it. models.ts has the simulated drivers.
+ * Calls must be idempotent, and throw a DriverError (errors.ts) on failure.
  */
 import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Node, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../api.js";
@@ -14,7 +13,7 @@ export interface ProvisionRequest {
   readonly storageClass: StorageClass;
   /** The volume's name, `pvc-<uid>`. */
   readonly name: string;
-  /** The node that the scheduler chose, or for classes that bind at once, one in an allowed place, if there is any. */
+  /** The node that the scheduler selected or, with Immediate binding, a node in an allowed topology. */
   readonly node: Node | undefined;
   /** The parameters of the class, without those for the sidecar. */
   readonly parameters?: Parameters;
@@ -66,7 +65,7 @@ export interface SnapshotRequest {
   /** The snapshot's name, `snapshot-<uid>`. */
   readonly name: string;
   readonly volume: PersistentVolume;
-  /** Those of the VolumeSnapshotClass. */
+  /** The parameters of the VolumeSnapshotClass. */
   readonly parameters: Parameters;
   /** Milliseconds since the epoch. */
   readonly now: number;

@@ -29,7 +29,7 @@ export function checkEbsParameters(parameters: Parameters): void {
 const MAX_GIB: ReadonlyMap<string, number> = new Map(
   Object.entries({ standard: 1024, gp2: 16_384, io1: 16_384, st1: 16_384, sc1: 16_384 }),
 );
-/** That of io2, and of the default type, gp3. */
+/** The limit for io2 and for the default type, gp3. */
 const DEFAULT_MAX_GIB = 65_536;
 
 const VOLUME_TYPES: ReadonlySet<string> = new Set([...MAX_GIB.keys(), "gp3", "io2"]);
@@ -37,7 +37,7 @@ const VOLUME_TYPES: ReadonlySet<string> = new Set([...MAX_GIB.keys(), "gp3", "io
 const typeOf = (parameters: Parameters): string =>
   Object.entries(parameters).findLast(([key]) => key.toLowerCase() === "type")?.[1] || "gp3";
 
-/** EC2's error for a volume type that does not exist. It speaks of creation for both operations. */
+/** EC2's error for a volume type that does not exist. The message says "creation" even for a modification. */
 function typeError(operation: string, parameters: Parameters): string | undefined {
   const type = typeOf(parameters);
   if (VOLUME_TYPES.has(type.toLowerCase())) return undefined;

@@ -33,7 +33,7 @@ export class DriverError extends Error {
   ) {
     super(`rpc error: code = ${code} desc = ${description}`);
   }
-  /** Whether the operation has ended. Errors that do not come from a driver do not tell. */
+  /** Whether the operation has definitely ended. False for errors that do not come from a driver. */
   static isFinal = (error: unknown): boolean => error instanceof DriverError && !UNCERTAIN.has(error.code);
   /** Whether the same request will never succeed. */
   static isInfeasible = (error: unknown): boolean => error instanceof DriverError && INFEASIBLE.has(error.code);

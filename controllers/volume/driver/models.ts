@@ -35,7 +35,7 @@ import {
   GCE_DISK_SNAPSHOTS,
 } from "./snapshot-parameters.js";
 
-/** A driver's answers, without the storage behind them. */
+/** A driver's responses, without any storage side effects. */
 export interface DriverModel extends Pick<VolumeDriver, "name" | "pod" | "finalizer" | "clones"> {
   /** `localPathRoot`: the directory on the nodes where local-path makes its volumes. */
   provision(request: ProvisionRequest, localPathRoot?: string): Provisioned;
@@ -61,7 +61,7 @@ const label = (node: Node | undefined, ...keys: string[]): { key: string; value:
 const requires = (key: string, value: string): NodeSelectorRequirement => ({ key, operator: "In", values: [value] });
 const zoneOf = (node: Node | undefined): string => label(node, ZONE)?.value ?? "";
 
-/** Throws for a size that a disk cannot have. `disk`: the name of a new volume, or else the handle. */
+/** Throws for an unsupported size. `disk` is the name of a new volume, or the handle of an existing one. */
 type SizeCheck = (disk: string, bytes: number, parameters: Parameters) => void;
 
 /** The same limit for new and expanded volumes, with the error that the CSI specification gives. */
@@ -78,7 +78,7 @@ function sizeLimit(
 
 interface CsiOptions {
   readonly pod?: string;
-  /** Topology keys that the driver writes: the first that the node has. Absent for network file systems. */
+  /** Candidate topology keys; the driver uses the first that the node has. Absent for network file systems. */
   readonly topology?: readonly string[];
   /** For handles that contain the volume's name, which client/helpers/disk-identity.ts must recognize. */
   readonly handle?: (request: ProvisionRequest) => string;
@@ -88,7 +88,7 @@ interface CsiOptions {
   /** Its volumes are directories, although they report a file system. */
   readonly isDirectory?: boolean;
   readonly rounds?: boolean;
-  /** Volumes grow without a node's help: a network file system has no device. */
+  /** Whether expansion needs no step on the node, as with network file systems. */
   readonly skipsNodeExpansion?: boolean;
   /** Which access modes it refuses; none by default. */
   readonly access?: AccessRule;
@@ -100,8 +100,8 @@ interface CsiOptions {
   /** Throws for parameters of a StorageClass that it refuses. */
   readonly checkClass?: (parameters: Parameters) => void;
   /**
-   * The parameters that it accepts from a VolumeAttributesClass, each with the name for a value that is no number;
-   * undefined for text.
+   * The accepted VolumeAttributesClass parameters. Integer parameters map to their name in parse errors, and string
+   * parameters to undefined.
    */
   readonly mutable?: Readonly<Record<string, string | undefined>>;
   /** Throws for values of these parameters that the cloud refuses. */
@@ -167,8 +167,7 @@ function csi(name: string, options: CsiOptions = {}): DriverModel {
       const capacity = rounded(requestedSize(claim));
       const topologyLabel = options.topology ? label(node, ...options.topology, ZONE) : undefined;
       if (inTree) {
-        // As csi-translation-lib does, sets the zone under its Kubernetes name, with the region where the node has one,
-        // and as a label.
+        // Like csi-translation-lib, put the standard zone and region keys in both the labels and the node affinity.
         const zone = label(node, ZONE);
         const region = label(node, REGION);
         return {
@@ -202,7 +201,7 @@ function csi(name: string, options: CsiOptions = {}): DriverModel {
   };
 }
 
-/** Throws for parameters that the driver does not know, and for values that are no number. */
+/** Throws for unknown parameters and for invalid integers. */
 function checkParameters(known: Readonly<Record<string, string | undefined>>, parameters: Parameters): void {
   const unknown = Object.keys(parameters).filter((key) => !(key in known));
   if (unknown.length) throw new DriverError("InvalidArgument", `invalid parameters: [${unknown.sort().join(" ")}]`);

@@ -5,7 +5,7 @@ import { DriverError, type GrpcCode } from "./errors.js";
 interface SnapshotParameters {
   /** In lower case, as drivers compare them. */
   readonly known: readonly string[];
-  /** Names that may go on in any way. */
+  /** Any parameter with this prefix is accepted too. */
   readonly prefix?: string;
   readonly code: GrpcCode;
   readonly text: (name: string) => string;

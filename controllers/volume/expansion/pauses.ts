@@ -7,10 +7,7 @@ import type { Clock } from "../../../client/component/types.js";
 export const RETRY_START_MS = 1_000;
 export const RETRY_MAX_MS = 300_000;
 
-/**
- * Claims with an infeasible request, each with its pause before the next try. Source: external-resizer pkg/util
- * slowset.
- */
+/** Delays retries for claims whose request is infeasible. Source: external-resizer pkg/util slowset. */
 export class SlowSet {
   private readonly since = new Map<string, number>();
 
@@ -22,7 +19,7 @@ export class SlowSet {
   end(key: string): void {
     this.since.delete(key);
   }
-  /** Milliseconds until the claim's pause ends. */
+  /** Milliseconds until the claim may be retried. */
   remainingMs(key: string): number {
     const remainingMs = (this.since.get(key) ?? Number.NEGATIVE_INFINITY) + RETRY_MAX_MS - this.clock.now();
     if (remainingMs <= 0) this.end(key);

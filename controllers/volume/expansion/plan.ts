@@ -1,5 +1,5 @@
 /**
- * What the resizer of a CSI driver does when a claim asks for more, and how the claim's status shows it. Pure. Sources:
+ * Plans the expansion of a CSI volume, and the claim's status at each step. Pure. Sources:
  * kubernetes-csi/external-resizer pkg/controller/expand_and_recover.go, resize_status.go.
  */
 import type { PersistentVolumeClaimCondition } from "../../../api/kinds/schema/api/core.v1.js";
@@ -23,7 +23,7 @@ export function wantsExpansion(claim: PersistentVolumeClaim, volume: PersistentV
   return amount(requestedStorage(claim)) > amount(claimCapacity(claim));
 }
 
-/** What the resizer remembers of a claim. */
+/** The outcome of the last attempt to resize a claim. */
 interface ResizeRetryState {
   /** The last error was final: no operation runs any more. */
   readonly finalError: boolean;
@@ -33,14 +33,14 @@ interface ResizeRetryState {
 
 export type ResizePlan =
   | { readonly do: "nothing" }
-  /** The same request has failed for good: the next try comes after a pause. */
+  /** The same request was infeasible, so the retry is delayed. */
   | { readonly do: "wait" }
-  /** `fresh`: the size differs from the last try, so the status starts again. */
+  /** `fresh` is true if the size differs from the last attempt, which resets the resize status. */
   | { readonly do: "resize"; readonly size: string; readonly fresh: boolean };
 
 /**
- * An expansion that has begun is finished before a newer request is read, unless it has failed for good: so a user can
- * reduce a request that was too large.
+ * An expansion in progress finishes before a newer request is considered. After a final error the newer request
+ * applies, so that a user can lower a request that was too large.
  */
 export function planResize(
   claim: PersistentVolumeClaim,
@@ -122,7 +122,7 @@ export function resizeDone(claim: PersistentVolumeClaim, size: string): Persiste
   };
 }
 
-/** The driver has refused, for now or (`infeasible`) for good. */
+/** The claim after a driver error. `infeasible` means that retrying cannot succeed. */
 export function resizeFailed(
   claim: PersistentVolumeClaim,
   error: string,
@@ -157,7 +157,7 @@ export function expandedVolume(
   };
 }
 
-/** The volume without that annotation, once the claim has the volume's capacity; undefined where nothing changes. */
+/** Removes the pre-resize annotation once the claim has the volume's capacity. Returns undefined if nothing changes. */
 export function clearPreResizeCapacity(
   volume: PersistentVolume,
   claim: PersistentVolumeClaim,

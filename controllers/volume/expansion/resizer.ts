@@ -161,7 +161,7 @@ export class Resizer {
     }
     this.finalErrors.delete(key);
     this.slowSet.end(key);
-    // The volume is written first: after a restart, the resizer asks the driver again for what it has already done.
+    // Write the volume first. After a crash at this point, the resizer only repeats an idempotent driver call.
     await this.write.volume(volume, (current) =>
       expandedVolume(current, expanded.capacity, claimCapacity(planned), expanded.nodeExpansion),
     );

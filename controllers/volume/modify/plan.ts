@@ -1,13 +1,13 @@
 /**
- * What the resizer of a CSI driver does when a claim names another VolumeAttributesClass, and how the claim's status
- * shows it. Pure. Source: kubernetes-csi/external-resizer pkg/modifycontroller.
+ * Plans a change of VolumeAttributesClass, and the claim's status at each step. Pure. Source:
+ * kubernetes-csi/external-resizer pkg/modifycontroller.
  */
 import type { PersistentVolumeClaimCondition } from "../../../api/kinds/schema/api/core.v1.js";
 import { withClaimStatus } from "../../../client/helpers/claim-resize.js";
 import type { PersistentVolumeClaim } from "../api.js";
 import { DriverError } from "../driver/errors.js";
 
-/** What the resizer remembers of a claim. */
+/** The outcome of the last attempt to modify a claim's volume. */
 interface ModifyRetryState {
   /** The result of the last call is unknown: the driver may still work on it. */
   readonly uncertain: boolean;
@@ -17,9 +17,9 @@ interface ModifyRetryState {
 
 type ModifyPlan =
   | { readonly do: "nothing" }
-  /** The same request has failed for good: the next try comes after a pause. */
+  /** The same request was infeasible, so the retry is delayed. */
   | { readonly do: "wait" }
-  /** The claim asks for no change any more. */
+  /** The claim no longer requests a modification. */
   | { readonly do: "roll-back" }
   | { readonly do: "begin"; readonly target: string }
   /** A change that has begun is finished first. */
@@ -27,7 +27,7 @@ type ModifyPlan =
 
 export const wantedClass = (claim: PersistentVolumeClaim): string => claim.spec.volumeAttributesClassName ?? "";
 
-/** Whether the claim names another class than the one that it has or is changing to. */
+/** Whether a modification is in progress, or the claim requests a class other than its current one. */
 export const needsModification = (claim: PersistentVolumeClaim): boolean =>
   claim.status?.modifyVolumeStatus !== undefined ||
   wantedClass(claim) !== (claim.status?.currentVolumeAttributesClassName ?? "");
@@ -122,7 +122,7 @@ export function modifyFailed(claim: PersistentVolumeClaim, error: DriverError, t
   });
 }
 
-/** The volume has the parameters of the class. */
+/** The claim after a successful modification. */
 export function modifyDone(claim: PersistentVolumeClaim, target: string): PersistentVolumeClaim {
   const conditions = (claim.status?.conditions ?? []).filter((c) => !isModifyCondition(c));
   const done = withClaimStatus(claim, { currentVolumeAttributesClassName: target, conditions });

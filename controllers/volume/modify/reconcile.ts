@@ -62,7 +62,7 @@ export class VolumeModifier {
     this.write = createWriter(ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer"));
   }
 
-  /** It is not known how calls from before a restart have ended. They are looked for before the first new call. */
+  /** Claims whose last driver call has an unknown result. Starts with those that were in progress before a restart. */
   private get uncertain(): Set<string> {
     this.#uncertain ??= new Set(
       this.informers.claims

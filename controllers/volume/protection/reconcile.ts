@@ -61,7 +61,7 @@ export class Protection {
     // Decides once more inside the commit: informers are updated in the same turn, so no new pod can be missed.
     const decide = (current: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
       apply(current, planClaimProtection(current, this.pods.byIndex(PODS_BY_CLAIM, key)), CLAIM_PROTECTION);
-    // The object may be gone with its last finalizer, which is no error.
+    // Removing the last finalizer deletes the object, so NotFound is expected.
     await this.claimWriter.claim(claim, decide).catch(ignoreErrors(isNotFound));
   }
 

@@ -15,7 +15,10 @@ export const diskKeys = (volume: PersistentVolume): string[] => {
 const hasOwnDisk = (volume: PersistentVolume): boolean =>
   identifyDisk(volume)?.isProvisionedAs?.(volume.metadata.name ?? "") ?? false;
 
-/** All volumes of this one's disk. Two provisioned volumes never share a disk, even if they have the same path. */
+/**
+ * All volumes that share this volume's disk. Two provisioned volumes never share a disk, even if they have the same
+ * path.
+ */
 export const volumesOnDisk = (volume: PersistentVolume, volumes: Informer<PersistentVolume>): PersistentVolume[] =>
   diskKeys(volume)
     .flatMap((key) => volumes.byIndex(VOLUMES_BY_DISK, key))

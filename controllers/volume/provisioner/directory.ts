@@ -1,4 +1,4 @@
-/** The directories of disks. That of a provisioned disk has its volume's name. */
+/** The directories that back disks. A provisioned disk's directory is named after its volume. */
 import { mkdir, rename, rm } from "node:fs/promises";
 import { join, sep } from "node:path";
 import { createDiskFolders, type DiskFolders, isDiskFolderName } from "../../../client/helpers/disk-folders.js";
@@ -22,10 +22,7 @@ export interface Directories {
   readonly snapshots: SnapshotFolders;
 }
 
-/**
- * `root` is made when it is needed first. Volume names are DNS subdomains, so none can lead out of it; other names are
- * refused.
- */
+/** `root` is created on first use. Volume names must be DNS subdomains, so no path can escape it. */
 export function createDirectories(root: string): Directories {
   const path = (name: string): string => {
     if (!isDiskFolderName(name)) throw new Error(`"${name}" is no name of a volume`);

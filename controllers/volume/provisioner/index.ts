@@ -1,6 +1,6 @@
 /**
- * A provisioner alone, for clusters whose other volume controllers run elsewhere. It serves the nodes of this process,
- * as a CSI driver does that is deployed on each node. Source: external-provisioner, `--node-deployment`.
+ * A standalone provisioner for clusters whose other volume controllers run elsewhere. It serves only the nodes of this
+ * process. Source: external-provisioner, `--node-deployment`.
  */
 
 import type { Controller, Timer } from "../../../client/component/types.js";
@@ -27,7 +27,9 @@ import { CLAIMS_BY_SOURCE, sourceKeys } from "./source.js";
 
 const WORKERS = 64;
 
-/** How long it waits for further nodes before it looks for what other processes have begun or left. */
+/**
+ * After a node is added, the delay before all claims and volumes are resynced. It batches nodes that arrive together.
+ */
 const RESYNC_DELAY_MS = 1000;
 
 /** The informers of its context show only the nodes of this process. */

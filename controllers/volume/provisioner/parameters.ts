@@ -11,7 +11,7 @@ import type { Parameters } from "../driver/driver.js";
 const PREFIX = "csi.storage.k8s.io/";
 const FS_TYPE = `${PREFIX}fstype`;
 
-/** What Secrets are for, each with the start of its parameters' names. The default applies to all other uses. */
+/** The parameter name prefix for each use of a Secret. `Default` is the fallback for the other uses. */
 const SECRET_USES = {
   Default: "",
   Provisioner: "provisioner-",

@@ -69,12 +69,12 @@ interface ProvisionerInformers {
   readonly attachments?: Informer<VolumeAttachment>;
 }
 
-/** How often the deletion of a disk that is still in use is tried again. Its last user's end also triggers a try. */
+/** The retry interval for deleting a disk that is still in use. Freeing the disk also triggers a retry. */
 const DELETE_RETRY_MS = 60_000;
 
 const NOT_SERVED_MESSAGE = "the server could not find the requested resource";
 
-/** The driver that must make the claim's volume now; undefined while none must. */
+/** The driver that should provision the claim now, if any. */
 export function driverForClaim(
   drivers: Drivers,
   claim: PersistentVolumeClaim,
@@ -300,7 +300,10 @@ export class ExternalProvisioner {
     return snapshotSource(claim, storageClass, snapshot, content);
   }
 
-  /** A deleted claim may go when no copy of it is being made. Source: clone_controller.go syncClaim. */
+  /**
+   * Removes the cloning finalizer from a terminating claim once no clone is in progress. Source: clone_controller.go
+   * syncClaim.
+   */
   private async releaseCloneSource(claim: PersistentVolumeClaim): Promise<void> {
     if (!hasFinalizer(claim, CLONING_PROTECTION)) return;
     const [copy] = this.informers.claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("PersistentVolumeClaim", keyOf(claim)));

@@ -17,9 +17,9 @@ interface RecordedFolder {
 export interface SnapshotFolders {
   /** Makes the directory of one volume as a copy of another's. */
   copy(from: string, to: string): void;
-  /** Keeps the files of a volume, with `about` to describe them. */
+  /** Saves a volume's files as a snapshot, together with its metadata. */
   take(handle: string, volumeName: string, metadata: object): void;
-  /** What describes the snapshot; undefined where there is none. */
+  /** The snapshot's metadata, or undefined if the snapshot does not exist. */
   find(handle: string): unknown;
   /** Makes the directory of a volume with the snapshot's files. */
   restore(handle: string, volumeName: string): void;
@@ -41,7 +41,7 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
   const within = (folder: string): RecordedFolder => ({ files: join(folder, "files"), owners: join(folder, "owners") });
   const metadataFile = (folder: string): string => join(folder, "about.json");
   /**
-   * Makes a folder whole or not at all. A name such as `.pvc-1.gone` is swept at the next start
+   * Fills a staging folder, then renames it. Leftovers such as `.pvc-1.gone` are removed at the next start
    * (kubelet/inside/folders.ts).
    */
   const createAtomically = (name: string, fill: (folder: string) => void): void => {

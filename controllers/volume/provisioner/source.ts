@@ -1,5 +1,5 @@
 /**
- * What a new volume's files are copied from. Pure. Source: external-provisioner pkg/controller/controller.go,
+ * Resolves and validates a claim's data source. Pure. Source: external-provisioner pkg/controller/controller.go,
  * prepareProvision.
  */
 import type { TypedLocalObjectReference } from "../../../api/kinds/schema/api/core.v1.js";
@@ -9,17 +9,17 @@ import type { ContentSource, VolumeDriver } from "../driver/driver.js";
 import { isVolumeBoundToClaim, requestedStorage } from "../match.js";
 import { isContentOf, SNAPSHOT_GROUP, type VolumeSnapshot, type VolumeSnapshotContent } from "../snapshots/api.js";
 
-/** On a claim that was copied: it stays until its copies are complete. */
+/** The finalizer that keeps a source claim until its clones are complete. */
 export const CLONING_PROTECTION = "provisioner.storage.kubernetes.io/cloning-protection";
-/** On a content: a claim may ask for a device where a file system was, and the other way round. */
+/** The VolumeSnapshotContent annotation that allows a restore with a different volumeMode. */
 const ALLOW_MODE_CHANGE = "snapshot.storage.kubernetes.io/allow-volume-mode-change";
 
 export const dataSourceOf = ({ spec }: PersistentVolumeClaim): TypedLocalObjectReference | undefined =>
   spec.dataSource ?? spec.dataSourceRef;
 
-/** The index of Pending claims by what their files come from. */
+/** Indexes Pending claims by their data source. */
 export const CLAIMS_BY_SOURCE = "volume.source";
-/** `key`: of the claim or snapshot that others copy. */
+/** `key` is the key of the source claim or snapshot. */
 export const sourceKey = (kind: string, key: string): string => `${kind} ${key}`;
 export function sourceKeys(claim: PersistentVolumeClaim): string[] {
   const source = dataSourceOf(claim);
@@ -54,7 +54,7 @@ export function unsupportedClaim(claim: PersistentVolumeClaim, driver: VolumeDri
   return claim.spec.selector ? "claim Selector is not supported" : undefined;
 }
 
-/** The claim that a new one copies, and its volume. */
+/** The claim to clone, and its volume. */
 interface CloneSource {
   readonly claim: PersistentVolumeClaim | undefined;
   readonly volume: PersistentVolume | undefined;
@@ -131,7 +131,7 @@ export function snapshotSource(
   return { snapshot: handle };
 }
 
-/** Why the claim may not change the mode of the volume; undefined if it does not, or may. */
+/** Returns an error message if the claim changes the volumeMode without permission. */
 function modeChangeError(
   claim: PersistentVolumeClaim,
   { metadata, spec: { sourceVolumeMode } }: VolumeSnapshotContent,

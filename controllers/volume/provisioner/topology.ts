@@ -8,7 +8,7 @@ import type { ContentSource } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { volumeFitsNode } from "../match.js";
 
-/** The allowed values for each label. A place must match one of a class's terms. */
+/** The allowed values for each label. A node must match at least one term of the class. */
 type TopologyTerm = readonly { readonly key: string; readonly values: readonly string[] }[];
 
 /** Drivers have their own labels for the zone, which simulated nodes may lack. */
@@ -29,8 +29,8 @@ function allowedTerms({ provisioner, parameters = {}, allowedTopologies = [] }: 
 }
 
 /**
- * The place for a claim without a selected node: always the same for one claim, and the next one for the next claim of
- * a StatefulSet. An allowed zone need not have nodes; the result is then a stand-in with the zone's labels.
+ * Chooses a node for a claim that has no selected node. The choice is deterministic, and rotates over the claims of a
+ * StatefulSet. For an allowed zone without nodes, returns a placeholder node with the zone's labels.
  */
 export function chooseNode(
   claim: PersistentVolumeClaim,
@@ -52,8 +52,8 @@ export function chooseNode(
 }
 
 /**
- * A copy lies where its source does: the pod then has to run there. Source: aws-ebs-csi-driver checkSourceTopology,
- * gce-pd cloningLocationRequirements.
+ * A clone must be in the same topology as its source. Source: aws-ebs-csi-driver checkSourceTopology, gce-pd
+ * cloningLocationRequirements.
  */
 export function moveToSource(
   chosen: Node | undefined,

@@ -68,14 +68,14 @@ export type VolumeSnapshotClass = {
 
 const PREFIX = "snapshot.storage.kubernetes.io";
 export const DEFAULT_SNAPSHOT_CLASS = `${PREFIX}/is-default-class`;
-/** On a snapshot: its content must go first. */
+/** Keeps a VolumeSnapshot until its content is deleted. */
 export const BOUND_PROTECTION = `${PREFIX}/volumesnapshot-bound-protection`;
-/** On a snapshot: a claim may be restored from it. */
+/** Keeps a VolumeSnapshot while a claim is restored from it. */
 export const AS_SOURCE_PROTECTION = `${PREFIX}/volumesnapshot-as-source-protection`;
 export const CONTENT_PROTECTION = `${PREFIX}/volumesnapshotcontent-bound-protection`;
-/** On a claim: a snapshot of it is being taken. */
+/** Keeps a claim while a snapshot of it is taken. */
 export const CLAIM_AS_SOURCE_PROTECTION = `${PREFIX}/pvc-as-source-protection`;
-/** On a content: its snapshot is being deleted. */
+/** Marks a VolumeSnapshotContent whose VolumeSnapshot is being deleted. */
 export const BEING_DELETED = `${PREFIX}/volumesnapshot-being-deleted`;
 
 /** Whether snapshot and content refer to each other. */

@@ -18,14 +18,14 @@ export type ContentAction =
   | { readonly do: "nothing" | "protect" | "release" }
   /** Asks the driver to take the snapshot of a volume. */
   | { readonly do: "take"; readonly volumeHandle: string; readonly parameters: Readonly<Record<string, string>> }
-  /** Asks the driver for a snapshot that was there before. */
+  /** Asks the driver to look up or delete an existing snapshot. */
   | { readonly do: "find" | "delete"; readonly snapshotHandle: string }
   | { readonly do: "fail"; readonly error: string };
 
 interface ContentFacts {
-  /** Whether the driver is there, and has snapshots. */
+  /** Whether the driver is installed and supports snapshots. */
   readonly hasDriver: boolean;
-  /** The class with the name in the content. */
+  /** The class that the content names. */
   readonly snapshotClass: VolumeSnapshotClass | undefined;
 }
 
@@ -85,7 +85,10 @@ function planCreateSnapshot(volumeHandle: string, parameters: Readonly<Record<st
   };
 }
 
-/** Whether a deleted content may go: its snapshot is being deleted, or it never had one. Source: shouldDelete. */
+/**
+ * Whether a terminating content can be removed: its snapshot is being deleted, or it never had one. Source:
+ * shouldDelete.
+ */
 const isAbandoned = ({ metadata, spec }: VolumeSnapshotContent): boolean =>
   metadata.deletionTimestamp !== undefined &&
   (metadata.annotations?.[BEING_DELETED] !== undefined ||
@@ -103,7 +106,7 @@ export const readyStatus = ({ handle, size, created }: TakenSnapshot): ContentSt
 export const clearedStatus = ({ error }: ContentStatus = {}): ContentStatus => (error ? { error } : {});
 
 /**
- * Reason and message of a failure: the first one has another reason. Source: createSnapshot,
+ * The Event for a failure. The first attempt to create a snapshot has its own reason. Source: createSnapshot,
  * checkandUpdateContentStatus.
  */
 export const failureOf = (

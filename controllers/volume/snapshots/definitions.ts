@@ -270,7 +270,7 @@ function define({
   };
 }
 
-/** New objects each time. */
+/** Returns fresh copies of the snapshot CRDs. */
 export const snapshotDefinitions = (): KubeObject[] => structuredClone(KINDS.map(define));
 
 /**

@@ -1,6 +1,4 @@
-/**
- * Volume snapshots: they are custom resources, so everything here begins with their definitions, and ends with them.
- */
+/** Volume snapshots are custom resources, so their controllers run only while the CRDs exist. */
 import type { ResourceRef } from "../../../client/client.js";
 import type { DecisionNotes } from "../../../client/component/journal.js";
 import type { ControllerContext, RunningController } from "../../../client/component/types.js";
@@ -22,7 +20,7 @@ import { Snapshotter } from "./snapshotter.js";
 
 interface SnapshotOptions extends Pick<SnapshotInformers, "claims" | "volumes"> {
   readonly drivers: Drivers;
-  /** Lets the provisioner look at a claim again. */
+  /** Enqueues a claim for the provisioner. */
   readonly provision: (claimKey: string) => void;
 }
 
@@ -43,7 +41,7 @@ export function followSnapshots(
       running?.stop();
       running = undefined;
     } else if (isServed(SNAPSHOT_CLASSES)) running ??= start(ctx, options, notes);
-    // without classes, what runs already can still delete the other objects
+    // If only the class CRD is missing, running controllers continue, so that snapshots can still be deleted.
   };
   const unsubscribe = served.onChange?.(startOrStop);
   startOrStop();
@@ -93,7 +91,7 @@ function start(
     for (const claim of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("VolumeSnapshot", keyOf(snapshot))))
       provision(keyOf(claim));
   };
-  /** A claim has its volume, or is gone: snapshots may wait for either. */
+  /** Called when a claim is bound or deleted. Snapshots may be waiting for either. */
   const onClaim = (claim: PersistentVolumeClaim): void => {
     for (const snapshot of informers.snapshots.byIndex(SNAPSHOTS_BY_CLAIM, keyOf(claim)))
       if (!snapshot.status?.readyToUse) snapshots.add(keyOf(snapshot));

@@ -18,13 +18,13 @@ import {
   type VolumeSnapshotContent,
 } from "./api.js";
 
-/** What the decision about a snapshot may read. Claims are those of its namespace. */
+/** The cluster state that `planSnapshot` reads. Claims are looked up in the snapshot's namespace. */
 export interface SnapshotFacts {
   claim(name: string): PersistentVolumeClaim | undefined;
   volume(name: string): PersistentVolume | undefined;
   content(name: string): VolumeSnapshotContent | undefined;
   classes(): readonly VolumeSnapshotClass[];
-  /** Whether a snapshot of the claim, which may be this one, is still to be taken. */
+  /** Whether any snapshot of the claim, including this one, is not ready yet. */
   isBeingTaken(claim: string): boolean;
   /** Whether a claim is being restored from this snapshot. */
   isBeingRestored(): boolean;
@@ -38,12 +38,12 @@ export interface SnapshotEvent {
   readonly message: string;
 }
 
-/** Each step changes one object, and the next look follows. */
+/** Each action changes one object, which triggers the next sync. */
 export type SnapshotAction =
   | { readonly do: "nothing" }
   /** Writes an Event, and tries again later. */
   | { readonly do: "wait"; readonly event: SnapshotEvent }
-  /** The same, with the message in the status. `isReady`: whether readyToUse stays as it is. */
+  /** Like "wait", but also puts the error in the status. Sets readyToUse to false unless `isReady` is true. */
   | { readonly do: "fail"; readonly event: SnapshotEvent; readonly isReady: boolean }
   | { readonly do: "set-class"; readonly className: string }
   | { readonly do: "set-finalizers"; readonly finalizers: readonly string[] }
@@ -154,7 +154,7 @@ function findDynamicContent(
   return isContentOf(content, snapshot) ? content : misbound(name);
 }
 
-/** The content that the user has made by hand. Source: getPreprovisionedContentFromStore. */
+/** The snapshot's pre-provisioned content. Source: getPreprovisionedContentFromStore. */
 function findPreprovisionedContent(
   snapshot: VolumeSnapshot,
   facts: SnapshotFacts,
@@ -266,7 +266,10 @@ function planReady(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotActi
     : fail("SnapshotMisbound", "VolumeSnapshotContent is not bound to the VolumeSnapshot correctly");
 }
 
-/** With the policy Delete, the content goes first. Source: checkandRemoveSnapshotFinalizersAndCheckandDeleteContent. */
+/**
+ * With the policy Delete, the content is deleted before the snapshot. Source:
+ * checkandRemoveSnapshotFinalizersAndCheckandDeleteContent.
+ */
 function planDeletion(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotAction {
   const { finalizers = [] } = snapshot.metadata;
   if (!finalizers.some((finalizer) => finalizer === AS_SOURCE_PROTECTION || finalizer === BOUND_PROTECTION))

@@ -1,7 +1,4 @@
-/**
- * The snapshot controller: binds VolumeSnapshots to their contents. Each step of plan.ts is written to the API, and
- * followed by another look.
- */
+/** The snapshot controller: binds VolumeSnapshots to their contents, with one action of plan.ts per sync. */
 import type { Client, Informer, ResourceClient } from "../../../client/client.js";
 import type { DecisionNotes } from "../../../client/component/journal.js";
 import { say, verbatim } from "../../../client/component/phrase.js";
@@ -71,7 +68,7 @@ export class SnapshotBinder {
     if (!snapshot || !action || action.do === "nothing") return undefined;
     await this.act(snapshot, action).catch(ignoreErrors(isNotFound));
     if (because !== undefined) throw new Error(because);
-    // the informers tell of changed snapshots and contents, but not of a claim's finalizers
+    // A change to a claim's finalizers does not enqueue the snapshot, so requeue it here.
     return action.do === "protect-claim" || action.do === "release-claim" ? { requeueAfterMs: 0 } : undefined;
   }
 
@@ -150,7 +147,7 @@ export class SnapshotBinder {
     }
   }
 
-  /** An error that the status has already is not written again. Source: updateSnapshotErrorStatusWithEvent. */
+  /** Records an error, unless the status already has it. Source: updateSnapshotErrorStatusWithEvent. */
   private async fail(snapshot: VolumeSnapshot, event: SnapshotEvent, isReady: boolean): Promise<void> {
     if (snapshot.status?.error?.message === event.message) return;
     const error = { time: timestamp(this.ctx.clock.now()), message: event.message };

@@ -1,4 +1,4 @@
-/** The csi-snapshotter sidecars of all drivers: they take, look up and delete what the contents stand for. */
+/** The csi-snapshotter sidecar of all drivers: creates, looks up and deletes snapshots on the storage system. */
 import { quote } from "../../../api/machinery/field.js";
 import type { ResourceClient } from "../../../client/client.js";
 import type { ControllerContext } from "../../../client/component/types.js";
@@ -108,7 +108,7 @@ export class Snapshotter {
       );
   }
 
-  /** An error that the status has already is not written again. Source: updateContentErrorStatusWithEvent. */
+  /** Records an error, unless the status already has it. Source: updateContentErrorStatusWithEvent. */
   private async fail(content: VolumeSnapshotContent, error: string): Promise<void> {
     const { reason, message } = failureOf(content, error);
     if (content.status?.error?.message === message) return;
