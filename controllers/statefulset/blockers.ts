@@ -29,7 +29,7 @@ export type Blocker =
   /** The rule keeps these pods at another revision. */
   | { readonly held: "update"; readonly pods: readonly Pod[]; readonly rule: "partition" | "OnDelete" }
   /** No operation is pending, but these pods are unavailable or still terminating. */
-  | { readonly held: "rest"; readonly by: readonly Pod[] };
+  | { readonly held: "nothing"; readonly by: readonly Pod[] };
 
 export interface BlockerFacts {
   readonly set: StatefulSet;
@@ -76,7 +76,7 @@ export function blockersForReplica(facts: BlockerFacts, by: Pod, next: Pod | und
   if (missing) blockers.push({ held: "create", ordinal: missing.missing, rule: "OrderedReady", by });
   else if (next && !isTerminating(next)) blockers.push({ held: "scale-in", pod: next, by });
   else if (outdated && outdated !== by) blockers.push({ held: "update", pod: outdated, rule: "OrderedReady", by });
-  return blockers.length > 0 ? blockers : [{ held: "rest", by: [by] }];
+  return blockers.length > 0 ? blockers : [{ held: "nothing", by: [by] }];
 }
 
 /** The blockers of an OrderedReady scale-down that waits for `by`. `pod` is the next pod to delete, if any. */
@@ -88,7 +88,7 @@ export function blockersForScaleDown(
   if (pod) return [{ held: "scale-in", pod, by }];
   const outdated = outdatedBelow(facts);
   if (outdated) return [{ held: "update", pod: outdated, rule: "OrderedReady", by }];
-  return isMissing(by) ? NO_BLOCKERS : [{ held: "rest", by: [by] }];
+  return isMissing(by) ? NO_BLOCKERS : [{ held: "nothing", by: [by] }];
 }
 
 /** The blockers that remain after scaling. `by` is the replica that the rolling update waits for, if any. */
@@ -114,6 +114,6 @@ export function remainingBlockers(
       unavailable.push(replica);
   }
   if (unavailable.length === 0) unavailable.push(...condemned.slice(0, MAX_NAMED_PODS));
-  if (unavailable.length > 0) blockers.push({ held: "rest", by: unavailable });
+  if (unavailable.length > 0) blockers.push({ held: "nothing", by: unavailable });
   return blockers;
 }

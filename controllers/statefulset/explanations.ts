@@ -173,7 +173,7 @@ function explainBlocker(set: StatefulSet, blocker: Blocker, counts: ReplicaCount
       return isPodReady(blocker.pod)
         ? explainBlockedPod(set, blocker.pod.metadata.name ?? "", NOT_UPDATED, blocker.by, blocker.rule)
         : explainStuckRollout(set, blocker.pod);
-    case "rest":
+    case "nothing":
       return explainPendingPods(set, blocker.by, counts);
   }
 }
