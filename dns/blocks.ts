@@ -26,7 +26,7 @@ const MAX_DEPTH = 16;
 const refused = emptyAnswer(RCODE.REFUSED, { fixed: true });
 
 /** Whether a plugin comes after `prometheus` in the chain, where questions are counted. */
-export const seesQuestions = (name: string): boolean => ORDER.indexOf(name) > ORDER.indexOf("prometheus");
+export const followsMetricsPlugin = (name: string): boolean => ORDER.indexOf(name) > ORDER.indexOf("prometheus");
 
 function chain(plugins: readonly DnsPlugin[]): DnsHandler {
   // source: CoreDNS plugin.NextOrFailure
@@ -46,13 +46,13 @@ export class Blocks {
    * EnableChaos).
    */
   readonly anyClass: boolean;
-  readonly #nowhere: DnsRoute = { zone: "dropped", handle: () => refused, first: "" };
+  readonly #noRoute: DnsRoute = { zone: "dropped", handle: () => refused, first: "" };
 
   constructor(blocks: readonly RunningBlock[]) {
     this.anyClass = blocks.some(({ plugins }) => plugins.some(({ name }) => name === "forward"));
     for (const { zones, plugins } of blocks) {
       const handle = plugins.length ? chain(plugins) : () => refused;
-      const first = plugins.find(({ name }) => seesQuestions(name))?.name ?? "";
+      const first = plugins.find(({ name }) => followsMetricsPlugin(name))?.name ?? "";
       for (const zone of zones) this.#routes.set(zone, { zone: `${zone}.`, handle, first });
     }
   }
@@ -63,7 +63,7 @@ export class Blocks {
     for (let rest = name; ; ) {
       const found = this.#routes.get(rest);
       if (found && type !== TYPE.DS) return found;
-      if (rest === "") return ds ?? found ?? this.#nowhere;
+      if (rest === "") return ds ?? found ?? this.#noRoute;
       ds = found ?? ds;
       rest = parent(rest);
     }

@@ -1,6 +1,6 @@
 import type { Blocks, DnsRoute } from "./blocks.js";
 import type { ExchangeSeries, Metrics } from "./metrics.js";
-import { type DnsRequest, isOnlyCode } from "./plugin.js";
+import { type DnsRequest, isBareError } from "./plugin.js";
 import { shuffled } from "./plugins/loadbalance/serve.js";
 import { finish, type QueryMessage, receive, type Transport } from "./wire/message.js";
 import { prepare, type ReusableAnswer, reuseAnswer } from "./wire/prepared.js";
@@ -39,8 +39,8 @@ interface CachedAnswer extends ReusableAnswer {
 }
 
 /** The most answers that are kept; then all of them are dropped. */
-const KEPT_ANSWERS = 10_000;
-const KEPT_BYTES = 8 << 20;
+const MAX_CACHED_ANSWERS = 10_000;
+const MAX_CACHED_BYTES = 8 << 20;
 
 /**
  * Answers messages. An answer that is `fixed` is kept by the bytes of its query, without the id, and sent again until
@@ -48,20 +48,25 @@ const KEPT_BYTES = 8 << 20;
  * cache ends it. All other queries go through the plugins.
  */
 export function createExchange({ blocks, generation, metrics, server, random }: ExchangeOptions): DnsExchange {
-  let kept = new Map<string, CachedAnswer>();
-  let keptBytes = 0;
-  let of: Blocks | undefined;
-  let at = -1;
+  let cache = new Map<string, CachedAnswer>();
+  let cachedBytes = 0;
+  let cachedBlocks: Blocks | undefined;
+  let cachedGeneration = -1;
 
   /** Drops the answers from before the last change. */
-  const current = (): Map<string, CachedAnswer> => {
-    if (at !== generation() || of !== blocks() || kept.size >= KEPT_ANSWERS || keptBytes >= KEPT_BYTES) {
-      kept = new Map();
-      keptBytes = 0;
-      at = generation();
-      of = blocks();
+  const validCache = (): Map<string, CachedAnswer> => {
+    if (
+      cachedGeneration !== generation() ||
+      cachedBlocks !== blocks() ||
+      cache.size >= MAX_CACHED_ANSWERS ||
+      cachedBytes >= MAX_CACHED_BYTES
+    ) {
+      cache = new Map();
+      cachedBytes = 0;
+      cachedGeneration = generation();
+      cachedBlocks = blocks();
     }
-    return kept;
+    return cache;
   };
 
   const seriesOf = ({ transport, question, edns }: DnsRequest, route: DnsRoute, answer: DnsAnswer): ExchangeSeries =>
@@ -73,18 +78,18 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
       family: transport === "udp6" ? "2" : "1",
       type: question.type,
       rcode: answer.rcode,
-      plugin: isOnlyCode(answer) ? "" : route.first,
+      plugin: isBareError(answer) ? "" : route.first,
       signed: wantsSignatures(edns),
     });
 
   return (bytes, transport, peer) => {
     const started = performance.now();
     const key = bytes.toString("latin1", 2) + transport;
-    const ready = current().get(key);
-    const left = ready?.aging?.left();
-    if (ready && (left !== undefined || !ready.aging)) {
-      const reply = reuseAnswer(ready, bytes, random, left);
-      ready.series.observe(bytes.length, reply.length, (performance.now() - started) / 1000);
+    const cached = validCache().get(key);
+    const ttl = cached?.aging?.left();
+    if (cached && (ttl !== undefined || !cached.aging)) {
+      const reply = reuseAnswer(cached, bytes, random, ttl);
+      cached.series.observe(bytes.length, reply.length, (performance.now() - started) / 1000);
       return reply;
     }
     const incoming = receive(bytes, transport, blocks().anyClass);
@@ -92,31 +97,36 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
     const { query } = incoming;
     const request = requestOf(query, bytes, transport, peer);
     const route = blocks().route(request.name, query.question.type);
-    const generationAsked = at;
+    const queryGeneration = cachedGeneration;
     const send = (answer: DnsAnswer): Buffer => {
-      const reply = finish(query, answer.shuffle ? inAnyOrder(answer, random) : answer);
+      const reply = finish(query, answer.shuffle ? shuffleAnswer(answer, random) : answer);
       const series = seriesOf(request, route, answer);
       series.observe(bytes.length, reply.length, (performance.now() - started) / 1000);
-      if ((answer.fixed || answer.aging) && keepable(bytes) && generationAsked === at && at === generation()) {
+      if (
+        (answer.fixed || answer.aging) &&
+        isCacheableQuery(bytes) &&
+        queryGeneration === cachedGeneration &&
+        cachedGeneration === generation()
+      ) {
         const prepared = prepare(reply, { shuffle: answer.shuffle ?? false, ages: answer.aging !== undefined });
         if (prepared) {
-          const before = kept.get(key);
-          kept.set(key, { ...prepared, series, aging: answer.aging });
-          keptBytes += reply.length - (before ? before.bytes.length : -key.length);
+          const before = cache.get(key);
+          cache.set(key, { ...prepared, series, aging: answer.aging });
+          cachedBytes += reply.length - (before ? before.bytes.length : -key.length);
         }
       }
       return reply;
     };
     // an error in one query must not end the server
-    const broken = (error: unknown): Buffer => {
+    const sendFailure = (error: unknown): Buffer => {
       metrics.panicked();
       return send(emptyAnswer(RCODE.SERVFAIL, { error: String(error) }));
     };
     try {
       const answer = route.handle(request);
-      return answer instanceof Promise ? answer.then(send).catch(broken) : send(answer);
+      return answer instanceof Promise ? answer.then(send).catch(sendFailure) : send(answer);
     } catch (error) {
-      return broken(error);
+      return sendFailure(error);
     }
   };
 }
@@ -135,12 +145,12 @@ function requestOf(
  * Queries with options (cookies) differ each time, so keeping their answers would be useless. Without options, the last
  * two bytes are zero.
  */
-function keepable(query: Buffer): boolean {
+function isCacheableQuery(query: Buffer): boolean {
   const additionals = query.readUInt16BE(10);
   return additionals === 0 || (additionals === 1 && query.readUInt16BE(query.length - 2) === 0);
 }
 
-const inAnyOrder = (answer: DnsAnswer, random: () => number): DnsAnswer => ({
+const shuffleAnswer = (answer: DnsAnswer, random: () => number): DnsAnswer => ({
   ...answer,
   answers: shuffled(answer.answers, random),
   authorities: shuffled(answer.authorities, random),

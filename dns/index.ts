@@ -9,7 +9,6 @@ import { CorefileError, type ServerBlock } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
 import { createExchange, type DnsExchange } from "./exchange.js";
 import { type NameFaults, withFaults } from "./faulty.js";
-import { followCluster, followCorefile } from "./follow.js";
 import { createMetrics } from "./metrics.js";
 import type { DnsHandler, Print } from "./plugin.js";
 import type { PodsMode } from "./plugins/kubernetes/answer.js";
@@ -17,6 +16,7 @@ import { ClusterZone } from "./plugins/kubernetes/zone.js";
 import type { PodDnsOptions, PodDnsServer } from "./pod-server.js";
 import type { Listening } from "./responder.js";
 import { CorefileServer } from "./server.js";
+import { watchCluster, watchCorefile } from "./watch.js";
 
 export interface DnsResponder {
   readonly port: number;
@@ -81,18 +81,18 @@ const SERVER = "dns://:53";
  */
 export async function startDns(options: DnsOptions): Promise<DnsResponder> {
   const { informers, clock, host, log, random } = options;
-  const undo: (() => unknown)[] = [];
+  const cleanups: (() => unknown)[] = [];
   const unwind = async (): Promise<void> => {
-    for (const step of undo.reverse().splice(0)) await step();
+    for (const step of cleanups.reverse().splice(0)) await step();
   };
   try {
     const zone = new ClusterZone(() => clock.now());
-    const following = followCluster(zone, informers);
-    undo.push(() => following.stop());
-    if (options.readsAfter) void options.readsAfter.then(following.begin);
-    else following.begin();
+    const feed = watchCluster(zone, informers);
+    cleanups.push(() => feed.stop());
+    if (options.readsAfter) void options.readsAfter.then(feed.begin);
+    else feed.begin();
     const current = (): ClusterZone => {
-      following.begin();
+      feed.begin();
       return zone;
     };
     const folder = options.corefile ? path.dirname(path.resolve(options.corefile)) : process.cwd();
@@ -107,27 +107,27 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
       metrics,
       server: SERVER,
       folder,
-      followPods: () => following.pods(),
+      followPods: () => feed.pods(),
     };
-    const registry = isClosed(options) ? (await import("./closed.js")).CLOSED : undefined;
+    const registry = isSandboxed(options) ? (await import("./sandboxed.js")).SANDBOXED_PLUGINS : undefined;
     const server = new CorefileServer({ ...common, pods: options.pods }, false, registry);
-    undo.push(() => server.stop());
-    const besides = new Map(
+    cleanups.push(() => server.stop());
+    const extraServers = new Map(
       (Object.keys(options.extra ?? {}) as PodsMode[]).map((pods) => [
         pods,
         new CorefileServer({ ...common, pods }, true, registry),
       ]),
     );
-    for (const one of besides.values()) undo.push(() => one.stop());
-    const all = [server, ...besides.values()];
+    for (const instance of extraServers.values()) cleanups.push(() => instance.stop());
+    const all = [server, ...extraServers.values()];
     const use = async (blocks: readonly ServerBlock[], file?: string): Promise<void> => {
-      for (const one of all) await one.use(blocks, file);
+      for (const instance of all) await instance.use(blocks, file);
     };
-    undo.push(await useCorefile(options, use));
+    cleanups.push(await useCorefile(options, use));
 
-    const exchangeOf = (one: CorefileServer): DnsExchange => {
+    const exchangeOf = (instance: CorefileServer): DnsExchange => {
       const exchange = createExchange({
-        blocks: () => one.blocks,
+        blocks: () => instance.blocks,
         generation: () => current().generation,
         metrics,
         server: SERVER,
@@ -135,11 +135,11 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
       });
       return options.faults ? withFaults(exchange, options.faults) : exchange;
     };
-    const open = async (one: CorefileServer, port: number): Promise<Listening> => {
+    const open = async (instance: CorefileServer, port: number): Promise<Listening> => {
       // loaded here, because a cluster without DNS does not need the sockets' library
       const { listen } = await import("./responder.js");
-      const sockets = await listen(host, port, exchangeOf(one));
-      undo.push(() => sockets.stop());
+      const sockets = await listen(host, port, exchangeOf(instance));
+      cleanups.push(() => sockets.stop());
       return sockets;
     };
     const openGrpc = async ({ port, tls }: NonNullable<DnsOptions["grpc"]>): Promise<number> => {
@@ -151,15 +151,15 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
         exchange: exchangeOf(server),
         serving: () => current().synced,
       });
-      undo.push(() => sockets.stop());
+      cleanups.push(() => sockets.stop());
       return sockets.port;
     };
     const port = options.port === false ? 0 : (await open(server, options.port)).port;
     const extra: Partial<Record<PodsMode, number>> = {};
-    for (const [pods, one] of besides) extra[pods] = (await open(one, options.extra?.[pods] ?? 0)).port;
+    for (const [pods, instance] of extraServers) extra[pods] = (await open(instance, options.extra?.[pods] ?? 0)).port;
     const grpcPort = options.grpc && (await openGrpc(options.grpc));
     const ask: DnsHandler = (request) => {
-      following.begin();
+      feed.begin();
       return server.blocks.resolve(request);
     };
     const inPod: DnsResponder["inPod"] = async (pod) =>
@@ -172,7 +172,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
 }
 
 /** A file that the user names is the user's own. */
-const isClosed = ({ outside, corefile }: DnsOptions): boolean => outside === false && corefile === undefined;
+const isSandboxed = ({ outside, corefile }: DnsOptions): boolean => outside === false && corefile === undefined;
 
 const intoLog =
   (log: Logger): Print =>
@@ -215,36 +215,36 @@ async function useFile(
   file: string,
   blocksOf: (text: string) => readonly ServerBlock[],
   use: (blocks: readonly ServerBlock[], file: string) => Promise<void>,
-  say: Print,
+  report: Print,
 ): Promise<() => void> {
   let text = await readCorefile(file);
   let blocks = blocksOf(text);
   await use(blocks, file);
   let timer: NodeJS.Timeout | undefined;
   let stopped = false;
-  const look = async (): Promise<void> => {
+  const reload = async (): Promise<void> => {
     try {
-      const now = await readCorefile(file);
-      if (now !== text && !stopped) {
-        text = now;
-        const next = blocksOf(now);
+      const latest = await readCorefile(file);
+      if (latest !== text && !stopped) {
+        text = latest;
+        const next = blocksOf(latest);
         await use(next, file);
         blocks = next;
-        say("info", `${file} is used anew`);
+        report("info", `${file} is used anew`);
       }
     } catch (error) {
-      say("error", `${file} is not used: ${(error as Error).message}`);
+      report("error", `${file} is not used: ${(error as Error).message}`);
     }
-    await again();
+    await scheduleReload();
   };
-  const again = async (): Promise<void> => {
+  const scheduleReload = async (): Promise<void> => {
     const { reloadInterval } = await import("./plugins/reload/setup.js");
     const interval = reloadInterval(blocks);
     if (interval === undefined || stopped) return;
-    timer = setTimeout(() => void look(), interval);
+    timer = setTimeout(() => void reload(), interval);
     timer.unref();
   };
-  await again();
+  await scheduleReload();
   return () => {
     stopped = true;
     clearTimeout(timer);
@@ -260,28 +260,28 @@ async function useCorefile(
   use: (blocks: readonly ServerBlock[], file?: string) => Promise<void>,
 ): Promise<() => void> {
   const { informers, log, print, corefile, upstream } = options;
-  const env = isClosed(options) ? {} : process.env;
+  const env = isSandboxed(options) ? {} : process.env;
   const outside = upstream === undefined ? [] : await upstreamBlocks(upstream);
-  const plain = defaultCorefile(DEFAULT_COREFILE);
+  const defaultText = defaultCorefile(DEFAULT_COREFILE);
   /**
    * Adds the upstream server if the Corefile has no block for names outside the cluster. The default Corefile then
    * forwards addresses outside the cluster, too.
    */
   const blocksOf = (text: string, file?: string): readonly ServerBlock[] => {
-    const blocks = parseCorefile(text === plain ? defaultCorefile({ ...DEFAULT_COREFILE, upstream }) : text, {
+    const blocks = parseCorefile(text === defaultText ? defaultCorefile({ ...DEFAULT_COREFILE, upstream }) : text, {
       file,
       env,
     });
     return blocks.some(({ zones }) => zones.includes("")) ? blocks : [...blocks, ...outside];
   };
-  const say = print ?? intoLog(log);
-  if (corefile !== undefined) return useFile(corefile, (text) => blocksOf(text, corefile), use, say);
+  const report = print ?? intoLog(log);
+  if (corefile !== undefined) return useFile(corefile, (text) => blocksOf(text, corefile), use, report);
   const change = async (text: string): Promise<boolean> => {
     try {
       await use(blocksOf(text));
       return true;
     } catch (error) {
-      say(
+      report(
         "error",
         `the Corefile of the ConfigMap kube-system/coredns is not used: ${error instanceof Error ? error.message : error}`,
       );
@@ -290,9 +290,9 @@ async function useCorefile(
   };
   // one after the other, in the order of the writes
   let last: Promise<unknown> = Promise.resolve();
-  const map = followCorefile(informers, (text) => {
+  const map = watchCorefile(informers, (text) => {
     last = last.then(() => change(text));
   });
-  if (map.text === undefined || !(await change(map.text))) await use(blocksOf(plain));
+  if (map.text === undefined || !(await change(map.text))) await use(blocksOf(defaultText));
   return () => map.stop();
 }

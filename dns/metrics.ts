@@ -129,12 +129,12 @@ export function createMetrics(): Metrics {
       family,
     ]),
   );
-  const own = <F extends DnsMetric<Counter> | DnsMetric<Histogram>>(name: string, make: () => F): F => {
+  const getOrCreate = <F extends DnsMetric<Counter> | DnsMetric<Histogram>>(name: string, make: () => F): F => {
     const family = (families.get(name) as F | undefined) ?? make();
     families.set(name, family);
     return family;
   };
-  const kept = new Map<string, ExchangeSeries>();
+  const seriesCache = new Map<string, ExchangeSeries>();
 
   const seriesOf = ({
     server,
@@ -147,13 +147,13 @@ export function createMetrics(): Metrics {
     plugin,
     signed,
   }: SeriesLabels): ExchangeSeries => {
-    const place = { server, zone, view };
-    const request = requests.get({ ...place, proto, family, type: TYPES.get(type) ?? "other" });
-    const response = responses.get({ ...place, rcode: RCODES[rcode] ?? `RCODE${rcode}`, plugin });
-    const duration = durations.get(place);
-    const signs = signed ? signing.get(place) : undefined;
-    const requestSize = requestSizes.get({ ...place, proto });
-    const responseSize = responseSizes.get({ ...place, proto });
+    const common = { server, zone, view };
+    const request = requests.get({ ...common, proto, family, type: TYPES.get(type) ?? "other" });
+    const response = responses.get({ ...common, rcode: RCODES[rcode] ?? `RCODE${rcode}`, plugin });
+    const duration = durations.get(common);
+    const signs = signed ? signing.get(common) : undefined;
+    const requestSize = requestSizes.get({ ...common, proto });
+    const responseSize = responseSizes.get({ ...common, proto });
     return {
       observe(requestBytes, responseBytes, seconds) {
         request.value++;
@@ -171,20 +171,20 @@ export function createMetrics(): Metrics {
       const type = TYPES.has(labels.type) ? labels.type : 0;
       const { server, zone, view, proto, family, rcode, plugin, signed } = labels;
       const key = `${server} ${zone} ${view} ${proto} ${family} ${type} ${rcode} ${signed} ${plugin}`;
-      let series = kept.get(key);
+      let series = seriesCache.get(key);
       if (!series) {
         series = seriesOf(labels);
-        kept.set(key, series);
+        seriesCache.set(key, series);
       }
       return series;
     },
     panicked() {
       panics.get({}).value++;
     },
-    counter: (name, help, labels) => own(name, () => counters(name, help)).get(labels),
-    gauge: (name, help, labels) => own(name, () => gauges(name, help)).get(labels),
+    counter: (name, help, labels) => getOrCreate(name, () => counters(name, help)).get(labels),
+    gauge: (name, help, labels) => getOrCreate(name, () => gauges(name, help)).get(labels),
     forget: (name) => void families.delete(name),
-    times: (name, help, labels) => own(name, () => histograms(name, help, TIMES)).get(labels),
+    times: (name, help, labels) => getOrCreate(name, () => histograms(name, help, TIMES)).get(labels),
     text: () => formatMetrics([...families.values()]),
   };
 }

@@ -85,7 +85,7 @@ export type PluginSetup = (
 const CODES = new Set<number>([RCODE.FORMERR, RCODE.SERVFAIL, RCODE.NOTIMP, RCODE.REFUSED]);
 
 /** Whether the answer is only a code. In CoreDNS the server writes such answers, not a plugin (plugin.ClientWrite). */
-export const isOnlyCode = ({ rcode, received }: DnsAnswer): boolean => CODES.has(rcode) && !received;
+export const isBareError = ({ rcode, received }: DnsAnswer): boolean => CODES.has(rcode) && !received;
 
 /** The same answer, but marked so that it is not sent again without asking the plugins. */
 export const preventCaching = (answer: DnsAnswer): DnsAnswer => ({ ...answer, fixed: false, aging: undefined });
@@ -104,7 +104,7 @@ export const lookUpOf = (request: DnsRequest, target: string): DnsRequest => ({
  */
 export function mapAnswer(
   answer: DnsAnswer | Promise<DnsAnswer>,
-  see: (answer: DnsAnswer) => DnsAnswer | Promise<DnsAnswer>,
+  transform: (answer: DnsAnswer) => DnsAnswer | Promise<DnsAnswer>,
 ): DnsAnswer | Promise<DnsAnswer> {
-  return answer instanceof Promise ? answer.then(see) : see(answer);
+  return answer instanceof Promise ? answer.then(transform) : transform(answer);
 }

@@ -3,11 +3,10 @@
  * socket and no file of this machine.
  */
 import { Blocks } from "./blocks.js";
-import { hostsWith, IDLE } from "./closed.js";
 import { buildBlocks } from "./corefile/build.js";
 import type { CorefileDirective } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
-import { isBelow, zoneOf } from "./corefile/zones.js";
+import { isInZone, zoneOf } from "./corefile/zones.js";
 import { createExchange, type DnsExchange } from "./exchange.js";
 import { createMetrics } from "./metrics.js";
 import {
@@ -19,6 +18,7 @@ import {
   type SetupContext,
 } from "./plugin.js";
 import { PLUGINS } from "./plugins/registry.js";
+import { hostsWith, NOOP_PLUGINS } from "./sandboxed.js";
 import { type DnsAnswer, RCODE } from "./wire/records.js";
 
 /** A page over HTTP, by which the kubelet or Prometheus looks at the server. */
@@ -54,8 +54,8 @@ const PAGES: Readonly<Record<string, readonly [port: number, path: string]>> = {
 };
 
 /** `health :8081` */
-const portOf = ({ args: [address = ""] }: CorefileDirective, usual: number): number =>
-  Number(/:(\d+)$/.exec(address)?.[1] ?? usual);
+const portOf = ({ args: [address = ""] }: CorefileDirective, defaultPort: number): number =>
+  Number(/:(\d+)$/.exec(address)?.[1] ?? defaultPort);
 
 /** Answers as the cluster's DNS does, which forwards further if it has been told to. */
 const forwarding =
@@ -63,12 +63,12 @@ const forwarding =
   (_directive, _context, all) => {
     const zones = all.map(({ args: [from = "."] }) => zoneOf(from));
     // servers outside of the cluster know no name that the cluster's DNS refuses
-    const see = (answer: DnsAnswer): DnsAnswer =>
+    const adjust = (answer: DnsAnswer): DnsAnswer =>
       preventCaching(answer.rcode === RCODE.REFUSED ? { ...answer, rcode: RCODE.NXDOMAIN } : answer);
-    const serve: DnsHandler = (request) => mapAnswer(resolve(request), see);
+    const serve: DnsHandler = (request) => mapAnswer(resolve(request), adjust);
     return {
       name: "forward",
-      serve: (request, next) => (zones.some((zone) => isBelow(request.name, zone)) ? serve(request) : next(request)),
+      serve: (request, next) => (zones.some((zone) => isInZone(request.name, zone)) ? serve(request) : next(request)),
     };
   };
 
@@ -79,7 +79,7 @@ export async function createPodServer(options: PodDnsOptions, context: PodDnsCon
   // the pages below stand for some of the plugins without an effect
   const registry = {
     ...PLUGINS,
-    ...IDLE,
+    ...NOOP_PLUGINS,
     hosts: async () => hostsWith(options.hosts),
     forward: async () => forwarding(context.resolve),
   };

@@ -16,7 +16,7 @@ export interface Listening {
  */
 const IDLE_MS = 10_000;
 /** How many free TCP ports are tried until one is also free for UDP. */
-const TRIES = 20;
+const MAX_PORT_ATTEMPTS = 20;
 
 // The servers come from dns2, but messages are parsed by mockube's own code (see wire.ts).
 class UdpServer extends dns2.UDPServer {
@@ -66,10 +66,10 @@ class TcpServer extends dns2.TCPServer {
     socket.setTimeout(IDLE_MS, () => socket.destroy());
     socket.on("close", () => this.#open.delete(socket));
     socket.on("error", () => socket.destroy());
-    let awaited = 0;
+    let pending = 0;
     let ended = false;
     const endWhenAnswered = (): void => {
-      if (ended && awaited === 0) socket.end();
+      if (ended && pending === 0) socket.end();
     };
     socket.on("end", () => {
       ended = true;
@@ -81,10 +81,10 @@ class TcpServer extends dns2.TCPServer {
         write(socket, reply);
         return;
       }
-      awaited++;
+      pending++;
       reply
         .then((late) => {
-          awaited--;
+          pending--;
           write(socket, late);
           endWhenAnswered();
         })
@@ -120,7 +120,7 @@ async function opened(server: UdpServer | TcpServer): Promise<void> {
  * EACCES, EADDRNOTAVAIL), and then no socket stays open.
  */
 export async function listen(host: string, port: number, exchange: DnsExchange): Promise<Listening> {
-  for (let tries = TRIES; ; tries--) {
+  for (let tries = MAX_PORT_ATTEMPTS; ; tries--) {
     const tcp = new TcpServer(exchange);
     tcp.listen(port, host);
     await opened(tcp);

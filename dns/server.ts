@@ -1,4 +1,4 @@
-import { Blocks, type RunningBlock, seesQuestions } from "./blocks.js";
+import { Blocks, followsMetricsPlugin, type RunningBlock } from "./blocks.js";
 import { buildBlocks, type Registry } from "./corefile/build.js";
 import type { ServerBlock } from "./corefile/directive.js";
 import type { DnsPlugin, SetupContext } from "./plugin.js";
@@ -19,7 +19,7 @@ export class CorefileServer {
    */
   constructor(
     private readonly parts: PluginContext,
-    private readonly beside = false,
+    private readonly isSecondary = false,
     private readonly registry?: Registry,
   ) {}
 
@@ -36,7 +36,7 @@ export class CorefileServer {
     );
     const next = new Blocks(built);
     const before = this.#plugins;
-    const plugins = built.flatMap((block) => block.plugins).filter((plugin) => !(this.beside && plugin.exclusive));
+    const plugins = built.flatMap((block) => block.plugins).filter((plugin) => !(this.isSecondary && plugin.exclusive));
     // plugins that hold a port stop before the new ones start
     const holders = before.filter((plugin) => plugin.exclusive);
     await stopAll(holders);
@@ -48,17 +48,17 @@ export class CorefileServer {
     }
     this.#blocks = next;
     this.#plugins = plugins;
-    if (!this.beside) this.#tell(built);
+    if (!this.isSecondary) this.#publishPluginMetrics(built);
     await stopAll(before.filter((plugin) => !plugin.exclusive));
   }
 
   /** Publishes which plugins each block uses. Source: CoreDNS plugin/metrics/setup.go. */
-  #tell(blocks: readonly RunningBlock[]): void {
+  #publishPluginMetrics(blocks: readonly RunningBlock[]): void {
     const { metrics, server } = this.parts;
     const name = "coredns_plugin_enabled";
     metrics.forget(name);
     for (const { zones, plugins } of blocks) {
-      const handlers = plugins.filter((plugin) => plugin.name === "prometheus" || seesQuestions(plugin.name));
+      const handlers = plugins.filter((plugin) => plugin.name === "prometheus" || followsMetricsPlugin(plugin.name));
       for (const zone of zones) {
         for (const plugin of handlers) {
           const labels = { name: plugin.name, server, view: "", zone: `${zone}.` };

@@ -31,7 +31,7 @@ export function decideBatch(writes: readonly PendingWrite[], live: StoreView, re
   for (const { key, decide } of writes) {
     const draft = new WriteDraft(latest, revision + events.length);
     try {
-      const outcome = draft.take(key, decide);
+      const outcome = draft.applyWrite(key, decide);
       if (outcome.changed) {
         for (const event of draft.changes) {
           latest.add(event);
@@ -89,26 +89,26 @@ class WriteDraft implements Draft {
 
   get(key: string): KeyValue | undefined {
     this.read.keys.push(key);
-    return this.#look(key);
+    return this.#lookup(key);
   }
 
   list(prefix: string): { readonly entries: readonly KeyValue[] } {
     this.read.prefixes.push(prefix);
-    const below = this.latest.live.list(prefix);
+    const committed = this.latest.live.list(prefix);
     const changed = this.#changedUnder(prefix);
-    if (changed.size === 0) return below;
-    const others = below.entries.filter((entry) => !changed.has(entry.key));
-    const entries = [...others, ...[...changed].flatMap((key) => this.#look(key) ?? [])];
+    if (changed.size === 0) return committed;
+    const others = committed.entries.filter((entry) => !changed.has(entry.key));
+    const entries = [...others, ...[...changed].flatMap((key) => this.#lookup(key) ?? [])];
     return { entries: entries.sort((a, b) => compareKeys(a.key, b.key)) };
   }
 
   alsoWrite(key: string, decide: DecideWrite): void {
-    if (!this.take(key, decide).changed) return;
+    if (!this.applyWrite(key, decide).changed) return;
     this.#changed ??= new Map();
     this.#changed.set(key, this.changes[this.changes.length - 1]);
   }
 
-  take(key: string, decide: DecideWrite): WriteOutcome {
+  applyWrite(key: string, decide: DecideWrite): WriteOutcome {
     const current = this.get(key);
     const decision = decide(current, this);
     if (decision.action === "none" || (decision.action === "delete" && current === undefined))
@@ -120,12 +120,14 @@ class WriteDraft implements Draft {
   }
 
   #changedUnder(prefix: string): ReadonlySet<string> {
-    const near = this.latest.changedKeysOfResource(prefix);
-    if (!near && this.changes.length === 0) return NONE;
-    return new Set([...(near ?? []), ...this.changes.map(({ key }) => key)].filter((key) => key.startsWith(prefix)));
+    const changedKeys = this.latest.changedKeysOfResource(prefix);
+    if (!changedKeys && this.changes.length === 0) return NONE;
+    return new Set(
+      [...(changedKeys ?? []), ...this.changes.map(({ key }) => key)].filter((key) => key.startsWith(prefix)),
+    );
   }
 
-  #look(key: string): KeyValue | undefined {
+  #lookup(key: string): KeyValue | undefined {
     const change = this.#changed?.get(key);
     if (!change) return this.latest.get(key);
     return change.type === "put" ? change.entry : undefined;

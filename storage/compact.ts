@@ -30,23 +30,23 @@ export function startCompaction(
   { clock, everyMs = FIVE_MINUTES, onError }: CompactionOptions,
 ): Compaction {
   if (everyMs <= 0) return { stop() {} };
-  let noted: number | undefined;
+  let previousRevision: number | undefined;
   let timer: unknown;
   let stopped = false;
-  const next = () => {
+  const scheduleNext = () => {
     timer = clock.setTimeout(tick, everyMs, "periodic");
   };
   const tick = () => {
-    const due = noted;
-    noted = store.revision;
+    const due = previousRevision;
+    previousRevision = store.revision;
     // The next interval begins now, not after the work, so that the floor follows the clock.
-    next();
+    scheduleNext();
     if (due === undefined) return;
     store.compact(due).catch((error: unknown) => {
       if (!stopped) onError?.(error);
     });
   };
-  next();
+  scheduleNext();
   return {
     stop() {
       stopped = true;

@@ -48,79 +48,80 @@ export class EntryShrinker {
   #bytes = 0;
   #limit: number;
   /** The revision at the last search, and the newest one. */
-  #looked = 0;
-  #newest = 0;
-  #waiting: NodeJS.Timeout | undefined;
-  #closed = 0;
+  #scannedRevision = 0;
+  #newestRevision = 0;
+  #idleTimer: NodeJS.Timeout | undefined;
+  #shrunkCount = 0;
   /** The changes of the last commit, in a large store. */
-  #young: readonly ChangeEvent[] = [];
+  #lastCommit: readonly ChangeEvent[] = [];
   /** The parsed form that was closed last, by resource and size. */
-  readonly #alike = new Map<string, unknown>();
+  readonly #lastShrunk = new Map<string, unknown>();
 
   constructor(
     private readonly step = STEP_BYTES,
-    private readonly manyClosed = LARGE_STORE_ENTRIES,
+    private readonly largeStoreEntries = LARGE_STORE_ENTRIES,
   ) {
     this.#limit = step;
   }
 
   take(events: readonly ChangeEvent[], live: () => readonly KeyValue[]): void {
-    if (this.#closed >= this.manyClosed) {
-      this.#closeYoung();
-      this.#young = events;
+    if (this.#shrunkCount >= this.largeStoreEntries) {
+      this.#shrinkLastCommit();
+      this.#lastCommit = events;
       return;
     }
     for (const { type, entry, previous } of events)
       this.#bytes += (type === "put" ? shrinkableBytes(entry) : 0) - shrinkableBytes(previous);
-    this.#newest = events[events.length - 1].revision;
+    this.#newestRevision = events[events.length - 1].revision;
     if (this.#bytes <= this.#limit) return;
-    if (this.#bytes > this.#limit + BUSY_STEPS * this.step) this.#look(live());
-    else if (!this.#waiting) this.#wait(live);
+    if (this.#bytes > this.#limit + BUSY_STEPS * this.step) this.#scan(live());
+    else if (!this.#idleTimer) this.#scanWhenIdle(live);
   }
 
   /** In a process that is never idle, the wait for a pause would keep a closed store in memory. */
   stop(): void {
-    clearTimeout(this.#waiting);
+    clearTimeout(this.#idleTimer);
   }
 
-  #closeYoung(): void {
-    for (const { type, entry } of this.#young) {
+  #shrinkLastCommit(): void {
+    for (const { type, entry } of this.#lastCommit) {
       const size = type === "put" ? shrinkableBytes(entry) : 0;
       if (size === 0) continue;
-      const sort = `${resourcePrefix(entry.key)}${Math.floor(size / SIZE_BUCKET_BYTES)}`;
-      (entry as StoredEntry).shrink(this.#alike.get(sort));
-      this.#alike.set(sort, entry.memo);
+      const bucket = `${resourcePrefix(entry.key)}${Math.floor(size / SIZE_BUCKET_BYTES)}`;
+      (entry as StoredEntry).shrink(this.#lastShrunk.get(bucket));
+      this.#lastShrunk.set(bucket, entry.memo);
     }
   }
 
-  #wait(live: () => readonly KeyValue[]): void {
-    const since = this.#newest;
+  #scanWhenIdle(live: () => readonly KeyValue[]): void {
+    const since = this.#newestRevision;
     const before = performance.eventLoopUtilization();
-    this.#waiting = setTimeout(() => {
-      this.#waiting = undefined;
-      const isNew = this.#newest > this.#looked;
-      const isQuiet = this.#newest === since && performance.eventLoopUtilization(before).utilization < IDLE_UTILIZATION;
-      if (isQuiet) this.#look(live());
+    this.#idleTimer = setTimeout(() => {
+      this.#idleTimer = undefined;
+      const isNew = this.#newestRevision > this.#scannedRevision;
+      const isQuiet =
+        this.#newestRevision === since && performance.eventLoopUtilization(before).utilization < IDLE_UTILIZATION;
+      if (isQuiet) this.#scan(live());
       // entries that were written since the last search are closed by the next one if they no longer change
-      if (isNew || !isQuiet) this.#wait(live);
+      if (isNew || !isQuiet) this.#scanWhenIdle(live);
     }, IDLE_MS).unref();
   }
 
-  #look(live: readonly KeyValue[]): void {
+  #scan(live: readonly KeyValue[]): void {
     this.#bytes = 0;
-    const resting: [StoredEntry, KeyValue | undefined][] = [];
+    const cold: [StoredEntry, KeyValue | undefined][] = [];
     let neighbour: KeyValue | undefined;
     for (const entry of live) {
       const size = shrinkableBytes(entry);
-      if (entry.revision > this.#looked) this.#bytes += size;
+      if (entry.revision > this.#scannedRevision) this.#bytes += size;
       else {
-        if (size > 0) resting.push([entry as StoredEntry, neighbour]);
+        if (size > 0) cold.push([entry as StoredEntry, neighbour]);
         neighbour = entry;
       }
     }
-    void shrinkAll(resting);
-    this.#closed += resting.length;
-    this.#looked = this.#newest;
+    void shrinkAll(cold);
+    this.#shrunkCount += cold.length;
+    this.#scannedRevision = this.#newestRevision;
     this.#limit = this.#bytes + this.step;
   }
 }

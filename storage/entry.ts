@@ -1,5 +1,5 @@
 import { isAscii } from "node:buffer";
-import type { EntryBytes } from "./pack.js";
+import type { EntryBytes } from "./large/pack.js";
 import type { EncodedValue, KeyValue } from "./store.js";
 
 /**
@@ -20,7 +20,7 @@ export class StoredEntry implements KeyValue {
   #size = 0;
   #created: number;
   #bytes: Buffer | string | EntryBytes | undefined;
-  #place = 0;
+  #index = 0;
   readonly #form: EncodedValue["form"];
 
   constructor(
@@ -45,13 +45,13 @@ export class StoredEntry implements KeyValue {
   }
 
   get created(): number {
-    this.#created ||= this.#pack?.createRevisionAt?.(this.#place) ?? 0;
+    this.#created ||= this.#pack?.createRevisionAt?.(this.#index) ?? 0;
     return this.#created;
   }
 
   /** The number of bytes, which is known even if the bytes are not kept. */
   get size(): number {
-    this.#size ||= this.#pack?.sizeAt(this.#place) ?? 0;
+    this.#size ||= this.#pack?.sizeAt(this.#index) ?? 0;
     return this.#size;
   }
 
@@ -60,9 +60,9 @@ export class StoredEntry implements KeyValue {
   }
 
   get bytes(): Buffer {
-    const bytes = this.#bytes ?? this.#written();
+    const bytes = this.#bytes ?? this.#serialize();
     if (typeof bytes === "string") return Buffer.from(bytes);
-    return Buffer.isBuffer(bytes) ? bytes : bytes.at(this.#place);
+    return Buffer.isBuffer(bytes) ? bytes : bytes.at(this.#index);
   }
 
   /** The bytes, or the equivalent text if that is kept. */
@@ -73,7 +73,7 @@ export class StoredEntry implements KeyValue {
   /** The place of the bytes, if they are in a pack. */
   get packed(): PackLocation | undefined {
     const pack = this.#pack;
-    return pack && { pack, place: this.#place };
+    return pack && { pack, place: this.#index };
   }
 
   get #pack(): EntryBytes | undefined {
@@ -119,14 +119,14 @@ export class StoredEntry implements KeyValue {
     this.#bytes = isAscii(bytes) ? bytes.toString("latin1") : Buffer.from(bytes);
   }
 
-  #written(): string {
+  #serialize(): string {
     return this.#form?.text(this.memo) ?? "";
   }
 
   /** Uses the bytes in a pack from now on. */
-  moveTo({ pack, place }: PackLocation): void {
+  moveTo({ pack, place: index }: PackLocation): void {
     this.#bytes = pack;
-    this.#place = place;
+    this.#index = index;
   }
 }
 

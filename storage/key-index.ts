@@ -1,7 +1,7 @@
 import { compareKeys, resourcePrefix } from "./keys.js";
+import { PackedLeaf } from "./large/packed-leaf.js";
 import { LazyKeyRange } from "./lazy-key-range.js";
 import { type KeySlot, SortedLeaves } from "./leaves.js";
-import { PackedLeaf } from "./packed-leaf.js";
 import type { KeyValue } from "./store.js";
 
 /**
@@ -28,9 +28,9 @@ export class KeyIndex {
   #slots = new Map<string, KeySlot>();
   readonly #leaves = new SortedLeaves((entry) => this.#newSlot(entry.key, entry));
   /** The number of keys by their first two segments, because many requests are for resources without objects. */
-  #populations = new Map<string, number>();
+  #keyCounts = new Map<string, number>();
   /** How many entries were packed or woken since the last search for entries that can rest. */
-  #restless = 0;
+  #changesSinceScan = 0;
 
   /** `entries`: sorted by key, one for each. */
   constructor(entries: readonly (KeyValue | LazyKeyRange)[] = []) {
@@ -40,7 +40,7 @@ export class KeyIndex {
         this.#append(run);
         run = [];
         this.#leaves.append(entry);
-        this.#populate(entry.last, entry.length);
+        this.#adjustCount(entry.last, entry.length);
       } else run.push(entry);
     }
     this.#append(run);
@@ -52,7 +52,7 @@ export class KeyIndex {
       const segments = resourcePrefix(entries[i].key);
       for (next = i + 1; segments !== undefined && next < entries.length && entries[next].key.startsWith(segments); )
         next++;
-      this.#populate(entries[i].key, next - i);
+      this.#adjustCount(entries[i].key, next - i);
     }
     this.#leaves.append(entries);
   }
@@ -63,15 +63,15 @@ export class KeyIndex {
     // first, because keys that are read now can get slots
     copy.#leaves.share(this.#leaves);
     if (this.#slots.size > this.#shared.size * OVERLAY_MERGE_RATIO) {
-      this.#unite();
+      this.#mergeOverlay();
       this.#shared = this.#slots;
       this.#slots = new Map();
     }
     this.#owner = {};
     copy.#shared = this.#shared;
     copy.#slots = new Map(this.#slots);
-    copy.#populations = new Map(this.#populations);
-    copy.#restless = this.#restless;
+    copy.#keyCounts = new Map(this.#keyCounts);
+    copy.#changesSinceScan = this.#changesSinceScan;
     return copy;
   }
 
@@ -84,21 +84,21 @@ export class KeyIndex {
   }
 
   put(entry: KeyValue): void {
-    const held = this.#find(entry.key);
-    if (held?.entry !== undefined && held.owner === this.#owner) {
-      held.entry = entry;
+    const slot = this.#find(entry.key);
+    if (slot?.entry !== undefined && slot.owner === this.#owner) {
+      slot.entry = entry;
       return;
     }
     const { isNew, unpacked } = this.#leaves.put(entry);
-    this.#restless += unpacked;
-    if (isNew) this.#populate(entry.key, 1);
+    this.#changesSinceScan += unpacked;
+    if (isNew) this.#adjustCount(entry.key, 1);
   }
 
   delete(key: string): void {
     if (!this.get(key)) return;
     if (this.#shared.has(key)) this.#newSlot(key, undefined);
     else this.#slots.delete(key);
-    this.#populate(key, -1);
+    this.#adjustCount(key, -1);
     this.#leaves.delete(key);
   }
 
@@ -121,12 +121,14 @@ export class KeyIndex {
 
   /** Counts packed entries, and from time to time lets them rest. */
   notePacked(count: number): void {
-    this.#restless += count;
-    if (this.#restless < Math.max(PACK_SCAN_THRESHOLD, (this.#shared.size + this.#slots.size) * PACK_SCAN_RATIO))
+    this.#changesSinceScan += count;
+    if (
+      this.#changesSinceScan < Math.max(PACK_SCAN_THRESHOLD, (this.#shared.size + this.#slots.size) * PACK_SCAN_RATIO)
+    )
       return;
-    this.#restless = 0;
+    this.#changesSinceScan = 0;
     // a slot in the shared map would hide the resting entry
-    this.#unite();
+    this.#mergeOverlay();
     this.#leaves.packLeaves((key) => this.#slots.delete(key));
   }
 
@@ -138,12 +140,12 @@ export class KeyIndex {
     const slot = { key, entry, owner: this.#owner };
     this.#slots.set(key, slot);
     // the shared map would keep replaced entries in memory
-    if (this.#slots.size > this.#shared.size * OVERLAY_MERGE_RATIO) this.#unite();
+    if (this.#slots.size > this.#shared.size * OVERLAY_MERGE_RATIO) this.#mergeOverlay();
     return slot;
   }
 
   /** Replaces the shared map by a copy that includes the later changes. */
-  #unite(): void {
+  #mergeOverlay(): void {
     if (this.#shared === NO_SLOTS) return;
     const slots = new Map(this.#shared);
     for (const [key, slot] of this.#slots) {
@@ -154,14 +156,14 @@ export class KeyIndex {
     this.#shared = NO_SLOTS;
   }
 
-  #populate(key: string, change: number): void {
+  #adjustCount(key: string, change: number): void {
     const segments = resourcePrefix(key);
-    if (segments !== undefined) this.#populations.set(segments, (this.#populations.get(segments) ?? 0) + change);
+    if (segments !== undefined) this.#keyCounts.set(segments, (this.#keyCounts.get(segments) ?? 0) + change);
   }
 
   /** Whether the prefix certainly has no keys. */
   #isEmpty(prefix: string): boolean {
     const segments = resourcePrefix(prefix);
-    return segments !== undefined && !this.#populations.get(segments);
+    return segments !== undefined && !this.#keyCounts.get(segments);
   }
 }

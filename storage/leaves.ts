@@ -3,8 +3,14 @@
  * the sizes of leaves.
  */
 import { compareKeys, prefixEnd } from "./keys.js";
+import {
+  asPackedEntry,
+  buildPackedLeaves,
+  PACKED_LEAF_LIMIT,
+  type PackedEntry,
+  PackedLeaf,
+} from "./large/packed-leaf.js";
 import { LazyKeyRange } from "./lazy-key-range.js";
-import { asPackedEntry, buildPackedLeaves, PACKED_LEAF_LIMIT, type PackedEntry, PackedLeaf } from "./packed-leaf.js";
 import type { KeyValue } from "./store.js";
 
 /** The place of a key. It stays when the entry is replaced, so an update needs one map lookup and moves nothing. */
@@ -48,34 +54,34 @@ export class SortedLeaves {
    */
   share(other: SortedLeaves): void {
     this.#leaves = [];
-    for (let leaf = other.#at(0); leaf; leaf = other.#at(this.#leaves.length)) this.#leaves.push(leaf);
+    for (let leaf = other.#leafAt(0); leaf; leaf = other.#leafAt(this.#leaves.length)) this.#leaves.push(leaf);
   }
 
   /** The leaf that has this key, if any has. */
   findLeaf(key: string): Leaf | undefined {
-    return this.#at(this.#placeOf(key));
+    return this.#leafAt(this.#leafIndexOf(key));
   }
 
   /** Gives the entry a new slot. `unpacked`: how many resting neighbours got slots, too. */
   put(entry: KeyValue): { readonly isNew: boolean; readonly unpacked: number } {
-    const at = this.#placeFor(entry.key);
-    const found = this.#at(at) ?? [];
-    const leaf = hasSlots(found) ? found : found.slice().map((one) => this.#slotFor(one));
+    const index = this.#leafIndexForInsert(entry.key);
+    const found = this.#leafAt(index) ?? [];
+    const leaf = hasSlots(found) ? found : found.slice().map((neighbour) => this.#slotFor(neighbour));
     const offset = lowerBound(leaf, entry.key);
     const isNew = leaf[offset]?.key !== entry.key;
     const changed = leaf.toSpliced(offset, isNew ? 0 : 1, this.#slotFor(entry));
-    if (changed.length <= LEAF_LIMIT) this.#leaves[at] = changed;
-    else this.#leaves.splice(at, 1, changed.slice(0, LEAF_LIMIT >> 1), changed.slice(LEAF_LIMIT >> 1));
+    if (changed.length <= LEAF_LIMIT) this.#leaves[index] = changed;
+    else this.#leaves.splice(index, 1, changed.slice(0, LEAF_LIMIT >> 1), changed.slice(LEAF_LIMIT >> 1));
     return { isNew, unpacked: leaf === found ? 0 : found.length };
   }
 
   /** The key must be there. */
   delete(key: string): void {
-    const at = this.#placeOf(key);
-    const leaf = this.#at(at);
+    const index = this.#leafIndexOf(key);
+    const leaf = this.#leafAt(index);
     if (leaf && leaf.length > 1)
-      this.#leaves[at] = hasSlots(leaf) ? leaf.toSpliced(lowerBound(leaf, key), 1) : leaf.without(key);
-    else this.#leaves.splice(at, 1);
+      this.#leaves[index] = hasSlots(leaf) ? leaf.toSpliced(lowerBound(leaf, key), 1) : leaf.without(key);
+    else this.#leaves.splice(index, 1);
   }
 
   /** At most `limit` entries under `prefix` from the key `first` on, and the number of those that follow. */
@@ -84,8 +90,8 @@ export class SortedLeaves {
     const total = this.#distance(start, this.#endNear(start, prefix));
     const wanted = Math.min(limit, total);
     const entries: KeyValue[] = [];
-    for (let { leaf: at, offset } = start; entries.length < wanted; at++, offset = 0) {
-      const leaf = this.#at(at) as Leaf;
+    for (let { leaf: index, offset } = start; entries.length < wanted; index++, offset = 0) {
+      const leaf = this.#leafAt(index) as Leaf;
       const stop = Math.min(leaf.length, offset + wanted - entries.length);
       if (hasSlots(leaf)) for (let i = offset; i < stop; i++) entries.push(leaf[i].entry as KeyValue);
       else entries.push(...leaf.slice(offset, stop));
@@ -105,65 +111,65 @@ export class SortedLeaves {
   }
 
   /** Moves the entries that can rest into resting leaves. `rests` is told of their keys. */
-  packLeaves(rests: (key: string) => void): void {
+  packLeaves(onPacked: (key: string) => void): void {
     const leaves: (Leaf | LazyKeyRange)[] = [];
-    let resting: PackedEntry[] = [];
-    const putAway = (): void => {
-      for (const leaf of buildPackedLeaves(resting)) leaves.push(leaf);
-      for (const { entry } of resting) rests(entry.key);
-      resting = [];
+    let packed: PackedEntry[] = [];
+    const flushPacked = (): void => {
+      for (const leaf of buildPackedLeaves(packed)) leaves.push(leaf);
+      for (const { entry } of packed) onPacked(entry.key);
+      packed = [];
     };
     for (const leaf of this.#leaves) {
       if (!hasSlots(leaf)) {
         // small leaves can be merged
-        if (leaf instanceof PackedLeaf && leaf.length <= PACKED_LEAF_LIMIT / 2) resting.push(...leaf.packedEntries());
+        if (leaf instanceof PackedLeaf && leaf.length <= PACKED_LEAF_LIMIT / 2) packed.push(...leaf.packedEntries());
         else {
-          putAway();
+          flushPacked();
           leaves.push(leaf);
         }
         continue;
       }
       let unpackedEntries: KeySlot[] = [];
-      const endAwake = (): void => {
+      const flushUnpacked = (): void => {
         if (unpackedEntries.length > 0) leaves.push(unpackedEntries.length === leaf.length ? leaf : unpackedEntries);
         unpackedEntries = [];
       };
       for (const slot of leaf) {
-        const one = asPackedEntry(slot.entry);
-        if (one) {
-          endAwake();
-          resting.push(one);
+        const packedEntry = asPackedEntry(slot.entry);
+        if (packedEntry) {
+          flushUnpacked();
+          packed.push(packedEntry);
         } else {
-          putAway();
+          flushPacked();
           unpackedEntries.push(slot);
         }
       }
-      endAwake();
+      flushUnpacked();
     }
-    putAway();
+    flushPacked();
     this.#leaves = leaves;
   }
 
   /** Neighbours that can all rest get no slots. */
   *#leavesFor(entries: readonly KeyValue[]): Iterable<Leaf> {
     for (let i = 0; i < entries.length; i += LEAF_FILL) {
-      const some = entries.slice(i, i + LEAF_FILL);
-      const resting = some.map(asPackedEntry);
-      if (resting.every((one) => one !== undefined)) yield* buildPackedLeaves(resting);
-      else yield some.map((entry) => this.#slotFor(entry));
+      const chunk = entries.slice(i, i + LEAF_FILL);
+      const packed = chunk.map(asPackedEntry);
+      if (packed.every((packedEntry) => packedEntry !== undefined)) yield* buildPackedLeaves(packed);
+      else yield chunk.map((entry) => this.#slotFor(entry));
     }
   }
 
   /** The leaf at this place; undefined after the last one. Unread keys are read now, and can become several leaves. */
-  #at(place: number): Leaf | undefined {
-    const leaf = this.#leaves[place];
+  #leafAt(index: number): Leaf | undefined {
+    const leaf = this.#leaves[index];
     if (!(leaf instanceof LazyKeyRange)) return leaf;
-    this.#leaves.splice(place, 1, ...this.#leavesFor(leaf.read()));
-    return this.#at(place);
+    this.#leaves.splice(index, 1, ...this.#leavesFor(leaf.read()));
+    return this.#leafAt(index);
   }
 
   /** The first leaf whose last key is not below `key`, which is read; the number of leaves if there is none. */
-  #placeOf(key: string): number {
+  #leafIndexOf(key: string): number {
     let low = 0;
     let high = this.#leaves.length;
     while (low < high) {
@@ -173,23 +179,23 @@ export class SortedLeaves {
       else high = middle;
     }
     if (!(this.#leaves[low] instanceof LazyKeyRange)) return low;
-    this.#at(low);
-    return this.#placeOf(key);
+    this.#leafAt(low);
+    return this.#leafIndexOf(key);
   }
 
   /** The same for a key that may be new: one after all others goes into the last leaf. */
-  #placeFor(key: string): number {
-    const place = this.#placeOf(key);
-    if (place === 0 || place < this.#leaves.length) return place;
-    this.#at(place - 1);
+  #leafIndexForInsert(key: string): number {
+    const index = this.#leafIndexOf(key);
+    if (index === 0 || index < this.#leaves.length) return index;
+    this.#leafAt(index - 1);
     return this.#leaves.length - 1;
   }
 
   /** The position of the first key that is not below `key`. */
   #position(key: string): Position {
-    const place = this.#placeOf(key);
-    const leaf = this.#at(place);
-    return { leaf: place, offset: leaf ? lowerBound(leaf, key) : 0 };
+    const index = this.#leafIndexOf(key);
+    const leaf = this.#leafAt(index);
+    return { leaf: index, offset: leaf ? lowerBound(leaf, key) : 0 };
   }
 
   #end(prefix: string): Position {
@@ -202,7 +208,7 @@ export class SortedLeaves {
    * search.
    */
   #endNear(start: Position, prefix: string): Position {
-    const leaf = this.#at(start.leaf);
+    const leaf = this.#leafAt(start.leaf);
     if (leaf === undefined) return start;
     if (!hasSlots(leaf)) return this.#end(prefix);
     for (let offset = start.offset, last = Math.min(leaf.length, offset + LINEAR_SEARCH_LIMIT); offset < last; offset++)

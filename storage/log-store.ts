@@ -3,7 +3,7 @@ import { isShrinkableEntry, StoredEntry } from "./entry.js";
 import { EntryShrinker } from "./entry-shrinker.js";
 import { StorageError } from "./errors.js";
 import { KeyIndex } from "./key-index.js";
-import { Packer } from "./pack.js";
+import { Packer } from "./large/pack.js";
 import { noSpaceError, rejectCreates } from "./reserve.js";
 import type { RevisionLog } from "./revision-log.js";
 import { EventRingBuffer, type RingLimits } from "./ring-buffer.js";
@@ -42,21 +42,21 @@ export class LogStore implements OpenedStore {
   readonly #ring: EventRingBuffer;
   readonly #watchers: Watchers;
   readonly #packer = new Packer((count) => this.#keys.notePacked(count));
-  readonly #open = new EntryShrinker();
+  readonly #shrinker = new EntryShrinker();
   #revision: number;
   readonly #queue = new WriteQueue();
   /**
    * Entries whose parsed form is no longer useful after the next commit: replaced ones, tombstones, and those without a
    * watcher.
    */
-  #spent: KeyValue[] = [];
+  #parsedToDrop: KeyValue[] = [];
   /** Forks may have entries up to this revision, and still use their parsed forms. */
-  #shared = 0;
+  #forkRevision = 0;
   #scheduled = false;
   /** The disk is full, so no new objects are stored until there is room. */
-  #full = false;
+  #isDiskFull = false;
   /** The next commit repeats writes that have failed once. */
-  #tried = false;
+  #isRetry = false;
   #closing: Promise<void> | undefined;
   #sweeping: Promise<void> | undefined;
 
@@ -144,8 +144,8 @@ export class LogStore implements OpenedStore {
     // first the keys, so that the log knows all entries whose bytes it has to read
     const keys = this.#keys.fork();
     const fork = new LogStore(this.#log.fork(), this.#options, keys);
-    this.#shared = this.#revision;
-    fork.#shared = this.#revision;
+    this.#forkRevision = this.#revision;
+    fork.#forkRevision = this.#revision;
     return fork;
   }
 
@@ -168,7 +168,7 @@ export class LogStore implements OpenedStore {
     await new Promise<void>((resolve) => setImmediate(resolve));
     while (this.#queue.length > 0) this.#commit();
     this.#watchers.clear();
-    this.#open.stop();
+    this.#shrinker.stop();
     this.#log.close();
   }
 
@@ -191,10 +191,10 @@ export class LogStore implements OpenedStore {
     const writes = this.#queue.take();
     const { name } = this.#options;
     const reserve = this.#log.reserve;
-    if (this.#full && !this.#tried && reserve?.refill()) this.#full = false;
-    this.#tried = false;
+    if (this.#isDiskFull && !this.#isRetry && reserve?.refill()) this.#isDiskFull = false;
+    this.#isRetry = false;
     const { events, outcomes } = decideBatch(
-      this.#full ? writes.map(rejectCreates(name)) : writes,
+      this.#isDiskFull ? writes.map(rejectCreates(name)) : writes,
       this.#keys,
       this.#revision,
     );
@@ -203,12 +203,12 @@ export class LogStore implements OpenedStore {
         this.#log.append(events);
       } catch (error) {
         const isFull = reserve?.isFull(error) ?? false;
-        if (isFull && !this.#full) {
-          this.#full = true;
+        if (isFull && !this.#isDiskFull) {
+          this.#isDiskFull = true;
           // decided again with the reserve released: now there is room for writes that make no new objects
           if (reserve?.spend()) {
             this.#queue.requeue(writes);
-            this.#tried = true;
+            this.#isRetry = true;
             return;
           }
         }
@@ -220,28 +220,28 @@ export class LogStore implements OpenedStore {
         return;
       }
       // One commit later, because watchers and callers have used the parsed forms by now. The bytes stay.
-      for (const entry of this.#spent) if (entry.revision > this.#shared) dropParsedForm(entry);
+      for (const entry of this.#parsedToDrop) if (entry.revision > this.#forkRevision) dropParsedForm(entry);
       for (const event of events) {
         if (event.type === "put") this.#keys.put(event.entry);
         else this.#keys.delete(event.key);
         this.#ring.push(event);
       }
       this.#revision = events[events.length - 1].revision;
-      const unheard = this.#watchers.publish(events);
+      const unwatched = this.#watchers.publish(events);
       // Open entries stay parsed for their next change, until they are closed.
-      this.#spent = unheard.map((event) => event.entry).filter((entry) => !isShrinkableEntry(entry));
+      this.#parsedToDrop = unwatched.map((event) => event.entry).filter((entry) => !isShrinkableEntry(entry));
       for (const { type, entry, previous } of events) {
-        if (previous) this.#spent.push(previous);
+        if (previous) this.#parsedToDrop.push(previous);
         const seldomRead = entry instanceof StoredEntry && entry.seldomRead;
-        if (type === "delete" || seldomRead) this.#spent.push(entry);
+        if (type === "delete" || seldomRead) this.#parsedToDrop.push(entry);
         if (type === "put" && seldomRead) this.#packer.add(entry);
       }
-      this.#open.take(events, () => this.#keys.unpackedEntries());
+      this.#shrinker.take(events, () => this.#keys.unpackedEntries());
     }
     for (let i = 0; i < writes.length; i++) {
-      const verdict = outcomes[i];
-      if ("outcome" in verdict) writes[i].resolve(verdict.outcome);
-      else writes[i].reject(verdict.error);
+      const result = outcomes[i];
+      if ("outcome" in result) writes[i].resolve(result.outcome);
+      else writes[i].reject(result.error);
     }
   }
 

@@ -48,21 +48,21 @@ export class Watchers {
   /** Gives the events of a commit (with consecutive revisions) to their watchers; returns those without a watcher. */
   publish(events: readonly StoreEvent[]): StoreEvent[] {
     const touched: PrefixWatchers[] = [];
-    const unheard: StoreEvent[] = [];
+    const unwatched: StoreEvent[] = [];
     for (const event of events) {
       const key = event.key;
-      let heard = false;
+      let isWatched = false;
       for (const { length, ends } of this.#lengths) {
         if (length > key.length) break;
         // most prefixes end with a slash, which rules out most lengths without making a text
         if (length > 0 && !ends.includes(key.charCodeAt(length - 1))) continue;
         const group = this.#groups.get(key.slice(0, length));
         if (group === undefined) continue;
-        heard = true;
+        isWatched = true;
         if (group.run.length === 0) touched.push(group);
         group.run.push(event);
       }
-      if (!heard) unheard.push(event);
+      if (!isWatched) unwatched.push(event);
     }
     for (const group of touched) {
       const run = group.run;
@@ -80,7 +80,7 @@ export class Watchers {
         );
       }
     }
-    return unheard;
+    return unwatched;
   }
 
   clear(): void {
@@ -110,11 +110,11 @@ export class Watchers {
     const { length } = prefix;
     const end = prefix.charCodeAt(length - 1);
     const lengths = this.#lengths;
-    let at = 0;
-    while (at < lengths.length && lengths[at].length < length) at++;
-    const found = lengths[at];
-    if (found?.length !== length) lengths.splice(at, 0, { length, groups: by, ends: [end] });
-    else if (found.groups + by === 0) lengths.splice(at, 1);
+    let index = 0;
+    while (index < lengths.length && lengths[index].length < length) index++;
+    const found = lengths[index];
+    if (found?.length !== length) lengths.splice(index, 0, { length, groups: by, ends: [end] });
+    else if (found.groups + by === 0) lengths.splice(index, 1);
     else {
       found.groups += by;
       if (!found.ends.includes(end)) found.ends.push(end);

@@ -11,41 +11,41 @@ const MAX_BACKGROUND_WRITES = 48;
 interface QueuedWrite {
   readonly write: PendingWrite;
   /** The order of arrival. */
-  readonly number: number;
+  readonly sequence: number;
 }
 
 /** The writes that wait for their commit. A commit takes some of both sorts, so neither waits for the other. */
 export class WriteQueue {
   readonly #urgent: QueuedWrite[] = [];
-  readonly #patient: QueuedWrite[] = [];
-  #again: readonly PendingWrite[] = [];
+  readonly #background: QueuedWrite[] = [];
+  #retries: readonly PendingWrite[] = [];
   #arrived = 0;
 
   get length(): number {
-    return this.#urgent.length + this.#patient.length + this.#again.length;
+    return this.#urgent.length + this.#background.length + this.#retries.length;
   }
 
   get isBehind(): boolean {
-    return this.#patient.length > MAX_BACKGROUND_WRITES;
+    return this.#background.length > MAX_BACKGROUND_WRITES;
   }
 
   add(write: PendingWrite, canWait: boolean): void {
-    (canWait ? this.#patient : this.#urgent).push({ write, number: this.#arrived++ });
+    (canWait ? this.#background : this.#urgent).push({ write, sequence: this.#arrived++ });
   }
 
   /** The writes of the next commit, in the order of their arrival. */
   take(): readonly PendingWrite[] {
-    const again = this.#again;
-    if (again.length > 0) {
-      this.#again = [];
-      return again;
+    const retries = this.#retries;
+    if (retries.length > 0) {
+      this.#retries = [];
+      return retries;
     }
-    const taken = this.#urgent.splice(0, MAX_URGENT_WRITES).concat(this.#patient.splice(0, MAX_BACKGROUND_WRITES));
-    return taken.sort((a, b) => a.number - b.number).map(({ write }) => write);
+    const taken = this.#urgent.splice(0, MAX_URGENT_WRITES).concat(this.#background.splice(0, MAX_BACKGROUND_WRITES));
+    return taken.sort((a, b) => a.sequence - b.sequence).map(({ write }) => write);
   }
 
   /** The writes that were taken last are the next commit once more. */
   requeue(writes: readonly PendingWrite[]): void {
-    this.#again = writes;
+    this.#retries = writes;
   }
 }

@@ -12,13 +12,17 @@ export function clockRoutes({ clock, time }: Pick<ControlPlane, "clock" | "time"
     if (!time) throw badRequest("this cluster uses the real clock: start it with --clock manual to advance time");
     return time;
   };
-  const stand = (more: object = {}): object => ({ now: new Date(clock.now()).toISOString(), clock: kind, ...more });
+  const clockState = (extra: object = {}): object => ({
+    now: new Date(clock.now()).toISOString(),
+    clock: kind,
+    ...extra,
+  });
   return {
-    "GET clock": () => stand(),
+    "GET clock": () => clockState(),
     "POST clock/advance": async (query) => {
       await manual().advance(parseDurationMs(requiredParameter(query, "by")));
-      return stand();
+      return clockState();
     },
-    "POST clock/settle": async (query) => stand(await manual().settle(durationParameter(query, "within"))),
+    "POST clock/settle": async (query) => clockState(await manual().settle(durationParameter(query, "within"))),
   };
 }

@@ -2,7 +2,7 @@ import type { KubeObject } from "../../api/kinds/object.js";
 import { ENDPOINT_SLICES, PODS, SERVICES } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { explain, type ServiceTarget } from "../../dns/explain/rule.js";
-import { candidates, type PodDns, type Stub, stubOf } from "../../dns/explain/search.js";
+import { candidates, type PodDns, type ResolverConfig, stubOf } from "../../dns/explain/search.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { rcodeName } from "../../dns/wire/rcodes.js";
 import { CLASS_IN, type DnsAnswer, labelsOf, nameOf } from "../../dns/wire/records.js";
@@ -12,7 +12,7 @@ import { badRequest } from "../../server/errors.js";
 
 /** The answer of `GET /mockube/dns/query`. */
 export interface DnsQueryResult {
-  readonly from: { readonly namespace: string; readonly pod?: string } & Stub;
+  readonly from: { readonly namespace: string; readonly pod?: string } & ResolverConfig;
   /** The names in the order in which they were tried, without the last dot. */
   readonly tried: readonly { readonly name: string; readonly rcode: string; readonly records: number }[];
   readonly name: string;
@@ -35,8 +35,8 @@ interface SliceEndpoint {
 }
 
 function endpointLine({ addresses, hostname, conditions, targetRef }: SliceEndpoint): string {
-  const of = targetRef?.name ? `, ${targetRef.kind} ${targetRef.name}` : "";
-  return `${(addresses ?? []).join(" ")}${hostname ? ` ${hostname}` : ""} ${conditions?.ready === false ? "not ready" : "ready"}${of}`;
+  const target = targetRef?.name ? `, ${targetRef.kind} ${targetRef.name}` : "";
+  return `${(addresses ?? []).join(" ")}${hostname ? ` ${hostname}` : ""} ${conditions?.ready === false ? "not ready" : "ready"}${target}`;
 }
 
 const endpointHasName = ({ addresses, hostname, targetRef }: SliceEndpoint, name: string): boolean =>
@@ -49,7 +49,7 @@ const endpointHasName = ({ addresses, hostname, targetRef }: SliceEndpoint, name
  */
 async function describeBackingObjects(
   client: Client,
-  { namespace, service, endpoint: one }: ServiceTarget,
+  { namespace, service, endpoint: endpointName }: ServiceTarget,
 ): Promise<string[]> {
   const { items } = await client.resource(SERVICES).list(namespace, { fieldSelector: `metadata.name=${service}` });
   const slices = await client
@@ -70,9 +70,9 @@ async function describeBackingObjects(
     ...slices.items.flatMap((slice) => {
       const name = `EndpointSlice ${namespace}/${slice.metadata.name}`;
       const endpoints = (slice.endpoints ?? []) as readonly SliceEndpoint[];
-      if (one !== undefined)
+      if (endpointName !== undefined)
         return endpoints
-          .filter((endpoint) => endpointHasName(endpoint, one))
+          .filter((endpoint) => endpointHasName(endpoint, endpointName))
           .map((endpoint) => `${name}: ${endpointLine(endpoint)}`);
       return endpoints.length === 0
         ? [`${name}: no endpoints`]
@@ -125,18 +125,18 @@ export async function dnsQuery(
     };
   }
   // if no name is found, the answer to the first one is the most useful
-  const told =
+  const reported =
     last.answer.answers.length > 0 ? last : { name: tried[0].name, answer: await lookUp(dns, tried[0].name, type) };
-  const { rule, place } = explain(told.name, type, told.answer, dns.zone, domain);
+  const { rule, place } = explain(reported.name, type, reported.answer, dns.zone, domain);
   return {
     from,
     tried,
-    name: told.name,
+    name: reported.name,
     type: typeName(type),
-    rcode: rcodeName(told.answer.rcode),
-    answers: told.answer.answers.map(recordText),
-    additionals: told.answer.additionals.map(recordText),
-    plugin: told.answer.by,
+    rcode: rcodeName(reported.answer.rcode),
+    answers: reported.answer.answers.map(recordText),
+    additionals: reported.answer.additionals.map(recordText),
+    plugin: reported.answer.by,
     rule,
     objects: place ? await describeBackingObjects(client, place) : [],
   };

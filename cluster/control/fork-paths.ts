@@ -12,21 +12,21 @@ export const FORK_PATH_PREFIX = "/mockube/forks/";
 /** Forwards requests for forks before the server handles them itself. */
 export function routeForkRequests(server: Server, { forks }: Pick<ControlPlane, "forks">): void {
   for (const event of ["request", "upgrade"]) {
-    const own = server.listeners(event);
+    const listeners = server.listeners(event);
     server.removeAllListeners(event);
-    server.on(event, (request: IncomingMessage, answer: ServerResponse | Socket, ...rest: unknown[]) => {
+    server.on(event, (request: IncomingMessage, response: ServerResponse | Socket, ...rest: unknown[]) => {
       const { url = "" } = request;
       const end = url.startsWith(FORK_PATH_PREFIX) ? url.indexOf("/", FORK_PATH_PREFIX.length) : -1;
       const fork = end < 0 ? undefined : forks.get(url.slice(FORK_PATH_PREFIX.length, end));
       if (!fork) {
-        for (const listen of own) listen.call(server, request, answer, ...rest);
+        for (const listen of listeners) listen.call(server, request, response, ...rest);
         return;
       }
       request.url = url.slice(end);
-      answer.once("close", fork.hold());
+      response.once("close", fork.hold());
       fork.server().then(
-        (found) => found.emit(event, request, answer, ...rest),
-        () => answer.destroy(),
+        (found) => found.emit(event, request, response, ...rest),
+        () => response.destroy(),
       );
     });
   }

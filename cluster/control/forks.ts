@@ -35,11 +35,11 @@ function parseViaParameter(query: URLSearchParams): string | undefined {
 export function forkRoutes(plane: ControlPlane): ControlRoutes {
   const { forkLease, forks } = plane;
   const family = forkLease?.family ?? { size: 0 };
-  let last = 0;
+  let lastId = 0;
   plane.shutdown.add(() => Promise.all([...forks.values()].map(({ end }) => end())));
 
   /** `via`: the URL by which clients reach this cluster, if they reach no other port. */
-  const make = async (idleMs: number, via: string | undefined): Promise<ForkInfo> => {
+  const createLeasedFork = async (idleMs: number, via: string | undefined): Promise<ForkInfo> => {
     const shutdown = createShutdownStack();
     const end = (): Promise<void> => shutdown.unwind();
     family.size++;
@@ -54,7 +54,7 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
       // records from the beginning, even if the cluster itself does not, because tests ask for these requests
       fork.cluster.requests.clear();
       const { token, ca, controlPort, dnsPort } = fork.cluster;
-      const id = `fork-${++last}`;
+      const id = `fork-${++lastId}`;
       const url = via === undefined ? fork.cluster.url : `${via}${FORK_PATH_PREFIX}${id}`;
       const kubeconfig = renderKubeconfig({ server: url, ca, token });
       const control = controlPort && formatHostPort(plane.config.host, controlPort);
@@ -79,7 +79,7 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
         const why = `the limit of ${family.size} forks has been reached: delete some with DELETE /mockube/forks?id=ID`;
         throw customError(429, "TooManyRequests", why);
       }
-      return make(idleMs, parseViaParameter(query));
+      return createLeasedFork(idleMs, parseViaParameter(query));
     },
     async "DELETE forks"(query) {
       const id = requiredParameter(query, "id");

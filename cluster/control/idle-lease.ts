@@ -15,34 +15,34 @@ export interface IdleLease {
  */
 export function createIdleLease(idleMs: number, onIdle: () => void): IdleLease {
   let holders = 0;
-  let isOver = false;
+  let hasEnded = false;
   let timer: Timer | undefined;
-  const rest = (): void => {
+  const restartTimer = (): void => {
     systemClock.clearTimeout(timer);
     timer =
-      isOver || holders > 0
+      hasEnded || holders > 0
         ? undefined
         : systemClock.setTimeout(() => {
-            isOver = true;
+            hasEnded = true;
             onIdle();
           }, idleMs);
   };
-  rest();
+  restartTimer();
   return {
     hold() {
       holders++;
-      rest();
+      restartTimer();
       let isHeld = true;
       return () => {
         if (!isHeld) return;
         isHeld = false;
         holders--;
-        rest();
+        restartTimer();
       };
     },
     end() {
-      isOver = true;
-      rest();
+      hasEnded = true;
+      restartTimer();
     },
   };
 }

@@ -32,11 +32,15 @@ export const recordedRoutes = (requests: RecordedRequests): ControlRoutes => ({
  * `GET /mockube/requests`: all requests from now on, as audit events, one on each line; with `objects` also their
  * bodies. `?verb=patch&resource=pods`: only requests that match.
  */
-export const requestRoutes = (audience: AuditBroadcaster, now: () => number, kinds: KindCatalogue): ControlRoutes => ({
+export const requestRoutes = (
+  broadcaster: AuditBroadcaster,
+  now: () => number,
+  kinds: KindCatalogue,
+): ControlRoutes => ({
   "GET requests"(query) {
     const objects = booleanParameter(query, "objects");
     const selection = parseRequestSelection(query, SELECTION);
-    const isMeant = Object.keys(selection).length > 0 ? createRequestFilter(selection, kinds) : () => true;
+    const matches = Object.keys(selection).length > 0 ? createRequestFilter(selection, kinds) : () => true;
     const policy: AuditPolicy = {
       omitStages: ["RequestReceived"],
       rules: [{ level: "None", namespaces: ["kube-node-lease"] }, { level: objects ? "Request" : "Metadata" }],
@@ -44,14 +48,14 @@ export const requestRoutes = (audience: AuditBroadcaster, now: () => number, kin
     const lines = new Readable({
       read() {},
       destroy(error, done) {
-        leave();
+        unsubscribe();
         done(error);
       },
     });
-    const leave = audience.subscribe(
+    const unsubscribe = broadcaster.subscribe(
       createAuditSink(policy, now, [
         (event) => {
-          if (!isMeant(event)) return;
+          if (!matches(event)) return;
           if (lines.readableLength > MAX_UNREAD_BYTES) lines.destroy();
           else lines.push(FORMATS.json(event));
         },

@@ -3,11 +3,11 @@ import { type ControlRoutes, requiredParameter } from "../../server/http/control
 import type { UserCredential, UserOptions } from "../identity/users.js";
 import { durationParameter } from "./parameters.js";
 
-export const userRoutes = (make: (options: UserOptions) => UserCredential): ControlRoutes => ({
+export const userRoutes = (createUser: (options: UserOptions) => UserCredential): ControlRoutes => ({
   "POST users": (query) => {
     const lifetime = durationParameter(query, "for");
     if (lifetime === 0) throw badRequest("a certificate's lifetime must be greater than zero");
-    return make({
+    return createUser({
       name: requiredParameter(query, "name"),
       groups: query.getAll("group"),
       seconds: lifetime === undefined ? undefined : lifetime / 1000,

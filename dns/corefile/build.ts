@@ -28,10 +28,10 @@ export async function buildBlocks(
   parts: Omit<SetupContext, "block">,
   { registry = PLUGINS as Registry, file = "Corefile" } = {},
 ): Promise<BuiltBlock[]> {
-  const at = (line: number, reason: string): CorefileError => new CorefileError(line, reason, file);
+  const errorAt = (line: number, reason: string): CorefileError => new CorefileError(line, reason, file);
   for (const { directives } of blocks) {
     for (const { name, line } of directives)
-      if (!Object.hasOwn(registry, name)) throw at(line, unknown(name, registry));
+      if (!Object.hasOwn(registry, name)) throw errorAt(line, unknown(name, registry));
   }
   const built = blocks.map((block) => ({ block, context: { ...parts, block }, plugins: [] as DnsPlugin[] }));
   for (const [name, load] of Object.entries(registry)) {
@@ -43,7 +43,7 @@ export async function buildBlocks(
         const plugin = setup(all[0], context, all);
         if (plugin) plugins.push(plugin);
       } catch (error) {
-        throw error instanceof CorefileError ? at(error.line, `plugin/${name}: ${error.reason}`) : error;
+        throw error instanceof CorefileError ? errorAt(error.line, `plugin/${name}: ${error.reason}`) : error;
       }
     }
   }

@@ -24,7 +24,7 @@ const newLine = (a: CorefileToken | undefined, b: CorefileToken): boolean =>
 class CorefileParser {
   readonly #tokens: CorefileToken[];
   readonly #snippets = new Map<string, readonly CorefileToken[]>();
-  #at = 0;
+  #position = 0;
   #imports = 0;
 
   constructor(
@@ -39,7 +39,7 @@ class CorefileParser {
   }
 
   get #token(): CorefileToken | undefined {
-    return this.#tokens[this.#at];
+    return this.#tokens[this.#position];
   }
 
   #fail(reason: string, token = this.#token ?? this.#tokens.at(-1)): never {
@@ -54,7 +54,7 @@ class CorefileParser {
 
   /** Replaces `import NAME` by the words of the snippet, and continues at the first of them. */
   #import(): void {
-    const [keyword, name, more] = this.#tokens.slice(this.#at, this.#at + 3);
+    const [keyword, name, more] = this.#tokens.slice(this.#position, this.#position + 3);
     if (!name || !sameLine(keyword, name)) this.#fail("Wrong argument count or unexpected line ending after 'import'");
     const snippet = this.#expand(name.text);
     if (snippet === "") this.#fail("Import requires a non-empty filepath");
@@ -65,35 +65,35 @@ class CorefileParser {
         `File to import not found: ${snippet}: there is no snippet '(${snippet})', and files are not imported here`,
       );
     if (this.#imports++ >= MAX_IMPORTS) this.#fail(`maximum snippet import depth (${MAX_IMPORTS}) exceeded`);
-    this.#tokens.splice(this.#at, 2, ...tokens);
+    this.#tokens.splice(this.#position, 2, ...tokens);
   }
 
   /** The names before a block. */
   #keys(): CorefileToken[] {
     const keys: CorefileToken[] = [];
-    for (let another = false; ; ) {
+    for (let expectsKey = false; ; ) {
       const token = this.#token;
       if (!token) {
-        if (another) this.#fail("Unexpected EOF");
+        if (expectsKey) this.#fail("Unexpected EOF");
         return keys;
       }
-      const previous = this.#tokens[this.#at - 1];
+      const previous = this.#tokens[this.#position - 1];
       let text = this.#expand(token.text);
       if (text === "import" && newLine(previous, token)) {
         this.#import();
         continue;
       }
       if (text === "{") {
-        if (another) this.#fail("Expected another address but had '{' - check for extra comma");
+        if (expectsKey) this.#fail("Expected another address but had '{' - check for extra comma");
         return keys;
       }
       if (text !== "") {
-        another = text.endsWith(",");
-        if (another) text = text.slice(0, -1);
+        expectsKey = text.endsWith(",");
+        if (expectsKey) text = text.slice(0, -1);
         keys.push({ text, line: token.line });
       }
-      this.#at++;
-      if (!another && this.#token && newLine(token, this.#token)) return keys;
+      this.#position++;
+      if (!expectsKey && this.#token && newLine(token, this.#token)) return keys;
     }
   }
 
@@ -101,13 +101,13 @@ class CorefileParser {
   #snippet(): CorefileToken[] {
     if (this.#token?.text !== "{")
       this.#fail(`Syntax error: Unexpected token '${this.#token?.text ?? ""}', expecting '{'`);
-    const from = ++this.#at;
-    for (let depth = 1; ; this.#at++) {
+    const from = ++this.#position;
+    for (let depth = 1; ; this.#position++) {
       const text = this.#token?.text;
       if (text === undefined)
         this.#fail(`Syntax error: Unexpected token '${this.#tokens.at(-1)?.text}', expecting '}'`);
       if (text === "{") depth++;
-      else if (text === "}" && --depth === 0) return this.#tokens.slice(from, this.#at++);
+      else if (text === "}" && --depth === 0) return this.#tokens.slice(from, this.#position++);
     }
   }
 
@@ -122,7 +122,7 @@ class CorefileParser {
 
   /** The words of the current directive, up to the end of its line or of its braces. */
   #directive(): CorefileToken[] {
-    const first = this.#tokens[this.#at++];
+    const first = this.#tokens[this.#position++];
     const words: CorefileToken[] = [{ text: this.#expand(first.text), line: first.line }];
     for (let depth = 0; ; ) {
       const token = this.#token;
@@ -130,17 +130,17 @@ class CorefileParser {
         if (depth > 0) this.#fail("Unexpected EOF");
         return words;
       }
-      const fresh = newLine(this.#tokens[this.#at - 1], token);
+      const startsLine = newLine(this.#tokens[this.#position - 1], token);
       if (token.text === "{") depth++;
-      else if (fresh && depth === 0) return words;
+      else if (startsLine && depth === 0) return words;
       else if (token.text === "}") {
         if (depth-- === 0) this.#fail("Unexpected '}' because no matching opening brace");
-      } else if (fresh && token.text === "import") {
+      } else if (startsLine && token.text === "import") {
         this.#import();
         continue;
       }
       words.push({ text: this.#expand(token.text), line: token.line });
-      this.#at++;
+      this.#position++;
     }
   }
 
@@ -150,9 +150,9 @@ class CorefileParser {
     const line = (): CorefileDirective => {
       const first = words[at++];
       const args: string[] = [];
-      const goesOn = (): boolean => at < words.length && sameLine(words[at - 1], words[at]);
-      while (goesOn() && words[at].text !== "{") args.push(words[at++].text);
-      if (!goesOn()) return { name: first.text, args, line: first.line, block: undefined };
+      const lineContinues = (): boolean => at < words.length && sameLine(words[at - 1], words[at]);
+      while (lineContinues() && words[at].text !== "{") args.push(words[at++].text);
+      if (!lineContinues()) return { name: first.text, args, line: first.line, block: undefined };
       const block: CorefileDirective[] = [];
       for (at++; at < words.length && words[at].text !== "}"; ) block.push(line());
       at++;
@@ -173,7 +173,7 @@ class CorefileParser {
     const directives: CorefileDirective[] = [];
     // a single block needs no braces, and then reaches to the end
     const braces = this.#token?.text === "{";
-    if (braces) this.#at++;
+    if (braces) this.#position++;
     for (;;) {
       const token = this.#token;
       if (!token) {
@@ -181,7 +181,7 @@ class CorefileParser {
         return { keys, directives };
       }
       if (token.text === "}") {
-        this.#at++;
+        this.#position++;
         return { keys, directives };
       }
       if (token.text === "import") this.#import();

@@ -16,14 +16,14 @@ export function once(all: readonly CorefileDirective[]): void {
 }
 
 /** The arguments of a line, which must have from `least` to `most`. */
-export function argsOf(directive: CorefileDirective, least: number, most = least): readonly string[] {
+export function argsOf(directive: CorefileDirective, min: number, max = min): readonly string[] {
   const { args } = directive;
-  if (args.length < least || args.length > most) throw argError(directive);
+  if (args.length < min || args.length > max) throw argError(directive);
   return args;
 }
 
 /** One argument or more. */
-export const someArgs = (directive: CorefileDirective): readonly string[] =>
+export const requiredArgs = (directive: CorefileDirective): readonly string[] =>
   argsOf(directive, 1, Number.POSITIVE_INFINITY);
 
 /** A property whose presence is its value. */
@@ -33,7 +33,7 @@ export function flagOf(property: CorefileDirective): true {
 }
 
 /** Runs `read`, and adds the line to its errors. */
-export function at<T>(line: number, read: () => T): T {
+export function atLine<T>(line: number, read: () => T): T {
   try {
     return read();
   } catch (error) {
@@ -43,7 +43,7 @@ export function at<T>(line: number, read: () => T): T {
 
 /** Reads a duration in Go's format, in milliseconds; `before` makes the beginning of the error message. */
 export const durationOf = (text: string, line: number, before?: (text: string) => string): number =>
-  at(line, () => {
+  atLine(line, () => {
     try {
       return parseDuration(text);
     } catch (error) {

@@ -6,7 +6,7 @@ const classOf = (ranges: readonly number[]): string =>
   ranges.map((code, i) => `${i % 2 === 0 ? "" : "-"}\\x${code.toString(16).padStart(2, "0")}`).join("");
 
 /** Syntax that JavaScript reads differently from RE2, or that RE2 does not have. */
-const APART: readonly [RegExp, string][] = [
+const UNSUPPORTED_SYNTAX: readonly [RegExp, string][] = [
   [/\(\?<?[=!]/, "invalid or unsupported Perl syntax"],
   [/\\[1-9]/, "invalid escape sequence"],
   [/\\[kcu]/, "invalid escape sequence"],
@@ -17,12 +17,12 @@ const APART: readonly [RegExp, string][] = [
 /** Converts a Go regular expression (RE2) to JavaScript. Syntax without an equivalent is an error with its line. */
 export function regexpOf(text: string, line: number): RegExp {
   const fail = (why: string): CorefileError => new CorefileError(line, `error parsing regexp: ${why}: \`${text}\``);
-  const [, given = "", rest] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(text) as unknown as [
+  const [, flags = "", rest] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(text) as unknown as [
     string,
     string | undefined,
     string,
   ];
-  for (const [pattern, why] of APART) if (pattern.test(rest.replace(/\\\\/g, ""))) throw fail(why);
+  for (const [pattern, why] of UNSUPPORTED_SYNTAX) if (pattern.test(rest.replace(/\\\\/g, ""))) throw fail(why);
   if (/\(\?[imsU-]+\)/.test(rest)) throw fail("flags that do not stand first are not supported");
   const source = rest
     .replace(/\(\?P</g, "(?<")
@@ -33,7 +33,7 @@ export function regexpOf(text: string, line: number): RegExp {
     .replace(/\\A/g, "^")
     .replace(/\\z/g, "$");
   try {
-    return new RegExp(source, `${given.replace("m", "")}${given.includes("m") ? "m" : ""}`);
+    return new RegExp(source, `${flags.replace("m", "")}${flags.includes("m") ? "m" : ""}`);
   } catch (error) {
     throw fail((error as Error).message.replace(/^Invalid regular expression: /, ""));
   }

@@ -103,8 +103,9 @@ export function originsOf(args: readonly string[], zones: readonly string[]): re
 }
 
 /** Whether a name is the zone itself or below it. Both are in lower case, without the last dot. */
-export const isBelow = (name: string, zone: string): boolean =>
+export const isInZone = (name: string, zone: string): boolean =>
   zone === "" || name === zone || name.endsWith(`.${zone}`);
 
 /** The zones of a `fallthrough`; all ("") if it names none. Source: CoreDNS plugin/pkg/fall. */
-export const fallOf = (args: readonly string[]): readonly string[] => (args.length === 0 ? [""] : originsOf(args, []));
+export const fallthroughZones = (args: readonly string[]): readonly string[] =>
+  args.length === 0 ? [""] : originsOf(args, []);

@@ -20,7 +20,7 @@ interface DnsExplanation {
   readonly place: ServiceTarget | undefined;
 }
 
-const nowhere = (rule: string): DnsExplanation => ({ rule, place: undefined });
+const withoutTarget = (rule: string): DnsExplanation => ({ rule, place: undefined });
 
 /** The labels before the cluster's domain; undefined for names outside of it. */
 function baseOf(name: string, domain: string): readonly string[] | undefined {
@@ -39,8 +39,8 @@ function serviceRule(base: readonly string[], answer: DnsAnswer, zone: ZoneView)
   const ready = zone.endpoints(namespace, service).length;
   const what = found.kind === "Headless" ? "a headless service" : "a service with a cluster IP";
   if (left.length === 1) {
-    const there = zone.endpoints(namespace, service, left[0]).length > 0;
-    if (!there) return { rule: `none of the ${ready} published endpoints is named ${left[0]}`, place };
+    const exists = zone.endpoints(namespace, service, left[0]).length > 0;
+    if (!exists) return { rule: `none of the ${ready} published endpoints is named ${left[0]}`, place };
     const rule = "one endpoint by its hostname, or by its address with dashes";
     return {
       rule: answer.answers.length > 0 ? rule : `${rule}: the name exists, but has no record of this type`,
@@ -61,16 +61,17 @@ function serviceRule(base: readonly string[], answer: DnsAnswer, zone: ZoneView)
 
 function kubernetesRule(base: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
   const kind = base.at(-1);
-  if (kind === undefined) return nowhere("the cluster's domain itself");
-  if (base[0] === "dns-version" && base.length === 1) return nowhere("the version of the DNS specification");
-  if (kind !== "svc" && kind !== "pod") return nowhere(`below the domain there are svc and pod, and no ${kind}`);
-  if (base.length === 1) return nowhere("an intermediate level: it has names below it, but no records of its own");
+  if (kind === undefined) return withoutTarget("the cluster's domain itself");
+  if (base[0] === "dns-version" && base.length === 1) return withoutTarget("the version of the DNS specification");
+  if (kind !== "svc" && kind !== "pod") return withoutTarget(`below the domain there are svc and pod, and no ${kind}`);
+  if (base.length === 1)
+    return withoutTarget("an intermediate level: it has names below it, but no records of its own");
   const namespace = base.length === 2 ? base[0] : base[base.length - 2];
-  if (!zone.hasNamespace(namespace)) return nowhere(`there is no namespace ${namespace}`);
-  if (base.length === 2) return nowhere("a namespace: it has names below it, but no records of its own");
+  if (!zone.hasNamespace(namespace)) return withoutTarget(`there is no namespace ${namespace}`);
+  if (base.length === 2) return withoutTarget("a namespace: it has names below it, but no records of its own");
   if (kind === "svc")
-    return base.length > 5 ? nowhere("no service name has that many labels") : serviceRule(base, answer, zone);
-  return nowhere(
+    return base.length > 5 ? withoutTarget("no service name has that many labels") : serviceRule(base, answer, zone);
+  return withoutTarget(
     answer.answers.length > 0
       ? "a pod's name encodes its address"
       : "the name encodes no address, no pod has that address, or pod names are disabled",
@@ -82,18 +83,18 @@ function kubernetesRule(base: readonly string[], answer: DnsAnswer, zone: ZoneVi
  */
 export function explain(name: string, type: number, answer: DnsAnswer, zone: ZoneView, domain: string): DnsExplanation {
   if (answer.by === undefined)
-    return nowhere(
+    return withoutTarget(
       answer.rcode === RCODE.REFUSED
         ? "no server block in the Corefile matches this name"
         : (answer.error ?? "no plugin had an answer"),
     );
   if (answer.by !== "kubernetes")
-    return nowhere(`the plugin ${answer.by} answered${answer.error ? `: ${answer.error}` : ""}`);
+    return withoutTarget(`the plugin ${answer.by} answered${answer.error ? `: ${answer.error}` : ""}`);
   const base = baseOf(name, domain);
   if (base) return kubernetesRule(base, answer, zone);
-  if (type !== TYPE.PTR) return nowhere("a reverse zone");
+  if (type !== TYPE.PTR) return withoutTarget("a reverse zone");
   const target = answer.answers[0]?.data;
-  if (target?.type !== TYPE.PTR) return nowhere("no service and no endpoint has this address");
+  if (target?.type !== TYPE.PTR) return withoutTarget("no service and no endpoint has this address");
   const named = baseOf(target.target, domain) ?? [];
   const [service, namespace] = named.slice(-3, -1);
   return named.length > 3

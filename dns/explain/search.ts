@@ -10,7 +10,7 @@ export interface PodDns {
 }
 
 /** The parts of a resolv.conf that are about names. */
-export interface Stub {
+export interface ResolverConfig {
   /** Whether the pod asks the cluster's DNS. */
   readonly cluster: boolean;
   readonly search: readonly string[];
@@ -32,23 +32,30 @@ export function stubOf(
   namespace: string,
   domain: string,
   { dnsPolicy = "ClusterFirst", hostNetwork = false, dnsConfig = {} }: PodDns = {},
-): Stub {
+): ResolverConfig {
   const cluster = dnsPolicy === "ClusterFirstWithHostNet" || (dnsPolicy === "ClusterFirst" && !hostNetwork);
-  const own = cluster ? [`${namespace}.svc.${domain}`, `svc.${domain}`, domain] : [];
-  const search = [...new Set([...own, ...(dnsConfig.searches ?? []).map((one) => one.replace(/\.$/, ""))])];
-  const told = dnsConfig.options?.findLast(({ name }) => name === "ndots")?.value;
+  const clusterSearch = cluster ? [`${namespace}.svc.${domain}`, `svc.${domain}`, domain] : [];
+  const search = [
+    ...new Set([...clusterSearch, ...(dnsConfig.searches ?? []).map((suffix) => suffix.replace(/\.$/, ""))]),
+  ];
+  const ndotsOption = dnsConfig.options?.findLast(({ name }) => name === "ndots")?.value;
   return {
     cluster,
     search,
-    ndots: told !== undefined && /^\d+$/.test(told) ? Number(told) : cluster ? NDOTS.cluster : NDOTS.machine,
+    ndots:
+      ndotsOption !== undefined && /^\d+$/.test(ndotsOption)
+        ? Number(ndotsOption)
+        : cluster
+          ? NDOTS.cluster
+          : NDOTS.machine,
   };
 }
 
 /**
  * The names that a pod tries one after the other until one has an answer, without the last dot. Source: resolv.conf(5).
  */
-export function candidates(name: string, { search, ndots }: Stub): readonly string[] {
+export function candidates(name: string, { search, ndots }: ResolverConfig): readonly string[] {
   if (name.endsWith(".")) return [name.slice(0, -1)];
-  const below = search.map((suffix) => `${name}.${suffix}`);
-  return name.split(".").length - 1 >= ndots ? [name, ...below] : [...below, name];
+  const qualified = search.map((suffix) => `${name}.${suffix}`);
+  return name.split(".").length - 1 >= ndots ? [name, ...qualified] : [...qualified, name];
 }

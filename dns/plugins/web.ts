@@ -64,27 +64,27 @@ async function open(host: string, port: number): Promise<PluginWebServer> {
  * A plugin that serves a page, and leaves all questions to the next one. `of`: the owner of the address (a cluster);
  * two owners cannot share one. Errors of `start`: the operating system's.
  */
-export function pagePlugin(name: string, of: object, { host, port }: WebAddress, page: PluginPage): DnsPlugin {
+export function pagePlugin(name: string, owner: object, { host, port }: WebAddress, page: PluginPage): DnsPlugin {
   const key = `${host} ${port}`;
   return {
     name,
     serve: (request, next) => next(request),
     exclusive: true,
     async start() {
-      const mine = listening.get(of) ?? new Map<string, PluginWebServer>();
-      listening.set(of, mine);
-      const shared = mine.get(key) ?? (await open(host, port));
-      mine.set(key, shared);
+      const servers = listening.get(owner) ?? new Map<string, PluginWebServer>();
+      listening.set(owner, servers);
+      const shared = servers.get(key) ?? (await open(host, port));
+      servers.set(key, shared);
       shared.pages.push(page);
     },
     async stop() {
-      const mine = listening.get(of);
-      const shared = mine?.get(key);
-      const at = shared?.pages.indexOf(page) ?? -1;
-      if (!shared || at < 0) return;
-      shared.pages.splice(at, 1);
+      const servers = listening.get(owner);
+      const shared = servers?.get(key);
+      const index = shared?.pages.indexOf(page) ?? -1;
+      if (!shared || index < 0) return;
+      shared.pages.splice(index, 1);
       if (shared.pages.length > 0) return;
-      mine?.delete(key);
+      servers?.delete(key);
       await new Promise((resolve) => {
         shared.server.close(resolve);
         shared.server.closeAllConnections();

@@ -28,13 +28,13 @@ export const formatAddress = ({ family, bytes }: DnsAddress): string =>
  */
 export function reverseAddress(labels: readonly string[]): string | undefined {
   const zone = labels.slice(-2).join(".");
-  const turned = labels.slice(0, -2).toReversed();
+  const reversed = labels.slice(0, -2).toReversed();
   if (zone === "in-addr.arpa") {
-    const address = parseAddress(turned.join("."));
+    const address = parseAddress(reversed.join("."));
     return address?.family === 4 ? formatAddress(address) : undefined;
   }
   const words: string[] = [];
-  for (let i = 0; i + 4 <= turned.length; i += 4) words.push(turned.slice(i, i + 4).join(""));
+  for (let i = 0; i + 4 <= reversed.length; i += 4) words.push(reversed.slice(i, i + 4).join(""));
   const address = zone === "ip6.arpa" ? parseAddress(words.join(":")) : undefined;
   return address && formatAddress(address);
 }

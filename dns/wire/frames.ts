@@ -8,7 +8,7 @@ export function framed(message: Buffer): Buffer {
 }
 
 /** Returns a function that gets the bytes of a connection as they come, and passes each complete message to `hear`. */
-export function readFrames(hear: (message: Buffer) => void): (chunk: Buffer) => void {
+export function readFrames(onMessage: (message: Buffer) => void): (chunk: Buffer) => void {
   let buffered: Buffer = Buffer.alloc(0);
   return (chunk) => {
     buffered = buffered.length ? Buffer.concat([buffered, chunk]) : chunk;
@@ -17,7 +17,7 @@ export function readFrames(hear: (message: Buffer) => void): (chunk: Buffer) => 
       if (buffered.length < end) return;
       const message = buffered.subarray(2, end);
       buffered = buffered.subarray(end);
-      hear(message);
+      onMessage(message);
     }
   };
 }

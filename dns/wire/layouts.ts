@@ -7,8 +7,8 @@ const SIZES: Readonly<Record<string, number>> = { b: 1, w: 2, l: 4, 6: 6, 8: 8, 
 /**
  * Skips a bitmap of types. Its windows have a number and a length; the numbers must rise, and no window may be empty.
  */
-function passTypes(reader: DnsReader, end: number): void {
-  for (let last = -1; reader.at < end; ) {
+function skipTypeBitmap(reader: DnsReader, end: number): void {
+  for (let last = -1; reader.offset < end; ) {
     const window = reader.octet();
     const length = reader.octet();
     if (window <= last || length === 0 || length > MAX_WINDOW) throw new MalformedMessage();
@@ -17,7 +17,7 @@ function passTypes(reader: DnsReader, end: number): void {
   }
 }
 
-function passField(reader: DnsReader, field: string, end: number): void {
+function skipField(reader: DnsReader, field: string, end: number): void {
   switch (field) {
     case "n":
       reader.name();
@@ -26,19 +26,19 @@ function passField(reader: DnsReader, field: string, end: number): void {
       reader.skip(reader.octet());
       break;
     case "T":
-      while (reader.at < end) reader.skip(reader.octet());
+      while (reader.offset < end) reader.skip(reader.octet());
       break;
     case "B":
     case "W": {
       const length = field === "B" ? reader.octet() : reader.word();
-      if (reader.at < end) reader.skip(length);
+      if (reader.offset < end) reader.skip(length);
       break;
     }
     case "m":
-      passTypes(reader, end);
+      skipTypeBitmap(reader, end);
       break;
     case "*":
-      reader.at = end;
+      reader.offset = end;
       break;
     default:
       reader.skip(SIZES[field]);
@@ -51,10 +51,10 @@ function passField(reader: DnsReader, field: string, end: number): void {
  * functions of its types.
  */
 export function passData(reader: DnsReader, type: number, end: number): void {
-  if (reader.at === end) return;
+  if (reader.offset === end) return;
   for (const field of layoutOf(type)) {
-    passField(reader, field, end);
-    if (reader.at >= end) break;
+    skipField(reader, field, end);
+    if (reader.offset >= end) break;
   }
-  if (reader.at !== end) throw new MalformedMessage();
+  if (reader.offset !== end) throw new MalformedMessage();
 }

@@ -11,7 +11,7 @@ const QUERY = 0;
 const NOTIFY = 4;
 const MIN_SIZE = 512;
 /** Longer answers get compressed names, so that they may fit into a single packet. */
-const PLAIN_SIZE: Readonly<Record<Transport, number>> = { udp4: 1480, udp6: 1220, tcp: MAX_MESSAGE };
+const COMPRESSION_THRESHOLD: Readonly<Record<Transport, number>> = { udp4: 1480, udp6: 1220, tcp: MAX_MESSAGE };
 /** The bits of the version in the TTL field of EDNS, and the upper byte of the extended response code 16 (BADVERS). */
 const EDNS_VERSION = 0x00ff0000;
 const BADVERS = 0x01000000;
@@ -22,16 +22,22 @@ const BADVERS = 0x01000000;
  */
 function reject(header: DnsHeader, rcode: number, question?: DnsQuestion): Buffer {
   const opcode = rcode === RCODE.NOTIMP ? opcodeOf(header) : QUERY;
-  const kept = header.flags & (FLAG.tc | FLAG.rd | FLAG.ra | FLAG.ad | FLAG.cd);
-  return encode({ id: header.id, flags: FLAG.qr | (opcode << 11) | kept | rcode, question });
+  const echoedFlags = header.flags & (FLAG.tc | FLAG.rd | FLAG.ra | FLAG.ad | FLAG.cd);
+  return encode({ id: header.id, flags: FLAG.qr | (opcode << 11) | echoedFlags | rcode, question });
 }
 
 function reply(header: DnsHeader, body: QueryBody, rcode: number, rest: Partial<DnsMessage> = {}): DnsMessage {
   const opcode = opcodeOf(header);
-  const kept = opcode === QUERY ? header.flags & (FLAG.rd | FLAG.cd) : 0;
+  const echoedFlags = opcode === QUERY ? header.flags & (FLAG.rd | FLAG.cd) : 0;
   // the answer repeats the size, and of the flags only DO and its neighbours; it has no options
   const edns: Edns | undefined = body.edns && { size: body.edns.size, ttl: body.edns.ttl & 0xff00 };
-  return { id: header.id, flags: FLAG.qr | (opcode << 11) | kept | rcode, question: body.question, edns, ...rest };
+  return {
+    id: header.id,
+    flags: FLAG.qr | (opcode << 11) | echoedFlags | rcode,
+    question: body.question,
+    edns,
+    ...rest,
+  };
 }
 
 /** A question to be answered, with the data for the message around the answer. */
@@ -63,7 +69,7 @@ export function receive(bytes: Buffer, transport: Transport, anyClass = false): 
   const body = readBody(bytes, header);
   if (body.malformed) return { reply: reject(header, RCODE.FORMERR, body.question) };
   const limit = transport === "tcp" ? MAX_MESSAGE : Math.max(MIN_SIZE, body.edns?.size ?? 0);
-  const plain = PLAIN_SIZE[transport];
+  const plain = COMPRESSION_THRESHOLD[transport];
   const send = (message: DnsMessage): Incoming => ({ reply: encode(message, limit, plain) });
   const { question, edns } = body;
   if (!question) return send(reply(header, body, RCODE.SERVFAIL));

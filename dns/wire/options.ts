@@ -11,8 +11,8 @@ const OPTIONS: Readonly<Record<number, (bytes: Buffer) => boolean>> = {
   8: (bytes) => {
     if (bytes.length < 4) return false;
     const [family, source, scope] = [bytes.readUInt16BE(0), bytes[2], bytes[3]];
-    const most = family === 1 ? 32 : family === 2 ? 128 : undefined;
-    return most === undefined ? family === 0 && source === 0 : source <= most && scope <= most;
+    const maxBits = family === 1 ? 32 : family === 2 ? 128 : undefined;
+    return maxBits === undefined ? family === 0 && source === 0 : source <= maxBits && scope <= maxBits;
   },
   // expire (RFC 7314)
   9: ({ length }) => length === 0 || length >= 4,

@@ -24,7 +24,7 @@ interface RecordPosition {
   readonly type: number;
   readonly end: number;
   /** Its name contains a pointer into another record. */
-  readonly tied: boolean;
+  readonly pointsToRecord: boolean;
 }
 
 /** The offset after the name at `at`, and whether it points to anything but the question. */
@@ -38,27 +38,27 @@ function afterName(bytes: Buffer, at: number): readonly [end: number, tied: bool
 }
 
 /** The positions of all records in an answer. */
-function placesOf(bytes: Buffer): readonly RecordPosition[] {
-  const places: RecordPosition[] = [];
+function recordPositions(bytes: Buffer): readonly RecordPosition[] {
+  const positions: RecordPosition[] = [];
   let at = afterName(bytes, HEADER_SIZE)[0] + 4;
   for (let section = 0; section < 3; section++) {
     for (let i = bytes.readUInt16BE(6 + 2 * section); i > 0; i--) {
-      const [fields, tied] = afterName(bytes, at);
+      const [fields, pointsToRecord] = afterName(bytes, at);
       const end = fields + 10 + bytes.readUInt16BE(fields + 8);
-      places.push({ section, at, fields, type: bytes.readUInt16BE(fields), end, tied });
+      positions.push({ section, at, fields, type: bytes.readUInt16BE(fields), end, pointsToRecord });
       at = end;
     }
   }
-  return places;
+  return positions;
 }
 
 /** The address records in the answer and additional sections; undefined if they must not be reordered. */
-function runsOf(places: readonly RecordPosition[]): readonly RecordRun[] | undefined {
-  if (places.some(({ tied }) => tied)) return undefined;
+function runsOf(positions: readonly RecordPosition[]): readonly RecordRun[] | undefined {
+  if (positions.some(({ pointsToRecord }) => pointsToRecord)) return undefined;
   const runs: RecordRun[] = [];
   let run: number[] = [];
   let within: number | undefined;
-  for (const { section, type, at, end } of places) {
+  for (const { section, type, at, end } of positions) {
     const isAddress = type === TYPE.A || type === TYPE.AAAA;
     if (!isAddress || section !== within) {
       runs.push(run);
@@ -67,7 +67,7 @@ function runsOf(places: readonly RecordPosition[]): readonly RecordRun[] | undef
     }
     if (isAddress) run.push(end);
   }
-  return [...runs, run].filter((one) => one.length > 2);
+  return [...runs, run].filter((offsets) => offsets.length > 2);
 }
 
 /**
@@ -81,9 +81,9 @@ export function prepare(
   const truncated = (answer[2] & 0x02) !== 0;
   // the order decides which records are cut off
   if (shuffle && truncated) return undefined;
-  const places = shuffle || ages ? placesOf(answer) : [];
-  const runs = shuffle ? runsOf(places) : [];
-  const ttls = ages ? places.filter(({ type }) => type !== TYPE.OPT).map(({ fields }) => fields + 4) : [];
+  const positions = shuffle || ages ? recordPositions(answer) : [];
+  const runs = shuffle ? runsOf(positions) : [];
+  const ttls = ages ? positions.filter(({ type }) => type !== TYPE.OPT).map(({ fields }) => fields + 4) : [];
   // copied, because the first answer may still be waiting to be sent when the next query arrives
   return runs && { bytes: ages ? Buffer.from(answer) : answer, runs, ttls };
 }
@@ -106,10 +106,10 @@ export function reuseAnswer(
     let at = run[0];
     for (let left = order.length; left > 0; left--) {
       const pick = left === 1 ? 0 : Math.floor(random() * left);
-      const one = order[pick];
+      const index = order[pick];
       order[pick] = order[left - 1];
-      bytes.copy(answer, at, run[one], run[one + 1]);
-      at += run[one + 1] - run[one];
+      bytes.copy(answer, at, run[index], run[index + 1]);
+      at += run[index + 1] - run[index];
     }
   }
   return answer;

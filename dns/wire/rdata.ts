@@ -7,19 +7,19 @@ import type { DnsWriter } from "./write.js";
  * Types whose data may contain pointers into the message, so that it cannot be copied byte by byte: MD, MF, MB, MG, MR,
  * MINFO, RP, AFSDB, RT, PX, NAPTR, KX, DNAME (RFC 3597, section 4; RFC 1035, section 3.3).
  */
-const MAY_POINT = new Set([3, 4, 7, 8, 9, 14, 17, 18, 21, 26, 35, 36, 39]);
+const COMPRESSIBLE_TYPES = new Set([3, 4, 7, 8, 9, 14, 17, 18, 21, 26, 35, 36, 39]);
 
 /** The bytes of a name without pointers. */
-const written = (labels: readonly string[]): Buffer =>
+const encodeName = (labels: readonly string[]): Buffer =>
   Buffer.concat([
     ...labels.map((label) => Buffer.from(String.fromCharCode(label.length) + label, "latin1")),
     Buffer.of(0),
   ]);
 
 function readOpaque(reader: DnsReader, type: number, end: number): Uint8Array {
-  if (!MAY_POINT.has(type)) return reader.octets(end - reader.at);
+  if (!COMPRESSIBLE_TYPES.has(type)) return reader.octets(end - reader.offset);
   const parts = Array.from(layoutOf(type), (part) => {
-    if (part === "n") return written(reader.name());
+    if (part === "n") return encodeName(reader.name());
     if (part === "w") return reader.octets(2);
     const text = reader.text();
     return Buffer.from(String.fromCharCode(text.length) + text, "latin1");
@@ -35,10 +35,10 @@ function readAddress(reader: DnsReader, family: 4 | 6, length: number): RecordDa
 
 /** Reads the data of a record up to `end`, and moves the reader behind it. May throw Malformed. */
 export function readData(reader: DnsReader, type: number, end: number): RecordData {
-  if (type === TYPE.A || type === TYPE.AAAA) return readAddress(reader, type === TYPE.A ? 4 : 6, end - reader.at);
+  if (type === TYPE.A || type === TYPE.AAAA) return readAddress(reader, type === TYPE.A ? 4 : 6, end - reader.offset);
   if (type === TYPE.TXT) {
     const texts: string[] = [];
-    while (reader.at < end) texts.push(reader.text());
+    while (reader.offset < end) texts.push(reader.text());
     return { type, texts };
   }
   if (!FIELDS[type]) return { type: OPAQUE, of: type, bytes: readOpaque(reader, type, end) };

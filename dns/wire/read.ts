@@ -51,25 +51,25 @@ function readEdns(reader: DnsReader): Edns {
   const ttl = reader.long();
   const length = reader.word();
   if (length === 0) return { size, ttl };
-  const from = reader.at;
+  const from = reader.offset;
   const end = from + length;
-  while (reader.at < end) {
+  while (reader.offset < end) {
     const code = reader.word();
     if (!isOption(code, reader.octets(reader.word()))) throw new MalformedMessage();
   }
-  if (reader.at !== end) throw new MalformedMessage();
-  reader.at = from;
+  if (reader.offset !== end) throw new MalformedMessage();
+  reader.offset = from;
   return { size, ttl, options: reader.octets(length) };
 }
 
 /** Skips any other record after its name and type. */
-function passRecord(reader: DnsReader, type: number): void {
+function skipRecord(reader: DnsReader, type: number): void {
   reader.skip(6);
   const length = reader.word();
-  const from = reader.at;
+  const from = reader.offset;
   reader.skip(length);
-  const end = reader.at;
-  reader.at = from;
+  const end = reader.offset;
+  reader.offset = from;
   passData(reader, type, end);
 }
 
@@ -96,7 +96,7 @@ export function readBody(bytes: Buffer, header: DnsHeader): QueryBody {
       for (let i = 0; i < count && !reader.ended; i++) {
         reader.name();
         const type = reader.word();
-        if (type !== TYPE.OPT) passRecord(reader, type);
+        if (type !== TYPE.OPT) skipRecord(reader, type);
         else {
           const found = readEdns(reader);
           if (section === 2) edns = found;
@@ -125,21 +125,21 @@ export interface DnsReply {
 }
 
 /** Reads the records of one section. EDNS records go to `see`. */
-function readRecords(reader: DnsReader, count: number, see: (edns: Edns) => void): ResourceRecord[] {
+function readRecords(reader: DnsReader, count: number, onEdns: (edns: Edns) => void): ResourceRecord[] {
   const records: ResourceRecord[] = [];
   for (let i = 0; i < count && !reader.ended; i++) {
     const name = nameOf(reader.name());
     const type = reader.word();
     if (type === TYPE.OPT) {
-      see(readEdns(reader));
+      onEdns(readEdns(reader));
       continue;
     }
-    const of = reader.word();
+    const recordClass = reader.word();
     const ttl = reader.long();
-    const end = reader.word() + reader.at;
+    const end = reader.word() + reader.offset;
     const data = readData(reader, type, end);
-    if (reader.at !== end) throw new MalformedMessage();
-    records.push(of === CLASS_IN ? { name, ttl, data } : { name, class: of, ttl, data });
+    if (reader.offset !== end) throw new MalformedMessage();
+    records.push(recordClass === CLASS_IN ? { name, ttl, data } : { name, class: recordClass, ttl, data });
   }
   return records;
 }
@@ -151,12 +151,14 @@ export function readMessage(bytes: Buffer): DnsReply | undefined {
   const reader = new DnsReader(bytes);
   let question: DnsQuestion | undefined;
   let edns: Edns | undefined;
-  const see = (found: Edns): void => {
+  const onEdns = (found: Edns): void => {
     edns = found;
   };
   try {
     if (header.counts[0] > 0) question = readQuestion(reader);
-    const [answers, authorities, additionals] = header.counts.slice(1).map((count) => readRecords(reader, count, see));
+    const [answers, authorities, additionals] = header.counts
+      .slice(1)
+      .map((count) => readRecords(reader, count, onEdns));
     return { header, question, answers, authorities, additionals, edns, malformed: false };
   } catch (error) {
     if (!(error instanceof MalformedMessage)) throw error;

@@ -13,12 +13,12 @@ export class MalformedMessage {
 
 /** Reads the parts of a message one after the other, starting after its header. Each method may throw Malformed. */
 export class DnsReader {
-  at = HEADER_SIZE;
+  offset = HEADER_SIZE;
 
   constructor(private readonly bytes: Buffer) {}
 
   get ended(): boolean {
-    return this.at === this.bytes.length;
+    return this.offset === this.bytes.length;
   }
 
   #need(end: number): void {
@@ -26,14 +26,14 @@ export class DnsReader {
   }
 
   word(): number {
-    this.#need(this.at + 2);
-    this.at += 2;
-    return this.bytes.readUInt16BE(this.at - 2);
+    this.#need(this.offset + 2);
+    this.offset += 2;
+    return this.bytes.readUInt16BE(this.offset - 2);
   }
 
   octet(): number {
-    this.#need(this.at + 1);
-    return this.bytes[this.at++];
+    this.#need(this.offset + 1);
+    return this.bytes[this.offset++];
   }
 
   long(): number {
@@ -42,9 +42,9 @@ export class DnsReader {
 
   /** Returns a copy, so that the whole message need not stay in memory. */
   octets(length: number): Buffer {
-    const from = this.at;
+    const from = this.offset;
     this.skip(length);
-    return Buffer.from(this.bytes.subarray(from, this.at));
+    return Buffer.from(this.bytes.subarray(from, this.offset));
   }
 
   /** A text with its length before it. */
@@ -53,35 +53,35 @@ export class DnsReader {
   }
 
   skip(length: number): void {
-    this.#need(this.at + length);
-    this.at += length;
+    this.#need(this.offset + length);
+    this.offset += length;
   }
 
   /** The labels of a name. */
   name(): string[] {
     const labels: string[] = [];
-    let at = this.at;
+    let offset = this.offset;
     let after: number | undefined;
     let size = 1;
     let pointers = 0;
     for (;;) {
-      this.#need(at + 1);
-      const length = this.bytes[at++];
+      this.#need(offset + 1);
+      const length = this.bytes[offset++];
       if (length === 0) break;
       if (length >= 0xc0) {
-        this.#need(at + 1);
-        after ??= at + 1;
+        this.#need(offset + 1);
+        after ??= offset + 1;
         if (++pointers > MAX_POINTERS) throw new MalformedMessage();
-        at = ((length & 0x3f) << 8) | this.bytes[at];
+        offset = ((length & 0x3f) << 8) | this.bytes[offset];
         continue;
       }
       size += length + 1;
       if (length > 63 || size > MAX_NAME) throw new MalformedMessage();
-      this.#need(at + length);
-      labels.push(this.bytes.toString("latin1", at, at + length));
-      at += length;
+      this.#need(offset + length);
+      labels.push(this.bytes.toString("latin1", offset, offset + length));
+      offset += length;
     }
-    this.at = after ?? at;
+    this.offset = after ?? offset;
     return labels;
   }
 }

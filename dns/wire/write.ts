@@ -24,7 +24,7 @@ export interface DnsMessage {
 
 export class DnsWriter {
   bytes = Buffer.allocUnsafe(512);
-  at = 0;
+  offset = 0;
   /** The offsets of the names that were written, for pointers to them; undefined: no compression. */
   readonly #names: Map<string, number> | undefined;
 
@@ -32,38 +32,38 @@ export class DnsWriter {
     this.#names = compress ? new Map() : undefined;
   }
 
-  #room(length: number): void {
-    if (this.at + length <= this.bytes.length) return;
-    const grown = Buffer.allocUnsafe(Math.max(2 * this.bytes.length, this.at + length));
-    this.bytes.copy(grown, 0, 0, this.at);
+  #reserve(length: number): void {
+    if (this.offset + length <= this.bytes.length) return;
+    const grown = Buffer.allocUnsafe(Math.max(2 * this.bytes.length, this.offset + length));
+    this.bytes.copy(grown, 0, 0, this.offset);
     this.bytes = grown;
   }
 
   octet(value: number): void {
-    this.#room(1);
-    this.bytes[this.at++] = value;
+    this.#reserve(1);
+    this.bytes[this.offset++] = value;
   }
 
   word(value: number): void {
-    this.#room(2);
-    this.at = this.bytes.writeUInt16BE(value, this.at);
+    this.#reserve(2);
+    this.offset = this.bytes.writeUInt16BE(value, this.offset);
   }
 
   long(value: number): void {
-    this.#room(4);
-    this.at = this.bytes.writeUInt32BE(value >>> 0, this.at);
+    this.#reserve(4);
+    this.offset = this.bytes.writeUInt32BE(value >>> 0, this.offset);
   }
 
   octets(value: Uint8Array): void {
-    this.#room(value.length);
-    this.bytes.set(value, this.at);
-    this.at += value.length;
+    this.#reserve(value.length);
+    this.bytes.set(value, this.offset);
+    this.offset += value.length;
   }
 
   text(value: string): void {
-    this.#room(value.length + 1);
-    this.bytes[this.at++] = value.length;
-    this.at += this.bytes.write(value, this.at, "latin1");
+    this.#reserve(value.length + 1);
+    this.bytes[this.offset++] = value.length;
+    this.offset += this.bytes.write(value, this.offset, "latin1");
   }
 
   /** `pointers` false: the name is written in full, but later names may point to it. */
@@ -77,7 +77,7 @@ export class DnsWriter {
         const suffix = name.slice(from);
         const known = this.#names.get(suffix);
         if (known === undefined) {
-          if (this.at < MAX_POINTER) this.#names.set(suffix, this.at);
+          if (this.offset < MAX_POINTER) this.#names.set(suffix, this.offset);
         } else if (pointers) {
           this.word(0xc000 | known);
           return;
@@ -97,29 +97,29 @@ export class DnsWriter {
    */
   #plainName(name: string): void {
     const { length } = name;
-    this.#room(length + 2);
-    const { bytes, at } = this;
-    bytes.write(name, at + 1, "latin1");
-    let before = at + length + 1;
+    this.#reserve(length + 2);
+    const { bytes, offset } = this;
+    bytes.write(name, offset + 1, "latin1");
+    let before = offset + length + 1;
     bytes[before] = 0;
-    for (let i = at + length; i > at; i--) {
+    for (let i = offset + length; i > offset; i--) {
       if (bytes[i] !== DOT) continue;
       bytes[i] = before - i - 1;
       before = i;
     }
-    bytes[at] = before - at - 1;
-    this.at += length + 2;
+    bytes[offset] = before - offset - 1;
+    this.offset += length + 2;
   }
 
-  record({ name, class: of = CLASS_IN, ttl, data }: ResourceRecord): void {
+  record({ name, class: recordClass = CLASS_IN, ttl, data }: ResourceRecord): void {
     this.name(name);
     this.word(typeOf(data));
-    this.word(of);
+    this.word(recordClass);
     this.long(ttl);
-    const length = this.at;
+    const length = this.offset;
     this.word(0);
     writeData(this, data);
-    this.bytes.writeUInt16BE(this.at - length - 2, length);
+    this.bytes.writeUInt16BE(this.offset - length - 2, length);
   }
 
   edns({ size, ttl, options = NO_OPTIONS }: Edns): void {
@@ -140,38 +140,38 @@ function write(
   message: DnsMessage,
   limit: number,
   compress: boolean,
-): { readonly bytes: Buffer; readonly whole: boolean } {
+): { readonly bytes: Buffer; readonly isComplete: boolean } {
   const writer = new DnsWriter(compress);
   const sections = [message.answers ?? [], message.authorities ?? [], message.additionals ?? []];
-  writer.at = HEADER_SIZE;
+  writer.offset = HEADER_SIZE;
   if (message.question) {
     writer.name(nameOf(message.question.labels));
     writer.word(message.question.type);
     writer.word(message.question.class);
   }
   const room = limit - (message.edns ? EDNS_SIZE + (message.edns.options?.length ?? 0) : 0);
-  let whole = true;
+  let isComplete = true;
   const counts = sections.map((records) => {
     let count = 0;
-    for (const record of whole ? records : []) {
-      const before = writer.at;
+    for (const record of isComplete ? records : []) {
+      const before = writer.offset;
       writer.record(record);
-      if (writer.at > room) {
-        writer.at = before;
-        whole = false;
+      if (writer.offset > room) {
+        writer.offset = before;
+        isComplete = false;
         break;
       }
       count++;
     }
-    if (count < records.length) whole = false;
+    if (count < records.length) isComplete = false;
     return count;
   });
   if (message.edns) writer.edns(message.edns);
-  const bytes = writer.bytes.subarray(0, writer.at);
-  const flags = message.flags | (whole ? 0 : FLAG.tc);
+  const bytes = writer.bytes.subarray(0, writer.offset);
+  const flags = message.flags | (isComplete ? 0 : FLAG.tc);
   const words = [message.id, flags, message.question ? 1 : 0, counts[0], counts[1], counts[2] + (message.edns ? 1 : 0)];
   for (let i = 0; i < words.length; i++) bytes.writeUInt16BE(words[i], 2 * i);
-  return { bytes, whole };
+  return { bytes, isComplete };
 }
 
 /**
@@ -180,5 +180,5 @@ function write(
  */
 export function encode(message: DnsMessage, limit: number = MAX_MESSAGE, plain: number = limit): Buffer {
   const full = write(message, Math.min(limit, plain), false);
-  return full.whole ? full.bytes : write(message, limit, true).bytes;
+  return full.isComplete ? full.bytes : write(message, limit, true).bytes;
 }

@@ -4,7 +4,7 @@ import { classNumber, typeNumber } from "./types.js";
 
 /** The TTL of a record without one, in seconds. Source: CoreDNS's library, NewRR. */
 const DEFAULT_TTL = 3600;
-const MOST = { word: 0xffff, long: 0xffffffff } as const;
+const MAX_VALUE = { word: 0xffff, long: 0xffffffff } as const;
 const MAX_TEXT = 255;
 
 /** Splits a record into words: quoted words keep their spaces, parentheses join lines, and `;` begins a comment. */
@@ -31,7 +31,7 @@ function secondsOf(word: string): number | undefined {
   if (!/^(?:\d+[smhdw]?)+$/i.test(word)) return undefined;
   const parts = [...word.matchAll(/(\d+)([smhdw]?)/gi)];
   const seconds = parts.reduce((sum, [, number, unit]) => sum + Number(number) * (UNITS[unit.toLowerCase()] ?? 1), 0);
-  return seconds <= MOST.long ? seconds : undefined;
+  return seconds <= MAX_VALUE.long ? seconds : undefined;
 }
 
 const unescaped = (text: string): string =>
@@ -69,7 +69,7 @@ function dataOf(type: string, words: readonly string[]): RecordData {
   count(fields.length);
   const values = fields.map(([field, kind], i) => [
     field,
-    kind === "name" ? undotted(words[i]) : numberOf(words[i], MOST[kind], type),
+    kind === "name" ? undotted(words[i]) : numberOf(words[i], MAX_VALUE[kind], type),
   ]);
   return { type: number, ...Object.fromEntries(values) } as RecordData;
 }
@@ -84,18 +84,23 @@ export function parseRecord(text: string): ResourceRecord {
   // relative names are below the root
   const name = undotted(words[0].text);
   let ttl = DEFAULT_TTL;
-  let of = CLASS_IN;
-  let at = 1;
-  for (; at < words.length && !words[at].quoted; at++) {
-    const word = words[at].text;
+  let recordClass = CLASS_IN;
+  let index = 1;
+  for (; index < words.length && !words[index].quoted; index++) {
+    const word = words[index].text;
     const seconds = secondsOf(word);
     const number = classNumber(word.toUpperCase());
     if (seconds !== undefined) ttl = seconds;
-    else if (number !== undefined) of = number;
+    else if (number !== undefined) recordClass = number;
     else break;
   }
-  const type = words[at];
+  const type = words[index];
   if (!type) throw new Error(`no type of record: ${JSON.stringify(text)}`);
-  const values = words.slice(at + 1).map((word) => word.text);
-  return { name, ...(of === CLASS_IN ? {} : { class: of }), ttl, data: dataOf(type.text.toUpperCase(), values) };
+  const values = words.slice(index + 1).map((word) => word.text);
+  return {
+    name,
+    ...(recordClass === CLASS_IN ? {} : { class: recordClass }),
+    ttl,
+    data: dataOf(type.text.toUpperCase(), values),
+  };
 }

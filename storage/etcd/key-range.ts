@@ -40,8 +40,8 @@ export function rangePrefix(range: KeyRange): string {
   return Buffer.from(key.subarray(0, length)).toString();
 }
 
-export function rangeContains({ key, rangeEnd }: KeyRange, one: string): boolean {
-  const bytes = Buffer.from(one);
+export function rangeContains({ key, rangeEnd }: KeyRange, candidate: string): boolean {
+  const bytes = Buffer.from(candidate);
   if (rangeEnd.length === 0) return bytes.equals(key);
   return bytes.compare(key) >= 0 && (isUnbounded(rangeEnd) || bytes.compare(rangeEnd) < 0);
 }

@@ -56,11 +56,11 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
       if (!last) return { ...first, revision: store.revision };
       let plan: TxnPlan | undefined;
       const { revision } = await store.write(last.key, (_, draft) => {
-        const now = planTxn(operation, draft, values, contents);
-        plan = now.writes.at(-1)?.key === last.key ? now : undefined;
+        const latestPlan = planTxn(operation, draft, values, contents);
+        plan = latestPlan.writes.at(-1)?.key === last.key ? latestPlan : undefined;
         if (!plan) return { action: "none" };
-        for (const { key, decision } of now.writes.slice(0, -1)) draft.alsoWrite(key, () => decision);
-        return (now.writes.at(-1) ?? last).decision;
+        for (const { key, decision } of latestPlan.writes.slice(0, -1)) draft.alsoWrite(key, () => decision);
+        return (latestPlan.writes.at(-1) ?? last).decision;
       });
       if (plan) return { ...plan, revision };
     }
@@ -81,14 +81,14 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
           }),
         };
       case "delete": {
-        const prevKvs = step.shows ? step.deleted.map((entry) => toKeyValueMessage(entry, contents)) : [];
+        const prevKvs = step.includesPrevKvs ? step.deleted.map((entry) => toKeyValueMessage(entry, contents)) : [];
         return {
           case: "responseDeleteRange",
           value: create(DeleteRangeResponseSchema, { header, deleted: BigInt(step.deleted.length), prevKvs }),
         };
       }
       case "txn": {
-        const responses = step.steps.map((one) => ({ response: buildResponse(one, before, revision) }));
+        const responses = step.steps.map((child) => ({ response: buildResponse(child, before, revision) }));
         return {
           case: "responseTxn",
           value: create(TxnResponseSchema, { header, succeeded: step.succeeded, responses }),

@@ -17,9 +17,9 @@ export function createMaintenanceService({ store, contents, size }: EtcdOptions)
   const snapshot: GrpcHandler<typeof Maintenance.method.snapshot> = async (call) => {
     try {
       const file = writeSnapshot(store, contents);
-      const said = header();
-      const send = async (blob: Buffer, left: number): Promise<void> => {
-        const piece = { header: said, blob, remainingBytes: BigInt(left), version: STORAGE_VERSION };
+      const snapshotHeader = header();
+      const send = async (blob: Buffer, remaining: number): Promise<void> => {
+        const piece = { header: snapshotHeader, blob, remainingBytes: BigInt(remaining), version: STORAGE_VERSION };
         if (!call.write(piece) && !call.cancelled) await Promise.race([once(call, "drain"), once(call, "cancelled")]);
       };
       for (let at = 0; at < file.length && !call.cancelled; at += SNAPSHOT_CHUNK_BYTES)

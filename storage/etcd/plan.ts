@@ -25,7 +25,7 @@ export type OperationPlan =
   /** `after`: the number of writes before it. */
   | { readonly op: "range"; readonly request: RangeRequest; readonly after: number }
   | { readonly op: "put"; readonly previous: KeyValue | undefined }
-  | { readonly op: "delete"; readonly deleted: readonly KeyValue[]; readonly shows: boolean }
+  | { readonly op: "delete"; readonly deleted: readonly KeyValue[]; readonly includesPrevKvs: boolean }
   | { readonly op: "txn"; readonly succeeded: boolean; readonly steps: readonly OperationPlan[] };
 
 export interface TxnPlan {
@@ -55,10 +55,11 @@ function applyCompare(
 ): boolean {
   const found = readRange(view, range);
   return (found.length > 0 || range.rangeEnd.length > 0 ? found : [undefined]).every((entry) => {
-    const is = TARGETS[target]?.(entry, contents);
-    if (is === undefined) return false;
-    const wanted = targetUnion.value ?? (typeof is === "bigint" ? 0n : Buffer.alloc(0));
-    const order = typeof is === "bigint" ? Number(is - (wanted as bigint)) : is.compare(wanted as Uint8Array);
+    const actual = TARGETS[target]?.(entry, contents);
+    if (actual === undefined) return false;
+    const wanted = targetUnion.value ?? (typeof actual === "bigint" ? 0n : Buffer.alloc(0));
+    const order =
+      typeof actual === "bigint" ? Number(actual - (wanted as bigint)) : actual.compare(wanted as Uint8Array);
     return [order === 0, order > 0, order < 0, order !== 0][result] ?? false;
   });
 }
@@ -72,24 +73,24 @@ export function planTxn(operation: TxnOperation, view: StoreView, values: PutVal
     written.add(key);
     writes.push({ key, decision });
   };
-  const plan = (one: TxnOperation): OperationPlan => {
-    switch (one.case) {
+  const plan = (op: TxnOperation): OperationPlan => {
+    switch (op.case) {
       case "requestRange":
-        return { op: "range", request: one.value, after: writes.length };
+        return { op: "range", request: op.value, after: writes.length };
       case "requestPut": {
-        const key = decodeKey(one.value.key);
-        write(key, { action: "put", encode: values.get(one.value) as (revision: number) => EncodedValue });
-        return { op: "put", previous: one.value.prevKv ? view.get(key) : undefined };
+        const key = decodeKey(op.value.key);
+        write(key, { action: "put", encode: values.get(op.value) as (revision: number) => EncodedValue });
+        return { op: "put", previous: op.value.prevKv ? view.get(key) : undefined };
       }
       case "requestDeleteRange": {
-        const deleted = readRange(view, one.value);
+        const deleted = readRange(view, op.value);
         for (const entry of deleted)
           write(entry.key, { action: "delete", encode: (revision) => contents.tombstone(entry, revision) });
-        return { op: "delete", deleted, shows: one.value.prevKv };
+        return { op: "delete", deleted, includesPrevKvs: op.value.prevKv };
       }
       case "requestTxn": {
-        const succeeded = one.value.compare.every((compare) => applyCompare(compare, view, contents));
-        const chosen = succeeded ? one.value.success : one.value.failure;
+        const succeeded = op.value.compare.every((compare) => applyCompare(compare, view, contents));
+        const chosen = succeeded ? op.value.success : op.value.failure;
         return { op: "txn", succeeded, steps: chosen.map(({ request }) => plan(request)) };
       }
       case undefined:

@@ -31,20 +31,20 @@ function sortEntries(
   return sortOrder === SortOrder.DESCEND ? [...inOrder].reverse() : inOrder;
 }
 
-const within = (value: number, least: bigint, most: bigint): boolean =>
-  (least === 0n || value >= least) && (most === 0n || value <= most);
+const within = (value: number, min: bigint, max: bigint): boolean =>
+  (min === 0n || value >= min) && (max === 0n || value <= max);
 
 /** Answers a range request. `at`: the revision if the request has none. */
 export function executeRange(store: Store, contents: ValueCodec, request: RangeRequest, at?: number): RangeResponse {
-  const asked = request.revision > 0n ? Number(request.revision) : at;
-  const all = readRange(store, request, asked);
-  const wanted = all.filter(
+  const readRevision = request.revision > 0n ? Number(request.revision) : at;
+  const all = readRange(store, request, readRevision);
+  const matching = all.filter(
     ({ created, revision }) =>
       within(revision, request.minModRevision, request.maxModRevision) &&
       within(created, request.minCreateRevision, request.maxCreateRevision),
   );
   const limit = Number(request.limit);
-  const inOrder = request.countOnly ? [] : sortEntries(wanted, request, contents);
+  const inOrder = request.countOnly ? [] : sortEntries(matching, request, contents);
   const shown = limit > 0 ? inOrder.slice(0, limit) : inOrder;
   return create(RangeResponseSchema, {
     header: responseHeader(at ?? store.revision),

@@ -55,9 +55,9 @@ interface SnapshotKeyValue {
 /** The last state, in the order in which it was written. Errors: the file is not a snapshot, or is damaged. */
 export function readSnapshot(file: Buffer): readonly SnapshotKeyValue[] {
   // a snapshot that was copied from a data folder has no checksum
-  const isSigned = file.length % SECTOR === CHECKSUM_BYTES;
-  const data = isSigned ? file.subarray(0, -CHECKSUM_BYTES) : file;
-  if (isSigned && !snapshotChecksum(data).equals(file.subarray(-CHECKSUM_BYTES)))
+  const hasChecksum = file.length % SECTOR === CHECKSUM_BYTES;
+  const data = hasChecksum ? file.subarray(0, -CHECKSUM_BYTES) : file;
+  if (hasChecksum && !snapshotChecksum(data).equals(file.subarray(-CHECKSUM_BYTES)))
     throw new Error("the snapshot is damaged: its checksum does not match");
   const last = new Map<string, SnapshotKeyValue>();
   for (const { key: revision, value } of readBolt(data, "key")) {

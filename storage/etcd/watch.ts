@@ -43,26 +43,26 @@ const watchHandler =
       call.write({ header: responseHeader(revision), ...fields });
     };
 
-    const create = (wanted: WatchCreateRequest): void => {
-      const watchId = wanted.watchId > 0n && !watches.has(wanted.watchId) ? wanted.watchId : next++;
+    const create = (request: WatchCreateRequest): void => {
+      const watchId = request.watchId > 0n && !watches.has(request.watchId) ? request.watchId : next++;
       const cancel = (fields: WatchFields): void => send({ watchId, created: true, canceled: true, ...fields });
-      const unwanted = new Set(wanted.filters.map((filter) => FILTERS[filter as 0 | 1]));
+      const excluded = new Set(request.filters.map((filter) => FILTERS[filter as 0 | 1]));
       const onEvents = (events: readonly StoreEvent[]): void => {
-        const heard = events.filter(({ key, type }) => !unwanted.has(type) && rangeContains(wanted, key));
-        if (heard.length === 0) return;
-        const told = heard.map(({ type, key, revision, entry, previous }) => ({
+        const matching = events.filter(({ key, type }) => !excluded.has(type) && rangeContains(request, key));
+        if (matching.length === 0) return;
+        const messages = matching.map(({ type, key, revision, entry, previous }) => ({
           type: TYPE[type],
           kv:
             type === "put"
               ? toKeyValueMessage(entry, contents)
               : { key: Buffer.from(key), modRevision: BigInt(revision) },
-          prevKv: wanted.prevKv && previous ? toKeyValueMessage(previous, contents) : undefined,
+          prevKv: request.prevKv && previous ? toKeyValueMessage(previous, contents) : undefined,
         }));
-        send({ watchId, events: told }, heard.at(-1)?.revision);
+        send({ watchId, events: messages }, matching.at(-1)?.revision);
       };
       try {
-        const prefix = rangePrefix(wanted);
-        const after = wanted.startRevision > 0n ? Number(wanted.startRevision) - 1 : store.revision;
+        const prefix = rangePrefix(request);
+        const after = request.startRevision > 0n ? Number(request.startRevision) - 1 : store.revision;
         if (after < store.compacted) throw new CompactedError(after, store.compacted);
         send({ watchId, created: true });
         watches.set(watchId, store.watch({ prefix, after, onEvents }));

@@ -16,7 +16,7 @@ interface MemoryChange {
 }
 
 /** The number of changes in a chunk. Forks share full chunks, and history is dropped by whole chunks. */
-const CHUNK = 64;
+const CHUNK_SIZE = 64;
 /** The estimated memory of a change in addition to its entries' bytes. */
 const OVERHEAD = 300;
 /**
@@ -65,13 +65,13 @@ export class MemoryLog implements RevisionLog {
   append(events: readonly StoreEvent[]): void {
     for (const { type, entry, previous } of events) {
       const change: MemoryChange = { type, entry, previous };
-      if ((entry.revision - this.#start) % CHUNK === 0) this.#chunks.push([]);
+      if ((entry.revision - this.#start) % CHUNK_SIZE === 0) this.#chunks.push([]);
       this.#chunks[this.#chunks.length - 1].push(change);
       this.#bytes += retainedBytes(change);
       this.#revision = entry.revision;
     }
     while (this.#bytes > this.#limit && this.#chunks.length > 1) {
-      this.#forget();
+      this.#dropFirstChunk();
       this.#compacted = Math.max(this.#compacted, this.#start - 1);
     }
   }
@@ -84,13 +84,14 @@ export class MemoryLog implements RevisionLog {
       if (entry.key.startsWith(prefix) && (from === undefined || compareKeys(entry.key, from) >= 0))
         before.set(entry.key, previous);
     }
-    const now = live.list(prefix, from, limit === undefined ? undefined : limit + before.size);
-    if (before.size === 0) return now;
+    const current = live.list(prefix, from, limit === undefined ? undefined : limit + before.size);
+    if (before.size === 0) return current;
     const changed = [...before];
-    const then = changed.flatMap(([, entry]) => entry ?? []);
-    const total = now.entries.length + now.remaining - changed.filter(([key]) => live.get(key)).length + then.length;
-    const unchanged = now.entries.filter(({ key }) => !before.has(key));
-    const entries = [...unchanged, ...then].sort((a, b) => compareKeys(a.key, b.key)).slice(0, limit);
+    const historical = changed.flatMap(([, entry]) => entry ?? []);
+    const total =
+      current.entries.length + current.remaining - changed.filter(([key]) => live.get(key)).length + historical.length;
+    const unchanged = current.entries.filter(({ key }) => !before.has(key));
+    const entries = [...unchanged, ...historical].sort((a, b) => compareKeys(a.key, b.key)).slice(0, limit);
     return { entries, remaining: total - entries.length };
   }
 
@@ -108,13 +109,13 @@ export class MemoryLog implements RevisionLog {
   }
 
   sweep(): boolean {
-    if (this.#isCondemned()) this.#forget();
-    return !this.#isCondemned();
+    if (this.#isFirstChunkCompacted()) this.#dropFirstChunk();
+    return !this.#isFirstChunkCompacted();
   }
 
   fork(): RevisionLog {
     const copy = new MemoryLog({ revision: this.#revision, compacted: this.#compacted, limit: this.#limit });
-    copy.#chunks = this.#chunks.map((chunk) => (chunk.length < CHUNK ? [...chunk] : chunk));
+    copy.#chunks = this.#chunks.map((chunk) => (chunk.length < CHUNK_SIZE ? [...chunk] : chunk));
     copy.#start = this.#start;
     copy.#bytes = this.#bytes;
     return copy;
@@ -129,16 +130,16 @@ export class MemoryLog implements RevisionLog {
   }
 
   /** Whether the whole first chunk is from before the floor. */
-  #isCondemned(): boolean {
+  #isFirstChunkCompacted(): boolean {
     return this.#chunks.length > 0 && this.#start + this.#chunks[0].length - 1 <= this.#compacted;
   }
 
   #at(revision: number): MemoryChange {
-    const place = revision - this.#start;
-    return this.#chunks[Math.floor(place / CHUNK)][place % CHUNK];
+    const index = revision - this.#start;
+    return this.#chunks[Math.floor(index / CHUNK_SIZE)][index % CHUNK_SIZE];
   }
 
-  #forget(): void {
+  #dropFirstChunk(): void {
     const chunk = this.#chunks.shift() ?? [];
     this.#start += chunk.length;
     for (const change of chunk) this.#bytes -= retainedBytes(change);

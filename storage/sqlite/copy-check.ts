@@ -13,22 +13,22 @@ const COPY_ADVICE = "copy the whole folder while mockube is stopped, or use `moc
 export function checkCopiedFile(
   db: Database,
   file: string,
-  { isThere, isUnsealed, aside }: WalStatus,
+  { exists: isThere, isUnsealed, movedTo: aside }: WalStatus,
 ): readonly string[] {
   const notices =
     aside === undefined
       ? []
       : [`${file} replaced another database file: the old ${path.basename(file)}-wal was moved to ${aside}`];
   const seal = readSeal(db);
-  const isAlone = !isThere && seal !== undefined && !seal.isWhole;
-  if (!isAlone && !isUnsealed) return notices;
-  const fault = db.prepare("PRAGMA integrity_check(1)").pluck().get();
-  if (fault !== "ok")
+  const isWalMissing = !isThere && seal !== undefined && !seal.isWhole;
+  if (!isWalMissing && !isUnsealed) return notices;
+  const integrity = db.prepare("PRAGMA integrity_check(1)").pluck().get();
+  if (integrity !== "ok")
     throw new StorageError(
       "corrupt",
-      `${file} is damaged: ${String(fault).replaceAll("\n", " ")}. Restore it from a backup (to make one, ${COPY_ADVICE}), or start over with another folder`,
+      `${file} is damaged: ${String(integrity).replaceAll("\n", " ")}. Restore it from a backup (to make one, ${COPY_ADVICE}), or start over with another folder`,
     );
-  if (!isAlone) return notices;
+  if (!isWalMissing) return notices;
   const without = `${file} was copied while mockube was running, without ${path.basename(file)}-wal`;
   if (db.prepare("SELECT count(*) FROM log").pluck().get() === 0)
     throw new StorageError("corrupt", `${without}, and is empty: ${COPY_ADVICE}`);

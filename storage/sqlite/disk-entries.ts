@@ -3,7 +3,7 @@
  * memory, to read them all at its start.
  */
 import { StorageError } from "../errors.js";
-import type { EntryBytes } from "../pack.js";
+import type { EntryBytes } from "../large/pack.js";
 import { CompactedError } from "../store.js";
 import type { Database, SqliteStatement } from "./driver.js";
 
@@ -42,14 +42,14 @@ export class RowReader {
   }
 
   /** One of `revisions`, which are in the order of their keys. Undefined if a compaction has removed the row. */
-  read(revisions: readonly number[], place: number): DiskRow | undefined {
-    const revision = revisions[place];
-    const known = this.#last.get(revision);
-    if (known) return known;
+  read(revisions: readonly number[], index: number): DiskRow | undefined {
+    const revision = revisions[index];
+    const cached = this.#last.get(revision);
+    if (cached) return cached;
     this.checkOpen();
     const count = revision === this.#next ? Math.min(MAX_READ_AHEAD_ROWS, 4 * Math.max(1, this.#last.size)) : 1;
-    this.#last = (count > 1 && this.#together(revisions.slice(place, place + count))) || this.#alone(revision);
-    this.#next = revisions[place + count];
+    this.#last = (count > 1 && this.#readMany(revisions.slice(index, index + count))) || this.#readOne(revision);
+    this.#next = revisions[index + count];
     return this.#last.get(revision);
   }
 
@@ -61,13 +61,13 @@ export class RowReader {
     this.#isClosed = true;
   }
 
-  #alone(revision: number): Map<number, DiskRow> {
+  #readOne(revision: number): Map<number, DiskRow> {
     const row = this.#single.get(revision) as [created: number, bytes: Buffer] | undefined;
     return new Map(row && [[revision, { created: row[0], bytes: row[1] }]]);
   }
 
   /** Undefined if a value is no text, and was cut off at a zero byte: clients of etcd's API can store any bytes. */
-  #together(wanted: readonly number[]): Map<number, DiskRow> | undefined {
+  #readMany(wanted: readonly number[]): Map<number, DiskRow> | undefined {
     const columns = this.#joined.get(JSON.stringify(wanted)) as JoinedRows;
     const [revisions, created, sizes] = [0, 1, 2].map((i) => JSON.parse(columns[i] as string) as number[]);
     const values = columns[3] ?? Buffer.alloc(0);
@@ -100,27 +100,27 @@ export class DiskEntries implements EntryBytes {
     return this.#loaded === undefined;
   }
 
-  at(place: number): Buffer {
-    return this.#row(place).bytes;
+  at(index: number): Buffer {
+    return this.#row(index).bytes;
   }
 
-  sizeAt(place: number): number {
-    return this.at(place).length;
+  sizeAt(index: number): number {
+    return this.at(index).length;
   }
 
-  createRevisionAt(place: number): number {
-    return this.#row(place).created;
+  createRevisionAt(index: number): number {
+    return this.#row(index).created;
   }
 
   /** Keeps all bytes in memory from now on, for a fork, which does not have the file. */
   load(): void {
-    this.#loaded ??= this.#revisions.map((_, place) => this.#reader.read(this.#revisions, place));
+    this.#loaded ??= this.#revisions.map((_, index) => this.#reader.read(this.#revisions, index));
   }
 
-  #row(place: number): DiskRow {
-    const row = this.#loaded ? this.#loaded[place] : this.#reader.read(this.#revisions, place);
+  #row(index: number): DiskRow {
+    const row = this.#loaded ? this.#loaded[index] : this.#reader.read(this.#revisions, index);
     // only a reader that took longer than the history lasts can still ask for it
-    if (!row) throw new CompactedError(this.#revisions[place], this.#revisions[place] + 1);
+    if (!row) throw new CompactedError(this.#revisions[index], this.#revisions[index] + 1);
     return row;
   }
 }

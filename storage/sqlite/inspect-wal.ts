@@ -16,13 +16,13 @@ export const sealedBytes = (pageSize: number): number => WAL_HEADER_BYTES + FRAM
 
 export interface WalStatus {
   /** Whether there is a WAL that belongs to the file. It may be empty. */
-  readonly isThere: boolean;
+  readonly exists: boolean;
   /** Whether the WAL has no seal, so that its file is not known: an earlier version wrote it, or it is incomplete. */
   readonly isUnsealed: boolean;
   /** The seal at the beginning of the WAL. */
   readonly seal?: Seal;
   /** The new name of a WAL that belonged to another file. */
-  readonly aside?: string;
+  readonly movedTo?: string;
 }
 
 interface WalHeader {
@@ -39,16 +39,16 @@ interface WalHeader {
 export function inspectWal(file: string, isLocked: () => boolean): WalStatus {
   const wal = walOf(file);
   const header = readWalHeader(wal);
-  if (!header) return { isThere: false, isUnsealed: false };
+  if (!header) return { exists: false, isUnsealed: false };
   const { seal, size } = header;
-  if (!seal) return { isThere: true, isUnsealed: size > 0 };
-  if (matchesWal(seal, ...readFileSeal(file, header))) return { isThere: true, isUnsealed: false, seal };
+  if (!seal) return { exists: true, isUnsealed: size > 0 };
+  if (matchesWal(seal, ...readFileSeal(file, header))) return { exists: true, isUnsealed: false, seal };
   // such an owner may have written to both files while they were read, and may have exited since
   if (isLocked() || readWalHeader(wal)?.seal?.id !== seal.id) throw lockedError(file);
   if (matchesWal(seal, ...readFileSeal(file, header))) throw lockedError(file);
-  const aside = unusedFileName(`${wal}-old`);
-  renameSync(wal, aside);
-  return { isThere: false, isUnsealed: false, aside };
+  const movedTo = unusedFileName(`${wal}-old`);
+  renameSync(wal, movedTo);
+  return { exists: false, isUnsealed: false, movedTo };
 }
 
 function readWalHeader(wal: string): WalHeader | undefined {
@@ -119,7 +119,7 @@ function read(descriptor: number, at: number, length: number): Buffer {
 
 function unusedFileName(name: string): string {
   for (let i = 1; ; i++) {
-    const one = i === 1 ? name : `${name}-${i}`;
-    if (!existsSync(one)) return one;
+    const candidate = i === 1 ? name : `${name}-${i}`;
+    if (!existsSync(candidate)) return candidate;
   }
 }

@@ -31,7 +31,7 @@ interface LiveState {
   /** Sorted by key. */
   readonly entries: (StoredEntry | LazyKeyRange)[];
   /** What stays in the file. It grows when unread keys are read. */
-  readonly filed: readonly DiskEntries[];
+  readonly onDisk: readonly DiskEntries[];
 }
 
 /**
@@ -48,12 +48,12 @@ export function readLiveEntries(
   if (seldomRead === undefined || resourcePrefix(seldomRead) === undefined) entries = keys.read("", BEYOND_ALL_KEYS);
   else {
     const before: LiveState["entries"] = keys.read("", seldomRead);
-    const { unread, last } = keys.count(seldomRead);
-    entries = before.concat(unread, keys.read(last, BEYOND_ALL_KEYS));
+    const { lazyRanges, last } = keys.count(seldomRead);
+    entries = before.concat(lazyRanges, keys.read(last, BEYOND_ALL_KEYS));
   }
   const needed = entries.filter((entry): entry is StoredEntry => entry instanceof StoredEntry && !entry.seldomRead);
-  if (needed.length > readAtOnce || !fetchAll(needed)) keys.filed.push(...keys.often);
-  return { entries, filed: keys.filed };
+  if (needed.length > readAtOnce || !fetchAll(needed)) keys.onDisk.push(...keys.frequentlyRead);
+  return { entries, onDisk: keys.onDisk };
 }
 
 /** Returns false if it has left values in the file because of their size. */
@@ -73,8 +73,8 @@ const newestRows = (upTo: "<" | "<="): string =>
 
 class LiveKeyReader {
   /** Where the values of entries are: of those that are seldom read, and of the others. */
-  readonly filed: DiskEntries[] = [];
-  readonly often: DiskEntries[] = [];
+  readonly onDisk: DiskEntries[] = [];
+  readonly frequentlyRead: DiskEntries[] = [];
   readonly #following: SqliteStatement;
 
   constructor(
@@ -99,8 +99,8 @@ class LiveKeyReader {
         number[],
       ];
       const packs = { seldom: new DiskEntries(this.reader), often: new DiskEntries(this.reader) };
-      this.filed.push(packs.seldom);
-      this.often.push(packs.often);
+      this.onDisk.push(packs.seldom);
+      this.frequentlyRead.push(packs.often);
       for (let i = 0; i < keys.length; i++) {
         if (revisions[i] === 0) continue;
         const seldomRead = this.seldomRead !== undefined && keys[i].startsWith(this.seldomRead);
@@ -113,16 +113,16 @@ class LiveKeyReader {
   }
 
   /** Counts the keys below a prefix. `last`: the greatest of them, also if it was deleted. */
-  count(prefix: string): { readonly unread: readonly LazyKeyRange[]; readonly last: string } {
+  count(prefix: string): { readonly lazyRanges: readonly LazyKeyRange[]; readonly last: string } {
     const counting = this.db.prepare(`SELECT json_quote(max(key)), sum(deleted = 0) FROM (${newestRows("<")})`).raw();
-    const unread: LazyKeyRange[] = [];
+    const lazyRanges: LazyKeyRange[] = [];
     for (let after = prefix; ; ) {
       const [quoted, live] = counting.get(after, prefixEnd(prefix)) as [string, number];
       // as JSON, because some drivers cut a text off at a zero byte
       const last = JSON.parse(quoted) as string | null;
-      if (last === null) return { unread, last: after };
+      if (last === null) return { lazyRanges, last: after };
       const first = after;
-      if (live > 0) unread.push(new LazyKeyRange(live, last, () => this.read(first, last)));
+      if (live > 0) lazyRanges.push(new LazyKeyRange(live, last, () => this.read(first, last)));
       after = last;
     }
   }

@@ -49,9 +49,9 @@ export class SqliteLog implements RevisionLog {
   #compacted: number;
   /** The bytes that were written since the last compaction began. */
   #appended = 0;
-  #filed: readonly DiskEntries[] = [];
+  #onDisk: readonly DiskEntries[] = [];
   /** The number of keys after the last page that was listed: the next page need not count them again. */
-  #rest: { readonly page: string; readonly keys: number } | undefined;
+  #nextPage: { readonly page: string; readonly keys: number } | undefined;
   readonly #live: LiveOptions;
   readonly #wal: Wal | undefined;
   readonly reserve: FileReserve | undefined;
@@ -94,14 +94,14 @@ export class SqliteLog implements RevisionLog {
   }
 
   load(): LogState {
-    const { entries, filed } = readLiveEntries(this.#db, this.#reader, this.#live);
-    this.#filed = filed;
+    const { entries, onDisk: filed } = readLiveEntries(this.#db, this.#reader, this.#live);
+    this.#onDisk = filed;
     return { revision: this.#newest(), entries };
   }
 
   append(events: readonly StoreEvent[]): void {
     this.#wal?.beforeWrite();
-    this.#atomically(() => {
+    this.#transaction(() => {
       for (let i = 0; i < events.length; i += ROWS_PER_INSERT) this.#insert(events.slice(i, i + ROWS_PER_INSERT));
     }, events.length <= ROWS_PER_INSERT);
     // the files can have been replaced during the commit
@@ -139,24 +139,26 @@ export class SqliteLog implements RevisionLog {
       key: string,
     ][];
     const entries = rows.map(([revision, key]): KeyValue => {
-      const now = live.get(key);
-      return now?.revision === revision
-        ? now
+      const current = live.get(key);
+      return current?.revision === revision
+        ? current
         : { key, revision, ...(this.#reader.read([revision], 0) as DiskRow), memo: undefined };
     });
     if (rows.length !== limit) return { entries, remaining: 0 };
     const pageAt = (first: string): string => JSON.stringify([at, prefix, first]);
     const remaining =
-      (this.#rest?.page === pageAt(start) ? this.#rest.keys : (this.#countAt.get(...range) as number)) - rows.length;
-    if (rows.length > 0) this.#rest = { page: pageAt(`${rows[rows.length - 1][1]}\0`), keys: remaining };
+      (this.#nextPage?.page === pageAt(start) ? this.#nextPage.keys : (this.#countAt.get(...range) as number)) -
+      rows.length;
+    if (rows.length > 0) this.#nextPage = { page: pageAt(`${rows[rows.length - 1][1]}\0`), keys: remaining };
     return { entries, remaining };
   }
 
   events(prefix: string, after: number, upTo: number, limit: number, live: LiveView): StoreEvent[] {
     const rows = this.#history.all(after, upTo, prefix, prefixEnd(prefix) ?? BEYOND_ALL_KEYS, limit) as EventRow[];
     return rows.map(([revision, key, created, previous, deleted, bytes, previousBytes]) => {
-      const now = live.get(key);
-      const entry: KeyValue = now?.revision === revision ? now : { key, revision, created, bytes, memo: undefined };
+      const current = live.get(key);
+      const entry: KeyValue =
+        current?.revision === revision ? current : { key, revision, created, bytes, memo: undefined };
       // A compaction keeps, for each key, the row that was live at the floor, so the replaced row still exists.
       const before: KeyValue | undefined =
         previousBytes === null
@@ -183,7 +185,7 @@ export class SqliteLog implements RevisionLog {
     if (swept >= compacted) return this.#appended > BUSY_BYTES || !incrementalVacuum(this.#db, this.#wal);
     const next = Math.min(compacted, swept + SWEEP_REVISIONS);
     this.#wal?.beforeWrite();
-    this.#atomically(() => {
+    this.#transaction(() => {
       // The rows in this range name the earlier rows that they replaced, which can now be removed.
       this.#sweepReplaced.run(swept, next);
       this.#sweepDeleted.run(swept, next);
@@ -196,8 +198,8 @@ export class SqliteLog implements RevisionLog {
   /** Without history, because clients of the copy cannot know an earlier revision. */
   fork(): RevisionLog {
     const revision = this.#newest();
-    for (const entries of this.#filed) entries.load();
-    this.#filed = [];
+    for (const entries of this.#onDisk) entries.load();
+    this.#onDisk = [];
     return new MemoryLog({ revision, compacted: revision });
   }
 
@@ -225,7 +227,7 @@ export class SqliteLog implements RevisionLog {
   }
 
   /** `single`: one statement, which is a transaction by itself. */
-  #atomically(work: () => void, single = false): void {
+  #transaction(work: () => void, single = false): void {
     if (single) {
       work();
       return;

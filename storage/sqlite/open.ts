@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { StorageError } from "../errors.js";
+import { readAhead } from "../large/read-ahead.js";
 import { checkCopiedFile } from "./copy-check.js";
 import { type Database, driver, type SqliteDriver, sqliteErrorCode } from "./driver.js";
 import {
@@ -18,7 +19,6 @@ import { FileMonitor } from "./file-monitor.js";
 import { acquireGuard } from "./guard.js";
 import { inspectWal } from "./inspect-wal.js";
 import { isLockedBySqlite, retryWhileLocked } from "./lock.js";
-import { readAhead } from "./read-ahead.js";
 import { FileReserve, isDiskFullError, removeReserve } from "./reserve.js";
 import { APPLICATION_ID, type SqliteSchema } from "./schema.js";
 import { firstSeal, writeSeal } from "./seal.js";
@@ -115,36 +115,36 @@ function openFile(
   sqlite: SqliteDriver,
   { fsync = false, readAheadFrom, onNotice, onLost }: OpenOptions,
 ): OpenDatabase {
-  const beside = inspectWal(file, () => isLockedBySqlite(file, sqlite));
+  const walStatus = inspectWal(file, () => isLockedBySqlite(file, sqlite));
   // SQLite would wait for the disk nine times to make an empty file, where no data can be lost. The first checkpoint
   // comes within seconds and waits for everything.
-  const isHurried = !fsync && statSync(file).size === 0;
+  const skipsSync = !fsync && statSync(file).size === 0;
   let db: Database | undefined;
   try {
     db = sqlite.open(file);
     // Before the first access, so that the lock is kept between transactions, and the WAL needs no shared memory file.
     db.pragma("locking_mode = EXCLUSIVE");
-    initializeSchema(db, file, schema, isHurried ? "OFF" : "NORMAL");
+    initializeSchema(db, file, schema, skipsSync ? "OFF" : "NORMAL");
     // A commit is written to the WAL with write(2), so it survives the end of the process at once. A power cut can lose
     // what the system has not put on the disk yet, but never damages the file. fsync is called only at checkpoints, or
     // with every commit if the option is set.
     db.pragma("journal_mode = WAL");
     // On macOS, fsync leaves data in the disk's own cache, where a power cut during a checkpoint can damage the file.
     db.pragma("checkpoint_fullfsync = ON");
-    if (isHurried) db.pragma("synchronous = NORMAL");
+    if (skipsSync) db.pragma("synchronous = NORMAL");
     if (fsync) {
       db.pragma("synchronous = FULL");
       db.pragma("fullfsync = ON");
     }
     if (fileIdentity(file) !== id) throw lockedError(file);
-    const notices = checkCopiedFile(db, file, beside);
+    const notices = checkCopiedFile(db, file, walStatus);
     vacuumIfMostlyFree(db);
     const stopReading = readAhead(file, readAheadFrom);
     const release = markFileOpen(file);
     const opened = db;
     const walFile = walOf(file);
     const monitor = new FileMonitor(file, walFile, onLost);
-    const wal = new Wal(db, { walFile, monitor, fsync, begunWith: beside.seal?.id });
+    const wal = new Wal(db, { walFile, monitor, fsync, sealId: walStatus.seal?.id });
     for (const notice of notices) onNotice?.(notice);
     return {
       db,

@@ -43,7 +43,7 @@ export class FileReserve implements DiskReserve {
   /** Makes the file in the background if it is missing. A disk that is nearly full gets none. */
   async fill(): Promise<void> {
     if (this.monitor?.findLoss()) return;
-    if (statSync(this.#file, { throwIfNoEntry: false })?.size === RESERVE_BYTES || !this.#isPlenty()) return;
+    if (statSync(this.#file, { throwIfNoEntry: false })?.size === RESERVE_BYTES || !this.#hasFreeSpace()) return;
     try {
       // An incomplete file is written again. It has its final name from the start, so that `spend` can remove it at any
       // time.
@@ -65,13 +65,13 @@ export class FileReserve implements DiskReserve {
   }
 
   refill(): boolean {
-    if (!this.#isPlenty()) return false;
+    if (!this.#hasFreeSpace()) return false;
     this.wal.isDiskFull = false;
     void this.fill();
     return true;
   }
 
-  #isPlenty(): boolean {
+  #hasFreeSpace(): boolean {
     try {
       const { bavail, bsize } = statfsSync(path.dirname(this.#file));
       return bavail * bsize >= MIN_FREE_BYTES;

@@ -21,7 +21,7 @@ interface WalOptions {
   readonly walFile: string;
   readonly monitor: FileMonitor;
   /** The id of the seal at the beginning of an existing WAL. */
-  readonly begunWith?: string;
+  readonly sealId?: string;
   readonly fsync: boolean;
 }
 
@@ -32,7 +32,7 @@ interface WalOptions {
 export class Wal {
   readonly #pageSize: number;
   /** The id of the seal at the beginning of the WAL; undefined while it is empty. */
-  #begunWith: string | undefined;
+  #sealId: string | undefined;
   /** Whether the seal comes before all other data in the WAL. */
   #isSealed = false;
   /** The estimated number of bytes after the seal. SQLite does not tell it, and the file of the WAL is longer. */
@@ -44,7 +44,7 @@ export class Wal {
     private readonly db: Database,
     private readonly options: WalOptions,
   ) {
-    this.#begunWith = options.begunWith;
+    this.#sealId = options.sealId;
     this.#pageSize = db.pragma("page_size", { simple: true }) as number;
     db.pragma("wal_autocheckpoint = 0");
   }
@@ -56,18 +56,18 @@ export class Wal {
   /** To be called before a write. A store that is only read keeps its seal. Throws StorageError: lost. */
   beforeWrite(): void {
     this.options.monitor.assertIntact();
-    if (!this.#isSealed) this.#fold("RESTART");
+    if (!this.#isSealed) this.#rotate("RESTART");
   }
 
   /** To be called after a successful write of this many rows. A failure here does not affect the write. */
   afterWrite(rows: number, bytes: number): void {
     this.#bytes += bytes + (2 + rows / 2) * this.#pageSize;
-    if (this.#bytes >= this.#limit) this.#tryToFold("RESTART");
+    if (this.#bytes >= this.#limit) this.#tryToRotate("RESTART");
   }
 
   /** Copies the whole WAL into the file, and truncates the WAL. Then a copy of the file alone is complete. */
   checkpointNow(): void {
-    if (!this.#isSealed || this.#bytes > 0) this.#tryToFold("TRUNCATE");
+    if (!this.#isSealed || this.#bytes > 0) this.#tryToRotate("TRUNCATE");
   }
 
   scheduleCheckpoint(): void {
@@ -90,45 +90,45 @@ export class Wal {
     }
   }
 
-  #tryToFold(how: CheckpointMode): void {
+  #tryToRotate(mode: CheckpointMode): void {
     if (this.options.monitor.findLoss()) return;
     try {
-      this.#fold(how);
+      this.#rotate(mode);
     } catch {
       // the next write tries again, and reports the error
     }
   }
 
-  #fold(how: CheckpointMode): void {
+  #rotate(mode: CheckpointMode): void {
     this.#isSealed = false;
     const id = newSealId();
     const old = readSeal(this.db)?.id ?? id;
-    writeSeal(this.db, { id, before: this.#begunWith ?? old, isWhole: false });
-    this.#begunWith ??= id;
-    const isDone = this.#checkpoint(how);
-    if (isDone) this.#begunWith = id;
+    writeSeal(this.db, { id, before: this.#sealId ?? old, isWhole: false });
+    this.#sealId ??= id;
+    const isDone = this.#checkpoint(mode);
+    if (isDone) this.#sealId = id;
     // Only the WAL has this seal yet. When SQLite copies the WAL into the file, the file is complete.
-    writeSeal(this.db, { id: this.#begunWith, before: this.#begunWith, isWhole: true });
+    writeSeal(this.db, { id: this.#sealId, before: this.#sealId, isWhole: true });
     this.#isSealed = isDone;
     this.#bytes = 0;
   }
 
   /** Returns whether the whole WAL was copied into the file, so that it begins again. */
-  #checkpoint(how: CheckpointMode): boolean {
+  #checkpoint(mode: CheckpointMode): boolean {
     // If the WAL has only a seal, SQLite need not wait for the disk. A power cut that loses the seal also loses only
     // the writes of about the next half minute.
-    const isQuick =
+    const skipsSync =
       !this.options.fsync &&
       (statSync(this.options.walFile, { throwIfNoEntry: false })?.size ?? 0) <= sealedBytes(this.#pageSize);
     try {
-      if (isQuick) this.db.pragma("synchronous = OFF");
-      return this.db.pragma(`wal_checkpoint(${how})`, { simple: true }) === 0;
+      if (skipsSync) this.db.pragma("synchronous = OFF");
+      return this.db.pragma(`wal_checkpoint(${mode})`, { simple: true }) === 0;
     } catch {
       // the disk may be full: the WAL still has all data
       return false;
     } finally {
       this.options.monitor.allowShrinking();
-      if (isQuick) this.db.pragma("synchronous = NORMAL");
+      if (skipsSync) this.db.pragma("synchronous = NORMAL");
     }
   }
 }

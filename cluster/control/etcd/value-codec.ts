@@ -17,15 +17,15 @@ const PROTOBUF = Buffer.from("k8s\0");
 
 /** `stored`: returns the current kinds, as a new list after each change. */
 export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
-  let known: { readonly list: readonly Kind[]; readonly byPrefix: ReadonlyMap<string, Kind> } | undefined;
+  let cache: { readonly list: readonly Kind[]; readonly byPrefix: ReadonlyMap<string, Kind> } | undefined;
   /** Undefined if the key does not belong to an object. */
   const kindAt = (key: string): Kind | undefined => {
     const list = stored();
-    if (known?.list !== list)
-      known = { list, byPrefix: new Map(list.map((kind) => [storagePrefix(kind), storedKind(kind)])) };
+    if (cache?.list !== list)
+      cache = { list, byPrefix: new Map(list.map((kind) => [storagePrefix(kind), storedKind(kind)])) };
     const parts = key.split("/");
     for (const length of [3, 4]) {
-      const kind = known.byPrefix.get(`${parts.slice(0, length).join("/")}/`);
+      const kind = cache.byPrefix.get(`${parts.slice(0, length).join("/")}/`);
       if (kind) return kind;
     }
     return undefined;
@@ -39,9 +39,9 @@ export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
       const kind = kindAt(entry.key);
       if (!kind) return entry.bytes;
       const { metadata, ...rest } = readWrittenObject(entry, kind);
-      const { resourceVersion: _, ...own } = metadata;
-      const { kind: word, apiVersion, ...content } = rest;
-      const object = { kind: word, apiVersion, metadata: own, ...content };
+      const { resourceVersion: _, ...storedMetadata } = metadata;
+      const { kind: kindName, apiVersion, ...content } = rest;
+      const object = { kind: kindName, apiVersion, metadata: storedMetadata, ...content };
       return Buffer.from(`${stringify(kind.schema.builtIn ? object : withSortedKeys(object))}\n`);
     },
     async fromEtcdValue(key, value) {
@@ -54,8 +54,8 @@ export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
       });
       const { namespace = "", name = "" } = object.metadata ?? {};
       if (!name) throw invalidValue(key, "it has no metadata.name");
-      const place = storageKey(kind, namespace, name);
-      if (place !== key) throw invalidValue(key, `this object belongs to ${place}`);
+      const expectedKey = storageKey(kind, namespace, name);
+      if (expectedKey !== key) throw invalidValue(key, `this object belongs to ${expectedKey}`);
       const stored = kind.schema.builtIn ? canonicalize(kind, object) : object;
       return (revision) => encoded(kind, stored, revision);
     },

@@ -23,7 +23,7 @@ const BEFORE_DEADLINE_MS = 100;
 function toQueryParameters({ names = {}, body }: ControlMethod, fields: GrpcFields): URLSearchParams {
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(fields)) {
-    if (name !== body) for (const one of [value].flat()) query.append(names[name] ?? name, String(one));
+    if (name !== body) for (const item of [value].flat()) query.append(names[name] ?? name, String(item));
   }
   return query;
 }
@@ -32,9 +32,9 @@ function toQueryParameters({ names = {}, body }: ControlMethod, fields: GrpcFiel
 async function* streamRequestMessages(lines: Readable): AsyncGenerator<GrpcJson> {
   let rest = "";
   for await (const chunk of lines.setEncoding("utf8")) {
-    const whole = (rest + chunk).split("\n");
-    rest = whole.pop() ?? "";
-    for (const line of whole) yield toRequestMessage(JSON.parse(line));
+    const completeLines = (rest + chunk).split("\n");
+    rest = completeLines.pop() ?? "";
+    for (const line of completeLines) yield toRequestMessage(JSON.parse(line));
   }
 }
 
@@ -45,11 +45,11 @@ const createMethodHandler =
     const query = toQueryParameters(method, fields);
     if (route === "POST wait" && !query.has("within") && Number.isFinite(deadline))
       query.set("within", `${Math.max(deadline - Date.now() - BEFORE_DEADLINE_MS, 0)}ms`);
-    const asked = { route, query, headers: headers as IncomingHttpHeaders, address };
-    const found = await runAuthorized(plane, asked, () =>
+    const request = { route, query, headers: headers as IncomingHttpHeaders, address };
+    const result = await runAuthorized(plane, request, () =>
       plane.controlRoutes()[route](query, Buffer.from(String(fields[body] ?? ""))),
     );
-    return found instanceof Readable ? streamRequestMessages(addAbortSignal(gone, found)) : answer(found);
+    return result instanceof Readable ? streamRequestMessages(addAbortSignal(gone, result)) : answer(result);
   };
 
 /** Handles the connections of clients. `serving`: whether the cluster is ready. */

@@ -39,7 +39,7 @@ const hasType = (records: readonly ResourceRecord[], type: number): boolean =>
   records.some(({ data }) => typeOf(data) === type);
 
 /** The name at the end of the aliases, in lower case; undefined if they do not lead to a single name. */
-function terminal(answers: readonly ResourceRecord[], from: string): string | undefined {
+function followCnames(answers: readonly ResourceRecord[], from: string): string | undefined {
   const seen = new Set<string>();
   for (let name = from; ; ) {
     if (seen.has(name)) return undefined;
@@ -59,15 +59,20 @@ function terminal(answers: readonly ResourceRecord[], from: string): string | un
  * Whether the answers contain the requested type, at the end of the aliases (RFC 1034, section 3.6.2). `name`: lower
  * case.
  */
-function answersQuestion({ rcode, answers: all }: DnsAnswer, name: string, { type, class: of }: DnsQuestion): boolean {
+function answersQuestion(
+  { rcode, answers: all }: DnsAnswer,
+  name: string,
+  { type, class: queryClass }: DnsQuestion,
+): boolean {
   if (rcode !== RCODE.NOERROR) return false;
-  const answers = all.filter((record) => of === CLASS_ANY || (record.class ?? CLASS_IN) === of);
-  const at = (owner: string, wanted: (type: number) => boolean): boolean =>
+  const answers = all.filter((record) => queryClass === CLASS_ANY || (record.class ?? CLASS_IN) === queryClass);
+  const hasRecord = (owner: string, wanted: (type: number) => boolean): boolean =>
     answers.some((record) => record.name.toLowerCase() === owner && wanted(typeOf(record.data)));
-  if (type === ANY) return at(name, () => true);
-  if (type === TYPE.CNAME) return at(name, (is) => is === TYPE.CNAME) && terminal(answers, name) !== undefined;
-  const end = terminal(answers, name);
-  return end !== undefined && at(end, (is) => is === type);
+  if (type === ANY) return hasRecord(name, () => true);
+  if (type === TYPE.CNAME)
+    return hasRecord(name, (actual) => actual === TYPE.CNAME) && followCnames(answers, name) !== undefined;
+  const end = followCnames(answers, name);
+  return end !== undefined && hasRecord(end, (actual) => actual === type);
 }
 
 /** `now` in seconds; `signed`: the client asks for signatures, so their times are checked. */
@@ -97,7 +102,7 @@ export function kindOf(
 }
 
 /** Whether an answer may be cached. Source: CoreDNS plugin/cache key. */
-export function isKeepable(answer: DnsAnswer, kind: ResponseKind, name: string, question: DnsQuestion): boolean {
+export function isCacheable(answer: DnsAnswer, kind: ResponseKind, name: string, question: DnsQuestion): boolean {
   if (answer.tc || kind === "other") return false;
   // without a SOA there is no TTL for the missing name, nor for the target of an alias (RFC 2308, section 5)
   if (kind === "nxdomain") return hasType(answer.authorities, TYPE.SOA);
@@ -108,8 +113,8 @@ export function isKeepable(answer: DnsAnswer, kind: ResponseKind, name: string, 
  * The smallest TTL in an answer, in seconds, and at most `most`. Source: CoreDNS plugin/pkg/dnsutil
  * MinimalTTLWithMaximum.
  */
-export function leastTtl({ answers, authorities, additionals }: DnsAnswer, kind: ResponseKind, most: number): number {
+export function minimalTtl({ answers, authorities, additionals }: DnsAnswer, kind: ResponseKind, max: number): number {
   if (kind !== "success" && kind !== "nxdomain" && kind !== "nodata") return MIN_TTL;
   const records = [...answers, ...authorities, ...additionals];
-  return records.length === 0 ? MIN_TTL : records.reduce((least, { ttl }) => Math.min(least, ttl), most);
+  return records.length === 0 ? MIN_TTL : records.reduce((min, { ttl }) => Math.min(min, ttl), max);
 }

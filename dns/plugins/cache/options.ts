@@ -7,7 +7,7 @@ import {
   intOf,
   optionsOf,
   type PropertyReaders,
-  someArgs,
+  requiredArgs,
 } from "../../corefile/read.js";
 import { originsOf, zoneOf } from "../../corefile/zones.js";
 
@@ -65,16 +65,16 @@ function ttlOf(text: string, line: number): number {
   return ttl;
 }
 
-function keepingOf(property: CorefileDirective, before: CacheLimits): CacheLimits {
+function parseLimits(property: CorefileDirective, before: CacheLimits): CacheLimits {
   const { line } = property;
-  const [capacity, max, min] = someArgs(property);
-  const keeping = { ...before, capacity: capacityOf(intOf(capacity, line)) };
-  if (max === undefined) return keeping;
+  const [capacity, max, min] = requiredArgs(property);
+  const limits = { ...before, capacity: capacityOf(intOf(capacity, line)) };
+  if (max === undefined) return limits;
   const maxTtl = ttlOf(max, line);
-  if (min === undefined) return { ...keeping, maxTtl };
+  if (min === undefined) return { ...limits, maxTtl };
   const minTtl = intOf(min, line);
   if (minTtl < 0) throw new CorefileError(line, `cache min TTL can not be negative: ${minTtl}`);
-  return { ...keeping, maxTtl, minTtl };
+  return { ...limits, maxTtl, minTtl };
 }
 
 function percentageOf(text: string, line: number): number {
@@ -87,8 +87,8 @@ function percentageOf(text: string, line: number): number {
 }
 
 const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
-  success: (property, { success }) => ({ success: keepingOf(property, success) }),
-  denial: (property, { denial }) => ({ denial: keepingOf(property, denial) }),
+  success: (property, { success }) => ({ success: parseLimits(property, success) }),
+  denial: (property, { denial }) => ({ denial: parseLimits(property, denial) }),
   prefetch(property) {
     const { line } = property;
     const [times, within, percentage] = argsOf(property, 1, 3);
@@ -127,7 +127,7 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
   },
   keepttl: (property) => ({ keepTtl: flagOf(property) }),
   disable(property, before) {
-    const [which, ...zones] = someArgs(property);
+    const [which, ...zones] = requiredArgs(property);
     if (which !== "success" && which !== "denial")
       throw new CorefileError(property.line, 'cache type for disable must be "success" or "denial"');
     return { [which]: { ...before[which], except: zones.length > 0 ? zones.map(zoneOf) : [""] } };
@@ -138,11 +138,11 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
 export function cacheOptions(directive: CorefileDirective, zones: readonly string[]): CacheOptions {
   const [first, ...rest] = directive.args;
   let options = DEFAULTS;
-  let own = directive.args;
+  let zoneArgs = directive.args;
   if (first !== undefined && /^[+-]?\d+$/.test(first)) {
     const maxTtl = ttlOf(first, directive.line);
     options = { ...options, success: { ...options.success, maxTtl }, denial: { ...options.denial, maxTtl } };
-    own = rest;
+    zoneArgs = rest;
   }
-  return { ...optionsOf(directive, options, PROPERTIES, argError), zones: originsOf(own, zones) };
+  return { ...optionsOf(directive, options, PROPERTIES, argError), zones: originsOf(zoneArgs, zones) };
 }

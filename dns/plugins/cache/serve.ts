@@ -1,17 +1,17 @@
-import { isBelow } from "../../corefile/zones.js";
+import { isInZone } from "../../corefile/zones.js";
 import {
   type DnsHandler,
   type DnsPlugin,
   type DnsRequest,
-  isOnlyCode,
+  isBareError,
   mapAnswer,
   preventCaching,
 } from "../../plugin.js";
 import { wantsSignatures } from "../../wire/read.js";
 import { type Aging, type DnsAnswer, emptyAnswer, FLAG, RCODE, type ResourceRecord } from "../../wire/records.js";
-import { isKeepable, kindOf, leastTtl, type ResponseKind } from "./kind.js";
+import { isCacheable, kindOf, minimalTtl, type ResponseKind } from "./kind.js";
 import type { CacheLimits, CacheOptions } from "./options.js";
-import { count, DnsCache, type DnsCacheItem, leftOf } from "./store.js";
+import { DnsCache, type DnsCacheItem, recordHit, remainingTtl } from "./store.js";
 
 /** An answer that the cache may keep. */
 interface CacheableAnswer {
@@ -37,7 +37,7 @@ const withTtl = (records: readonly ResourceRecord[], ttl: number): ResourceRecor
  * The answer with this TTL on all records. EDNS options from another server are removed, because they are not meant for
  * the client.
  */
-const aged = (answer: DnsAnswer, ttl: number): DnsAnswer => ({
+const withAnswerTtl = (answer: DnsAnswer, ttl: number): DnsAnswer => ({
   // cached records get older without a change that the server would notice
   ...preventCaching(answer),
   answers: withTtl(answer.answers, ttl),
@@ -47,7 +47,7 @@ const aged = (answer: DnsAnswer, ttl: number): DnsAnswer => ({
 });
 
 const isDenial = (kind: ResponseKind): boolean => kind === "nxdomain" || kind === "nodata" || kind === "failure";
-const within = ({ maxTtl, minTtl }: CacheLimits, ttl: number): number => Math.min(Math.max(ttl, minTtl), maxTtl);
+const clampTtl = ({ maxTtl, minTtl }: CacheLimits, ttl: number): number => Math.min(Math.max(ttl, minTtl), maxTtl);
 
 /**
  * Caches answers for their TTL, and sends them with the remaining TTL. `now`: milliseconds of the cluster's clock.
@@ -60,17 +60,18 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
 
   const usable = (item: DnsCacheItem | undefined, time: number): item is DnsCacheItem => {
     if (!item) return false;
-    const left = leftOf(item, time);
+    const left = remainingTtl(item, time);
     return left > 0 || (stale.upTo > 0 && -left < stale.upTo / 1000);
   };
-  const look = (key: string, time: number): DnsCacheItem | undefined => {
-    const yes = positive.get(key);
-    const no = negative.get(key);
+  const lookup = (key: string, time: number): DnsCacheItem | undefined => {
+    const positiveItem = positive.get(key);
+    const negativeItem = negative.get(key);
     // a good answer is preferred to a cached failure, because failures are temporary
-    if (usable(no, time) && !(no.answer.rcode === RCODE.SERVFAIL && usable(yes, time))) return no;
-    return usable(yes, time) ? yes : undefined;
+    if (usable(negativeItem, time) && !(negativeItem.answer.rcode === RCODE.SERVFAIL && usable(positiveItem, time)))
+      return negativeItem;
+    return usable(positiveItem, time) ? positiveItem : undefined;
   };
-  const counted = (key: string, found: DnsCacheItem | undefined): DnsCacheItem | undefined => {
+  const recordLookup = (key: string, found: DnsCacheItem | undefined): DnsCacheItem | undefined => {
     counters.requests();
     if (found) counters.hits(found === negative.get(key) ? "denial" : "success");
     else counters.misses();
@@ -79,19 +80,19 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
 
   const ttlOf = (answer: DnsAnswer, kind: ResponseKind): number => {
     if (kind === "failure") return options.failureTtl;
-    const keeping = isDenial(kind) ? denial : success;
-    return within(keeping, leastTtl(answer, kind, keeping.maxTtl));
+    const limits = isDenial(kind) ? denial : success;
+    return clampTtl(limits, minimalTtl(answer, kind, limits.maxTtl));
   };
   /** Caches an answer, and returns the item if it was cached. */
-  const keep = (
+  const store = (
     key: string,
     name: string,
     { kind, answer, ttl }: CacheableAnswer,
     refreshed: boolean,
   ): DnsCacheItem | undefined => {
     const type = isDenial(kind) ? "denial" : "success";
-    const keeping = type === "denial" ? denial : success;
-    if (keeping.except.some((zone) => isBelow(name, zone))) return undefined;
+    const limits = type === "denial" ? denial : success;
+    if (limits.except.some((zone) => isInZone(name, zone))) return undefined;
     const item: DnsCacheItem = { answer, stored: now(), ttl: Math.floor(ttl), hits: 0, last: now(), refreshing: false };
     if ((type === "denial" ? negative : positive).put(key, item)) counters.evictions(type);
     if (type === "success" && refreshed) negative.delete(key);
@@ -102,26 +103,26 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
   const agingOf = (item: DnsCacheItem, key: string): Aging | undefined => {
     const left = (): number | undefined => {
       const time = now();
-      const seconds = leftOf(item, time);
-      if (seconds <= 0 || look(key, time) !== item) return undefined;
-      counted(key, item);
+      const seconds = remainingTtl(item, time);
+      if (seconds <= 0 || lookup(key, time) !== item) return undefined;
+      recordLookup(key, item);
       return options.keepTtl ? item.ttl : seconds;
     };
     return prefetch.amount === 0 ? { left } : undefined;
   };
 
   /** The client's answer when a new one has arrived, which is also cached. */
-  const take = (
+  const cacheResponse = (
     key: string,
     request: DnsRequest,
     answer: DnsAnswer,
-    signed: boolean,
+    dnssecOk: boolean,
     refreshed: boolean,
   ): DnsAnswer => {
-    if (isOnlyCode(answer)) {
+    if (isBareError(answer)) {
       // if a plugin failed, the failure is cached, but not its message
       if (answer.error !== undefined && answer.rcode === RCODE.SERVFAIL && options.failureTtl > 0) {
-        keep(
+        store(
           key,
           request.name,
           { kind: "failure", answer: emptyAnswer(answer.rcode), ttl: options.failureTtl },
@@ -130,26 +131,26 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
       }
       return preventCaching(answer);
     }
-    const kind = kindOf(answer, request.name, request.question, now() / 1000, signed);
+    const kind = kindOf(answer, request.name, request.question, now() / 1000, dnssecOk);
     const ttl = ttlOf(answer, kind);
-    const capped = aged(answer, Math.floor(ttl));
-    const isKept = ttl > 0 && isKeepable(answer, kind, request.name, request.question);
-    const item = isKept ? keep(key, request.name, { kind, answer: capped, ttl }, refreshed) : undefined;
+    const capped = withAnswerTtl(answer, Math.floor(ttl));
+    const shouldStore = ttl > 0 && isCacheable(answer, kind, request.name, request.question);
+    const item = shouldStore ? store(key, request.name, { kind, answer: capped, ttl }, refreshed) : undefined;
     return item ? { ...capped, aging: agingOf(item, key) } : capped;
   };
-  const forClient = (answer: DnsAnswer, request: DnsRequest, signed: boolean): DnsAnswer =>
-    answer.ad && !signed && !(request.flags & FLAG.ad) ? { ...answer, ad: false } : answer;
+  const forClient = (answer: DnsAnswer, request: DnsRequest, dnssecOk: boolean): DnsAnswer =>
+    answer.ad && !dnssecOk && !(request.flags & FLAG.ad) ? { ...answer, ad: false } : answer;
 
   /** Requests a new answer for an item in the background. */
-  const refresh = (item: DnsCacheItem, key: string, request: DnsRequest, signed: boolean, next: DnsHandler): void => {
+  const refresh = (item: DnsCacheItem, key: string, request: DnsRequest, dnssecOk: boolean, next: DnsHandler): void => {
     if (item.refreshing) return;
     item.refreshing = true;
     counters.prefetches();
     const done = (answer: DnsAnswer): void => {
       item.refreshing = false;
-      const old = leftOf(item, now()) <= 0;
+      const old = remainingTtl(item, now()) <= 0;
       if (old && answer.rcode !== RCODE.NOERROR && answer.rcode !== RCODE.NXDOMAIN) return;
-      take(key, request, answer, signed, true);
+      cacheResponse(key, request, answer, dnssecOk, true);
       const renewed = negative.get(key) ?? positive.get(key);
       if (renewed && renewed !== item) [renewed.hits, renewed.last] = [item.hits, now()];
     };
@@ -161,43 +162,43 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     });
   };
 
-  const again = (item: DnsCacheItem, request: DnsRequest, signed: boolean, time: number): DnsAnswer => {
-    const left = options.keepTtl ? item.ttl : Math.max(leftOf(item, time), 0);
-    return forClient({ ...aged(item.answer, left), by: "cache" }, request, signed);
+  const answerFromCache = (item: DnsCacheItem, request: DnsRequest, dnssecOk: boolean, time: number): DnsAnswer => {
+    const left = options.keepTtl ? item.ttl : Math.max(remainingTtl(item, time), 0);
+    return forClient({ ...withAnswerTtl(item.answer, left), by: "cache" }, request, dnssecOk);
   };
   return {
     name: "cache",
     serve(request, next) {
       const { name, flags, edns, question } = request;
-      if (flags & FLAG.opcode || !options.zones.some((zone) => isBelow(name, zone))) return next(request);
-      const signed = wantsSignatures(edns);
-      const key = `${signed ? 1 : 0}${flags & FLAG.cd ? 1 : 0} ${question.type} ${question.class} ${name}`;
+      if (flags & FLAG.opcode || !options.zones.some((zone) => isInZone(name, zone))) return next(request);
+      const dnssecOk = wantsSignatures(edns);
+      const key = `${dnssecOk ? 1 : 0}${flags & FLAG.cd ? 1 : 0} ${question.type} ${question.class} ${name}`;
       const time = now();
-      const item = counted(key, look(key, time));
+      const item = recordLookup(key, lookup(key, time));
       // the cached answer must also serve clients that ask whether it was verified
-      const asking: DnsRequest = { ...request, flags: flags | FLAG.ad };
+      const upstreamRequest: DnsRequest = { ...request, flags: flags | FLAG.ad };
       if (!item)
-        return mapAnswer(next(asking), (answer) =>
-          forClient(take(key, request, answer, signed, false), request, signed),
+        return mapAnswer(next(upstreamRequest), (answer) =>
+          forClient(cacheResponse(key, request, answer, dnssecOk, false), request, dnssecOk),
         );
-      const left = leftOf(item, time);
+      const left = remainingTtl(item, time);
       if (left <= 0) {
         if (stale.verify) {
-          return mapAnswer(next(asking), (answer) => {
+          return mapAnswer(next(upstreamRequest), (answer) => {
             const good = !answer.tc && (answer.rcode === RCODE.NOERROR || answer.rcode === RCODE.NXDOMAIN);
-            if (good) return forClient(take(key, request, answer, signed, false), request, signed);
+            if (good) return forClient(cacheResponse(key, request, answer, dnssecOk, false), request, dnssecOk);
             counters.stale();
-            return again(item, request, signed, time);
+            return answerFromCache(item, request, dnssecOk, time);
           });
         }
-        refresh(item, key, asking, signed, next);
+        refresh(item, key, upstreamRequest, dnssecOk, next);
         counters.stale();
       } else if (prefetch.amount > 0) {
-        count(item, prefetch.within, time);
+        recordHit(item, prefetch.within, time);
         if (item.hits >= prefetch.amount && left <= Math.ceil((prefetch.percentage / 100) * item.ttl))
-          refresh(item, key, asking, signed, next);
+          refresh(item, key, upstreamRequest, dnssecOk, next);
       }
-      const answer = again(item, request, signed, time);
+      const answer = answerFromCache(item, request, dnssecOk, time);
       return left > 0 ? { ...answer, aging: agingOf(item, key) } : answer;
     },
   };

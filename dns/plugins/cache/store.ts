@@ -14,12 +14,13 @@ export interface DnsCacheItem {
 }
 
 /** The remaining TTL of an item in seconds; negative if it has expired. */
-export const leftOf = ({ ttl, stored }: DnsCacheItem, now: number): number => ttl - Math.floor((now - stored) / 1000);
+export const remainingTtl = ({ ttl, stored }: DnsCacheItem, now: number): number =>
+  ttl - Math.floor((now - stored) / 1000);
 
 /**
  * Counts a query, and starts again at one if the last was more than `within` ms ago. Source: CoreDNS plugin/cache/freq.
  */
-export function count(item: DnsCacheItem, within: number, now: number): void {
+export function recordHit(item: DnsCacheItem, within: number, now: number): void {
   item.hits = item.last < now - within ? 1 : item.hits + 1;
   item.last = now;
 }

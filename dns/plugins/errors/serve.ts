@@ -14,17 +14,17 @@ export interface Consolidation {
 export type DnsLogLevel = "warning" | "error" | "info" | "debug";
 
 /** Runs a function later, in real time; returns a function that runs it at once if it has not run. */
-export type Later = (run: () => void, ms: number) => () => void;
+export type ScheduleFlush = (run: () => void, ms: number) => () => void;
 
 /** Reports why a question got no answer. Source: CoreDNS plugin/errors. */
-export function errors(consolidations: readonly Consolidation[], print: Print, later: Later): DnsPlugin {
+export function errors(consolidations: readonly Consolidation[], print: Print, schedule: ScheduleFlush): DnsPlugin {
   const counts = consolidations.map(() => 0);
-  const ends = new Map<number, () => void>();
+  const pendingFlushes = new Map<number, () => void>();
 
-  const tell = (i: number): void => {
+  const flush = (i: number): void => {
     const count = counts[i];
     counts[i] = 0;
-    ends.delete(i);
+    pendingFlushes.delete(i);
     const { level, written, period, showFirst } = consolidations[i];
     if (count > 1 || !showFirst)
       print(level, `plugin/errors: ${count} errors like '${written}' occurred in last ${period.text}`);
@@ -34,8 +34,8 @@ export function errors(consolidations: readonly Consolidation[], print: Print, l
     counts[i]++;
     if (counts[i] > 1) return true;
     const { period, showFirst } = consolidations[i];
-    const end = later(() => tell(i), period.ms);
-    ends.set(i, end);
+    const end = schedule(() => flush(i), period.ms);
+    pendingFlushes.set(i, end);
     return !showFirst;
   };
 
@@ -56,7 +56,7 @@ export function errors(consolidations: readonly Consolidation[], print: Print, l
         return preventCaching(answer);
       }),
     async stop() {
-      for (const end of ends.values()) end();
+      for (const end of pendingFlushes.values()) end();
     },
   };
 }

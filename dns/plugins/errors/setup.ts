@@ -2,7 +2,7 @@ import { type CorefileDirective, CorefileError } from "../../corefile/directive.
 import { argsOf, durationOf, linesOf, once } from "../../corefile/read.js";
 import { regexpOf } from "../../corefile/regexp.js";
 import type { PluginSetup } from "../../plugin.js";
-import { type Consolidation, type DnsLogLevel, errors, type Later } from "./serve.js";
+import { type Consolidation, type DnsLogLevel, errors, type ScheduleFlush } from "./serve.js";
 
 const LEVELS: readonly string[] = ["warning", "error", "info", "debug"] satisfies DnsLogLevel[];
 const MAX_REGEXP = 10_000;
@@ -33,7 +33,7 @@ function consolidationOf(property: CorefileDirective): Consolidation {
   };
 }
 
-const later: Later = (run, ms) => {
+const scheduleFlush: ScheduleFlush = (run, ms) => {
   const timer = setTimeout(run, ms);
   timer.unref();
   return () => {
@@ -57,5 +57,5 @@ export const setup: PluginSetup = (directive, { print }, all) => {
       `Syntax error: Unexpected token '${line.name}', expecting 'Unknown field ${line.name}'`,
     );
   });
-  return errors(consolidations, print, later);
+  return errors(consolidations, print, scheduleFlush);
 };

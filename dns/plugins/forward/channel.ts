@@ -32,24 +32,24 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** An error in Go's words, as CoreDNS logs it. */
-const named = (doing: string, endpoint: UpstreamAddress, error: NodeJS.ErrnoException): Error =>
-  new Error(`${doing} ${addressOf(endpoint)}: ${REASONS[error.code ?? ""] ?? error.message}`);
+const networkError = (operation: string, endpoint: UpstreamAddress, error: NodeJS.ErrnoException): Error =>
+  new Error(`${operation} ${addressOf(endpoint)}: ${REASONS[error.code ?? ""] ?? error.message}`);
 
-const unheard = (): Pick<Channel, "onMessage" | "onEnd"> => ({ onMessage: () => {}, onEnd: () => {} });
+const noopHandlers = (): Pick<Channel, "onMessage" | "onEnd"> => ({ onMessage: () => {}, onEnd: () => {} });
 
 /** Opens a socket that only accepts messages from this server. Errors: the operating system's for its address. */
 export function openUdp(endpoint: UpstreamAddress): Promise<Channel> {
   const socket = createSocket(isIPv6(endpoint.host) ? "udp6" : "udp4");
-  const channel: Channel = { ...unheard(), send: (message) => socket.send(message), close: () => socket.close() };
+  const channel: Channel = { ...noopHandlers(), send: (message) => socket.send(message), close: () => socket.close() };
   return new Promise((resolve, reject) => {
     socket.once("error", reject);
     socket.connect(endpoint.port, endpoint.host, (error?: Error) => {
       socket.removeListener("error", reject);
       // from here on, an error means that no server listens there
-      socket.on("error", (reason) => channel.onEnd(named("read udp", endpoint, reason)));
+      socket.on("error", (reason) => channel.onEnd(networkError("read udp", endpoint, reason)));
       if (error) {
         socket.close();
-        reject(named("dial udp", endpoint, error));
+        reject(networkError("dial udp", endpoint, error));
         return;
       }
       socket.on("message", (message) => channel.onMessage(message));
@@ -63,7 +63,7 @@ export function openTcp(endpoint: UpstreamAddress, timeout: number): Promise<Cha
   return new Promise((resolve, reject) => {
     const socket = connect({ host: endpoint.host, port: endpoint.port, noDelay: true });
     const channel: Channel = {
-      ...unheard(),
+      ...noopHandlers(),
       send: (message) => void socket.write(framed(message)),
       close: () => socket.destroy(),
     };
@@ -76,14 +76,14 @@ export function openTcp(endpoint: UpstreamAddress, timeout: number): Promise<Cha
       resolve(channel);
     });
     socket.on("error", (error) => {
-      failed = named(opened ? "read tcp" : "dial tcp", endpoint, error);
+      failed = networkError(opened ? "read tcp" : "dial tcp", endpoint, error);
     });
     socket.on("close", () => {
       clearTimeout(timer);
       if (opened) channel.onEnd(failed);
       else reject(failed ?? new Error(`dial tcp ${addressOf(endpoint)}: closed`));
     });
-    const hear = readFrames((message) => channel.onMessage(message));
-    socket.on("data", hear);
+    const onData = readFrames((message) => channel.onMessage(message));
+    socket.on("data", onData);
   });
 }

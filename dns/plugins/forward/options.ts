@@ -4,13 +4,13 @@ import path from "node:path";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import {
   argError,
-  at,
+  atLine,
   durationOf,
   flagOf,
   intOf,
   optionsOf,
   type PropertyReaders,
-  someArgs,
+  requiredArgs,
   unknownProperty,
 } from "../../corefile/read.js";
 import { splitHostPort, splitTransport, zoneOf, zonesOf } from "../../corefile/zones.js";
@@ -65,7 +65,7 @@ const DEFAULTS: Omit<ForwardOptions, "from" | "to"> = {
   failover: [],
   failfast: false,
 };
-const LEFT_OUT: readonly string[] = ["tls", "tls_servername", "doh_method", "resolver", "source_address"];
+const UNSUPPORTED: readonly string[] = ["tls", "tls_servername", "doh_method", "resolver", "source_address"];
 
 /** Go's strconv.ParseUint with 32 bits. */
 function uintOf(text: string, line: number): number {
@@ -76,37 +76,37 @@ function uintOf(text: string, line: number): number {
   return Number(text);
 }
 
-const one = (property: CorefileDirective): string => someArgs(property)[0];
+const firstArg = (property: CorefileDirective): string => requiredArgs(property)[0];
 
-function lastingOf(property: CorefileDirective): number {
-  const text = one(property);
+function nonNegativeDuration(property: CorefileDirective): number {
+  const text = firstArg(property);
   const duration = durationOf(text, property.line);
   if (duration < 0) throw new CorefileError(property.line, `${property.name} can't be negative: ${text}`);
   return duration;
 }
 
 function countOf(property: CorefileDirective): number {
-  const count = intOf(one(property), property.line);
+  const count = intOf(firstArg(property), property.line);
   if (count < 0) throw new CorefileError(property.line, `${property.name} can't be negative: ${count}`);
   return count;
 }
 
 function readTimeoutOf(property: CorefileDirective): number {
-  const text = one(property);
+  const text = firstArg(property);
   const duration = durationOf(text, property.line);
   if (duration <= 0) throw new CorefileError(property.line, `read_timeout must be positive: ${text}`);
   return duration;
 }
 
 function policyOf(property: CorefileDirective): ForwardOptions["policy"] {
-  const policy = one(property);
+  const policy = firstArg(property);
   if (policy !== "random" && policy !== "round_robin" && policy !== "sequential")
     throw new CorefileError(property.line, `unknown policy '${policy}'`);
   return policy;
 }
 
 const rcodesOf = (property: CorefileDirective): number[] =>
-  someArgs(property).map((text) => {
+  requiredArgs(property).map((text) => {
     const rcode = rcodeOf(text.toUpperCase());
     if (rcode === undefined) throw new CorefileError(property.line, `${text} is not a valid rcode`);
     if (rcode === 0 && property.name === "failover")
@@ -116,7 +116,7 @@ const rcodesOf = (property: CorefileDirective): number[] =>
 
 function healthOf(property: CorefileDirective): ForwardOptions["health"] {
   const { line } = property;
-  const [every, ...options] = someArgs(property);
+  const [every, ...options] = requiredArgs(property);
   const interval = durationOf(every, line);
   if (interval < 0) throw new CorefileError(line, `health_check can't be negative: ${interval * 1e6}`);
   let health = { ...DEFAULTS.health, interval };
@@ -138,17 +138,17 @@ function healthOf(property: CorefileDirective): ForwardOptions["health"] {
 
 const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
   except: (property, { except }) => ({
-    except: [...except, ...someArgs(property).flatMap((name) => at(property.line, () => zonesOf(name)))],
+    except: [...except, ...requiredArgs(property).flatMap((name) => atLine(property.line, () => zonesOf(name)))],
   }),
   next: (property, { next }) => ({ next: [...next, ...rcodesOf(property)] }),
   failover: (property, { failover }) => ({ failover: [...failover, ...rcodesOf(property)] }),
-  max_fails: (property) => ({ maxFails: uintOf(one(property), property.line) }),
-  max_connect_attempts: (property) => ({ maxAttempts: uintOf(one(property), property.line) }),
+  max_fails: (property) => ({ maxFails: uintOf(firstArg(property), property.line) }),
+  max_connect_attempts: (property) => ({ maxAttempts: uintOf(firstArg(property), property.line) }),
   health_check: (property) => ({ health: healthOf(property) }),
   force_tcp: (property) => ({ forceTcp: flagOf(property) }),
   prefer_udp: (property) => ({ preferUdp: flagOf(property) }),
-  expire: (property) => ({ expire: lastingOf(property) }),
-  max_age: (property) => ({ maxAge: lastingOf(property) }),
+  expire: (property) => ({ expire: nonNegativeDuration(property) }),
+  max_age: (property) => ({ maxAge: nonNegativeDuration(property) }),
   max_idle_conns: (property) => ({ maxIdle: countOf(property) }),
   read_timeout: (property) => ({ readTimeout: readTimeoutOf(property) }),
   policy: (property) => ({ policy: policyOf(property) }),
@@ -158,7 +158,7 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
 };
 
 const unknown = (property: CorefileDirective): CorefileError =>
-  LEFT_OUT.includes(property.name)
+  UNSUPPORTED.includes(property.name)
     ? new CorefileError(property.line, `${property.name} is not supported; other servers are asked over UDP and TCP`)
     : unknownProperty(property);
 
@@ -214,7 +214,7 @@ export function forwardOptions(directive: CorefileDirective, folder: string): Fo
   const { args, line } = directive;
   const [from, ...to] = args;
   if (from === undefined || to.length === 0) throw argError(directive);
-  const zone = at(line, () => {
+  const zone = atLine(line, () => {
     try {
       return zonesOf(from)[0];
     } catch {
@@ -224,5 +224,5 @@ export function forwardOptions(directive: CorefileDirective, folder: string): Fo
   const options = optionsOf(directive, DEFAULTS, PROPERTIES, unknown);
   if (options.maxAge > 0 && options.maxAge < options.expire)
     throw new CorefileError(line, "max_age must not be less than expire");
-  return { ...options, from: zone, to: at(line, () => upstreamsOf(to, folder)) };
+  return { ...options, from: zone, to: atLine(line, () => upstreamsOf(to, folder)) };
 }

@@ -1,4 +1,4 @@
-import { isBelow } from "../../corefile/zones.js";
+import { isInZone } from "../../corefile/zones.js";
 import type { DnsHandler, DnsPlugin, DnsRequest } from "../../plugin.js";
 import type { DnsReply } from "../../wire/read.js";
 import { type DnsAnswer, emptyAnswer, FLAG, nameOf, RCODE } from "../../wire/records.js";
@@ -13,16 +13,16 @@ export interface ForwardContext {
     readonly upstream: Upstream;
     readonly health: UpstreamHealth;
     /** Counts an answer and its duration. */
-    took(rcode: number, seconds: number): void;
+    observe(rcode: number, seconds: number): void;
   }[];
   /** Random numbers from 0 up to 1. */
   readonly random: () => number;
   /** The real time in milliseconds, because it measures the real network. */
   readonly now: () => number;
   /** Counts a question while all servers are down. */
-  broken(): void;
+  countAllDown(): void;
   /** Counts a question that was refused because there were too many. */
-  rejected(): void;
+  countRejected(): void;
 }
 
 type ForwardServer = ForwardContext["all"][number];
@@ -77,13 +77,13 @@ const rcodeOf = ({ header, edns }: Pick<DnsReply, "header" | "edns">): number =>
   (header.flags & 15) | (((edns?.ttl ?? 0) >>> 24) << 4);
 
 /** Whether the question must be asked again over TCP, because the answer is marked as truncated or ends too early. */
-const isCut = ({ header, short }: DnsReply): boolean => short === true || (header.flags & FLAG.tc) !== 0;
+const isTruncated = ({ header, short }: DnsReply): boolean => short === true || (header.flags & FLAG.tc) !== 0;
 
 /**
  * The answer of another server. If it came over UDP and ends too early, an empty truncated answer is passed on, so that
  * the client asks again over TCP.
  */
-function received({ header, answers, authorities, additionals, edns, short = false }: DnsReply): DnsAnswer {
+function toAnswer({ header, answers, authorities, additionals, edns, short = false }: DnsReply): DnsAnswer {
   const has = (bit: number): boolean => (header.flags & bit) !== 0;
   const { options } = edns ?? {};
   return {
@@ -106,7 +106,7 @@ function received({ header, answers, authorities, additionals, edns, short = fal
  * asked for names of other zones, and when an answer has one of the codes in `next`. Source: CoreDNS
  * plugin/forward/forward.go.
  */
-function one(
+function createForwarder(
   options: ForwardOptions,
   servers: ForwardContext,
   following: DnsPlugin["serve"] | undefined,
@@ -115,55 +115,56 @@ function one(
   const list = policyOf(options.policy, all, random);
   const isDown = ({ health }: ForwardServer): boolean => options.maxFails > 0 && health.fails > options.maxFails;
   const isOurs = (name: string): boolean =>
-    isBelow(name, options.from) && (name === options.from || !options.except.some((zone) => isBelow(name, zone)));
+    isInZone(name, options.from) && (name === options.from || !options.except.some((zone) => isInZone(name, zone)));
   let concurrent = 0;
 
   const exchange = async (server: ForwardServer, request: DnsRequest): Promise<DnsReply> => {
-    const own: UpstreamProtocol = request.transport === "udp4" || request.transport === "udp6" ? "udp" : "tcp";
-    const protocol = options.forceTcp ? "tcp" : options.preferUdp ? "udp" : own;
-    const over = async (way: UpstreamProtocol): Promise<DnsReply> => {
+    const clientProtocol: UpstreamProtocol =
+      request.transport === "udp4" || request.transport === "udp6" ? "udp" : "tcp";
+    const protocol = options.forceTcp ? "tcp" : options.preferUdp ? "udp" : clientProtocol;
+    const queryOver = async (transport: UpstreamProtocol): Promise<DnsReply> => {
       const from = now();
-      const reading = await server.upstream.ask(outgoing(request, random), way);
-      if (reading.malformed && (way === "tcp" || !reading.short)) throw new Error("dns: bad answer");
-      server.took(rcodeOf(reading), (now() - from) / 1000);
-      return reading;
+      const reply = await server.upstream.ask(outgoing(request, random), transport);
+      if (reply.malformed && (transport === "tcp" || !reply.short)) throw new Error("dns: bad answer");
+      server.observe(rcodeOf(reply), (now() - from) / 1000);
+      return reply;
     };
-    const reading = await over(protocol);
-    return isCut(reading) && options.preferUdp && protocol === "udp" ? over("tcp") : reading;
+    const reply = await queryOver(protocol);
+    return isTruncated(reply) && options.preferUdp && protocol === "udp" ? queryOver("tcp") : reply;
   };
 
   const ask = async (request: DnsRequest, next: DnsHandler): Promise<DnsAnswer> => {
     const order = list();
     const deadline = now() + DEADLINE_MS;
-    const most = options.maxAttempts ?? ATTEMPTS_PER_SERVER * order.length;
+    const maxAttempts = options.maxAttempts ?? ATTEMPTS_PER_SERVER * order.length;
     let error = "no healthy proxies";
-    let [at, down, attempts, failovers] = [0, 0, 0, 0];
-    while (now() < deadline && (most === 0 || attempts < most)) {
-      if (at >= order.length) [at, down] = [0, 0];
-      let server = order[at++];
+    let [index, down, attempts, failovers] = [0, 0, 0, 0];
+    while (now() < deadline && (maxAttempts === 0 || attempts < maxAttempts)) {
+      if (index >= order.length) [index, down] = [0, 0];
+      let server = order[index++];
       if (isDown(server)) {
         if (++down < all.length) continue;
-        servers.broken();
+        servers.countAllDown();
         if (options.failfast) break;
         // all servers seem down, so the health checks are probably wrong, and one server is tried
         server = all[Math.floor(random() * all.length)];
       }
-      let reading: DnsReply;
+      let reply: DnsReply;
       try {
-        reading = await exchange(server, request);
+        reply = await exchange(server, request);
       } catch (reason) {
         error = (reason as Error).message;
         if (options.maxFails > 0) server.health.check();
         attempts++;
         continue;
       }
-      if (!matches(reading, request)) return failure(RCODE.FORMERR);
-      const answer = received(reading);
+      if (!matches(reply, request)) return failure(RCODE.FORMERR);
+      const answer = toAnswer(reply);
       if (options.failover.includes(answer.rcode) && ++failovers < all.length) continue;
-      const poor =
+      const tryNext =
         options.next.includes(answer.rcode) ||
         (options.nextOnNodata && answer.rcode === RCODE.NOERROR && answer.answers.length === 0);
-      return poor && following ? following(request, next) : answer;
+      return tryNext && following ? following(request, next) : answer;
     }
     return failure(RCODE.SERVFAIL, error);
   };
@@ -171,7 +172,7 @@ function one(
   return (request, next) => {
     if (!isOurs(request.name)) return following ? following(request, next) : next(request);
     if (options.maxConcurrent > 0 && concurrent >= options.maxConcurrent) {
-      servers.rejected();
+      servers.countRejected();
       return failure(RCODE.REFUSED, `concurrent queries exceeded maximum ${options.maxConcurrent}`);
     }
     concurrent++;
@@ -187,7 +188,7 @@ export function forward(
 ): DnsPlugin {
   const pass: DnsPlugin["serve"] = (request, next) => next(request);
   const first = parts.reduceRight<DnsPlugin["serve"] | undefined>(
-    (following, { options, servers }) => one(options, servers, following),
+    (following, { options, servers }) => createForwarder(options, servers, following),
     undefined,
   );
   return {

@@ -12,10 +12,10 @@ const CACHE = "Counter of connection cache";
 function countersOf(
   { metrics }: SetupContext,
   to: string,
-): UpstreamCounters & { failed(): void; took(rcode: number, seconds: number): void } {
+): UpstreamCounters & { failed(): void; observe(rcode: number, seconds: number): void } {
   const labels = { proxy_name: "forward", to };
   return {
-    took: (rcode, seconds) =>
+    observe: (rcode, seconds) =>
       metrics
         .times("coredns_proxy_request_duration_seconds", "Histogram of the time each request took.", {
           ...labels,
@@ -57,12 +57,12 @@ function serversOf(options: ForwardOptions, context: SetupContext): ForwardConte
     all: options.to.map((endpoint) => {
       const counters = countersOf(context, addressOf(endpoint));
       const upstream = createUpstream(endpoint, options, counters);
-      return { upstream, health: createHealth(upstream, options, random, counters.failed), took: counters.took };
+      return { upstream, health: createHealth(upstream, options, random, counters.failed), took: counters.observe };
     }),
     random,
     now: () => performance.now(),
-    broken: () => void broken.value++,
-    rejected: () => void rejected.value++,
+    countAllDown: () => void broken.value++,
+    countRejected: () => void rejected.value++,
   };
 }
 

@@ -30,7 +30,7 @@ export interface UpstreamCounters {
   miss(protocol: UpstreamProtocol): void;
 }
 
-interface Idle {
+interface IdleConnection {
   readonly channel: Channel;
   readonly opened: number;
   readonly timer: NodeJS.Timeout;
@@ -43,7 +43,7 @@ interface Idle {
 const DIAL_MS = 5000;
 
 /** The other side closed a kept channel before it answered. */
-class Closed extends Error {}
+class ConnectionClosedError extends Error {}
 
 /** The answer to a message. The channel can be used again when this resolves. */
 function answerOf(
@@ -63,15 +63,15 @@ function answerOf(
     const end = (error?: Error): void => {
       done();
       channel.close();
-      reject(error ?? new Closed(`${what}: EOF`));
+      reject(error ?? new ConnectionClosedError(`${what}: EOF`));
     };
     channel.onEnd = end;
     channel.onMessage = (bytes) => {
-      const reading = readMessage(bytes);
+      const reply = readMessage(bytes);
       // a late answer to an earlier question, or an unrelated message
-      if (reading?.header.id !== id) return;
+      if (reply?.header.id !== id) return;
       done();
-      resolve(reading);
+      resolve(reply);
     };
     channel.send(message);
   });
@@ -84,35 +84,35 @@ export function createUpstream(
   counters: UpstreamCounters,
 ): Upstream {
   const address = addressOf(endpoint);
-  const idle: Record<UpstreamProtocol, Idle[]> = { udp: [], tcp: [] };
+  const idle: Record<UpstreamProtocol, IdleConnection[]> = { udp: [], tcp: [] };
   let stopped = false;
 
-  const keep = (protocol: UpstreamProtocol, channel: Channel, opened: number): void => {
-    const kept = idle[protocol];
-    if (stopped || (options.maxIdle > 0 && kept.length >= options.maxIdle)) {
+  const release = (protocol: UpstreamProtocol, channel: Channel, opened: number): void => {
+    const pooled = idle[protocol];
+    if (stopped || (options.maxIdle > 0 && pooled.length >= options.maxIdle)) {
       channel.close();
       return;
     }
-    const leave = (): void => {
-      clearTimeout(one.timer);
-      const at = kept.indexOf(one);
-      if (at >= 0) kept.splice(at, 1);
+    const evict = (): void => {
+      clearTimeout(connection.timer);
+      const at = pooled.indexOf(connection);
+      if (at >= 0) pooled.splice(at, 1);
       channel.close();
     };
-    const timer = setTimeout(leave, options.expire);
+    const timer = setTimeout(evict, options.expire);
     timer.unref();
-    const one: Idle = { channel, opened, timer };
-    channel.onEnd = leave;
-    kept.push(one);
+    const connection: IdleConnection = { channel, opened, timer };
+    channel.onEnd = evict;
+    pooled.push(connection);
   };
-  const take = (protocol: UpstreamProtocol): Idle | undefined => {
+  const acquire = (protocol: UpstreamProtocol): IdleConnection | undefined => {
     for (;;) {
-      const one = idle[protocol].shift();
-      if (!one) return undefined;
-      clearTimeout(one.timer);
-      one.channel.onEnd = () => {};
-      if (options.maxAge === 0 || performance.now() - one.opened <= options.maxAge) return one;
-      one.channel.close();
+      const connection = idle[protocol].shift();
+      if (!connection) return undefined;
+      clearTimeout(connection.timer);
+      connection.channel.onEnd = () => {};
+      if (options.maxAge === 0 || performance.now() - connection.opened <= options.maxAge) return connection;
+      connection.channel.close();
     }
   };
 
@@ -120,17 +120,18 @@ export function createUpstream(
     address,
     async ask(message, protocol) {
       for (;;) {
-        const kept = take(protocol);
-        if (kept) counters.hit(protocol);
+        const pooled = acquire(protocol);
+        if (pooled) counters.hit(protocol);
         else counters.miss(protocol);
-        const channel = kept?.channel ?? (await (protocol === "udp" ? openUdp(endpoint) : openTcp(endpoint, DIAL_MS)));
+        const channel =
+          pooled?.channel ?? (await (protocol === "udp" ? openUdp(endpoint) : openTcp(endpoint, DIAL_MS)));
         try {
-          const reading = await answerOf(channel, message, `read ${protocol} ${address}`, options);
-          keep(protocol, channel, kept?.opened ?? performance.now());
-          return reading;
+          const reply = await answerOf(channel, message, `read ${protocol} ${address}`, options);
+          release(protocol, channel, pooled?.opened ?? performance.now());
+          return reply;
         } catch (error) {
           // the other side may close unused channels at any time, so this is not a failure of the server
-          if (!(kept && error instanceof Closed)) throw error;
+          if (!(pooled && error instanceof ConnectionClosedError)) throw error;
         }
       }
     },

@@ -1,4 +1,4 @@
-import { isBelow } from "../../corefile/zones.js";
+import { isInZone } from "../../corefile/zones.js";
 import type { DnsPlugin, DnsRequest } from "../../plugin.js";
 import { reverseAddress } from "../../wire/address.js";
 import { type DnsAnswer, RCODE, type RecordData, type ResourceRecord, TYPE } from "../../wire/records.js";
@@ -56,7 +56,7 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
       ? []
       : tables.flatMap((table) => table.names.get(address) ?? []).map((target) => ({ type: TYPE.PTR, target }));
   };
-  const falls = (name: string): boolean => fallthrough.some((zone) => isBelow(name, zone));
+  const fallsThrough = (name: string): boolean => fallthrough.some((zone) => isInZone(name, zone));
   const answer = ({ name }: DnsRequest, rcode: number, found: readonly RecordData[] = []): DnsAnswer => ({
     rcode,
     aa: rcode === RCODE.NOERROR,
@@ -77,14 +77,14 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
         const found = pointers(name);
         return found.length > 0 ? answer(request, RCODE.NOERROR, found) : next(request);
       }
-      if (!zones.some((zone) => isBelow(name, zone))) return next(request);
-      const [four, six] = [records(name, 4), records(name, 6)];
+      if (!zones.some((zone) => isInZone(name, zone))) return next(request);
+      const [ipv4, ipv6] = [records(name, 4), records(name, 6)];
       const isAddress = type === TYPE.A || type === TYPE.AAAA;
-      if (!isAddress && options.fallthroughUnsupported && falls(name)) return next(request);
-      if (four.length + six.length > 0)
-        return answer(request, RCODE.NOERROR, type === TYPE.A ? four : type === TYPE.AAAA ? six : []);
+      if (!isAddress && options.fallthroughUnsupported && fallsThrough(name)) return next(request);
+      if (ipv4.length + ipv6.length > 0)
+        return answer(request, RCODE.NOERROR, type === TYPE.A ? ipv4 : type === TYPE.AAAA ? ipv6 : []);
       // a hosts file has no SOA, which a negative answer would need
-      return falls(name) ? next(request) : answer(request, RCODE.SERVFAIL);
+      return fallsThrough(name) ? next(request) : answer(request, RCODE.SERVFAIL);
     },
     async start() {
       await read();

@@ -5,7 +5,7 @@ import { decodeText } from "../../../api/kinds/text.js";
 import { parseDuration } from "../../../api/kinds/time.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { flagOf, linesOf, once, type PropertyReaders, unknownProperty } from "../../corefile/read.js";
-import { fallOf, originsOf } from "../../corefile/zones.js";
+import { fallthroughZones, originsOf } from "../../corefile/zones.js";
 import type { PluginSetup, SetupContext } from "../../plugin.js";
 import { type HostsFile, type HostsOptions, hosts } from "./serve.js";
 
@@ -41,7 +41,7 @@ function reloadOf({ args, line }: CorefileDirective): number {
 }
 
 const PROPERTIES: PropertyReaders<HostsOptions> = {
-  fallthrough: ({ args }) => ({ fallthrough: fallOf(args) }),
+  fallthrough: ({ args }) => ({ fallthrough: fallthroughZones(args) }),
   fallthrough_unsupported: (property) => ({ fallthroughUnsupported: flagOf(property) }),
   no_reverse: () => ({ reverse: false }),
   ttl: (property) => ({ ttl: ttlOf(property) }),

@@ -1,4 +1,4 @@
-import { isBelow, zoneOf } from "../../corefile/zones.js";
+import { isInZone, zoneOf } from "../../corefile/zones.js";
 import { type DnsAddress, formatAddress, parseAddress } from "../../wire/address.js";
 
 /** Longer words cannot be names. */
@@ -38,7 +38,7 @@ export function parseHosts(text: string, zones: readonly string[], reverse: bool
     if (!address) continue;
     for (const word of rest) {
       const name = zoneOf(word);
-      if (Buffer.byteLength(word) > MAX_WORD || !zones.some((zone) => isBelow(name, zone))) continue;
+      if (Buffer.byteLength(word) > MAX_WORD || !zones.some((zone) => isInZone(name, zone))) continue;
       push(addresses, name, address);
       if (reverse && !name.startsWith("*.")) push(names, formatAddress(address), name);
     }

@@ -96,7 +96,7 @@ function locate(labels: readonly string[], options: AnswerOptions): ZoneQuery | 
 /** The zone into which PTR records point. */
 const primary = (options: AnswerOptions): string => options.zones.find((zone) => !isReverse(zone)) ?? "";
 
-const wanted = (port: ZonePort, name: string, protocol: string): boolean =>
+const matchesPort = (port: ZonePort, name: string, protocol: string): boolean =>
   (name === "" || name === port.name) && (protocol === "" || protocol === port.protocol);
 
 const unprefixed = (label: string): string => (label.startsWith("_") ? label.slice(1) : label);
@@ -104,28 +104,30 @@ const unprefixed = (label: string): string => (label.startsWith("_") ? label.sli
 function servicesAt(query: ZoneQuery, zone: ZoneView): readonly NameTarget[] | NoSuchName {
   const { base } = query;
   const [service, namespace] = base.slice(-3, -1);
-  const left = base.slice(0, -3);
+  const leadingLabels = base.slice(0, -3);
   // the labels before the service: an endpoint, or a port and a protocol, with or without underscores
-  const host = left.length === 1 ? left[0] : "";
-  const [port, protocol] = left.length === 2 ? left.map(unprefixed) : ["", ""];
+  const host = leadingLabels.length === 1 ? leadingLabels[0] : "";
+  const [port, protocol] = leadingLabels.length === 2 ? leadingLabels.map(unprefixed) : ["", ""];
   const found = zone.service(namespace, service);
   if (!found) return undefined;
-  const at = `${found.name}.${found.namespace}.svc.${query.zone}`;
+  const serviceName = `${found.name}.${found.namespace}.svc.${query.zone}`;
   if (found.kind === "ExternalName")
-    return left.length > 0 || parseAddress(found.externalName) ? undefined : [{ alias: found.externalName }];
+    return leadingLabels.length > 0 || parseAddress(found.externalName) ? undefined : [{ alias: found.externalName }];
   const targets: NameTarget[] = [];
   if (found.kind === "Headless" || host !== "") {
     for (const e of zone.endpoints(namespace, service, host)) {
       for (const p of e.ports) {
-        if (wanted(p, port, protocol))
-          targets.push(e.address ? { address: e.address, host: `${e.host}.${at}`, port: p.port } : { alias: e.alias });
+        if (matchesPort(p, port, protocol))
+          targets.push(
+            e.address ? { address: e.address, host: `${e.host}.${serviceName}`, port: p.port } : { alias: e.alias },
+          );
       }
     }
     return targets.length ? targets : undefined;
   }
   for (const p of found.ports) {
-    if (wanted(p, port, protocol))
-      for (const address of found.addresses) targets.push({ address, host: at, port: p.port });
+    if (matchesPort(p, port, protocol))
+      for (const address of found.addresses) targets.push({ address, host: serviceName, port: p.port });
   }
   return targets.length ? targets : undefined;
 }
@@ -175,7 +177,7 @@ const resolve = (query: ZoneQuery, zone: ZoneView, options: AnswerOptions): read
  * The A or AAAA records of a name, through aliases that stay in the zone. An alias without a target in the zone is left
  * out (CoreDNS plugin/backend_lookup.go A, AAAA).
  */
-function addresses(
+function addressRecords(
   query: ZoneQuery,
   family: 4 | 6,
   zone: ZoneView,
@@ -209,7 +211,7 @@ function addresses(
       records.push(record);
       continue;
     }
-    const more = addresses(next, family, zone, options, [...chain, alias]);
+    const more = addressRecords(next, family, zone, options, [...chain, alias]);
     if (more?.length) records.push(record, ...more);
   }
   return records;
@@ -219,23 +221,23 @@ function addresses(
  * The SRV records of a name, with the addresses of their targets. Each port of each endpoint counts for the weights,
  * even duplicates (CoreDNS plugin/backend_lookup.go SRV).
  */
-function services(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
+function srvRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
   const targets = resolve(query, zone, options)?.filter((t) => t.address !== undefined);
   if (!targets) return undefined;
   const weight = Math.floor((100 / (100 * targets.length)) * 100) || 1;
   const answers: ResourceRecord[] = [];
   const additionals: ResourceRecord[] = [];
   const seen = new Set<string>();
-  const once = (key: string): boolean => !seen.has(key) && seen.add(key) !== undefined;
+  const isFirst = (key: string): boolean => !seen.has(key) && seen.add(key) !== undefined;
   for (const { address, host, port } of targets) {
     if (port === -1) continue;
-    if (once(`${host} ${port}`))
+    if (isFirst(`${host} ${port}`))
       answers.push({
         name: query.name,
         ttl: options.ttl,
         data: { type: TYPE.SRV, priority: 0, weight, port, target: host },
       });
-    if (once(`${host} @${address.text}`))
+    if (isFirst(`${host} @${address.text}`))
       additionals.push({
         name: host,
         ttl: options.ttl,
@@ -245,24 +247,24 @@ function services(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): Ans
   return { answers, additionals };
 }
 
-function pointers(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
+function ptrRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
   const address = query.reverse && reverseAddress(query.reverse);
   // a name that is not an address has no PTR record, but it may exist
   if (address === undefined) return lookup(query, zone, options) && { answers: [] };
   const [service] = zone.servicesAt(address);
-  const below = service
+  const names = service
     ? [`${service.name}.${service.namespace}`]
     : zone.endpointsAt(address).map((e) => `${e.host}.${e.service}.${e.namespace}`);
-  if (below.length === 0) return undefined;
+  if (names.length === 0) return undefined;
   return {
-    answers: Array.from(new Set(below), (name) => {
+    answers: Array.from(new Set(names), (name) => {
       const data: RecordData = { type: TYPE.PTR, target: [name, "svc", primary(options)].filter(Boolean).join(".") };
       return { name: query.name, ttl: options.ttl, data };
     }),
   };
 }
 
-function texts(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
+function txtRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
   if (query.base.length === 1 && query.base[0] === "dns-version") {
     return { answers: [{ name: query.name, ttl: DNS_VERSION_TTL, data: { type: TYPE.TXT, texts: [DNS_VERSION] } }] };
   }
@@ -270,7 +272,7 @@ function texts(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): Answer
   return lookup(query, zone, options)?.length ? { answers: [] } : undefined;
 }
 
-function aliases(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
+function cnameRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
   const targets = resolve(query, zone, options);
   if (!targets) return undefined;
   const alias = targets[0]?.alias?.replace(/\.$/, "");
@@ -298,17 +300,17 @@ function find(type: number, query: ZoneQuery, zone: ZoneView, options: AnswerOpt
   switch (type) {
     case TYPE.A:
     case TYPE.AAAA: {
-      const answers = addresses(query, type === TYPE.A ? 4 : 6, zone, options);
+      const answers = addressRecords(query, type === TYPE.A ? 4 : 6, zone, options);
       return answers && { answers };
     }
     case TYPE.SRV:
-      return services(query, zone, options);
+      return srvRecords(query, zone, options);
     case TYPE.PTR:
-      return pointers(query, zone, options);
+      return ptrRecords(query, zone, options);
     case TYPE.TXT:
-      return texts(query, zone, options);
+      return txtRecords(query, zone, options);
     case TYPE.CNAME:
-      return aliases(query, zone, options);
+      return cnameRecords(query, zone, options);
     case TYPE.SOA:
       // below the top of the zone there is no lookup, because a SOA question never gets NXDOMAIN
       return { answers: query.base.length === 0 ? [soa(query, zone, options)] : [] };

@@ -1,4 +1,4 @@
-import { isBelow } from "../../corefile/zones.js";
+import { isInZone } from "../../corefile/zones.js";
 import { type DnsPlugin, type DnsRequest, lookUpOf, type SetupContext } from "../../plugin.js";
 import { type DnsAnswer, RCODE, TYPE } from "../../wire/records.js";
 import { answerIn } from "./answer.js";
@@ -6,7 +6,7 @@ import type { KubernetesOptions } from "./options.js";
 import { viewOf } from "./view.js";
 
 /** The aliases in an address answer whose targets are not in this zone, by their index. */
-function dangling(request: DnsRequest, { answers }: DnsAnswer): ReadonlyMap<number, string> {
+function unresolvedCnames(request: DnsRequest, { answers }: DnsAnswer): ReadonlyMap<number, string> {
   const { type } = request.question;
   const found = new Map<number, string>();
   if (type !== TYPE.A && type !== TYPE.AAAA) return found;
@@ -26,17 +26,17 @@ export function kubernetes(options: KubernetesOptions, context: Pick<SetupContex
     found: DnsAnswer,
     targets: ReadonlyMap<number, string>,
   ): DnsAnswer | Promise<DnsAnswer> => {
-    const places = [...targets.keys()];
-    const whole = (all: readonly DnsAnswer[]): DnsAnswer => ({
+    const indexes = [...targets.keys()];
+    const merge = (all: readonly DnsAnswer[]): DnsAnswer => ({
       ...found,
-      answers: found.answers.flatMap((record, i) => [record, ...(all[places.indexOf(i)]?.answers ?? [])]),
+      answers: found.answers.flatMap((record, i) => [record, ...(all[indexes.indexOf(i)]?.answers ?? [])]),
       tc: all.some(({ tc }) => tc),
       fixed: found.fixed && all.every(({ fixed }) => fixed),
     });
-    const asked = Array.from(targets.values(), (target) => context.resolve(lookUpOf(request, target)));
-    return asked.some((one) => one instanceof Promise)
-      ? Promise.all(asked).then(whole)
-      : whole(asked as readonly DnsAnswer[]);
+    const results = Array.from(targets.values(), (target) => context.resolve(lookUpOf(request, target)));
+    return results.some((result) => result instanceof Promise)
+      ? Promise.all(results).then(merge)
+      : merge(results as readonly DnsAnswer[]);
   };
   return {
     name: "kubernetes",
@@ -44,12 +44,12 @@ export function kubernetes(options: KubernetesOptions, context: Pick<SetupContex
       const found = answerIn(request.question, view, options);
       if (!found) return next(request);
       if (found.rcode === RCODE.NXDOMAIN) {
-        if (options.fallthrough.some((zone) => isBelow(request.name, zone))) return next(request);
+        if (options.fallthrough.some((zone) => isInZone(request.name, zone))) return next(request);
         // no name is denied until all objects are known
         if (!view.synced) return { ...found, rcode: RCODE.SERVFAIL, by: "kubernetes" };
       }
       const answer: DnsAnswer = { ...found, fixed: true, by: "kubernetes" };
-      const targets = dangling(request, found);
+      const targets = unresolvedCnames(request, found);
       return targets.size === 0 ? answer : follow(request, answer, targets);
     },
   };

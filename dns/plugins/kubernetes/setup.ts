@@ -2,17 +2,17 @@ import { parseLabelSelector, type Selector } from "../../../api/kinds/labels.js"
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import {
   argsOf,
-  at,
+  atLine,
   durationOf,
   flagOf,
   intOf,
   once,
   optionsOf,
   type PropertyReaders,
-  someArgs,
+  requiredArgs,
   unknownProperty,
 } from "../../corefile/read.js";
-import { fallOf, originsOf } from "../../corefile/zones.js";
+import { fallthroughZones, originsOf } from "../../corefile/zones.js";
 import type { PluginSetup } from "../../plugin.js";
 import { isReverse, type PodsMode } from "./answer.js";
 import { type KubernetesOptions, PLAIN } from "./options.js";
@@ -24,7 +24,7 @@ const MAX_TTL = 3600;
 /**
  * Properties for CoreDNS's connection to the API server. They are refused, because this server runs inside its cluster.
  */
-const CONNECTION: readonly string[] = [
+const CONNECTION_PROPERTIES: readonly string[] = [
   "endpoint",
   "tls",
   "kubeconfig",
@@ -32,7 +32,7 @@ const CONNECTION: readonly string[] = [
   "apiserver_burst",
   "apiserver_max_inflight",
 ];
-const LEFT_OUT: readonly string[] = ["zonal", "multicluster"];
+const UNSUPPORTED: readonly string[] = ["zonal", "multicluster"];
 
 /** Reads a label selector, which has fewer forms here than elsewhere. Source: apimachinery ParseToLabelSelector. */
 function selectorOf(text: string): Selector {
@@ -50,8 +50,8 @@ function selectorOf(text: string): Selector {
 }
 
 function labelsOf(property: CorefileDirective, what: string): (labels: ZoneLabels) => boolean {
-  const text = someArgs(property).join(" ");
-  return at(property.line, () => {
+  const text = requiredArgs(property).join(" ");
+  return atLine(property.line, () => {
     try {
       return selectorOf(text).matches;
     } catch (error) {
@@ -71,7 +71,7 @@ function podsOf(property: CorefileDirective): PodsMode {
 }
 
 function ttlOf(property: CorefileDirective): number {
-  const ttl = intOf(someArgs(property)[0], property.line);
+  const ttl = intOf(requiredArgs(property)[0], property.line);
   if (ttl < 0 || ttl > MAX_TTL) throw new CorefileError(property.line, `ttl must be in range [0, ${MAX_TTL}]: ${ttl}`);
   return ttl;
 }
@@ -79,10 +79,10 @@ function ttlOf(property: CorefileDirective): number {
 const PROPERTIES: PropertyReaders<KubernetesOptions> = {
   pods: (property) => ({ pods: podsOf(property) }),
   endpoint_pod_names: (property) => ({ podNames: flagOf(property) }),
-  namespaces: (property, { namespaces }) => ({ namespaces: new Set([...namespaces, ...someArgs(property)]) }),
+  namespaces: (property, { namespaces }) => ({ namespaces: new Set([...namespaces, ...requiredArgs(property)]) }),
   labels: (property) => ({ labels: labelsOf(property, "label selector") }),
   namespace_labels: (property) => ({ namespaceLabels: labelsOf(property, "namespace_label selector") }),
-  fallthrough: ({ args }) => ({ fallthrough: fallOf(args) }),
+  fallthrough: ({ args }) => ({ fallthrough: fallthroughZones(args) }),
   ttl: (property) => ({ ttl: ttlOf(property) }),
   noendpoints: (property) => ({ noEndpoints: flagOf(property) }),
   ignore({ args, line }) {
@@ -92,16 +92,16 @@ const PROPERTIES: PropertyReaders<KubernetesOptions> = {
   },
   startup_timeout(property) {
     // checked only: the names are known before the first question
-    durationOf(someArgs(property)[0], property.line, (text) => `failed to parse startup_timeout: ${text}, `);
+    durationOf(requiredArgs(property)[0], property.line, (text) => `failed to parse startup_timeout: ${text}, `);
     return {};
   },
 };
 
 function unknown(property: CorefileDirective): CorefileError {
   const { name, line } = property;
-  if (CONNECTION.includes(name))
+  if (CONNECTION_PROPERTIES.includes(name))
     return new CorefileError(line, `property '${name}' is not supported: this server stands inside of its cluster`);
-  return LEFT_OUT.includes(name)
+  return UNSUPPORTED.includes(name)
     ? new CorefileError(line, `property '${name}' is not supported`)
     : unknownProperty(property);
 }
@@ -111,9 +111,9 @@ function unknown(property: CorefileDirective): CorefileError {
  * plugin/kubernetes/setup.go.
  */
 export function kubernetesOptions(directive: CorefileDirective, zones: readonly string[]): KubernetesOptions {
-  const own = originsOf(directive.args, zones);
-  if (own.every(isReverse)) throw new CorefileError(directive.line, "non-reverse zone name must be used");
-  const options = optionsOf(directive, { ...PLAIN, zones: own }, PROPERTIES, unknown);
+  const origins = originsOf(directive.args, zones);
+  if (origins.every(isReverse)) throw new CorefileError(directive.line, "non-reverse zone name must be used");
+  const options = optionsOf(directive, { ...PLAIN, zones: origins }, PROPERTIES, unknown);
   if (options.namespaces.size > 0 && options.namespaceLabels)
     throw new CorefileError(directive.line, "namespaces and namespace_labels cannot both be set");
   return options;

@@ -8,18 +8,18 @@ import type { ClusterZone, PlacedEndpoint, ZoneEndpoint, ZoneService, ZoneView }
  */
 export function viewOf(zone: ClusterZone, options: KubernetesOptions): ZoneView {
   const { podNames, namespaces, labels, namespaceLabels, noEndpoints, ignoreEmpty } = options;
-  const plain = !podNames && namespaces.size === 0 && !labels && !namespaceLabels && !noEndpoints && !ignoreEmpty;
-  return plain ? zone : new Selected(zone, options);
+  const unfiltered = !podNames && namespaces.size === 0 && !labels && !namespaceLabels && !noEndpoints && !ignoreEmpty;
+  return unfiltered ? zone : new FilteredZoneView(zone, options);
 }
 
-class Selected implements ZoneView {
-  readonly #by: "host" | "podHost";
+class FilteredZoneView implements ZoneView {
+  readonly #hostField: "host" | "podHost";
 
   constructor(
     private readonly zone: ClusterZone,
     private readonly options: KubernetesOptions,
   ) {
-    this.#by = options.podNames ? "podHost" : "host";
+    this.#hostField = options.podNames ? "podHost" : "host";
   }
 
   get serial(): number {
@@ -30,18 +30,18 @@ class Selected implements ZoneView {
     return this.zone.synced;
   }
 
-  #selected<T extends Pick<ZoneEndpoint, "labels">>(list: readonly T[]): readonly T[] {
+  #filterByLabels<T extends Pick<ZoneEndpoint, "labels">>(list: readonly T[]): readonly T[] {
     const { labels } = this.options;
-    return labels ? list.filter((one) => labels(one.labels)) : list;
+    return labels ? list.filter((item) => labels(item.labels)) : list;
   }
 
-  #named(namespace: string): boolean {
+  #exposesNamespace(namespace: string): boolean {
     const { namespaces } = this.options;
     return namespaces.size === 0 || namespaces.has(namespace);
   }
 
   hasNamespace(name: string): boolean {
-    const labels = this.#named(name) ? this.zone.namespaceLabels(name) : undefined;
+    const labels = this.#exposesNamespace(name) ? this.zone.namespaceLabels(name) : undefined;
     return labels !== undefined && (this.options.namespaceLabels?.(labels) ?? true);
   }
 
@@ -54,21 +54,23 @@ class Selected implements ZoneView {
 
   endpoints(namespace: string, service: string, host?: string): readonly ZoneEndpoint[] {
     if (this.options.noEndpoints) return [];
-    const endpoints = this.#selected(this.zone.endpoints(namespace, service, host, this.#by));
+    const endpoints = this.#filterByLabels(this.zone.endpoints(namespace, service, host, this.#hostField));
     return this.options.podNames ? endpoints.map((e) => ({ ...e, host: e.podHost })) : endpoints;
   }
 
   servicesAt(address: string): readonly ZoneService[] {
-    return this.#selected(this.zone.servicesAt(address)).filter((s) => this.#named(s.namespace));
+    return this.#filterByLabels(this.zone.servicesAt(address)).filter((s) => this.#exposesNamespace(s.namespace));
   }
 
   endpointsAt(address: string): readonly PlacedEndpoint[] {
     if (this.options.noEndpoints) return [];
-    return this.#selected(this.zone.endpointsAt(address, this.#by)).filter((e) => this.#named(e.namespace));
+    return this.#filterByLabels(this.zone.endpointsAt(address, this.#hostField)).filter((e) =>
+      this.#exposesNamespace(e.namespace),
+    );
   }
 
   hasPod(namespace: string, address: string): boolean {
     const { labels } = this.options;
-    return this.zone.podsAt(namespace, address).some((of) => labels?.(of) ?? true);
+    return this.zone.podsAt(namespace, address).some((podLabels) => labels?.(podLabels) ?? true);
   }
 }

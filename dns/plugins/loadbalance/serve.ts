@@ -6,7 +6,7 @@ const isAddress = ({ data }: ResourceRecord): boolean => data.type === TYPE.A ||
 const isMail = ({ data }: ResourceRecord): boolean => data.type === TYPE.MX;
 
 /** The items in a random order. `random`: from 0 up to 1. */
-function mixed<T>(list: readonly T[], random: () => number): T[] {
+function shuffle<T>(list: readonly T[], random: () => number): T[] {
   const all = [...list];
   for (let i = 0; i < all.length - 1; i++) {
     const j = i + Math.floor(random() * (all.length - i));
@@ -22,11 +22,11 @@ function mixed<T>(list: readonly T[], random: () => number): T[] {
 export function shuffled(records: readonly ResourceRecord[], random: () => number): readonly ResourceRecord[] {
   if (records.length < 2) return records;
   const addresses = records.filter(isAddress);
-  if (addresses.length === records.length) return mixed(addresses, random);
+  if (addresses.length === records.length) return shuffle(addresses, random);
   const aliases = records.filter((r) => r.data.type === TYPE.CNAME);
   const mail = records.filter(isMail);
   const rest = records.filter((r) => !isAddress(r) && r.data.type !== TYPE.CNAME && !isMail(r));
-  return [...aliases, ...rest, ...mixed(addresses, random), ...mixed(mail, random)];
+  return [...aliases, ...rest, ...shuffle(addresses, random), ...shuffle(mail, random)];
 }
 
 /**

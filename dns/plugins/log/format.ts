@@ -1,5 +1,5 @@
 import { isIPv6 } from "node:net";
-import { type DnsRequest, isOnlyCode } from "../../plugin.js";
+import { type DnsRequest, isBareError } from "../../plugin.js";
 import { rcodeName } from "../../wire/rcodes.js";
 import { wantsSignatures } from "../../wire/read.js";
 import { type DnsAnswer, FLAG, opcodeOf } from "../../wire/records.js";
@@ -21,7 +21,7 @@ interface DnsLogEntry {
 const EMPTY = "-";
 const MIN_SIZE = 512;
 /** Larger than any answer. */
-const UNBOUND = 1 << 24;
+const NO_SIZE_LIMIT = 1 << 24;
 
 function flagsOf({ request, answer }: DnsLogEntry): string {
   const plain = opcodeOf(request) === 0;
@@ -34,7 +34,8 @@ function flagsOf({ request, answer }: DnsLogEntry): string {
 /** The size of the answer as the plugins made it: without EDNS, with names in full, and not truncated. */
 function sizeOf({ request, answer }: DnsLogEntry): number {
   const { answers, authorities, additionals } = answer;
-  return encode({ id: 0, flags: 0, question: request.question, answers, authorities, additionals }, UNBOUND).length;
+  return encode({ id: 0, flags: 0, question: request.question, answers, authorities, additionals }, NO_SIZE_LIMIT)
+    .length;
 }
 
 /**
@@ -42,7 +43,7 @@ function sizeOf({ request, answer }: DnsLogEntry): number {
  * request.SizeAndDo).
  */
 const countedSize = ({ size, edns }: DnsRequest, answer: DnsAnswer): number =>
-  isOnlyCode(answer) ? size : size - (edns?.options?.length ?? 0);
+  isBareError(answer) ? size : size - (edns?.options?.length ?? 0);
 
 /** The shortest form of the seconds without an exponent, to the nanosecond, as in Go. */
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(9).replace(/\.?0+$/, "")}s`;
@@ -50,7 +51,7 @@ const seconds = (ms: number): string => `${(ms / 1000).toFixed(9).replace(/\.?0+
 const bracketed = (address: string): string => (isIPv6(address) ? `[${address}]` : address);
 
 /** The fields in braces. Source: CoreDNS plugin/pkg/replacer. */
-const FIELDS: Readonly<Record<string, (exchanged: DnsLogEntry) => string>> = {
+const FIELDS: Readonly<Record<string, (entry: DnsLogEntry) => string>> = {
   "{type}": ({ request }) => typeName(request.question.type),
   "{name}": ({ request }) => `${request.name}.`,
   "{class}": ({ request }) => className(request.question.class),
@@ -66,11 +67,11 @@ const FIELDS: Readonly<Record<string, (exchanged: DnsLogEntry) => string>> = {
   "{>bufsize}": ({ request }) =>
     String(request.transport.startsWith("udp") ? Math.max(request.edns?.size ?? 0, MIN_SIZE) : MAX_MESSAGE),
   "{rcode}": ({ answer }) => rcodeName(answer.rcode),
-  "{rsize}": (exchanged) => String(sizeOf(exchanged)),
+  "{rsize}": (entry) => String(sizeOf(entry)),
   "{duration}": ({ took }) => seconds(took),
   "{>rflags}": flagsOf,
 };
 
 /** Formats a line such as `COMMON`. Unknown fields in braces stay; metadata (`{/…}`) is "-", because there is none. */
-export const lineOf = (format: string, exchanged: DnsLogEntry): string =>
-  format.replace(/\{[^{}]*\}/g, (field) => FIELDS[field]?.(exchanged) ?? (field.startsWith("{/") ? EMPTY : field));
+export const lineOf = (format: string, entry: DnsLogEntry): string =>
+  format.replace(/\{[^{}]*\}/g, (field) => FIELDS[field]?.(entry) ?? (field.startsWith("{/") ? EMPTY : field));

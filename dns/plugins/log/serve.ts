@@ -1,4 +1,4 @@
-import { isBelow } from "../../corefile/zones.js";
+import { isInZone } from "../../corefile/zones.js";
 import { type DnsPlugin, mapAnswer, type Print, preventCaching } from "../../plugin.js";
 import { type DnsAnswer, RCODE, TYPE, typeOf } from "../../wire/records.js";
 import { lineOf } from "./format.js";
@@ -26,7 +26,7 @@ export function classOf({ rcode, answers, authorities }: DnsAnswer, type: number
 export const log = (rules: readonly DnsLogRule[], print: Print, now: () => number): DnsPlugin => ({
   name: "log",
   serve(request, next) {
-    const rule = rules.find(({ zone }) => isBelow(request.name, zone));
+    const rule = rules.find(({ zone }) => isInZone(request.name, zone));
     if (!rule) return next(request);
     const started = now();
     return mapAnswer(next(request), (answer) => {

@@ -1,5 +1,5 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { linesOf, someArgs } from "../../corefile/read.js";
+import { linesOf, requiredArgs } from "../../corefile/read.js";
 import { zoneOf } from "../../corefile/zones.js";
 import type { PluginSetup } from "../../plugin.js";
 import { COMBINED, COMMON } from "./format.js";
@@ -9,7 +9,7 @@ const CLASSES: readonly string[] = ["all", "success", "denial", "error"] satisfi
 
 function classesOf(property: CorefileDirective): ResponseClass[] {
   if (property.name !== "class") throw new CorefileError(property.line, `unknown property '${property.name}'`);
-  return someArgs(property).map((name) => {
+  return requiredArgs(property).map((name) => {
     if (!CLASSES.includes(name)) throw new CorefileError(property.line, `invalid Class: ${name}`);
     return name as ResponseClass;
   });
@@ -20,9 +20,9 @@ function rulesOf(directive: CorefileDirective): DnsLogRule[] {
   const { args } = directive;
   const last = args.at(-1) ?? "";
   // a single argument is always a name
-  const own = args.length > 1 && last.includes("{");
-  const format = own ? last.replaceAll("{common}", COMMON).replaceAll("{combined}", COMBINED) : COMMON;
-  const names = own ? args.slice(0, -1) : args;
+  const hasFormat = args.length > 1 && last.includes("{");
+  const format = hasFormat ? last.replaceAll("{common}", COMMON).replaceAll("{combined}", COMBINED) : COMMON;
+  const names = hasFormat ? args.slice(0, -1) : args;
   const classes = linesOf(directive).flatMap(classesOf);
   return (names.length > 0 ? names : ["."]).map((name) => ({
     zone: zoneOf(name),

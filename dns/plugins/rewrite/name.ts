@@ -43,7 +43,7 @@ function answersOf(match: string, args: readonly string[], line: number): Answer
   return { auto, undo };
 }
 
-const both = (replace: Replace): ResponseRule[] => [
+const nameAndValueRules = (replace: Replace): ResponseRule[] => [
   { kind: "name", replace },
   { kind: "value", replace },
 ];
@@ -65,15 +65,16 @@ export function nameRule(stop: boolean, args: readonly string[], line: number): 
   }
   const replace = replaceOf(match, from, to, line);
   // an exact name is always restored; a suffix is restored by the reverse rule, for any question
-  const suffix = match === "suffix" && answers.auto ? both(bySuffix(normalized(to), normalized(from))) : [];
-  const turned = match === "exact" || (answers.auto && match !== "suffix");
+  const suffix =
+    match === "suffix" && answers.auto ? nameAndValueRules(bySuffix(normalized(to), normalized(from))) : [];
+  const restoresName = match === "exact" || (answers.auto && match !== "suffix");
   return {
     stop,
-    rewrite(asked) {
-      const name = replace(asked.name);
+    rewrite(question) {
+      const name = replace(question.name);
       if (name === undefined) return undefined;
-      const back = turned ? both(byZone(name, asked.name)) : suffix;
-      return { name, undo: [...back, ...answers.undo] };
+      const restoreRules = restoresName ? nameAndValueRules(byZone(name, question.name)) : suffix;
+      return { name, undo: [...restoreRules, ...answers.undo] };
     },
   };
 }

@@ -7,28 +7,28 @@ import { type ResponseRule, type RewriteRule, rewriteAnswer } from "./rules.js";
 export const rewrite = (rules: readonly RewriteRule[]): DnsPlugin => ({
   name: "rewrite",
   serve(request, next) {
-    let asked = { name: `${request.name}.`, type: request.question.type };
+    let current = { name: `${request.name}.`, type: request.question.type };
     const undo: ResponseRule[] = [];
     let renamed = false;
     for (const rule of rules) {
-      const done = rule.rewrite(asked);
-      if (!done) continue;
-      if (done.name !== undefined && !isDomainName(done.name))
-        return emptyAnswer(RCODE.SERVFAIL, { error: `invalid name after rewrite: ${done.name}`, by: "rewrite" });
-      renamed ||= done.name !== undefined;
-      asked = { name: done.name ?? asked.name, type: done.type ?? asked.type };
-      undo.push(...done.undo);
+      const rewritten = rule.rewrite(current);
+      if (!rewritten) continue;
+      if (rewritten.name !== undefined && !isDomainName(rewritten.name))
+        return emptyAnswer(RCODE.SERVFAIL, { error: `invalid name after rewrite: ${rewritten.name}`, by: "rewrite" });
+      renamed ||= rewritten.name !== undefined;
+      current = { name: rewritten.name ?? current.name, type: rewritten.type ?? current.type };
+      undo.push(...rewritten.undo);
       if (rule.stop) break;
     }
-    if (!renamed && asked.type === request.question.type && undo.length === 0) return next(request);
-    const name = undotted(asked.name);
+    if (!renamed && current.type === request.question.type && undo.length === 0) return next(request);
+    const name = undotted(current.name);
     // an unchanged name keeps its upper and lower case
     const question = {
       ...request.question,
       labels: renamed ? labelsOf(name) : request.question.labels,
-      type: asked.type,
+      type: current.type,
     };
-    const other: DnsRequest = { ...request, name: name.toLowerCase(), question };
-    return mapAnswer(next(other), (answer) => (undo.length > 0 ? rewriteAnswer(answer, undo) : answer));
+    const nextRequest: DnsRequest = { ...request, name: name.toLowerCase(), question };
+    return mapAnswer(next(nextRequest), (answer) => (undo.length > 0 ? rewriteAnswer(answer, undo) : answer));
   },
 });

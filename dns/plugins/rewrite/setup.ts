@@ -8,9 +8,9 @@ import { nameRule } from "./name.js";
 import type { ResponseRule, RewriteRule } from "./rules.js";
 import { rewrite } from "./serve.js";
 
-const LEFT_OUT: readonly string[] = ["class", "edns0", "cname"];
+const UNSUPPORTED: readonly string[] = ["class", "edns0", "cname"];
 const MAX_TTL = 0xffffffff;
-const OPEN_TTL = 2_147_483_647;
+const UNBOUNDED_TTL = 2_147_483_647;
 const MAX_RCODE = 23;
 
 /** Reads the arguments of a rule after its type. Errors: CorefileError. */
@@ -28,10 +28,10 @@ const typeRule: RuleReader = (stop, args, line) => {
 
 /** `30`, `30-`, `-30`, `30-60`. */
 function ttlsOf(text: string, line: number): { readonly min: number; readonly max: number } {
-  const [, single, least, most] = /^(?:(\d+)|(\d*)-(\d*))$/.exec(text) ?? [];
-  const min = Number(single ?? (least || 0));
-  const max = Number(single ?? (most || OPEN_TTL));
-  const given = single !== undefined || least || most;
+  const [, single, lower, upper] = /^(?:(\d+)|(\d*)-(\d*))$/.exec(text) ?? [];
+  const min = Number(single ?? (lower || 0));
+  const max = Number(single ?? (upper || UNBOUNDED_TTL));
+  const given = single !== undefined || lower || upper;
   if (!given || min > max || max > MAX_TTL) throw new CorefileError(line, `invalid TTL '${text}' for a ttl rule`);
   return { min, max };
 }
@@ -78,16 +78,16 @@ function ruleOf(directive: CorefileDirective): RewriteRule {
   const { line } = directive;
   const args =
     directive.args.length < 2
-      ? [...directive.args, ...linesOf(directive).flatMap((one) => [one.name, ...one.args])]
+      ? [...directive.args, ...linesOf(directive).flatMap((property) => [property.name, ...property.args])]
       : directive.args;
   if (args.length === 0) throw new CorefileError(line, "no rule type specified for rewrite");
   const mode = args[0].toLowerCase();
-  const has = mode === "stop" || mode === "continue";
-  if (has && args.length < 2) throw new CorefileError(line, `${mode} rule must begin with a rule type`);
-  const [type, ...rest] = has ? args.slice(1) : args;
+  const hasMode = mode === "stop" || mode === "continue";
+  if (hasMode && args.length < 2) throw new CorefileError(line, `${mode} rule must begin with a rule type`);
+  const [type, ...rest] = hasMode ? args.slice(1) : args;
   const kind = type.toLowerCase();
   if (Object.hasOwn(RULES, kind)) return RULES[kind](mode !== "continue", rest, line);
-  const isKnown = LEFT_OUT.includes(kind);
+  const isKnown = UNSUPPORTED.includes(kind);
   throw new CorefileError(
     line,
     isKnown

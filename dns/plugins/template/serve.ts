@@ -1,4 +1,4 @@
-import { isBelow } from "../../corefile/zones.js";
+import { isInZone } from "../../corefile/zones.js";
 import { type DnsHandler, type DnsPlugin, type DnsRequest, lookUpOf } from "../../plugin.js";
 import {
   CLASS_ANY,
@@ -33,21 +33,21 @@ const failed = (error?: string): DnsAnswer => emptyAnswer(RCODE.SERVFAIL, { erro
 
 const zoneFor = (name: string, zones: readonly string[]): string | undefined =>
   zones
-    .filter((zone) => isBelow(name, zone))
+    .filter((zone) => isInZone(name, zone))
     .reduce<string | undefined>((longest, zone) => (zone.length >= (longest?.length ?? 0) ? zone : longest), undefined);
 
-const isFor = (one: Template, question: DnsQuestion): boolean =>
-  (one.type === ANY || question.type === ANY || one.type === question.type) &&
-  (one.class === CLASS_ANY || question.class === CLASS_ANY || one.class === question.class);
+const appliesTo = (rule: Template, question: DnsQuestion): boolean =>
+  (rule.type === ANY || question.type === ANY || rule.type === question.type) &&
+  (rule.class === CLASS_ANY || question.class === CLASS_ANY || rule.class === question.class);
 
 /** The data from the first pattern that matches the name. */
 function dataOf(
-  { patterns, type, class: of }: Template,
+  { patterns, type, class: ruleClass }: Template,
   request: DnsRequest,
   zone: string,
 ): TemplateContext | undefined {
   const name = `${request.name}.`;
-  const { type: asked, class: askedOf } = request.question;
+  const { type: queryType, class: queryClass } = request.question;
   for (const { pattern, written } of patterns) {
     const found = pattern.exec(name);
     if (!found) continue;
@@ -59,8 +59,8 @@ function dataOf(
       Regex: written,
       Match,
       Group: Object.fromEntries([...Match.map((value, i) => [String(i), value] as const), ...named]),
-      Class: className(askedOf === CLASS_ANY ? of : askedOf),
-      Type: typeName(asked === ANY ? type : asked),
+      Class: className(queryClass === CLASS_ANY ? ruleClass : queryClass),
+      Type: typeName(queryType === ANY ? type : queryType),
       Remote: request.peer.address,
       Question: { Name: `${request.question.labels.join(".")}.` },
     };
@@ -69,7 +69,7 @@ function dataOf(
 }
 
 /** Adds the targets of aliases to the answer for an address question. */
-async function followed(
+async function resolveCnames(
   records: readonly ResourceRecord[],
   request: DnsRequest,
   resolve: DnsHandler,
@@ -95,40 +95,43 @@ export function template(
   resolve: DnsHandler,
   matched: (data: TemplateContext) => void,
 ): DnsPlugin {
-  const answer = (one: Template, data: TemplateContext, request: DnsRequest): DnsAnswer | Promise<DnsAnswer> => {
-    if (one.rcode === RCODE.SERVFAIL) return failed();
+  const answer = (rule: Template, data: TemplateContext, request: DnsRequest): DnsAnswer | Promise<DnsAnswer> => {
+    if (rule.rcode === RCODE.SERVFAIL) return failed();
     const render = (texts: readonly AnswerTemplate[]): ResourceRecord[] =>
       texts.map((text) => parseRecord(text.render(data)));
-    let made: DnsAnswer;
+    let rendered: DnsAnswer;
     try {
       const [answers, additionals, authorities] = [
-        render(one.answers),
-        render(one.additionals),
-        render(one.authorities),
+        render(rule.answers),
+        render(rule.additionals),
+        render(rule.authorities),
       ];
-      const personal = [...one.answers, ...one.additionals, ...one.authorities].some((text) => text.personal);
-      made = { rcode: one.rcode, aa: true, answers, authorities, additionals, fixed: !personal, by: "template" };
+      const personal = [...rule.answers, ...rule.additionals, ...rule.authorities].some((text) => text.dependsOnClient);
+      rendered = { rcode: rule.rcode, aa: true, answers, authorities, additionals, fixed: !personal, by: "template" };
     } catch (error) {
       return failed((error as Error).message);
     }
     const { type } = request.question;
-    const leads = (type === TYPE.A || type === TYPE.AAAA) && made.answers.some(({ data }) => data.type === TYPE.CNAME);
-    return leads ? followed(made.answers, request, resolve).then((more) => ({ ...made, ...more, fixed: false })) : made;
+    const hasCname =
+      (type === TYPE.A || type === TYPE.AAAA) && rendered.answers.some(({ data }) => data.type === TYPE.CNAME);
+    return hasCname
+      ? resolveCnames(rendered.answers, request, resolve).then((more) => ({ ...rendered, ...more, fixed: false }))
+      : rendered;
   };
 
   return {
     name: "template",
     serve(request, next) {
       const { name, question } = request;
-      for (const one of templates) {
-        const zone = zoneFor(name, one.zones);
-        if (zone === undefined || !isFor(one, question)) continue;
-        const data = dataOf(one, request, zone);
+      for (const rule of templates) {
+        const zone = zoneFor(name, rule.zones);
+        if (zone === undefined || !appliesTo(rule, question)) continue;
+        const data = dataOf(rule, request, zone);
         if (data) {
           matched(data);
-          return answer(one, data, request);
+          return answer(rule, data, request);
         }
-        if (!one.fallthrough.some((below) => isBelow(name, below))) return failed();
+        if (!rule.fallthrough.some((below) => isInZone(name, below))) return failed();
       }
       return next(request);
     },

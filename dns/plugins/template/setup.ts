@@ -1,7 +1,7 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { argError, argsOf, optionsOf, type PropertyReaders, someArgs } from "../../corefile/read.js";
+import { argError, argsOf, optionsOf, type PropertyReaders, requiredArgs } from "../../corefile/read.js";
 import { regexpOf } from "../../corefile/regexp.js";
-import { fallOf, originsOf } from "../../corefile/zones.js";
+import { fallthroughZones, originsOf } from "../../corefile/zones.js";
 import type { PluginSetup } from "../../plugin.js";
 import { rcodeOf } from "../../wire/rcodes.js";
 import { RCODE } from "../../wire/records.js";
@@ -10,10 +10,10 @@ import { type Template, template } from "./serve.js";
 import { type AnswerTemplate, parseTemplate } from "./text.js";
 
 const MAX_REGEXP = 10_000;
-const LEFT_OUT: readonly string[] = ["ederror", "var", "expr"];
+const UNSUPPORTED: readonly string[] = ["ederror", "var", "expr"];
 
 const textsOf = (property: CorefileDirective): AnswerTemplate[] =>
-  someArgs(property).map((text) => {
+  requiredArgs(property).map((text) => {
     try {
       return parseTemplate(text);
     } catch (error) {
@@ -22,7 +22,7 @@ const textsOf = (property: CorefileDirective): AnswerTemplate[] =>
   });
 
 const patternsOf = (property: CorefileDirective): Template["patterns"] =>
-  someArgs(property).map((written) => {
+  requiredArgs(property).map((written) => {
     if (written.length > MAX_REGEXP)
       throw new CorefileError(property.line, `regex pattern too long: ${written.length} > ${MAX_REGEXP}`);
     try {
@@ -33,7 +33,7 @@ const patternsOf = (property: CorefileDirective): Template["patterns"] =>
   });
 
 function rcodeAt(property: CorefileDirective): number {
-  const [name] = someArgs(property);
+  const [name] = requiredArgs(property);
   const rcode = rcodeOf(name);
   if (rcode === undefined) throw new CorefileError(property.line, `unknown rcode ${name}`);
   return rcode;
@@ -45,24 +45,24 @@ const PROPERTIES: PropertyReaders<Template> = {
   additional: (property, { additionals }) => ({ additionals: [...additionals, ...textsOf(property)] }),
   authority: (property, { authorities }) => ({ authorities: [...authorities, ...textsOf(property)] }),
   rcode: (property) => ({ rcode: rcodeAt(property) }),
-  fallthrough: ({ args }) => ({ fallthrough: fallOf(args) }),
+  fallthrough: ({ args }) => ({ fallthrough: fallthroughZones(args) }),
   upstream: () => ({}),
 };
 
 const unknown = (property: CorefileDirective): CorefileError =>
-  LEFT_OUT.includes(property.name)
+  UNSUPPORTED.includes(property.name)
     ? new CorefileError(property.line, `${property.name} is not supported`)
     : argError(property);
 
 /** `template CLASS TYPE [ZONES...] { … }`. Errors: CorefileError. Source: CoreDNS plugin/template/setup.go. */
 function templateOf(directive: CorefileDirective, blockZones: readonly string[]): Template {
   const { line } = directive;
-  const [of, type, ...zones] = argsOf(directive, 2, Number.POSITIVE_INFINITY);
-  const classOf = classNumber(of);
-  if (classOf === undefined) throw new CorefileError(line, `invalid query class ${of}`);
+  const [classText, type, ...zones] = argsOf(directive, 2, Number.POSITIVE_INFINITY);
+  const classOf = classNumber(classText);
+  if (classOf === undefined) throw new CorefileError(line, `invalid query class ${classText}`);
   const number = type === type.toUpperCase() ? typeNumber(type) : undefined;
   if (number === undefined) throw new CorefileError(line, `invalid RR class ${type}`);
-  const plain: Template = {
+  const defaults: Template = {
     zones: originsOf(zones, blockZones),
     class: classOf,
     type: number,
@@ -73,8 +73,8 @@ function templateOf(directive: CorefileDirective, blockZones: readonly string[])
     rcode: RCODE.NOERROR,
     fallthrough: [],
   };
-  const made = optionsOf(directive, plain, PROPERTIES, unknown);
-  return made.patterns.length > 0 ? made : { ...made, patterns: [{ pattern: /.*/, written: ".*" }] };
+  const parsed = optionsOf(directive, defaults, PROPERTIES, unknown);
+  return parsed.patterns.length > 0 ? parsed : { ...parsed, patterns: [{ pattern: /.*/, written: ".*" }] };
 }
 
 export const setup: PluginSetup = (_directive, { block, resolve, metrics, server }, all) =>

@@ -15,7 +15,7 @@ export interface AnswerTemplate {
   /** Throws if the template uses data that does not exist. */
   render(data: TemplateContext): string;
   /** The text depends on the client. */
-  readonly personal: boolean;
+  readonly dependsOnClient: boolean;
 }
 
 type TemplatePart = (data: TemplateContext) => string;
@@ -71,5 +71,5 @@ export function parseTemplate(template: string): AnswerTemplate {
   }
   const tail = rest;
   parts.push(() => tail);
-  return { render: (data) => parts.map((part) => part(data)).join(""), personal: actions.includes(".Remote") };
+  return { render: (data) => parts.map((part) => part(data)).join(""), dependsOnClient: actions.includes(".Remote") };
 }

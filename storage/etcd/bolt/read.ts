@@ -6,8 +6,12 @@ const invalidDatabase = (why: string): Error => new Error(`not an etcd database:
 function readMeta(file: Buffer): { readonly pageSize: number; readonly root: number } {
   const metas: { readonly pageSize: number; readonly root: number; readonly transaction: bigint }[] = [];
   // the place of the second meta page depends on the page size, which the first one may not tell
-  for (let at = 0; at + SIZE.header + SIZE.meta + 8 <= file.length && at <= 65_536; at = at === 0 ? 1024 : at * 2) {
-    const meta = file.subarray(at + SIZE.header);
+  for (
+    let offset = 0;
+    offset + SIZE.header + SIZE.meta + 8 <= file.length && offset <= 65_536;
+    offset = offset === 0 ? 1024 : offset * 2
+  ) {
+    const meta = file.subarray(offset + SIZE.header);
     if (meta.readUInt32LE(0) !== MAGIC || meta.readUInt32LE(4) !== VERSION) continue;
     if (meta.readBigUInt64LE(SIZE.meta) !== checksum(meta.subarray(0, SIZE.meta))) continue;
     metas.push({
@@ -30,41 +34,41 @@ interface BoltEntry {
 export function* readBolt(file: Buffer, bucket: string): Generator<BoltEntry> {
   const { pageSize, root } = readMeta(file);
   const pageAt = (id: number): Buffer => {
-    const at = id * pageSize;
-    if (at + SIZE.header > file.length) throw invalidDatabase("a part of it is missing");
-    return file.subarray(at, at + (file.readUInt32LE(at + 12) + 1) * pageSize);
+    const offset = id * pageSize;
+    if (offset + SIZE.header > file.length) throw invalidDatabase("a part of it is missing");
+    return file.subarray(offset, offset + (file.readUInt32LE(offset + 12) + 1) * pageSize);
   };
   // a page that is found twice means that the tree has a loop
   const seen = new Set<number>();
-  function* below(page: Buffer): Generator<BoltEntry> {
+  function* walk(page: Buffer): Generator<BoltEntry> {
     const flags = page.readUInt16LE(8);
     const count = page.readUInt16LE(10);
     for (let i = 0; i < count; i++) {
-      const at = SIZE.header + i * SIZE.element;
-      if (at + SIZE.element > page.length) throw invalidDatabase("a page is damaged");
+      const offset = SIZE.header + i * SIZE.element;
+      if (offset + SIZE.element > page.length) throw invalidDatabase("a page is damaged");
       if (flags & FLAG.branch) {
-        const id = Number(page.readBigUInt64LE(at + 8));
+        const id = Number(page.readBigUInt64LE(offset + 8));
         if (seen.has(id)) throw invalidDatabase("a page is damaged");
         seen.add(id);
-        yield* below(pageAt(id));
+        yield* walk(pageAt(id));
       } else if (flags & FLAG.leaf) {
-        const from = at + page.readUInt32LE(at + 4);
-        const middle = from + page.readUInt32LE(at + 8);
-        const end = middle + page.readUInt32LE(at + 12);
+        const from = offset + page.readUInt32LE(offset + 4);
+        const middle = from + page.readUInt32LE(offset + 8);
+        const end = middle + page.readUInt32LE(offset + 12);
         if (end > page.length) throw invalidDatabase("a page is damaged");
         yield {
           key: page.subarray(from, middle),
           value: page.subarray(middle, end),
-          isBucket: (page.readUInt32LE(at) & IS_BUCKET) !== 0,
+          isBucket: (page.readUInt32LE(offset) & IS_BUCKET) !== 0,
         };
       } else throw invalidDatabase("a page is damaged");
     }
   }
-  for (const { key, value, isBucket } of below(pageAt(root))) {
+  for (const { key, value, isBucket } of walk(pageAt(root))) {
     if (!isBucket || key.toString() !== bucket) continue;
     const page = Number(value.readBigUInt64LE(0));
     // a small bucket is stored next to its name
-    yield* below(page === 0 ? value.subarray(SIZE.bucket) : pageAt(page));
+    yield* walk(page === 0 ? value.subarray(SIZE.bucket) : pageAt(page));
     return;
   }
 }

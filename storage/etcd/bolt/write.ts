@@ -24,10 +24,10 @@ class PageWriter {
     page.writeUInt16LE(flags, 8);
     page.writeUInt16LE(count, 10);
     page.writeUInt32LE(pages - 1, 12);
-    let at: number = SIZE.header;
+    let offset: number = SIZE.header;
     for (const part of body) {
-      page.set(part, at);
-      at += part.length;
+      page.set(part, offset);
+      offset += part.length;
     }
     this.#written.push(page);
     this.next += pages;
@@ -45,24 +45,24 @@ const elementSize = ({ key, value }: PageElement): number => SIZE.element + key.
 function writePage(pages: PageWriter, elements: readonly PageElement[], size: number, isBuckets: boolean): number {
   const heads = Buffer.alloc(elements.length * SIZE.element);
   const body: Uint8Array[] = [heads];
-  let at = heads.length;
+  let offset = heads.length;
   elements.forEach(({ key, value, page }, index) => {
     const head = index * SIZE.element;
     if (value) {
       heads.writeUInt32LE(isBuckets ? IS_BUCKET : 0, head);
-      heads.writeUInt32LE(at - head, head + 4);
+      heads.writeUInt32LE(offset - head, head + 4);
       heads.writeUInt32LE(key.length, head + 8);
       heads.writeUInt32LE(value.length, head + 12);
     } else {
-      heads.writeUInt32LE(at - head, head);
+      heads.writeUInt32LE(offset - head, head);
       heads.writeUInt32LE(key.length, head + 4);
       heads.writeBigUInt64LE(BigInt(page ?? 0), head + 8);
     }
     body.push(key);
-    at += key.length;
+    offset += key.length;
     if (value) {
       body.push(value);
-      at += value.length;
+      offset += value.length;
     }
   });
   return pages.add(elements[0]?.page === undefined ? FLAG.leaf : FLAG.branch, elements.length, body, size);
@@ -73,22 +73,22 @@ function writePage(pages: PageWriter, elements: readonly PageElement[], size: nu
  * number.
  */
 function writeTree(pages: PageWriter, elements: Iterable<PageElement>, isBuckets = false): number {
-  const above: PageElement[] = [];
+  const parents: PageElement[] = [];
   let page: PageElement[] = [];
   let size = 0;
-  const end = (): void => {
-    above.push({ key: page[0]?.key ?? new Uint8Array(), page: writePage(pages, page, size, isBuckets) });
+  const flushPage = (): void => {
+    parents.push({ key: page[0]?.key ?? new Uint8Array(), page: writePage(pages, page, size, isBuckets) });
     page = [];
     size = 0;
   };
   for (const element of elements) {
     const more = elementSize(element);
-    if (page.length > 0 && (SIZE.header + size + more > PAGE_SIZE || page.length === MAX_PAGE_ELEMENTS)) end();
+    if (page.length > 0 && (SIZE.header + size + more > PAGE_SIZE || page.length === MAX_PAGE_ELEMENTS)) flushPage();
     page.push(element);
     size += more;
   }
-  if (page.length > 0 || above.length === 0) end();
-  return above.length === 1 ? (above[0].page as number) : writeTree(pages, above);
+  if (page.length > 0 || parents.length === 0) flushPage();
+  return parents.length === 1 ? (parents[0].page as number) : writeTree(pages, parents);
 }
 
 function bucketAt(page: number): Buffer {
@@ -97,7 +97,7 @@ function bucketAt(page: number): Buffer {
   return bucket;
 }
 
-function metaPage(id: number, root: number, freelist: number, end: number): Buffer {
+function metaPage(id: number, root: number, freelist: number, flushPage: number): Buffer {
   const page = Buffer.alloc(PAGE_SIZE);
   page.writeBigUInt64LE(BigInt(id), 0);
   page.writeUInt16LE(FLAG.meta, 8);
@@ -107,7 +107,7 @@ function metaPage(id: number, root: number, freelist: number, end: number): Buff
   meta.writeUInt32LE(PAGE_SIZE, 8);
   meta.writeBigUInt64LE(BigInt(root), 16);
   meta.writeBigUInt64LE(BigInt(freelist), 32);
-  meta.writeBigUInt64LE(BigInt(end), 40);
+  meta.writeBigUInt64LE(BigInt(flushPage), 40);
   // the transaction id: the meta page with the higher one is valid
   meta.writeBigUInt64LE(BigInt(id), 48);
   meta.writeBigUInt64LE(checksum(meta.subarray(0, SIZE.meta)), SIZE.meta);

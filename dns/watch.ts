@@ -19,7 +19,7 @@ interface ZoneFeed {
  * Updates the zone when the cluster changes, from `begin` on. Informers call this in the turn of the commit, so a
  * client that has awaited a write gets answers from the new state.
  */
-export function followCluster(zone: ClusterZone, informers: Informers): ZoneFeed {
+export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed {
   const stops: (() => void)[] = [];
   const feed = (ref: ResourceRef, kind: "Namespace" | "Service" | "EndpointSlice" | "Pod"): void => {
     const put = (object: KubeObject): void => zone[`put${kind}`](object);
@@ -56,17 +56,17 @@ interface CorefileMap {
 }
 
 /** Follows the ConfigMap: `changed` is called with each new text. Deleting the ConfigMap has no effect. */
-export function followCorefile(informers: Informers, changed: (text: string) => void): CorefileMap {
+export function watchCorefile(informers: Informers, onChange: (text: string) => void): CorefileMap {
   let text: string | undefined;
-  let told = false;
-  const see = (object: KubeObject): void => {
+  let isInitialized = false;
+  const onConfigMap = (object: KubeObject): void => {
     if (object.metadata.namespace !== COREFILE.namespace || object.metadata.name !== COREFILE.name) return;
-    const now = (object.data as Readonly<Record<string, string>> | undefined)?.[COREFILE.key];
-    if (now === undefined || now === text) return;
-    text = now;
-    if (told) changed(now);
+    const latest = (object.data as Readonly<Record<string, string>> | undefined)?.[COREFILE.key];
+    if (latest === undefined || latest === text) return;
+    text = latest;
+    if (isInitialized) onChange(latest);
   };
-  const stop = informers.informer(core("configmaps")).handle({ add: see, update: see }, [COREFILE.key]);
-  told = true;
+  const stop = informers.informer(core("configmaps")).handle({ add: onConfigMap, update: onConfigMap }, [COREFILE.key]);
+  isInitialized = true;
   return { text, stop };
 }

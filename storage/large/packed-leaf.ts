@@ -1,8 +1,8 @@
 /** Entries whose bytes are in a pack. Of their keys there is only what sets each apart from the one before it. */
-import { type PackLocation, StoredEntry } from "./entry.js";
-import { utf8SortRank } from "./keys.js";
+import { type PackLocation, StoredEntry } from "../entry.js";
+import { utf8SortRank } from "../keys.js";
+import type { KeyValue } from "../store.js";
 import type { EntryBytes } from "./pack.js";
-import type { KeyValue } from "./store.js";
 
 /** The number of entries in a leaf: finding or removing one takes a few microseconds. */
 export const PACKED_LEAF_LIMIT = 64;
@@ -71,8 +71,8 @@ export class PackedLeaf {
   }
 
   get(key: string): StoredEntry | undefined {
-    const { offset, isThere } = this.#search(key);
-    return isThere ? this.slice(offset, offset + 1)[0] : undefined;
+    const { offset, found } = this.#search(key);
+    return found ? this.slice(offset, offset + 1)[0] : undefined;
   }
 
   /** The entries from which the leaf was made. */
@@ -94,16 +94,16 @@ export class PackedLeaf {
     const entries: StoredEntry[] = [];
     let key = "";
     for (let i = 0, at = 0; i < end; i++) {
-      const name = this.#numbers[i * WORDS_PER_ENTRY + 3];
-      const next = at + (name % UINT16_RANGE);
-      key = key.slice(0, Math.floor(name / UINT16_RANGE)) + this.#text.slice(at, next);
+      const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + 3];
+      const next = at + (keyLengths % UINT16_RANGE);
+      key = key.slice(0, Math.floor(keyLengths / UINT16_RANGE)) + this.#text.slice(at, next);
       at = next;
       if (i < start) continue;
-      const place = this.#numbers[i * WORDS_PER_ENTRY + 2];
+      const location = this.#numbers[i * WORDS_PER_ENTRY + 2];
       entries.push(
         new StoredEntry(key, this.#numbers[i * WORDS_PER_ENTRY], this.#numbers[i * WORDS_PER_ENTRY + 1], {
-          pack: this.#packs[Math.floor(place / UINT16_RANGE)],
-          place: place % UINT16_RANGE,
+          pack: this.#packs[Math.floor(location / UINT16_RANGE)],
+          place: location % UINT16_RANGE,
         }),
       );
     }
@@ -111,26 +111,26 @@ export class PackedLeaf {
   }
 
   /** Searches without building the keys, by comparing only their different parts. */
-  #search(key: string): { readonly offset: number; readonly isThere: boolean } {
+  #search(key: string): { readonly offset: number; readonly found: boolean } {
     /** How many characters the previous key, which is smaller, has in common with the wanted one. */
     let common = 0;
     for (let i = 0, at = 0; i < this.length; i++) {
-      const name = this.#numbers[i * WORDS_PER_ENTRY + 3];
-      const shared = Math.floor(name / UINT16_RANGE);
-      const end = at + (name % UINT16_RANGE);
-      if (shared < common) return { offset: i, isThere: false };
+      const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + 3];
+      const shared = Math.floor(keyLengths / UINT16_RANGE);
+      const end = at + (keyLengths % UINT16_RANGE);
+      if (shared < common) return { offset: i, found: false };
       if (shared === common) {
         while (at < end && this.#text.charCodeAt(at) === key.charCodeAt(common)) {
           at++;
           common++;
         }
-        if (common === key.length) return { offset: i, isThere: at === end };
+        if (common === key.length) return { offset: i, found: at === end };
         if (at < end && utf8SortRank(this.#text.charCodeAt(at)) > utf8SortRank(key.charCodeAt(common)))
-          return { offset: i, isThere: false };
+          return { offset: i, found: false };
       }
       at = end;
     }
-    return { offset: this.length, isThere: false };
+    return { offset: this.length, found: false };
   }
 }
 

@@ -3,7 +3,7 @@
  * other server.
  */
 import type { Registry } from "./corefile/build.js";
-import { isBelow, zoneOf } from "./corefile/zones.js";
+import { isInZone, zoneOf } from "./corefile/zones.js";
 import type { PluginSetup } from "./plugin.js";
 import { hosts } from "./plugins/hosts/serve.js";
 import { hostsOptions } from "./plugins/hosts/setup.js";
@@ -11,24 +11,24 @@ import { PLUGINS } from "./plugins/registry.js";
 import { emptyAnswer, RCODE } from "./wire/records.js";
 
 /** Valid, without an effect. */
-const idle = async (): Promise<PluginSetup> => () => undefined;
-export const IDLE: Registry = {
-  bind: idle,
-  debug: idle,
-  health: idle,
-  loop: idle,
-  prometheus: idle,
-  ready: idle,
-  reload: idle,
+const noopPlugin = async (): Promise<PluginSetup> => () => undefined;
+export const NOOP_PLUGINS: Registry = {
+  bind: noopPlugin,
+  debug: noopPlugin,
+  health: noopPlugin,
+  loop: noopPlugin,
+  prometheus: noopPlugin,
+  ready: noopPlugin,
+  reload: noopPlugin,
 };
 
-const never = (): void => {};
+const noop = (): void => {};
 
 /** `text`: what stands in all files. */
 export const hostsWith =
   (text: string): PluginSetup =>
   (directive, { block }) =>
-    hosts(hostsOptions(directive, block.zones, "/"), { read: async () => text, every: () => never, changed: never });
+    hosts(hostsOptions(directive, block.zones, "/"), { read: async () => text, every: () => noop, changed: noop });
 
 /** As without the directive: names outside the cluster are refused. */
 const forward: PluginSetup = (_directive, _context, all) => {
@@ -36,8 +36,13 @@ const forward: PluginSetup = (_directive, _context, all) => {
   return {
     name: "forward",
     serve: (request, next) =>
-      zones.some((zone) => isBelow(request.name, zone)) ? emptyAnswer(RCODE.REFUSED) : next(request),
+      zones.some((zone) => isInZone(request.name, zone)) ? emptyAnswer(RCODE.REFUSED) : next(request),
   };
 };
 
-export const CLOSED: Registry = { ...PLUGINS, ...IDLE, hosts: async () => hostsWith(""), forward: async () => forward };
+export const SANDBOXED_PLUGINS: Registry = {
+  ...PLUGINS,
+  ...NOOP_PLUGINS,
+  hosts: async () => hostsWith(""),
+  forward: async () => forward,
+};

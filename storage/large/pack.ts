@@ -3,16 +3,16 @@
  * gets a new one each time.
  */
 import { brotliCompress, brotliDecompressSync, constants } from "node:zlib";
-import type { StoredEntry } from "./entry.js";
+import type { StoredEntry } from "../entry.js";
 
 /** The bytes of several entries, which are made anew for each reader. */
 export interface EntryBytes {
-  at(place: number): Buffer;
-  sizeAt(place: number): number;
+  at(index: number): Buffer;
+  sizeAt(index: number): number;
   /** The bytes are in the file of the store, which removes them some time after a change of their entry. */
   readonly isOnDisk?: boolean;
   /** The revision that created an entry, for entries that do not know it themselves. */
-  createRevisionAt?(place: number): number;
+  createRevisionAt?(index: number): number;
 }
 
 /** The bytes of several entries, compressed together, so that common parts are stored once. */
@@ -28,21 +28,21 @@ export class Pack implements EntryBytes {
     this.#ends = ends;
   }
 
-  at(place: number): Buffer {
+  at(index: number): Buffer {
     let all = this.#unpacked?.deref();
     if (!all) {
       all = brotliDecompressSync(Buffer.from(this.#compressed, "latin1"));
       this.#unpacked = new WeakRef(all);
     }
-    return all.subarray(this.#start(place), this.#ends[place]);
+    return all.subarray(this.#start(index), this.#ends[index]);
   }
 
-  sizeAt(place: number): number {
-    return this.#ends[place] - this.#start(place);
+  sizeAt(index: number): number {
+    return this.#ends[index] - this.#start(index);
   }
 
-  #start(place: number): number {
-    return place === 0 ? 0 : this.#ends[place - 1];
+  #start(index: number): number {
+    return index === 0 ? 0 : this.#ends[index - 1];
   }
 }
 
@@ -84,7 +84,7 @@ export class Packer {
         // after an error, such as too little memory, the entries stay as they are
         if (error) return;
         const pack = new Pack(compressed, ends);
-        for (const [place, entry] of entries.entries()) entry.moveTo({ pack, place });
+        for (const [index, entry] of entries.entries()) entry.moveTo({ pack, place: index });
         this.onPacked(entries.length);
       },
     );
