@@ -4,17 +4,17 @@ import { emptyAnswer, RCODE, TYPE } from "./wire/records.js";
 
 /** A running server block: its zones, and its plugins in their order. */
 export interface RunningBlock {
-  /** Lower case, without the last dot; "" is the root. */
+  /** Lower case, without the trailing dot; "" is the root. */
   readonly zones: readonly string[];
   readonly plugins: readonly DnsPlugin[];
 }
 
 export interface DnsRoute {
-  /** The zone as metrics and logs name it, with the last dot. */
+  /** The zone as metrics and logs name it, with the trailing dot. */
   readonly zone: string;
   readonly handle: DnsHandler;
   /**
-   * The first plugin after the one that counts. Metrics name it as the plugin that answered, even if a later one did
+   * The first plugin after `prometheus`. Metrics attribute all responses to it, even if a later plugin answered
    * (CoreDNS plugin.NextOrFailure).
    */
   readonly first: string;
@@ -57,7 +57,7 @@ export class Blocks {
     }
   }
 
-  /** `name`: in the form of `Request`. */
+  /** `name` is in lower case, without the trailing dot. */
   route(name: string, type: number): DnsRoute {
     let ds: DnsRoute | undefined;
     for (let rest = name; ; ) {

@@ -38,14 +38,14 @@ interface CachedAnswer extends ReusableAnswer {
   readonly aging: Aging | undefined;
 }
 
-/** The most answers that are kept; then all of them are dropped. */
+/** The response cache is cleared when it reaches either limit. */
 const MAX_CACHED_ANSWERS = 10_000;
 const MAX_CACHED_BYTES = 8 << 20;
 
 /**
- * Answers messages. An answer that is `fixed` is kept by the bytes of its query, without the id, and sent again until
- * the generation changes, so that a common query is not even parsed. An answer from the cache is sent again until the
- * cache ends it. All other queries go through the plugins.
+ * Creates the message handler. Encoded responses are cached by the query's bytes without its ID, so a repeated query is
+ * not even parsed. A `fixed` answer is reused until the generation changes, and an answer of the `cache` plugin until
+ * it expires. All other queries go through the plugins.
  */
 export function createExchange({ blocks, generation, metrics, server, random }: ExchangeOptions): DnsExchange {
   let cache = new Map<string, CachedAnswer>();
@@ -53,7 +53,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
   let cachedBlocks: Blocks | undefined;
   let cachedGeneration = -1;
 
-  /** Drops the answers from before the last change. */
+  /** Returns the response cache, after clearing it if it is stale or full. */
   const validCache = (): Map<string, CachedAnswer> => {
     if (
       cachedGeneration !== generation() ||
@@ -142,7 +142,7 @@ function requestOf(
 }
 
 /**
- * Queries with options (cookies) differ each time, so keeping their answers would be useless. Without options, the last
+ * Queries with options (cookies) differ each time, so caching their answers would be useless. Without options, the last
  * two bytes are zero.
  */
 function isCacheableQuery(query: Buffer): boolean {

@@ -2,18 +2,18 @@ import type { DnsExchange } from "./exchange.js";
 import { finish, receive } from "./wire/message.js";
 import { emptyAnswer, nameOf, RCODE } from "./wire/records.js";
 
-/** The wrong answers that a fault can give; silent: no answer. */
+/** The responses that a fault can inject. "silent" drops the query. */
 export const NAME_FAULTS = ["SERVFAIL", "NXDOMAIN", "REFUSED", "silent"] as const;
 export type NameFault = (typeof NAME_FAULTS)[number];
 
-/** Chooses the names that get a wrong answer. */
+/** Decides which queries get an injected fault. */
 export interface NameFaults {
   readonly isEmpty: boolean;
-  /** `name`: in lower case, without the last dot. */
+  /** `name`: in lower case, without the trailing dot. */
   choose(name: string): NameFault | undefined;
 }
 
-/** Adds faults in front of an exchange, so that they also affect the answers that it keeps. */
+/** Wraps an exchange with fault injection, so that faults also apply to cached responses. */
 export function withFaults(exchange: DnsExchange, faults: NameFaults): DnsExchange {
   return (bytes, transport, peer) => {
     if (faults.isEmpty) return exchange(bytes, transport, peer);

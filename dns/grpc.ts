@@ -45,9 +45,6 @@ interface GrpcDnsOptions {
   readonly serving: () => boolean;
 }
 
-/**
- * Serves DNS over gRPC: CoreDNS's DnsService, health checks and reflection. Errors: the operating system's for a port
- * in use.
- */
+/** Serves DNS over gRPC: CoreDNS's DnsService, health checks and reflection. Throws if the port is in use. */
 export const listenGrpcDns = ({ exchange, ...rest }: GrpcDnsOptions): Promise<Listening> =>
   listenGrpc({ ...rest, services: [implement(DnsService, { query: query(exchange) })] });

@@ -20,7 +20,7 @@ import { watchCluster, watchCorefile } from "./watch.js";
 
 export interface DnsResponder {
   readonly port: number;
-  /** The ports of the additional responders, by how they answer names of pods. */
+  /** The ports of the additional responders, by `pods` mode. */
   readonly extra: Readonly<Partial<Record<PodsMode, number>>>;
   /** The port for DNS over gRPC, if it is on. */
   readonly grpcPort: number | undefined;
@@ -31,7 +31,7 @@ export interface DnsResponder {
   /** Answers whole messages that do not come through the sockets. */
   readonly exchange: DnsExchange;
   readonly metrics: { text(): string };
-  /** Makes a server for a pod that runs CoreDNS with a Corefile of its own. Error: CorefileError. */
+  /** Creates a server for a pod that runs CoreDNS with a Corefile of its own. Throws CorefileError. */
   inPod(options: PodDnsOptions): Promise<PodDnsServer>;
   stop(): Promise<void>;
 }
@@ -42,13 +42,13 @@ interface DnsOptions {
   readonly clock: Clock;
   readonly host: string;
   /**
-   * 0: any port that is free on UDP and TCP. False: no sockets, as for a responder that only pods in this process ask.
+   * 0 picks a port that is free for both UDP and TCP. False opens no sockets, so only pods in this process can query.
    */
   readonly port: number | false;
   readonly log: Logger;
-  /** Receives the lines that the Corefile asks for (`log`); by default they go to the log. */
+  /** Receives the output of the `log` and `errors` plugins. Default: the logger. */
   readonly print?: Print;
-  /** Random numbers from 0 up to 1, for the order of addresses. */
+  /** Returns a random number in [0, 1), for the order of addresses. */
   readonly random: () => number;
   /**
    * The path of a Corefile, which is read again if it has `reload`. Default: the text in the `coredns` ConfigMap, else
@@ -57,13 +57,13 @@ interface DnsOptions {
   readonly corefile?: string;
   /** Whether the Corefile of the ConfigMap may use files, ports and the network of this machine. Default true. */
   readonly outside?: boolean;
-  /** How names of pods are answered. Overrides the Corefile. */
+  /** Overrides the Corefile's `pods` mode. */
   readonly pods?: PodsMode;
   /** The DNS servers for names outside the cluster, if the Corefile names none, in the format of `forward`. */
   readonly upstream?: string;
-  /** Ports of additional responders that answer names of pods in other ways. */
+  /** Ports for additional responders, each with a different `pods` mode. */
   readonly extra?: Readonly<Partial<Record<PodsMode, number>>>;
-  /** Names that get a wrong answer on purpose. */
+  /** Injected faults. */
   readonly faults?: NameFaults;
   /** In a large cluster, Services are read when this resolves, or at the first question. Default: at the start. */
   readonly readsAfter?: Promise<void> | undefined;
@@ -75,9 +75,9 @@ interface DnsOptions {
 const SERVER = "dns://:53";
 
 /**
- * Starts the cluster's DNS on UDP and TCP, as its Corefile says. It is ready when this resolves. Errors: CorefileError
- * for a mistake in a file (a mistake in the ConfigMap is logged, and the default is used); the operating system's for
- * ports and files. After an error nothing keeps running.
+ * Starts the cluster's DNS server on UDP and TCP, and resolves when it is ready. Throws, leaving nothing running, if
+ * the `corefile` file is invalid or a port cannot be opened. An invalid ConfigMap is only logged, and the default is
+ * used.
  */
 export async function startDns(options: DnsOptions): Promise<DnsResponder> {
   const { informers, clock, host, log, random } = options;
@@ -171,7 +171,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
   }
 }
 
-/** A file that the user names is the user's own. */
+/** A Corefile that is given as a path is trusted. */
 const isSandboxed = ({ outside, corefile }: DnsOptions): boolean => outside === false && corefile === undefined;
 
 const intoLog =
@@ -179,7 +179,7 @@ const intoLog =
   (level, line) =>
     log[level === "warning" ? "warn" : level]({}, line);
 
-/** The block for an upstream server from a flag. Errors: an invalid upstream. */
+/** Builds the `forward` server block for the `upstream` option. Throws if the option is invalid. */
 async function upstreamBlocks(upstream: string): Promise<readonly ServerBlock[]> {
   const blocks = parseCorefile(forwardBlock(upstream));
   const { forwardOptions } = await import("./plugins/forward/options.js");
@@ -252,8 +252,8 @@ async function useFile(
 }
 
 /**
- * Uses the Corefile of the ConfigMap, and each later one. After a mistake the last valid one stays in use. Returns a
- * function that stops this.
+ * Loads the Corefile from a file or the ConfigMap, and applies later changes. An invalid change leaves the last valid
+ * Corefile in use. Returns a function that stops watching.
  */
 async function useCorefile(
   options: DnsOptions,
@@ -288,7 +288,7 @@ async function useCorefile(
       return false;
     }
   };
-  // one after the other, in the order of the writes
+  // Apply changes one at a time, in order.
   let last: Promise<unknown> = Promise.resolve();
   const map = watchCorefile(informers, (text) => {
     last = last.then(() => change(text));

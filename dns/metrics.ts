@@ -10,7 +10,7 @@ import { typeNumber } from "./wire/types.js";
 
 export interface SeriesLabels {
   readonly server: string;
-  /** The zone of the server block, with its last dot; "dropped" if no block matched. */
+  /** The zone of the server block, with its trailing dot; "dropped" if no block matched. */
   readonly zone: string;
   readonly view: string;
   readonly proto: "udp" | "tcp" | "grpc";
@@ -40,11 +40,11 @@ export interface Metrics {
    * labels.
    */
   counter(name: string, help: string, labels: MetricLabels): Counter;
-  /** The same for a value that can also go down. */
+  /** Like `counter`, for a gauge. */
   gauge(name: string, help: string, labels: MetricLabels): Counter;
   /** Removes all series of a metric. */
   forget(name: string): void;
-  /** The same for durations in seconds. */
+  /** Like `counter`, for a histogram of durations in seconds. */
   times(name: string, help: string, labels: MetricLabels): { observe(seconds: number): void };
   /** Prometheus' text format, version 0.0.4. */
   text(): string;

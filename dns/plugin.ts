@@ -9,10 +9,10 @@ import { CLASS_IN, type DnsAnswer, type DnsQuestion, labelsOf, RCODE } from "./w
 /** A question that passes through the plugins. */
 export interface DnsRequest {
   readonly question: DnsQuestion;
-  /** The name in the question: lower case, without the last dot; "" for the root. */
+  /** The name in the question: lower case, without the trailing dot; "" for the root. */
   readonly name: string;
   readonly id: number;
-  /** The second 16-bit word of the message: opcode and bits from the client. */
+  /** The header's flags field, including the opcode. */
   readonly flags: number;
   readonly edns: Edns | undefined;
   readonly transport: Transport;
@@ -25,9 +25,8 @@ export interface DnsRequest {
 }
 
 /**
- * Answers a question; a chain of plugins consists of these. An answer that is available at once is returned without a
- * promise, so that common questions take no extra turn of the event loop. Plugins use `after` in this file to look at
- * the answers of later plugins.
+ * Answers a query. A handler returns synchronously when it can, which saves a turn of the event loop. Plugins use
+ * `mapAnswer` to process either form of result.
  */
 export type DnsHandler = (request: DnsRequest) => DnsAnswer | Promise<DnsAnswer>;
 
@@ -53,7 +52,7 @@ export interface SetupContext {
   readonly cluster: ClusterZone;
   /** The cluster's clock, for serials and the age of answers. */
   readonly clock: Clock;
-  /** Random numbers from 0 up to 1. */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number;
   readonly log: Logger;
   /** Receives the lines that the Corefile asks for (`log`), at any log level. */
@@ -65,14 +64,14 @@ export interface SetupContext {
   readonly resolve: DnsHandler;
   /** Starts to follow pods, which only `pods verified` needs. */
   readonly followPods: () => void;
-  /** How names of pods are answered, if a flag or an additional responder overrides `kubernetes`. */
+  /** Overrides the `pods` mode of the `kubernetes` plugin. */
   readonly pods: PodsMode | undefined;
   /** The folder for relative file names: that of the Corefile. */
   readonly folder: string;
 }
 
 /**
- * Makes a plugin from its directive. Returns undefined for a directive that is valid but does not change any answer.
+ * Creates a plugin from its directive. Returns undefined for a directive that is valid but does not change any answer.
  * Throws a CorefileError for what is not supported. If a directive occurs several times in a block, `all` has them in
  * order, and `directive` is the first.
  */
@@ -84,13 +83,16 @@ export type PluginSetup = (
 
 const CODES = new Set<number>([RCODE.FORMERR, RCODE.SERVFAIL, RCODE.NOTIMP, RCODE.REFUSED]);
 
-/** Whether the answer is only a code. In CoreDNS the server writes such answers, not a plugin (plugin.ClientWrite). */
+/**
+ * Whether the answer is a locally generated error code. In CoreDNS the server writes such answers, not a plugin
+ * (plugin.ClientWrite).
+ */
 export const isBareError = ({ rcode, received }: DnsAnswer): boolean => CODES.has(rcode) && !received;
 
-/** The same answer, but marked so that it is not sent again without asking the plugins. */
+/** Returns a copy of the answer that the response cache will not reuse. */
 export const preventCaching = (answer: DnsAnswer): DnsAnswer => ({ ...answer, fixed: false, aging: undefined });
 
-/** The question for the target of an alias, which a plugin asks itself: of class IN, and nested one level deeper. */
+/** Builds the nested request with which a plugin resolves a CNAME target. */
 export const lookUpOf = (request: DnsRequest, target: string): DnsRequest => ({
   ...request,
   name: target.toLowerCase(),
@@ -98,10 +100,7 @@ export const lookUpOf = (request: DnsRequest, target: string): DnsRequest => ({
   depth: request.depth + 1,
 });
 
-/**
- * Applies `see` to an answer, at once if it is there. It is not named `then`, because a module with such an export
- * behaves like a promise when it is imported dynamically.
- */
+/** Applies `transform` to an answer, synchronously unless the answer is a promise. */
 export function mapAnswer(
   answer: DnsAnswer | Promise<DnsAnswer>,
   transform: (answer: DnsAnswer) => DnsAnswer | Promise<DnsAnswer>,

@@ -21,7 +21,7 @@ import { PLUGINS } from "./plugins/registry.js";
 import { hostsWith, NOOP_PLUGINS } from "./sandboxed.js";
 import { type DnsAnswer, RCODE } from "./wire/records.js";
 
-/** A page over HTTP, by which the kubelet or Prometheus looks at the server. */
+/** An HTTP endpoint for probes or metrics. */
 interface PodDnsPage {
   readonly port: number;
   readonly path: string;
@@ -42,7 +42,7 @@ export interface PodDnsOptions {
   readonly print: Print;
 }
 
-/** The cluster's DNS, as far as such a server needs it. */
+/** The parts of the cluster's DNS that a pod's server uses. */
 export type PodDnsContext = Omit<SetupContext, "block" | "resolve" | "print" | "metrics" | "pods"> & {
   readonly resolve: DnsHandler;
 };
@@ -53,16 +53,16 @@ const PAGES: Readonly<Record<string, readonly [port: number, path: string]>> = {
   prometheus: [9153, "/metrics"],
 };
 
-/** `health :8081` */
+/** The port of a directive such as `health :8081`. */
 const portOf = ({ args: [address = ""] }: CorefileDirective, defaultPort: number): number =>
   Number(/:(\d+)$/.exec(address)?.[1] ?? defaultPort);
 
-/** Answers as the cluster's DNS does, which forwards further if it has been told to. */
+/** A `forward` plugin that queries the cluster's DNS instead of a real upstream server. */
 const forwarding =
   (resolve: DnsHandler): PluginSetup =>
   (_directive, _context, all) => {
     const zones = all.map(({ args: [from = "."] }) => zoneOf(from));
-    // servers outside of the cluster know no name that the cluster's DNS refuses
+    // A real upstream server would answer NXDOMAIN for a name that the cluster's DNS refuses.
     const adjust = (answer: DnsAnswer): DnsAnswer =>
       preventCaching(answer.rcode === RCODE.REFUSED ? { ...answer, rcode: RCODE.NXDOMAIN } : answer);
     const serve: DnsHandler = (request) => mapAnswer(resolve(request), adjust);
@@ -72,11 +72,11 @@ const forwarding =
     };
   };
 
-/** Errors: CorefileError. */
+/** Throws CorefileError. */
 export async function createPodServer(options: PodDnsOptions, context: PodDnsContext): Promise<PodDnsServer> {
   const blocks = parseCorefile(options.corefile, { env: options.env });
   const metrics = createMetrics();
-  // the pages below stand for some of the plugins without an effect
+  // health, ready and prometheus open no ports here: `pages` provides their endpoints.
   const registry = {
     ...PLUGINS,
     ...NOOP_PLUGINS,

@@ -18,7 +18,7 @@ const IDLE_MS = 10_000;
 /** How many free TCP ports are tried until one is also free for UDP. */
 const MAX_PORT_ATTEMPTS = 20;
 
-// The servers come from dns2, but messages are parsed by mockube's own code (see wire.ts).
+// The servers come from dns2, but messages are parsed by mockube's own code (see dns/wire/read.ts).
 class UdpServer extends dns2.UDPServer {
   #closed = false;
 
@@ -115,10 +115,7 @@ async function opened(server: UdpServer | TcpServer): Promise<void> {
   server.on("error", ignored);
 }
 
-/**
- * Listens on UDP and TCP on one port; 0: any port that is free for both. Errors: the operating system's (EADDRINUSE,
- * EACCES, EADDRNOTAVAIL), and then no socket stays open.
- */
+/** Listens on one port for UDP and TCP; 0 picks a port that is free for both. Leaves no socket open if it throws. */
 export async function listen(host: string, port: number, exchange: DnsExchange): Promise<Listening> {
   for (let tries = MAX_PORT_ATTEMPTS; ; tries--) {
     const tcp = new TcpServer(exchange);

@@ -1,7 +1,4 @@
-/**
- * The plugins for Corefiles of users who may not use this machine: they read no file here, open no port, and ask no
- * other server.
- */
+/** The plugins for untrusted Corefiles. They read no files, open no ports and contact no other servers. */
 import type { Registry } from "./corefile/build.js";
 import { isInZone, zoneOf } from "./corefile/zones.js";
 import type { PluginSetup } from "./plugin.js";
@@ -10,7 +7,7 @@ import { hostsOptions } from "./plugins/hosts/setup.js";
 import { PLUGINS } from "./plugins/registry.js";
 import { emptyAnswer, RCODE } from "./wire/records.js";
 
-/** Valid, without an effect. */
+/** Accepts the directive and does nothing. */
 const noopPlugin = async (): Promise<PluginSetup> => () => undefined;
 export const NOOP_PLUGINS: Registry = {
   bind: noopPlugin,
@@ -24,13 +21,13 @@ export const NOOP_PLUGINS: Registry = {
 
 const noop = (): void => {};
 
-/** `text`: what stands in all files. */
+/** A `hosts` plugin that reads `text` instead of a file. */
 export const hostsWith =
   (text: string): PluginSetup =>
   (directive, { block }) =>
     hosts(hostsOptions(directive, block.zones, "/"), { read: async () => text, every: () => noop, changed: noop });
 
-/** As without the directive: names outside the cluster are refused. */
+/** Refuses queries instead of forwarding them. */
 const forward: PluginSetup = (_directive, _context, all) => {
   const zones = all.map(({ args: [from = "."] }) => zoneOf(from));
   return {

@@ -6,16 +6,15 @@ import type { DnsPlugin, SetupContext } from "./plugin.js";
 type PluginContext = Omit<SetupContext, "block" | "resolve">;
 
 /**
- * The server that a Corefile describes. `use` replaces it by another one completely, or throws and changes nothing. The
- * server that has received a question also answers it.
+ * The server that a Corefile describes. `use` replaces its configuration atomically. Queries in flight finish with the
+ * old one.
  */
 export class CorefileServer {
   #blocks = new Blocks([]);
   #plugins: readonly DnsPlugin[] = [];
 
   /**
-   * `beside`: another server with the same Corefile holds the ports that plugins open. `registry`: all plugins by
-   * default.
+   * A secondary server skips plugins that open ports, which the primary one holds. `registry` defaults to all plugins.
    */
   constructor(
     private readonly parts: PluginContext,
@@ -27,7 +26,7 @@ export class CorefileServer {
     return this.#blocks;
   }
 
-  /** Errors: CorefileError, or the operating system's for ports that plugins open. `file`: its name in errors. */
+  /** Applies a configuration. Throws if it is invalid or a plugin cannot open its port. `file` names it in errors. */
   async use(blocks: readonly ServerBlock[], file?: string): Promise<void> {
     const built = await buildBlocks(
       blocks,

@@ -6,9 +6,9 @@ const core = (resource: string): ResourceRef => ({ group: "", version: "v1", res
 const SLICES: ResourceRef = { group: "discovery.k8s.io", version: "v1", resource: "endpointslices" };
 const COREFILE = { namespace: "kube-system", name: "coredns", key: "Corefile" };
 
-/** Updates that run until they are stopped. */
+/** The informer subscriptions that keep a zone up to date. */
 interface ZoneFeed {
-  /** Reads the cluster's objects, unless that is done. */
+  /** Starts watching. Later calls have no effect. */
   begin(): void;
   /** Also follows pods from now on. */
   pods(): void;
@@ -55,7 +55,7 @@ interface CorefileMap {
   stop(): void;
 }
 
-/** Follows the ConfigMap: `changed` is called with each new text. Deleting the ConfigMap has no effect. */
+/** Watches the ConfigMap, and calls `onChange` with each new Corefile. Deleting the ConfigMap has no effect. */
 export function watchCorefile(informers: Informers, onChange: (text: string) => void): CorefileMap {
   let text: string | undefined;
   let isInitialized = false;

@@ -21,8 +21,8 @@ interface WriteBatch {
 }
 
 /**
- * Decides writes one after the other. Each sees the changes of those before it in the batch. The live state stays
- * unchanged, so nothing has to be undone if the commit fails.
+ * Runs the decision function of each write, in order. Each sees the changes of those before it in the batch. The live
+ * state stays unchanged, so nothing has to be undone if the commit fails.
  */
 export function decideBatch(writes: readonly PendingWrite[], live: StoreView, revision: number): WriteBatch {
   const latest = new BatchState(live);
@@ -79,7 +79,7 @@ class WriteDraft implements Draft {
   readonly read = { keys: [] as string[], prefixes: [] as string[] };
   /** The changes of this write so far, which are only used if it succeeds. */
   readonly changes: ChangeEvent[] = [];
-  /** The latest of them by key. Only changes from `alsoWrite` can be read, and most writes have none. */
+  /** `changes` by key. Created lazily, because only `alsoWrite` makes changes that a decision can read. */
   #changed: Map<string, ChangeEvent> | undefined;
 
   constructor(

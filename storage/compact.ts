@@ -21,9 +21,8 @@ export interface Compaction {
 const FIVE_MINUTES = 5 * 60 * 1000;
 
 /**
- * Compacts at intervals, as kube-apiserver does with etcd (k8s.io/apiserver/pkg/storage/etcd3/compact.go). Each time
- * the floor moves to the revision of the interval before, and the first time only notes the revision. So history covers
- * the last five to ten minutes.
+ * Compacts at intervals, as kube-apiserver does with etcd (k8s.io/apiserver/pkg/storage/etcd3/compact.go). Each run
+ * compacts to the revision that the previous run saw, so history covers the last five to ten minutes.
  */
 export function startCompaction(
   store: Store,
@@ -39,7 +38,7 @@ export function startCompaction(
   const tick = () => {
     const due = previousRevision;
     previousRevision = store.revision;
-    // The next interval begins now, not after the work, so that the floor follows the clock.
+    // Schedule the next run first, so that slow compactions cause no drift.
     scheduleNext();
     if (due === undefined) return;
     store.compact(due).catch((error: unknown) => {

@@ -1,30 +1,27 @@
-/**
- * Where there are many entries, those that rest are kept in one form only: parsed, and with the parts in common that
- * others have, too. Their bytes are made when a client asks for them.
- */
+/** Saves memory in large stores by keeping cold entries only in parsed form. */
 import { entrySize, isShrinkableEntry, type StoredEntry } from "./entry.js";
 import type { ChangeEvent } from "./event.js";
 import { resourcePrefix } from "./keys.js";
 import type { KeyValue } from "./store.js";
 
-/** How many bytes of open entries must be added before the next search for entries to close. */
+/** The growth in unshrunk bytes that triggers the next scan. */
 const STEP_BYTES = 4 * 1024 * 1024;
 
-/** Entries that are closed in one turn of the event loop, which takes about a millisecond. */
+/** Shrinking this many entries blocks the event loop for about a millisecond. */
 const ENTRIES_PER_TURN = 64;
 /**
- * Waits for a pause in the client's requests before closing entries: this long without a write, with the process idle
- * for most of the time. If the open entries grow by this many steps, it does not wait.
+ * A scan waits for IDLE_MS without writes and with low event loop utilization, unless the unshrunk bytes exceed their
+ * limit by BUSY_STEPS steps.
  */
 const IDLE_MS = 100;
 const IDLE_UTILIZATION = 0.5;
 const BUSY_STEPS = 2;
-/** When this many entries have been closed, the store counts as large. */
+/** When this many entries have been shrunk, the store counts as large. */
 const LARGE_STORE_ENTRIES = 5000;
-/** Entries of one resource whose sizes differ less than this are taken for alike, such as pods in the same stage. */
+/** Entries of one resource in the same size bucket are probably similar, such as pods in the same phase. */
 const SIZE_BUCKET_BYTES = 256;
 
-/** Closes entries in the order of their keys, because neighbours have the most in common. */
+/** Shrinks entries in the order of their keys, because neighbours have the most in common. */
 async function shrinkAll(
   entries: readonly (readonly [entry: StoredEntry, neighbour: KeyValue | undefined])[],
 ): Promise<void> {
@@ -37,24 +34,24 @@ async function shrinkAll(
 const shrinkableBytes = (entry: KeyValue | undefined): number => (isShrinkableEntry(entry) ? entrySize(entry) : 0);
 
 /**
- * Saves memory by closing entries: only their parsed form is kept, and their bytes are made on demand. This happens
- * when there are many open entries, and only to those that were not written since the last search. A small store closes
- * none, and entries that change often stay open.
+ * Shrinks entries: a shrunk entry keeps only its parsed form, which shares identical parts with other entries, and
+ * re-encodes its bytes on demand. A scan shrinks the entries that have not changed since the previous scan. A small
+ * store never scans.
  *
- * A large store closes each entry one commit after its own. V8 frees such young garbage almost for nothing, but would
- * keep older garbage until it has looked at the whole heap, which takes seconds.
+ * A large store instead shrinks each entry at the next commit. V8 collects young garbage cheaply, whereas old garbage
+ * stays until a full collection, which takes seconds.
  */
 export class EntryShrinker {
   #bytes = 0;
   #limit: number;
-  /** The revision at the last search, and the newest one. */
+  /** The revision at the last scan. */
   #scannedRevision = 0;
   #newestRevision = 0;
   #idleTimer: NodeJS.Timeout | undefined;
   #shrunkCount = 0;
   /** The changes of the last commit, in a large store. */
   #lastCommit: readonly ChangeEvent[] = [];
-  /** The parsed form that was closed last, by resource and size. */
+  /** The most recently shrunk object, by resource and size bucket. */
   readonly #lastShrunk = new Map<string, unknown>();
 
   constructor(
@@ -78,7 +75,7 @@ export class EntryShrinker {
     else if (!this.#idleTimer) this.#scanWhenIdle(live);
   }
 
-  /** In a process that is never idle, the wait for a pause would keep a closed store in memory. */
+  /** Cancels the idle timer, which would keep a closed store in memory in a process that is never idle. */
   stop(): void {
     clearTimeout(this.#idleTimer);
   }
@@ -102,7 +99,7 @@ export class EntryShrinker {
       const isQuiet =
         this.#newestRevision === since && performance.eventLoopUtilization(before).utilization < IDLE_UTILIZATION;
       if (isQuiet) this.#scan(live());
-      // entries that were written since the last search are closed by the next one if they no longer change
+      // Recently written entries can only be shrunk by another scan.
       if (isNew || !isQuiet) this.#scanWhenIdle(live);
     }, IDLE_MS).unref();
   }

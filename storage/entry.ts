@@ -2,10 +2,7 @@ import { isAscii } from "node:buffer";
 import type { EntryBytes } from "./large/pack.js";
 import type { EncodedValue, KeyValue } from "./store.js";
 
-/**
- * The limit in bytes for closing an entry. Small entries have the most in common, and closing or opening a large one
- * would delay requests.
- */
+/** Larger entries are not shrunk: they have less in common, and re-encoding them would delay requests. */
 const MAX_SHRINK_BYTES = 64 * 1024;
 
 /**
@@ -16,7 +13,7 @@ const MAX_SHRINK_BYTES = 64 * 1024;
 export class StoredEntry implements KeyValue {
   memo: unknown;
   readonly seldomRead: boolean;
-  /** Both are 0 until they are read from the pack. */
+  /** `#size` and `#created` are 0 until they are read from the pack. */
   #size = 0;
   #created: number;
   #bytes: Buffer | string | EntryBytes | undefined;
@@ -70,7 +67,7 @@ export class StoredEntry implements KeyValue {
     return typeof this.#bytes === "string" ? this.#bytes : this.bytes;
   }
 
-  /** The place of the bytes, if they are in a pack. */
+  /** The location of the bytes, if they are in a pack. */
   get packed(): PackLocation | undefined {
     const pack = this.#pack;
     return pack && { pack, place: this.#index };
@@ -102,14 +99,13 @@ export class StoredEntry implements KeyValue {
     this.#form?.share?.(this.memo, neighbour);
   }
 
-  /** Keeps only the bytes, unless the entry is closed: then its parsed form is the smaller one. */
+  /** Drops the parsed form, unless the entry is shrunk and has no other. */
   dropParsed(): void {
     if (this.#bytes !== undefined) this.memo = undefined;
   }
 
   /**
-   * Takes the bytes out of the file. To be called before the entry is replaced or deleted, because watchers can still
-   * read it then.
+   * Loads the bytes into memory. Call this before the entry is replaced or deleted, because watchers can still read it.
    */
   loadFromDisk(): void {
     if (!this.isOnDisk) return;
@@ -130,7 +126,7 @@ export class StoredEntry implements KeyValue {
   }
 }
 
-/** The place of an entry's bytes. */
+/** The location of an entry's bytes. */
 export interface PackLocation {
   readonly pack: EntryBytes;
   readonly place: number;

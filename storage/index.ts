@@ -15,7 +15,7 @@ export { hasStorageCode, StorageError, type StorageErrorCode } from "./errors.js
 export { isDiskFullError } from "./sqlite/reserve.js";
 export * from "./store.js";
 
-/** The name of the SQLite that this process uses. Throws StorageError: no-sqlite. */
+/** The name of the SQLite driver that this process uses. Throws StorageError: no-sqlite. */
 export const sqliteName = (): SqliteDriver["name"] => driver().name;
 
 export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | "isClaimed"> {
@@ -29,7 +29,7 @@ export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | 
    * commits, but the end of the process never does.
    */
   readonly fsync?: boolean;
-  /** The SQLite for a file. Default: the first of `candidates` that works. */
+  /** The SQLite driver for a file. Default: the first of `candidates` that works. */
   readonly sqlite?: SqliteDriver;
   /**
    * How much recent history is kept in memory, for watches that start slightly in the past. Older history is read from
@@ -47,7 +47,9 @@ export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | 
 
 /** 2,048 events or 2 MiB: far more than what happens between a list and the watch that follows it. */
 const RECENT: RingLimits = { events: 2048, bytes: 2 * 1024 * 1024 };
-/** The log in memory has all events. These are kept with their encodings, for many watches that start at once. */
+/**
+ * Smaller, because the memory log has all events anyway. The ring only adds cached encodings for concurrent watches.
+ */
 const RECENT_IN_MEMORY: RingLimits = { events: 128, bytes: 1024 * 1024 };
 
 /**

@@ -5,20 +5,19 @@ import { type KeySlot, SortedLeaves } from "./leaves.js";
 import type { KeyValue } from "./store.js";
 
 /**
- * How many entries must be packed or woken before the next search for entries that can rest. Small clusters have fewer.
- * The search looks at all that are awake, so it waits for a share of them.
+ * A scan for entries to move into packed leaves starts once this many were packed or unpacked, which small clusters
+ * never reach. A scan visits every slot, so it also waits for PACK_SCAN_RATIO of their number.
  */
 const PACK_SCAN_THRESHOLD = 2048;
 const PACK_SCAN_RATIO = 1 / 4;
 
 const NO_SLOTS: ReadonlyMap<string, KeySlot> = new Map();
-/** Changes of a shared map are kept in a second map, until that has this share of its size. Then both are merged. */
+/** The overlay (`#slots`) is merged with the shared map when it exceeds this fraction of that map's size. */
 const OVERLAY_MERGE_RATIO = 1 / 4;
 
 /**
- * The live keys, by name and sorted, for get, list and count. Forks share what does not change: the map from before the
- * fork is never modified. Entries that rest, and unread keys, have no slots: they are found only by their order
- * (`leaves.ts`).
+ * The live keys: a map for get, and sorted leaves for list and count. Forks share the map from before the fork, which
+ * is never modified. Keys in packed leaves and lazy ranges have no slot in the map, and are found through `leaves.ts`.
  */
 export class KeyIndex {
   #owner: object = {};
@@ -29,7 +28,7 @@ export class KeyIndex {
   readonly #leaves = new SortedLeaves((entry) => this.#newSlot(entry.key, entry));
   /** The number of keys by their first two segments, because many requests are for resources without objects. */
   #keyCounts = new Map<string, number>();
-  /** How many entries were packed or woken since the last search for entries that can rest. */
+  /** The number of entries that were packed or unpacked since the last scan. */
   #changesSinceScan = 0;
 
   /** `entries`: sorted by key, one for each. */
@@ -60,7 +59,7 @@ export class KeyIndex {
   /** An independent copy. */
   fork(): KeyIndex {
     const copy = new KeyIndex();
-    // first, because keys that are read now can get slots
+    // Share the leaves first, because that loads lazy ranges, which can create slots.
     copy.#leaves.share(this.#leaves);
     if (this.#slots.size > this.#shared.size * OVERLAY_MERGE_RATIO) {
       this.#mergeOverlay();
@@ -79,7 +78,7 @@ export class KeyIndex {
     const slot = this.#find(key);
     if (slot || this.#isEmpty(key)) return slot?.entry;
     const leaf = this.#leaves.findLeaf(key);
-    // a key that was unread until now can have a slot
+    // `findLeaf` may have loaded a lazy range and created the slot.
     return leaf instanceof PackedLeaf ? leaf.get(key) : this.#find(key)?.entry;
   }
 
@@ -119,7 +118,7 @@ export class KeyIndex {
     return this.#leaves.unpackedEntries();
   }
 
-  /** Counts packed entries, and from time to time lets them rest. */
+  /** Counts newly packed entries, and moves them into packed leaves once there are enough. */
   notePacked(count: number): void {
     this.#changesSinceScan += count;
     if (
@@ -127,7 +126,7 @@ export class KeyIndex {
     )
       return;
     this.#changesSinceScan = 0;
-    // a slot in the shared map would hide the resting entry
+    // a slot in the shared map would hide the packed entry
     this.#mergeOverlay();
     this.#leaves.packLeaves((key) => this.#slots.delete(key));
   }

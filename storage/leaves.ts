@@ -1,7 +1,4 @@
-/**
- * The order of the live keys. They are in leaves of a few hundred, so that an insert moves little, and a count adds up
- * the sizes of leaves.
- */
+/** Keeps the live keys sorted, in leaves of a few hundred, so that inserts and counts are cheap. */
 import { compareKeys, prefixEnd } from "./keys.js";
 import {
   asPackedEntry,
@@ -13,16 +10,19 @@ import {
 import { LazyKeyRange } from "./lazy-key-range.js";
 import type { KeyValue } from "./store.js";
 
-/** The place of a key. It stays when the entry is replaced, so an update needs one map lookup and moves nothing. */
+/**
+ * Holds a key's current entry. The slot is reused when the entry is replaced, so an update needs one map lookup and
+ * moves nothing.
+ */
 export interface KeySlot {
   readonly key: string;
   /** Undefined: the key was deleted. The slot is then in no leaf, and hides an older one in the shared map. */
   entry: KeyValue | undefined;
-  /** The keyspace that may change the slot. Slots from before a fork are shared, and no keyspace may change them. */
+  /** Identifies the KeyIndex that may modify the slot. Slots from before a fork are shared, and read-only. */
   readonly owner: object;
 }
 
-/** Sorted by key, and never empty. Forks share leaves, so none is modified. Entries that rest have no slots. */
+/** Sorted by key, and never empty. Forks share leaves, so none is modified. Packed leaves have no slots. */
 type Leaf = readonly KeySlot[] | PackedLeaf;
 
 interface Position {
@@ -39,7 +39,7 @@ export class SortedLeaves {
   #leaves: (Leaf | LazyKeyRange)[] = [];
   readonly #slotFor: (entry: KeyValue) => KeySlot;
 
-  /** `slotFor`: is asked for each entry that gets a slot. */
+  /** `slotFor` creates the slot for an entry. */
   constructor(slotFor: (entry: KeyValue) => KeySlot) {
     this.#slotFor = slotFor;
   }
@@ -49,20 +49,18 @@ export class SortedLeaves {
     for (const leaf of keys instanceof LazyKeyRange ? [keys] : this.#leavesFor(keys)) this.#leaves.push(leaf);
   }
 
-  /**
-   * Takes the leaves of another keyspace. That one reads its unread keys first, because a fork does not have the file.
-   */
+  /** Shares the leaves of another index. Loads its lazy ranges first, because a fork cannot read the file. */
   share(other: SortedLeaves): void {
     this.#leaves = [];
     for (let leaf = other.#leafAt(0); leaf; leaf = other.#leafAt(this.#leaves.length)) this.#leaves.push(leaf);
   }
 
-  /** The leaf that has this key, if any has. */
+  /** The leaf that would contain this key. */
   findLeaf(key: string): Leaf | undefined {
     return this.#leafAt(this.#leafIndexOf(key));
   }
 
-  /** Gives the entry a new slot. `unpacked`: how many resting neighbours got slots, too. */
+  /** Gives the entry a new slot. `unpacked` is the number of entries that had to be taken out of a packed leaf. */
   put(entry: KeyValue): { readonly isNew: boolean; readonly unpacked: number } {
     const index = this.#leafIndexForInsert(entry.key);
     const found = this.#leafAt(index) ?? [];
@@ -75,7 +73,7 @@ export class SortedLeaves {
     return { isNew, unpacked: leaf === found ? 0 : found.length };
   }
 
-  /** The key must be there. */
+  /** The key must exist. */
   delete(key: string): void {
     const index = this.#leafIndexOf(key);
     const leaf = this.#leafAt(index);
@@ -110,7 +108,7 @@ export class SortedLeaves {
     return entries;
   }
 
-  /** Moves the entries that can rest into resting leaves. `rests` is told of their keys. */
+  /** Moves eligible entries into packed leaves, and calls `onPacked` with each key. */
   packLeaves(onPacked: (key: string) => void): void {
     const leaves: (Leaf | LazyKeyRange)[] = [];
     let packed: PackedEntry[] = [];
@@ -150,7 +148,7 @@ export class SortedLeaves {
     this.#leaves = leaves;
   }
 
-  /** Neighbours that can all rest get no slots. */
+  /** Splits entries into leaves. A chunk whose entries are all eligible becomes packed leaves. */
   *#leavesFor(entries: readonly KeyValue[]): Iterable<Leaf> {
     for (let i = 0; i < entries.length; i += LEAF_FILL) {
       const chunk = entries.slice(i, i + LEAF_FILL);
@@ -160,7 +158,7 @@ export class SortedLeaves {
     }
   }
 
-  /** The leaf at this place; undefined after the last one. Unread keys are read now, and can become several leaves. */
+  /** The leaf at this index, if any. A lazy range is loaded, and can become several leaves. */
   #leafAt(index: number): Leaf | undefined {
     const leaf = this.#leaves[index];
     if (!(leaf instanceof LazyKeyRange)) return leaf;
@@ -168,7 +166,10 @@ export class SortedLeaves {
     return this.#leafAt(index);
   }
 
-  /** The first leaf whose last key is not below `key`, which is read; the number of leaves if there is none. */
+  /**
+   * The index of the first leaf whose last key is at least `key`, or the number of leaves. Loads that leaf if it is
+   * lazy.
+   */
   #leafIndexOf(key: string): number {
     let low = 0;
     let high = this.#leaves.length;
@@ -183,7 +184,7 @@ export class SortedLeaves {
     return this.#leafIndexOf(key);
   }
 
-  /** The same for a key that may be new: one after all others goes into the last leaf. */
+  /** Like `#leafIndexOf`, but a key beyond all others goes into the last leaf. */
   #leafIndexForInsert(key: string): number {
     const index = this.#leafIndexOf(key);
     if (index === 0 || index < this.#leaves.length) return index;

@@ -31,7 +31,7 @@ export interface LogStoreOptions {
   onWatcherError(error: unknown): void;
 }
 
-/** The most events that are read at once when a watch starts in the past. */
+/** The maximum number of events that are read at once when a watch starts in the past. */
 const CATCH_UP_LIMIT = 512;
 
 /** A store with an append-only log: the live state is in memory, the history in the log. */
@@ -205,7 +205,7 @@ export class LogStore implements OpenedStore {
         const isFull = reserve?.isFull(error) ?? false;
         if (isFull && !this.#isDiskFull) {
           this.#isDiskFull = true;
-          // decided again with the reserve released: now there is room for writes that make no new objects
+          // Release the reserve and retry. That makes room for updates and deletions.
           if (reserve?.spend()) {
             this.#queue.requeue(writes);
             this.#isRetry = true;
@@ -219,7 +219,7 @@ export class LogStore implements OpenedStore {
         for (const write of writes) write.reject(this.findLoss() ?? failure);
         return;
       }
-      // One commit later, because watchers and callers have used the parsed forms by now. The bytes stay.
+      // Drop the previous commit's parsed forms, which watchers and callers have finished with.
       for (const entry of this.#parsedToDrop) if (entry.revision > this.#forkRevision) dropParsedForm(entry);
       for (const event of events) {
         if (event.type === "put") this.#keys.put(event.entry);
@@ -228,7 +228,7 @@ export class LogStore implements OpenedStore {
       }
       this.#revision = events[events.length - 1].revision;
       const unwatched = this.#watchers.publish(events);
-      // Open entries stay parsed for their next change, until they are closed.
+      // Shrinkable entries keep their parsed form: the shrinker drops their bytes instead.
       this.#parsedToDrop = unwatched.map((event) => event.entry).filter((entry) => !isShrinkableEntry(entry));
       for (const { type, entry, previous } of events) {
         if (previous) this.#parsedToDrop.push(previous);

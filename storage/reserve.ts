@@ -1,6 +1,6 @@
 /**
- * When the disk is full, a store takes nothing new and gives up a reserve, so that what is there can still be changed
- * and deleted.
+ * On a full disk, the store rejects creates and releases reserved space, so that objects can still be updated and
+ * deleted.
  */
 
 import type { PendingWrite } from "./batch.js";

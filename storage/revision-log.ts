@@ -23,8 +23,8 @@ export interface LiveView {
  */
 export interface RevisionLog {
   /**
-   * The floor: reads and watches from before this revision are refused. `compact` moves it; a log with a size limit
-   * also moves it in `append`.
+   * The compaction floor: reads and watches from before this revision are refused. `compact` moves it; a log with a
+   * size limit also moves it in `append`.
    */
   readonly compacted: number;
   /** Only for a log on a disk. */

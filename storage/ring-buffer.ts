@@ -2,9 +2,9 @@ import { entrySize } from "./entry.js";
 import type { StoreEvent } from "./store.js";
 
 export interface RingLimits {
-  /** The most events. */
+  /** The maximum number of events. */
   readonly events: number;
-  /** The most bytes of new and replaced entries; encodings are not counted. */
+  /** The maximum number of bytes of new and replaced entries; encodings are not counted. */
   readonly bytes: number;
 }
 

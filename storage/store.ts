@@ -152,7 +152,7 @@ export class FutureRevisionError extends Error {
 export interface StoreListOptions {
   /** Returns only keys from this one on; it need not exist. */
   readonly from?: string;
-  /** The most entries to return. */
+  /** The maximum number of entries to return. */
   readonly limit?: number;
   /** The revision of the state to read; default: the current one. Throws CompactedError or FutureRevisionError. */
   readonly at?: number;

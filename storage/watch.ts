@@ -22,8 +22,7 @@ interface PrefixWatchers {
 export class Watchers {
   readonly #groups = new Map<string, PrefixWatchers>();
   /**
-   * The number of groups by the length of their prefix, the shortest first, with the last characters that such prefixes
-   * have had.
+   * The prefix lengths in use, shortest first, each with its number of groups and the final characters of its prefixes.
    */
   readonly #lengths: { readonly length: number; groups: number; readonly ends: number[] }[] = [];
   readonly #onError: (error: unknown) => void;
@@ -54,7 +53,7 @@ export class Watchers {
       let isWatched = false;
       for (const { length, ends } of this.#lengths) {
         if (length > key.length) break;
-        // most prefixes end with a slash, which rules out most lengths without making a text
+        // most prefixes end with a slash, which rules out most lengths without allocating a substring
         if (length > 0 && !ends.includes(key.charCodeAt(length - 1))) continue;
         const group = this.#groups.get(key.slice(0, length));
         if (group === undefined) continue;

@@ -1,11 +1,8 @@
 import type { PendingWrite } from "./batch.js";
 
-/** The most writes in one commit, so that it does not block the event loop for long. */
+/** The maximum number of writes in one commit, so that it does not block the event loop for long. */
 const MAX_URGENT_WRITES = 512;
-/**
- * The same for writes that can wait. They take some milliseconds, which is what a client's request loses in each turn
- * of the event loop.
- */
+/** The limit for background writes, which delay clients' requests by a few milliseconds per commit. */
 const MAX_BACKGROUND_WRITES = 48;
 
 interface QueuedWrite {
@@ -14,7 +11,7 @@ interface QueuedWrite {
   readonly sequence: number;
 }
 
-/** The writes that wait for their commit. A commit takes some of both sorts, so neither waits for the other. */
+/** Writes that wait for a commit. Each commit takes both urgent and background writes, so neither kind starves. */
 export class WriteQueue {
   readonly #urgent: QueuedWrite[] = [];
   readonly #background: QueuedWrite[] = [];
@@ -44,7 +41,7 @@ export class WriteQueue {
     return taken.sort((a, b) => a.sequence - b.sequence).map(({ write }) => write);
   }
 
-  /** The writes that were taken last are the next commit once more. */
+  /** Makes these writes the next batch, to retry them. */
   requeue(writes: readonly PendingWrite[]): void {
     this.#retries = writes;
   }

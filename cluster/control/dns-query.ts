@@ -13,7 +13,7 @@ import { badRequest } from "../../server/errors.js";
 /** The answer of `GET /mockube/dns/query`. */
 export interface DnsQueryResult {
   readonly from: { readonly namespace: string; readonly pod?: string } & ResolverConfig;
-  /** The names in the order in which they were tried, without the last dot. */
+  /** The names in the order in which they were tried, without the trailing dot. */
   readonly tried: readonly { readonly name: string; readonly rcode: string; readonly records: number }[];
   readonly name: string;
   readonly type: string;

@@ -6,7 +6,6 @@ import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { ControlPlane } from "../types.js";
 
-/** The beginning of the forks' paths. */
 export const FORK_PATH_PREFIX = "/mockube/forks/";
 
 /** Forwards requests for forks before the server handles them itself. */

@@ -1,4 +1,4 @@
-/** Forks for clients over HTTP and gRPC, which may be killed before they end their forks. */
+/** Forks for HTTP and gRPC clients. Forks expire when idle, because a client may be killed before it deletes them. */
 
 import { renderKubeconfig } from "../../client/kubeconfig/index.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
@@ -13,7 +13,7 @@ import { FORK_PATH_PREFIX } from "./fork-paths.js";
 import { createIdleLease } from "./idle-lease.js";
 import { durationParameter } from "./parameters.js";
 
-/** The most forks at a time. Each takes a port and about a megabyte, and more when it is used. */
+/** The maximum number of forks at a time. Each takes a port and about a megabyte, and more when it is used. */
 const MAX_FORKS = 200;
 /**
  * How long an unused fork is kept: a developer may stop a test in a debugger before its first request. Later an open
@@ -31,27 +31,26 @@ function parseViaParameter(query: URLSearchParams): string | undefined {
   return via?.replace(/\/+$/, "");
 }
 
-/** Makes forks, lists them and ends them. */
 export function forkRoutes(plane: ControlPlane): ControlRoutes {
   const { forkLease, forks } = plane;
   const family = forkLease?.family ?? { size: 0 };
   let lastId = 0;
   plane.shutdown.add(() => Promise.all([...forks.values()].map(({ end }) => end())));
 
-  /** `via`: the URL by which clients reach this cluster, if they reach no other port. */
+  /** `via` is this cluster's URL, for clients that cannot reach the fork's own port. */
   const createLeasedFork = async (idleMs: number, via: string | undefined): Promise<ForkInfo> => {
     const shutdown = createShutdownStack();
     const end = (): Promise<void> => shutdown.unwind();
     family.size++;
     shutdown.add(() => family.size--);
-    // a fork in use keeps the fork that it was made of
+    // A fork keeps its parent fork from expiring.
     shutdown.add(forkLease?.hold() ?? (() => {}));
     const lease = createIdleLease(idleMs, end);
     shutdown.add(lease.end);
     try {
       const fork = await createFork(plane, { family, hold: lease.hold });
       shutdown.add(() => fork.cluster.stop());
-      // records from the beginning, even if the cluster itself does not, because tests ask for these requests
+      // Start recording requests even if the parent does not, because tests inspect them.
       fork.cluster.requests.clear();
       const { token, ca, controlPort, dnsPort } = fork.cluster;
       const id = `fork-${++lastId}`;

@@ -4,8 +4,8 @@ import type { ShutdownStack } from "../shutdown-stack.js";
 import type { ControlPlane } from "../types.js";
 
 /**
- * Listens for gRPC clients at this port (0: any free port). The gRPC code is loaded with the first connection. Error:
- * the operating system's.
+ * Listens for gRPC clients at this port (0: any free port). The gRPC code is loaded with the first connection. Throws
+ * if the port cannot be opened.
  */
 export async function listenControlGrpc(
   plane: ControlPlane,

@@ -1,7 +1,7 @@
 import { systemClock } from "../../client/clock/clock.js";
 import type { Timer } from "../../client/component/types.js";
 
-/** Keeps something while it is used, and for some time after. */
+/** A lease that expires after it has had no holder for some time. */
 export interface IdleLease {
   /** Marks it as used until the returned function is called. */
   hold(): () => void;

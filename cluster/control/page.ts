@@ -1,7 +1,7 @@
 import { badRequest } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 
-/** The URL of the page about the cluster, for `mockube ui`. */
+/** Returns the web UI's URL, for `mockube ui`. */
 export const pageRoutes = (page: (() => string | undefined) | undefined): ControlRoutes => ({
   "GET page"() {
     const url = page?.();

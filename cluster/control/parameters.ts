@@ -1,4 +1,3 @@
-/** Reads the parameters of a request. */
 import { parseDuration, TimeError } from "../../api/kinds/time.js";
 import { badRequest } from "../../server/errors.js";
 

@@ -6,7 +6,7 @@ import type { ControlRoutes } from "../../server/http/control.js";
 import { createRequestFilter, type RecordedRequests } from "../audit/request-recorder.js";
 import { booleanParameter } from "./parameters.js";
 
-/** The most that a client may leave unread. */
+/** A client that falls this far behind is disconnected. */
 const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
 
 /** A repeated name makes a list. */

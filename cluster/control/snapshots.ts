@@ -1,7 +1,6 @@
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { Snapshots } from "../copies/snapshots/index.js";
 
-/** Makes snapshots and restores them. */
 export const snapshotRoutes = (snapshots: Snapshots): ControlRoutes => ({
   "GET snapshots": async () => ({ snapshots: await snapshots.list() }),
   "POST snapshots": (query) => snapshots.save(requiredParameter(query, "name")),

@@ -19,9 +19,8 @@ function unknown(name: string, registry: Registry): string {
 }
 
 /**
- * Makes the plugins of all blocks, but starts none. Each directive is set up for all blocks before the next one
- * (Caddy's executeDirectives), so that of several mistakes the same one is reported as in CoreDNS. Throws a
- * CorefileError.
+ * Creates the plugins of all blocks, but starts none. Each directive is set up for all blocks before the next one
+ * (Caddy's executeDirectives), so that the first error is the same as in CoreDNS. Throws a CorefileError.
  */
 export async function buildBlocks(
   blocks: readonly ServerBlock[],

@@ -1,6 +1,6 @@
 /** The settings of DNS without a Corefile. */
 interface DefaultCorefile {
-  /** The cluster's domain, lower case, without the last dot. */
+  /** The cluster's domain, lower case, without the trailing dot. */
   readonly domain: string;
   /** Seconds. */
   readonly ttl: number;

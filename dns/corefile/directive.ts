@@ -1,4 +1,4 @@
-/** One line of a Corefile, with the lines in braces behind it. */
+/** A Corefile directive, with its nested block if it has one. */
 export interface CorefileDirective {
   /** The first word. */
   readonly name: string;
@@ -11,17 +11,17 @@ export interface CorefileDirective {
 
 /** `zone zone … { directives }`. */
 export interface ServerBlock {
-  /** Zones in lower case without the last dot ("" is the root), in the order they are written. */
+  /** Zones in lower case without the trailing dot ("" is the root), in the order they are written. */
   readonly zones: readonly string[];
   readonly line: number;
   readonly directives: readonly CorefileDirective[];
 }
 
-/** A mistake in a Corefile, with its place: `Corefile:3: unknown property 'podz'`. */
+/** A Corefile error with its location: `Corefile:3: unknown property 'podz'`. */
 export class CorefileError extends Error {
   constructor(
     readonly line: number,
-    /** The message without its place. */
+    /** The message without its location. */
     readonly reason: string,
     file = "Corefile",
   ) {

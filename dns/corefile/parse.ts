@@ -68,7 +68,7 @@ class CorefileParser {
     this.#tokens.splice(this.#position, 2, ...tokens);
   }
 
-  /** The names before a block. */
+  /** Parses the zone names that precede a server block. */
   #keys(): CorefileToken[] {
     const keys: CorefileToken[] = [];
     for (let expectsKey = false; ; ) {
@@ -213,7 +213,7 @@ class CorefileParser {
     if (transport !== "dns") throw this.error(line, `${text}: transport ${transport} is not supported, only dns`);
     try {
       const { hosts, port = DNS_PORT } = splitHostPort(rest);
-      // the port is set when the responder starts, and 53 stands for it
+      // Port 53 is a placeholder: the real port is chosen when the responder starts.
       if (port !== DNS_PORT)
         throw new Error(
           `${text}: port ${port} is not supported: 53 stands for the port of the responder, whatever that is`,

@@ -15,18 +15,18 @@ export function once(all: readonly CorefileDirective[]): void {
   if (all.length > 1) throw new CorefileError(all[1].line, "this plugin can only be used once per Server Block");
 }
 
-/** The arguments of a line, which must have from `least` to `most`. */
+/** Returns a directive's arguments. Throws unless there are between `min` and `max`. */
 export function argsOf(directive: CorefileDirective, min: number, max = min): readonly string[] {
   const { args } = directive;
   if (args.length < min || args.length > max) throw argError(directive);
   return args;
 }
 
-/** One argument or more. */
+/** Returns a directive's arguments. Throws if there are none. */
 export const requiredArgs = (directive: CorefileDirective): readonly string[] =>
   argsOf(directive, 1, Number.POSITIVE_INFINITY);
 
-/** A property whose presence is its value. */
+/** Reads a boolean property, which takes no arguments. */
 export function flagOf(property: CorefileDirective): true {
   argsOf(property, 0);
   return true;
@@ -68,7 +68,7 @@ export const linesOf = (directive: CorefileDirective): readonly CorefileDirectiv
  */
 export type PropertyReaders<T> = Readonly<Record<string, (property: CorefileDirective, before: T) => Partial<T>>>;
 
-/** The options after all lines in the braces of a directive. `unknown` makes the error for other properties. */
+/** Applies the properties in a directive's block to `defaults`. `unknown` creates the error for an unknown property. */
 export function optionsOf<T>(
   directive: CorefileDirective,
   defaults: T,

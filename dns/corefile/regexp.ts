@@ -1,7 +1,7 @@
 import { POSIX } from "../../api/regexp/ranges.js";
 import { CorefileError } from "./directive.js";
 
-/** A class of characters, such as `0-9A-Za-z`, from its first and last characters in turn. */
+/** Builds a character class such as `0-9A-Za-z` from a flat list of range bounds. */
 const classOf = (ranges: readonly number[]): string =>
   ranges.map((code, i) => `${i % 2 === 0 ? "" : "-"}\\x${code.toString(16).padStart(2, "0")}`).join("");
 

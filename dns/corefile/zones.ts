@@ -1,7 +1,7 @@
 import { type DnsAddress, parseAddress } from "../wire/address.js";
 import { undotted } from "../wire/records.js";
 
-/** The zones for a name of a server block or an argument. */
+/** A parsed zone argument. A CIDR can expand to several zones. */
 interface ZoneAddress {
   /** As written, without the port. */
   readonly hosts: readonly string[];
@@ -14,7 +14,7 @@ const MAX_LABEL = 63;
 const LABEL_BITS = { 4: 8, 6: 4 } as const;
 
 /**
- * Whether the text is a domain name, with or without its last dot. An escaped byte counts as one. Source: miekg/dns
+ * Whether the text is a domain name, with or without its trailing dot. An escaped byte counts as one. Source: miekg/dns
  * IsDomainName.
  */
 export function isDomainName(name: string): boolean {
@@ -56,7 +56,7 @@ function reverseZones(address: DnsAddress, bits: number): string[] {
 }
 
 /**
- * A zone with an optional port; a network means its reverse zones. Errors in CoreDNS's words. Source: CoreDNS
+ * A zone with an optional port; a network means its reverse zones. Throws CoreDNS's error messages. Source: CoreDNS
  * plugin/normalize.go SplitHostPort.
  */
 export function splitHostPort(text: string): ZoneAddress {
@@ -75,10 +75,10 @@ export function splitHostPort(text: string): ZoneAddress {
   return { hosts: reverseZones(network.address, network.bits), port };
 }
 
-/** The form of a zone in this server: lower case, without the last dot. */
+/** The form of a zone in this server: lower case, without the trailing dot. */
 export const zoneOf = (name: string): string => undotted(name.toLowerCase());
 
-/** The zones of an argument, whose transport and port do not matter. Errors in CoreDNS's words. */
+/** The zones of an argument, whose transport and port do not matter. Throws CoreDNS's error messages. */
 export const zonesOf = (text: string): string[] => splitHostPort(splitTransport(text).rest).hosts.map(zoneOf);
 
 /** Splits `tls://…` into `tls` and the rest; the default is `dns`. Source: CoreDNS plugin/pkg/parse Transport. */
@@ -102,7 +102,7 @@ export function originsOf(args: readonly string[], zones: readonly string[]): re
   });
 }
 
-/** Whether a name is the zone itself or below it. Both are in lower case, without the last dot. */
+/** Whether a name is the zone itself or below it. Both are in lower case, without the trailing dot. */
 export const isInZone = (name: string, zone: string): boolean =>
   zone === "" || name === zone || name.endsWith(`.${zone}`);
 

@@ -9,7 +9,7 @@ export interface PodDns {
   };
 }
 
-/** The parts of a resolv.conf that are about names. */
+/** The resolv.conf settings that determine which names are queried. */
 export interface ResolverConfig {
   /** Whether the pod asks the cluster's DNS. */
   readonly cluster: boolean;
@@ -52,7 +52,8 @@ export function stubOf(
 }
 
 /**
- * The names that a pod tries one after the other until one has an answer, without the last dot. Source: resolv.conf(5).
+ * The names that a pod tries one after the other until one has an answer, without the trailing dot. Source:
+ * resolv.conf(5).
  */
 export function candidates(name: string, { search, ndots }: ResolverConfig): readonly string[] {
   if (name.endsWith(".")) return [name.slice(0, -1)];

@@ -22,7 +22,7 @@ const TIMEOUT_MS = 5000;
 const isLoopback = (host: string): boolean => host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
 
 /**
- * Reads `:8080`, `127.0.0.1:8080` or `[::1]:8080`, like Go's net.SplitHostPort. The default host is 127.0.0.1. Errors:
+ * Reads `:8080`, `127.0.0.1:8080` or `[::1]:8080`, like Go's net.SplitHostPort. The default host is 127.0.0.1. Throws
  * CorefileError.
  */
 export function webAddress(text: string, line: number): WebAddress {
@@ -61,8 +61,8 @@ async function open(host: string, port: number): Promise<PluginWebServer> {
 }
 
 /**
- * A plugin that serves a page, and leaves all questions to the next one. `of`: the owner of the address (a cluster);
- * two owners cannot share one. Errors of `start`: the operating system's.
+ * A plugin that serves an HTTP endpoint and passes all queries on. Only plugins with the same `owner` (a cluster) can
+ * share an address. `start` throws if the port cannot be opened.
  */
 export function pagePlugin(name: string, owner: object, { host, port }: WebAddress, page: PluginPage): DnsPlugin {
   const key = `${host} ${port}`;

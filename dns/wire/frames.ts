@@ -7,7 +7,9 @@ export function framed(message: Buffer): Buffer {
   return bytes;
 }
 
-/** Returns a function that gets the bytes of a connection as they come, and passes each complete message to `hear`. */
+/**
+ * Returns a function that gets the bytes of a connection as they come, and passes each complete message to `onMessage`.
+ */
 export function readFrames(onMessage: (message: Buffer) => void): (chunk: Buffer) => void {
   let buffered: Buffer = Buffer.alloc(0);
   return (chunk) => {

@@ -46,8 +46,8 @@ function skipField(reader: DnsReader, field: string, end: number): void {
 }
 
 /**
- * Skips the data of a record, which ends at `end`. Throws Malformed if it does not have the fields of its type. Updates
- * have no data, and data may end after any field. Source: CoreDNS's library, msg.go UnpackRRWithHeader and the unpack
+ * Skips the data of a record, which ends at `end`. Throws MalformedMessage if it does not have the fields of its type.
+ * Updates have no data, and data may end after any field. Source: miekg/dns, msg.go UnpackRRWithHeader and the unpack
  * functions of its types.
  */
 export function passData(reader: DnsReader, type: number, end: number): void {

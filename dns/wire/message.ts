@@ -17,7 +17,7 @@ const EDNS_VERSION = 0x00ff0000;
 const BADVERS = 0x01000000;
 
 /**
- * The answer to a message that is refused before it is read: only opcode and bits of the query (CoreDNS's library,
+ * The answer to a message that is refused before it is read: only opcode and bits of the query (miekg/dns,
  * DefaultMsgAcceptFunc and SetRcodeFormatError).
  */
 function reject(header: DnsHeader, rcode: number, question?: DnsQuestion): Buffer {
@@ -29,7 +29,7 @@ function reject(header: DnsHeader, rcode: number, question?: DnsQuestion): Buffe
 function reply(header: DnsHeader, body: QueryBody, rcode: number, rest: Partial<DnsMessage> = {}): DnsMessage {
   const opcode = opcodeOf(header);
   const echoedFlags = opcode === QUERY ? header.flags & (FLAG.rd | FLAG.cd) : 0;
-  // the answer repeats the size, and of the flags only DO and its neighbours; it has no options
+  // Echo the UDP size and the flags byte that holds DO, but no options.
   const edns: Edns | undefined = body.edns && { size: body.edns.size, ttl: body.edns.ttl & 0xff00 };
   return {
     id: header.id,
@@ -40,7 +40,7 @@ function reply(header: DnsHeader, body: QueryBody, rcode: number, rest: Partial<
   };
 }
 
-/** A question to be answered, with the data for the message around the answer. */
+/** A parsed query, with what is needed to encode its response. */
 export interface QueryMessage {
   readonly header: DnsHeader;
   readonly question: DnsQuestion;

@@ -1,6 +1,6 @@
 /**
- * Checks the bytes of EDNS options that have a defined format, by code. Sources: the RFCs next to them; CoreDNS's
- * library, edns.go.
+ * Checks the bytes of EDNS options that have a defined format, by code. Sources: the RFCs next to them; miekg/dns,
+ * edns.go.
  */
 const OPTIONS: Readonly<Record<number, (bytes: Buffer) => boolean>> = {
   // long-lived queries

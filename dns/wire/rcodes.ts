@@ -1,4 +1,4 @@
-/** The names of response codes in zone files and tools (IANA; CoreDNS's library has the same). */
+/** The names of response codes in zone files and tools (IANA; miekg/dns has the same). */
 const NAMES: Readonly<Record<number, string>> = {
   0: "NOERROR",
   1: "FORMERR",

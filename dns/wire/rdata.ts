@@ -33,7 +33,7 @@ function readAddress(reader: DnsReader, family: 4 | 6, length: number): RecordDa
   return { type: family === 4 ? TYPE.A : TYPE.AAAA, address: { family, bytes, text: "" } };
 }
 
-/** Reads the data of a record up to `end`, and moves the reader behind it. May throw Malformed. */
+/** Reads the data of a record up to `end`, and moves the reader behind it. May throw MalformedMessage. */
 export function readData(reader: DnsReader, type: number, end: number): RecordData {
   if (type === TYPE.A || type === TYPE.AAAA) return readAddress(reader, type === TYPE.A ? 4 : 6, end - reader.offset);
   if (type === TYPE.TXT) {

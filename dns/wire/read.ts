@@ -82,7 +82,7 @@ function readQuestion(reader: DnsReader): DnsQuestion {
 /**
  * Reads the rest of a query: one question, then the announced records, of which only EDNS is kept (the last, if there
  * are several). If the message ends before its type or class, these are 0; if it ends before an announced record, that
- * is ignored. CoreDNS's library does the same.
+ * is ignored. miekg/dns does the same.
  */
 export function readBody(bytes: Buffer, header: DnsHeader): QueryBody {
   const reader = new DnsReader(bytes);
@@ -124,7 +124,7 @@ export interface DnsReply {
   readonly short?: boolean;
 }
 
-/** Reads the records of one section. EDNS records go to `see`. */
+/** Reads the records of one section. EDNS records go to `onEdns`. */
 function readRecords(reader: DnsReader, count: number, onEdns: (edns: Edns) => void): ResourceRecord[] {
   const records: ResourceRecord[] = [];
   for (let i = 0; i < count && !reader.ended; i++) {

@@ -1,17 +1,18 @@
-/** The size of the header in bytes. */
 export const HEADER_SIZE = 12;
 const MAX_NAME = 255;
 const MAX_POINTERS = 126;
 
 /**
- * Thrown when a part of the message is missing (`short`) or invalid. It is no Error, because a stack trace takes longer
- * than the whole message.
+ * Thrown when a part of the message is missing (`short`) or invalid. It does not extend Error, because capturing a
+ * stack trace takes longer than parsing the message.
  */
 export class MalformedMessage {
   constructor(readonly short = false) {}
 }
 
-/** Reads the parts of a message one after the other, starting after its header. Each method may throw Malformed. */
+/**
+ * Reads the parts of a message one after the other, starting after its header. Each method may throw MalformedMessage.
+ */
 export class DnsReader {
   offset = HEADER_SIZE;
 
@@ -47,7 +48,7 @@ export class DnsReader {
     return Buffer.from(this.bytes.subarray(from, this.offset));
   }
 
-  /** A text with its length before it. */
+  /** Reads a length-prefixed string. */
   text(): string {
     return this.octets(this.octet()).toString("latin1");
   }

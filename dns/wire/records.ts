@@ -65,7 +65,7 @@ export const CLASS_IN = 1;
 export const CLASS_ANY = 255;
 
 /**
- * The data of a record. Names are written without the last dot; a dot or backslash inside a label has a backslash
+ * The data of a record. Names are written without the trailing dot; a dot or backslash inside a label has a backslash
  * before it.
  */
 export type RecordData =
@@ -114,10 +114,7 @@ export interface DnsQuestion {
 
 /** Lets the server send a cached answer again. */
 export interface Aging {
-  /**
-   * The remaining TTL of all its records in seconds, or undefined if this answer is no longer valid. Called before each
-   * time that the answer is sent, and counted.
-   */
+  /** The remaining TTL in seconds, or undefined if the answer has expired. Each call counts as a cache hit. */
   left(): number | undefined;
 }
 
@@ -137,11 +134,13 @@ export interface DnsAnswer {
   /** Another server sent the answer, including any failure code. */
   readonly received?: boolean;
   /**
-   * The answer to this question stays the same until something changes that this server watches (its zones, its files).
-   * A plugin that must see each question, or that uses other data, leaves it out.
+   * Allows the response cache to reuse the answer until a zone or hosts file changes. A plugin that must see every
+   * query leaves it unset.
    */
   readonly fixed?: boolean;
-  /** A cache keeps the answer, and its TTL goes down. Without `fixed`, this must be left out, too. */
+  /**
+   * Set by the `cache` plugin for an answer whose TTL counts down. `preventCaching` clears it together with `fixed`.
+   */
   readonly aging?: Aging;
   /** Addresses are sent in another order each time (`loadbalance`). */
   readonly shuffle?: boolean;
@@ -172,9 +171,9 @@ export function nameOf(labels: readonly string[]): string {
     : labels.join(".");
 }
 
-/** Splits a written name into labels, with or without its last dot. */
+/** Splits a written name into labels, with or without its trailing dot. */
 export const labelsOf = (name: string): string[] =>
   (name.match(/(?:\\.|[^.\\])+/gs) ?? []).map((label) => label.replace(/\\(.)/gs, "$1"));
 
-/** A name without its last dot; a dot inside a label has a backslash before it. */
+/** A name without its trailing dot; a dot inside a label has a backslash before it. */
 export const undotted = (name: string): string => name.replace(/(?<!\\)\.$/, "");

@@ -2,7 +2,7 @@ import { parseAddress } from "./address.js";
 import { CLASS_IN, FIELDS, type RecordData, type ResourceRecord, TYPE, undotted } from "./records.js";
 import { classNumber, typeNumber } from "./types.js";
 
-/** The TTL of a record without one, in seconds. Source: CoreDNS's library, NewRR. */
+/** The TTL of a record without one, in seconds. Source: miekg/dns, NewRR. */
 const DEFAULT_TTL = 3600;
 const MAX_VALUE = { word: 0xffff, long: 0xffffffff } as const;
 const MAX_TEXT = 255;
@@ -76,7 +76,7 @@ function dataOf(type: string, words: readonly string[]): RecordData {
 
 /**
  * Reads one record in the format of zone files: `NAME [TTL] [CLASS] TYPE VALUE…`, with TTL and class in any order.
- * Throws an error that says what is wrong. Source: RFC 1035, section 5.1; CoreDNS's library, NewRR.
+ * Throws an error that says what is wrong. Source: RFC 1035, section 5.1; miekg/dns, NewRR.
  */
 export function parseRecord(text: string): ResourceRecord {
   const words = wordsOf(text);

@@ -4,7 +4,7 @@ import { type KeyValue as KeyValueMessage, KeyValueSchema } from "../../api/grpc
 import type { KeyValue } from "../store.js";
 import type { ValueCodec } from "./types.js";
 
-/** The only member, which is the leader. Its name is that of a single etcd. */
+/** The cluster's only member, with the name of a default single-node etcd. */
 export const MEMBER = {
   clusterId: 0xcdf818194e3a8c32n,
   memberId: 0x8e9e05c52164694dn,

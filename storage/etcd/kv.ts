@@ -18,7 +18,7 @@ import type { EtcdOptions } from "./types.js";
 /** Source: etcd embed.DefaultMaxTxnOps. */
 const MAX_TXN_OPS = 128;
 
-/** Makes a gRPC method from a function that returns a promise. */
+/** Creates a gRPC method from a function that returns a promise. */
 export const unary =
   <Input, Output>(run: (request: Input) => Promise<Output> | Output): handleUnaryCall<Input, Output> =>
   async (call, callback) => {
@@ -50,7 +50,7 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
   async function applyOperation(operation: TxnOperation): Promise<TxnPlan & { readonly revision: number }> {
     const values = await decodePutValues(operation);
     for (;;) {
-      // all other writes are added to the last one, so its key must be known before
+      // The other writes are attached to the last one with `alsoWrite`, so plan once to find its key.
       const first = planTxn(operation, store, values, contents);
       const last = first.writes.at(-1);
       if (!last) return { ...first, revision: store.revision };

@@ -20,7 +20,7 @@ interface TxnWrite {
   readonly decision: WriteDecision;
 }
 
-/** One step of the answer to an operation. */
+/** What is needed to build the response to one operation. */
 export type OperationPlan =
   /** `after`: the number of writes before it. */
   | { readonly op: "range"; readonly request: RangeRequest; readonly after: number }
@@ -42,7 +42,7 @@ const TARGETS: Readonly<
   0: (entry) => (entry ? keyVersion(entry) : 0n),
   1: (entry) => BigInt(entry?.created ?? 0),
   2: (entry) => BigInt(entry?.revision ?? 0),
-  // a missing key has no value, and no value is equal to that
+  // Comparing the value of a missing key always fails.
   3: (entry, contents) => entry && contents.toEtcdValue(entry),
   4: () => 0n,
 };

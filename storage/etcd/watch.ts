@@ -19,8 +19,8 @@ const TYPE = { put: EventType.PUT, delete: EventType.DELETE } as const;
 /** The event types that a watch can leave out. */
 const FILTERS = { 0: "put", 1: "delete" } as const;
 /**
- * The most events that wait for a slow client. Beyond that the connection is closed, because they would fill the
- * memory.
+ * The maximum number of events that wait for a slow client. Beyond that the connection is closed, because they would
+ * fill the memory.
  */
 const MAX_BUFFERED_RESPONSES = 10_000;
 

@@ -1,17 +1,14 @@
-/**
- * Events are written by the thousand and seldom read, so their bytes are compressed together. A reader of such an entry
- * gets a new one each time.
- */
+/** Events are written by the thousand and seldom read, so their bytes are compressed together in packs. */
 import { brotliCompress, brotliDecompressSync, constants } from "node:zlib";
 import type { StoredEntry } from "../entry.js";
 
-/** The bytes of several entries, which are made anew for each reader. */
+/** Provides the bytes of several entries on demand. */
 export interface EntryBytes {
   at(index: number): Buffer;
   sizeAt(index: number): number;
-  /** The bytes are in the file of the store, which removes them some time after a change of their entry. */
+  /** Whether the bytes are in the store's file, where compaction eventually removes those of replaced entries. */
   readonly isOnDisk?: boolean;
-  /** The revision that created an entry, for entries that do not know it themselves. */
+  /** An entry's create revision, for entries that load it lazily. */
   createRevisionAt?(index: number): number;
 }
 

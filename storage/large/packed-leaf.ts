@@ -1,4 +1,4 @@
-/** Entries whose bytes are in a pack. Of their keys there is only what sets each apart from the one before it. */
+/** Compact leaves for entries whose bytes are in a pack. Their keys are prefix-compressed. */
 import { type PackLocation, StoredEntry } from "../entry.js";
 import { utf8SortRank } from "../keys.js";
 import type { KeyValue } from "../store.js";
@@ -8,7 +8,7 @@ import type { EntryBytes } from "./pack.js";
 export const PACKED_LEAF_LIMIT = 64;
 
 /**
- * The numbers that are stored for each entry: two revisions, the place of its bytes, and the lengths of the parts of
+ * The numbers that are stored for each entry: two revisions, the location of its bytes, and the lengths of the parts of
  * its key.
  */
 const WORDS_PER_ENTRY = 4;
@@ -21,7 +21,10 @@ export interface PackedEntry {
   readonly packed: PackLocation;
 }
 
-/** Undefined if the entry cannot rest: its bytes are not in a pack yet, or its numbers are too large. */
+/**
+ * Undefined if the entry cannot go into a packed leaf: its bytes are not in a pack, or its revision or key is too
+ * large.
+ */
 export function asPackedEntry(entry: KeyValue | undefined): PackedEntry | undefined {
   if (
     !(entry instanceof StoredEntry && entry.seldomRead) ||
@@ -34,8 +37,8 @@ export function asPackedEntry(entry: KeyValue | undefined): PackedEntry | undefi
 }
 
 /**
- * Neighbouring entries that are not in use, in a form that takes some tens of bytes for each instead of hundreds. Of
- * each key, it stores only the part that differs from the key before. Reading an entry makes a new object. Immutable.
+ * Adjacent cold entries, in a form that takes some tens of bytes for each instead of hundreds. Of each key, it stores
+ * only the part that differs from the key before. Reading an entry makes a new object. Immutable.
  */
 export class PackedLeaf {
   readonly length: number;

@@ -1,23 +1,23 @@
 /**
- * Brings a large file into the system's cache, in another thread. A large cluster that starts again reads most of its
- * objects, which lie all over the file. If they come from the disk one by one, that takes longer than all else.
+ * Warms the page cache with a large file, on the thread pool. A large cluster reads most of its objects after a
+ * restart, and random disk reads would dominate its start time.
  */
 import { closeSync, openSync, readv, statSync } from "node:fs";
 import { totalmem } from "node:os";
 
 const MIB = 1024 * 1024;
-/** Smaller files are read soon enough when they are needed. */
+/** Smaller files are fast enough to read on demand. */
 const LARGE_BYTES = 256 * MIB;
-/** One call fills the same buffer again and again, so that it goes on while the main thread is busy for seconds. */
+/** One readv call refills the same buffer many times, so that reading continues while the main thread is blocked. */
 const [BUFFER_BYTES, FILLS] = [4 * MIB, 400];
 
 /**
- * Returns a function that ends it. Call that only after the database is closed: closing any descriptor of a file
- * removes the process's locks on it.
+ * Starts reading, and returns a function that stops it. Call that only after the database is closed: closing any
+ * descriptor of a file removes the process's locks on it.
  */
 export function readAhead(file: string, largeBytes = LARGE_BYTES): () => void {
   const { size } = statSync(file);
-  // a cache that cannot keep the file would only lose what else it has
+  // A file that does not fit in the page cache would only evict other data.
   if (size < largeBytes || size > totalmem() / 2) return () => {};
   const descriptor = openSync(file, "r");
   const buffers = new Array<Buffer>(FILLS).fill(Buffer.allocUnsafe(BUFFER_BYTES));

@@ -20,9 +20,9 @@ const CHUNK_SIZE = 64;
 /** The estimated memory of a change in addition to its entries' bytes. */
 const OVERHEAD = 300;
 /**
- * The most bytes that history may keep in memory: at least 5,000 changes, far more than between a list and the watch or
- * next page that follows it. A watch from before them gets a 410, as from kube-apiserver when its watch cache has moved
- * on.
+ * The maximum number of bytes that history may keep in memory: at least 5,000 changes, far more than between a list and
+ * the watch or next page that follows it. A watch from before them gets a 410, as from kube-apiserver when its watch
+ * cache has moved on.
  */
 const HISTORY_BYTES = 16 * 1024 * 1024;
 
@@ -30,7 +30,7 @@ interface MemoryLogOptions {
   /** The revision before the first change. */
   readonly revision?: number;
   readonly compacted?: number;
-  /** The most bytes that history may keep in memory. */
+  /** The maximum number of bytes that history may keep in memory. */
   readonly limit?: number;
 }
 
@@ -44,7 +44,7 @@ export class MemoryLog implements RevisionLog {
   #revision: number;
   #compacted: number;
   readonly #limit: number;
-  /** The bytes that only history keeps in memory. */
+  /** The bytes that are retained only for history. */
   #bytes = 0;
 
   constructor({ revision = FIRST_REVISION, compacted = 0, limit = HISTORY_BYTES }: MemoryLogOptions = {}) {
@@ -129,7 +129,6 @@ export class MemoryLog implements RevisionLog {
     this.#chunks = [];
   }
 
-  /** Whether the whole first chunk is from before the floor. */
   #isFirstChunkCompacted(): boolean {
     return this.#chunks.length > 0 && this.#start + this.#chunks[0].length - 1 <= this.#compacted;
   }

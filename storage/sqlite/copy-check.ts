@@ -8,7 +8,7 @@ const COPY_ADVICE = "copy the whole folder while mockube is stopped, or use `moc
 
 /**
  * Notices for the user if the file was copied, or replaced by another one. Throws StorageError: corrupt, if the copy is
- * incomplete. The pages are only checked if they may not belong together.
+ * incomplete. The integrity check runs only if the WAL is missing or unsealed.
  */
 export function checkCopiedFile(
   db: Database,

@@ -1,13 +1,13 @@
 /**
- * Entries of an earlier process whose values are still in the file: a large store would need many seconds, and much
- * memory, to read them all at its start.
+ * Entries whose values are read from the file on demand. Loading them all at startup would cost a large store many
+ * seconds and much memory.
  */
 import { StorageError } from "../errors.js";
 import type { EntryBytes } from "../large/pack.js";
 import { CompactedError } from "../store.js";
 import type { Database, SqliteStatement } from "./driver.js";
 
-/** What the index of keys does not know of a row. */
+/** The columns of a row that SQLite's key index does not cover. */
 export interface DiskRow {
   readonly created: number;
   readonly bytes: Buffer;
@@ -15,12 +15,11 @@ export interface DiskRow {
 
 type JoinedRows = [revisions: string, created: string, sizes: string, values: Buffer | null];
 
-/** The most rows that are read at once. The largest objects have 1.5 MiB. */
+/** The maximum number of rows that are read at once. The largest objects have 1.5 MiB. */
 const MAX_READ_AHEAD_ROWS = 32;
 
 /**
- * Reads rows by their revisions. A call takes SQLite's drivers five times as long as a row, so a reader that goes from
- * one key to the next gets more and more rows with each call.
+ * Reads rows by revision. A driver call costs five times as much as a row, so sequential reads fetch growing batches.
  */
 export class RowReader {
   readonly #single: SqliteStatement;
@@ -41,7 +40,7 @@ export class RowReader {
       .raw();
   }
 
-  /** One of `revisions`, which are in the order of their keys. Undefined if a compaction has removed the row. */
+  /** Reads the row of `revisions[index]`; `revisions` is in key order. Undefined if compaction has removed the row. */
   read(revisions: readonly number[], index: number): DiskRow | undefined {
     const revision = revisions[index];
     const cached = this.#last.get(revision);
@@ -66,7 +65,7 @@ export class RowReader {
     return new Map(row && [[revision, { created: row[0], bytes: row[1] }]]);
   }
 
-  /** Undefined if a value is no text, and was cut off at a zero byte: clients of etcd's API can store any bytes. */
+  /** Undefined if a binary value was truncated at a zero byte. Clients of etcd's API can store such values. */
   #readMany(wanted: readonly number[]): Map<number, DiskRow> | undefined {
     const columns = this.#joined.get(JSON.stringify(wanted)) as JoinedRows;
     const [revisions, created, sizes] = [0, 1, 2].map((i) => JSON.parse(columns[i] as string) as number[]);
@@ -81,7 +80,7 @@ export class RowReader {
   }
 }
 
-/** Some thousand entries with neighbouring keys. */
+/** A few thousand on-disk entries with adjacent keys. */
 export class DiskEntries implements EntryBytes {
   readonly #reader: Pick<RowReader, "read">;
   readonly #revisions: number[] = [];
@@ -91,7 +90,7 @@ export class DiskEntries implements EntryBytes {
     this.#reader = reader;
   }
 
-  /** Returns the place of the entry. */
+  /** Returns the index of the entry. */
   add(revision: number): number {
     return this.#revisions.push(revision) - 1;
   }
@@ -119,7 +118,7 @@ export class DiskEntries implements EntryBytes {
 
   #row(index: number): DiskRow {
     const row = this.#loaded ? this.#loaded[index] : this.#reader.read(this.#revisions, index);
-    // only a reader that took longer than the history lasts can still ask for it
+    // Only a reader that outlasted a compaction can get here.
     if (!row) throw new CompactedError(this.#revisions[index], this.#revisions[index] + 1);
     return row;
   }

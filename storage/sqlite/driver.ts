@@ -93,8 +93,8 @@ function libsql(): SqliteDriver["open"] {
 }
 
 /**
- * Loads node:sqlite without Node's warning that it is experimental, because the command reports the SQLite in its own
- * words.
+ * Loads node:sqlite without Node's warning that it is experimental, because the command prints its own notice about the
+ * driver.
  */
 function nodeSqlite(): SqliteDriver["open"] {
   const { emitWarning } = process;

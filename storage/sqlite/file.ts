@@ -109,7 +109,7 @@ export function unwritableError(file: string, cause: unknown): StorageError {
 }
 
 /**
- * Makes a file that only its owner can read, because it will contain Secrets and private keys. SQLite gives its
+ * Creates a file that only its owner can read, because it will contain Secrets and private keys. SQLite gives its
  * journals the same mode.
  */
 function createPrivate(file: string): void {
@@ -123,7 +123,8 @@ function createPrivate(file: string): void {
 function checkHeader(file: string, header: Buffer, schema: SqliteSchema): void {
   if (header.length < HEADER_BYTES || header.toString("latin1", 0, MAGIC.length) !== MAGIC)
     throw foreignFileError(file);
-  // prepareToShrink writes a header of its own, and if the process is killed before the tables exist, only that is left
+  // `enableIncrementalVacuum` writes a header. If the process was killed before the tables existed, that is all there
+  // is.
   if (
     header.readInt32BE(CAN_SHRINK_AT) !== 0 &&
     [SCHEMA_COOKIE_AT, USER_VERSION_AT, APPLICATION_ID_AT].every((at) => header.readInt32BE(at) === 0)

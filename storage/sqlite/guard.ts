@@ -31,7 +31,8 @@ export function acquireGuard(file: string): ReleaseGuard {
 function lockSocket(name: string): ReleaseGuard | undefined {
   const release = bind(name);
   if (release) return release;
-  // Node reports the reason only later. If an unused name fails too, it is not that the name is taken.
+  // Node reports the error code asynchronously, so try an unused name. If that fails too, binding is not allowed at
+  // all.
   const releaseUnused = bind(`mockube-${randomUUID()}`);
   releaseUnused?.();
   return releaseUnused ? undefined : NO_GUARD;

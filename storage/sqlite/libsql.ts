@@ -4,8 +4,8 @@ import { fileIdentity } from "./file.js";
 import type { RowMapper } from "./node-sqlite.js";
 
 /**
- * The parts of libsql that are used. Values are passed as one list, because libsql takes a single Buffer for a list of
- * names.
+ * The parts of libsql that are used. Values are passed as one list, because libsql takes a single Buffer for named
+ * parameters.
  */
 export type Libsql = new (file: string, options: { readonly timeout: number }) => LibsqlDatabase;
 interface LibsqlDatabase {

@@ -30,7 +30,7 @@ export interface LiveOptions {
 interface LiveState {
   /** Sorted by key. */
   readonly entries: (StoredEntry | LazyKeyRange)[];
-  /** What stays in the file. It grows when unread keys are read. */
+  /** The entries whose values stay in the file. The list grows as lazy ranges are loaded. */
   readonly onDisk: readonly DiskEntries[];
 }
 
@@ -72,7 +72,7 @@ const newestRows = (upTo: "<" | "<="): string =>
   `SELECT key, max(revision) AS revision, deleted FROM log WHERE key > ? AND key ${upTo} ? GROUP BY key ORDER BY key LIMIT ${KEYS_PER_QUERY}`;
 
 class LiveKeyReader {
-  /** Where the values of entries are: of those that are seldom read, and of the others. */
+  /** The on-disk values of seldom-read entries. */
   readonly onDisk: DiskEntries[] = [];
   readonly frequentlyRead: DiskEntries[] = [];
   readonly #following: SqliteStatement;
@@ -89,7 +89,7 @@ class LiveKeyReader {
       .raw();
   }
 
-  /** The entries after one key, up to another one. */
+  /** The live entries with `first` < key <= `last`. */
   read(first: string, last: string | Buffer): StoredEntry[] {
     this.reader.checkOpen();
     const entries: StoredEntry[] = [];

@@ -27,7 +27,7 @@ type EventRow = [
 const SWEEP_REVISIONS = 256;
 /** A store counts as busy if this much is written during one compaction. */
 const BUSY_BYTES = 16 * 1024 * 1024;
-/** The most rows in one statement. A call takes SQLite's drivers as long as several rows. */
+/** The maximum number of rows per INSERT. Batching helps because a driver call costs as much as several rows. */
 const ROWS_PER_INSERT = 16;
 
 /** The append-only log in an SQLite database; schema.ts describes the tables. */
@@ -36,7 +36,7 @@ export class SqliteLog implements RevisionLog {
   readonly #close: () => void;
   readonly #begin: SqliteStatement;
   readonly #commit: SqliteStatement;
-  /** By the number of their rows. */
+  /** Prepared INSERT statements, indexed by row count. */
   readonly #inserts: SqliteStatement[] = [];
   readonly #reader: RowReader;
   readonly #stateAt: SqliteStatement;
@@ -174,7 +174,7 @@ export class SqliteLog implements RevisionLog {
     this.#compacted = revision;
     this.#appended = 0;
     this.#wal?.scheduleCheckpoint();
-    // repeated from time to time, beginning soon after the start of a cluster
+    // Compaction first runs soon after startup and then periodically, which suits refilling the reserve.
     void this.reserve?.fill();
   }
 

@@ -116,8 +116,8 @@ function openFile(
   { fsync = false, readAheadFrom, onNotice, onLost }: OpenOptions,
 ): OpenDatabase {
   const walStatus = inspectWal(file, () => isLockedBySqlite(file, sqlite));
-  // SQLite would wait for the disk nine times to make an empty file, where no data can be lost. The first checkpoint
-  // comes within seconds and waits for everything.
+  // Creating an empty file would take nine fsyncs, with no data to protect. The first checkpoint syncs it within
+  // seconds.
   const skipsSync = !fsync && statSync(file).size === 0;
   let db: Database | undefined;
   try {
@@ -196,7 +196,7 @@ function initializeSchema(
   if (version < schema.version) migrate(db, version, schema);
 }
 
-/** Migrates without a WAL, so that the new version is in the header of the main file (see Schema). */
+/** Migrates without a WAL, so that the new version is in the header of the main file (see SqliteSchema). */
 function migrate(db: Database, from: number, schema: SqliteSchema): void {
   db.pragma("journal_mode = DELETE");
   db.exec("BEGIN EXCLUSIVE");

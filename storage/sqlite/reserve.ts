@@ -40,13 +40,13 @@ export class FileReserve implements DiskReserve {
     this.#file = reserveOf(database);
   }
 
-  /** Makes the file in the background if it is missing. A disk that is nearly full gets none. */
+  /** Creates the file in the background if it is missing. A disk that is nearly full gets none. */
   async fill(): Promise<void> {
     if (this.monitor?.findLoss()) return;
     if (statSync(this.#file, { throwIfNoEntry: false })?.size === RESERVE_BYTES || !this.#hasFreeSpace()) return;
     try {
-      // An incomplete file is written again. It has its final name from the start, so that `spend` can remove it at any
-      // time.
+      // An incomplete file is written again. It has its final name from the start, so that `release` can remove it at
+      // any time.
       const descriptor = openSync(this.#file, "w", 0o600);
       await write(descriptor, Buffer.alloc(RESERVE_BYTES)).finally(() => closeSync(descriptor));
     } catch {

@@ -9,7 +9,7 @@ import { type Migration, migrations } from "./migrations.js";
 export interface SqliteSchema {
   /** The version that this program writes. Newer files are refused; older ones are migrated. */
   readonly version: number;
-  /** Makes the tables in an empty file. Runs inside a transaction. */
+  /** Creates the tables in an empty file. Runs inside a transaction. */
   create(db: Database): void;
   readonly migrations: readonly Migration[];
 }

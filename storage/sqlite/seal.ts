@@ -8,7 +8,7 @@ import type { Database } from "./driver.js";
  */
 export interface Seal {
   readonly id: string;
-  /** The seal before, until neither the file nor the WAL contains it any more. */
+  /** The previous seal's ID, for as long as the file or the WAL may still contain it. */
   readonly before: string;
   /** SQLite's schema version. It changes when VACUUM rewrites the file with other pages. */
   readonly schema: number;
@@ -52,7 +52,7 @@ export function parseSealPage(page: Buffer): Seal | undefined {
 
 /**
  * Whether a WAL belongs to a file with this schema version. The process may have ended between any two steps of
- * Wal.fold.
+ * `Wal.#rotate`.
  */
 export const matchesWal = (wal: Seal, file: Seal | undefined, schema: number): boolean =>
   file !== undefined &&

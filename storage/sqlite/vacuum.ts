@@ -13,7 +13,7 @@ const INCREMENTAL = 2;
 const readPragma = (db: Database, what: "page_count" | "freelist_count" | "auto_vacuum"): number =>
   db.pragma(what, { simple: true }) as number;
 
-/** Allows an empty file to shrink from now on. Another file must be rewritten first. */
+/** Enables incremental vacuum. A file that already has tables needs a VACUUM for this to take effect. */
 export function enableIncrementalVacuum(db: Database): void {
   // SQLite writes to the file for this, even if the value stays the same
   if (readPragma(db, "auto_vacuum") !== INCREMENTAL) db.pragma(`auto_vacuum = ${INCREMENTAL}`);
@@ -29,14 +29,14 @@ export function incrementalVacuum(db: Database, wal?: Wal): boolean {
   const left = readPragma(db, "freelist_count");
   if (left === free) return false;
   if (left > KEPT_PAGES) return true;
-  // until then only the WAL has the new length of the file
+  // The file only shrinks at a checkpoint.
   wal?.checkpointNow();
   return false;
 }
 
 /**
- * Called after prepareToShrink: rewrites a file of an earlier version that cannot shrink and is mostly free. If that
- * fails, the file stays as it is, and works.
+ * Rewrites a mostly empty file from a release without incremental vacuum. Call it after `enableIncrementalVacuum`. A
+ * failure leaves the file unchanged and usable.
  */
 export function vacuumIfMostlyFree(db: Database): void {
   if (readPragma(db, "auto_vacuum") === INCREMENTAL) return;
@@ -44,7 +44,7 @@ export function vacuumIfMostlyFree(db: Database): void {
   const used = readPragma(db, "page_count") - free;
   if (free <= Math.max(used, KEPT_PAGES) || used > REWRITABLE_PAGES) return;
   try {
-    // VACUUM changes the schema version, which an existing WAL was begun with
+    // VACUUM changes the schema version, which would no longer match the seal of an existing WAL.
     db.pragma("wal_checkpoint(TRUNCATE)");
     db.exec("VACUUM");
   } catch {

@@ -11,10 +11,10 @@ import { newSealId, readSeal, writeSeal } from "./seal.js";
 const WAL_BYTES = 16 * 1024 * 1024;
 /** Smaller on a full disk, so that the space of the WAL can be used again. */
 const WAL_BYTES_WHEN_FULL = 256 * 1024;
-/** The start of a cluster, which asks for this checkpoint, is over after this time. */
+/** Delays the checkpoint that a starting cluster schedules until startup is over. */
 const CHECKPOINT_DELAY_MS = 1000;
 
-/** Whether the WAL file keeps its size, which is faster than growing again. */
+/** RESTART keeps the WAL file's size, which is faster than growing it again. TRUNCATE empties the file. */
 type CheckpointMode = "RESTART" | "TRUNCATE";
 
 interface WalOptions {
@@ -25,10 +25,7 @@ interface WalOptions {
   readonly fsync: boolean;
 }
 
-/**
- * Copies the WAL into its file from time to time. SQLite's automatic checkpoints are off, because each new WAL must
- * begin with a new seal.
- */
+/** Runs WAL checkpoints. SQLite's automatic checkpoints are off, because each new WAL must begin with a new seal. */
 export class Wal {
   readonly #pageSize: number;
   /** The id of the seal at the beginning of the WAL; undefined while it is empty. */

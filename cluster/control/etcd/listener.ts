@@ -27,9 +27,8 @@ function etcdctlEnvFile(url: string, folder: string): string {
 }
 
 /**
- * Opens etcd's API. etcd has no RBAC, so every client that is let in may do everything. Therefore it has its own
- * certificate authority, as in kubeadm, which is made again at each start, and accepts only clients with a certificate
- * from it.
+ * Opens etcd's API. It has no RBAC, so any accepted client has full access. As in kubeadm, it therefore requires client
+ * certificates from a separate CA, which is regenerated at each start.
  */
 export async function openEtcd(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<EtcdPort> {
   const { config, store } = plane;

@@ -16,7 +16,7 @@ import { type ControlMethod, METHODS, toRequestMessage } from "./methods.js";
 // so that reflection returns the comments of the .proto file, which document the API
 Control.file.proto.sourceCodeInfo = create(SourceCodeInfoSchema, { location: CONTROL_COMMENTS });
 
-/** How long before a call's deadline the client is told what it still waits for. */
+/** A wait times out this long before the call's deadline, so that the client gets the reason. */
 const BEFORE_DEADLINE_MS = 100;
 
 /** The fields of a message as URL parameters. */

@@ -7,7 +7,7 @@ import { FAULT_OPTION_TYPES, parseDelay } from "../../../server/faults/options.j
 
 export interface ControlMethod {
   readonly route: string;
-  /** The route's names for fields. */
+  /** Maps message fields to query parameters, where the names differ. */
   readonly names?: Readonly<Record<string, string>>;
   /** The field that is the body of the request. */
   readonly body?: string;

@@ -38,7 +38,7 @@ function isExpired({ data }: ResourceRecord, now: number): boolean {
 const hasType = (records: readonly ResourceRecord[], type: number): boolean =>
   records.some(({ data }) => typeOf(data) === type);
 
-/** The name at the end of the aliases, in lower case; undefined if they do not lead to a single name. */
+/** The lower-case name at the end of a CNAME chain, or undefined if the chain loops or forks. */
 function followCnames(answers: readonly ResourceRecord[], from: string): string | undefined {
   const seen = new Set<string>();
   for (let name = from; ; ) {
@@ -56,8 +56,8 @@ function followCnames(answers: readonly ResourceRecord[], from: string): string 
 }
 
 /**
- * Whether the answers contain the requested type, at the end of the aliases (RFC 1034, section 3.6.2). `name`: lower
- * case.
+ * Whether the answers contain the requested type, at the end of the CNAME chain (RFC 1034, section 3.6.2). `name`:
+ * lower case.
  */
 function answersQuestion(
   { rcode, answers: all }: DnsAnswer,
@@ -110,7 +110,7 @@ export function isCacheable(answer: DnsAnswer, kind: ResponseKind, name: string,
 }
 
 /**
- * The smallest TTL in an answer, in seconds, and at most `most`. Source: CoreDNS plugin/pkg/dnsutil
+ * The smallest TTL in an answer, in seconds, and at most `max`. Source: CoreDNS plugin/pkg/dnsutil
  * MinimalTTLWithMaximum.
  */
 export function minimalTtl({ answers, authorities, additionals }: DnsAnswer, kind: ResponseKind, max: number): number {

@@ -20,7 +20,7 @@ export interface CacheLimits {
   readonly except: readonly string[];
 }
 
-/** The settings of `cache`. Zones in lower case, without the last dot. */
+/** The settings of `cache`. Zones in lower case, without the trailing dot. */
 export interface CacheOptions {
   readonly zones: readonly string[];
   readonly success: CacheLimits;
@@ -134,7 +134,7 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
   },
 };
 
-/** Reads a `cache` directive of a block for `zones`. Errors: CorefileError. Source: CoreDNS plugin/cache/setup.go. */
+/** Reads a `cache` directive of a block for `zones`. Throws CorefileError. Source: CoreDNS plugin/cache/setup.go. */
 export function cacheOptions(directive: CorefileDirective, zones: readonly string[]): CacheOptions {
   const [first, ...rest] = directive.args;
   let options = DEFAULTS;

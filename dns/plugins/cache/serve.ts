@@ -38,7 +38,7 @@ const withTtl = (records: readonly ResourceRecord[], ttl: number): ResourceRecor
  * the client.
  */
 const withAnswerTtl = (answer: DnsAnswer, ttl: number): DnsAnswer => ({
-  // cached records get older without a change that the server would notice
+  // TTLs count down without a zone change, so the answer is not `fixed`.
   ...preventCaching(answer),
   answers: withTtl(answer.answers, ttl),
   authorities: withTtl(answer.authorities, ttl),
@@ -99,7 +99,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     counters.entries(positive.size, negative.size);
     return item;
   };
-  /** Lets the server send an item again directly, while the cache only has to count the query. */
+  /** Lets the response cache (dns/exchange.ts) reuse an item, while this plugin still counts the hits. */
   const agingOf = (item: DnsCacheItem, key: string): Aging | undefined => {
     const left = (): number | undefined => {
       const time = now();
@@ -111,7 +111,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     return prefetch.amount === 0 ? { left } : undefined;
   };
 
-  /** The client's answer when a new one has arrived, which is also cached. */
+  /** Caches a fresh answer if possible, and returns the answer for the client. */
   const cacheResponse = (
     key: string,
     request: DnsRequest,
@@ -175,7 +175,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
       const key = `${dnssecOk ? 1 : 0}${flags & FLAG.cd ? 1 : 0} ${question.type} ${question.class} ${name}`;
       const time = now();
       const item = recordLookup(key, lookup(key, time));
-      // the cached answer must also serve clients that ask whether it was verified
+      // Always request the AD bit, because later clients may ask for it.
       const upstreamRequest: DnsRequest = { ...request, flags: flags | FLAG.ad };
       if (!item)
         return mapAnswer(next(upstreamRequest), (answer) =>

@@ -8,10 +8,7 @@ import { type CacheCounters, cache } from "./serve.js";
 function countersOf({ metrics, server }: SetupContext, zones: readonly string[]): CacheCounters {
   const labels = { server, zones: zones.map((zone) => `${zone}.`).join(","), view: "" };
   const typed = (type: string): Readonly<Record<string, string>> => ({ server, type, zones: labels.zones, view: "" });
-  /**
-   * Finds a series at its first count and keeps it, because the search by labels takes longer than the rest of an
-   * answer.
-   */
+  /** Looks a series up on first use only, because the lookup takes longer than answering a query. */
   const lazily = (make: () => Counter): (() => Counter) => {
     let series: Counter | undefined;
     return () => (series ??= make());

@@ -16,7 +16,7 @@ export type DnsLogLevel = "warning" | "error" | "info" | "debug";
 /** Runs a function later, in real time; returns a function that runs it at once if it has not run. */
 export type ScheduleFlush = (run: () => void, ms: number) => () => void;
 
-/** Reports why a question got no answer. Source: CoreDNS plugin/errors. */
+/** Logs failed queries. Source: CoreDNS plugin/errors. */
 export function errors(consolidations: readonly Consolidation[], print: Print, schedule: ScheduleFlush): DnsPlugin {
   const counts = consolidations.map(() => 0);
   const pendingFlushes = new Map<number, () => void>();
@@ -52,7 +52,7 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
             `plugin/errors: ${rcode} ${request.name}. ${typeName(request.question.type)}: ${error}`,
           );
         }
-        // every failed question must be reported, so its answer is not sent again directly
+        // Bypass the response cache, so that every failure is logged.
         return preventCaching(answer);
       }),
     async stop() {

@@ -2,10 +2,7 @@ import { createSocket } from "node:dgram";
 import { connect, isIPv6 } from "node:net";
 import { framed, readFrames } from "../../wire/frames.js";
 
-/**
- * A connection to another server, for one question at a time. Its times are real ones, because it uses the real
- * network.
- */
+/** A connection to an upstream server, for one query at a time. Timeouts use real time, not the cluster's clock. */
 export interface Channel {
   send(message: Buffer): void;
   /** Called with each message; the code that waits for an answer sets it. */
@@ -37,7 +34,7 @@ const networkError = (operation: string, endpoint: UpstreamAddress, error: NodeJ
 
 const noopHandlers = (): Pick<Channel, "onMessage" | "onEnd"> => ({ onMessage: () => {}, onEnd: () => {} });
 
-/** Opens a socket that only accepts messages from this server. Errors: the operating system's for its address. */
+/** Opens a connected UDP socket, which only accepts messages from this server. */
 export function openUdp(endpoint: UpstreamAddress): Promise<Channel> {
   const socket = createSocket(isIPv6(endpoint.host) ? "udp6" : "udp4");
   const channel: Channel = { ...noopHandlers(), send: (message) => socket.send(message), close: () => socket.close() };
@@ -58,7 +55,7 @@ export function openUdp(endpoint: UpstreamAddress): Promise<Channel> {
   });
 }
 
-/** Opens a connection. Errors: like `openUdp`, or no connection after `timeout` ms. */
+/** Opens a TCP connection. Rejects on an error, or after `timeout` ms. */
 export function openTcp(endpoint: UpstreamAddress, timeout: number): Promise<Channel> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: endpoint.host, port: endpoint.port, noDelay: true });

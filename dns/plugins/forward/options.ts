@@ -17,7 +17,7 @@ import { splitHostPort, splitTransport, zoneOf, zonesOf } from "../../corefile/z
 import { rcodeOf } from "../../wire/rcodes.js";
 import { addressOf, type UpstreamAddress } from "./channel.js";
 
-/** The settings of one `forward`. Durations in milliseconds; zones in lower case, without the last dot. */
+/** The settings of one `forward`. Durations in milliseconds; zones in lower case, without the trailing dot. */
 export interface ForwardOptions {
   readonly from: string;
   readonly except: readonly string[];
@@ -27,14 +27,14 @@ export interface ForwardOptions {
   readonly preferUdp: boolean;
   /** A server that has failed more often than this counts as down; 0: it never does. */
   readonly maxFails: number;
-  /** How often servers are tried for one question at most; 0: until the time is over. */
+  /** The maximum number of attempts for a query. 0 retries until the deadline. */
   readonly maxAttempts: number | undefined;
   readonly health: { readonly interval: number; readonly recursion: boolean; readonly name: string };
   readonly expire: number;
   readonly maxAge: number;
   readonly maxIdle: number;
   readonly readTimeout: number;
-  /** The most questions at the same time; 0: no limit. */
+  /** The maximum number of questions at the same time; 0: no limit. */
   readonly maxConcurrent: number;
   /** Response codes after which the next `forward` is asked. */
   readonly next: readonly number[];
@@ -162,7 +162,7 @@ const unknown = (property: CorefileDirective): CorefileError =>
     ? new CorefileError(property.line, `${property.name} is not supported; other servers are asked over UDP and TCP`)
     : unknownProperty(property);
 
-/** The servers in a file like /etc/resolv.conf. Errors in CoreDNS's words. */
+/** The servers in a file like /etc/resolv.conf. Throws CoreDNS's error messages. */
 function serversOf(file: string): UpstreamAddress[] {
   let text: string;
   try {
@@ -207,7 +207,7 @@ function upstreamsOf(args: readonly string[], folder: string): UpstreamAddress[]
 }
 
 /**
- * Reads a `forward` directive; relative file names start from `folder`. Errors: CorefileError. Source: CoreDNS
+ * Reads a `forward` directive; relative file names start from `folder`. Throws CorefileError. Source: CoreDNS
  * plugin/forward/setup.go.
  */
 export function forwardOptions(directive: CorefileDirective, folder: string): ForwardOptions {

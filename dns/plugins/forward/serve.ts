@@ -15,7 +15,7 @@ export interface ForwardContext {
     /** Counts an answer and its duration. */
     observe(rcode: number, seconds: number): void;
   }[];
-  /** Random numbers from 0 up to 1. */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number;
   /** The real time in milliseconds, because it measures the real network. */
   readonly now: () => number;

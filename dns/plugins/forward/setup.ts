@@ -67,7 +67,7 @@ function serversOf(options: ForwardOptions, context: SetupContext): ForwardConte
 }
 
 /**
- * `forward FROM TO... { … }`, which a block can repeat. Errors: CorefileError. Source: CoreDNS plugin/forward/setup.go.
+ * `forward FROM TO... { … }`, which a block can repeat. Throws CorefileError. Source: CoreDNS plugin/forward/setup.go.
  */
 export const setup: PluginSetup = (_directive, context, all) =>
   forward(

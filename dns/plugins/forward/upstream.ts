@@ -6,10 +6,7 @@ export type UpstreamProtocol = "udp" | "tcp";
 export interface Upstream {
   /** `127.0.0.1:53`. */
   readonly address: string;
-  /**
-   * The server's answer to a message: the first with the same id. Errors: the server cannot be reached, or does not
-   * answer in time.
-   */
+  /** Sends a message and returns the first reply with its ID. Rejects if the server is unreachable or times out. */
   ask(message: Buffer, protocol: UpstreamProtocol): Promise<DnsReply>;
   stop(): void;
 }
@@ -21,7 +18,7 @@ interface UpstreamOptions {
   readonly expire: number;
   /** A channel older than this is not used again; 0: no limit. */
   readonly maxAge: number;
-  /** The most unused channels that are kept for each protocol; 0: no limit. */
+  /** The maximum number of unused channels that are kept for each protocol; 0: no limit. */
   readonly maxIdle: number;
 }
 
@@ -42,7 +39,7 @@ interface IdleConnection {
  */
 const DIAL_MS = 5000;
 
-/** The other side closed a kept channel before it answered. */
+/** The server closed the connection before it answered. */
 class ConnectionClosedError extends Error {}
 
 /** The answer to a message. The channel can be used again when this resolves. */
@@ -77,7 +74,7 @@ function answerOf(
   });
 }
 
-/** A server, and its unused channels, the oldest first. Source: CoreDNS plugin/pkg/proxy. */
+/** Creates a client for one upstream server, with a pool of idle connections. Source: CoreDNS plugin/pkg/proxy. */
 export function createUpstream(
   endpoint: UpstreamAddress,
   options: UpstreamOptions,

@@ -7,7 +7,7 @@ import { addressesOf, EMPTY, parseHosts, type Table } from "./table.js";
 export interface HostsOptions {
   /** An absolute path. */
   readonly file: string;
-  /** Lower case, without the last dot. */
+  /** Lower case, without the trailing dot. */
   readonly zones: readonly string[];
   /** The lines in the Corefile. */
   readonly inline: string;
@@ -19,7 +19,7 @@ export interface HostsOptions {
   readonly reload: number;
   /** Unknown names in these zones go to the next plugin. */
   readonly fallthrough: readonly string[];
-  /** Questions for types other than addresses and names go to the next plugin, too. */
+  /** Whether types other than A, AAAA and PTR fall through too. */
   readonly fallthroughUnsupported: boolean;
 }
 

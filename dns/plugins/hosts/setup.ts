@@ -49,7 +49,7 @@ const PROPERTIES: PropertyReaders<HostsOptions> = {
 };
 
 /**
- * Reads a `hosts` directive; relative file names start from `folder`. Errors: CorefileError. Source: CoreDNS
+ * Reads a `hosts` directive; relative file names start from `folder`. Throws CorefileError. Source: CoreDNS
  * plugin/hosts/setup.go.
  */
 export function hostsOptions(directive: CorefileDirective, zones: readonly string[], folder: string): HostsOptions {
@@ -108,7 +108,7 @@ export const setup: PluginSetup = (directive, { block, cluster, folder, log }, a
       timer.unref();
       return () => clearInterval(timer);
     },
-    // treated like a change of the zone, so that kept answers are dropped
+    // treated like a change of the zone, so that cached responses are dropped
     changed: () => cluster.generation++,
   });
 };

@@ -15,7 +15,7 @@ import type { ZonePort, ZoneView } from "./zone.js";
  * The settings for answers, as in CoreDNS's `kubernetes cluster.local in-addr.arpa ip6.arpa { pods insecure; ttl 5 }`.
  */
 export interface AnswerOptions {
-  /** Lower case, without the last dot. PTR records point into the first zone that is not a reverse zone. */
+  /** Lower case, without the trailing dot. PTR records point into the first zone that is not a reverse zone. */
   readonly zones: readonly string[];
   /** Seconds. */
   readonly ttl: number;
@@ -72,7 +72,7 @@ export function endsWith(labels: readonly string[], tail: readonly string[]): bo
 
 const labelsOf = (zone: string): readonly string[] => (zone === "" ? [] : zone.split("."));
 
-/** Whether the names in a zone stand for addresses. */
+/** Whether a zone is a reverse zone. */
 export const isReverse = (zone: string): boolean => /(^|\.)(in-addr|ip6)\.arpa$/.test(zone);
 
 /** Finds the longest zone that contains the question. Source: CoreDNS plugin.Zones.Matches. */
@@ -312,7 +312,7 @@ function find(type: number, query: ZoneQuery, zone: ZoneView, options: AnswerOpt
     case TYPE.CNAME:
       return cnameRecords(query, zone, options);
     case TYPE.SOA:
-      // below the top of the zone there is no lookup, because a SOA question never gets NXDOMAIN
+      // A SOA query never gets NXDOMAIN, so names below the apex need no lookup.
       return { answers: query.base.length === 0 ? [soa(query, zone, options)] : [] };
     default:
       return resolve(query, zone, options) && { answers: [] };
@@ -340,6 +340,6 @@ export function answerIn(question: DnsQuestion, zone: ZoneView, options: AnswerO
   };
 }
 
-/** The same for a server with no other names: everything outside the zones is REFUSED. */
+/** Like `answerIn`, but refuses names outside the zones. */
 export const answer = (question: DnsQuestion, zone: ZoneView, options: AnswerOptions = DEFAULT_OPTIONS): DnsAnswer =>
   answerIn(question, zone, options) ?? REFUSED;

@@ -5,7 +5,7 @@ import { answerIn } from "./answer.js";
 import type { KubernetesOptions } from "./options.js";
 import { viewOf } from "./view.js";
 
-/** The aliases in an address answer whose targets are not in this zone, by their index. */
+/** The CNAME targets of an A or AAAA answer that lie outside this zone, by record index. */
 function unresolvedCnames(request: DnsRequest, { answers }: DnsAnswer): ReadonlyMap<number, string> {
   const { type } = request.question;
   const found = new Map<number, string>();
@@ -20,7 +20,7 @@ function unresolvedCnames(request: DnsRequest, { answers }: DnsAnswer): Readonly
 /** Answers the names of the cluster. Source: CoreDNS plugin/kubernetes handler.go. */
 export function kubernetes(options: KubernetesOptions, context: Pick<SetupContext, "cluster" | "resolve">): DnsPlugin {
   const view = viewOf(context.cluster, options);
-  /** Asks the whole server for the targets of aliases. If it does not know one, the client can ask another server. */
+  /** Resolves CNAME targets through the whole server. The client can look up unresolved ones elsewhere. */
   const follow = (
     request: DnsRequest,
     found: DnsAnswer,
@@ -45,7 +45,7 @@ export function kubernetes(options: KubernetesOptions, context: Pick<SetupContex
       if (!found) return next(request);
       if (found.rcode === RCODE.NXDOMAIN) {
         if (options.fallthrough.some((zone) => isInZone(request.name, zone))) return next(request);
-        // no name is denied until all objects are known
+        // Before the initial sync, NXDOMAIN could be wrong.
         if (!view.synced) return { ...found, rcode: RCODE.SERVFAIL, by: "kubernetes" };
       }
       const answer: DnsAnswer = { ...found, fixed: true, by: "kubernetes" };

@@ -91,7 +91,7 @@ const PROPERTIES: PropertyReaders<KubernetesOptions> = {
     return args.length > 0 ? { ignoreEmpty: true } : {};
   },
   startup_timeout(property) {
-    // checked only: the names are known before the first question
+    // Validated but unused: the zone is synced before the first query.
     durationOf(requiredArgs(property)[0], property.line, (text) => `failed to parse startup_timeout: ${text}, `);
     return {};
   },
@@ -107,7 +107,7 @@ function unknown(property: CorefileDirective): CorefileError {
 }
 
 /**
- * Reads a `kubernetes` directive; `zones` are those of its server block. Errors: CorefileError. Source: CoreDNS
+ * Reads a `kubernetes` directive; `zones` are those of its server block. Throws CorefileError. Source: CoreDNS
  * plugin/kubernetes/setup.go.
  */
 export function kubernetesOptions(directive: CorefileDirective, zones: readonly string[]): KubernetesOptions {

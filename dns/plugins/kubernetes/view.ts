@@ -2,9 +2,9 @@ import type { KubernetesOptions } from "./options.js";
 import type { ClusterZone, PlacedEndpoint, ZoneEndpoint, ZoneService, ZoneView } from "./zone.js";
 
 /**
- * The part of a zone that one `kubernetes` directive shows; without options it is the zone itself. Namespaces and
- * labels select what CoreDNS would list and watch (plugin/kubernetes/controller.go). PTR records depend only on the
- * list of namespaces, not on whether the namespace exists.
+ * Filters a zone by the options of a `kubernetes` directive. Namespaces and labels select what CoreDNS would list and
+ * watch (plugin/kubernetes/controller.go). PTR records depend only on the list of namespaces, not on whether the
+ * namespace exists.
  */
 export function viewOf(zone: ClusterZone, options: KubernetesOptions): ZoneView {
   const { podNames, namespaces, labels, namespaceLabels, noEndpoints, ignoreEmpty } = options;

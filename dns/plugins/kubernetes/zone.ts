@@ -46,7 +46,7 @@ interface EndpointName {
 export interface ZoneView {
   hasNamespace(name: string): boolean;
   service(namespace: string, name: string): ZoneService | undefined;
-  /** The ready endpoints of a service, or those with one label below it (lower case). */
+  /** The ready endpoints of a service, optionally only those with the given lower-case hostname. */
   endpoints(namespace: string, service: string, host?: string): readonly ZoneEndpoint[];
   /** Services with this cluster IP (in canonical form), in no particular order. */
   servicesAt(address: string): readonly ZoneService[];
@@ -60,7 +60,7 @@ export interface ZoneView {
   readonly serial: number;
 }
 
-/** An endpoint, with the service that its name is below. */
+/** An endpoint with its namespace and Service. */
 export interface PlacedEndpoint {
   readonly namespace: string;
   readonly service: string;
@@ -73,7 +73,7 @@ interface Slice {
   readonly service: string;
   readonly labels: ZoneLabels;
   readonly endpoints: readonly ZoneEndpoint[];
-  /** Ports and addresses as one text: if it is the same, the answers are, too. */
+  /** The serialized ports and addresses. Slices with equal fingerprints give equal answers. */
   readonly fingerprint: string;
 }
 
@@ -166,7 +166,7 @@ interface ZonePod {
   readonly labels: ZoneLabels;
 }
 
-/** Objects by their keys, and by any number of groups that each belongs to. */
+/** A map with a secondary index, in which an object can belong to several groups. */
 class GroupedObjects<T> {
   readonly #objects = new Map<string, T>();
   readonly #groups = new Map<string, Set<string>>();
@@ -190,7 +190,7 @@ class GroupedObjects<T> {
     }
   }
 
-  /** Returns what was there. */
+  /** Returns the removed object. */
   delete(key: string): T | undefined {
     const object = this.#objects.get(key);
     if (object === undefined) return undefined;
@@ -217,18 +217,18 @@ type Hosts = Map<string, ZoneEndpoint[]>;
  */
 export class ClusterZone implements ZoneView {
   #modified: number;
-  /** Changes with everything that could change an answer, so that code that keeps answers can compare it. */
+  /** Increases with every change that could affect an answer, which invalidates cached responses. */
   generation = 0;
   synced = false;
   readonly #namespaces = new Map<string, ZoneLabels>();
-  /** Also by address. */
+  /** Indexed by cluster IP. */
   readonly #services = new GroupedObjects<ZoneService>(({ addresses }) => addresses.map(({ text }) => text));
-  /** Also by `namespace/service`, and by address. */
+  /** Indexed by `namespace/service`, and by address. */
   readonly #slices = new GroupedObjects<Slice>((slice) => [
     ownerOf(slice),
     ...slice.endpoints.flatMap(({ address }) => address?.text ?? []),
   ]);
-  /** Also by `namespace/address`. */
+  /** Indexed by `namespace/address`. */
   readonly #pods = new GroupedObjects<ZonePod>(({ addresses }) => addresses);
   /**
    * The endpoints of `namespace/service` by label, computed at the first question after a change. The key "" has all

@@ -29,10 +29,7 @@ export function shuffled(records: readonly ResourceRecord[], random: () => numbe
   return [...aliases, ...rest, ...shuffle(addresses, random), ...shuffle(mail, random)];
 }
 
-/**
- * Marks answers to be shuffled when they are sent, so that a kept answer has another order each time. Refusals stay as
- * they are.
- */
+/** Marks successful answers for shuffling when they are sent, so that cached responses vary too. */
 export const loadbalance = (): DnsPlugin => ({
   name: "loadbalance",
   serve: (request, next) =>

@@ -5,7 +5,7 @@ import { lineOf } from "./format.js";
 
 export type ResponseClass = "all" | "success" | "denial" | "error";
 
-/** Logs questions in a zone (lower case, without the last dot) if their answers belong to one of the classes. */
+/** Logs questions in a zone (lower case, without the trailing dot) if their answers belong to one of the classes. */
 export interface DnsLogRule {
   readonly zone: string;
   readonly format: string;
@@ -33,7 +33,7 @@ export const log = (rules: readonly DnsLogRule[], print: Print, now: () => numbe
       const { classes, format } = rule;
       if (classes.includes("all") || classes.includes(classOf(answer, request.question.type)))
         print("info", lineOf(format, { request, answer, took: now() - started }));
-      // every question must be logged, so its answer is not sent again directly
+      // Bypass the response cache, so that every query is logged.
       return preventCaching(answer);
     });
   },

@@ -20,7 +20,7 @@ function fill(text: string, groups: readonly (string | undefined)[]): string {
 const groupsOf = (pattern: RegExp): number => (new RegExp(`${pattern.source}|`).exec("")?.length ?? 1) - 1;
 const usedBy = (text: string): number => new Set(text.match(/\{(?:\d{1,2}|100)\}/g)).size;
 
-/** Reads a pattern, and checks that `to` only uses groups that exist. Errors: CorefileError. */
+/** Reads a pattern, and checks that `to` only uses groups that exist. Throws CorefileError. */
 export function patternOf(from: string, to: string, line: number): RegExp {
   if (from.length > MAX_REGEXP) throw new CorefileError(line, `regex pattern too long: ${from.length} > ${MAX_REGEXP}`);
   const pattern = regexpOf(from, line);
@@ -67,7 +67,7 @@ export type NameMatch = keyof typeof REPLACING | "regex";
 
 export const isMatch = (word: string): word is NameMatch => word === "regex" || Object.hasOwn(REPLACING, word);
 
-/** How a rule replaces the names that it applies to. Errors: CorefileError. */
+/** How a rule replaces the names that it applies to. Throws CorefileError. */
 export const replaceOf = (match: NameMatch, from: string, to: string, line: number): Replace =>
   match === "regex"
     ? byPattern(patternOf(from, to, line), normalized(to))

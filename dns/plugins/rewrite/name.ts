@@ -49,7 +49,7 @@ const nameAndValueRules = (replace: Replace): ResponseRule[] => [
 ];
 
 /**
- * A rule for names: `[MATCH] FROM TO [answer …]`. Errors: CorefileError. Source: CoreDNS plugin/rewrite/name.go
+ * A rule for names: `[MATCH] FROM TO [answer …]`. Throws CorefileError. Source: CoreDNS plugin/rewrite/name.go
  * newNameRule.
  */
 export function nameRule(stop: boolean, args: readonly string[], line: number): RewriteRule {

@@ -1,7 +1,7 @@
 import { type DnsAnswer, type RecordData, type ResourceRecord, TYPE, undotted } from "../../wire/records.js";
 import type { Replace } from "./match.js";
 
-/** The question as rules see it: the name in lower case, with its last dot. */
+/** The question as rules see it: the name in lower case, with its trailing dot. */
 interface RewriteQuestion {
   readonly name: string;
   readonly type: number;
@@ -13,7 +13,7 @@ export type ResponseRule =
   | { readonly kind: "ttl"; readonly min: number; readonly max: number }
   | { readonly kind: "rcode"; readonly from: number; readonly to: number };
 
-/** The changed question, and the changes to its answer. A given name is asked for as it is, in lower case. */
+/** The rewritten question, and the rules to apply to its answer. */
 interface Rewritten extends Partial<RewriteQuestion> {
   readonly undo: readonly ResponseRule[];
 }
@@ -24,7 +24,7 @@ export interface RewriteRule {
   rewrite(asked: RewriteQuestion): Rewritten | undefined;
 }
 
-/** The replaced name without the last dot; the same name if there is no match. */
+/** The replaced name without the trailing dot; the same name if there is no match. */
 function replaced(name: string, replace: Replace): string {
   const text = replace(`${name}.`);
   return text === undefined ? name : undotted(text);

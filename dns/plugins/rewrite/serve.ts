@@ -3,7 +3,7 @@ import { type DnsPlugin, type DnsRequest, mapAnswer } from "../../plugin.js";
 import { emptyAnswer, labelsOf, RCODE, undotted } from "../../wire/records.js";
 import { type ResponseRule, type RewriteRule, rewriteAnswer } from "./rules.js";
 
-/** Asks a changed question, and returns the answer as one to the original question. Source: CoreDNS plugin/rewrite. */
+/** Rewrites the query, then applies the response rules to the answer. Source: CoreDNS plugin/rewrite. */
 export const rewrite = (rules: readonly RewriteRule[]): DnsPlugin => ({
   name: "rewrite",
   serve(request, next) {

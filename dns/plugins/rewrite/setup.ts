@@ -13,7 +13,7 @@ const MAX_TTL = 0xffffffff;
 const UNBOUNDED_TTL = 2_147_483_647;
 const MAX_RCODE = 23;
 
-/** Reads the arguments of a rule after its type. Errors: CorefileError. */
+/** Reads the arguments of a rule after its type. Throws CorefileError. */
 type RuleReader = (stop: boolean, args: readonly string[], line: number) => RewriteRule;
 
 const typeRule: RuleReader = (stop, args, line) => {
@@ -73,7 +73,7 @@ const RULES: Readonly<Record<string, RuleReader>> = {
   },
 };
 
-/** One directive. Errors: CorefileError. Source: CoreDNS plugin/rewrite/rewrite.go newRule. */
+/** One directive. Throws CorefileError. Source: CoreDNS plugin/rewrite/rewrite.go newRule. */
 function ruleOf(directive: CorefileDirective): RewriteRule {
   const { line } = directive;
   const args =

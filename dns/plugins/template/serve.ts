@@ -13,7 +13,7 @@ import { className, typeName } from "../../wire/types.js";
 import { parseRecord } from "../../wire/zone-file.js";
 import type { AnswerTemplate, TemplateContext } from "./text.js";
 
-/** The settings of one `template`. Zones in lower case, without the last dot. */
+/** The settings of one `template`. Zones in lower case, without the trailing dot. */
 export interface Template {
   readonly zones: readonly string[];
   /** 255 matches all classes. */

@@ -14,7 +14,6 @@ export interface TemplateContext {
 export interface AnswerTemplate {
   /** Throws if the template uses data that does not exist. */
   render(data: TemplateContext): string;
-  /** The text depends on the client. */
   readonly dependsOnClient: boolean;
 }
 

@@ -18,7 +18,7 @@ export const SIZE = { header: 16, element: 16, bucket: 16, meta: 56 } as const;
 /** Marks an element of a leaf that is a bucket. */
 export const IS_BUCKET = 1;
 
-/** The most elements on a page, because their number has two bytes. */
+/** The maximum number of elements on a page, because their number has two bytes. */
 export const MAX_PAGE_ELEMENTS = 0xffff;
 
 const FNV_OFFSET = 0xcbf29ce484222325n;

@@ -5,7 +5,7 @@ const invalidDatabase = (why: string): Error => new Error(`not an etcd database:
 /** The newer of the valid meta pages. One may be invalid if the file was copied during a write. */
 function readMeta(file: Buffer): { readonly pageSize: number; readonly root: number } {
   const metas: { readonly pageSize: number; readonly root: number; readonly transaction: bigint }[] = [];
-  // the place of the second meta page depends on the page size, which the first one may not tell
+  // The offset of the second meta page depends on the page size, which is unknown if the first one is damaged.
   for (
     let offset = 0;
     offset + SIZE.header + SIZE.meta + 8 <= file.length && offset <= 65_536;
