@@ -57,7 +57,7 @@ function serversOf(options: ForwardOptions, context: SetupContext): ForwardConte
     all: options.to.map((endpoint) => {
       const counters = countersOf(context, addressOf(endpoint));
       const upstream = createUpstream(endpoint, options, counters);
-      return { upstream, health: createHealth(upstream, options, random, counters.failed), took: counters.observe };
+      return { upstream, health: createHealth(upstream, options, random, counters.failed), observe: counters.observe };
     }),
     random,
     now: () => performance.now(),
