@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { NODES, STORAGE_CLASSES } from "../api/kinds/resources.js";
 import type { Cluster, NodePool } from "../cluster/index.js";
 import { storageClassesFor } from "../controllers/volume/index.js";
 import { POOL } from "../kubelet/node/pools.js";
@@ -20,12 +21,12 @@ export async function ignoredByOld(
   const given = (flag: string): boolean => !made && command.getOptionValueSource(flag) === "cli";
   const found: string[] = [];
   if (given("nodes")) {
-    const { items } = await client.resource({ group: "", version: "v1", resource: "nodes" }).list("");
+    const { items } = await client.resource(NODES).list("");
     if (items.length !== flags.nodes)
       found.push(`--nodes ${flags.nodes} has no effect: the cluster already exists and has ${items.length} nodes`);
   }
   if (given("nodePools")) {
-    const { items } = await client.resource({ group: "", version: "v1", resource: "nodes" }).list("");
+    const { items } = await client.resource(NODES).list("");
     const there = (pool: string): number => items.filter(({ metadata }) => metadata.labels?.[POOL] === pool).length;
     if (flags.pools?.some(({ name, count = 1 }) => there(name) !== count))
       found.push(
@@ -33,9 +34,7 @@ export async function ignoredByOld(
       );
   }
   if (given("environment")) {
-    const { items } = await client
-      .resource({ group: "storage.k8s.io", version: "v1", resource: "storageclasses" })
-      .list("");
+    const { items } = await client.resource(STORAGE_CLASSES).list("");
     const wanted = storageClassesFor(flags.environment);
     const there = wanted.every((one) =>
       items.some((item) => item.metadata.name === one.metadata.name && item.provisioner === one.provisioner),

@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import type { Node, Pod } from "../api/kinds/schema/api/core.v1.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
 import { canonicalImage, imageID, imageSize } from "../kubelet/identity.js";
@@ -7,21 +8,6 @@ import { print, printJson, tell } from "./print.js";
 import { addTargetFlags, kubeconfigOf, type ListFlags, type TargetFlags } from "./target.js";
 
 const NODES = "/api/v1/nodes";
-
-interface ImageNode {
-  readonly metadata: { readonly name: string; readonly resourceVersion: string };
-  readonly status?: {
-    readonly images?: readonly { readonly names?: readonly string[]; readonly sizeBytes?: number }[];
-    readonly nodeInfo?: { readonly osImage?: string };
-  };
-}
-
-interface ImagePod {
-  readonly spec: { readonly nodeName?: string };
-  readonly status?: Readonly<
-    Record<string, readonly { readonly image?: string; readonly imageID?: string }[] | undefined>
-  >;
-}
 
 interface LoadFlags extends TargetFlags {
   readonly nodes?: string;
@@ -63,10 +49,10 @@ async function loadImages(names: string[], flags: LoadFlags, self: Command): Pro
     if (typeof reference === "string") throw new UserError(`${name} is not a valid image name: ${reference}`);
   }
   const api = await connect(kubeconfigOf(self, flags));
-  const there = (await listOf<ImageNode>(api, NODES)).filter(
+  const there = (await listOf<Node>(api, NODES)).filter(
     ({ status }) => (status?.nodeInfo?.osImage ?? "mockube") === "mockube",
   );
-  const asked = flags.nodes?.split(",").filter(Boolean) ?? there.map(({ metadata }) => metadata.name);
+  const asked = flags.nodes?.split(",").filter(Boolean) ?? there.map(({ metadata }) => metadata.name ?? "");
   const missing = asked.find((name) => !there.some(({ metadata }) => metadata.name === name));
   if (missing !== undefined) throw new UserError(`no simulated node ${missing}`);
   if (asked.length === 0) throw new UserError("the cluster has no simulated nodes");
@@ -82,11 +68,9 @@ const TRIES = 5;
 
 async function loadInto(api: ClusterApi, name: string, images: readonly string[]): Promise<void> {
   for (let i = 1; ; i++) {
-    const { metadata, status } = (await requireSuccess(
-      api.ask("GET", `${NODES}/${encodeURIComponent(name)}`),
-    )) as ImageNode;
+    const { metadata, status } = (await requireSuccess(api.ask("GET", `${NODES}/${encodeURIComponent(name)}`))) as Node;
     const old = status?.images ?? [];
-    const added = images.filter((image) => !old.some(({ names = [] }) => names.includes(canonicalImage(image))));
+    const added = images.filter((image) => !old.some(({ names }) => names?.includes(canonicalImage(image))));
     if (added.length === 0) return;
     const all = [
       ...old,
@@ -109,12 +93,12 @@ async function listImages(flags: ListFlags, self: Command): Promise<void> {
   const api = await connect(kubeconfigOf(self, flags));
   const nodes = new Map<string, Set<string>>();
   const add = (image: string, node: string): void => void nodes.set(image, (nodes.get(image) ?? new Set()).add(node));
-  for (const { metadata, status } of await listOf<ImageNode>(api, NODES))
-    for (const { names = [] } of status?.images ?? [])
-      for (const name of names.filter((one) => names.length === 1 || !one.includes("@"))) add(name, metadata.name);
-  for (const { spec, status = {} } of await listOf<ImagePod>(api, "/api/v1/pods"))
-    for (const kind of ["initContainerStatuses", "containerStatuses", "ephemeralContainerStatuses"])
-      for (const { image, imageID: id } of status[kind] ?? [])
+  for (const { metadata, status } of await listOf<Node>(api, NODES))
+    for (const { names } of status?.images ?? [])
+      for (const name of names ?? []) if (names?.length === 1 || !name.includes("@")) add(name, metadata.name ?? "");
+  for (const { spec, status = {} } of await listOf<Pod>(api, "/api/v1/pods"))
+    for (const statuses of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses])
+      for (const { image, imageID: id } of statuses ?? [])
         if (image && id) add(canonicalImage(image), spec.nodeName ?? "");
   const images = [...nodes].sort(([one], [other]) => (one < other ? -1 : 1));
   if (flags.json) return printJson(JSON.stringify(images.map(([name, on]) => ({ name, nodes: [...on].sort() }))));

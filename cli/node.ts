@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import type { Node } from "../api/kinds/schema/api/core.v1.js";
 import { objectPath } from "../client/paths.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
@@ -8,11 +9,6 @@ import { print } from "./print.js";
 import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 
 const NODES = "/api/v1/nodes";
-
-interface NodeSummary {
-  readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };
-  readonly status?: { readonly nodeInfo?: { readonly osImage?: string } };
-}
 
 export function nodeCommand(): Command {
   const command = new Command("node").description("add, remove, stop and start simulated nodes");
@@ -52,7 +48,7 @@ Examples:
 async function change(command: Command, flags: TargetFlags, names: readonly string[], stopped: boolean): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   // all nodes are found before the first one is changed
-  const nodes: NodeSummary[] = [];
+  const nodes: Node[] = [];
   for (const name of names) nodes.push(await find(api, name));
   for (const { metadata } of nodes) {
     const is = metadata.annotations?.[STOPPED] === "true";
@@ -82,16 +78,16 @@ async function removeNodes(names: readonly string[], flags: TargetFlags, command
   }
 }
 
-async function find(api: ClusterApi, name: string): Promise<NodeSummary> {
+async function find(api: ClusterApi, name: string): Promise<Node> {
   const answer = await api.ask("GET", objectPath(NODES, name));
   if (answer.code === 404) {
-    const { items } = (await requireSuccess(api.ask("GET", NODES))) as { items: NodeSummary[] };
-    const there = items.map((node) => node.metadata.name);
+    const { items } = (await requireSuccess(api.ask("GET", NODES))) as { items: Node[] };
+    const there = items.map((node) => node.metadata.name ?? "");
     throw new UserError(
       `no node ${name}; ${there.length === 0 ? "there are none" : `there ${there.length === 1 ? "is" : "are"} ${shortened(there)}`}`,
     );
   }
-  const node = (await requireSuccess(Promise.resolve(answer))) as NodeSummary;
+  const node = (await requireSuccess(Promise.resolve(answer))) as Node;
   const image = node.status?.nodeInfo?.osImage;
   if (image !== undefined && image !== "mockube")
     throw new UserError(`node ${name} is not simulated by mockube (it runs ${image}), so mockube cannot control it`);

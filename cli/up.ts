@@ -1,6 +1,7 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import { Command, Option } from "commander";
+import { NODES } from "../api/kinds/resources.js";
 import { UserError } from "../client/user-error.js";
 import { type AuditFlags, openAuditLog } from "../cluster/audit/flags.js";
 import { createDeferred } from "../cluster/deferred.js";
@@ -431,6 +432,6 @@ async function contents(cluster: Cluster, flags: UpFlags): Promise<string> {
   const counted = (nodes: number): string => `${nodes} ${nodes === 1 ? "node" : "nodes"}`;
   if (cluster.made && flags.from === undefined)
     return `${counted(flags.nodes)}, ${flags.environment === "none" ? "no storage classes" : `storage classes of ${flags.environment}`}`;
-  const nodes = await cluster.client.resource({ group: "", version: "v1", resource: "nodes" }).list("");
+  const nodes = await cluster.client.resource(NODES).list("");
   return `${cluster.made ? `from ${flags.from}` : "as it was"}, ${counted(nodes.items.length)}`;
 }

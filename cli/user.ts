@@ -2,6 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
 import { Command } from "commander";
+import type { RoleBinding } from "../api/kinds/schema/api/rbac.v1.js";
 import { objectPath } from "../client/paths.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
@@ -119,12 +120,6 @@ async function merge(files: readonly string[], user: UserCredential, namespace: 
   return `kubectl${file} --context ${context}`;
 }
 
-interface RbacBinding {
-  readonly metadata: { readonly name: string; readonly namespace?: string };
-  readonly roleRef: { readonly kind: string; readonly name: string };
-  readonly subjects?: readonly { readonly kind: string; readonly name: string }[];
-}
-
 /** The rights that the user has in addition to those of every user. */
 async function rightsOf(api: ClusterApi, { name, groups }: UserCredential): Promise<string> {
   const spec = {
@@ -137,7 +132,7 @@ async function rightsOf(api: ClusterApi, { name, groups }: UserCredential): Prom
   const lists = await Promise.all(
     ["clusterrolebindings", "rolebindings"].map((list) => requireSuccess(api.ask("GET", `${RBAC}/${list}`))),
   );
-  const bindings: RbacBinding[] = lists.flatMap(({ items }) => items);
+  const bindings: RoleBinding[] = lists.flatMap(({ items }) => items);
   const isTheirs = ({ kind, name: subject }: { kind: string; name: string }): boolean =>
     kind === "User" ? subject === name : kind === "Group" && groups.includes(subject);
   const roles = bindings

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../api/kinds/object.js";
+import type { ApiObject } from "../api/kinds/object.js";
 import type { ResourceClient } from "./client.js";
 
 const METHODS = [
@@ -16,7 +16,7 @@ const METHODS = [
 ] as const satisfies readonly (keyof ResourceClient)[];
 
 /** The same client, with methods that also work on their own: `const { get } = bindResource(pods)`. */
-export const bindResource = <T extends KubeObject>(resource: ResourceClient<T>): ResourceClient<T> =>
+export const bindResource = <T extends ApiObject>(resource: ResourceClient<T>): ResourceClient<T> =>
   Object.fromEntries(
     METHODS.map((name) => [name, (resource[name] as () => unknown).bind(resource)]),
   ) as unknown as ResourceClient<T>;

@@ -1,14 +1,12 @@
-import type { KubeObject } from "../api/kinds/object.js";
+import type { ApiObject } from "../api/kinds/object.js";
+import type { TypedResource } from "../api/kinds/resources.js";
+import type { Scale } from "../api/kinds/schema/api/autoscaling.v1.js";
 import type { PatchType } from "../server/pipeline/patch.js";
 
-/**
- * Identifies a resource, such as `{ group: "apps", version: "v1", resource: "statefulsets" }`. The core group is `""`.
- */
-export interface ResourceRef {
-  readonly group: string;
-  readonly version: string;
-  readonly resource: string;
-}
+export type { ResourceRef } from "../api/kinds/resources.js";
+
+/** A Scale that may omit its empty spec. */
+export type ScaleObject = ApiObject & Partial<Scale>;
 
 export interface WriteOptions {
   /** Overrides the client's field manager for this write. */
@@ -32,15 +30,8 @@ export interface ClientListOptions {
   readonly fieldSelector?: string;
 }
 
-/**
- * A client for one resource. Calls go through admission and validation and trigger watch events, like external
- * requests, and reject with an `ApiError`. Pass `""` as the namespace for cluster-scoped resources, or to list all
- * namespaces.
- *
- * Returned objects are shared, so do not modify them. Integers beyond 2^53 are bigints, so that objects can be written
- * back without loss.
- */
-export interface ResourceClient<T extends KubeObject = KubeObject> {
+/** A client for one resource. Its contract is described at `PublicResourceClient`, which the library exports. */
+export interface ResourceClient<T extends ApiObject = ApiObject> {
   /** Reads an object. */
   get(namespace: string, name: string): Promise<T>;
   /** Lists objects. */
@@ -76,28 +67,28 @@ export interface ResourceClient<T extends KubeObject = KubeObject> {
   /** Deletes an object. */
   delete(namespace: string, name: string, options?: ClientDeleteOptions): Promise<void>;
   /** Reads the `scale` subresource, an autoscaling/v1 Scale. Rejects with 404 if the resource has none. */
-  getScale(namespace: string, name: string): Promise<KubeObject>;
+  getScale(namespace: string, name: string): Promise<ScaleObject>;
   /** Replaces the `scale` subresource. If `metadata.resourceVersion` is set, it must be current. */
-  updateScale(namespace: string, scale: KubeObject, options?: WriteOptions): Promise<KubeObject>;
+  updateScale(namespace: string, scale: ScaleObject, options?: WriteOptions): Promise<ScaleObject>;
   /** Posts to a subresource, such as pods/binding, pods/eviction or serviceaccounts/token. */
   createSubresource(
     namespace: string,
     name: string,
     subresource: string,
-    body: KubeObject,
+    body: ApiObject,
     options?: WriteOptions,
-  ): Promise<KubeObject>;
+  ): Promise<ApiObject>;
 }
 
 /** An in-process client for the Kubernetes API. */
 export interface Client {
   /** Returns a client for one resource. */
-  resource<T extends KubeObject = KubeObject>(ref: ResourceRef): ResourceClient<T>;
+  resource<T extends ApiObject = ApiObject>(ref: TypedResource<T>): ResourceClient<T>;
   /** Returns a client that acts as another user and field manager. */
   as(user: string, fieldManager: string): Client;
 }
 
-export interface InformerHandler<T extends KubeObject> {
+export interface InformerHandler<T extends ApiObject> {
   add?(object: T): void;
   update?(object: T, old: T): void;
   delete?(object: T): void;
@@ -113,7 +104,7 @@ export interface InformerHandler<T extends KubeObject> {
  * have awaited. Objects are shared, so do not modify them. Handlers run synchronously, and must be quick and must not
  * throw.
  */
-export interface Informer<T extends KubeObject = KubeObject> {
+export interface Informer<T extends ApiObject = ApiObject> {
   /** Returns a cached object. */
   get(namespace: string, name: string): T | undefined;
   /** Returns the objects in a namespace, or in all namespaces if it is omitted or `""`, sorted by key. */
@@ -141,7 +132,7 @@ export const CHANGES_ONLY: readonly string[] = [];
 /** The shared informers of a cluster. */
 export interface Informers {
   /** Returns the shared informer for a resource. Its cache is filled on the first call. */
-  informer<T extends KubeObject = KubeObject>(ref: ResourceRef): Informer<T>;
+  informer<T extends ApiObject = ApiObject>(ref: TypedResource<T>): Informer<T>;
   /** Stops all informers. */
   stop(): void;
 }

@@ -5,7 +5,7 @@ const CONCURRENCY = 50;
 export async function forEachConcurrently<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
   let next = 0;
   const worker = async (): Promise<void> => {
-    while (next < items.length) await work(items[next++] as T).catch(stop);
+    while (next < items.length) await work(items[next++]).catch(stop);
   };
   const stop = (error: unknown): never => {
     next = items.length;

@@ -1,12 +1,12 @@
-import type { KubeObject } from "../api/kinds/object.js";
+import type { ApiObject } from "../api/kinds/object.js";
 import { contains } from "../api/machinery/lists.js";
 import type { Informer, InformerHandler } from "./client.js";
 
 class InformerIndex {
-  readonly byKey = new Map<string, Map<string, KubeObject>>();
-  constructor(readonly keys: (object: KubeObject) => readonly string[]) {}
+  readonly byKey = new Map<string, Map<string, ApiObject>>();
+  constructor(readonly keys: (object: ApiObject) => readonly string[]) {}
 
-  change(key: string, before: KubeObject | undefined, after: KubeObject | undefined): void {
+  change(key: string, before: ApiObject | undefined, after: ApiObject | undefined): void {
     const was = before ? this.keys(before) : [];
     const is = after ? this.keys(after) : [];
     for (const k of was) {
@@ -21,38 +21,38 @@ class InformerIndex {
         bucket = new Map();
         this.byKey.set(k, bucket);
       }
-      bucket.set(key, after as KubeObject);
+      bucket.set(key, after as ApiObject);
     }
   }
 }
 
 export interface InformerChange {
   readonly key: string;
-  readonly before: KubeObject | undefined;
+  readonly before: ApiObject | undefined;
   /** The new object, or the last state of a deleted one. */
-  readonly object: KubeObject;
+  readonly object: ApiObject;
   readonly isDeleted: boolean;
 }
 
 /** What all informers have in common: indexes and handlers. */
 export abstract class IndexedInformer implements Informer {
-  protected readonly handlers = new Set<InformerHandler<KubeObject>>();
-  readonly #keysOf = new Map<string, (object: KubeObject) => readonly string[]>();
+  protected readonly handlers = new Set<InformerHandler<ApiObject>>();
+  readonly #keysOf = new Map<string, (object: ApiObject) => readonly string[]>();
   /** Those that were used: most clusters never ask most of them. */
   readonly #indexes = new Map<string, InformerIndex>();
 
-  abstract get(namespace: string, name: string): KubeObject | undefined;
-  abstract list(namespace?: string): readonly KubeObject[];
-  abstract handle(handler: InformerHandler<KubeObject>, mentioning?: readonly string[]): () => void;
+  abstract get(namespace: string, name: string): ApiObject | undefined;
+  abstract list(namespace?: string): readonly ApiObject[];
+  abstract handle(handler: InformerHandler<ApiObject>, mentioning?: readonly string[]): () => void;
   protected abstract readonly resource: string;
   /** The key of an object, and the object. */
-  protected abstract entries(): Iterable<readonly [key: string, object: KubeObject]>;
+  protected abstract entries(): Iterable<readonly [key: string, object: ApiObject]>;
 
-  addIndex(name: string, keys: (object: KubeObject) => readonly string[]): void {
+  addIndex(name: string, keys: (object: ApiObject) => readonly string[]): void {
     if (!this.#keysOf.has(name)) this.#keysOf.set(name, keys);
   }
 
-  byIndex(name: string, key: string): readonly KubeObject[] {
+  byIndex(name: string, key: string): readonly ApiObject[] {
     const bucket = (this.#indexes.get(name) ?? this.#fill(name)).byKey.get(key);
     return bucket ? [...bucket.values()] : [];
   }

@@ -1,5 +1,5 @@
 import { isConvertedOutside, type Kind, storageKey, storagePrefix } from "../api/kinds/kind.js";
-import type { KubeObject } from "../api/kinds/object.js";
+import type { ApiObject } from "../api/kinds/object.js";
 import { KINDS } from "../api/kinds/registry.js";
 import { serves } from "../api/kinds/releases/index.js";
 import { decodeEntry, isReadable, readWrittenObject } from "../server/pipeline/objects.js";
@@ -28,7 +28,7 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
     }
   });
   return {
-    informer<T extends KubeObject>(ref: ResourceRef): Informer<T> {
+    informer<T extends ApiObject>(ref: ResourceRef): Informer<T> {
       const id = gvrKey(ref);
       let informer = informers.get(id);
       if (!informer) {
@@ -55,10 +55,10 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
  * must not fail if it cannot convert. Users of these informers read only metadata, where a conversion can change
  * nothing but labels and annotations.
  */
-const decodeForInformer = (entry: KeyValue, kind: Kind): KubeObject => {
+const decodeForInformer = (entry: KeyValue, kind: Kind): ApiObject => {
   if (!isConvertedOutside(kind) && isReadable(entry, kind)) return decodeEntry(entry, kind);
   entry.memo ??= readWrittenObject(entry, kind);
-  return entry.memo as KubeObject;
+  return entry.memo as ApiObject;
 };
 
 /**
@@ -89,12 +89,12 @@ class StoreInformer extends IndexedInformer {
     });
   }
 
-  get(namespace: string, name: string): KubeObject | undefined {
+  get(namespace: string, name: string): ApiObject | undefined {
     const entry = this.services.store.get(storageKey(this.kind, namespace, name));
     return entry && decodeForInformer(entry, this.kind);
   }
 
-  list(namespace = ""): readonly KubeObject[] {
+  list(namespace = ""): readonly ApiObject[] {
     const prefix = storagePrefix(this.kind) + (namespace && this.kind.namespaced ? `${namespace}/` : "");
     return this.services.store.list(prefix).entries.map((entry) => decodeForInformer(entry, this.kind));
   }
@@ -103,19 +103,19 @@ class StoreInformer extends IndexedInformer {
     return this.kind.resource;
   }
 
-  protected entries(): [string, KubeObject][] {
+  protected entries(): [string, ApiObject][] {
     return this.services.store
       .list(storagePrefix(this.kind))
       .entries.map((entry) => [entry.key, decodeForInformer(entry, this.kind)]);
   }
 
-  handle(handler: InformerHandler<KubeObject>, mentioning?: readonly string[]): () => void {
+  handle(handler: InformerHandler<ApiObject>, mentioning?: readonly string[]): () => void {
     this.handlers.add(handler);
     if (handler.add && mentioning?.length !== 0) this.replayExisting(handler, mentioning);
     return () => this.handlers.delete(handler);
   }
 
-  private replayExisting(handler: InformerHandler<KubeObject>, mentioning: readonly string[] | undefined): void {
+  private replayExisting(handler: InformerHandler<ApiObject>, mentioning: readonly string[] | undefined): void {
     const prefix = storagePrefix(this.kind);
     const notify = (entry: KeyValue): void => {
       if (this.handlers.has(handler) && containsAny(entry, mentioning))

@@ -1,5 +1,5 @@
-import type { KubeObject } from "../api/kinds/object.js";
-import type { Client, ResourceClient, ResourceRef, WriteOptions } from "./client.js";
+import type { ApiObject } from "../api/kinds/object.js";
+import type { Client, ResourceClient, ResourceRef, ScaleObject, WriteOptions } from "./client.js";
 
 /** The user and the resource of a call. */
 export interface ClientScope {
@@ -35,12 +35,12 @@ export interface ClientInterceptor {
 export function interceptClient(inner: Client, wrapper: ClientInterceptor, user: string, agent: string): Client {
   return {
     as: (nextUser, nextAgent) => interceptClient(inner.as(nextUser, nextAgent), wrapper, nextUser, nextAgent),
-    resource: <T extends KubeObject>(ref: ResourceRef) =>
+    resource: <T extends ApiObject>(ref: ResourceRef) =>
       new InterceptedResourceClient<T>(inner.resource<T>(ref), wrapper, { ref, user, agent }),
   };
 }
 
-const describeWrite = (verb: string, namespace: string, body: KubeObject, subresource?: string): ClientCall => ({
+const describeWrite = (verb: string, namespace: string, body: ApiObject, subresource?: string): ClientCall => ({
   verb,
   namespace,
   name: body.metadata.name,
@@ -49,7 +49,7 @@ const describeWrite = (verb: string, namespace: string, body: KubeObject, subres
 });
 
 /** A class, because a cluster makes hundreds of these when it starts. */
-class InterceptedResourceClient<T extends KubeObject> implements ResourceClient<T> {
+class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T> {
   constructor(
     private readonly inner: ResourceClient<T>,
     private readonly wrapper: ClientInterceptor,
@@ -112,19 +112,19 @@ class InterceptedResourceClient<T extends KubeObject> implements ResourceClient<
     );
   }
 
-  getScale(namespace: string, name: string): Promise<KubeObject> {
+  getScale(namespace: string, name: string): Promise<ScaleObject> {
     return this.invoke({ verb: "get", namespace, name, subresource: "scale" }, () =>
       this.inner.getScale(namespace, name),
     );
   }
 
-  updateScale(...args: Parameters<ResourceClient<T>["updateScale"]>): Promise<KubeObject> {
+  updateScale(...args: Parameters<ResourceClient<T>["updateScale"]>): Promise<ScaleObject> {
     return this.invoke(describeWrite("update", args[0], args[1], "scale"), (more) =>
       this.inner.updateScale(args[0], args[1], { ...args[2], ...more }),
     );
   }
 
-  createSubresource(...args: Parameters<ResourceClient<T>["createSubresource"]>): Promise<KubeObject> {
+  createSubresource(...args: Parameters<ResourceClient<T>["createSubresource"]>): Promise<ApiObject> {
     const [namespace, name, subresource, body, options] = args;
     const call = { verb: "create", namespace, name, subresource, body };
     return this.invoke(call, (more) =>

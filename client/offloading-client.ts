@@ -1,6 +1,6 @@
 import { isObject } from "../api/kinds/go-fmt.js";
 import { type Kind, storageKey } from "../api/kinds/kind.js";
-import type { KubeObject } from "../api/kinds/object.js";
+import type { ApiObject } from "../api/kinds/object.js";
 import { goJson } from "../api/machinery/go-json.js";
 import { isConflict } from "../server/errors.js";
 import { decodeEntry } from "../server/pipeline/objects.js";
@@ -49,35 +49,35 @@ export class OffloadingResourceClient implements ResourceClient {
     this.updateScale = (...args) => inner.updateScale(...args);
   }
 
-  async create(namespace: string, object: KubeObject, options: WriteOptions = {}): Promise<KubeObject> {
+  async create(namespace: string, object: ApiObject, options: WriteOptions = {}): Promise<ApiObject> {
     if (options.dryRun || !this.writer.replicas.isLargeObject(object))
       return this.inner.create(namespace, object, options);
     const made = await this.write(namespace, { method: "POST", type: JSON_TYPE, body: object }, options);
     return this.storedOrResponse(namespace, made);
   }
 
-  update(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+  update(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
     return this.put(namespace, object, "", options) ?? this.inner.update(namespace, object, options);
   }
 
-  updateStatus(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+  updateStatus(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
     return this.put(namespace, object, "status", options) ?? this.inner.updateStatus(namespace, object, options);
   }
 
   /** Writes only the difference from the current object, if the new object was made from that one. */
   private put(
     namespace: string,
-    object: KubeObject,
+    object: ApiObject,
     subresource: string,
     options: WriteOptions = {},
-  ): Promise<KubeObject> | undefined {
+  ): Promise<ApiObject> | undefined {
     const { name = "", resourceVersion } = object.metadata;
     const entry = this.findLargeEntry(namespace, name, options);
     if (!entry || resourceVersion !== String(entry.revision)) return undefined;
     return this.change(namespace, name, entry, object, { ...options, subresource });
   }
 
-  async modify(...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>): Promise<KubeObject> {
+  async modify(...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>): Promise<ApiObject> {
     for (;;) {
       const entry = this.findLargeEntry(namespace, name, options);
       if (!entry) return this.inner.modify(namespace, name, change, options);
@@ -93,9 +93,7 @@ export class OffloadingResourceClient implements ResourceClient {
     }
   }
 
-  async patch(
-    ...[namespace, name, type, body, options = {}]: Parameters<ResourceClient["patch"]>
-  ): Promise<KubeObject> {
+  async patch(...[namespace, name, type, body, options = {}]: Parameters<ResourceClient["patch"]>): Promise<ApiObject> {
     if (!this.findLargeEntry(namespace, name, options) && !this.writer.replicas.isLargeObject(body))
       return this.inner.patch(namespace, name, type, body, options);
     const { subresource, force } = options;
@@ -114,7 +112,7 @@ export class OffloadingResourceClient implements ResourceClient {
 
   async createSubresource(
     ...[namespace, name, subresource, body, options = {}]: Parameters<ResourceClient["createSubresource"]>
-  ): Promise<KubeObject> {
+  ): Promise<ApiObject> {
     if (!this.findLargeEntry(namespace, name, options))
       return this.inner.createSubresource(namespace, name, subresource, body, options);
     return this.write(namespace, { method: "POST", name, subresource, type: JSON_TYPE, body, isWhole: true }, options);
@@ -133,7 +131,7 @@ export class OffloadingResourceClient implements ResourceClient {
    * The object as it is stored. If the write removed the last finalizer, the object is gone, and the answer of the
    * write is returned.
    */
-  private storedOrResponse(namespace: string, answer: KubeObject): KubeObject {
+  private storedOrResponse(namespace: string, answer: ApiObject): ApiObject {
     const entry = this.entry(namespace, answer.metadata.name ?? "");
     return entry ? decodeEntry(entry, this.writer.kind()) : answer;
   }
@@ -142,7 +140,7 @@ export class OffloadingResourceClient implements ResourceClient {
     namespace: string,
     name: string,
     entry: KeyValue,
-    next: KubeObject,
+    next: ApiObject,
     options: WriteOptions & { readonly subresource?: string },
   ) {
     const { metadata = {}, ...rest } = createMergePatch(decodeEntry(entry, this.writer.kind()), next) as {
@@ -166,7 +164,7 @@ export class OffloadingResourceClient implements ResourceClient {
     namespace: string,
     { name, subresource, force, ...asked }: OffloadedRequest,
     { fieldManager, fieldValidation = "Ignore", annotate }: WriteOptions,
-  ): Promise<KubeObject> {
+  ): Promise<ApiObject> {
     const { replicas, user, userAgent } = this.writer;
     const query = new URLSearchParams({
       fieldManager: fieldManager ?? userAgent,

@@ -1,5 +1,6 @@
 import { apiVersionOf, type Kind } from "../api/kinds/kind.js";
-import type { KubeObject } from "../api/kinds/object.js";
+import type { ApiObject } from "../api/kinds/object.js";
+import type { Scale } from "../api/kinds/schema/api/autoscaling.v1.js";
 import { cloneJson } from "../api/machinery/exact.js";
 import { type ApiError, badRequest, unknownResource } from "../server/errors.js";
 import { create } from "../server/pipeline/create.js";
@@ -33,7 +34,7 @@ export function createClient(
   const caller: ClientContext = { services, user, fieldManager, phase };
   return {
     as: (nextUser, nextManager) => createClient(services, nextUser, nextManager, phase),
-    resource: <T extends KubeObject>(ref: ResourceRef) =>
+    resource: <T extends ApiObject>(ref: ResourceRef) =>
       createResourceClient(caller, ref) as unknown as ResourceClient<T>,
   };
 }
@@ -64,7 +65,7 @@ function createResourceClient(
   });
 }
 
-const withTypeMeta = (kind: Kind, object: KubeObject): KubeObject => ({
+const withTypeMeta = (kind: Kind, object: ApiObject): ApiObject => ({
   ...object,
   kind: kind.kind,
   apiVersion: apiVersionOf(kind),
@@ -105,7 +106,7 @@ class PipelineResourceClient implements ResourceClient {
     };
   }
 
-  async get(namespace: string, name: string): Promise<KubeObject> {
+  async get(namespace: string, name: string): Promise<ApiObject> {
     const { services } = this.caller;
     const at = this.target(namespace, name);
     return (await read(services, at.kind, (state) => get(state, at), namespace)).object;
@@ -123,30 +124,30 @@ class PipelineResourceClient implements ResourceClient {
     return { items: page.entries.map((entry) => decodeEntry(entry, kind)), resourceVersion: page.resourceVersion };
   }
 
-  async create(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+  async create(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
     const at = this.target(namespace, object.metadata.name);
     return (await create(this.caller.services, this.context(options), at, withTypeMeta(at.kind, object))).object;
   }
 
-  update(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+  update(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
     return this.put(namespace, object, "", options);
   }
 
-  updateStatus(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+  updateStatus(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
     return this.put(namespace, object, "status", options);
   }
 
   private async put(
     namespace: string,
-    object: KubeObject,
+    object: ApiObject,
     subresource: string,
     options?: WriteOptions,
-  ): Promise<KubeObject> {
+  ): Promise<ApiObject> {
     const at = this.target(namespace, object.metadata.name, subresource);
     return (await put(this.caller.services, this.context(options), at, withTypeMeta(at.kind, object))).object;
   }
 
-  async modify(...[namespace, name, change, options]: Parameters<ResourceClient["modify"]>): Promise<KubeObject> {
+  async modify(...[namespace, name, change, options]: Parameters<ResourceClient["modify"]>): Promise<ApiObject> {
     return (
       await modify(
         this.caller.services,
@@ -157,7 +158,7 @@ class PipelineResourceClient implements ResourceClient {
     ).object;
   }
 
-  async patch(...[namespace, name, type, body, options]: Parameters<ResourceClient["patch"]>): Promise<KubeObject> {
+  async patch(...[namespace, name, type, body, options]: Parameters<ResourceClient["patch"]>): Promise<ApiObject> {
     const { services, fieldManager } = this.caller;
     const change = { type, body, force: options?.force, manager: options?.fieldManager ?? fieldManager };
     return (await patch(services, this.context(options), this.target(namespace, name, options?.subresource), change))
@@ -173,12 +174,12 @@ class PipelineResourceClient implements ResourceClient {
     });
   }
 
-  async getScale(namespace: string, name: string): Promise<KubeObject> {
+  async getScale(namespace: string, name: string): Promise<Scale> {
     const at = requireScale(this.target(namespace, name, "scale"));
     return (await read(this.caller.services, at.kind, (state) => getScale(state, at))).object;
   }
 
-  async updateScale(namespace: string, scale: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+  async updateScale(namespace: string, scale: Scale, options?: WriteOptions): Promise<Scale> {
     const at = requireScale(this.target(namespace, scale.metadata.name, "scale"));
     return (
       await writeScale(this.caller.services, this.context(options), at, {
@@ -190,7 +191,7 @@ class PipelineResourceClient implements ResourceClient {
 
   async createSubresource(
     ...[namespace, name, subresource, body, options]: Parameters<ResourceClient["createSubresource"]>
-  ): Promise<KubeObject> {
+  ): Promise<ApiObject> {
     const { services } = this.caller;
     const at = this.target(namespace, name, subresource);
     const connect = services.resources.get(`${at.kind.group}/${at.kind.resource}`)?.connect?.[subresource];

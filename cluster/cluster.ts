@@ -1,5 +1,4 @@
 import type { Clock } from "../client/component/types.js";
-import type { Informers } from "../client/index.js";
 import {
   type AdminConnection,
   type ContextChange,
@@ -10,6 +9,7 @@ import type { PodsMode } from "../dns/plugins/kubernetes/answer.js";
 import type { RecordedRequests } from "./audit/request-recorder.js";
 import { type App, createRequestHandler } from "./calls/app.js";
 import { type ClusterMethods, createClusterMethods } from "./calls/index.js";
+import type { PublicInformers } from "./calls/public-client.js";
 import { type ClusterClient, createPublicClient } from "./calls/public-client.js";
 import { abortedByStop, assertRunning, guardCall, whileRunning } from "./calls/stopped.js";
 import type { Why } from "./calls/why.js";
@@ -84,7 +84,7 @@ export interface Cluster extends ClusterMethods {
    */
   readonly client: ClusterClient;
   /** Shared in-process caches of the cluster's objects, with change handlers. */
-  readonly informers: Informers;
+  readonly informers: PublicInformers;
   /** The cluster's clock. `clock.now()` returns the time in the cluster. */
   readonly clock: Clock;
   /**

@@ -3,7 +3,7 @@
 export type { KubeObject } from "../api/kinds/object.js";
 export { type ManualClock, manualClock, systemClock } from "../client/clock/clock.js";
 export type { Clock, Logger } from "../client/component/types.js";
-export { ApiError, type Client, type Informers, type ResourceClient, type ResourceRef } from "../client/index.js";
+export { ApiError, type ResourceRef } from "../client/index.js";
 export type { PodProgram, ProgramContext, Programs, WebProgram } from "../containers/own/types.js";
 export type { Process as PodProcess } from "../containers/program.js";
 export type { NodePool } from "../kubelet/index.js";
@@ -28,6 +28,11 @@ export {
   type WaitOptions,
   type WaitSelectorOptions,
 } from "./calls/index.js";
+export type {
+  PublicClient as Client,
+  PublicInformers as Informers,
+  PublicResourceClient as ResourceClient,
+} from "./calls/public-client.js";
 export type { Explanation, Reason, Why, WhyOptions } from "./calls/why.js";
 export type { Finding } from "./check/finding.js";
 export type { Cluster, User } from "./cluster.js";

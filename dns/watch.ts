@@ -1,9 +1,10 @@
-import type { KubeObject } from "../api/kinds/object.js";
-import type { Informers, ResourceRef } from "../client/client.js";
+import type { ApiObject } from "../api/kinds/object.js";
+import type { TypedResource } from "../api/kinds/resources.js";
+import { CONFIG_MAPS, ENDPOINT_SLICES, NAMESPACES, PODS, SERVICES } from "../api/kinds/resources.js";
+import type { ConfigMap } from "../api/kinds/schema/api/core.v1.js";
+import type { Informers } from "../client/client.js";
 import type { ClusterZone } from "./plugins/kubernetes/zone.js";
 
-const core = (resource: string): ResourceRef => ({ group: "", version: "v1", resource });
-const SLICES: ResourceRef = { group: "discovery.k8s.io", version: "v1", resource: "endpointslices" };
 const COREFILE = { namespace: "kube-system", name: "coredns", key: "Corefile" };
 
 /** The informer subscriptions that keep a zone up to date. */
@@ -21,26 +22,28 @@ interface ZoneFeed {
  */
 export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed {
   const stops: (() => void)[] = [];
-  const feed = (ref: ResourceRef, kind: "Namespace" | "Service" | "EndpointSlice" | "Pod"): void => {
-    const put = (object: KubeObject): void => zone[`put${kind}`](object);
-    stops.push(
-      informers.informer(ref).handle({ add: put, update: put, delete: (object) => zone[`remove${kind}`](object) }),
-    );
+  const feed = <T extends ApiObject>(
+    resource: TypedResource<T>,
+    put: (object: T) => void,
+    remove: (object: T) => void,
+  ): void => {
+    const add = put.bind(zone);
+    stops.push(informers.informer(resource).handle({ add, update: add, delete: remove.bind(zone) }));
   };
   let pods = false;
   let isStopped = false;
   return {
     begin() {
       if (zone.synced || isStopped) return;
-      feed(core("namespaces"), "Namespace");
-      feed(core("services"), "Service");
-      feed(SLICES, "EndpointSlice");
+      feed(NAMESPACES, zone.putNamespace, zone.removeNamespace);
+      feed(SERVICES, zone.putService, zone.removeService);
+      feed(ENDPOINT_SLICES, zone.putEndpointSlice, zone.removeEndpointSlice);
       zone.synced = true;
     },
     pods() {
       if (pods) return;
       pods = true;
-      feed(core("pods"), "Pod");
+      feed(PODS, zone.putPod, zone.removePod);
     },
     stop() {
       isStopped = true;
@@ -59,14 +62,14 @@ interface CorefileMap {
 export function watchCorefile(informers: Informers, onChange: (text: string) => void): CorefileMap {
   let text: string | undefined;
   let isInitialized = false;
-  const onConfigMap = (object: KubeObject): void => {
+  const onConfigMap = (object: ConfigMap): void => {
     if (object.metadata.namespace !== COREFILE.namespace || object.metadata.name !== COREFILE.name) return;
     const latest = (object.data as Readonly<Record<string, string>> | undefined)?.[COREFILE.key];
     if (latest === undefined || latest === text) return;
     text = latest;
     if (isInitialized) onChange(latest);
   };
-  const stop = informers.informer(core("configmaps")).handle({ add: onConfigMap, update: onConfigMap }, [COREFILE.key]);
+  const stop = informers.informer(CONFIG_MAPS).handle({ add: onConfigMap, update: onConfigMap }, [COREFILE.key]);
   isInitialized = true;
   return { text, stop };
 }

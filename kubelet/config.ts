@@ -1,12 +1,12 @@
 /** Finds ConfigMaps and Secrets that a pod needs for its volumes and environments, and that do not exist. Pure. */
 
 import type * as core from "../api/kinds/schema/api/core.v1.js";
-import type { Pod, WithObjectMeta } from "../client/api.js";
+import type { Pod } from "../client/api.js";
 import type { ContainerSpec } from "./runtime-manager/runtime.js";
 import { findFallibleVolumes, ROOT_CA, type VolumeFailure } from "./volume-manager/volumes.js";
 
 /** A ConfigMap or a Secret. Only ConfigMaps have `binaryData`. */
-export type ConfigObject = WithObjectMeta<core.ConfigMap>;
+export type ConfigObject = core.ConfigMap;
 export type ConfigKind = "ConfigMap" | "Secret";
 /** Finds an object in the pod's namespace. */
 export type Lookup = (kind: ConfigKind, name: string) => ConfigObject | undefined;

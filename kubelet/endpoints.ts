@@ -1,37 +1,33 @@
 /** The informers for Services and their endpoints. */
 
-import type { KubeObject } from "../api/kinds/object.js";
+import type { ApiObject } from "../api/kinds/object.js";
 import type * as core from "../api/kinds/schema/api/core.v1.js";
 import type { EndpointSlice } from "../api/kinds/schema/api/discovery.v1.js";
-import type { WithObjectMeta } from "../client/api.js";
+import { ENDPOINT_SLICES, SERVICES } from "../client/api.js";
 import type { Informer, Informers } from "../client/client.js";
 
-export type StoredService = WithObjectMeta<core.Service>;
+export type StoredService = core.Service;
 
-export const servicesIn = (informers: Informers): Informer<StoredService> =>
-  informers.informer({ group: "", version: "v1", resource: "services" });
-export const slicesIn = (informers: Informers): Informer<WithObjectMeta<EndpointSlice>> =>
-  informers.informer({ group: "discovery.k8s.io", version: "v1", resource: "endpointslices" });
+export const servicesIn = (informers: Informers): Informer<StoredService> => informers.informer(SERVICES);
+export const slicesIn = (informers: Informers): Informer<EndpointSlice> => informers.informer(ENDPOINT_SLICES);
 
 /**
  * kube-proxy ignores Services with the first label and EndpointSlices with the second. Source:
  * cmd/kube-proxy/app/server.go Run.
  */
 const [PROXY_NAME, HEADLESS] = ["service.kubernetes.io/service-proxy-name", "service.kubernetes.io/headless"];
-const isLabelled = ({ metadata: { labels = {} } }: Pick<KubeObject, "metadata">, label: string): boolean =>
+const isLabelled = ({ metadata: { labels = {} } }: Pick<ApiObject, "metadata">, label: string): boolean =>
   Object.hasOwn(labels, label);
-export const isProxied = (service: Pick<KubeObject, "metadata">): boolean => !isLabelled(service, PROXY_NAME);
+export const isProxied = (service: Pick<ApiObject, "metadata">): boolean => !isLabelled(service, PROXY_NAME);
 
 /** The service of a slice, as `namespace/name`. */
-export const serviceOf = ({ metadata }: WithObjectMeta<EndpointSlice>): string =>
+export const serviceOf = ({ metadata }: EndpointSlice): string =>
   `${metadata.namespace}/${metadata.labels?.["kubernetes.io/service-name"]}`;
 
 const BY_SERVICE = "proxy/service";
 
 /** Returns a function that finds the slices which kube-proxy uses for a service. */
-export function slicesByService(
-  informers: Informers,
-): (service: StoredService) => readonly WithObjectMeta<EndpointSlice>[] {
+export function slicesByService(informers: Informers): (service: StoredService) => readonly EndpointSlice[] {
   const slices = slicesIn(informers);
   slices.addIndex(BY_SERVICE, (slice) => (isLabelled(slice, HEADLESS) ? [] : [serviceOf(slice)]));
   return ({ metadata }) => slices.byIndex(BY_SERVICE, `${metadata.namespace}/${metadata.name}`);

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { KindCatalogue } from "../api/kinds/catalogue.js";
 import { METRICS_API } from "../api/kinds/metrics/index.js";
-import type { KubeObject } from "../api/kinds/object.js";
+import type { ApiObject } from "../api/kinds/object.js";
 import { type KubernetesVersion, releaseOf } from "../api/kinds/releases/index.js";
 import type { Store } from "../storage/store.js";
 import type { Identity } from "./aggregation/backends.js";
@@ -68,7 +68,7 @@ interface ApiServerOptions {
    * Cluster roles that other parts add to a new cluster, so that aggregated roles contain their rules from the
    * beginning.
    */
-  readonly roles?: readonly KubeObject[];
+  readonly roles?: readonly ApiObject[];
   /** The usage of pods and nodes; without it, metrics.k8s.io is not served. */
   readonly usage?: UsageSource;
   readonly lazyObjects?: Services["lazyObjects"];

@@ -4,18 +4,13 @@ import { kindsOf } from "../api/kinds/apiextensions/kind.js";
 import type { KindCatalogue } from "../api/kinds/catalogue.js";
 import { sameJson } from "../api/kinds/go-fmt.js";
 import { type Conversion, type Kind, storagePrefix } from "../api/kinds/kind.js";
-import type { KubeObject } from "../api/kinds/object.js";
-import type {
-  CustomResourceConversion,
-  CustomResourceDefinition,
-  WebhookConversion,
-} from "../api/kinds/schema/api/apiextensions.v1.js";
+import type { CustomResourceDefinition, WebhookConversion } from "../api/kinds/schema/api/apiextensions.v1.js";
 import type { KeyValue, Store, Watcher } from "../storage/store.js";
 import { decodeEntry } from "./pipeline/objects.js";
 
 /** The definition, and the kinds that it makes. */
 interface ServedDefinition {
-  readonly definition: KubeObject;
+  readonly definition: CustomResourceDefinition;
   readonly kinds: readonly Kind[];
 }
 
@@ -23,10 +18,10 @@ interface ServedDefinition {
  * Upstream checks both conditions: an established kind is served even when its names are no longer accepted. Source:
  * customresource_handler.go ServeHTTP.
  */
-const isServed = (definition: KubeObject): boolean =>
+const isServed = (definition: CustomResourceDefinition): boolean =>
   isConditionTrue(definition, "NamesAccepted") || isConditionTrue(definition, "Established");
 
-const definesSameKinds = (a: KubeObject, b: KubeObject): boolean =>
+const definesSameKinds = (a: CustomResourceDefinition, b: CustomResourceDefinition): boolean =>
   sameJson(a.spec, b.spec) && sameJson(a.status?.acceptedNames, b.status?.acceptedNames);
 
 /**
@@ -39,8 +34,8 @@ export function serveDefinitions(
   convertBy: (webhook: WebhookConversion) => Conversion,
 ): Watcher {
   const served = new Map<string, ServedDefinition>();
-  const conversionOf = ({ spec }: KubeObject): Conversion | undefined => {
-    const { strategy, webhook } = (spec?.conversion ?? {}) as Partial<CustomResourceConversion>;
+  const conversionOf = ({ spec }: CustomResourceDefinition): Conversion | undefined => {
+    const { strategy, webhook } = spec?.conversion ?? {};
     return strategy === "Webhook" && webhook ? convertBy(webhook) : undefined;
   };
   const look = (key: string, entry: KeyValue | undefined): void => {
@@ -56,9 +51,7 @@ export function serveDefinitions(
         catalogue.findKind(kind.group, kind.version, kind.kind);
       return holder === undefined || removed.includes(holder);
     };
-    const added = stays
-      ? kindsOf(definition as unknown as CustomResourceDefinition, conversionOf(definition)).filter(isFree)
-      : [];
+    const added = stays ? kindsOf(definition, conversionOf(definition)).filter(isFree) : [];
     if (stays) served.set(key, { definition, kinds: added });
     else served.delete(key);
     if (added.length + removed.length > 0) catalogue.change({ added, removed });

@@ -171,7 +171,7 @@ export class Checker {
     this.check(operand);
     const [target, wasOptional] = unwrapOptional(substitute(this.unifier.bindings, this.got(operand), false));
     let result = DYN;
-    if (target.kind === "map") result = target.params[1] as CelType;
+    if (target.kind === "map") result = target.params[1];
     else if (target.kind === "struct") result = this.fieldType(e.at, target.name, field);
     else if (target.kind === "param") this.fits([DYN], [target]);
     else if (!isDynOrError(target))
@@ -210,8 +210,8 @@ export class Checker {
     // These two are not looked up as functions.
     if (name === "_&&_" || name === "_||_") {
       const bad = args.filter((arg, i) => {
-        const wrong = !this.fits([types[i] as CelType], [BOOL]);
-        if (wrong) this.mismatch(arg.at, BOOL, types[i] as CelType);
+        const wrong = !this.fits([types[i]], [BOOL]);
+        if (wrong) this.mismatch(arg.at, BOOL, types[i]);
         return wrong;
       });
       return bad.length > 0 ? ERROR : BOOL;

@@ -72,7 +72,7 @@ function clause(text: string, arg: Expr, checker: Checker): number {
         `error while parsing precision: error while converting precision to integer: strconv.Atoi: parsing ${quote(digits)}: ${wrong}`,
       );
   }
-  const letter = text[i] as string;
+  const letter = text[i];
   const known = Object.hasOwn(CLAUSES, letter) ? CLAUSES[letter] : undefined;
   if (!known) throw failed(`unrecognized formatting clause "${letter}"`);
   const bad = misfit(arg, known[1], letter === "s", checker);

@@ -39,14 +39,14 @@ const ESCAPES: readonly RegExp[] = [
  */
 function endOfText(source: CelSource, start: number, raw: boolean): number {
   const { chars } = source;
-  const quote = chars[start] as string;
+  const quote = chars[start];
   const long = chars[start + 1] === quote && chars[start + 2] === quote;
   const stopsAt = (i: number): boolean =>
     long ? chars[i] === quote && chars[i + 1] === quote && chars[i + 2] === quote : chars[i] === quote;
   let i = start + (long ? 3 : 1);
   while (i < chars.length) {
     if (stopsAt(i)) return i + (long ? 3 : 1);
-    const char = chars[i] as string;
+    const char = chars[i];
     if (!long && (char === "\n" || char === "\r")) break;
     if (char === "\\" && !raw) {
       const rest = source.slice(i + 1, i + 10);
@@ -86,7 +86,7 @@ export function tokenize(source: CelSource): CelToken[] {
     i = bad + 1;
   };
   while (i < chars.length) {
-    const char = chars[i] as string;
+    const char = chars[i];
     if (/[\t \r\n\f]/.test(char)) {
       i++;
       continue;
@@ -104,7 +104,7 @@ export function tokenize(source: CelSource): CelToken[] {
     const word = /^[A-Za-z_][A-Za-z0-9_]*/.exec(rest)?.[0];
     if (word !== undefined) {
       let end = i + word.length;
-      while (end < chars.length && /[A-Za-z0-9_]/.test(chars[end] as string)) end++;
+      while (end < chars.length && /[A-Za-z0-9_]/.test(chars[end])) end++;
       const whole = source.slice(i, end);
       push(WORDS.has(whole) ? (whole as CelTokenKind) : "IDENTIFIER", end);
       continue;
@@ -119,7 +119,7 @@ export function tokenize(source: CelSource): CelToken[] {
     }
     if (char === "`") {
       let end = i + 1;
-      while (end < chars.length && /[A-Za-z0-9_./ -]/.test(chars[end] as string)) end++;
+      while (end < chars.length && /[A-Za-z0-9_./ -]/.test(chars[end])) end++;
       if (chars[end] === "`" && end > i + 1) push("ESC_IDENTIFIER", end + 1);
       else fail(end);
       continue;

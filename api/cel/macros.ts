@@ -132,39 +132,39 @@ const isError = (
 
 function oneQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
   return ({ at, target, args }) => {
-    const name = variable(args[0] as Expr, "argument must be a simple name");
-    return isError(name) ? name : quantify(new Builder(at), kind, target as Expr, [name], args[1] as Expr);
+    const name = variable(args[0], "argument must be a simple name");
+    return isError(name) ? name : quantify(new Builder(at), kind, target as Expr, [name], args[1]);
   };
 }
 
 function twoQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
   return ({ at, target, args }) => {
-    const names = twoVariables(args[0] as Expr, args[1] as Expr);
-    return isError(names) ? names : quantify(new Builder(at), kind, target as Expr, names, args[2] as Expr);
+    const names = twoVariables(args[0], args[1]);
+    return isError(names) ? names : quantify(new Builder(at), kind, target as Expr, names, args[2]);
   };
 }
 
 function map({ at, target, args }: MacroCall): MacroExpansion {
-  const name = variable(args[0] as Expr, "argument is not an identifier");
+  const name = variable(args[0], "argument is not an identifier");
   if (isError(name)) return name;
   const b = new Builder(at);
   const filter = args.length === 3 ? args[1] : undefined;
   return collect(
     b,
     { range: target as Expr, vars: [name], init: b.list() },
-    b.call("_+_", b.accu(), b.list(args[args.length - 1] as Expr)),
+    b.call("_+_", b.accu(), b.list(args[args.length - 1])),
     filter,
   );
 }
 
 function filter({ at, target, args }: MacroCall): MacroExpansion {
-  const name = variable(args[0] as Expr, "argument is not an identifier");
+  const name = variable(args[0], "argument is not an identifier");
   if (isError(name)) return name;
   const b = new Builder(at);
   return collect(
     b,
     { range: target as Expr, vars: [name], init: b.list() },
-    b.call("_+_", b.accu(), b.list(args[0] as Expr)),
+    b.call("_+_", b.accu(), b.list(args[0])),
     args[1],
   );
 }
@@ -172,10 +172,10 @@ function filter({ at, target, args }: MacroCall): MacroExpansion {
 /** transformList, transformMap and transformMapEntry. */
 function transform(into: "list" | "map" | "entry"): (call: MacroCall) => MacroExpansion {
   return ({ at, target, args }) => {
-    const names = twoVariables(args[0] as Expr, args[1] as Expr);
+    const names = twoVariables(args[0], args[1]);
     if (isError(names)) return names;
     const b = new Builder(at);
-    const value = args[args.length - 1] as Expr;
+    const value = args[args.length - 1];
     const only = args.length === 4 ? args[2] : undefined;
     if (into === "list")
       return collect(
@@ -186,7 +186,7 @@ function transform(into: "list" | "map" | "entry"): (call: MacroCall) => MacroEx
       );
     const add =
       into === "map"
-        ? b.call("cel.@mapInsert", b.accu(), b.ident(names[0] as string), value)
+        ? b.call("cel.@mapInsert", b.accu(), b.ident(names[0]), value)
         : b.call("cel.@mapInsert", b.accu(), value);
     return collect(b, { range: target as Expr, vars: names, init: { kind: "map", at, entries: [] } }, add, only);
   };
@@ -222,7 +222,7 @@ function sortBy({ at, target, args }: MacroCall): MacroExpansion {
   const input = "@__sortBy_input__";
   const keys = map({ at, name: "map", target: b.ident(input), args });
   return keys === undefined || "error" in keys
-    ? (keys as MacroExpansion)
+    ? keys
     : b.bind(input, e, b.method("@sortByAssociatedKeys", b.ident(input), keys));
 }
 

@@ -91,14 +91,14 @@ class CelParser extends PrimaryParser {
   }
 
   private balanced(name: string, terms: readonly Expr[], ops: readonly number[], low: number, high: number): Expr {
-    if (high < low) return terms[low] as Expr;
+    if (high < low) return terms[low];
     const mid = (low + high + 1) >> 1;
     const args = [this.balanced(name, terms, ops, low, mid - 1), this.balanced(name, terms, ops, mid + 1, high)];
-    return { kind: "call", at: ops[mid] as number, name, args };
+    return { kind: "call", at: ops[mid], name, args };
   }
 
   private binary(op: CelToken, left: Expr, right: Expr): Expr {
-    return this.call(op.at, OPERATORS[op.type] as string, [left, right]);
+    return this.call(op.at, OPERATORS[op.type], [left, right]);
   }
 
   private relation(place: number, precedence: number, follow: Next): Expr {
@@ -160,7 +160,7 @@ class CelParser extends PrimaryParser {
           this.sync(90, next("!", PRIMARY), "loopBack");
         } while (this.peek() === "!");
         const operand = this.member(92, END);
-        return ops.length % 2 === 0 ? operand : this.call((ops[0] as CelToken).at, "!_", [operand]);
+        return ops.length % 2 === 0 ? operand : this.call(ops[0].at, "!_", [operand]);
       }
       if (this.peek() !== "-" || this.signed()) {
         if (!PRIMARY.has(this.peek())) throw this.noViable(1);
@@ -175,7 +175,7 @@ class CelParser extends PrimaryParser {
         // The last minus before a number is also an operator after an earlier one.
       } while (this.peek() === "-" && (this.signed() || true));
       const operand = this.member(98, END);
-      return ops.length % 2 === 0 ? operand : this.call((ops[0] as CelToken).at, "-_", [operand]);
+      return ops.length % 2 === 0 ? operand : this.call(ops[0].at, "-_", [operand]);
     } catch (e) {
       this.skip(e);
       return this.nothing();

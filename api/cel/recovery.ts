@@ -56,7 +56,7 @@ const shown = (token: CelToken): string => quoted(token.type === "EOF" ? "<EOF>"
 
 function verbose(set: ReadonlySet<CelTokenKind>): string {
   const names = [...set].sort((a, b) => order(a) - order(b)).map(display);
-  return names.length === 1 ? (names[0] as string) : `{${names.join(", ")}}`;
+  return names.length === 1 ? names[0] : `{${names.join(", ")}}`;
 }
 
 export class Recovery {
@@ -93,7 +93,7 @@ export class Recovery {
   }
 
   protected token(n = 1): CelToken {
-    return this.tokens[Math.min(this.index + n - 1, this.tokens.length - 1)] as CelToken;
+    return this.tokens[Math.min(this.index + n - 1, this.tokens.length - 1)];
   }
 
   private consume(): void {
@@ -165,7 +165,7 @@ export class Recovery {
   private expected(local: Next): Set<CelTokenKind> {
     const out = new Set(local);
     for (let i = this.follows.length - 1; out.delete("epsilon") && i >= 0; i--)
-      for (const type of this.follows[i] as Next) out.add(type);
+      for (const type of this.follows[i]) out.add(type);
     return out as Set<CelTokenKind>;
   }
 

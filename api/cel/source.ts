@@ -59,8 +59,8 @@ export class CelSource {
       return;
     }
     let line = 1;
-    while (line < this.lineStarts.length && (this.lineStarts[line] as number) <= offset) line++;
-    this.issues.push({ line, column: offset - (this.lineStarts[line - 1] as number), message });
+    while (line < this.lineStarts.length && this.lineStarts[line] <= offset) line++;
+    this.issues.push({ line, column: offset - this.lineStarts[line - 1], message });
   }
 
   /** The number of findings. */

@@ -73,7 +73,7 @@ export const isExact = (a: CelType, b: CelType): boolean =>
   (a.kind === b.kind &&
     a.name === b.name &&
     a.params.length === b.params.length &&
-    a.params.every((p, i) => isExact(p, b.params[i] as CelType)));
+    a.params.every((p, i) => isExact(p, b.params[i])));
 
 /** The type inside an optional, and whether the type was optional. */
 export const unwrapOptional = (t: CelType): [CelType, boolean] =>
@@ -95,7 +95,7 @@ export class Unifier {
   /** Whether each type in `a` can be assigned to the one in `b`; binds parameters for this. */
   assign(a: readonly CelType[], b: readonly CelType[]): boolean {
     this.undo.length = 0;
-    if (a.length === b.length && a.every((t, i) => fits(this, t, b[i] as CelType))) return true;
+    if (a.length === b.length && a.every((t, i) => fits(this, t, b[i]))) return true;
     for (const [name, type] of this.undo.reverse()) {
       if (type) this.bindings.set(name, type);
       else this.bindings.delete(name);
@@ -124,7 +124,7 @@ function isEqualOrLessSpecific(a: CelType, b: CelType): boolean {
     return (
       a.name === b.name &&
       a.params.length === b.params.length &&
-      a.params.every((p, i) => isEqualOrLessSpecific(p, b.params[i] as CelType))
+      a.params.every((p, i) => isEqualOrLessSpecific(p, b.params[i]))
     );
   return isExact(a, b);
 }
@@ -174,5 +174,5 @@ function fits(unifier: Unifier, a: CelType, b: CelType): boolean {
   if (a.kind !== b.kind) return false;
   if (a.kind === "type") return true;
   if (a.name !== b.name || a.params.length !== b.params.length) return false;
-  return a.params.every((p, i) => fits(unifier, p, b.params[i] as CelType));
+  return a.params.every((p, i) => fits(unifier, p, b.params[i]));
 }

@@ -8,7 +8,6 @@ import type { Checker } from "./checker.js";
 import { CONVERSIONS } from "./evaluate/conversions.js";
 import { literalValue } from "./evaluate/literal.js";
 import { invoke, isFailed } from "./evaluate/step.js";
-import type { LibraryFunction } from "./evaluate/values.js";
 import { validateFormat } from "./formatting.js";
 import type { CelSource } from "./source.js";
 import { type CelType, formatType, unwrapOptional } from "./types.js";
@@ -34,7 +33,7 @@ function nodes(root: Expr): ExprVisit[] {
 
 /** Whether a conversion accepts a literal. */
 function converts(name: string, arg: Expr & { kind: "literal" }): boolean {
-  const convert = CONVERSIONS[name] as LibraryFunction;
+  const convert = CONVERSIONS[name];
   return !isFailed(invoke(convert, literalValue(arg)));
 }
 
@@ -48,7 +47,7 @@ const isEquivalent = (a: CelType, b: CelType): boolean =>
   a.kind === b.kind &&
   a.params.length === b.params.length &&
   (a.kind === "param" || a.name === b.name) &&
-  a.params.every((p, i) => isEquivalent(p, b.params[i] as CelType));
+  a.params.every((p, i) => isEquivalent(p, b.params[i]));
 
 export function validateLiterals(root: Expr, checker: Checker, source: CelSource): void {
   const all = nodes(root);
@@ -66,8 +65,8 @@ export function validateLiterals(root: Expr, checker: Checker, source: CelSource
     const types = e.elements.map((element, i) =>
       e.optional.has(i) ? unwrapOptional(checker.typeOf(element))[0] : checker.typeOf(element),
     );
-    const odd = types.findIndex((t) => !isEquivalent(types[0] as CelType, t));
-    if (odd > 0) mismatch(e.elements[odd] as Expr, types[0] as CelType, types[odd] as CelType);
+    const odd = types.findIndex((t) => !isEquivalent(types[0], t));
+    if (odd > 0) mismatch(e.elements[odd], types[0], types[odd]);
   }
   for (const [e] of strict) {
     const [first, ...rest] = e.kind === "map" ? e.entries : [];

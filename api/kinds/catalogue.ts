@@ -1,7 +1,9 @@
 import { type ApiGroup, compareVersions, groupsOf } from "./groups.js";
 import { type Kind, storedKind } from "./kind.js";
+import type { ApiObject } from "./object.js";
 import { KINDS } from "./registry.js";
 import { NEWEST, type Release, serves } from "./releases/index.js";
+import type { TypedResource } from "./resources.js";
 
 /**
  * The kinds that one change adds and removes: a kind whose definition changed is removed, and added as another object.
@@ -77,6 +79,13 @@ export class KindCatalogue {
     const kind = this.#resources.get(`${group}/${version}/${resource}`);
     if (kind) this.#recent.set(resource, kind);
     return kind;
+  }
+
+  /** The kind of a built-in resource that every Kubernetes version serves. */
+  require<T extends ApiObject>({ group, version, resource }: TypedResource<T>): Kind<T> {
+    const kind = this.find(group, version, resource);
+    if (!kind) throw new Error(`${resource} are not served`);
+    return kind as Kind<T>;
   }
 
   findKind(group: string, version: string, kind: string): Kind | undefined {

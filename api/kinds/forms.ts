@@ -1,16 +1,11 @@
 /** Kinds that are stored in another version, and differ from it only in their form. */
 import type { Kind, PrepareContext, StoredAs, ViewSubresource } from "./kind.js";
-import type { KubeObject } from "./object.js";
+import type { ApiObject } from "./object.js";
+import { overwriteObject } from "./object.js";
 
 /** The parts that such a kind defines itself; all others come from the stored kind. */
 type KindForm = Pick<Kind, "group" | "version" | "schema"> &
   Partial<Pick<Kind, "defaults" | "deprecated" | "conversionFault" | "hiddenAnnotations">>;
-
-/** Replaces the content of an object. */
-function overwrite(object: KubeObject, content: KubeObject): void {
-  for (const key of Object.keys(object)) if (!(key in content)) delete object[key];
-  Object.assign(object, content);
-}
 
 /**
  * The kind for another served version. Upstream runs strategies, validation and printing on one internal version, which
@@ -19,11 +14,11 @@ function overwrite(object: KubeObject, content: KubeObject): void {
 export function servedForm(form: KindForm, storedAs: StoredAs): Kind {
   const { kind: stored, toStored, fromStored } = storedAs;
   const edited =
-    (edit: (object: KubeObject, old: KubeObject, ctx: PrepareContext) => void) =>
-    (object: KubeObject, old: KubeObject, ctx: PrepareContext): void => {
+    (edit: (object: ApiObject, old: ApiObject, ctx: PrepareContext) => void) =>
+    (object: ApiObject, old: ApiObject, ctx: PrepareContext): void => {
       const inside = toStored(object);
       edit(inside, toStored(old), ctx);
-      overwrite(object, fromStored(inside));
+      overwriteObject(object, fromStored(inside));
     };
   const view = (v: ViewSubresource): ViewSubresource => ({
     name: v.name,
@@ -67,7 +62,7 @@ export function servedForm(form: KindForm, storedAs: StoredAs): Kind {
     selectable:
       selectable &&
       Object.fromEntries(
-        Object.entries(selectable).map(([path, of]) => [path, (object: KubeObject) => of(toStored(object))]),
+        Object.entries(selectable).map(([path, of]) => [path, (object: ApiObject) => of(toStored(object))]),
       ),
     printer: printer && { columns: printer.columns, row: (object, ctx) => printer.row(toStored(object), ctx) },
   };

@@ -112,5 +112,5 @@ export const aggregateFindings = (errors: readonly FieldError[]): string =>
 /** Several errors as one text. Source: apimachinery pkg/util/errors aggregate. */
 export function aggregate(errors: readonly string[]): string {
   const once = [...new Set(errors)];
-  return once.length === 1 ? (once[0] as string) : `[${once.join(", ")}]`;
+  return once.length === 1 ? once[0] : `[${once.join(", ")}]`;
 }

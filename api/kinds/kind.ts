@@ -1,7 +1,14 @@
 import type { FieldError } from "../machinery/field.js";
-import type { KubeObject } from "./object.js";
+import type { ApiObject } from "./object.js";
 import type { Release } from "./releases/index.js";
+import type { TypedResource } from "./resources.js";
 import type { KindSchema } from "./schema/schema.js";
+
+/**
+ * A function that TypeScript compares like a method, so that a `Kind<Pod>` is also a `Kind`. That is safe because the
+ * pipeline passes a kind only objects that were decoded with its schema.
+ */
+export type KindHook<Args extends unknown[], Result> = { hook(...args: Args): Result }["hook"];
 
 /** Verbs that a resource can serve, as discovery spells them. */
 export type Verb = "create" | "delete" | "deletecollection" | "get" | "list" | "patch" | "update" | "watch";
@@ -35,16 +42,16 @@ export interface PrintContext {
 }
 
 /** The table of a kind in `kubectl get`. Source: pkg/printers/internalversion. */
-export interface Printer {
+export interface Printer<T extends ApiObject = ApiObject> {
   readonly columns: readonly TableColumn[];
   /** The order of a list's rows, when they are not sorted by name. */
-  order?(a: KubeObject, b: KubeObject): number;
+  order?(a: T, b: T): number;
   /**
    * Cells in the order of `columns`; a row may have conditions (a finished pod has
    * `{type:"Completed",status:"True",reason,message}`).
    */
   row(
-    object: KubeObject,
+    object: T,
     ctx: PrintContext,
   ): { readonly cells: readonly (string | number | boolean | null)[]; readonly conditions?: readonly object[] };
 }
@@ -77,7 +84,7 @@ export interface FieldRules {
  * Status, or another subresource that is a view of the same object (`ephemeralcontainers`, `resize`, `approval`,
  * `finalize`).
  */
-export interface ViewSubresource extends FieldRules {
+export interface ViewSubresource<T extends ApiObject = ApiObject> extends FieldRules {
   readonly name: string;
   readonly verbs: readonly Verb[];
   /** Never returned as a table. */
@@ -86,46 +93,46 @@ export interface ViewSubresource extends FieldRules {
    * Keeps the fields of `object` that the subresource may change, and resets all others to `old`. May edit `object` in
    * place.
    */
-  prepareForUpdate(object: KubeObject, old: KubeObject, ctx: PrepareContext): void;
-  validateUpdate(object: KubeObject, old: KubeObject): FieldError[];
+  prepareForUpdate(object: T, old: T, ctx: PrepareContext): void;
+  validateUpdate(object: T, old: T): FieldError[];
   /** Warnings of the subresource's strategy. */
-  warningsOnUpdate?(object: KubeObject, old: KubeObject): string[];
+  warningsOnUpdate?(object: T, old: T): string[];
 }
 
 /** `/scale`: the fields with replicas and selector. */
-export interface ScaleSubresource {
+export interface ScaleSubresource<T extends ApiObject = ApiObject> {
   /** Default `spec`, `replicas`. */
   readonly replicasPath?: readonly string[];
   /** The path by apiVersion for kinds with several versions, null for versions without scale. */
   readonly replicasPaths?: Readonly<Record<string, readonly string[] | null>>;
   /** Why an object has no scale, with Go's message: in custom objects the fields may have any type. */
-  fault?(object: KubeObject): string | undefined;
+  fault?(object: T): string | undefined;
   /** Undefined where the field is absent; built-in kinds have a default for it. */
-  getReplicas(object: KubeObject): number | undefined;
-  setReplicas(object: KubeObject, replicas: number): void;
-  getStatusReplicas(object: KubeObject): number;
+  getReplicas(object: T): number | undefined;
+  setReplicas(object: T, replicas: number): void;
+  getStatusReplicas(object: T): number;
   /** The label selector in its string form. */
-  getSelector(object: KubeObject): string;
+  getSelector(object: T): string;
 }
 
 /** Grace periods on deletion; only pods have them. */
-export interface GracefulDeletion {
+export interface GracefulDeletion<T extends ApiObject = ApiObject> {
   /**
    * The grace period in seconds; undefined to delete at once. `requested` is DeleteOptions.gracePeriodSeconds.
    * Source: pkg/registry/core/pod strategy CheckGracefulDelete.
    */
-  gracePeriod(object: KubeObject, requested: number | undefined): number | undefined;
+  gracePeriod(object: T, requested: number | undefined): number | undefined;
 }
 
 /**
  * How a kind converts to and from the stored version. Both functions are pure and return new objects, which may share
  * parts with the given one. Converting there and back loses nothing that the version can express.
  */
-export interface StoredAs {
+export interface StoredAs<T extends ApiObject = ApiObject> {
   /** The stored kind, with the same resource name; it has no `storedAs` itself. */
   readonly kind: Kind;
-  toStored(object: KubeObject): KubeObject;
-  fromStored(object: KubeObject): KubeObject;
+  toStored(object: T): ApiObject;
+  fromStored(object: ApiObject): T;
 }
 
 /**
@@ -143,7 +150,7 @@ export interface Versions {
 }
 
 /** Converts an object to another version. The result is not validated with the version's schema. */
-export type Conversion = (object: KubeObject, apiVersion: string) => Promise<KubeObject>;
+export type Conversion = (object: ApiObject, apiVersion: string) => Promise<ApiObject>;
 
 /**
  * The definition of one kind: discovery, OpenAPI, tables, decoding, validation, subresources and storage keys all
@@ -152,7 +159,7 @@ export type Conversion = (object: KubeObject, apiVersion: string) => Promise<Kub
  * Order in the pipeline (registry.BeforeCreate / BeforeUpdate): decode → defaults → mutating admission → prepareFor… →
  * validate… → canonicalise.
  */
-export interface Kind extends FieldRules {
+export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, TypedResource<T> {
   readonly group: string;
   readonly version: string;
   readonly kind: string;
@@ -185,7 +192,7 @@ export interface Kind extends FieldRules {
   /**
    * The JSON that upstream stores, when it does not store the object as protobuf: the size limit of etcd applies to it.
    */
-  readonly storedJson?: (object: KubeObject) => KubeObject;
+  storedJson?(object: T): ApiObject;
   /**
    * Reads bypass the watch cache, which changes details of their answers. Source: pkg/kubeapiserver
    * DefaultWatchCacheSizes.
@@ -195,17 +202,17 @@ export interface Kind extends FieldRules {
    * Absent where the kind is the stored version. All other hooks get objects in the kind's own version. Source:
    * runtime.Scheme's conversions.
    */
-  readonly storedAs?: StoredAs;
+  readonly storedAs?: StoredAs<T>;
   /** Only for custom kinds. */
   readonly versions?: Versions;
 
   /** Sets the defaults of upstream's SetDefaults functions. Idempotent. Runs on creates, updates, patches and apply. */
-  defaults?(object: KubeObject): void;
+  defaults?(object: T): void;
   /**
    * Why an object cannot be converted to upstream's internal type, with Go's message; undefined when it can. Such a
    * body cannot be decoded.
    */
-  conversionFault?(object: KubeObject): string | undefined;
+  conversionFault?(object: T): string | undefined;
   /**
    * Annotations that are fields of upstream's internal type: answers with metadata only do not show them. Source:
    * conversion.go.
@@ -215,7 +222,7 @@ export interface Kind extends FieldRules {
    * A rule for the object's name; default is DNS subdomain. Returns the errors, [] for a valid name. `prefix` when the
    * name is a generateName.
    */
-  validateName?(name: string, prefix: boolean, object?: KubeObject): string[];
+  validateName?(name: string, prefix: boolean, object?: T): string[];
   /**
    * For kinds whose metadata has other rules: "plain" does not check the names of finalizers (ValidateObjectMeta of
    * apimachinery), "apart" validates metadata only when there are no other errors, and accepts any name that is a path
@@ -230,35 +237,35 @@ export interface Kind extends FieldRules {
    * Clears fields that a client may not set on create (mostly the status), sets the first generation and so on.
    * Default: drops the status of kinds with a status subresource.
    */
-  prepareForCreate?(object: KubeObject, ctx: PrepareContext): void;
+  prepareForCreate?(object: T, ctx: PrepareContext): void;
   /**
    * The defaults that upstream adds when it reads a new object back from storage, based on values of the strategy. Runs
    * after validation.
    */
-  readBack?(object: KubeObject): void;
+  readBack?(object: T): void;
   /**
    * Default: the status from `old`, for kinds with a status subresource. The pipeline raises the generation (see
    * `generation`).
    */
-  prepareForUpdate?(object: KubeObject, old: KubeObject, ctx: PrepareContext): void;
+  prepareForUpdate?(object: T, old: T, ctx: PrepareContext): void;
   /**
    * Validates everything except metadata, which the pipeline validates for all kinds: `found` has the findings on it.
    */
-  validate?(object: KubeObject, found?: readonly FieldError[]): FieldError[];
+  validate?(object: T, found?: readonly FieldError[]): FieldError[];
   /** Validates the update itself (immutable fields) and, where upstream does, the object as well. */
-  validateUpdate?(object: KubeObject, old: KubeObject): FieldError[];
+  validateUpdate?(object: T, old: T): FieldError[];
   /** Texts for Warning headers. `old` is set on updates. */
-  warnings?(object: KubeObject, old?: KubeObject): string[];
+  warnings?(object: T, old?: T): string[];
   /**
    * When metadata.generation changes: "spec" raises it for any change outside of metadata and status; "none" leaves it
    * unset; a function decides itself (for Deployments, annotations count too).
    */
-  readonly generation?: "spec" | "none" | ((object: KubeObject, old: KubeObject) => boolean);
+  readonly generation?: "spec" | "none" | KindHook<[object: T, old: T], boolean>;
   /** Upstream's AllowUnconditionalUpdate: accepts a PUT without resourceVersion. Default true. */
   readonly allowUnconditionalUpdate?: boolean;
   /** Upstream's AllowCreateOnUpdate: a PUT to a missing name creates the object. Default false. */
   readonly allowCreateOnUpdate?: boolean;
-  readonly gracefulDeletion?: GracefulDeletion;
+  readonly gracefulDeletion?: GracefulDeletion<T>;
   /**
    * DELETE returns the object (true) or a Status (false or absent). Source: `ReturnDeletedObject` in each registry's
    * storage.
@@ -274,13 +281,13 @@ export interface Kind extends FieldRules {
    * Field selectors besides metadata.name and metadata.namespace, each a function of the object (the zero value as text
    * when absent).
    */
-  readonly selectable?: Readonly<Record<string, (object: KubeObject) => string>>;
+  readonly selectable?: Readonly<Record<string, KindHook<[object: T], string>>>;
   /** The error about an unsupported field selector, where the kind has its own text. */
   readonly unselectable?: (field: string) => string;
-  readonly status?: ViewSubresource | true;
-  readonly scale?: ScaleSubresource;
+  readonly status?: ViewSubresource<T> | true;
+  readonly scale?: ScaleSubresource<T>;
   /** Subresources that are views of the same object. */
-  readonly views?: readonly ViewSubresource[];
+  readonly views?: readonly ViewSubresource<T>[];
   /** Other subresources: discovery lists them; the pipeline finds the handler by name. */
   readonly connect?: readonly {
     readonly name: string;
@@ -292,7 +299,7 @@ export interface Kind extends FieldRules {
     /** apiVersions that its body may have besides its own. Source: GroupVersionAcceptor. */
     readonly accepts?: readonly string[];
   }[];
-  readonly printer?: Printer;
+  readonly printer?: Printer<T>;
   /** The text of a Warning header in every answer. Source: apiserver pkg/endpoints/deprecation. */
   readonly deprecated?: string;
 }
@@ -310,7 +317,7 @@ export const storedKind = (kind: Kind): Kind => kind.storedAs?.kind ?? kind;
 export const isConvertedOutside = (kind: Kind): boolean => kind.versions?.convert !== undefined;
 
 /** Converts an object between two versions of the same resource. Returns the object itself when both are the same. */
-export function convert(object: KubeObject, from: Kind, to: Kind): KubeObject {
+export function convert(object: ApiObject, from: Kind, to: Kind): ApiObject {
   if (from === to) return object;
   const stored = from.storedAs ? from.storedAs.toStored(object) : object;
   return to.storedAs ? to.storedAs.fromStored(stored) : stored;

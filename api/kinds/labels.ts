@@ -7,7 +7,7 @@ import { wholeNumber } from "../machinery/int64.js";
 import { contains } from "../machinery/lists.js";
 import { isQualifiedName, isValidLabelValue } from "../machinery/names.js";
 import { aggregateFindings } from "./go-fmt.js";
-import type { LabelSelector } from "./validation/metadata.js";
+import type { LabelSelector } from "./schema/api/meta.v1.js";
 
 type OptionalLabels = Readonly<Record<string, string>> | undefined;
 
@@ -60,7 +60,7 @@ function matchesOne(r: LabelRequirement, labels: OptionalLabels): boolean {
       return value === undefined;
     default: {
       const left = value === undefined ? undefined : parseInt64(value);
-      const right = r.values.length === 1 ? parseInt64(r.values[0] as string) : undefined;
+      const right = r.values.length === 1 ? parseInt64(r.values[0]) : undefined;
       if (left === undefined || right === undefined) return false;
       return r.operator === "gt" ? left > right : left < right;
     }
@@ -159,14 +159,14 @@ function scan(text: string): ScannedItem[] {
     }
     let literal = "";
     if (!SYMBOLS.has(ch)) {
-      while (at < text.length && !SYMBOLS.has(text[at] as string) && !isSpace(text[at])) literal += text[at++];
+      while (at < text.length && !SYMBOLS.has(text[at]) && !isSpace(text[at])) literal += text[at++];
       items.push({ token: LITERALS.has(literal) ? (literal as SelectorToken) : "identifier", literal });
       continue;
     }
     // The longest known operator wins; symbols that begin no operator are an error with all symbols up to the next
     // other character.
     let last = "";
-    while (at < text.length && SYMBOLS.has(text[at] as string)) {
+    while (at < text.length && SYMBOLS.has(text[at])) {
       literal += text[at];
       if (LITERALS.has(literal)) last = literal;
       else if (last) break;
@@ -211,7 +211,7 @@ class SelectorParser {
 
   /** "in" and "notin" are operators only after a key. */
   private look(operators = false): ScannedItem {
-    const item = this.items[Math.min(this.position, this.items.length - 1)] as ScannedItem;
+    const item = this.items[Math.min(this.position, this.items.length - 1)];
     return !operators && (item.token === "in" || item.token === "notin")
       ? { token: "identifier", literal: item.literal }
       : item;
@@ -352,4 +352,10 @@ export function formatLabelSelector(selector: LabelSelector | null | undefined):
   } catch {
     return "<error>";
   }
+}
+
+/** Whether `labels` has every pair of `set`, such as a Service's selector. Unlike `selectorFromSet`, it allocates nothing. */
+export function matchesLabelSet(set: OptionalLabels, labels: OptionalLabels): boolean {
+  for (const key in set) if (labels?.[key] !== set[key]) return false;
+  return true;
 }

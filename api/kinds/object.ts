@@ -1,45 +1,28 @@
+import type { ObjectMeta } from "./schema/api/meta.v1.js";
+
+export type { ManagedFieldsEntry, ObjectMeta, OwnerReference } from "./schema/api/meta.v1.js";
+
 /** A JSON value. */
 export type Json = string | number | boolean | null | Json[] | { [key: string]: Json };
 
-/** metav1.OwnerReference. */
-export interface OwnerReference {
-  apiVersion: string;
-  kind: string;
-  name: string;
-  uid: string;
-  controller?: boolean;
-  blockOwnerDeletion?: boolean;
-}
-
-/** metav1.ManagedFieldsEntry. */
-export interface ManagedFieldsEntry {
-  manager?: string;
-  operation?: "Apply" | "Update";
+/**
+ * The fields that objects of all kinds have. Code that needs more uses the kind's generated type from `schema/api`.
+ * Objects from clients, informers and the store are shared, so copy one before you modify it.
+ */
+export type ApiObject = {
   apiVersion?: string;
-  time?: string;
-  fieldsType?: string;
-  fieldsV1?: Record<string, unknown>;
-  subresource?: string;
-}
+  kind?: string;
+  metadata: ObjectMeta;
+};
 
-/** metav1.ObjectMeta, in Go's field order. */
-export interface ObjectMeta {
-  name?: string;
-  generateName?: string;
-  namespace?: string;
-  selfLink?: string;
-  uid?: string;
-  resourceVersion?: string;
-  generation?: number;
-  creationTimestamp?: string | null;
-  deletionTimestamp?: string;
-  deletionGracePeriodSeconds?: number;
-  labels?: Record<string, string>;
-  annotations?: Record<string, string>;
-  ownerReferences?: OwnerReference[];
-  finalizers?: string[];
-  managedFields?: ManagedFieldsEntry[];
-}
+/** An object whose other fields are accessed by name, such as a custom resource. */
+export type Unstructured = ApiObject & Record<string, unknown>;
+
+/** An object of any kind, for code that copies or compares the spec or status as a whole. */
+export type SpecAndStatus = ApiObject & {
+  spec?: unknown;
+  status?: unknown;
+};
 
 /**
  * Any Kubernetes API object. Objects from `Client`, informers and the store are shared, so copy one before you modify
@@ -49,6 +32,15 @@ export interface KubeObject {
   apiVersion?: string;
   kind?: string;
   metadata: ObjectMeta;
-  // biome-ignore lint/suspicious/noExplicitAny: the shape below metadata is the kind's own; typed views exist per kind
+  // biome-ignore lint/suspicious/noExplicitAny: the library's users read any field without a type
   [field: string]: any;
 }
+
+/** Replaces all fields of `object` in place. */
+export function overwriteObject(object: Unstructured, content: ApiObject): void {
+  for (const key of Object.keys(object)) if (!(key in content)) delete object[key];
+  Object.assign(object, content);
+}
+
+/** Go's zero value of a struct that a request omits. Its required fields are absent, which validation then reports. */
+export const emptyStruct = <T extends object>(): T => ({}) as T;

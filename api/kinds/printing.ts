@@ -3,7 +3,8 @@
  * pkg/util/duration, cli-runtime table conventions.
  */
 import type { PrintContext, Printer, TableColumn } from "./kind.js";
-import type { KubeObject } from "./object.js";
+import type { ApiObject } from "./object.js";
+import type { PodSpec } from "./schema/api/core.v1.js";
 
 /** Column descriptions have the API's own text, because every Table contains them. */
 const NAME_TEXT =
@@ -65,7 +66,7 @@ export function translateTimestampSince(now: number, timestamp: string | null | 
 }
 
 /** Age of an object. */
-export const age = (object: KubeObject, ctx: PrintContext): string =>
+export const age = (object: ApiObject, ctx: PrintContext): string =>
   translateTimestampSince(ctx.now, object.metadata.creationTimestamp);
 
 /** Source: labels.FormatLabels: `a=1,b=2` sorted, `<none>` when there are none. */
@@ -75,24 +76,21 @@ export function formatLabels(labels: Readonly<Record<string, string>> | null | u
 }
 
 /** Names and images of a pod spec's containers, comma-joined, for the wide columns. */
-export function containerCells(
-  spec: { containers?: { name?: string; image?: string }[] } | undefined,
-): [string, string] {
+export function containerCells(spec: PodSpec | undefined): [string, string] {
   const containers = spec?.containers ?? [];
   return [containers.map((c) => c.name ?? "").join(","), containers.map((c) => c.image ?? "").join(",")];
 }
 
+type CellsOf<T> = (object: T, ctx: PrintContext) => (string | number | boolean | null)[];
+
 /** Makes a printer from columns and a function for the cells. */
-export const printer = (
-  columns: readonly TableColumn[],
-  cells: (object: KubeObject, ctx: PrintContext) => (string | number | boolean | null)[],
-): Printer => ({
+export const printer = <T extends ApiObject>(columns: readonly TableColumn[], cells: CellsOf<T>): Printer<T> => ({
   columns,
   row: (object, ctx) => ({ cells: cells(object, ctx) }),
 });
 
 /** The same for a table that begins with the name. `cells` returns those of the other columns, without the age. */
-export const objectPrinter = (columns: readonly TableColumn[], cells: Parameters<typeof printer>[1]): Printer =>
+export const objectPrinter = <T extends ApiObject>(columns: readonly TableColumn[], cells: CellsOf<T>): Printer<T> =>
   printer([NAME_COLUMN, ...columns], (object, ctx) => {
     const own = cells(object, ctx).values();
     return [

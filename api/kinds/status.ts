@@ -1,6 +1,6 @@
 /** Helpers for status subresources. */
 import type { ViewSubresource } from "./kind.js";
-import type { KubeObject } from "./object.js";
+import type { ApiObject, SpecAndStatus } from "./object.js";
 
 const KEPT = ["generation", "selfLink", "labels", "annotations", "finalizers", "ownerReferences", "deletionTimestamp"];
 
@@ -8,7 +8,7 @@ const KEPT = ["generation", "selfLink", "labels", "annotations", "finalizers", "
  * Source: metav1.ResetObjectMetaForStatus: resets metadata to the stored values, including labels and annotations;
  * managedFields come from the request.
  */
-export function resetMetadataForStatus(object: KubeObject, old: KubeObject): void {
+export function resetMetadataForStatus(object: ApiObject, old: ApiObject): void {
   const meta = object.metadata as Record<string, unknown>;
   const stored = old.metadata as Record<string, unknown>;
   for (const field of KEPT) {
@@ -18,7 +18,7 @@ export function resetMetadataForStatus(object: KubeObject, old: KubeObject): voi
 }
 
 /** Resets the status to the stored one, for strategies that write all other fields. */
-export function keepStatus(object: KubeObject, old: KubeObject): void {
+export function keepStatus<T extends SpecAndStatus>(object: T, old: T): void {
   if (old.status === undefined) delete object.status;
   else object.status = old.status;
 }
@@ -30,7 +30,7 @@ export const SPEC_AND_METADATA = [["spec"], ["metadata"]] as const;
 export const FIXED_METADATA = { resetFields: SPEC_AND_METADATA, prepareForUpdate: resetMetadataForStatus } as const;
 
 /** The status of a new object is empty. */
-export function emptyStatus(object: KubeObject): void {
+export function emptyStatus(object: SpecAndStatus): void {
   object.status = {};
 }
 
@@ -38,7 +38,10 @@ export function emptyStatus(object: KubeObject): void {
 export const VIEW_VERBS = ["get", "patch", "update"] as const;
 
 /** `/status` of a kind whose spec it cannot change; `prepareForUpdate` resets further fields. */
-export const statusView = ({ prepareForUpdate, ...view }: StatusRules): ViewSubresource => ({
+export const statusView = <T extends SpecAndStatus>({
+  prepareForUpdate,
+  ...view
+}: StatusRules<T>): ViewSubresource<T> => ({
   name: "status",
   verbs: VIEW_VERBS,
   ...view,
@@ -48,5 +51,8 @@ export const statusView = ({ prepareForUpdate, ...view }: StatusRules): ViewSubr
   },
 });
 
-type StatusRules = Pick<ViewSubresource, "validateUpdate" | "warningsOnUpdate" | "resetFields"> &
-  Partial<Pick<ViewSubresource, "prepareForUpdate">>;
+type StatusRules<T extends ApiObject> = Pick<
+  ViewSubresource<T>,
+  "validateUpdate" | "warningsOnUpdate" | "resetFields"
+> &
+  Partial<Pick<ViewSubresource<T>, "prepareForUpdate">>;

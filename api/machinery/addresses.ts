@@ -19,7 +19,7 @@ function parse4(text: string): number[] {
   const bytes: number[] = [];
   let value = "";
   for (let i = 0; i < text.length; i++) {
-    const char = text[i] as string;
+    const char = text[i];
     if (char >= "0" && char <= "9") {
       if (value === "0") throw bad("IPv4 field has octet with leading zero");
       value += char;

@@ -11,7 +11,7 @@ const ESCAPED: Readonly<Record<string, string>> = {
 
 /** Escapes these characters in JSON text. They occur only in strings, so replacing them is safe. */
 export const escaped = (text: string): string =>
-  /[<>&\u2028\u2029]/.test(text) ? text.replace(/[<>&\u2028\u2029]/g, (c) => ESCAPED[c] as string) : text;
+  /[<>&\u2028\u2029]/.test(text) ? text.replace(/[<>&\u2028\u2029]/g, (c) => ESCAPED[c]) : text;
 
 /** JSON text as Go's encoding/json writes it; with `indent` as MarshalIndent does. */
 export function goJson(value: unknown, indent?: string): string {

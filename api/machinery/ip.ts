@@ -79,8 +79,8 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
     }
     return out;
   };
-  const head = words(halves[0] as string, halves.length === 1);
-  const tail = halves.length === 2 ? words(halves[1] as string, true) : [];
+  const head = words(halves[0], halves.length === 1);
+  const tail = halves.length === 2 ? words(halves[1], true) : [];
   if (!head || !tail) return undefined;
   const missing = 8 - head.length - tail.length;
   if (halves.length === 1 ? missing !== 0 : missing < 1) return undefined;
@@ -103,7 +103,7 @@ export function parseIPSloppy(text: string): ParsedIP | undefined {
 }
 
 const text6 = (bytes: readonly number[]): string => {
-  const words = Array.from({ length: 8 }, (_, i) => (bytes[2 * i] as number) * 256 + (bytes[2 * i + 1] as number));
+  const words = Array.from({ length: 8 }, (_, i) => bytes[2 * i] * 256 + bytes[2 * i + 1]);
   // RFC 5952: `::` replaces the longest run of two or more zero words, the first of equal ones.
   let start = -1;
   let length = 1;
@@ -155,7 +155,7 @@ export function cidrContains(c: ParsedCIDR, ip: ParsedIP): boolean {
   const skip = 128 - c.bits;
   return c.network.every((b, i) => {
     const keep = Math.min(8, Math.max(0, c.prefix + skip - 8 * i));
-    return ((ip.bytes[i] as number) & (0xff << (8 - keep)) & 0xff) === b;
+    return (ip.bytes[i] & (0xff << (8 - keep)) & 0xff) === b;
   });
 }
 

@@ -128,9 +128,9 @@ export function isQualifiedName(s: string): string[] {
       `a valid label key ${QUALIFIED_TEXT} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
     ];
   const out: string[] = [];
-  const name = parts[parts.length - 1] as string;
+  const name = parts[parts.length - 1];
   if (parts.length === 2) {
-    const prefix = parts[0] as string;
+    const prefix = parts[0];
     if (prefix === "") out.push(`prefix part ${MUST_BE_NON_EMPTY}`);
     else {
       // The subdomain check of validate/content says bytes where util/validation says characters.

@@ -31,7 +31,7 @@ const HOST_MISTAKE = /%(?![0-9a-fA-F]{2})|%(?!25)[0-7]|[^A-Za-z0-9\-._~!$&'()*+,
 function decode(text: string, host: boolean): string {
   const bad = (host ? HOST_MISTAKE : MISTAKE).exec(text)?.index;
   if (bad !== undefined && text[bad] === "%") throw new BadURL(`invalid URL escape ${quote(text.slice(bad, bad + 3))}`);
-  if (bad !== undefined) throw new BadURL(`invalid character ${quote(text[bad] as string)} in host name`);
+  if (bad !== undefined) throw new BadURL(`invalid character ${quote(text[bad])} in host name`);
   if (!text.includes("%")) return text;
   const parts = text.split(/%([0-9a-fA-F]{2})/);
   return Buffer.concat(parts.map((part, i) => Buffer.from(part, i % 2 === 1 ? "hex" : "utf8"))).toString("utf8");
@@ -64,7 +64,7 @@ function parseHost(scheme: string, host: string): string {
 
 function scheme(text: string): [string, string] {
   for (let i = 0; i < text.length; i++) {
-    const c = text[i] as string;
+    const c = text[i];
     if (/[A-Za-z]/.test(c)) continue;
     if (/[0-9+.-]/.test(c)) {
       if (i === 0) return ["", text];
@@ -101,8 +101,7 @@ function parse(text: string, forRequest: boolean): GoURL {
   if (!rest.startsWith("/") && text !== "*") {
     if (name) return out;
     if (forRequest) throw new BadURL("invalid URI for request");
-    if ((rest.split("/")[0] as string).includes(":"))
-      throw new BadURL("first path segment in URL cannot contain colon");
+    if (rest.split("/")[0].includes(":")) throw new BadURL("first path segment in URL cannot contain colon");
   }
   if ((name || !(forRequest || rest.startsWith("///"))) && rest.startsWith("//")) {
     const slash = rest.indexOf("/", 2);

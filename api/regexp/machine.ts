@@ -1,4 +1,4 @@
-import type { RegExpInstruction, RegExpProgram } from "./program.js";
+import type { RegExpProgram } from "./program.js";
 import { includes, MAX_RUNE, WORD } from "./ranges.js";
 import { type RegExpAssertion, RegExpError } from "./syntax.js";
 
@@ -74,8 +74,8 @@ export class RegExpMachine {
       if (step.op === "place" && step.place !== "begin" && step.place !== "end") looksAround = true;
       if (step.op !== "char") continue;
       for (let i = 0; i < step.ranges.length; i += 2) {
-        borders.add(step.ranges[i] as number);
-        if (step.ranges[i + 1] !== MAX_RUNE) borders.add((step.ranges[i + 1] as number) + 1);
+        borders.add(step.ranges[i]);
+        if (step.ranges[i + 1] !== MAX_RUNE) borders.add(step.ranges[i + 1] + 1);
       }
     }
     if (looksAround) for (const rune of [10, 11, ...WORD.map((r, i) => r + (i & 1))]) borders.add(rune);
@@ -91,7 +91,7 @@ export class RegExpMachine {
     let high = this.borders.length;
     while (high - low > 1) {
       const middle = (low + high) >> 1;
-      if ((this.borders[middle] as number) <= rune) low = middle;
+      if (this.borders[middle] <= rune) low = middle;
       else high = middle;
     }
     return low;
@@ -107,11 +107,11 @@ export class RegExpMachine {
     let count = 1;
     open[0] = from;
     while (count > 0) {
-      const index = open[--count] as number;
+      const index = open[--count];
       if (reached[index] === turn) continue;
       reached[index] = turn;
       this.work++;
-      const step = steps[index] as RegExpInstruction;
+      const step = steps[index];
       if (step.op === "char") {
         if (rune >= 0 && includes(step.ranges, rune)) out.push(step.next);
       } else if (step.op === "split") {
@@ -150,9 +150,9 @@ export class RegExpMachine {
   }
 
   private advance(state: RegExpState, kind: number): RegExpState | typeof MATCH | typeof DEAD {
-    const after = this.sides[kind] as Side;
+    const after = this.sides[kind];
     const next: number[] = [];
-    if (this.matches(state, after, this.borders[kind] as number, next)) return MATCH;
+    if (this.matches(state, after, this.borders[kind], next)) return MATCH;
     return next.length === 0 && this.program.anchored ? DEAD : this.state(after, next);
   }
 
@@ -173,7 +173,7 @@ export class RegExpMachine {
     for (let i = 0; i < text.length; i++) {
       const unit = text.charCodeAt(i);
       let kind: number;
-      if (unit < 128) kind = this.low[unit] as number;
+      if (unit < 128) kind = this.low[unit];
       else {
         const rune = text.codePointAt(i) as number;
         if (rune > 0xffff) i++;
@@ -210,7 +210,7 @@ export class RegExpMachine {
         starts.push(at);
       }
       for (const [i, step] of threads.entries()) {
-        const start = starts[i] as number;
+        const start = starts[i];
         const isMatch = this.follow(step, before, after, rune, next);
         while (nextStarts.length < next.length) nextStarts.push(start);
         if (!isMatch) continue;

@@ -11,7 +11,7 @@ export const MAX_RUNE = 0x10ffff;
 export function cleaned(ranges: Ranges): Ranges {
   if (ranges.length <= 2) return ranges;
   const pairs: [number, number][] = [];
-  for (let i = 0; i < ranges.length; i += 2) pairs.push([ranges[i] as number, ranges[i + 1] as number]);
+  for (let i = 0; i < ranges.length; i += 2) pairs.push([ranges[i], ranges[i + 1]]);
   pairs.sort((a, b) => a[0] - b[0]);
   const out: number[] = [];
   for (const [low, high] of pairs) {
@@ -27,21 +27,21 @@ export function negated(ranges: Ranges): Ranges {
   const out: number[] = [];
   let next = 0;
   for (let i = 0; i < ranges.length; i += 2) {
-    if (next < (ranges[i] as number)) out.push(next, (ranges[i] as number) - 1);
-    next = (ranges[i + 1] as number) + 1;
+    if (next < ranges[i]) out.push(next, ranges[i] - 1);
+    next = ranges[i + 1] + 1;
   }
   if (next <= MAX_RUNE) out.push(next, MAX_RUNE);
   return out;
 }
 
 export function includes(ranges: Ranges, rune: number): boolean {
-  if (ranges.length === 2) return rune >= (ranges[0] as number) && rune <= (ranges[1] as number);
+  if (ranges.length === 2) return rune >= ranges[0] && rune <= ranges[1];
   let low = 0;
   let high = ranges.length >> 1;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (rune > (ranges[2 * middle + 1] as number)) low = middle + 1;
-    else if (rune < (ranges[2 * middle] as number)) high = middle;
+    if (rune > ranges[2 * middle + 1]) low = middle + 1;
+    else if (rune < ranges[2 * middle]) high = middle;
     else return true;
   }
   return false;
@@ -94,7 +94,7 @@ function readFolds(): ReadonlyMap<number, readonly number[]> {
   const groups = new Map<number, number[]>();
   const cased = readProperty("\\p{Changes_When_Casemapped}+") as Ranges;
   for (let i = 0; i < cased.length; i += 2)
-    for (let rune = cased[i] as number; rune <= (cased[i + 1] as number); rune++) {
+    for (let rune = cased[i]; rune <= cased[i + 1]; rune++) {
       // In Go the Turkish letters have no other case.
       if (rune === 0x130 || rune === 0x131) continue;
       const upper = single(String.fromCodePoint(rune).toUpperCase(), rune);
@@ -127,8 +127,8 @@ function foldsOf(rune: number): readonly number[] {
 export function folded(ranges: Ranges): Ranges {
   const out = [...ranges];
   for (let i = 0; i < ranges.length; i += 2) {
-    const low = Math.max(ranges[i] as number, FIRST_FOLDED);
-    const high = Math.min(ranges[i + 1] as number, LAST_FOLDED);
+    const low = Math.max(ranges[i], FIRST_FOLDED);
+    const high = Math.min(ranges[i + 1], LAST_FOLDED);
     if (low === FIRST_FOLDED && high === LAST_FOLDED) continue;
     for (let rune = low; rune <= high; rune++) for (const other of foldsOf(rune)) out.push(other, other);
   }

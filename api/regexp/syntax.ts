@@ -54,7 +54,7 @@ interface RegExpGroup {
 }
 
 const one = (subs: readonly RegExpNode[], op: "concat" | "alternate"): RegExpNode =>
-  subs.length === 1 ? (subs[0] as RegExpNode) : { op, subs };
+  subs.length === 1 ? subs[0] : { op, subs };
 
 /** The maximum number of copies that a repetition makes of its innermost part. */
 function copies(node: RegExpNode): number {
@@ -256,7 +256,7 @@ class RegExpParser {
     const from = this.at;
     const next = this.text[from + 1] ?? "";
     if (next in PLACES) {
-      this.place(PLACES[next] as RegExpAssertion, 2);
+      this.place(PLACES[next], 2);
       return;
     }
     if (next === "C") throw new RegExpError("invalid escape sequence", "\\C");
@@ -281,7 +281,7 @@ class RegExpParser {
     if (letter in PERL) {
       this.at += 2;
       const negative = letter < "a";
-      const ranges = PERL[letter.toLowerCase()] as Ranges;
+      const ranges = PERL[letter.toLowerCase()];
       const all = this.flags.fold ? folded(ranges) : ranges;
       return negative ? negated(all) : all;
     }
@@ -325,7 +325,7 @@ class RegExpParser {
       this.at += this.badHex();
       throw refused();
     }
-    if (c in ESCAPES) return ESCAPES[c] as number;
+    if (c in ESCAPES) return ESCAPES[c];
     if (c < "\x80" && !/[A-Za-z0-9]/.test(c)) return c.charCodeAt(0);
     throw refused();
   }
@@ -336,7 +336,7 @@ class RegExpParser {
     if (!rest.startsWith("{")) return Math.min(2, rest.length);
     let rune = 0;
     for (let i = 1; i < rest.length; i++) {
-      const digit = Number.parseInt(rest[i] as string, 16);
+      const digit = Number.parseInt(rest[i], 16);
       rune = rune * 16 + digit;
       if (Number.isNaN(digit) || rune > MAX_RUNE) return i + 1;
     }
@@ -380,9 +380,7 @@ class RegExpParser {
     const end = this.text.indexOf(":]", this.at + 2);
     if (end < 0) return undefined;
     const name = this.text.slice(this.at + 2, end);
-    const ranges = Object.hasOwn(POSIX, name.replace(/^\^/, ""))
-      ? (POSIX[name.replace(/^\^/, "")] as Ranges)
-      : undefined;
+    const ranges = Object.hasOwn(POSIX, name.replace(/^\^/, "")) ? POSIX[name.replace(/^\^/, "")] : undefined;
     if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(this.at, end + 2));
     this.at = end + 2;
     const all = this.flags.fold ? folded(ranges) : ranges;

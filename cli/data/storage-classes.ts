@@ -1,18 +1,21 @@
 /** Finds imported claims that wait for a storage class which only another cluster has. */
 
-import { CLAIMS, STATEFUL_SETS, VOLUMES } from "../../client/api.js";
-import type { Cluster, KubeObject } from "../../cluster/index.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { StatefulSet } from "../../api/kinds/schema/api/apps.v1.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../api/kinds/schema/api/core.v1.js";
+import type { StorageClass } from "../../api/kinds/schema/api/storage.v1.js";
+import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
+import type { TypedResource } from "../../client/api.js";
+import { CLAIMS, STATEFUL_SETS, STORAGE_CLASSES, VOLUMES } from "../../client/api.js";
+import type { Cluster } from "../../cluster/index.js";
 
-const CLASSES = { group: "storage.k8s.io", version: "v1", resource: "storageclasses" };
-const DEFAULT = "storageclass.kubernetes.io/is-default-class";
-
-const classOf = ({ spec }: KubeObject): string => spec?.storageClassName ?? "";
+const classOf = ({ spec }: PersistentVolumeClaim | PersistentVolume): string => spec?.storageClassName ?? "";
 
 interface StorageObjects {
-  readonly claims: readonly KubeObject[];
-  readonly sets: readonly KubeObject[];
-  readonly volumes: readonly KubeObject[];
-  readonly classes: readonly KubeObject[];
+  readonly claims: readonly PersistentVolumeClaim[];
+  readonly sets: readonly StatefulSet[];
+  readonly volumes: readonly PersistentVolume[];
+  readonly classes: readonly StorageClass[];
 }
 
 /**
@@ -22,14 +25,14 @@ interface StorageObjects {
 export function missingClasses({ claims, sets, volumes, classes }: StorageObjects): readonly string[] {
   const there = new Set([...classes.map(({ metadata }) => metadata.name ?? ""), ...volumes.map(classOf), ""]);
   const wanted = new Map<string, string>();
-  const note = (claim: KubeObject, who: string): void =>
+  const note = (claim: PersistentVolumeClaim, who: string): void =>
     void (wanted.has(classOf(claim)) || wanted.set(classOf(claim), who));
   for (const claim of claims) note(claim, `claim ${claim.metadata.namespace}/${claim.metadata.name}`);
   for (const { metadata, spec } of sets)
     for (const template of spec?.volumeClaimTemplates ?? [])
       note(template, `StatefulSet ${metadata.namespace}/${metadata.name}`);
   const names = classes.map(
-    ({ metadata }) => `${metadata.name}${metadata.annotations?.[DEFAULT] === "true" ? " (default)" : ""}`,
+    (storageClass) => `${storageClass.metadata.name}${isDefaultClass(storageClass) ? " (default)" : ""}`,
   );
   const choice =
     names.length === 0 ? "there are none" : `there ${names.length === 1 ? "is" : "are"} ${names.join(", ")}`;
@@ -42,8 +45,13 @@ export function missingClasses({ claims, sets, volumes, classes }: StorageObject
 }
 
 export async function missingClassesIn({ client }: Pick<Cluster, "client">): Promise<readonly string[]> {
-  const [claims = [], sets = [], volumes = [], classes = []] = await Promise.all(
-    [CLAIMS, STATEFUL_SETS, VOLUMES, CLASSES].map(async (resource) => (await client.resource(resource).list("")).items),
-  );
+  const list = async <T extends ApiObject>(resource: TypedResource<T>): Promise<readonly T[]> =>
+    (await client.resource<T>(resource).list("")).items;
+  const [claims, sets, volumes, classes] = await Promise.all([
+    list(CLAIMS),
+    list(STATEFUL_SETS),
+    list(VOLUMES),
+    list(STORAGE_CLASSES),
+  ]);
   return missingClasses({ claims, sets, volumes, classes });
 }

@@ -3,7 +3,7 @@
  * its statements. No component acts on them.
  */
 
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { Informer } from "../client.js";
 import { type Phrase, phraseValuesEqual } from "./phrase.js";
 import type { Clock } from "./types.js";
@@ -101,7 +101,7 @@ const unchanged = (a: DecisionStatement, b: DecisionStatement): boolean =>
 
 /** What a source decides about the objects of one kind. */
 export const explainKind =
-  <T extends KubeObject>(kind: string, objects: Informer<T>, explain: (object: T) => readonly DecisionStatement[]) =>
+  <T extends ApiObject>(kind: string, objects: Informer<T>, explain: (object: T) => readonly DecisionStatement[]) =>
   (about: NamedObject): readonly DecisionStatement[] => {
     const object = about.kind === kind ? objects.get(about.namespace ?? "", about.name) : undefined;
     return object ? explain(object) : NONE;

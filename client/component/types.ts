@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { Client, Informers } from "../client.js";
 import type { EventNameGenerator } from "../events/names.js";
 import type { WorkQueueMetrics } from "../workqueue/metrics.js";
@@ -41,7 +41,7 @@ export interface Logger {
  */
 export interface EventRecorder {
   /** `fieldPath` names a part of the object in involvedObject: `spec.containers{nginx}`. */
-  event(about: KubeObject, type: "Normal" | "Warning", reason: string, message: string, fieldPath?: string): void;
+  event(about: ApiObject, type: "Normal" | "Warning", reason: string, message: string, fieldPath?: string): void;
 }
 
 /** The context that controllers start with. */

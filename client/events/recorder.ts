@@ -1,4 +1,4 @@
-import { EVENTS, type Event, type KubeObject } from "../api.js";
+import { type ApiObject, EVENTS, type Event } from "../api.js";
 import type { Client } from "../client.js";
 import type { ActivityTracker, Clock, EventRecorder, Logger } from "../component/types.js";
 import { isNamespaceTerminating, isNotFound } from "../errors.js";
@@ -113,7 +113,7 @@ interface EventReporter {
 }
 
 function makeEvent(
-  about: KubeObject,
+  about: ApiObject,
   { type, reason, message, fieldPath }: EventText,
   { component, host }: EventReporter,
   name: string,

@@ -3,7 +3,7 @@
  * series; further ones only count in memory. Source: client-go tools/events.
  */
 
-import { EVENTS, type Event, type KubeObject } from "../api.js";
+import { type ApiObject, EVENTS, type Event } from "../api.js";
 import type { Client } from "../client.js";
 import type { ControllerContext } from "../component/types.js";
 import { isNotFound } from "../errors.js";
@@ -31,19 +31,19 @@ interface SeriesRecord {
 
 /** The object that an Event is about, and a related one. */
 interface RelatedObjects {
-  readonly regarding: KubeObject;
-  readonly related: KubeObject;
+  readonly regarding: ApiObject;
+  readonly related: ApiObject;
 }
 
 export type EventSeriesRecorder = (
-  about: KubeObject | RelatedObjects,
+  about: ApiObject | RelatedObjects,
   type: "Normal" | "Warning",
   reason: string,
   action: string,
   note: string,
 ) => void;
 
-function objectReference({ kind = "Pod", apiVersion = "v1", metadata }: KubeObject): Event["involvedObject"] {
+function objectReference({ kind = "Pod", apiVersion = "v1", metadata }: ApiObject): Event["involvedObject"] {
   const { namespace, name, uid, resourceVersion } = metadata;
   return { kind, namespace, name, uid, apiVersion, resourceVersion };
 }
@@ -79,8 +79,7 @@ export function createEventSeriesRecorder(
     }
   };
   return (about, type, reason, action, text) => {
-    const { regarding, related } =
-      "regarding" in about ? (about as RelatedObjects) : { regarding: about as KubeObject, related: undefined };
+    const { regarding, related } = "regarding" in about ? about : { regarding: about, related: undefined };
     const now = ctx.clock.now();
     forget(now);
     const involvedObject = objectReference(regarding);

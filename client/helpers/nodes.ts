@@ -2,7 +2,6 @@
  * Whether nodes are ready, and which of them a pod may run on (selectors, affinity, taints). Pure. Source:
  * component-helpers scheduling/corev1, api/core/v1 Toleration.ToleratesTaint.
  */
-import type { KubeObject } from "../../api/kinds/object.js";
 import type {
   NodeCondition,
   NodeSelector,
@@ -15,9 +14,9 @@ import type {
 import type { Node } from "../api.js";
 
 /** The Ready condition of a node, written by its kubelet or by the node controller. */
-export const readyCondition = (node: KubeObject | Node): NodeCondition | undefined =>
-  (node.status?.conditions as readonly NodeCondition[] | undefined)?.find((c) => c.type === "Ready");
-export const isNodeReady = (node: KubeObject | Node): boolean => readyCondition(node)?.status === "True";
+export const readyCondition = (node: Pick<Node, "status">): NodeCondition | undefined =>
+  node.status?.conditions?.find((c) => c.type === "Ready");
+export const isNodeReady = (node: Pick<Node, "status">): boolean => readyCondition(node)?.status === "True";
 
 /** A node as selectors see it. */
 export interface SelectableNode {

@@ -1,8 +1,8 @@
 import { cloneJson } from "../../api/machinery/exact.js";
-import type { Gvk, KubeObject, OwnerReference, Pod, PodTemplateSpec } from "../api.js";
+import type { ApiObject, Gvk, OwnerReference, Pod, PodTemplateSpec } from "../api.js";
 
 /** metav1.NewControllerRef: the owner reference to the managing controller. */
-export const controllerRef = (owner: KubeObject, gvk: Gvk): OwnerReference => ({
+export const controllerRef = (owner: ApiObject, gvk: Gvk): OwnerReference => ({
   apiVersion: gvk.apiVersion,
   kind: gvk.kind,
   name: owner.metadata.name ?? "",
@@ -12,7 +12,7 @@ export const controllerRef = (owner: KubeObject, gvk: Gvk): OwnerReference => ({
 });
 
 /** The reference to the managing controller, if there is one. */
-export const controllerOf = (object: KubeObject): OwnerReference | undefined =>
+export const controllerOf = (object: ApiObject): OwnerReference | undefined =>
   object.metadata.ownerReferences?.find((ref) => ref.controller === true);
 
 /**
@@ -28,7 +28,7 @@ function podPrefix(name: string): string {
  * A new pod from a template, without name or namespace. The caller may change all of it. Source: pkg/controller
  * GetPodFromTemplate.
  */
-export function podFromTemplate(template: PodTemplateSpec, parent: KubeObject, gvk: Gvk): Pod {
+export function podFromTemplate(template: PodTemplateSpec, parent: ApiObject, gvk: Gvk): Pod {
   const { labels, annotations, finalizers } = template.metadata ?? {};
   const pod: Pod = {
     apiVersion: "v1",

@@ -3,7 +3,6 @@
  * milliseconds since the epoch.
  */
 
-import type { KubeObject } from "../../api/kinds/object.js";
 import type { PodCondition } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../api.js";
 import type { Informer } from "../client.js";
@@ -12,7 +11,7 @@ import { parseTime } from "./time.js";
 const BY_NODE = "pods/node";
 
 /** Pods by the node they are bound to: one index for all components. */
-export function indexByNode<T extends KubeObject | Pod>(pods: Informer<T>): (node: string) => readonly T[] {
+export function indexByNode(pods: Informer<Pod>): (node: string) => readonly Pod[] {
   pods.addIndex(BY_NODE, (pod) => (pod.spec?.nodeName ? [pod.spec.nodeName] : []));
   return (node) => pods.byIndex(BY_NODE, node);
 }

@@ -4,21 +4,18 @@
  */
 
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
-import type * as v1 from "../../api/kinds/schema/api/resource.v1.js";
-import type { Pod, WithObjectMeta } from "../api.js";
+import type {
+  DeviceClass,
+  ResourceClaim,
+  ResourceClaimTemplate,
+  ResourceSlice,
+} from "../../api/kinds/schema/api/resource.v1.js";
+import type { Pod } from "../api.js";
 import type { Informer } from "../client.js";
 import { controllerOf } from "./pod-template.js";
 
-export type ResourceClaim = WithObjectMeta<v1.ResourceClaim>;
-export type ResourceClaimTemplate = WithObjectMeta<v1.ResourceClaimTemplate>;
-export type DeviceClass = WithObjectMeta<v1.DeviceClass>;
-export type ResourceSlice = WithObjectMeta<v1.ResourceSlice>;
-
-const ref = (resource: string) => ({ group: "resource.k8s.io", version: "v1", resource });
-export const RESOURCE_CLAIMS = ref("resourceclaims");
-export const RESOURCE_CLAIM_TEMPLATES = ref("resourceclaimtemplates");
-export const DEVICE_CLASSES = ref("deviceclasses");
-export const RESOURCE_SLICES = ref("resourceslices");
+export { DEVICE_CLASSES, RESOURCE_CLAIM_TEMPLATES, RESOURCE_CLAIMS, RESOURCE_SLICES } from "../api.js";
+export type { DeviceClass, ResourceClaim, ResourceClaimTemplate, ResourceSlice };
 
 /**
  * The claim for an entry of a pod. `own`: it was made for the pod; "missing": it is not made yet; "unneeded": the pod

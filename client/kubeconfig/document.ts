@@ -32,7 +32,7 @@ export function openKubeconfig(text: string): KubeconfigDocument {
     const found = root.get(name, true) as unknown;
     if (isSeq(found)) {
       if (found.items.length === 0) found.flow = json;
-      return found as YAMLSeq;
+      return found;
     }
     if (found !== undefined && !(isScalar(found) && ["", "~", "null"].includes(String(found.value ?? ""))))
       throw new KubeconfigError(`${name} is not a list`);

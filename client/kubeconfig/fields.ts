@@ -151,7 +151,7 @@ export function decodeKubeconfig(value: unknown): Kubeconfig {
     throw new KubeconfigError(
       `it contains ${jsonTypeName(value) === "array" ? "a list" : "a scalar"}, not a kubeconfig`,
     );
-  const { kind, apiVersion } = (value ?? {}) as Readonly<Record<string, unknown>>;
+  const { kind, apiVersion } = value ?? {};
   if ((kind || "Config") !== "Config" || (apiVersion || "v1") !== "v1")
     throw new KubeconfigError(
       `no kind "${String(kind || "Config")}" is registered for version "${String(apiVersion || "v1")}"`,

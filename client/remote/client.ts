@@ -1,6 +1,7 @@
 /** The interface `Client` over HTTP. */
 import { sameJson } from "../../api/kinds/go-fmt.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { Scale } from "../../api/kinds/schema/api/autoscaling.v1.js";
 import { isConflict } from "../../server/errors.js";
 import type {
   Client,
@@ -19,8 +20,8 @@ import { createRequestSender, type RestClientOptions, realSleep, type SendReques
 /** The informers of the same process: the client reads there what it modifies, and puts there what it has written. */
 export interface ObjectCache {
   /** The object, if an informer of its resource has it. */
-  present(ref: ResourceRef, namespace: string, name: string): KubeObject | undefined;
-  written(ref: ResourceRef, object: KubeObject): void;
+  present(ref: ResourceRef, namespace: string, name: string): ApiObject | undefined;
+  written(ref: ResourceRef, object: ApiObject): void;
 }
 
 export interface RemoteClientOptions extends RestClientOptions {
@@ -59,7 +60,7 @@ interface RemoteClientState {
 
 const clientAs = (shared: RemoteClientState, manager: string): Client => ({
   as: (_, nextManager) => clientAs(shared, nextManager),
-  resource: <T extends KubeObject>(ref: ResourceRef) =>
+  resource: <T extends ApiObject>(ref: ResourceRef) =>
     new RemoteResourceClient(shared, manager, ref) as unknown as ResourceClient<T>,
 });
 
@@ -115,13 +116,13 @@ class RemoteResourceClient implements ResourceClient {
   }
 
   /** Sends a write whose answer is the whole object, except for that of `scale`. */
-  private async write(call: RemoteCall): Promise<KubeObject> {
-    const written = await this.request<KubeObject>(call);
+  private async write(call: RemoteCall): Promise<ApiObject> {
+    const written = await this.request<ApiObject>(call);
     if (!call.options?.dryRun && call.subresource !== "scale") this.shared.informers?.written(this.ref, written);
     return written;
   }
 
-  async get(namespace: string, name: string): Promise<KubeObject> {
+  async get(namespace: string, name: string): Promise<ApiObject> {
     return this.request({ method: "GET", namespace, name: validateResourceName(name) });
   }
 
@@ -129,24 +130,24 @@ class RemoteResourceClient implements ResourceClient {
     return listAll(this.shared.send, { ...options, ref: this.ref, namespace, userAgent: this.manager });
   }
 
-  create(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+  create(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
     return this.write({ method: "POST", namespace, body: object, options });
   }
 
-  update(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+  update(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
     return this.put(namespace, object, "", options);
   }
 
-  updateStatus(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+  updateStatus(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
     return this.put(namespace, object, "status", options);
   }
 
   private async put(
     namespace: string,
-    object: KubeObject,
+    object: ApiObject,
     subresource: string,
     options?: WriteOptions,
-  ): Promise<KubeObject> {
+  ): Promise<ApiObject> {
     return this.write({
       method: "PUT",
       namespace,
@@ -157,7 +158,7 @@ class RemoteResourceClient implements ResourceClient {
     });
   }
 
-  async modify(...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>): Promise<KubeObject> {
+  async modify(...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>): Promise<ApiObject> {
     validateResourceName(name);
     const { subresource = "" } = options;
     return this.withObjectLock(namespace, name, async () => {
@@ -198,7 +199,7 @@ class RemoteResourceClient implements ResourceClient {
     }
   }
 
-  async patch(...[namespace, name, type, body, options]: Parameters<ResourceClient["patch"]>): Promise<KubeObject> {
+  async patch(...[namespace, name, type, body, options]: Parameters<ResourceClient["patch"]>): Promise<ApiObject> {
     return this.write({
       method: "PATCH",
       namespace,
@@ -217,11 +218,11 @@ class RemoteResourceClient implements ResourceClient {
     await this.request({ method: "DELETE", namespace, name: validateResourceName(name), body, options });
   }
 
-  async getScale(namespace: string, name: string): Promise<KubeObject> {
+  async getScale(namespace: string, name: string): Promise<Scale> {
     return this.request({ method: "GET", namespace, name: validateResourceName(name), subresource: "scale" });
   }
 
-  async updateScale(namespace: string, scale: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+  async updateScale(namespace: string, scale: Scale, options?: WriteOptions): Promise<Scale> {
     return this.request({
       method: "PUT",
       namespace,
@@ -234,13 +235,13 @@ class RemoteResourceClient implements ResourceClient {
 
   async createSubresource(
     ...[namespace, name, subresource, body, options]: Parameters<ResourceClient["createSubresource"]>
-  ): Promise<KubeObject> {
+  ): Promise<ApiObject> {
     return this.request({ method: "POST", namespace, name: validateResourceName(name), subresource, body, options });
   }
 }
 
 /** Without managedFields, where an informer has left out a part of them: then the server keeps its own. */
-function withoutPartialManagedFields(object: KubeObject): KubeObject {
+function withoutPartialManagedFields(object: ApiObject): ApiObject {
   const { managedFields = [], ...metadata } = object.metadata;
   return managedFields.some(({ manager, fieldsV1 }) => manager && !fieldsV1) ? { ...object, metadata } : object;
 }

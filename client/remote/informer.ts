@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { compareKeys } from "../../storage/keys.js";
 import type { InformerHandler } from "../client.js";
 import { IndexedInformer, type InformerChange } from "../indexed-informer.js";
@@ -10,11 +10,11 @@ import { IndexedInformer, type InformerChange } from "../indexed-informer.js";
 export const isNewerResourceVersion = (version = "", than = ""): boolean =>
   version.length === than.length ? version > than : version.length > than.length;
 
-const resourceVersionOf = (object: KubeObject | undefined): string | undefined => object?.metadata.resourceVersion;
-const keyOf = ({ metadata: { namespace, name } }: KubeObject): string =>
+const resourceVersionOf = (object: ApiObject | undefined): string | undefined => object?.metadata.resourceVersion;
+const keyOf = ({ metadata: { namespace, name } }: ApiObject): string =>
   namespace ? `${namespace}/${name}` : (name ?? "");
 
-const NONE: readonly KubeObject[] = [];
+const NONE: readonly ApiObject[] = [];
 
 /**
  * The objects that the server has told of. It hears of some changes twice, and not in order: by a watch, and by the
@@ -22,20 +22,20 @@ const NONE: readonly KubeObject[] = [];
  */
 export class RemoteInformer extends IndexedInformer {
   /** By namespace and name; "" is the namespace of cluster-scoped objects. */
-  readonly #objects = new Map<string, Map<string, KubeObject>>();
+  readonly #objects = new Map<string, Map<string, ApiObject>>();
   /** The sorted objects of namespaces, and of all, until something changes there. */
-  readonly #listed = new Map<string, readonly KubeObject[]>();
-  #all: readonly KubeObject[] | undefined;
+  readonly #listed = new Map<string, readonly ApiObject[]>();
+  #all: readonly ApiObject[] | undefined;
 
   constructor(protected readonly resource: string) {
     super();
   }
 
-  get(namespace: string, name: string): KubeObject | undefined {
+  get(namespace: string, name: string): ApiObject | undefined {
     return this.#objects.get(namespace)?.get(name);
   }
 
-  list(namespace = ""): readonly KubeObject[] {
+  list(namespace = ""): readonly ApiObject[] {
     if (namespace) return this.#sorted(namespace);
     this.#all ??= [...this.#objects.keys()]
       .sort((a, b) => compareKeys(`${a}/`, `${b}/`))
@@ -43,7 +43,7 @@ export class RemoteInformer extends IndexedInformer {
     return this.#all;
   }
 
-  #sorted(namespace: string): readonly KubeObject[] {
+  #sorted(namespace: string): readonly ApiObject[] {
     const space = this.#objects.get(namespace);
     if (!space) return NONE;
     let found = this.#listed.get(namespace);
@@ -54,19 +54,19 @@ export class RemoteInformer extends IndexedInformer {
     return found;
   }
 
-  protected *entries(): Generator<[string, KubeObject]> {
+  protected *entries(): Generator<[string, ApiObject]> {
     for (const space of this.#objects.values()) for (const object of space.values()) yield [keyOf(object), object];
   }
 
   /** `mentioning` saves no work here: the objects are parsed already. */
-  handle(handler: InformerHandler<KubeObject>): () => void {
+  handle(handler: InformerHandler<ApiObject>): () => void {
     this.handlers.add(handler);
     if (handler.add) for (const object of this.list()) handler.add(object);
     return () => this.handlers.delete(handler);
   }
 
   /** A new or changed object. `isReset`: an earlier version counts, too. */
-  put(object: KubeObject, isReset = false): void {
+  put(object: ApiObject, isReset = false): void {
     const { namespace = "", name = "", uid } = object.metadata;
     const before = this.get(namespace, name);
     const [is, was] = [resourceVersionOf(object), resourceVersionOf(before)];
@@ -77,7 +77,7 @@ export class RemoteInformer extends IndexedInformer {
   }
 
   /** An object is gone, or no longer selected. `object` is its last state. */
-  remove(object: KubeObject): void {
+  remove(object: ApiObject): void {
     const { namespace = "", name = "" } = object.metadata;
     const known = this.get(namespace, name);
     if (known && !isNewerResourceVersion(resourceVersionOf(known), resourceVersionOf(object))) this.#drop(object);
@@ -87,7 +87,7 @@ export class RemoteInformer extends IndexedInformer {
    * All objects of a namespace, or of all with "", as they were at `version`. `isReset`: the server's history has begun
    * anew, so what is known of later versions is void.
    */
-  replace(namespace: string, objects: readonly KubeObject[], version: string, isReset: boolean): void {
+  replace(namespace: string, objects: readonly ApiObject[], version: string, isReset: boolean): void {
     const present = new Set(objects.map(keyOf));
     for (const known of this.list(namespace))
       if (!present.has(keyOf(known)) && (isReset || !isNewerResourceVersion(resourceVersionOf(known), version)))
@@ -99,14 +99,14 @@ export class RemoteInformer extends IndexedInformer {
     this.handlers.clear();
   }
 
-  #keep(object: KubeObject, before: KubeObject | undefined): void {
+  #keep(object: ApiObject, before: ApiObject | undefined): void {
     const { namespace = "", name = "" } = object.metadata;
-    const space = this.#objects.get(namespace) ?? new Map<string, KubeObject>();
+    const space = this.#objects.get(namespace) ?? new Map<string, ApiObject>();
     this.#objects.set(namespace, space.set(name, object));
     this.#changed({ key: keyOf(object), before, object, isDeleted: false });
   }
 
-  #drop(object: KubeObject): void {
+  #drop(object: ApiObject): void {
     const { namespace = "", name = "" } = object.metadata;
     const space = this.#objects.get(namespace);
     const before = space?.get(name);

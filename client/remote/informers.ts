@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { Informer, Informers, ResourceRef } from "../client.js";
 import type { ObjectCache } from "./client.js";
 import type { ApiConnection } from "./connection.js";
@@ -56,7 +56,7 @@ export function createRemoteInformers(server: ApiConnection, options: RemoteInfo
     return informer;
   };
   return {
-    informer: <T extends KubeObject>(ref: ResourceRef) => reflected(ref).informer as unknown as Informer<T>,
+    informer: <T extends ApiObject>(ref: ResourceRef) => reflected(ref).informer as unknown as Informer<T>,
     async ready(refs) {
       await Promise.all(refs.map(reflected).map((informer) => informer.synced));
     },

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { ApiError } from "../../server/errors.js";
 import type { ClientListOptions, ResourceRef } from "../client.js";
 import { resourcePath } from "../paths.js";
@@ -11,11 +11,11 @@ interface RemoteListPage {
   readonly kind?: string;
   readonly apiVersion?: string;
   readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string };
-  readonly items?: readonly KubeObject[] | null;
+  readonly items?: readonly ApiObject[] | null;
 }
 
 export interface ListedObjects {
-  readonly items: readonly KubeObject[];
+  readonly items: readonly ApiObject[];
   readonly resourceVersion: string;
 }
 
@@ -25,7 +25,7 @@ export interface ListRequest extends ClientListOptions {
   readonly namespace: string;
   readonly userAgent?: string;
   /** Called for each object, which belongs to the caller. */
-  readonly keep?: (object: KubeObject) => KubeObject;
+  readonly keep?: (object: ApiObject) => ApiObject;
 }
 
 /** The server has forgotten the resourceVersion, or the page that follows. */
@@ -49,7 +49,7 @@ export async function listAll(
   const { ref, namespace, userAgent } = request;
   const ask = (more: Readonly<Record<string, string>>): Promise<RemoteListPage> =>
     send({ method: "GET", path: `${resourcePath(ref, namespace)}?${listQuery(request, more)}`, ref, userAgent });
-  const items: KubeObject[] = [];
+  const items: ApiObject[] = [];
   for (let next = ""; ; ) {
     const page: RemoteListPage | undefined = await ask({
       limit: String(PAGE_SIZE),

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { ClientListOptions, ResourceRef } from "../client.js";
 import { RemoteInformer } from "./informer.js";
 import { Reflector, type ReflectorOptions } from "./reflector.js";
@@ -13,7 +13,7 @@ export interface InformerSelection extends ClientListOptions {
    * these other objects matter; all by default. Informers show the others only when all that is beside them is there.
    * Each of these namespaces has a watch, and so a connection, of its own.
    */
-  readonly beside?: { readonly ref: ResourceRef; counts?(object: KubeObject): boolean };
+  readonly beside?: { readonly ref: ResourceRef; counts?(object: ApiObject): boolean };
   /**
    * Leaves out which fields each manager owns (`fieldsV1`): this can be half of an object. Updates do not change what
    * the server knows of it.
@@ -32,12 +32,12 @@ export interface InformerOptions extends Pick<ReflectorOptions, "server" | "send
  */
 const NAMESPACE_LINGER_MS = 300_000;
 
-const stripManagedFieldSets = (object: KubeObject): KubeObject => {
+const stripManagedFieldSets = (object: ApiObject): ApiObject => {
   const managedFields = object.metadata.managedFields?.map(({ fieldsV1: _, ...entry }) => entry);
   return managedFields ? { ...object, metadata: { ...object.metadata, managedFields } } : object;
 };
-const unchanged = (object: KubeObject): KubeObject => object;
-const namespaceOf = ({ metadata }: KubeObject): string => metadata.namespace ?? "";
+const unchanged = (object: ApiObject): ApiObject => object;
+const namespaceOf = ({ metadata }: ApiObject): string => metadata.namespace ?? "";
 
 /**
  * An informer with the lists and watches that fill it: one for all its objects, or one for each namespace that is
@@ -53,7 +53,7 @@ export class ReflectedInformer {
    * listeners on one.
    */
   readonly #leaving = new Map<string, AbortController>();
-  readonly #keep: (object: KubeObject) => KubeObject;
+  readonly #keep: (object: ApiObject) => ApiObject;
 
   constructor(
     private readonly options: InformerOptions,
@@ -78,7 +78,7 @@ export class ReflectedInformer {
   }
 
   /** The answer to a write, which often arrives before the watch tells of it. */
-  written(object: KubeObject): void {
+  written(object: ApiObject): void {
     const { namespace = "", name = "", resourceVersion } = object.metadata;
     const reflector = this.#reflectors.get(this.neighbour || this.selection.namespace ? namespace : "");
     // what the watch has told already may be newer: the object can be gone since
@@ -117,7 +117,7 @@ export class ReflectedInformer {
    * Opens the namespaces of these objects, and resolves when theirs are there. If the server refuses them, the objects
    * are shown without.
    */
-  async #accompany(objects: readonly KubeObject[]): Promise<void> {
+  async #accompany(objects: readonly ApiObject[]): Promise<void> {
     const { counts = () => true } = this.selection.beside ?? {};
     const namespaces = new Set(objects.filter(counts).map(namespaceOf));
     await Promise.all(

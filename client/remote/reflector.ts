@@ -1,6 +1,6 @@
 /** Keeps an informer as the server has the objects. Source: client-go tools/cache/reflector.go. */
 import type { IncomingMessage } from "node:http";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { ApiError, isForbidden, type Status } from "../../server/errors.js";
 import { resourcePath } from "../paths.js";
 import type { ApiConnection, Sleep } from "./connection.js";
@@ -17,7 +17,7 @@ export interface ReflectorOptions {
   readonly request: ListRequest & Required<Pick<ListRequest, "keep">>;
   readonly informer: RemoteInformer;
   /** Gets new and changed objects before the informer shows them. They wait for the promise. */
-  prepare(objects: readonly KubeObject[]): Promise<unknown> | undefined;
+  prepare(objects: readonly ApiObject[]): Promise<unknown> | undefined;
   /** A list or a watch has failed. It is tried again. */
   report(error: Error): void;
   readonly pause: Sleep;
@@ -26,7 +26,7 @@ export interface ReflectorOptions {
 
 interface ReceivedEvent {
   readonly type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" | "ERROR";
-  readonly object: KubeObject;
+  readonly object: ApiObject;
 }
 
 /** Source: defaultBackoffInit, defaultBackoffMax, defaultBackoffReset. */
@@ -146,7 +146,7 @@ export class Reflector {
     const { send, request } = this.options;
     const { ref, namespace, userAgent } = request;
     const path = `${resourcePath(ref, namespace)}?limit=1`;
-    const { metadata } = await send<KubeObject>({ method: "GET", path, ref, userAgent, signal: this.#attempt.signal });
+    const { metadata } = await send<ApiObject>({ method: "GET", path, ref, userAgent, signal: this.#attempt.signal });
     return isNewerResourceVersion(this.#reached, metadata.resourceVersion);
   }
 

@@ -1,7 +1,7 @@
 /** Sends requests, and tries again as client-go does. Sources: client-go rest/request.go, rest/with_retry.go. */
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { jsonText } from "../../api/machinery/exact.js";
 import { parseJson } from "../../server/codec/json.js";
 import { createLimiter } from "../limiter.js";
@@ -109,7 +109,7 @@ export async function readResponse(response: IncomingMessage): Promise<ReceivedR
  */
 function decodeResponse(answer: ReceivedResponse, request: RequestSubject): unknown {
   try {
-    const content = readJson(answer.text) as Partial<KubeObject>;
+    const content = readJson(answer.text) as Partial<ApiObject>;
     const isList = request.method === "GET" && !request.name;
     if (isList ? content.kind?.endsWith("List") : content.metadata) return content;
   } catch {

@@ -169,7 +169,7 @@ export function createTransport(
         issued,
         method,
         path: prefix + path,
-        headers: all as ClientRequestArgs["headers"],
+        headers: all,
         timeout: timeoutMs,
       };
       const response = await send(options, body, signal);

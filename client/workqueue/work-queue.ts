@@ -1,4 +1,4 @@
-import { type KubeObject, splitKey } from "../api.js";
+import { type ApiObject, splitKey } from "../api.js";
 import type { Informer } from "../client.js";
 import type {
   ControllerContext,
@@ -25,7 +25,7 @@ export const canStartWork = (ctx: Pick<ControllerContext, "isBehind">, begun: nu
 
 /** `sizeOf` for a queue whose keys name objects that tell their size. */
 export const sizeBy =
-  <T extends KubeObject>(informer: Informer<T>, size: (object: T) => number | undefined) =>
+  <T extends ApiObject>(informer: Informer<T>, size: (object: T) => number | undefined) =>
   (key: string): number => {
     const { namespace, name } = splitKey(key);
     const object = informer.get(namespace, name);

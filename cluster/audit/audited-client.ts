@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { goJson } from "../../api/machinery/go-json.js";
 import { ApiError, type Client, userInfoFor, type WriteOptions } from "../../client/index.js";
 import {
@@ -49,7 +49,7 @@ function createAuditInterceptor(audience: AuditBroadcaster): ClientInterceptor {
       }),
     });
     recording.authenticated(identity);
-    if (body !== undefined) recording.logRequestObject((body as Partial<KubeObject>).metadata, () => goJson(body));
+    if (body !== undefined) recording.logRequestObject((body as Partial<ApiObject>).metadata, () => goJson(body));
     try {
       const answer = await run({ annotate: (...note) => recording.annotate(...note) });
       if (answer !== undefined) recording.logResponseObject(undefined, () => goJson(answer));

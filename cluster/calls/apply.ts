@@ -1,6 +1,6 @@
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import { didYouMean } from "../../api/kinds/nearest.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { knownIn } from "../../api/kinds/releases/rules.js";
 import { ApiError } from "../../client/index.js";
 import { decodeValue } from "../../server/codec/decode.js";
@@ -30,7 +30,7 @@ const withSource = (source: string, error: ApiError): ApiError =>
   );
 
 /** Throws kubectl's error for an unknown kind, and names the apiVersion that has it. */
-function resolveObjectKind({ kinds }: CallContext, { apiVersion = "", kind = "" }: KubeObject): Kind {
+function resolveObjectKind({ kinds }: CallContext, { apiVersion = "", kind = "" }: ApiObject): Kind {
   const found = kinds.all.find((one) => one.kind === kind && apiVersionOf(one) === apiVersion);
   if (found) return found;
   const elsewhere = kinds.all.filter((one) => one.kind === kind).map(apiVersionOf);
@@ -41,7 +41,7 @@ function resolveObjectKind({ kinds }: CallContext, { apiVersion = "", kind = "" 
 }
 
 /** The mistakes that strict decoding finds. Source: the text of a create with fieldValidation=Strict. */
-function validateStrictly({ kinds }: CallContext, kind: Kind, object: KubeObject): string | undefined {
+function validateStrictly({ kinds }: CallContext, kind: Kind, object: ApiObject): string | undefined {
   const handled = (why: string): string =>
     `${kind.kind} in version ${JSON.stringify(kind.version)} cannot be handled as a ${kind.kind}: ${why}`;
   try {
@@ -60,7 +60,7 @@ function validateStrictly({ kinds }: CallContext, kind: Kind, object: KubeObject
 
 /** Checks all objects before the first is applied. Objects of kinds that this call defines are checked later. */
 function validateManifests(parts: CallContext, found: readonly ManifestObject[]): void {
-  const isDefined = ({ apiVersion = "", kind }: KubeObject): boolean =>
+  const isDefined = ({ apiVersion = "", kind }: ApiObject): boolean =>
     found.some(
       ({ object }) =>
         isCrd(object) && object.spec?.names?.kind === kind && apiVersion.startsWith(`${object.spec.group}/`),
@@ -78,7 +78,7 @@ function validateManifests(parts: CallContext, found: readonly ManifestObject[])
   if (faults.length > 0) throw badRequest(faults.join("\n"));
 }
 
-async function applyOne(parts: CallContext, object: KubeObject, inNamespace: string): Promise<AnyObject> {
+async function applyOne(parts: CallContext, object: ApiObject, inNamespace: string): Promise<AnyObject> {
   const kind = resolveObjectKind(parts, object);
   const fault = validateStrictly(parts, kind, object);
   if (fault !== undefined) throw badRequest(fault);

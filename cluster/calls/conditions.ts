@@ -2,14 +2,28 @@
  * Whether an object is in the state that a test waits for. Pure. Sources: kubectl's polymorphichelpers
  * rollout_status.go and cmd/wait; Helm's pkg/kube ready.go.
  */
-import type { Kind } from "../../api/kinds/kind.js";
+
+import type { ConventionalObject } from "../../api/kinds/conventions.js";
+import type { Kind, KindHook } from "../../api/kinds/kind.js";
 import { didYouMean } from "../../api/kinds/nearest.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import { emptyStruct } from "../../api/kinds/object.js";
+import type {
+  DaemonSet,
+  DaemonSetStatus,
+  Deployment,
+  ReplicaSet,
+  StatefulSet,
+  StatefulSetStatus,
+} from "../../api/kinds/schema/api/apps.v1.js";
+import type { Job } from "../../api/kinds/schema/api/batch.v1.js";
+import type { ReplicationController, Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { Condition } from "../../api/kinds/schema/api/meta.v1.js";
 import { badRequest } from "../../server/errors.js";
 
 /** True if the object is in that state. Otherwise the reason, and whether it can never get there. */
 export type WaitVerdict = true | { readonly because: string; readonly never?: true };
-type WaitCheck = (object: KubeObject) => WaitVerdict;
+type WaitCheck<T extends ApiObject = ConventionalObject> = KindHook<[object: T], WaitVerdict>;
 
 /**
  * A named state for `cluster.wait`. For a Deployment, StatefulSet or DaemonSet, `"ready"` means that the rollout is
@@ -26,20 +40,12 @@ export type WaitCondition =
   | "deleted"
   | `condition=${string}`;
 
-interface ObjectCondition {
-  readonly type: string;
-  readonly status: string;
-  readonly reason?: string;
-  readonly message?: string;
-  readonly observedGeneration?: number;
-}
-
 const notYet = (because: string): WaitVerdict => ({ because });
-const findCondition = ({ status }: KubeObject, type: string): ObjectCondition | undefined =>
-  (Array.isArray(status?.conditions) ? (status.conditions as ObjectCondition[]) : []).find(
+const findCondition = ({ status }: ConventionalObject, type: string): Partial<Condition> | undefined =>
+  (Array.isArray(status?.conditions) ? (status.conditions as Partial<Condition>[]) : []).find(
     (one) => one.type?.toLowerCase() === type.toLowerCase(),
   );
-const describeCondition = ({ type, status, reason, message }: ObjectCondition): string =>
+const describeCondition = ({ type, status, reason, message }: Partial<Condition>): string =>
   `${type} is ${status}${reason ? ` (${reason})` : ""}${message ? `: ${message}` : ""}`;
 
 /**
@@ -52,7 +58,7 @@ const condition =
     const found = findCondition(object, type);
     if (!found) return notYet(`it has no condition ${type}`);
     const { generation = 0 } = object.metadata;
-    if ((found.observedGeneration ?? object.status.observedGeneration ?? generation) < generation)
+    if ((found.observedGeneration ?? object.status?.observedGeneration ?? generation) < generation)
       return notYet(`${type} has not been updated since the object changed`);
     return found.status?.toLowerCase() === status.toLowerCase() || notYet(describeCondition(found));
   };
@@ -60,11 +66,11 @@ const condition =
 const phase =
   (...wanted: readonly string[]): WaitCheck =>
   ({ status }) =>
-    wanted.includes(status?.phase) || notYet(status?.phase ? `it is ${status.phase}` : "it has no phase yet");
+    wanted.includes(status?.phase ?? "") || notYet(status?.phase ? `it is ${status.phase}` : "it has no phase yet");
 
 /** Fails as long as the status describes an earlier generation of the spec. */
 const observed =
-  (judge: WaitCheck): WaitCheck =>
+  <T extends ConventionalObject>(judge: WaitCheck<T>): WaitCheck<T> =>
   (object) =>
     (object.status?.observedGeneration ?? 0) < (object.metadata.generation ?? 0)
       ? notYet("its controller has not seen the latest change yet")
@@ -75,7 +81,7 @@ const pods = (have: number | undefined, want: number, are: string): WaitVerdict 
 /** The first condition that fails, or true. */
 const all = (...verdicts: readonly WaitVerdict[]): WaitVerdict => verdicts.find((one) => one !== true) ?? true;
 
-const deployment = observed((object) => {
+const deployment = observed<Deployment>((object) => {
   const { spec, status = {} } = object;
   if (findCondition(object, "Progressing")?.reason === "ProgressDeadlineExceeded")
     return { because: "it exceeded its progress deadline", never: true };
@@ -87,7 +93,7 @@ const deployment = observed((object) => {
   );
 });
 
-const statefulSet = observed(({ spec, status = {} }) => {
+const statefulSet = observed<StatefulSet>(({ spec, status = emptyStruct<StatefulSetStatus>() }) => {
   const want = spec.replicas ?? 1;
   const ready = pods(status.readyReplicas, want, "ready");
   if (ready !== true || spec.updateStrategy?.type === "OnDelete") return ready;
@@ -96,16 +102,18 @@ const statefulSet = observed(({ spec, status = {} }) => {
   return status.updateRevision === status.currentRevision || pods(status.updatedReplicas, want, "updated");
 });
 
-const daemonSet = observed(({ spec, status = {} }) => {
+const daemonSet = observed<DaemonSet>(({ spec, status = emptyStruct<DaemonSetStatus>() }) => {
   const want = status.desiredNumberScheduled ?? 0;
   const updated = spec.updateStrategy?.type === "OnDelete" || pods(status.updatedNumberScheduled, want, "updated");
   return all(updated, pods(status.numberAvailable, want, "available"));
 });
 
 const replicas = (field: "readyReplicas" | "availableReplicas", are: string): WaitCheck =>
-  observed(({ spec, status }) => pods(status?.[field], spec.replicas ?? 1, are));
+  observed<StatefulSet | ReplicaSet | ReplicationController>(({ spec, status }) =>
+    pods(status?.[field], spec.replicas ?? 1, are),
+  );
 
-const complete: WaitCheck = (job) => {
+const complete: WaitCheck<Job> = (job) => {
   const failed = findCondition(job, "Failed");
   if (failed?.status === "True") return { because: `it failed (${failed.reason}): ${failed.message}`, never: true };
   const holds = condition("Complete")(job);
@@ -118,7 +126,7 @@ const jobFailed: WaitCheck = (job) =>
     : condition("Failed")(job);
 
 /** Source: ReadyChecker.serviceReady. */
-const service: WaitCheck = ({ spec, status }) => {
+const service: WaitCheck<Service> = ({ spec, status }) => {
   if (spec.type === "ExternalName" || spec.externalIPs?.length) return true;
   if (!spec.clusterIP) return notYet("it has no cluster IP");
   return (

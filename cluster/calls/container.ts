@@ -1,5 +1,9 @@
+import { isKind } from "../../api/kinds/conventions.js";
+import type { Selector } from "../../api/kinds/labels.js";
 import { labelSelectorAsSelector, selectorFromSet } from "../../api/kinds/labels.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { Pod as CorePod } from "../../api/kinds/schema/api/core.v1.js";
+import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { badRequest } from "../../server/errors.js";
 import { resolveContainer } from "../../server/streams/location.js";
@@ -27,14 +31,19 @@ async function resolvePod(
   const target = resolveTarget(kinds, text, inNamespace);
   const { kind, namespace, name } = target;
   if (kind.kind === "Pod") return client.resource<Pod>(PODS).get(namespace, name);
-  const { spec } = await client.resource(kind).get(namespace, name);
-  const isSet = kind.kind === "Service" || kind.kind === "ReplicationController";
-  if (!spec?.selector) throw badRequest(`${formatTarget(target)} has no pods`);
-  const selector = isSet ? selectorFromSet(spec.selector) : labelSelectorAsSelector(spec.selector);
+  const selector = podSelectorOf(await client.resource(kind).get(namespace, name));
+  if (!selector) throw badRequest(`${formatTarget(target)} has no pods`);
   const { items } = await client.resource<Pod>(PODS).list(namespace, { labelSelector: String(selector) });
   const [best] = items.toSorted((a, b) => podRank(b) - podRank(a));
   if (!best) throw badRequest(`${formatTarget(target)} has no pods yet`);
   return best;
+}
+
+function podSelectorOf(object: ApiObject & { spec?: { selector?: LabelSelector } }): Selector | undefined {
+  if (!object.spec?.selector) return undefined;
+  if (isKind(object, "Service") || isKind(object, "ReplicationController"))
+    return selectorFromSet(object.spec.selector ?? {});
+  return labelSelectorAsSelector(object.spec.selector);
 }
 
 interface PodTarget {
@@ -51,7 +60,7 @@ export async function findContainer(
 ): Promise<PodTarget> {
   const pod = await resolvePod(parts, text, namespace);
   const { name = "", namespace: at = "", uid = "", annotations } = pod.metadata;
-  const found = pod as unknown as CorePod;
+  const found = pod;
   const chosen = resolveContainer(found, container ?? annotations?.[DEFAULT_CONTAINER] ?? pod.spec.containers[0].name);
   return { pod: found, target: { namespace: at, pod: name, uid, container: chosen } };
 }

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { isNotFound } from "../../client/index.js";
 import { flag, isNonNegativeInteger, type OptionRule, oneOf, validateCallOptions } from "../options/rules.js";
 import type { CallContext } from "./context.js";
@@ -60,7 +60,7 @@ export const createDeleteCall =
       }
     }
     if (options.wait === false) return;
-    const exists = ({ metadata }: KubeObject): boolean =>
+    const exists = ({ metadata }: ApiObject): boolean =>
       parts.informers.informer(kind).get(namespace, metadata.name ?? "")?.metadata.uid === metadata.uid;
     const progress = trackDeletion(objects.filter(exists));
     await awaitGoal(parts, { selection, state: "deleted", progress }, options.timeoutMs);

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { oneLine } from "../../api/kinds/text.js";
 import { exactText } from "../../api/machinery/exact.js";
 
@@ -9,7 +9,7 @@ const MAX_SPEC_LENGTH = 300;
 const hideValues = (data: object): object => Object.fromEntries(Object.keys(data).map((key) => [key, "(hidden)"]));
 
 /** An object for an error message, with one indented line for each field. Test logs must not contain Secrets. */
-export function formatLastState({ apiVersion, kind, metadata, ...fields }: KubeObject): string {
+export function formatLastState({ apiVersion, kind, metadata, ...fields }: ApiObject): string {
   const isSecret = apiVersion === "v1" && kind === "Secret";
   const { generation, deletionTimestamp, finalizers, labels } = metadata;
   // kubectl apply copies the whole object into an annotation

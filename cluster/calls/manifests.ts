@@ -1,6 +1,6 @@
 /** Reads what `apply` is given: text, files, folders or objects. */
 import { fileURLToPath } from "node:url";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { jsonText } from "../../api/machinery/exact.js";
 import { badRequest } from "../../server/errors.js";
 import { type ManifestObject, readObjects, readPath } from "../copies/import-export/read.js";
@@ -38,7 +38,7 @@ export async function loadManifests(given: unknown): Promise<ManifestObject[]> {
   if (isUrl(given)) return fromPath(given.protocol === "file:" ? fileURLToPath(given) : given.href);
   if (typeof given !== "object" || given === null)
     throw badRequest(`apply takes text, files, folders and objects, not ${given === null ? "null" : typeof given}`);
-  const { kind, metadata } = given as Partial<KubeObject>;
+  const { kind, metadata } = given as Partial<ApiObject>;
   return readObjects(
     jsonText(toPlainJson(given)).text,
     kind && metadata?.name ? `${kind} ${metadata.name}` : "the object",

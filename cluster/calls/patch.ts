@@ -49,8 +49,9 @@ const RULES: Readonly<Record<keyof PatchCallOptions, OptionRule>> = {
   subresource: { ...text, expected: 'a subresource, such as "status"' },
 };
 
-export const createPatchCall = (parts: CallContext): PatchCall =>
-  (async (given: string | ObjectLike, patch: object, options: PatchCallOptions = {}): Promise<AnyObject> => {
+export const createPatchCall =
+  (parts: CallContext): PatchCall =>
+  async (given: string | ObjectLike, patch: object, options: PatchCallOptions = {}): Promise<AnyObject> => {
     validateCallOptions("patch", options, RULES);
     if (typeof patch !== "object" || patch === null)
       throw new TypeError(
@@ -65,7 +66,7 @@ export const createPatchCall = (parts: CallContext): PatchCall =>
       .patch(namespace, name, MEDIA_TYPES[type], toPlainJson(patch), { subresource, fieldValidation: "Strict" })
       .catch((error) => rethrowWithHint(parts, target, error));
     return copyWithTypeMeta(kind, subresource === "scale" ? await client.get(namespace, name) : patched);
-  }) as PatchCall;
+  };
 
 export const createScaleCall = (parts: CallContext): ScaleCall =>
   (async (given: string | ObjectLike, replicas: number, options: NamespacedOptions = {}): Promise<object> => {

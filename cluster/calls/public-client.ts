@@ -1,10 +1,49 @@
 /** `cluster.client`: the in-process client, for callers outside mockube. */
 import type { KubeObject } from "../../api/kinds/object.js";
 import { bindResource } from "../../client/bind.js";
-import type { Client, ResourceClient, ResourceRef, WriteOptions } from "../../client/index.js";
+import type { Client, Informer, Informers, ResourceClient, ResourceRef, WriteOptions } from "../../client/index.js";
 import { toPlainJson } from "./plain-json.js";
 import { guardCall, type Stoppable } from "./stopped.js";
 import type { ObjectLike } from "./types.js";
+
+// The library's types let users read any field of an object. Internally, only `metadata` is known without a type.
+
+/**
+ * A client for one resource. Calls go through admission and validation and trigger watch events, like external
+ * requests, and reject with an `ApiError`. Pass `""` as the namespace for cluster-scoped resources, or to list all
+ * namespaces.
+ *
+ * Returned objects are shared, so do not modify them. Integers beyond 2^53 are bigints, so that objects can be written
+ * back without loss.
+ */
+export interface PublicResourceClient<T extends KubeObject = KubeObject> extends ResourceClient<T> {
+  /** Reads the `scale` subresource, an autoscaling/v1 Scale. Rejects with 404 if the resource has none. */
+  getScale(namespace: string, name: string): Promise<KubeObject>;
+  /** Replaces the `scale` subresource. If `metadata.resourceVersion` is set, it must be current. */
+  updateScale(namespace: string, scale: KubeObject, options?: WriteOptions): Promise<KubeObject>;
+  /** Posts to a subresource, such as pods/binding, pods/eviction or serviceaccounts/token. */
+  createSubresource(
+    namespace: string,
+    name: string,
+    subresource: string,
+    body: KubeObject,
+    options?: WriteOptions,
+  ): Promise<KubeObject>;
+}
+
+/** An in-process client for the Kubernetes API. */
+export interface PublicClient {
+  /** Returns a client for one resource. */
+  resource<T extends KubeObject = KubeObject>(ref: ResourceRef): PublicResourceClient<T>;
+  /** Returns a client that acts as another user and field manager. */
+  as(user: string, fieldManager: string): PublicClient;
+}
+
+/** The shared informers of a cluster. */
+export interface PublicInformers extends Informers {
+  /** Returns the shared informer for a resource. Its cache is filled on the first call. */
+  informer<T extends KubeObject = KubeObject>(ref: ResourceRef): Informer<T>;
+}
 
 /** Write methods that also accept the objects of other libraries, such as @kubernetes/client-node. */
 interface ForeignObjectWrites<T> {
@@ -22,11 +61,11 @@ interface ForeignObjectWrites<T> {
 }
 
 /** The type of `cluster.client`: a `Client` whose writes also accept the objects of @kubernetes/client-node. */
-export interface ClusterClient extends Client {
+export interface ClusterClient extends PublicClient {
   /** Returns a client for one resource. */
   resource<T extends KubeObject = KubeObject>(
     ref: ResourceRef,
-  ): ResourceClient<T> & (KubeObject extends T ? ForeignObjectWrites<T> : unknown);
+  ): PublicResourceClient<T> & (KubeObject extends T ? ForeignObjectWrites<T> : unknown);
   /** Returns a client that acts as another user and field manager. */
   as(user: string, fieldManager: string): ClusterClient;
 }

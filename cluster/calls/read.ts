@@ -1,5 +1,5 @@
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { cloneJson } from "../../api/machinery/exact.js";
 import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import type { CallContext } from "./context.js";
@@ -33,11 +33,12 @@ export interface ListCall {
 }
 
 /** A copy, because tests may change what they get, and the original is shared. */
-export const copyWithTypeMeta = (kind: Kind, object: KubeObject): AnyObject =>
+export const copyWithTypeMeta = (kind: Kind, object: ApiObject): AnyObject =>
   cloneJson({ ...object, apiVersion: apiVersionOf(kind), kind: kind.kind }) as AnyObject;
 
-export const createGetCall = (parts: CallContext): Get =>
-  (async (text: string | ObjectLike, options?: NamespacedOptions): Promise<AnyObject> => {
+export const createGetCall =
+  (parts: CallContext): Get =>
+  async (text: string | ObjectLike, options?: NamespacedOptions): Promise<AnyObject> => {
     validateCallOptions("get", options, NAMESPACE_RULES);
     const target = resolveTarget(parts.kinds, text, options?.namespace);
     const { kind, namespace, name } = target;
@@ -46,7 +47,7 @@ export const createGetCall = (parts: CallContext): Get =>
     } catch (error) {
       return rethrowWithHint(parts, target, error);
     }
-  }) as Get;
+  };
 
 const LIST: Readonly<Record<keyof ListOptions, OptionRule>> = {
   ...NAMESPACE_RULES,
@@ -55,8 +56,9 @@ const LIST: Readonly<Record<keyof ListOptions, OptionRule>> = {
   fields: SELECTOR_RULE,
 };
 
-export const createListCall = ({ kinds, client }: CallContext): ListCall =>
-  (async (word: string, options: ListOptions = {}): Promise<AnyObject[]> => {
+export const createListCall =
+  ({ kinds, client }: CallContext): ListCall =>
+  async (word: string, options: ListOptions = {}): Promise<AnyObject[]> => {
     validateCallOptions("list", options, LIST);
     const { namespace = "default", allNamespaces = false, labels, fields } = options;
     const category = kinds.stored.filter(({ categories = [] }) => categories.includes(word.toLowerCase()));
@@ -67,4 +69,4 @@ export const createListCall = ({ kinds, client }: CallContext): ListCall =>
       for (const item of items) found.push(copyWithTypeMeta(kind, item));
     }
     return found;
-  }) as ListCall;
+  };

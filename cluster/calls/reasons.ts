@@ -1,5 +1,6 @@
 /** Explains why an object is not in the state that a test waits for. */
 
+import { PODS } from "../../api/kinds/resources.js";
 import { oneLine } from "../../api/kinds/text.js";
 import { ApiError, isNotFound } from "../../client/index.js";
 import type { CallContext } from "./context.js";
@@ -41,7 +42,7 @@ function* blockingPods(reasons: readonly Reason[]): Iterable<{ readonly namespac
 
 /** The end of the log of the first container that keeps crashing. */
 async function crashLogTail(parts: CallContext, { reasons }: Explanation): Promise<string> {
-  const pods = parts.informers.informer({ group: "", version: "v1", resource: "pods" });
+  const pods = parts.informers.informer(PODS);
   for (const { namespace = "", name } of blockingPods(reasons)) {
     const { initContainerStatuses = [], containerStatuses = [] } = pods.get(namespace, name)?.status ?? {};
     for (const { name: container, state, lastState } of [...initContainerStatuses, ...containerStatuses]) {

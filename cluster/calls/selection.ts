@@ -1,7 +1,7 @@
 /** The objects that a call means: one by its name, or those of a kind that have certain labels. */
 import type { Kind } from "../../api/kinds/kind.js";
 import { parseLabelSelector, type Selector, SelectorError } from "../../api/kinds/labels.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { validateNamespaceSegment } from "../../client/paths.js";
 import { badRequest } from "../../server/errors.js";
 import type { CallContext } from "./context.js";
@@ -27,7 +27,7 @@ export interface ObjectSelection {
   /** `pod/web-0 in namespace shop`, or `pods with labels app=web in namespace shop`. */
   readonly description: string;
   /** For an object of this kind and namespace. */
-  selects(object: KubeObject): boolean;
+  selects(object: ApiObject): boolean;
 }
 
 function parseLabels(text: string): Selector {
@@ -65,7 +65,7 @@ export function resolveSelection(
 export function selectedObjects(
   { informers }: CallContext,
   { kind, namespace, name, selects }: ObjectSelection,
-): KubeObject[] {
+): ApiObject[] {
   const informer = informers.informer(kind);
   if (name === undefined) return informer.list(namespace).filter(selects);
   const object = informer.get(namespace, name);

@@ -2,7 +2,9 @@
  * Explains a claim without a StorageClass. Many test authors meet this with their first StatefulSet, because an EKS
  * cluster has no default StorageClass.
  */
-import { isDefaultClass } from "../../api/kinds/storage/storageclass/index.js";
+
+import { CLAIMS, STORAGE_CLASSES } from "../../api/kinds/resources.js";
+import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { CallContext } from "./context.js";
 import { whyOf } from "./reasons.js";
 import type { ObjectTarget } from "./targets.js";
@@ -21,10 +23,10 @@ function* blockingClaims(reasons: readonly Reason[]): Iterable<Reason["about"]> 
  */
 export async function explainMissingClass(parts: CallContext, target: ObjectTarget): Promise<string | undefined> {
   const { informers } = parts;
-  const classes = informers.informer({ group: "storage.k8s.io", version: "v1", resource: "storageclasses" }).list();
+  const classes = informers.informer(STORAGE_CLASSES).list();
   if (classes.some(isDefaultClass)) return undefined;
   const { reasons } = await whyOf(parts, target).catch(() => ({ reasons: [] }));
-  const claims = informers.informer({ group: "", version: "v1", resource: "persistentvolumeclaims" });
+  const claims = informers.informer(CLAIMS);
   for (const claim of blockingClaims(reasons)) {
     const spec = claims.get(claim.namespace ?? "", claim.name)?.spec;
     if (!spec || spec.storageClassName !== undefined || spec.volumeName) continue;

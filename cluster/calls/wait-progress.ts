@@ -1,25 +1,25 @@
 /** Tracks how close the objects that a test waits for are to their goal. */
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { WaitVerdict } from "./conditions.js";
 
 /** An object as it was when it was last checked, and the result. */
 export interface CheckedObject {
-  readonly object: KubeObject;
+  readonly object: ApiObject;
   readonly verdict: WaitVerdict;
 }
 
 export interface WaitProgress {
   /** Notes an object's current state. Returns a promise while an async predicate checks it. */
-  observe(object: KubeObject): void | Promise<void>;
+  observe(object: ApiObject): void | Promise<void>;
   /** Notes that an object was deleted. */
-  forget(object: KubeObject): void;
+  forget(object: ApiObject): void;
   /** Whether the goal is reached, or can no longer be. */
   readonly outcome: "reached" | "failed" | undefined;
   /** The objects that count now. */
   readonly objects: readonly CheckedObject[];
 }
 
-export type AsyncWaitCheck = (object: KubeObject) => WaitVerdict | Promise<WaitVerdict>;
+export type AsyncWaitCheck = (object: ApiObject) => WaitVerdict | Promise<WaitVerdict>;
 
 export const isPromise = <T>(given: T | Promise<T>): given is Promise<T> =>
   typeof (given as Promise<T> | undefined)?.then === "function";
@@ -28,7 +28,7 @@ const UNCHECKED: WaitVerdict = { because: "" };
 
 /** Waits until all selected objects pass the check. There must be `count` of them, or else at least one. */
 export function trackState(
-  selects: (object: KubeObject) => boolean,
+  selects: (object: ApiObject) => boolean,
   check: AsyncWaitCheck,
   count?: number,
 ): WaitProgress {
@@ -37,13 +37,13 @@ export function trackState(
   const unsatisfied = new Set<string>();
   let turns = 0;
   let hasFailed = false;
-  const record = (name: string, object: KubeObject, verdict: WaitVerdict, turn: number): void => {
+  const record = (name: string, object: ApiObject, verdict: WaitVerdict, turn: number): void => {
     checked.set(name, { object, verdict, turn });
     if (verdict === true) unsatisfied.delete(name);
     else unsatisfied.add(name);
     hasFailed ||= verdict !== true && verdict.never === true;
   };
-  const forget = ({ metadata: { name = "" } }: KubeObject): void => {
+  const forget = ({ metadata: { name = "" } }: ApiObject): void => {
     checked.delete(name);
     unsatisfied.delete(name);
   };
@@ -72,7 +72,7 @@ export function trackState(
 }
 
 /** Waits until these objects are gone, or others have taken their names. */
-export function trackDeletion(objects: readonly KubeObject[]): WaitProgress {
+export function trackDeletion(objects: readonly ApiObject[]): WaitProgress {
   const left = new Map(objects.map((object) => [object.metadata.name, object]));
   return {
     observe(object) {

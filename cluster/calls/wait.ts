@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { cloneJson } from "../../api/machinery/exact.js";
 import type { ManualClock } from "../../client/clock/clock.js";
 import { CHANGES_ONLY } from "../../client/index.js";
@@ -158,7 +158,7 @@ function watchUntil(
       if (outcome) finish(() => resolve(outcome === "reached" ? progress.objects : outcome));
     };
     let judging: Promise<void> | undefined;
-    const observe = (object: KubeObject): void => {
+    const observe = (object: ApiObject): void => {
       if (isOver) return;
       try {
         judging = progress.observe(object)?.then(conclude, fail) ?? judging;
@@ -175,7 +175,7 @@ function watchUntil(
     for (const object of selectedObjects(parts, selection)) observe(object);
     conclude();
     if (isOver) return;
-    const handler = (note: (object: KubeObject) => void) => (object: KubeObject) => {
+    const handler = (note: (object: ApiObject) => void) => (object: ApiObject) => {
       if (isOver || (object.metadata.namespace ?? "") !== selection.namespace) return;
       note(object);
       conclude();

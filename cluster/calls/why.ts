@@ -1,5 +1,6 @@
+import type { ConventionalObject } from "../../api/kinds/conventions.js";
+import { isKind } from "../../api/kinds/conventions.js";
 import { apiVersionOf } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
 import { oneLine } from "../../api/kinds/text.js";
 import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
 import { formatPhraseValue, inEnglish, type Phrase, say } from "../../client/component/phrase.js";
@@ -132,15 +133,15 @@ const EXPLAINED_KINDS: ReadonlySet<string> = new Set([
 ]);
 
 /** Describes an object that waits for nothing, by its phase or its pods. */
-function describeIdleObject(about: NamedObject, { spec, status }: KubeObject): Phrase {
+function describeIdleObject(about: NamedObject, object: ConventionalObject): Phrase {
+  const { spec, status } = object;
   const { phase, conditions, readyReplicas } = status ?? {};
-  const ready = (conditions ?? []).some(
-    (c: { type: string; status: string }) => c.type === "Ready" && c.status === "True",
-  );
+  const ready = (conditions ?? []).some((c) => c.type === "Ready" && c.status === "True");
   const name = subject(about);
   if (phase) return say`${name} waits for nothing (${phase}${about.kind === "Pod" && ready ? ", Ready" : ""})`;
   const pods = (count: number, of: number): Phrase => say`${name} waits for nothing (${count} of ${of} pods ready)`;
-  if (about.kind === "DaemonSet") return pods(status?.numberReady ?? 0, status?.desiredNumberScheduled ?? 0);
+  if (isKind(object, "DaemonSet", about.kind))
+    return pods(object.status?.numberReady ?? 0, object.status?.desiredNumberScheduled ?? 0);
   return spec?.replicas === undefined || !spec.template
     ? say`${name} waits for nothing`
     : pods(readyReplicas ?? 0, spec.replicas);

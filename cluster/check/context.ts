@@ -1,4 +1,6 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import type { ConventionalObject } from "../../api/kinds/conventions.js";
+import type { KindHook } from "../../api/kinds/kind.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import type { Informers } from "../../client/index.js";
 import type { PhraseTeller } from "../../controllers/why/sentence.js";
@@ -18,4 +20,7 @@ export interface CheckContext {
 }
 
 /** Inspects one object, without effects. */
-export type Rule = (context: CheckContext, subject: Subject, tell: PhraseTeller) => RawFinding[];
+export type Rule<T = ConventionalObject> = KindHook<
+  [context: CheckContext, subject: Subject<T>, tell: PhraseTeller],
+  RawFinding[]
+>;

@@ -5,7 +5,7 @@
  */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { type KubeObject, NAMESPACES, PODS, type Pod } from "../../client/api.js";
+import { type ApiObject, NAMESPACES, PODS, type Pod } from "../../client/api.js";
 import { isSameObject, type NamedObject } from "../../client/component/journal.js";
 import type { Controller, Logger } from "../../client/component/types.js";
 import { CHANGES_ONLY, type Informers } from "../../client/index.js";
@@ -153,7 +153,7 @@ export class SkipHistory implements SecretCreators, Controller {
     });
   }
 
-  private remove({ metadata: { uid = "" } }: KubeObject): void {
+  private remove({ metadata: { uid = "" } }: ApiObject): void {
     this.cache.delete(uid);
     this.changeFolder(uid, (folder) => rmSync(folder, { recursive: true, force: true }));
   }

@@ -1,11 +1,14 @@
 /** Relates pods, their workloads and their templates. */
+
+import type { ConventionalObject } from "../../api/kinds/conventions.js";
+import { isKind } from "../../api/kinds/conventions.js";
 import type { ContainerStatus, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
 import {
+  type ApiObject,
   CRON_JOBS,
   DAEMON_SETS,
   DEPLOYMENTS,
   JOBS,
-  type KubeObject,
   PODS,
   type Pod,
   type PodTemplateSpec,
@@ -19,12 +22,12 @@ import type { Informers, ResourceRef } from "../../client/index.js";
 import { addControllerIndex, ownedBy } from "../../controllers/runtime/adoption.js";
 
 /** An object with its kind, which cached objects may lack. */
-export interface Subject<T = KubeObject> {
+export interface Subject<T = ConventionalObject> {
   readonly ref: NamedObject;
   readonly object: T;
 }
 
-export const WORKLOADS: ReadonlyMap<string, ResourceRef> = new Map([
+export const WORKLOADS: ReadonlyMap<string, ResourceRef> = new Map<string, ResourceRef>([
   ["Deployment", DEPLOYMENTS],
   ["StatefulSet", STATEFUL_SETS],
   ["DaemonSet", DAEMON_SETS],
@@ -40,7 +43,7 @@ const INTERMEDIATE_KINDS: Readonly<Partial<Record<string, string>>> = { CronJob:
 const childKindOf = (kind: string): string | undefined =>
   kind === "Pod" ? undefined : (INTERMEDIATE_KINDS[kind] ?? "Pod");
 
-export function subjectOf(kind: string, object: KubeObject): Subject {
+export function subjectOf(kind: string, object: ApiObject): Subject {
   const { namespace, name = "" } = object.metadata;
   return { ref: { kind, ...(namespace ? { namespace } : {}), name }, object };
 }
@@ -78,9 +81,9 @@ export const podsOf = (informers: Informers, subject: Subject): Pod[] =>
     : childrenOf(informers, subject).flatMap((child) => podsOf(informers, child));
 
 export function templateOf({ ref, object }: Subject): PodTemplateSpec | undefined {
-  if (ref.kind === "Pod") return object as PodTemplateSpec;
-  if (ref.kind === "CronJob") return object.spec.jobTemplate.spec.template;
-  return WORKLOADS.has(ref.kind) ? object.spec.template : undefined;
+  if (isKind(object, "Pod", ref.kind)) return object;
+  if (isKind(object, "CronJob", ref.kind)) return object.spec.jobTemplate.spec?.template;
+  return WORKLOADS.has(ref.kind) ? object.spec?.template : undefined;
 }
 
 /** The path of a field of the pod spec in a pod or workload. */
@@ -99,9 +102,9 @@ export const containerStatusesOf = ({ status }: Pod): ContainerStatus[] => [
   ...(status?.containerStatuses ?? []),
 ];
 
-export const helmHooksOf = ({ metadata }: KubeObject): string[] =>
+export const helmHooksOf = ({ metadata }: ApiObject): string[] =>
   metadata.annotations?.["helm.sh/hook"]?.split(",").map((hook) => hook.trim().toLowerCase()) ?? [];
 
 /** `test-success` is Helm 2's name, which later versions accept. */
-export const isHelmTest = (object: KubeObject): boolean =>
+export const isHelmTest = (object: ApiObject): boolean =>
   helmHooksOf(object).some((hook) => hook === "test" || hook === "test-success");

@@ -1,5 +1,8 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { TypedResource } from "../../api/kinds/resources.js";
+import { ENDPOINT_SLICES, ENDPOINTS } from "../../api/kinds/resources.js";
 import { SYSTEM_PRIORITY_CLASSES } from "../../api/kinds/scheduling/priorityclass/index.js";
+import type { ConfigMap, Service } from "../../api/kinds/schema/api/core.v1.js";
 import { type Client, isNotFound } from "../../client/index.js";
 import { ensureDefaultServiceCIDR } from "../../controllers/servicecidr/index.js";
 import {
@@ -47,7 +50,7 @@ interface BootstrapOptions {
  * Service and its configuration. Existing objects stay as they are.
  */
 export async function bootstrap(client: Client, options: BootstrapOptions): Promise<void> {
-  const ensure = async (group: string, resource: string, namespace: string, object: KubeObject): Promise<void> => {
+  const ensure = async (group: string, resource: string, namespace: string, object: ApiObject): Promise<void> => {
     const resources = client.resource(ref(group, resource));
     // a create would be refused because the existing Service holds the address, before its name is checked
     try {
@@ -66,10 +69,10 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
   const shipped = options.first
     ? [
         ...ships("StorageClass", storageClassesFor(options.environment)).map((c) =>
-          ensure("storage.k8s.io", "storageclasses", "", c as unknown as KubeObject),
+          ensure("storage.k8s.io", "storageclasses", "", c),
         ),
         ...ships("CSIDriver", csiDriversFor(options.environment)).map((d) =>
-          ensure("storage.k8s.io", "csidrivers", "", d as unknown as KubeObject),
+          ensure("storage.k8s.io", "csidrivers", "", d),
         ),
         ...ships("CustomResourceDefinition", snapshotDefinitionsFor(options.environment)).map((d) =>
           ensure("apiextensions.k8s.io", "customresourcedefinitions", "", d),
@@ -109,7 +112,7 @@ export const API_ADDRESS = "172.18.0.1";
 const LABELS = { component: "apiserver", provider: "kubernetes" };
 
 /** Source: pkg/controlplane/controller/kubernetesservice. */
-const kubernetesService = ({ apiPort, clusterIPs }: BootstrapOptions): KubeObject => ({
+const kubernetesService = ({ apiPort, clusterIPs }: BootstrapOptions): Service => ({
   metadata: { name: "kubernetes", namespace: "default", labels: LABELS },
   spec: {
     type: "ClusterIP",
@@ -126,7 +129,7 @@ const kubernetesService = ({ apiPort, clusterIPs }: BootstrapOptions): KubeObjec
 export const dnsAddress = (clusterIPs: string): string => serviceAddress(clusterIPs, 10);
 
 /** The Service has no pods: mockube's own DNS server answers. Source: cmd/kubeadm/app/phases/addons/dns. */
-const dnsService = (clusterIPs: string): KubeObject => ({
+const dnsService = (clusterIPs: string): Service => ({
   metadata: {
     name: "kube-dns",
     namespace: "kube-system",
@@ -144,7 +147,7 @@ const dnsService = (clusterIPs: string): KubeObject => ({
   },
 });
 
-const dnsConfig = (corefile: string): KubeObject => ({
+const dnsConfig = (corefile: string): ConfigMap => ({
   metadata: { name: "coredns", namespace: "kube-system" },
   data: { Corefile: corefile },
 });
@@ -157,8 +160,8 @@ export async function reconcileApiEndpoints(
   client: Client,
   { apiPort }: Pick<BootstrapOptions, "apiPort">,
 ): Promise<void> {
-  const put = async (group: string, resource: string, object: KubeObject): Promise<void> => {
-    const resources = client.resource(ref(group, resource));
+  const put = async <T extends ApiObject>(resource: TypedResource<T>, object: NoInfer<T>): Promise<void> => {
+    const resources = client.resource(resource);
     try {
       await resources.modify("default", object.metadata.name as string, (current) => ({
         ...current,
@@ -171,7 +174,7 @@ export async function reconcileApiEndpoints(
     }
   };
   const port = { name: "https", port: apiPort, protocol: "TCP" };
-  await put("", "endpoints", {
+  await put(ENDPOINTS, {
     metadata: {
       name: "kubernetes",
       namespace: "default",
@@ -179,7 +182,7 @@ export async function reconcileApiEndpoints(
     },
     subsets: [{ addresses: [{ ip: API_ADDRESS }], ports: [port] }],
   });
-  await put("discovery.k8s.io", "endpointslices", {
+  await put(ENDPOINT_SLICES, {
     metadata: { name: "kubernetes", namespace: "default", labels: { "kubernetes.io/service-name": "kubernetes" } },
     addressType: "IPv4",
     endpoints: [{ addresses: [API_ADDRESS], conditions: { ready: true } }],

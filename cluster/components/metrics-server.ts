@@ -1,5 +1,6 @@
 import { METRICS_API, METRICS_READER } from "../../api/kinds/metrics/index.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { APIService } from "../../api/kinds/schema/api/apiregistration.v1.js";
+import type { ClusterRole } from "../../api/kinds/schema/api/rbac.v1.js";
 
 /** Helm adopts existing objects if they carry the labels and annotations of the release that it installs. */
 const HELM_RELEASE_METADATA = {
@@ -8,13 +9,13 @@ const HELM_RELEASE_METADATA = {
 };
 
 /** Without a Service, because the API server answers for this API itself. */
-const metricsApiService: KubeObject = {
+const metricsApiService: APIService = {
   metadata: { name: METRICS_API, ...HELM_RELEASE_METADATA },
   spec: { group: "metrics.k8s.io", version: "v1beta1", groupPriorityMinimum: 100, versionPriority: 100 },
 };
 
 /** The role that may read metrics, which is aggregated into view, edit and admin. */
-export const metricsReaderRole: KubeObject = {
+export const metricsReaderRole: ClusterRole = {
   metadata: {
     name: METRICS_READER,
     labels: Object.fromEntries(

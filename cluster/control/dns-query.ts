@@ -1,4 +1,5 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { Endpoint } from "../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES, PODS, SERVICES } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { explain, type ServiceTarget } from "../../dns/explain/rule.js";
@@ -27,19 +28,12 @@ export interface DnsQueryResult {
   readonly objects: readonly string[];
 }
 
-interface SliceEndpoint {
-  readonly addresses?: readonly string[];
-  readonly hostname?: string;
-  readonly conditions?: { readonly ready?: boolean };
-  readonly targetRef?: { readonly kind?: string; readonly name?: string };
-}
-
-function endpointLine({ addresses, hostname, conditions, targetRef }: SliceEndpoint): string {
+function endpointLine({ addresses, hostname, conditions, targetRef }: Endpoint): string {
   const target = targetRef?.name ? `, ${targetRef.kind} ${targetRef.name}` : "";
   return `${(addresses ?? []).join(" ")}${hostname ? ` ${hostname}` : ""} ${conditions?.ready === false ? "not ready" : "ready"}${target}`;
 }
 
-const endpointHasName = ({ addresses, hostname, targetRef }: SliceEndpoint, name: string): boolean =>
+const endpointHasName = ({ addresses, hostname, targetRef }: Endpoint, name: string): boolean =>
   hostname === name ||
   targetRef?.name === name ||
   (addresses ?? []).some((address) => address.replace(/[.:]/g, "-") === name);
@@ -55,10 +49,8 @@ async function describeBackingObjects(
   const slices = await client
     .resource(ENDPOINT_SLICES)
     .list(namespace, { labelSelector: `kubernetes.io/service-name=${service}` });
-  const specOf = ({ spec }: KubeObject) =>
-    spec as { readonly type?: string; readonly clusterIP?: string; readonly externalName?: string };
-  const kind = (object: KubeObject): string => {
-    const { type, clusterIP, externalName } = specOf(object);
+  const kind = (object: Service): string => {
+    const { type, clusterIP, externalName } = object.spec;
     return type === "ExternalName"
       ? `ExternalName ${externalName}`
       : clusterIP === "None"
@@ -69,7 +61,7 @@ async function describeBackingObjects(
     ...items.map((object) => `Service ${namespace}/${service} (${kind(object)})`),
     ...slices.items.flatMap((slice) => {
       const name = `EndpointSlice ${namespace}/${slice.metadata.name}`;
-      const endpoints = (slice.endpoints ?? []) as readonly SliceEndpoint[];
+      const endpoints = (slice.endpoints ?? []) as readonly Endpoint[];
       if (endpointName !== undefined)
         return endpoints
           .filter((endpoint) => endpointHasName(endpoint, endpointName))

@@ -1,7 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { pemBlocks } from "../../api/kinds/certificates/pem.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import { CONFIG_MAPS } from "../../api/kinds/resources.js";
+import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
 import { decodeText } from "../../api/kinds/text.js";
 import { type Client, isNotFound } from "../../client/index.js";
 import { type ClientCaBundle, readAuthorities } from "../../server/auth/client-certificates.js";
@@ -63,7 +64,6 @@ export function createClientCaProvider(
   };
 }
 
-const CONFIG_MAPS = { group: "", version: "v1", resource: "configmaps" };
 const AUTHENTICATION_CONFIG_MAP = "extension-apiserver-authentication";
 
 /** The user as which the API server forwards requests to other API servers. */
@@ -93,7 +93,7 @@ export async function publishClientCas(client: Client, pem: string, own: string,
     return [...new Set(blocks.map(({ bytes }) => pemIfUnexpired(bytes, now)))].join("");
   };
   const front = own === "" ? {} : requestHeaders(own);
-  const change = (map: KubeObject): KubeObject | undefined => {
+  const change = (map: ConfigMap): ConfigMap | undefined => {
     const wanted: Readonly<Record<string, string>> = {
       "client-ca-file": combined(map.data?.["client-ca-file"]),
       ...front,

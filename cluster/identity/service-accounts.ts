@@ -3,6 +3,7 @@
  * pkg/kubeapiserver/options/authentication.go, pkg/controlplane/apiserver/options.
  */
 import { readFile } from "node:fs/promises";
+import { SECRETS } from "../../api/kinds/resources.js";
 import { decodeText } from "../../api/kinds/text.js";
 import { quote } from "../../api/machinery/field.js";
 import type { Client } from "../../client/index.js";
@@ -65,7 +66,7 @@ export async function tokenSettings(options: ServiceAccountOptions, own: string)
     serviceAccountSigningKeyFile: file,
     serviceAccountJwksUri: jwksUri,
   } = options;
-  const [first = DEFAULT_AUDIENCES[0] as string, ...others] = serviceAccountIssuer;
+  const [first = DEFAULT_AUDIENCES[0], ...others] = serviceAccountIssuer;
   const issuers: TokenSettings["issuers"] = [first, ...others];
   checkIssuers(issuers);
   if (jwksUri !== undefined) checkJwksUri(jwksUri);
@@ -86,6 +87,6 @@ export async function tokenSettings(options: ServiceAccountOptions, own: string)
 export const trackTokens =
   (client: () => Client): TokenTracker =>
   async ({ metadata: { namespace = "", name = "", uid } }, labels) => {
-    const secrets = client().resource({ group: "", version: "v1", resource: "secrets" });
+    const secrets = client().resource(SECRETS);
     await secrets.patch(namespace, name, "application/merge-patch+json", { metadata: { uid, labels } }).catch(() => {});
   };

@@ -3,7 +3,6 @@
  * which ports are open.
  */
 
-import type { KubeObject } from "../../api/kinds/object.js";
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES } from "../../client/api.js";
 import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
@@ -36,7 +35,7 @@ export async function explainClosedPorts(
 ): Promise<ControllerDecision[]> {
   const { namespace = "", name } = about;
   const slices = informers
-    .informer<EndpointSlice & KubeObject>(ENDPOINT_SLICES)
+    .informer<EndpointSlice>(ENDPOINT_SLICES)
     .list(namespace)
     .filter(({ metadata }) => metadata.labels?.[SERVICE_NAME] === name);
   const asked = new Map<number, Map<string, string>>();

@@ -86,7 +86,7 @@ export function createKubeletServer(
       return void reply.code(refused[0]).header("content-type", "text/plain; charset=utf-8").send(refused[1]);
     if (!isStreamEndpoint(words[0] ?? "")) return answerNode(known, request, response);
     const pod = (namespace: string, name: string): Pod | undefined =>
-      known.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name) as Pod | undefined;
+      known.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
     await serveStreamEndpoint({ pods, clock: systemClock, open, request: { raw: request }, reply, pod }, words, query);
   };
 

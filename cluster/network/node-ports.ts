@@ -5,8 +5,7 @@
 
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import type { KubeObject } from "../../api/kinds/object.js";
-import type { ServicePort, ServiceSpec } from "../../api/kinds/schema/api/core.v1.js";
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { NODES, type Node, SERVICES } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { Datagrams } from "../../containers/container.js";
@@ -46,9 +45,9 @@ interface PublishedPort {
 }
 
 /** The node ports by protocol and number: services can use the same number for TCP and UDP. */
-const nodePortsByKey = (service: KubeObject | undefined): ReadonlyMap<string, PublishedPort> =>
+const nodePortsByKey = (service: Service | undefined): ReadonlyMap<string, PublishedPort> =>
   new Map(
-    ((service?.spec?.ports ?? []) as readonly ServicePort[]).flatMap(({ nodePort, protocol = "TCP" }) =>
+    (service?.spec?.ports ?? []).flatMap(({ nodePort, protocol = "TCP" }) =>
       nodePort && (protocol === "TCP" || protocol === "UDP")
         ? [[`${protocol} ${nodePort}`, { protocol, nodePort }]]
         : [],
@@ -63,7 +62,7 @@ interface NodePortPublisher {
 
 export function publishNodePorts({ informers, connect, bind, warn }: PublishOptions): NodePortPublisher {
   const nodes = informers.informer<Node>(NODES);
-  const services = informers.informer<KubeObject>(SERVICES);
+  const services = informers.informer<Service>(SERVICES);
   const open = new Map<string, Promise<ListeningPort | undefined>>();
 
   /** Connects through the first node that accepts: with externalTrafficPolicy Local, some nodes refuse. */
@@ -90,13 +89,13 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
    * The target of datagrams. With externalTrafficPolicy Local, only some nodes accept them, but the cluster IP leads to
    * the same endpoints.
    */
-  const udpTarget = (service: KubeObject | undefined, nodePort: number): readonly [address: string, port: number] => {
-    const { externalTrafficPolicy, clusterIP = "", ports = [] } = (service?.spec ?? {}) as ServiceSpec;
+  const udpTarget = (service: Service | undefined, nodePort: number): readonly [address: string, port: number] => {
+    const { externalTrafficPolicy, clusterIP = "", ports = [] } = service?.spec ?? {};
     if (externalTrafficPolicy !== "Local") return [internalAddress(nodes.list()[0]) ?? "", nodePort];
     return [clusterIP, ports.find((one) => one.nodePort === nodePort && one.protocol === "UDP")?.port ?? 0];
   };
   const flow = (
-    { metadata: { namespace = "", name = "" } }: KubeObject,
+    { metadata: { namespace = "", name = "" } }: Service,
     nodePort: number,
     answer: (message: Uint8Array) => void,
   ): DatagramFlow => {
@@ -104,7 +103,7 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
     const place = udpTarget(services.get(namespace, name), nodePort);
     return { send: (message) => inner.send(message, ...place), close: () => inner.close() };
   };
-  const add = (service: KubeObject, key: string, { protocol, nodePort }: PublishedPort): void => {
+  const add = (service: Service, key: string, { protocol, nodePort }: PublishedPort): void => {
     if (open.has(key)) return;
     const { namespace, name } = service.metadata;
     const failed = ({ code, message }: NodeJS.ErrnoException): undefined => {
@@ -121,10 +120,10 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
     void open.get(key)?.then((listener) => listener?.close());
     open.delete(key);
   };
-  const change = (service: KubeObject | undefined, old: KubeObject | undefined): void => {
+  const change = (service: Service | undefined, old: Service | undefined): void => {
     const wanted = nodePortsByKey(service);
     for (const key of nodePortsByKey(old).keys()) if (!wanted.has(key)) remove(key);
-    for (const [key, port] of wanted) add(service as KubeObject, key, port);
+    for (const [key, port] of wanted) add(service as Service, key, port);
   };
   const unhandle = services.handle({
     add: (service) => change(service, undefined),

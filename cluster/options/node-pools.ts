@@ -3,7 +3,6 @@
 import { validateNode } from "../../api/kinds/core/node/validate.js";
 import { isExtendedResource, isHugePageName } from "../../api/kinds/core/pod/resources.js";
 import { didYouMean } from "../../api/kinds/nearest.js";
-import type { KubeObject } from "../../api/kinds/object.js";
 import { LinesError } from "../../api/kinds/text.js";
 import { validateLabels } from "../../api/kinds/validation/metadata.js";
 import { byteLength, isDNS1123Label } from "../../api/machinery/names.js";
@@ -84,7 +83,7 @@ export function* validateCapacity(capacity: PoolFields, at: string): Iterable<st
 
 /** Messages of the API server about the fields of a Node, with the places of the pool. */
 function* validatePoolNode(pool: NodePool, at: string): Iterable<string> {
-  const made = nodeOf("node", "zone", pool) as KubeObject;
+  const made = nodeOf("node", "zone", pool);
   const places = { "metadata.taints": "taints", "status.capacity": "capacity" };
   const found = [...validateLabels(pool.labels, "labels"), ...validateNode(made)];
   for (const { field, message } of found) {

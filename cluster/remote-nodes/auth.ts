@@ -4,7 +4,9 @@
  * pkg/controlplane/controller/clusterauthenticationtrust.
  */
 
-import type { KubeObject } from "../../api/kinds/object.js";
+import { CONFIG_MAPS } from "../../api/kinds/resources.js";
+import type { TokenReview } from "../../api/kinds/schema/api/authentication.v1.js";
+import type { SubjectAccessReview } from "../../api/kinds/schema/api/authorization.v1.js";
 import type { Client } from "../../client/client.js";
 import type { Clock, Logger, Timer } from "../../client/component/types.js";
 import { hasServerStatus } from "../../client/remote/index.js";
@@ -29,7 +31,6 @@ import { TtlCache } from "./ttl-cache.js";
 const review = (group: string, resource: string) => ({ group, version: "v1", resource });
 const TOKEN_REVIEWS = review("authentication.k8s.io", "tokenreviews");
 const ACCESS_REVIEWS = review("authorization.k8s.io", "subjectaccessreviews");
-const CONFIG_MAPS = { group: "", version: "v1", resource: "configmaps" };
 
 /**
  * The defaults of a kubelet: authentication.webhook.cacheTTL, authorization.webhook.cacheAuthorizedTTL and
@@ -51,7 +52,7 @@ function webhookTokenAuthenticator(client: Client, now: () => number): TokenAuth
   const known = new TtlCache<UserInfo | undefined>(now);
   const ask = async (token: string): Promise<UserInfo | undefined> => {
     const asked = { apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", metadata: {}, spec: { token } };
-    const { status } = await client.resource(TOKEN_REVIEWS).create("", asked);
+    const { status } = await client.resource<TokenReview>(TOKEN_REVIEWS).create("", asked);
     if (!status?.authenticated) return undefined;
     const { username = "", uid, groups = [], extra } = status.user ?? {};
     return { name: username, uid, groups, extra };
@@ -68,10 +69,12 @@ function webhookAuthorizer(client: Client, now: () => number): KubeletServerOpti
   const known = new TtlCache<{ readonly allowed: boolean }>(now);
   return {
     authorize({ user, ...resourceAttributes }: ResourceAttributes) {
-      const spec = { user: user.name, uid: user.uid, groups: user.groups, extra: user.extra, resourceAttributes };
+      const extra =
+        user.extra && Object.fromEntries(Object.entries(user.extra).map(([key, values]) => [key, [...values]]));
+      const spec = { user: user.name, uid: user.uid, groups: [...user.groups], extra, resourceAttributes };
       const ask = async (): Promise<{ readonly allowed: boolean }> => {
         const asked = { apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", metadata: {}, spec };
-        const { status } = await client.resource(ACCESS_REVIEWS).create("", asked);
+        const { status } = await client.resource<SubjectAccessReview>(ACCESS_REVIEWS).create("", asked);
         return { allowed: status?.allowed === true };
       };
       return known.getOrLoad(JSON.stringify(spec), ask, ({ allowed }) =>
@@ -83,9 +86,7 @@ function webhookAuthorizer(client: Client, now: () => number): KubeletServerOpti
 
 /** The authorities that the API server publishes; "" if it has none. Throws its refusal. */
 async function fetchClientCas(client: Client): Promise<string> {
-  const { data } = await client
-    .resource<KubeObject>(CONFIG_MAPS)
-    .get("kube-system", "extension-apiserver-authentication");
+  const { data } = await client.resource(CONFIG_MAPS).get("kube-system", "extension-apiserver-authentication");
   return data?.["client-ca-file"] ?? "";
 }
 

@@ -7,7 +7,7 @@ import os from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
-import { NODES, type Node, PODS, type Pod, SERVICES, type WithObjectMeta } from "../../client/api.js";
+import { NODES, type Node, PODS, type Pod, SERVICES } from "../../client/api.js";
 import { steadyClock } from "../../client/clock/steady-clock.js";
 import { createActivity } from "../../client/component/activity.js";
 import { createControllerContext, silentLog } from "../../client/component/context.js";
@@ -110,9 +110,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     progress("Reading the cluster");
     await all.ready([NODES]);
     await all.ready(WATCHED_RESOURCES);
-    const clusterIPs = serviceNetwork(
-      all.informer<WithObjectMeta<core.Service>>(SERVICES).get("default", "kubernetes"),
-    );
+    const clusterIPs = serviceNetwork(all.informer<core.Service>(SERVICES).get("default", "kubernetes"));
     progress("Making the nodes");
     if (storageClass !== "") await ensureStorageClass(client, storageClass);
     const made = await registerNodes(simulatedNodes(options.pools, options.taints), {
@@ -159,7 +157,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     shutdown.add(() => dns.stop());
     const pods = createSimulatedPods({
       ...{ clock, activity, journal, folder, clusterIPs, usage, pace, images },
-      nameServer: all.informer<WithObjectMeta<core.Service>>(SERVICES).get("kube-system", "kube-dns")?.spec?.clusterIP,
+      nameServer: all.informer<core.Service>(SERVICES).get("kube-system", "kube-dns")?.spec?.clusterIP,
       informers: () => informers,
       random: Math.random,
       dns: () => dns,
@@ -239,7 +237,7 @@ const BY_UID = "nodes/uid";
 const LONGEST_RETRY_MS = 10_000;
 
 /** The addresses of Services. The API server has the first one; how many follow is not published everywhere. */
-const serviceNetwork = (service: WithObjectMeta<core.Service> | undefined): string =>
+const serviceNetwork = (service: core.Service | undefined): string =>
   `${(service?.spec?.clusterIP ?? "10.96.0.1").replace(/\.\d+\.\d+$/, ".0.0")}/16`;
 
 /** The address from which this machine connects to the API server. */

@@ -1,6 +1,7 @@
+import { DEFAULT_CLASS } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { Client } from "../../client/client.js";
 import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
-import { CLASSES, DEFAULT_CLASS, type StorageClass } from "../../controllers/volume/api.js";
+import { CLASSES, type StorageClass } from "../../controllers/volume/api.js";
 import { NODE_VOLUMES } from "../../controllers/volume/driver/models.js";
 
 /**

@@ -3,7 +3,9 @@
  * pkg/kubelet/token/token_manager.go.
  */
 
+import type { TokenRequest } from "../../api/kinds/schema/api/authentication.v1.js";
 import type { Pod } from "../../client/api.js";
+import { SERVICE_ACCOUNTS } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { Clock, Logger, Timer } from "../../client/component/types.js";
 import { hasServerStatus, isRejectedByServer } from "../../client/remote/index.js";
@@ -28,7 +30,6 @@ interface RemoteTokens {
   stop(): void;
 }
 
-const SERVICE_ACCOUNTS = { group: "", version: "v1", resource: "serviceaccounts" };
 /** The default of expirationSeconds. */
 const DEFAULT_EXPIRATION_SECONDS = 3600;
 /** A token is renewed after this part of its lifetime, or after a day. */
@@ -68,17 +69,17 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
   }: CachedToken): Promise<{ token: string; lifetimeMs: number }> => {
     const { namespace = "", name = "", uid = "" } = metadata;
     const boundObjectRef = { apiVersion: "v1", kind: "Pod", name, uid };
-    const body = {
+    const body: TokenRequest = {
       apiVersion: "authentication.k8s.io/v1",
       kind: "TokenRequest",
       metadata: {},
       spec: { audiences: audience ? [audience] : [], expirationSeconds: seconds, boundObjectRef },
     };
-    const { status } = await client
+    const { status }: Partial<TokenRequest> = await client
       .resource(SERVICE_ACCOUNTS)
       .createSubresource(namespace, spec.serviceAccountName || "default", "token", body);
     // the server can grant less than was requested (--service-account-max-token-expiration)
-    const grantedMs = Date.parse(status?.expirationTimestamp) - clock.now();
+    const grantedMs = Date.parse(status?.expirationTimestamp ?? "") - clock.now();
     return { token: String(status?.token ?? ""), lifetimeMs: grantedMs < seconds * 1000 ? grantedMs : seconds * 1000 };
   };
 

@@ -2,9 +2,11 @@
 
 import {
   CLAIMS,
+  CONFIG_MAPS,
   CSI_DRIVERS,
   ENDPOINT_SLICES,
   NAMESPACES,
+  NETWORK_POLICIES,
   NODES,
   PODS,
   type Pod,
@@ -18,13 +20,10 @@ import type { InformerSelection } from "../../client/remote/index.js";
 import { ATTRIBUTES_CLASSES, CLASSES } from "../../controllers/volume/api.js";
 import { LEASE_NAMESPACE, LEASES } from "../../kubelet/node/lease.js";
 
-const CONFIG_MAPS: ResourceRef = { group: "", version: "v1", resource: "configmaps" };
-const POLICIES: ResourceRef = { group: "networking.k8s.io", version: "v1", resource: "networkpolicies" };
-
 /** Nodes come first: they tell which pods count. */
 export const WATCHED_RESOURCES: readonly ResourceRef[] = [
   ...[NODES, LEASES, PODS, CONFIG_MAPS, SECRETS, CLAIMS, VOLUMES, CLASSES, ATTRIBUTES_CLASSES, CSI_DRIVERS],
-  ...[NAMESPACES, SERVICES, ENDPOINT_SLICES, POLICIES, RESOURCE_CLAIMS, RESOURCE_SLICES],
+  ...[NAMESPACES, SERVICES, ENDPOINT_SLICES, NETWORK_POLICIES, RESOURCE_CLAIMS, RESOURCE_SLICES],
 ];
 
 /** `counts`: whether a pod is on a simulated node. Secrets and ConfigMaps of other namespaces stay where they are. */

@@ -7,7 +7,7 @@ import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type { DeploymentSpec } from "../../api/kinds/schema/api/apps.v1.js";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../api/machinery/field.js";
-import { PODS, type Pod, SERVICES, type WithObjectMeta } from "../../client/api.js";
+import { PODS, type Pod, SERVICES } from "../../client/api.js";
 import { isNotFound } from "../../client/index.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
 import { ConnectionHijack, type ControlRoutes, requiredParameter } from "../../server/http/control.js";
@@ -37,7 +37,7 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
 
   const targetPorts = ({ metadata }: Pod): number[] =>
     informers
-      .informer<WithObjectMeta<Service>>(SERVICES)
+      .informer<Service>(SERVICES)
       .list(metadata.namespace)
       .filter(({ spec }) => spec?.selector && matchesLabelSelector({ matchLabels: spec.selector }, metadata.labels))
       .flatMap(({ spec }) => spec?.ports ?? [])

@@ -5,7 +5,7 @@
 
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
-import { ENDPOINT_SLICES, type KubeObject, SERVICES, type WithObjectMeta } from "../../client/api.js";
+import { type ApiObject, ENDPOINT_SLICES, SERVICES } from "../../client/api.js";
 import type { Informers, ResourceRef } from "../../client/index.js";
 
 export interface ClusterPorts {
@@ -30,7 +30,7 @@ export function watchClusterPorts(informers: Informers): ClusterPorts {
     else uses.set(port, now);
   }
 
-  function set({ metadata: { uid = "" } }: KubeObject, given: Ports): void {
+  function set({ metadata: { uid = "" } }: ApiObject, given: Ports): void {
     const ports = (given ?? []).flatMap(({ port }) => port ?? []);
     for (const port of ports) count(port, 1);
     for (const port of named.get(uid) ?? []) count(port, -1);
@@ -38,7 +38,7 @@ export function watchClusterPorts(informers: Informers): ClusterPorts {
     else named.delete(uid);
   }
 
-  function follow<T extends KubeObject>(resource: ResourceRef, portsOf: (object: T) => Ports): () => void {
+  function follow<T extends ApiObject>(resource: ResourceRef, portsOf: (object: T) => Ports): () => void {
     const changed = (object: T): void => set(object, portsOf(object));
     return informers
       .informer<T>(resource)
@@ -46,8 +46,8 @@ export function watchClusterPorts(informers: Informers): ClusterPorts {
   }
 
   const stops = [
-    follow<WithObjectMeta<Service>>(SERVICES, ({ spec }) => spec?.ports),
-    follow<WithObjectMeta<EndpointSlice>>(ENDPOINT_SLICES, ({ ports }) => ports),
+    follow<Service>(SERVICES, ({ spec }) => spec?.ports),
+    follow<EndpointSlice>(ENDPOINT_SLICES, ({ ports }) => ports),
   ];
   return {
     list() {

@@ -1,5 +1,5 @@
-import type { KubeObject } from "../../api/kinds/object.js";
-import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { APIService, APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { API_SERVICES, ENDPOINT_SLICES, SERVICES } from "../../client/api.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
@@ -46,16 +46,16 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
         if (!found) return;
         const ref = found.spec?.service as { namespace: string; name: string } | undefined;
         if (ref) backends ??= followBackends();
-        const isOutside = ref !== undefined && servers.isOutside(found.spec as APIServiceSpec);
+        const isOutside = ref !== undefined && servers.isOutside(found.spec);
         const backend = ref && backends ? { ...backends.of(ref.namespace, ref.name), isOutside } : NONE;
         const isAsked = ref !== undefined && !problem(found, backend);
-        const fault = isAsked ? await servers.check(found.spec as APIServiceSpec) : undefined;
+        const fault = isAsked ? await servers.check(found.spec) : undefined;
         if (fault === undefined) backoff.forget(name);
         // changes outside the cluster cause no event
         const next = isAsked
           ? ({ requeueAfterMs: fault === undefined ? AGAIN_MS : backoff.next(name), periodic: "periodic" } as const)
           : undefined;
-        const change = (current: KubeObject): KubeObject | undefined => {
+        const change = (current: APIService): APIService | undefined => {
           const status = planAvailability(current, backend, ctx.clock.now(), fault);
           return status && { ...current, status: { ...current.status, ...status } };
         };
@@ -66,7 +66,7 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
     });
     /** Names of aggregated APIs; most clusters have none. */
     const remote = new Set<string>();
-    const look = (object: KubeObject): void => {
+    const look = (object: APIService): void => {
       const { name = "" } = object.metadata;
       if (object.spec?.service) remote.add(name);
       else remote.delete(name);
@@ -82,12 +82,12 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
           if (ref?.namespace === namespace && ref?.name === service) queue.add(name);
         }
       };
-      const ofService = ({ metadata }: KubeObject): void => about(metadata.namespace, metadata.name);
-      const ofSlice = ({ metadata }: KubeObject): void => about(metadata.namespace, metadata.labels?.[SERVICE_NAME]);
+      const ofService = ({ metadata }: ApiObject): void => about(metadata.namespace, metadata.name);
+      const ofSlice = ({ metadata }: ApiObject): void => about(metadata.namespace, metadata.labels?.[SERVICE_NAME]);
       stops.push(services.handle({ add: ofService, update: ofService, delete: ofService }));
       stops.push(slices.handle({ add: ofSlice, update: ofSlice, delete: ofSlice }));
       const slicesOf = (namespace: string, name: string): EndpointSlice[] =>
-        slices.list(namespace).filter((s) => s.metadata.labels?.[SERVICE_NAME] === name) as unknown as EndpointSlice[];
+        slices.list(namespace).filter((s) => s.metadata.labels?.[SERVICE_NAME] === name);
       return {
         of: (namespace, name) => ({ service: services.get(namespace, name), slices: slicesOf(namespace, name) }),
       };

@@ -1,19 +1,12 @@
 import { localCondition } from "../../api/kinds/apiregistration/apiservice/index.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { APIService, APIServiceCondition } from "../../api/kinds/schema/api/apiregistration.v1.js";
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { formatTime } from "../../api/kinds/time.js";
 
-interface APIServiceCondition {
-  readonly type: string;
-  readonly status: string;
-  readonly lastTransitionTime?: string | null;
-  readonly reason?: string;
-  readonly message?: string;
-}
-
 /** What is known about the service of an aggregated API. */
 export interface APIServiceBackend {
-  readonly service: KubeObject | undefined;
+  readonly service: Service | undefined;
   readonly slices: readonly EndpointSlice[];
   /** The service leads out of the cluster, so its endpoints do not matter. */
   readonly isOutside?: boolean;
@@ -31,16 +24,16 @@ const hasEndpoint = (slices: readonly EndpointSlice[], portName: string): boolea
  * pkg/controllers/status/remote sync.
  */
 export function problem(
-  object: KubeObject,
+  object: APIService,
   { service, slices, isOutside }: APIServiceBackend,
 ): readonly [reason: string, message: string] | undefined {
-  const { service: ref } = object.spec ?? {};
+  const ref = object.spec.service ?? {};
   const port: number = ref.port ?? 443;
   const which = `service/${ref.name} in ${JSON.stringify(ref.namespace)}`;
   if (!service) return ["ServiceNotFound", `${which} is not present`];
   const { type, ports = [] } = service.spec ?? {};
   if (type === "ClusterIP") {
-    const found = (ports as { port: number; name?: string }[]).find((p) => p.port === port);
+    const found = ports.find((p) => p.port === port);
     if (!found) return ["ServicePortError", `${which} is not listening on port ${port}`];
     if (isOutside) return undefined;
     if (slices.length === 0) return ["EndpointsNotFound", `cannot find endpointslices for ${which}`];
@@ -59,14 +52,14 @@ export function problem(
  * status. `fault`: why the service did not answer.
  */
 export function planAvailability(
-  object: KubeObject,
+  object: APIService,
   backend: APIServiceBackend,
   now: number,
   fault?: string,
-): { readonly conditions: readonly APIServiceCondition[] } | undefined {
-  const conditions = (object.status?.conditions ?? []) as readonly APIServiceCondition[];
+): { readonly conditions: APIServiceCondition[] } | undefined {
+  const conditions = object.status?.conditions ?? [];
   const current = conditions.find((c) => c.type === "Available");
-  let wanted = localCondition(now) as APIServiceCondition;
+  let wanted = localCondition(now);
   if (object.spec?.service) {
     const [reason, message] =
       problem(object, backend) ??

@@ -1,19 +1,18 @@
 /** What a certificate request waits for, as statements. Pure. */
-import type { KubeObject } from "../../api/kinds/object.js";
+
+import type {
+  CertificateSigningRequest,
+  CertificateSigningRequestCondition,
+} from "../../api/kinds/schema/api/certificates.v1.js";
 import type { DecisionStatement } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 
-interface CertificateCondition {
-  readonly type: string;
-  readonly message?: string;
-}
-
-export function aboutRequest({ metadata, spec, status }: KubeObject): DecisionStatement[] {
+export function aboutRequest({ metadata, spec, status }: CertificateSigningRequest): DecisionStatement[] {
   if (status?.certificate || metadata.deletionTimestamp) return [];
   const { name = "" } = metadata;
   const about = { kind: "CertificateSigningRequest", name };
   const state = say`has no certificate`;
-  const conditions: readonly CertificateCondition[] = status?.conditions ?? [];
+  const conditions: readonly CertificateSigningRequestCondition[] = status?.conditions ?? [];
   const over = conditions.find(({ type }) => type === "Denied" || type === "Failed");
   if (over)
     return [

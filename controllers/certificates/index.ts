@@ -1,6 +1,10 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import { SIGNING_REQUESTS, typedResource } from "../../api/kinds/resources.js";
+import type { SubjectAccessReview } from "../../api/kinds/schema/api/authorization.v1.js";
+import type {
+  CertificateSigningRequest,
+  CertificateSigningRequestStatus,
+} from "../../api/kinds/schema/api/certificates.v1.js";
 import { formatTime } from "../../api/kinds/time.js";
-import type { ResourceRef } from "../../client/client.js";
 import { explainKind } from "../../client/component/journal.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
@@ -8,8 +12,7 @@ import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js
 import { aboutRequest } from "./explanations.js";
 import { isOverdue, planApproval, planSigning } from "./plan.js";
 
-const REQUESTS: ResourceRef = { group: "certificates.k8s.io", version: "v1", resource: "certificatesigningrequests" };
-const REVIEWS: ResourceRef = { group: "authorization.k8s.io", version: "v1", resource: "subjectaccessreviews" };
+const REVIEWS = typedResource<SubjectAccessReview>("authorization.k8s.io", "subjectaccessreviews");
 const CLEAN_MS = 3600_000;
 /** Keys are names of requests; no name is empty. */
 const CLEAN = "";
@@ -33,15 +36,15 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
   name: "certificate-controller",
   start(ctx: ControllerContext): RunningController {
     const acting = ctx.client.as("system:serviceaccount:kube-system:certificate-controller", "kube-controller-manager");
-    const client = acting.resource(REQUESTS);
+    const client = acting.resource(SIGNING_REQUESTS);
     const reviews = acting.resource(REVIEWS);
-    const requests = ctx.informers.informer(REQUESTS);
+    const requests = ctx.informers.informer(SIGNING_REQUESTS);
 
     /** Whether the user who made the request has a right on requests. */
-    async function mayCreate({ spec }: KubeObject, subresource: string): Promise<boolean> {
+    async function mayCreate({ spec }: CertificateSigningRequest, subresource: string): Promise<boolean> {
       const resourceAttributes = {
-        group: REQUESTS.group,
-        resource: REQUESTS.resource,
+        group: SIGNING_REQUESTS.group,
+        resource: SIGNING_REQUESTS.resource,
         verb: "create",
         subresource,
         version: "*",
@@ -51,7 +54,7 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
       return review.status?.allowed === true;
     }
 
-    async function approve(request: KubeObject): Promise<void> {
+    async function approve(request: CertificateSigningRequest): Promise<void> {
       for (const { subresource, message } of planApproval(request)) {
         if (!(await mayCreate(request, subresource))) continue;
         const condition = { type: "Approved", status: "True", reason: "AutoApproved", message };
@@ -61,7 +64,7 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
       }
     }
 
-    async function issue(request: KubeObject): Promise<void> {
+    async function issue(request: CertificateSigningRequest): Promise<void> {
       const plan = planSigning(request);
       if (!plan) return;
       if ("fault" in plan) {
@@ -89,9 +92,13 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
     /**
      * When the request has changed in between, the write fails, and the change brings the request back into the queue.
      */
-    async function write(request: KubeObject, subresource: string, status: object): Promise<void> {
+    async function write(
+      request: CertificateSigningRequest,
+      subresource: string,
+      status: CertificateSigningRequestStatus,
+    ): Promise<void> {
       const { resourceVersion, name = "" } = request.metadata;
-      const change = (now: KubeObject): KubeObject | undefined =>
+      const change = (now: CertificateSigningRequest): CertificateSigningRequest | undefined =>
         now.metadata.resourceVersion === resourceVersion ? { ...now, status } : undefined;
       await client.modify("", name, change, { subresource }).catch(ignoreErrors(isNotFound, isConflict));
     }
@@ -111,7 +118,7 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
         await issue(request);
       },
     });
-    const look = (request: KubeObject): void => queue.add(request.metadata.name ?? "");
+    const look = (request: CertificateSigningRequest): void => queue.add(request.metadata.name ?? "");
     const stop = requests.handle({ add: look, update: look });
     const mute = ctx.journal.source(
       "certificate-controller",

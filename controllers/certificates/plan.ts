@@ -2,8 +2,10 @@ import { X509Certificate } from "node:crypto";
 import { validateKubeletClientCSR, validateKubeletServingCSR } from "../../api/kinds/certificates/kubelet.js";
 import { pemBlocks } from "../../api/kinds/certificates/pem.js";
 import { parseCertificateRequest } from "../../api/kinds/certificates/request.js";
-import type { KubeObject } from "../../api/kinds/object.js";
-import type { CertificateSigningRequestCondition } from "../../api/kinds/schema/api/certificates.v1.js";
+import type {
+  CertificateSigningRequest,
+  CertificateSigningRequestCondition,
+} from "../../api/kinds/schema/api/certificates.v1.js";
 
 const KUBELET_CLIENT = "kubernetes.io/kube-apiserver-client-kubelet";
 const KUBELET_SERVING = "kubernetes.io/kubelet-serving";
@@ -13,10 +15,11 @@ const HOUR_MS = 3600_000;
 const YEAR_SECONDS = 365 * 24 * 3600;
 const MIN_SECONDS = 600;
 
-const conditionsOf = (request: KubeObject): readonly CertificateSigningRequestCondition[] =>
+const conditionsOf = (request: CertificateSigningRequest): readonly CertificateSigningRequestCondition[] =>
   request.status?.conditions ?? [];
-const has = (request: KubeObject, type: string): boolean => conditionsOf(request).some((c) => c.type === type);
-const usagesOf = (request: KubeObject): readonly string[] => request.spec?.usages ?? [];
+const has = (request: CertificateSigningRequest, type: string): boolean =>
+  conditionsOf(request).some((c) => c.type === type);
+const usagesOf = (request: CertificateSigningRequest): readonly string[] => request.spec?.usages ?? [];
 
 /** A right with which a request is approved automatically, and the message of that approval. */
 interface SelfApproval {
@@ -28,7 +31,7 @@ interface SelfApproval {
  * The reasons for which a request without a decision is approved, if the requester has the right. Source:
  * approver/sarapprove.go.
  */
-export function planApproval(request: KubeObject): readonly SelfApproval[] {
+export function planApproval(request: CertificateSigningRequest): readonly SelfApproval[] {
   const { status, spec } = request;
   if (status?.certificate || has(request, "Approved") || has(request, "Denied") || spec?.signerName !== KUBELET_CLIENT)
     return [];
@@ -49,7 +52,7 @@ export function planApproval(request: KubeObject): readonly SelfApproval[] {
 type Signing = { readonly seconds: number } | { readonly fault: string };
 
 /** What the cluster's own signers do with a request. Source: signer/signer.go. */
-export function planSigning(request: KubeObject): Signing | undefined {
+export function planSigning(request: CertificateSigningRequest): Signing | undefined {
   if (request.status?.certificate || !has(request, "Approved") || has(request, "Denied")) return undefined;
   if (conditionsOf(request).some((c) => c.type === "Failed" && (c.status ?? "True") === "True")) return undefined;
   const rule = RULES[request.spec?.signerName ?? ""];
@@ -59,7 +62,7 @@ export function planSigning(request: KubeObject): Signing | undefined {
   return { seconds: Math.min(Math.max(request.spec?.expirationSeconds ?? YEAR_SECONDS, MIN_SECONDS), YEAR_SECONDS) };
 }
 
-const RULES: Readonly<Record<string, (request: KubeObject) => string | undefined>> = {
+const RULES: Readonly<Record<string, (request: CertificateSigningRequest) => string | undefined>> = {
   [KUBELET_SERVING]: (r) => validateKubeletServingCSR(parseCertificateRequest(r.spec?.request), usagesOf(r)),
   [KUBELET_CLIENT]: (r) => validateKubeletClientCSR(parseCertificateRequest(r.spec?.request), usagesOf(r)),
   [CLIENT]: (r) => validateClientUsages(usagesOf(r)),
@@ -74,7 +77,7 @@ function validateClientUsages(usages: readonly string[]): string | undefined {
 }
 
 /** Whether a request is old enough to be deleted. Source: cleaner/cleaner.go. */
-export function isOverdue(request: KubeObject, now: number): boolean {
+export function isOverdue(request: CertificateSigningRequest, now: number): boolean {
   const olderThan = (time: string | null | undefined, ms: number): boolean => !!time && now - Date.parse(time) > ms;
   const conditions = conditionsOf(request);
   const certificate: string = request.status?.certificate ?? "";

@@ -1,9 +1,10 @@
-import type { ResourceRef } from "../../client/client.js";
+import { typedResource } from "../../api/kinds/resources.js";
+import type { ClusterRole } from "../../api/kinds/schema/api/rbac.v1.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { planAggregation } from "./plan.js";
 
-const CLUSTER_ROLES: ResourceRef = { group: "rbac.authorization.k8s.io", version: "v1", resource: "clusterroles" };
+const CLUSTER_ROLES = typedResource<ClusterRole>("rbac.authorization.k8s.io", "clusterroles");
 const MANAGER = "clusterrole-aggregation-controller";
 /**
  * One key stands for all aggregated roles: there are few, and the controller does not know beforehand which role

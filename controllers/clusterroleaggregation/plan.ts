@@ -1,6 +1,5 @@
-import type { KubeObject } from "../../api/kinds/object.js";
 import { aggregatedRules } from "../../api/kinds/rbac/aggregate.js";
-import type { PolicyRule } from "../../api/kinds/schema/api/rbac.v1.js";
+import type { ClusterRole, PolicyRule } from "../../api/kinds/schema/api/rbac.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 
 /** A role whose rules no longer match its parts, with the right rules. */
@@ -13,15 +12,15 @@ interface Correction {
  * Aggregated roles that were right, with the roles that they were compared with. Forks have the same objects, and check
  * them when they start.
  */
-const right = new WeakMap<KubeObject, readonly KubeObject[]>();
-const areSame = (a: readonly KubeObject[] | undefined, b: readonly KubeObject[]): boolean =>
+const right = new WeakMap<ClusterRole, readonly ClusterRole[]>();
+const areSame = (a: readonly ClusterRole[] | undefined, b: readonly ClusterRole[]): boolean =>
   a?.length === b.length && b.every((role, i) => role === a[i]);
 
 /**
  * What to correct among all cluster roles, in the order of their names. A role that aggregates another aggregated role
  * is right one round later.
  */
-export function planAggregation(roles: readonly KubeObject[]): Correction[] {
+export function planAggregation(roles: readonly ClusterRole[]): Correction[] {
   return roles.flatMap((role) => {
     if (!role.aggregationRule || role.metadata.deletionTimestamp || areSame(right.get(role), roles)) return [];
     const rules = aggregatedRules(role, roles);

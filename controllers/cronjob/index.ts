@@ -14,8 +14,8 @@ import { scheduleOf } from "./schedule.js";
 export const cronJobController: Controller = {
   name: "cronjob-controller",
   start(ctx) {
-    const cronJobs = ctx.informers.informer<CronJob>(CRON_JOBS);
-    const jobs = ctx.informers.informer<Job>(JOBS);
+    const cronJobs = ctx.informers.informer(CRON_JOBS);
+    const jobs = ctx.informers.informer(JOBS);
     const recorder = ctx.recorder("cronjob-controller");
     const reconcile = createReconcile({
       client: controllerClient(ctx.client, "cronjob-controller"),

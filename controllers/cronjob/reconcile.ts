@@ -27,10 +27,10 @@ const rfc1123 = (at: number): string => new Date(at).toUTCString().replace("GMT"
 
 export function createReconcile(deps: CronJobDeps): Reconcile {
   const { clock } = deps;
-  const cronJobs = deps.informers.informer<CronJob>(CRON_JOBS);
-  const jobs = deps.informers.informer<Job>(JOBS);
-  const cronJobClient = deps.client.resource<CronJob>(CRON_JOBS);
-  const jobClient = deps.client.resource<Job>(JOBS);
+  const cronJobs = deps.informers.informer(CRON_JOBS);
+  const jobs = deps.informers.informer(JOBS);
+  const cronJobClient = deps.client.resource(CRON_JOBS);
+  const jobClient = deps.client.resource(JOBS);
   const control = createJobControl(jobClient, jobs);
 
   /** Starts what is due. `update` gets each intermediate status, so that none is lost when a later step fails. */

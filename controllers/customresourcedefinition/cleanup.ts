@@ -3,8 +3,8 @@ import {
   markDeletionFinished,
   markDeletionInProgress,
 } from "../../api/kinds/apiextensions/definition/deletion.js";
-import type { KubeObject } from "../../api/kinds/object.js";
-import type { CustomResourceDefinitionSpec } from "../../api/kinds/schema/api/apiextensions.v1.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiextensions.v1.js";
 import type { Client, ResourceRef } from "../../client/client.js";
 import type { DecisionNotes } from "../../client/component/journal.js";
 import type { ControllerContext, ReconcileResult } from "../../client/component/types.js";
@@ -19,7 +19,10 @@ const AGAIN_MS = 5000;
 interface CleanupDeps {
   readonly client: Client;
   /** Writes the definition, with its status and finalizers. */
-  readonly change: (name: string, next: (current: KubeObject) => KubeObject | undefined) => Promise<KubeObject>;
+  readonly change: (
+    name: string,
+    next: (current: CustomResourceDefinition) => CustomResourceDefinition | undefined,
+  ) => Promise<CustomResourceDefinition>;
   /** Puts the definition into the queue again. */
   readonly again: (name: string) => void;
   readonly notes: DecisionNotes;
@@ -33,8 +36,8 @@ interface Cleanup {
 }
 
 /** The resource in its served versions, the stored one first. */
-function versionsOf({ spec }: KubeObject): ResourceRef[] {
-  const { group, names, versions } = spec as CustomResourceDefinitionSpec;
+function versionsOf({ spec }: CustomResourceDefinition): ResourceRef[] {
+  const { group, names, versions } = spec;
   const served = (versions ?? []).filter((version) => version.served);
   return served
     .sort((a, b) => Number(b.storage) - Number(a.storage))
@@ -51,8 +54,8 @@ export function createCleanup(ctx: ControllerContext, { client, change, again, n
 
   /** The objects, and the resource that deletes them; undefined when the kind is not served. */
   const find = async (
-    definition: KubeObject,
-  ): Promise<{ ref: ResourceRef; items: readonly KubeObject[] } | undefined> => {
+    definition: CustomResourceDefinition,
+  ): Promise<{ ref: ResourceRef; items: readonly ApiObject[] } | undefined> => {
     for (const ref of versionsOf(definition)) {
       try {
         return { ref, items: (await client.resource(ref).list("")).items };
@@ -68,7 +71,7 @@ export function createCleanup(ctx: ControllerContext, { client, change, again, n
   };
 
   /** Deletes the objects, and returns those that are left. */
-  const clear = async (definition: KubeObject): Promise<readonly KubeObject[]> => {
+  const clear = async (definition: CustomResourceDefinition): Promise<readonly ApiObject[]> => {
     const found = await find(definition);
     if (!found || found.items.length === 0) return [];
     const { ref, items } = found;

@@ -1,11 +1,12 @@
 /** What a definition waits for, as statements. Pure. */
 import { conditionOf } from "../../api/kinds/apiextensions/definition/conditions.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiextensions.v1.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import { explainBlockedDeletion, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 
-const aboutOf = ({ metadata }: KubeObject): NamedObject => ({
+const aboutOf = ({ metadata }: ApiObject): NamedObject => ({
   kind: "CustomResourceDefinition",
   name: metadata.name ?? "",
 });
@@ -14,7 +15,10 @@ const nameOf = ({ kind, name, namespace }: NamedObject): string =>
   `${kind.toLowerCase()} ${name}${namespace ? ` in namespace ${namespace}` : ""}`;
 
 /** Why a deleted definition still exists. `left`: its objects. */
-export function explainTerminatingDefinition(definition: KubeObject, left: readonly KubeObject[]): DecisionStatement[] {
+export function explainTerminatingDefinition(
+  definition: CustomResourceDefinition,
+  left: readonly ApiObject[],
+): DecisionStatement[] {
   if (left.length === 0) return [];
   const { kind } = definition.spec.names;
   // one more than the statement names, to know whether there are others
@@ -35,7 +39,7 @@ export function explainTerminatingDefinition(definition: KubeObject, left: reado
 }
 
 /** Why the kind of a definition is not served, or not by all its names. */
-export function explainUnservedDefinition(definition: KubeObject): DecisionStatement[] {
+export function explainUnservedDefinition(definition: CustomResourceDefinition): DecisionStatement[] {
   const condition = conditionOf(definition, "NamesAccepted");
   if (condition?.status !== "False") return [];
   const isServed = conditionOf(definition, "Established")?.status === "True";

@@ -1,8 +1,8 @@
 import { conditionOf } from "../../api/kinds/apiextensions/definition/conditions.js";
 import { awaitsCleanup } from "../../api/kinds/apiextensions/definition/deletion.js";
 import { planStatus } from "../../api/kinds/apiextensions/definition/status.js";
-import type { KubeObject } from "../../api/kinds/object.js";
-import type { ResourceRef } from "../../client/client.js";
+import { CRDS } from "../../api/kinds/resources.js";
+import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiextensions.v1.js";
 import type {
   Controller,
   ControllerContext,
@@ -13,12 +13,6 @@ import { isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { createCleanup } from "./cleanup.js";
 import { explainUnservedDefinition } from "./explanations.js";
-
-const DEFINITIONS: ResourceRef = {
-  group: "apiextensions.k8s.io",
-  version: "v1",
-  resource: "customresourcedefinitions",
-};
 
 /** Charts install definitions by the hundred: with many workers, their status writes share commits. */
 const WORKERS = 32;
@@ -31,18 +25,20 @@ export const customResourceDefinitionController: Controller = {
   name: "customresourcedefinition-controller",
   start(ctx: ControllerContext): RunningController {
     const client = ctx.client.as("system:apiserver", "kube-apiserver");
-    const definitions = ctx.informers.informer(DEFINITIONS);
+    const definitions = ctx.informers.informer(CRDS);
     const notes = ctx.journal.notes("customresourcedefinition-controller", "CustomResourceDefinition");
 
-    const change = (name: string, next: (current: KubeObject) => KubeObject | undefined): Promise<KubeObject> =>
-      client.resource(DEFINITIONS).modify("", name, next, { subresource: "status" });
+    const change = (
+      name: string,
+      next: (current: CustomResourceDefinition) => CustomResourceDefinition | undefined,
+    ): Promise<CustomResourceDefinition> => client.resource(CRDS).modify("", name, next, { subresource: "status" });
 
     /**
      * Definitions as they will be once their status is written: no other definition may take the names that one of them
      * is about to get.
      */
-    const planned = new Map<string, KubeObject>();
-    const othersOf = (name: string): KubeObject[] =>
+    const planned = new Map<string, CustomResourceDefinition>();
+    const othersOf = (name: string): CustomResourceDefinition[] =>
       definitions
         .list()
         .flatMap((other) => (other.metadata.name === name ? [] : [planned.get(other.metadata.name ?? "") ?? other]));
@@ -53,7 +49,7 @@ export const customResourceDefinitionController: Controller = {
         notes.state(name);
         return undefined;
       }
-      const next = (current: KubeObject): KubeObject | undefined => {
+      const next = (current: CustomResourceDefinition): CustomResourceDefinition | undefined => {
         const status = planStatus(current, () => othersOf(name), ctx.clock.now());
         if (!status) return undefined;
         const changed = { ...current, status };
@@ -76,10 +72,10 @@ export const customResourceDefinitionController: Controller = {
 
     const queue = createWorkQueue(ctx, { name: "customresourcedefinition", workers: WORKERS, reconcile });
     const cleanup = createCleanup(ctx, { client, change, again: (name) => queue.add(name), notes });
-    const look = ({ metadata }: KubeObject): void => queue.add(metadata.name ?? "");
+    const look = ({ metadata }: CustomResourceDefinition): void => queue.add(metadata.name ?? "");
     /** Definitions whose names another definition has. Each change of a definition may make such a name free. */
     const waiting = new Map<string, string>();
-    const lookAtWaiting = ({ spec, metadata }: KubeObject): void => {
+    const lookAtWaiting = ({ spec, metadata }: CustomResourceDefinition): void => {
       for (const [name, group] of waiting) if (group === spec.group && name !== metadata.name) queue.add(name);
     };
     const stop = definitions.handle({

@@ -1,15 +1,5 @@
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
-import {
-  CONTROLLER_REVISIONS,
-  type ControllerRevision,
-  DAEMON_SETS,
-  type DaemonSet,
-  keyOf,
-  NODES,
-  type Node,
-  PODS,
-  type Pod,
-} from "../../client/api.js";
+import { CONTROLLER_REVISIONS, DAEMON_SETS, type DaemonSet, keyOf, NODES, PODS } from "../../client/api.js";
 import { CHANGES_ONLY } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
@@ -26,10 +16,10 @@ const BY_NODE = "daemonset-node";
 export const daemonSetController: Controller = { name: NAME, start };
 
 function start(ctx: ControllerContext): RunningController {
-  const sets = ctx.informers.informer<DaemonSet>(DAEMON_SETS);
-  const pods = ctx.informers.informer<Pod>(PODS);
-  const nodes = ctx.informers.informer<Node>(NODES);
-  const revisions = ctx.informers.informer<ControllerRevision>(CONTROLLER_REVISIONS);
+  const sets = ctx.informers.informer(DAEMON_SETS);
+  const pods = ctx.informers.informer(PODS);
+  const nodes = ctx.informers.informer(NODES);
+  const revisions = ctx.informers.informer(CONTROLLER_REVISIONS);
   const deps = createReconcilerDeps(ctx, NAME, "DaemonSet");
   const queue = createWorkQueue(ctx, {
     name: "daemonset",

@@ -5,7 +5,6 @@ import {
   DAEMON_SETS,
   type DaemonSet,
   NODES,
-  type Node,
   PODS,
   type Pod,
   splitKey,
@@ -38,17 +37,17 @@ const BURST = 250;
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const { client, informers, clock, recorder, notes } = deps;
-  const sets = informers.informer<DaemonSet>(DAEMON_SETS);
-  const pods = informers.informer<Pod>(PODS);
-  const nodes = informers.informer<Node>(NODES);
-  const setClient = client.resource<DaemonSet>(DAEMON_SETS);
-  const podClient = client.resource<Pod>(PODS);
+  const sets = informers.informer(DAEMON_SETS);
+  const pods = informers.informer(PODS);
+  const nodes = informers.informer(NODES);
+  const setClient = client.resource(DAEMON_SETS);
+  const podClient = client.resource(PODS);
   addControllerIndex(pods);
   const podControl = createPodControl(podClient, recorder, DAEMON_SET);
   const revisions = new DaemonRevisions({
     sets: setClient,
-    revisions: client.resource<ControllerRevision>(CONTROLLER_REVISIONS),
-    informer: informers.informer<ControllerRevision>(CONTROLLER_REVISIONS),
+    revisions: client.resource(CONTROLLER_REVISIONS),
+    informer: informers.informer(CONTROLLER_REVISIONS),
     pods: podClient,
   });
   const failures = new Failures();
@@ -80,7 +79,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   /** Tries every step, then throws the errors. */
   const act = async ({ set, hash }: DaemonSetState, plan: DaemonSetPlan): Promise<void> => {
     const { errors } = await slowStartBatch(Math.min(plan.create.length, BURST), (i) =>
-      podControl.create(set, podFor(set, plan.create[i] as string, hash)),
+      podControl.create(set, podFor(set, plan.create[i], hash)),
     );
     const deletions = await Promise.allSettled(plan.delete.slice(0, BURST).map((name) => podControl.delete(set, name)));
     const failure = aggregate([...errors, ...deletions.flatMap((d) => (d.status === "rejected" ? [d.reason] : []))]);

@@ -83,7 +83,7 @@ export class DaemonRevisions {
     const hash = computeHash(set.spec.template, set.status?.collisionCount);
     const name = `${parent}-${hash}`;
     const labels = {
-      ...(set.spec.template.metadata?.labels as Record<string, string> | undefined),
+      ...set.spec.template.metadata?.labels,
       [REVISION_HASH]: hash,
     };
     try {

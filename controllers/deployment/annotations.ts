@@ -1,6 +1,6 @@
 /** What a Deployment writes on its ReplicaSets. Source: pkg/controller/deployment/util/deployment_util.go. */
 import { compareInt64, type Int64, parseInt64, successor } from "../../api/machinery/int64.js";
-import type { Deployment, KubeObject, ReplicaSet } from "../../client/api.js";
+import type { ApiObject, Deployment, ReplicaSet } from "../../client/api.js";
 
 export const REVISION = "deployment.kubernetes.io/revision";
 export const REVISION_HISTORY = "deployment.kubernetes.io/revision-history";
@@ -24,7 +24,7 @@ const OWN = new Set([
 ]);
 
 /** The revision in the object's annotation: 0 when it has none, undefined when it is no number. */
-export function revisionOf(object: KubeObject): Int64 | undefined {
+export function revisionOf(object: ApiObject): Int64 | undefined {
   const text = object.metadata.annotations?.[REVISION];
   return text === undefined ? 0 : parseInt64(text);
 }

@@ -1,12 +1,4 @@
-import {
-  DEPLOYMENTS,
-  type Deployment,
-  keyOf,
-  PODS,
-  type Pod,
-  REPLICA_SETS,
-  type ReplicaSet,
-} from "../../client/api.js";
+import { DEPLOYMENTS, type Deployment, keyOf, PODS, REPLICA_SETS } from "../../client/api.js";
 import type { Controller } from "../../client/component/types.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { enqueueOwnersHandler, resolveControllerRef } from "../runtime/enqueue-owners.js";
@@ -19,9 +11,9 @@ const NAME = "deployment-controller";
 export const deploymentController: Controller = {
   name: NAME,
   start(ctx) {
-    const deployments = ctx.informers.informer<Deployment>(DEPLOYMENTS);
-    const sets = ctx.informers.informer<ReplicaSet>(REPLICA_SETS);
-    const pods = ctx.informers.informer<Pod>(PODS);
+    const deployments = ctx.informers.informer(DEPLOYMENTS);
+    const sets = ctx.informers.informer(REPLICA_SETS);
+    const pods = ctx.informers.informer(PODS);
     const reconcile = createReconcile(createReconcilerDeps(ctx, NAME, "Deployment"));
     const queue = createWorkQueue(ctx, { name: "deployment", workers: 5, reconcile });
     const look = (d: Deployment): void => queue.add(keyOf(d));

@@ -71,13 +71,13 @@ interface DeploymentContext extends ReconcilerDeps {
 }
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
-  const informer = deps.informers.informer<Deployment>(DEPLOYMENTS);
+  const informer = deps.informers.informer(DEPLOYMENTS);
   const resources: DeploymentContext = {
     ...deps,
-    deployments: deps.client.resource<Deployment>(DEPLOYMENTS),
-    replicaSets: deps.client.resource<ReplicaSet>(REPLICA_SETS),
-    sets: deps.informers.informer<ReplicaSet>(REPLICA_SETS),
-    pods: deps.informers.informer<Pod>(PODS),
+    deployments: deps.client.resource(DEPLOYMENTS),
+    replicaSets: deps.client.resource(REPLICA_SETS),
+    sets: deps.informers.informer(REPLICA_SETS),
+    pods: deps.informers.informer(PODS),
   };
   addControllerIndex(resources.sets);
   addControllerIndex(resources.pods);

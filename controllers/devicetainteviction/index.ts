@@ -22,9 +22,9 @@ const BY_POOL = "devicetainteviction/pool";
 export const deviceTaintEvictionController: Controller = {
   name: NAME,
   start(ctx) {
-    const client = controllerClient(ctx.client, NAME).resource<Pod>(PODS);
+    const client = controllerClient(ctx.client, NAME).resource(PODS);
     const recorder = ctx.recorder(NAME);
-    const pods = ctx.informers.informer<Pod>(PODS);
+    const pods = ctx.informers.informer(PODS);
     const claims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
     const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
     slices.addIndex(BY_POOL, ({ spec }) => [`${spec.driver}/${spec.pool.name}`]);

@@ -1,6 +1,5 @@
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type { PodDisruptionBudgetStatus } from "../../api/kinds/schema/api/policy.v1.js";
-import type { LabelSelector } from "../../api/kinds/validation/metadata.js";
 import {
   keyOf,
   POD_DISRUPTION_BUDGETS,
@@ -36,7 +35,7 @@ const GVK = { apiVersion: "policy/v1", kind: "PodDisruptionBudget" };
 const POD = { apiVersion: "v1", kind: "Pod" };
 
 const selects = (budget: PodDisruptionBudget, pod: Pod): boolean =>
-  matchesLabelSelector(budget.spec.selector as LabelSelector | undefined, pod.metadata.labels);
+  matchesLabelSelector(budget.spec.selector, pod.metadata.labels);
 
 /**
  * Keeps the status of disruption budgets, from which the API server decides about evictions. plan.ts decides. Source:
@@ -46,11 +45,11 @@ export const disruptionController = (served: ServedResources): Controller => ({
   name: "disruption-controller",
   start(ctx) {
     const { clock } = ctx;
-    const budgets = ctx.informers.informer<PodDisruptionBudget>(POD_DISRUPTION_BUDGETS);
-    const pods = ctx.informers.informer<Pod>(PODS);
+    const budgets = ctx.informers.informer(POD_DISRUPTION_BUDGETS);
+    const pods = ctx.informers.informer(PODS);
     const client = controllerClient(ctx.client, "disruption-controller");
-    const budgetClient = client.resource<PodDisruptionBudget>(POD_DISRUPTION_BUDGETS);
-    const podClient = client.resource<Pod>(PODS);
+    const budgetClient = client.resource(POD_DISRUPTION_BUDGETS);
+    const podClient = client.resource(PODS);
     const scaleOf = createScaleFinder(client, served);
     const recorder = ctx.recorder("controllermanager");
 
@@ -75,7 +74,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
         try {
           const { total, unmanaged } = await scaleOf(own);
           scale = total;
-          const selector = formatLabelSelectorAsGo(budget.spec.selector as LabelSelector | undefined);
+          const selector = formatLabelSelectorAsGo(budget.spec.selector);
           if (unmanaged.length > 0)
             tell(
               budget,

@@ -4,7 +4,8 @@
  */
 
 import { groupOf } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { TypedResource } from "../../client/api.js";
 import { DEPLOYMENTS, type OwnerReference, type Pod, REPLICA_SETS } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { isNotFound } from "../../client/errors.js";
@@ -35,12 +36,12 @@ export function createScaleFinder(
   client: Client,
   served: ServedResources,
 ): (pods: readonly Pod[]) => Promise<ExpectedScale> {
-  const object = (
-    ref: typeof DEPLOYMENTS,
+  const object = <T extends ApiObject>(
+    ref: TypedResource<T>,
     namespace: string,
     name: string,
     uid: string,
-  ): Promise<KubeObject | undefined> =>
+  ): Promise<T | undefined> =>
     absent(() => client.resource(ref).get(namespace, name)).then((found) =>
       found?.metadata.uid === uid ? found : undefined,
     );

@@ -1,5 +1,4 @@
 import { ENDPOINTS, keyOf, PODS, SERVICES, splitKey } from "../../client/api.js";
-import type { Informer } from "../../client/client.js";
 import type { Controller } from "../../client/component/types.js";
 import { errorMessage, ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
@@ -24,9 +23,9 @@ export const endpointsController: Controller = {
       .as("system:serviceaccount:kube-system:endpoint-controller", "kube-controller-manager")
       .resource(ENDPOINTS);
     const recorder = ctx.recorder("endpoint-controller");
-    const services: Informer = ctx.informers.informer(SERVICES);
-    const pods: Informer = ctx.informers.informer(PODS);
-    const endpoints: Informer = ctx.informers.informer(ENDPOINTS);
+    const services = ctx.informers.informer(SERVICES);
+    const pods = ctx.informers.informer(PODS);
+    const endpoints = ctx.informers.informer(ENDPOINTS);
     const times = new TriggerTimeTracker();
 
     const queue = createWorkQueue(ctx, {
@@ -35,7 +34,7 @@ export const endpointsController: Controller = {
       batchDelayMs: ENDPOINTS_BATCH_PERIOD_MS,
       canDelay: (key) => {
         const { namespace, name } = splitKey(key);
-        const subsets: { addresses?: unknown[] }[] = endpoints.get(namespace, name)?.subsets ?? [];
+        const subsets = endpoints.get(namespace, name)?.subsets ?? [];
         return subsets.reduce((n, s) => n + (s.addresses?.length ?? 0), 0) >= MIN_ENDPOINTS_TO_BATCH;
       },
       sizeOf: (key) => times.podCount(key) * ENDPOINT_WEIGHT,

@@ -1,5 +1,11 @@
-import type { KubeObject } from "../../api/kinds/object.js";
-import type { Subset, SubsetAddress, SubsetPort } from "../runtime/endpoints/hash.js";
+import type {
+  EndpointAddress,
+  EndpointPort,
+  EndpointSubset,
+  Endpoints,
+  Pod,
+  Service,
+} from "../../api/kinds/schema/api/core.v1.js";
 import {
   endpointHostname,
   findPort,
@@ -8,7 +14,6 @@ import {
   isReady,
   LAST_CHANGE_TRIGGER_TIME,
   podIPs,
-  type ServicePort,
   shouldPodBeInEndpoints,
 } from "../runtime/endpoints/pods.js";
 import { repackSubsets } from "../runtime/endpoints/repack.js";
@@ -19,7 +24,7 @@ const OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
 /** Most addresses one Endpoints object may hold. */
 export const MAX_ADDRESSES = 1000;
 
-function addressOf(service: KubeObject, pod: KubeObject): SubsetAddress | undefined {
+function addressOf(service: Service, pod: Pod): EndpointAddress | undefined {
   const family: string =
     service.spec?.ipFamilies?.[0] ?? (String(service.spec?.clusterIP ?? "").includes(":") ? "IPv6" : "IPv4");
   const ip = podIPs(pod).find((a) => a.includes(":") === (family === "IPv6"));
@@ -35,19 +40,19 @@ function addressOf(service: KubeObject, pod: KubeObject): SubsetAddress | undefi
 }
 
 /** The subsets that the service's pods make up. Source: pkg/controller/endpoint syncService. */
-export function subsetsFor(service: KubeObject, pods: readonly KubeObject[]): Subset[] {
+export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubset[] {
   const tolerant = service.spec?.publishNotReadyAddresses === true;
-  const subsets: Subset[] = [];
+  const subsets: EndpointSubset[] = [];
   for (const pod of pods) {
     if (!shouldPodBeInEndpoints(pod, tolerant)) continue;
     const address = addressOf(service, pod);
     if (!address) continue;
-    const add = (ports: SubsetPort[]): void => {
+    const add = (ports: EndpointPort[]): void => {
       subsets.push(
         tolerant || isReady(pod) ? { addresses: [address], ports } : { notReadyAddresses: [address], ports },
       );
     };
-    const ports = (service.spec?.ports ?? []) as ServicePort[];
+    const ports = service.spec?.ports ?? [];
     if (ports.length === 0) {
       // Only a headless service may have no ports.
       if (service.spec?.clusterIP === "None") add([]);
@@ -69,14 +74,14 @@ export function subsetsFor(service: KubeObject, pods: readonly KubeObject[]): Su
   return repackSubsets(subsets);
 }
 
-const count = (subsets: readonly Subset[], of: "addresses" | "notReadyAddresses"): number =>
+const count = (subsets: readonly EndpointSubset[], of: "addresses" | "notReadyAddresses"): number =>
   subsets.reduce((n, s) => n + (s[of]?.length ?? 0), 0);
 
 /**
  * Cuts subsets to the capacity in proportion, ready addresses first (truncateEndpoints). Returns the same list when it
  * fits.
  */
-export function truncate(subsets: readonly Subset[], max = MAX_ADDRESSES): readonly Subset[] {
+export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): EndpointSubset[] {
   const ready = count(subsets, "addresses");
   const notReady = count(subsets, "notReadyAddresses");
   if (ready + notReady <= max) return subsets;
@@ -109,8 +114,8 @@ function labelsAreCorrect(
 }
 
 /** Subsets as text, for comparisons; a target's resourceVersion is left out. */
-const said = (subsets: readonly Subset[]): string => {
-  const address = (a: SubsetAddress): unknown => {
+const said = (subsets: readonly EndpointSubset[]): string => {
+  const address = (a: EndpointAddress): unknown => {
     const r = a.targetRef;
     return [
       a.ip,
@@ -119,7 +124,7 @@ const said = (subsets: readonly Subset[]): string => {
       r ? [r.kind ?? "", r.namespace ?? "", r.name ?? "", r.uid ?? "", r.fieldPath ?? "", r.apiVersion ?? ""] : null,
     ];
   };
-  const port = (p: SubsetPort): unknown => [p.name ?? "", p.port, p.protocol ?? "", p.appProtocol ?? null];
+  const port = (p: EndpointPort): unknown => [p.name ?? "", p.port, p.protocol ?? "", p.appProtocol ?? null];
   return JSON.stringify(
     subsets.map((s) => [
       (s.addresses ?? []).map(address),
@@ -134,11 +139,11 @@ const said = (subsets: readonly Subset[]): string => {
  * Source: syncService.
  */
 export function planEndpoints(
-  service: KubeObject,
-  pods: readonly KubeObject[],
-  current: KubeObject | undefined,
+  service: Service,
+  pods: readonly Pod[],
+  current: Endpoints | undefined,
   time: string | undefined,
-): KubeObject | undefined {
+): Endpoints | undefined {
   const subsets = subsetsFor(service, pods);
   const own = service.metadata.labels ?? {};
   const total = current

@@ -1,5 +1,6 @@
 /** Why a service has no endpoints, as statements. Pure. */
-import type { KubeObject } from "../../api/kinds/object.js";
+
+import type { Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
 import { isReady, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
@@ -8,11 +9,7 @@ import { isReady, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 const FEW = 3;
 
 /** `selected`: the pods that the service selects; `byHand`: whether a client has made endpoints for it. */
-export function aboutService(
-  service: KubeObject,
-  selected: readonly KubeObject[],
-  byHand: boolean,
-): DecisionStatement[] {
+export function aboutService(service: Service, selected: readonly Pod[], byHand: boolean): DecisionStatement[] {
   const { namespace, name = "" } = service.metadata;
   const about: NamedObject = { kind: "Service", namespace, name };
   const state = say`has no endpoints`;

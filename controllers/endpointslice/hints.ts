@@ -2,24 +2,26 @@
  * Which hints the endpoints of a service get: by its annotation for topology, by its trafficDistribution, or none.
  * Pure. Source: k8s.io/endpointslice.
  */
-import type { KubeObject } from "../../api/kinds/object.js";
-import { type AddressType, type Endpoint, type EndpointSlice, endpointsOf, type SliceChanges } from "./slices.js";
+
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
+import { type AddressType, endpointsOf, type SliceChanges } from "./slices.js";
 import { type HintEvent, type HintState, hintsByTopology, type ZoneShares } from "./topology.js";
 
 const SPREADS: readonly string[] = ["PreferClose", "PreferSameZone", "PreferSameNode"];
 const ANNOTATIONS = ["service.kubernetes.io/topology-aware-hints", "service.kubernetes.io/topology-mode"];
 
 /** Source: utils.go hintsEnabled. */
-const followsTopology = ({ metadata: { annotations } }: KubeObject): boolean => {
+const followsTopology = ({ metadata: { annotations } }: Service): boolean => {
   const value = ANNOTATIONS.map((name) => annotations?.[name]).find((one) => one !== undefined);
   return value === "Auto" || value === "auto";
 };
 
-export const hasHintsByTopology = (service: KubeObject, slices: readonly EndpointSlice[]): boolean =>
+export const hasHintsByTopology = (service: Service, slices: readonly EndpointSlice[]): boolean =>
   followsTopology(service) && slices.some((slice) => endpointsOf(slice).some(({ hints }) => hints));
 
 interface HintInput {
-  readonly service: KubeObject;
+  readonly service: Service;
   readonly type: AddressType;
   readonly changes: SliceChanges;
   /** Slices that would not be written. */

@@ -1,4 +1,5 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { Node, Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES, keyOf, NODES, PODS, SERVICES, splitKey } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import type { Controller } from "../../client/component/types.js";
@@ -16,7 +17,7 @@ import {
 import { aboutService } from "./explanations.js";
 import { hasHintsByTopology } from "./hints.js";
 import { CONTROLLER_NAME, planSlices } from "./plan.js";
-import { type EndpointSlice, isChanged, MANAGED_BY, SERVICE_NAME, serviceOf, withTriggerTime } from "./slices.js";
+import { isChanged, MANAGED_BY, SERVICE_NAME, serviceOf, withTriggerTime } from "./slices.js";
 import { HintState } from "./topology.js";
 import { followZones } from "./zones.js";
 
@@ -24,7 +25,7 @@ export { endpointSliceMirroringController } from "./mirroring.js";
 
 const SERVICE_INDEX = "endpointslice/service";
 
-const mine = (slice: KubeObject): boolean => slice.metadata.labels?.[MANAGED_BY] === CONTROLLER_NAME;
+const mine = (slice: EndpointSlice): boolean => slice.metadata.labels?.[MANAGED_BY] === CONTROLLER_NAME;
 
 /** EndpointSlices of services with a selector. Source: pkg/controller/endpointslice. */
 export const endpointSliceController: Controller = {
@@ -32,12 +33,12 @@ export const endpointSliceController: Controller = {
   start(ctx) {
     const client = ctx.client
       .as("system:serviceaccount:kube-system:endpointslice-controller", "kube-controller-manager")
-      .resource<EndpointSlice>(ENDPOINT_SLICES);
+      .resource(ENDPOINT_SLICES);
     const recorder = ctx.recorder("endpoint-slice-controller");
-    const services: Informer = ctx.informers.informer(SERVICES);
-    const pods: Informer = ctx.informers.informer(PODS);
-    const nodes: Informer = ctx.informers.informer(NODES);
-    const slices: Informer<EndpointSlice> = ctx.informers.informer<EndpointSlice>(ENDPOINT_SLICES);
+    const services: Informer<Service> = ctx.informers.informer(SERVICES);
+    const pods: Informer<Pod> = ctx.informers.informer(PODS);
+    const nodes: Informer<Node> = ctx.informers.informer(NODES);
+    const slices: Informer<EndpointSlice> = ctx.informers.informer(ENDPOINT_SLICES);
     slices.addIndex(SERVICE_INDEX, (slice) => (mine(slice) ? [serviceOf(slice)] : []));
     /** The services with hints by topology. */
     const hinted = new Map<string, HintState>();
@@ -120,7 +121,7 @@ export const endpointSliceController: Controller = {
       sizeOf: (key) => times.podCount(key) * ENDPOINT_WEIGHT,
       reconcile: sync,
     });
-    const sliceMoved = (slice: KubeObject): void => {
+    const sliceMoved = (slice: EndpointSlice): void => {
       if (mine(slice)) queue.add(serviceOf(slice));
     };
     const stops = [

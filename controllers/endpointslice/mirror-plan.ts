@@ -1,11 +1,10 @@
-import type { KubeObject } from "../../api/kinds/object.js";
-import type { SlicePort, Subset, SubsetAddress } from "../runtime/endpoints/hash.js";
+import type { EndpointAddress, Endpoints } from "../../api/kinds/schema/api/core.v1.js";
+import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
+import type { SlicePort } from "../runtime/endpoints/hash.js";
 import { LAST_CHANGE_TRIGGER_TIME } from "../runtime/endpoints/pods.js";
 import { repackSubsets } from "../runtime/endpoints/repack.js";
 import {
   type AddressType,
-  type Endpoint,
-  type EndpointSlice,
   endpointKey,
   endpointsOf,
   identity,
@@ -38,7 +37,7 @@ function familyOf(ip: string): AddressType | undefined {
   return /^\d{1,3}(\.\d{1,3}){3}$/.test(ip) ? "IPv4" : undefined;
 }
 
-const toEndpoint = (a: SubsetAddress, ready: boolean): Endpoint => ({
+const toEndpoint = (a: EndpointAddress, ready: boolean): Endpoint => ({
   addresses: [a.ip],
   conditions: { ready },
   ...(a.hostname ? { hostname: a.hostname } : {}),
@@ -56,7 +55,7 @@ interface EndpointGroup {
  * The changes that make the slices match the Endpoints. Without Endpoints to mirror, all slices go. Source:
  * endpointslicemirroring/reconciler.go.
  */
-export function planMirror(endpoints: KubeObject | undefined, existing: readonly EndpointSlice[]): MirrorPlan {
+export function planMirror(endpoints: Endpoints | undefined, existing: readonly EndpointSlice[]): MirrorPlan {
   if (!endpoints) return { create: [], update: [], delete: [...existing], warnings: [] };
   const { groups, warnings } = desired(endpoints);
   const changes: SliceChanges = { create: [], update: [], delete: [] };
@@ -79,11 +78,11 @@ export function planMirror(endpoints: KubeObject | undefined, existing: readonly
   return { ...recycle(changes, () => true), warnings };
 }
 
-function desired(endpoints: KubeObject): { groups: Map<string, EndpointGroup>; warnings: [string, string][] } {
+function desired(endpoints: Endpoints): { groups: Map<string, EndpointGroup>; warnings: [string, string][] } {
   const groups = new Map<string, EndpointGroup>();
   let invalid = 0;
   let skipped = 0;
-  for (const subset of repackSubsets((endpoints.subsets ?? []) as Subset[])) {
+  for (const subset of repackSubsets(endpoints.subsets ?? [])) {
     const ports = sortPorts(
       (subset.ports ?? []).map((p) => ({
         name: p.name ?? "",
@@ -126,7 +125,7 @@ function desired(endpoints: KubeObject): { groups: Map<string, EndpointGroup>; w
   return { groups, warnings };
 }
 
-function isCurrent(slice: EndpointSlice, endpoints: KubeObject, group: EndpointGroup): boolean {
+function isCurrent(slice: EndpointSlice, endpoints: Endpoints, group: EndpointGroup): boolean {
   const now = endpointsOf(slice);
   const owned = (slice.metadata.ownerReferences ?? []).some(
     (o) => o.kind === "Endpoints" && o.uid === endpoints.metadata.uid,
@@ -146,7 +145,7 @@ function isCurrent(slice: EndpointSlice, endpoints: KubeObject, group: EndpointG
   );
 }
 
-function mirrorSlice(endpoints: KubeObject, group: EndpointGroup, old: EndpointSlice | undefined): EndpointSlice {
+function mirrorSlice(endpoints: Endpoints, group: EndpointGroup, old: EndpointSlice | undefined): EndpointSlice {
   const { name: source = "", namespace, uid = "" } = endpoints.metadata;
   const annotations = without(endpoints.metadata.annotations, LAST_CHANGE_TRIGGER_TIME, LAST_APPLIED);
   return {

@@ -1,18 +1,20 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { Endpoints, Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES, ENDPOINTS, keyOf, SERVICES, splitKey } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import type { Controller } from "../../client/component/types.js";
 import { ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { MIRRORING_NAME, planMirror } from "./mirror-plan.js";
-import { type EndpointSlice, isChanged, MANAGED_BY, serviceOf } from "./slices.js";
+import { isChanged, MANAGED_BY, serviceOf } from "./slices.js";
 
 const INDEX = "endpointslicemirroring/service";
 
-const mine = (slice: KubeObject): boolean => slice.metadata.labels?.[MANAGED_BY] === MIRRORING_NAME;
+const mine = (slice: EndpointSlice): boolean => slice.metadata.labels?.[MANAGED_BY] === MIRRORING_NAME;
 
 /** Whether the Endpoints are mirrored: not where their label forbids it, nor for old leader election records. */
-const mirrored = (endpoints: KubeObject): boolean =>
+const mirrored = (endpoints: Endpoints): boolean =>
   endpoints.metadata.labels?.["endpointslice.kubernetes.io/skip-mirror"] !== "true" &&
   endpoints.metadata.annotations?.["control-plane.alpha.kubernetes.io/leader"] === undefined;
 
@@ -24,11 +26,11 @@ export const endpointSliceMirroringController: Controller = {
   name: "endpointslice-mirroring-controller",
   start(ctx) {
     const user = "system:serviceaccount:kube-system:endpointslicemirroring-controller";
-    const client = ctx.client.as(user, "kube-controller-manager").resource<EndpointSlice>(ENDPOINT_SLICES);
+    const client = ctx.client.as(user, "kube-controller-manager").resource(ENDPOINT_SLICES);
     const recorder = ctx.recorder("endpoint-slice-mirroring-controller");
-    const services: Informer = ctx.informers.informer(SERVICES);
-    const endpoints: Informer = ctx.informers.informer(ENDPOINTS);
-    const slices: Informer<EndpointSlice> = ctx.informers.informer<EndpointSlice>(ENDPOINT_SLICES);
+    const services: Informer<Service> = ctx.informers.informer(SERVICES);
+    const endpoints: Informer<Endpoints> = ctx.informers.informer(ENDPOINTS);
+    const slices: Informer<EndpointSlice> = ctx.informers.informer(ENDPOINT_SLICES);
     slices.addIndex(INDEX, (slice) => (mine(slice) ? [serviceOf(slice)] : []));
 
     const queue = createWorkQueue(ctx, {
@@ -50,14 +52,14 @@ export const endpointSliceMirroringController: Controller = {
         ]).catch(ignoreErrors(isNamespaceTerminating));
       },
     });
-    const serviceMoved = (service: KubeObject): void => {
+    const serviceMoved = (service: Service): void => {
       if (endpoints.get(service.metadata.namespace ?? "", service.metadata.name ?? "")) queue.add(keyOf(service));
     };
-    const sliceMoved = (slice: KubeObject): void => {
+    const sliceMoved = (slice: EndpointSlice): void => {
       if (mine(slice)) queue.add(serviceOf(slice));
     };
     // Leaves out the endpoints controller's own objects, whose service has a selector, before they cost a reconcile.
-    const endpointsMoved = (o: KubeObject): void => {
+    const endpointsMoved = (o: ApiObject): void => {
       const service = services.get(o.metadata.namespace ?? "", o.metadata.name ?? "");
       if (!service?.spec?.selector || slices.byIndex(INDEX, keyOf(o)).length > 0) queue.add(keyOf(o));
     };

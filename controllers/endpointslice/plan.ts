@@ -1,18 +1,10 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { Node, Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import type { SlicePort } from "../runtime/endpoints/hash.js";
-import {
-  endpointHostname,
-  findPort,
-  isReady,
-  podIPs,
-  type ServicePort,
-  shouldPodBeInEndpoints,
-} from "../runtime/endpoints/pods.js";
+import { endpointHostname, findPort, isReady, podIPs, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 import { withHints } from "./hints.js";
 import {
   type AddressType,
-  type Endpoint,
-  type EndpointSlice,
   endpointKey,
   endpointsOf,
   newSlice,
@@ -30,10 +22,10 @@ export const CONTROLLER_NAME = "endpointslice-controller.k8s.io";
 export const MAX_ENDPOINTS = 100;
 
 interface SlicePlanInput {
-  readonly service: KubeObject;
+  readonly service: Service;
   /** Pods that the service selects, in the order in which they are put into slices. */
-  readonly pods: readonly KubeObject[];
-  node(name: string): KubeObject | undefined;
+  readonly pods: readonly Pod[];
+  node(name: string): Node | undefined;
   /** The service's slices of this controller that are not being deleted. */
   readonly existing: readonly EndpointSlice[];
   readonly maxEndpoints?: number;
@@ -51,12 +43,7 @@ interface SlicePlan extends SliceChanges {
 }
 
 /** podToEndpoint; addresses are empty when the pod has none of the family. */
-export function podEndpoint(
-  pod: KubeObject,
-  node: KubeObject | undefined,
-  service: KubeObject,
-  addressType: AddressType,
-): Endpoint {
+export function podEndpoint(pod: Pod, node: Node | undefined, service: Service, addressType: AddressType): Endpoint {
   const serving = isReady(pod);
   const terminating = pod.metadata.deletionTimestamp !== undefined;
   const zone = node && zoneOf(node);
@@ -77,9 +64,9 @@ export function podEndpoint(
 }
 
 /** getEndpointPorts. */
-export function podPorts(service: KubeObject, pod: KubeObject): SlicePort[] {
+export function podPorts(service: Service, pod: Pod): SlicePort[] {
   const ports: SlicePort[] = [];
-  for (const p of (service.spec?.ports ?? []) as ServicePort[]) {
+  for (const p of service.spec?.ports ?? []) {
     const port = findPort(pod, p);
     if (port === undefined) continue;
     ports.push({
@@ -93,10 +80,8 @@ export function podPorts(service: KubeObject, pod: KubeObject): SlicePort[] {
 }
 
 /** getAddressTypesForService. */
-function addressTypes(service: KubeObject): AddressType[] {
-  const families = ((service.spec?.ipFamilies ?? []) as string[]).filter(
-    (f): f is AddressType => f === "IPv4" || f === "IPv6",
-  );
+function addressTypes(service: Service): AddressType[] {
+  const families = (service.spec?.ipFamilies ?? []).filter((f): f is AddressType => f === "IPv4" || f === "IPv6");
   if (families.length > 0) return families;
   if (service.spec?.clusterIP && service.spec.clusterIP !== "None")
     return [service.spec.clusterIP.includes(":") ? "IPv6" : "IPv4"];
@@ -160,7 +145,7 @@ function planAddressType(
       continue;
     }
     const endpoint = podEndpoint(pod, node, service, type);
-    if (endpoint.addresses.length > 0) group.endpoints.set(endpointKey(endpoint), endpoint);
+    if (endpoint.addresses?.length) group.endpoints.set(endpointKey(endpoint), endpoint);
   }
   for (const [key, group] of desired) placeGroup({ service, type, max }, byPorts.get(key) ?? [], group, changes);
   for (const [key, slices] of byPorts) if (!desired.has(key)) changes.delete.push(...slices);
@@ -179,7 +164,7 @@ function planAddressType(
 
 /** Distributes the endpoints of one set of ports over its slices. Source: reconcileByPortMapping. */
 function placeGroup(
-  { service, type, max }: { readonly service: KubeObject; readonly type: AddressType; readonly max: number },
+  { service, type, max }: { readonly service: Service; readonly type: AddressType; readonly max: number },
   existing: readonly EndpointSlice[],
   group: { ports: SlicePort[]; endpoints: Map<string, Endpoint> },
   changes: SliceChanges,

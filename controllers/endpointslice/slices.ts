@@ -1,35 +1,10 @@
-import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
+import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { dumpSlicePort, type SlicePort, sortByHash } from "../runtime/endpoints/hash.js";
 import { HEADLESS_SERVICE_LABEL, isHeadless, LAST_CHANGE_TRIGGER_TIME } from "../runtime/endpoints/pods.js";
 
-/** discovery/v1 Endpoint. */
-export interface Endpoint {
-  addresses: string[];
-  conditions?: { ready?: boolean; serving?: boolean; terminating?: boolean };
-  hostname?: string;
-  targetRef?: {
-    kind?: string;
-    namespace?: string;
-    name?: string;
-    uid?: string;
-    resourceVersion?: string;
-    [field: string]: unknown;
-  };
-  deprecatedTopology?: Record<string, string>;
-  nodeName?: string;
-  zone?: string;
-  hints?: { forZones?: { name: string }[]; forNodes?: { name: string }[] };
-}
-
 export type AddressType = "IPv4" | "IPv6";
-
-/** discovery/v1 EndpointSlice. Empty lists are null, as in the responses of a real API server. */
-export interface EndpointSlice extends KubeObject {
-  metadata: ObjectMeta;
-  addressType: string;
-  endpoints: Endpoint[] | null;
-  ports: SlicePort[] | null;
-}
 
 /** The writes for the slices of one service. */
 export interface SliceChanges {
@@ -43,7 +18,7 @@ export const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 const RESERVED = new Set([SERVICE_NAME, MANAGED_BY, HEADLESS_SERVICE_LABEL]);
 
 /** The key of the Service that a slice belongs to. */
-export const serviceOf = ({ metadata: { namespace, labels } }: KubeObject): string =>
+export const serviceOf = ({ metadata: { namespace, labels } }: ApiObject): string =>
   `${namespace}/${labels?.[SERVICE_NAME] ?? ""}`;
 
 export const orNull = <T>(list: readonly T[]): T[] | null => (list.length > 0 ? [...list] : null);
@@ -58,14 +33,19 @@ export const portsKey = (ports: readonly SlicePort[] | null | undefined): string
 
 /** Identity of an endpoint among others: hashEndpoint in endpointset.go. */
 export const endpointKey = (e: Endpoint): string =>
-  JSON.stringify([[...e.addresses].sort(), e.hostname ?? "", e.targetRef?.namespace ?? "", e.targetRef?.name ?? ""]);
+  JSON.stringify([
+    [...(e.addresses ?? [])].sort(),
+    e.hostname ?? "",
+    e.targetRef?.namespace ?? "",
+    e.targetRef?.name ?? "",
+  ]);
+
+/** All fields of a reference except its resourceVersion. */
+const TARGET_FIELDS = ["kind", "namespace", "name", "uid", "apiVersion", "fieldPath"] as const;
 
 function sameTarget(a: Endpoint["targetRef"], b: Endpoint["targetRef"]): boolean {
   if (!a || !b) return a === b;
-  const fields = new Set([...Object.keys(a), ...Object.keys(b)]);
-  fields.delete("resourceVersion");
-  for (const f of fields) if ((a[f] ?? "") !== (b[f] ?? "")) return false;
-  return true;
+  return TARGET_FIELDS.every((field) => (a[field] ?? "") === (b[field] ?? ""));
 }
 
 /** EndpointsEqualBeyondHash. */
@@ -85,7 +65,7 @@ const unreserved = (labels: Readonly<Record<string, string>> | undefined): Recor
 /** The labels of a service's slices, and whether `slice` lacks some of the service's own (setEndpointSliceLabels). */
 export function sliceLabels(
   slice: EndpointSlice | undefined,
-  service: KubeObject,
+  service: Service,
   manager: string,
 ): { labels: Record<string, string>; moved: boolean } {
   const own = unreserved(service.metadata.labels);
@@ -100,7 +80,7 @@ export function sliceLabels(
 
 /** A new slice of a service, without endpoints. */
 export function newSlice(
-  service: KubeObject,
+  service: Service,
   ports: readonly SlicePort[],
   addressType: AddressType,
   manager: string,
@@ -121,7 +101,7 @@ export function newSlice(
   };
 }
 
-export const ownedBy = (slice: EndpointSlice, service: KubeObject): boolean =>
+export const ownedBy = (slice: EndpointSlice, service: Service): boolean =>
   (slice.metadata.ownerReferences ?? []).some(
     (o) => o.uid === service.metadata.uid && o.kind === "Service" && o.apiVersion === "v1",
   );

@@ -4,10 +4,12 @@
  */
 
 import { ZONE } from "../../api/kinds/core/node/labels.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { Node } from "../../api/kinds/schema/api/core.v1.js";
+import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { quantityMilliValue } from "../../api/machinery/quantity.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
-import { type AddressType, type Endpoint, type EndpointSlice, endpointsOf } from "./slices.js";
+import { type AddressType, endpointsOf } from "./slices.js";
 
 /** The part of all processors that each zone has; at least two zones. */
 export type ZoneShares = ReadonlyMap<string, number>;
@@ -21,7 +23,7 @@ export interface HintEvent {
 
 /** How much more than its share a zone's endpoints may have to do. */
 const OVERLOAD = 0.2;
-export const zoneOf = ({ metadata }: KubeObject): string | undefined => metadata.labels?.[ZONE];
+export const zoneOf = ({ metadata }: ApiObject): string | undefined => metadata.labels?.[ZONE];
 const CONTROL_PLANE = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
 
 const add = (counts: PerZone, zone: string, n: number): void => {
@@ -69,7 +71,7 @@ export class HintState {
  * Undefined where a node does not say its zone or its processors, or where there are fewer than two zones. Source:
  * SetNodes.
  */
-export function zoneShares(nodes: readonly KubeObject[]): ZoneShares | undefined {
+export function zoneShares(nodes: readonly Node[]): ZoneShares | undefined {
   const perZone: PerZone = new Map();
   for (const node of nodes) {
     const zone = zoneOf(node);

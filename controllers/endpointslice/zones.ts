@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { Node } from "../../api/kinds/schema/api/core.v1.js";
 import type { Informer } from "../../client/client.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { type ZoneShares, zoneOf, zoneShares } from "./topology.js";
@@ -7,7 +7,7 @@ import { type ZoneShares, zoneOf, zoneShares } from "./topology.js";
  * Knows how the processors are divided among zones. `changed` is called when nodes come, go, or change their zone or
  * readiness.
  */
-export function followZones(nodes: Informer, changed: () => void) {
+export function followZones(nodes: Informer<Node>, changed: () => void) {
   let known: { readonly shares: ZoneShares | undefined } | undefined;
   const shares = (): ZoneShares | undefined => {
     known ??= { shares: zoneShares(nodes.list()) };
@@ -17,7 +17,7 @@ export function followZones(nodes: Informer, changed: () => void) {
     known = undefined;
     changed();
   };
-  const update = (node: KubeObject, old: KubeObject): void => {
+  const update = (node: Node, old: Node): void => {
     if (isNodeReady(node) !== isNodeReady(old) || zoneOf(node) !== zoneOf(old)) moved();
   };
   return { shares, stop: nodes.handle({ add: moved, update, delete: moved }) };

@@ -1,5 +1,5 @@
 import { REGION } from "../../api/kinds/core/node/labels.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { Node, Service } from "../../api/kinds/schema/api/core.v1.js";
 import { keyOf, NODES, SERVICES, splitKey } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
@@ -32,8 +32,8 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
   name: "service-lb-controller",
   start(ctx) {
     const client = controllerClient(ctx.client, "service-controller").resource(SERVICES);
-    const services: Informer = ctx.informers.informer(SERVICES);
-    const nodes: Informer = ctx.informers.informer(NODES);
+    const services: Informer<Service> = ctx.informers.informer(SERVICES);
+    const nodes: Informer<Node> = ctx.informers.informer(NODES);
     services.addIndex(BY_ADDRESS, (service) => addressesOf(service).flatMap(({ ip }) => ip ?? []));
     const recorder = ctx.recorder("service-controller");
     const notes = ctx.journal.notes("service-controller", "Service");
@@ -48,7 +48,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         .join();
 
     const ensure = async (
-      service: KubeObject,
+      service: Service,
       tell: (reason: string, message: string, type?: "Warning") => void,
     ): Promise<void> => {
       tell("EnsuringLoadBalancer", "Ensuring load balancer");
@@ -75,7 +75,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         );
     };
 
-    const remove = async (service: KubeObject, tell: (reason: string, message: string) => void): Promise<void> => {
+    const remove = async (service: Service, tell: (reason: string, message: string) => void): Promise<void> => {
       tell("DeletingLoadBalancer", "Deleting load balancer");
       hosts.delete(keyOf(service));
       await modifyIfSameUid(client, service, ({ metadata, ...now }) => ({

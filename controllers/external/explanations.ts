@@ -1,6 +1,7 @@
 /** What objects wait for that an external component provides in a real cluster, as statements. Pure. */
+
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Ingress, IngressBackend } from "../../api/kinds/schema/api/networking.v1.js";
-import type { KubeObject, WithObjectMeta } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 
@@ -10,17 +11,16 @@ const STATE = say`has no external address`;
 const byHand = ({ kind, namespace, name }: NamedObject): Phrase =>
   say`you set one: kubectl patch ${kind.toLowerCase()} ${name} -n ${namespace} --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'`;
 
-const hasAddress = (object: KubeObject | WithObjectMeta<Ingress>): boolean =>
-  (object.status?.loadBalancer?.ingress ?? []).length > 0;
+const hasAddress = (object: Service | Ingress): boolean => (object.status?.loadBalancer?.ingress ?? []).length > 0;
 
-const aboutService = ({ metadata }: KubeObject): NamedObject => ({
+const aboutService = ({ metadata }: Service): NamedObject => ({
   kind: "Service",
   namespace: metadata.namespace,
   name: metadata.name ?? "",
 });
 
 /** `isCloud`: the environment has a cloud that makes load balancers. */
-export function aboutLoadBalancer(service: KubeObject, isCloud: boolean): DecisionStatement[] {
+export function aboutLoadBalancer(service: Service, isCloud: boolean): DecisionStatement[] {
   if (service.spec?.type !== "LoadBalancer" || hasAddress(service) || service.metadata.deletionTimestamp) return [];
   const about = aboutService(service);
   const unblocks = byHand(about);
@@ -33,7 +33,7 @@ export function aboutLoadBalancer(service: KubeObject, isCloud: boolean): Decisi
   return isCloud ? [] : [{ about, state: STATE, because, rule: "type LoadBalancer", unblocks }];
 }
 
-export const refusedBalancer = (service: KubeObject, because: string): DecisionStatement => ({
+export const refusedBalancer = (service: Service, because: string): DecisionStatement => ({
   about: aboutService(service),
   state: STATE,
   because: verbatim(because),
@@ -41,16 +41,13 @@ export const refusedBalancer = (service: KubeObject, because: string): DecisionS
   unblocks: say`the Service is changed`,
 });
 
-const backendsOf = ({ spec }: WithObjectMeta<Ingress>): IngressBackend[] => [
+const backendsOf = ({ spec }: Ingress): IngressBackend[] => [
   ...(spec?.defaultBackend ? [spec.defaultBackend] : []),
   ...(spec?.rules ?? []).flatMap((rule) => (rule.http?.paths ?? []).map((path) => path.backend)),
 ];
 
 /** `hasService`: whether a service of that name is in its namespace. */
-export function aboutIngress(
-  ingress: WithObjectMeta<Ingress>,
-  hasService: (name: string) => boolean,
-): DecisionStatement[] {
+export function aboutIngress(ingress: Ingress, hasService: (name: string) => boolean): DecisionStatement[] {
   if (ingress.metadata.deletionTimestamp) return [];
   const about: NamedObject = {
     kind: "Ingress",

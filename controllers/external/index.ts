@@ -1,12 +1,8 @@
-import type { Ingress } from "../../api/kinds/schema/api/networking.v1.js";
-import type { KubeObject, WithObjectMeta } from "../../client/api.js";
-import { SERVICES } from "../../client/api.js";
+import { INGRESSES, SERVICES } from "../../client/api.js";
 import type { Controller } from "../../client/component/types.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import { aboutIngress, aboutLoadBalancer } from "./explanations.js";
 import { hasBalancers } from "./plan.js";
-
-const INGRESSES = { group: "networking.k8s.io", version: "v1", resource: "ingresses" };
 
 export { createBalancerController } from "./balancers.js";
 export { hasBalancers } from "./plan.js";
@@ -15,8 +11,8 @@ export { hasBalancers } from "./plan.js";
 export const createExternalAddresses = (environment: ClusterEnvironment): Controller => ({
   name: "external-addresses",
   start(ctx) {
-    const services = ctx.informers.informer<KubeObject>(SERVICES);
-    const ingresses = ctx.informers.informer<WithObjectMeta<Ingress>>(INGRESSES);
+    const services = ctx.informers.informer(SERVICES);
+    const ingresses = ctx.informers.informer(INGRESSES);
     const stop = ctx.journal.source("mockube", ({ kind, namespace = "", name }) => {
       const service = kind === "Service" ? services.get(namespace, name) : undefined;
       const ingress = kind === "Ingress" ? ingresses.get(namespace, name) : undefined;

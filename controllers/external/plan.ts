@@ -2,8 +2,7 @@
  * What the load balancers of cloud providers look like. Pure. Source: cloud-provider controllers/service/controller.go,
  * and the providers.
  */
-import type { KubeObject } from "../../api/kinds/object.js";
-import type { LoadBalancerIngress } from "../../api/kinds/schema/api/core.v1.js";
+import type { LoadBalancerIngress, Node, Service, ServiceSpec } from "../../api/kinds/schema/api/core.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 
@@ -13,19 +12,18 @@ const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
 const REGION = /^[a-z]{2}(-[a-z]+)+-\d$/;
 
 /** A service with a class is left to the controller of that class. */
-export const wantsBalancer = ({ spec }: KubeObject): boolean =>
+export const wantsBalancer = ({ spec }: Service): boolean =>
   spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined;
-export const hasCleanup = ({ metadata }: KubeObject): boolean => metadata.finalizers?.includes(CLEANUP) === true;
-export const addressesOf = ({ status }: KubeObject): readonly LoadBalancerIngress[] =>
-  status?.loadBalancer?.ingress ?? [];
+export const hasCleanup = ({ metadata }: Service): boolean => metadata.finalizers?.includes(CLEANUP) === true;
+export const addressesOf = ({ status }: Service): LoadBalancerIngress[] => status?.loadBalancer?.ingress ?? [];
 
 /** What a service needs: a load balancer, or the end of the one that it has. */
-export function neededStep(service: KubeObject): "ensure" | "delete" | undefined {
+export function neededStep(service: Service): "ensure" | "delete" | undefined {
   if (wantsBalancer(service) && !service.metadata.deletionTimestamp) return "ensure";
   return hasCleanup(service) ? "delete" : undefined;
 }
 
-const BALANCED = [
+const BALANCED: readonly (keyof ServiceSpec)[] = [
   "ports",
   "sessionAffinity",
   "sessionAffinityConfig",
@@ -38,20 +36,20 @@ const BALANCED = [
 ];
 
 /** Whether the load balancer must follow a change of its service. Source: needsUpdate. */
-export const concernsBalancer = (now: KubeObject, old: KubeObject): boolean =>
+export const concernsBalancer = (now: Service, old: Service): boolean =>
   wantsBalancer(now) !== wantsBalancer(old) ||
   now.metadata.uid !== old.metadata.uid ||
   !semanticEqual(now.metadata.annotations, old.metadata.annotations) ||
   BALANCED.some((field) => !semanticEqual(now.spec?.[field], old.spec?.[field]));
 
 /** Whether load balancers send connections to the node. Source: stableNodeSetPredicates. */
-export const isBalanced = ({ metadata, spec }: KubeObject): boolean =>
+export const isBalanced = ({ metadata, spec }: Node): boolean =>
   !metadata.deletionTimestamp &&
   ["0", "f", "F", "false", "FALSE", "False", undefined].includes(metadata.labels?.[EXCLUDED]) &&
-  !spec?.taints?.some(({ key }: { key: string }) => key === "ToBeDeletedByClusterAutoscaler");
+  !spec?.taints?.some(({ key }) => key === "ToBeDeletedByClusterAutoscaler");
 
 /** The name is made of the uid. Source: cloud.go DefaultLoadBalancerName. */
-function awsHostname({ metadata: { uid = "", annotations = {} } }: KubeObject, region: string | undefined): string {
+function awsHostname({ metadata: { uid = "", annotations = {} } }: Service, region: string | undefined): string {
   const id = uid.replaceAll("-", "");
   const name = `${annotations[`${AWS}internal`] === "true" ? "internal-" : ""}a${id}`.slice(0, 32);
   const place = region && REGION.test(region) ? region : "us-east-1";
@@ -71,7 +69,7 @@ interface BalancerFacts {
 /** The addresses of a new load balancer, or why the provider makes none. */
 export function balancerAddresses(
   environment: ClusterEnvironment,
-  service: KubeObject,
+  service: Service,
   { region, isTaken }: BalancerFacts,
 ): LoadBalancerIngress[] | string {
   const { ports = [], loadBalancerIP } = service.spec ?? {};

@@ -1,14 +1,16 @@
 import { danglingCondition } from "../../api/kinds/flowcontrol/dangling.js";
-import type { KubeObject } from "../../api/kinds/object.js";
-import type { ResourceClient, ResourceRef } from "../../client/client.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import { typedResource } from "../../api/kinds/resources.js";
+import type { FlowSchema, PriorityLevelConfiguration } from "../../api/kinds/schema/api/flowcontrol.v1.js";
+import type { ResourceClient } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { ignoreErrors, isAlreadyExists, isConflict, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { planUpkeep } from "./plan.js";
 
 const GROUP = "flowcontrol.apiserver.k8s.io";
-const SCHEMAS: ResourceRef = { group: GROUP, version: "v1", resource: "flowschemas" };
-const LEVELS: ResourceRef = { group: GROUP, version: "v1", resource: "prioritylevelconfigurations" };
+const SCHEMAS = typedResource<FlowSchema>(GROUP, "flowschemas");
+const LEVELS = typedResource<PriorityLevelConfiguration>(GROUP, "prioritylevelconfigurations");
 const PRODUCER = "api-priority-and-fairness-config-producer-v1";
 const CONSUMER = "api-priority-and-fairness-config-consumer-v1";
 const UPKEEP_MS = 60_000;
@@ -50,7 +52,7 @@ export const flowControlController: Controller = {
     async function keepUp(
       client: ResourceClient,
       kind: "FlowSchema" | "PriorityLevelConfiguration",
-      objects: readonly KubeObject[],
+      objects: readonly ApiObject[],
     ): Promise<void> {
       for (const step of planUpkeep(kind, objects)) {
         if (step.action === "create") await client.create("", step.object).catch(ignoreErrors(isAlreadyExists));
@@ -69,8 +71,8 @@ export const flowControlController: Controller = {
         return { requeueAfterMs: UPKEEP_MS, periodic: "periodic" };
       },
     });
-    const look = ({ metadata }: KubeObject): void => queue.add(metadata.name ?? "");
-    const ofLevel = ({ metadata }: KubeObject): void => {
+    const look = ({ metadata }: ApiObject): void => queue.add(metadata.name ?? "");
+    const ofLevel = ({ metadata }: ApiObject): void => {
       for (const schema of schemas.list())
         if (schema.spec?.priorityLevelConfiguration?.name === metadata.name) look(schema);
     };

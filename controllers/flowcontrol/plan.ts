@@ -6,12 +6,13 @@ import {
   SUGGESTED_LEVELS,
   SUGGESTED_SCHEMAS,
 } from "../../api/kinds/flowcontrol/bootstrap.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject, SpecAndStatus } from "../../api/kinds/object.js";
+import type { PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 
 /** A write that restores one of the server's own objects. */
 type FlowControlWrite =
-  | { readonly action: "create"; readonly object: KubeObject }
-  | { readonly action: "update"; readonly object: KubeObject }
+  | { readonly action: "create"; readonly object: SpecAndStatus }
+  | { readonly action: "update"; readonly object: SpecAndStatus }
   | { readonly action: "delete"; readonly name: string };
 
 const parseBool = (text: string | undefined): boolean | undefined => {
@@ -25,7 +26,7 @@ const parseBool = (text: string | undefined): boolean | undefined => {
  */
 export function planUpkeep(
   kind: "FlowSchema" | "PriorityLevelConfiguration",
-  existing: readonly KubeObject[],
+  existing: readonly (ApiObject & { spec?: object & Pick<PriorityLevelConfigurationSpec, "exempt"> })[],
 ): FlowControlWrite[] {
   const [mandatory, suggested] =
     kind === "FlowSchema" ? [MANDATORY_SCHEMAS, SUGGESTED_SCHEMAS] : [MANDATORY_LEVELS, SUGGESTED_LEVELS];

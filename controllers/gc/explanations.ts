@@ -1,5 +1,5 @@
 /** Why a deleted object is still there, as statements. Pure. */
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
 import { FOREGROUND, ORPHAN } from "./plan.js";
@@ -19,7 +19,7 @@ const removal = ({ kind, namespace, name }: NamedObject): string =>
 /** `dependents` are those that block the deletion of their owner. */
 export function aboutDeleted(
   about: NamedObject,
-  object: KubeObject,
+  object: ApiObject,
   dependents: readonly NamedObject[],
 ): DecisionStatement[] {
   if (!object.metadata.deletionTimestamp) return [];

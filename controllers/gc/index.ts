@@ -1,5 +1,5 @@
 import { groupOf } from "../../api/kinds/kind.js";
-import type { KubeObject, OwnerReference } from "../../api/kinds/object.js";
+import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";
 import type { Informer, ResourceRef } from "../../client/client.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import type {
@@ -141,7 +141,7 @@ class GarbageCollector implements RunningController {
     return aboutDeleted(about, object, named);
   }
 
-  private place(resource: string, o: KubeObject): GraphKey {
+  private place(resource: string, o: ApiObject): GraphKey {
     return { resource, namespace: o.metadata.namespace ?? "", name: o.metadata.name ?? "" };
   }
 
@@ -159,12 +159,12 @@ class GarbageCollector implements RunningController {
     const object = f.informer.get(at, ref.name);
     if (object?.metadata.uid !== ref.uid) return { owner: { is: "absent" } };
     return {
-      owner: { is: "there", object: object as KubeObject },
+      owner: { is: "there", object: object },
       place: { resource: groupResourceKey(f.resource), namespace: at, name: ref.name },
     };
   }
 
-  private added(resource: string, o: KubeObject): void {
+  private added(resource: string, o: ApiObject): void {
     const place = this.place(resource, o);
     const refs = o.metadata.ownerReferences;
     if (refs?.length) {
@@ -179,11 +179,11 @@ class GarbageCollector implements RunningController {
     if (o.metadata.deletionTimestamp && this.collects(o)) this.enqueue(place);
   }
 
-  private collects(o: KubeObject): boolean {
+  private collects(o: ApiObject): boolean {
     return o.metadata.finalizers?.some((f) => f === ORPHAN || f === FOREGROUND) ?? false;
   }
 
-  private updated(resource: string, o: KubeObject, old: KubeObject): void {
+  private updated(resource: string, o: ApiObject, old: ApiObject): void {
     if (!sameReferences(o.metadata.ownerReferences, old.metadata.ownerReferences)) {
       const place = this.place(resource, o);
       this.graph.unlink(place, old.metadata.ownerReferences);
@@ -196,7 +196,7 @@ class GarbageCollector implements RunningController {
     if (o.metadata.deletionTimestamp && this.collects(o)) this.enqueue(this.place(resource, o));
   }
 
-  private deleted(resource: string, o: KubeObject): void {
+  private deleted(resource: string, o: ApiObject): void {
     const place = this.place(resource, o);
     this.graph.unlink(place, o.metadata.ownerReferences);
     this.unmapped.delete(placeKey(place));
@@ -204,14 +204,14 @@ class GarbageCollector implements RunningController {
     this.wakeOwners(o);
   }
 
-  private wakeOwners(o: KubeObject): void {
+  private wakeOwners(o: ApiObject): void {
     for (const ref of o.metadata.ownerReferences ?? []) {
       const { owner, place } = this.ownerOf(ref, o.metadata.namespace ?? "");
       if (place && owner.is === "there" && deletingDependents(owner.object)) this.enqueue(place);
     }
   }
 
-  private object(place: GraphKey): KubeObject | undefined {
+  private object(place: GraphKey): ApiObject | undefined {
     return this.followed.get(place.resource)?.informer.get(place.namespace, place.name);
   }
 
@@ -226,7 +226,7 @@ class GarbageCollector implements RunningController {
       return [ref, { is: "unknown" }];
     });
     const places = this.graph.dependentsOf(object.metadata.uid);
-    const dependents = places.map((p) => this.object(p)).filter((d): d is KubeObject => d !== undefined);
+    const dependents = places.map((p) => this.object(p)).filter((d): d is ApiObject => d !== undefined);
     const decision = decide(object, owners, dependents);
     if (decision.do === "nothing") return;
     this.reportForeignOwners(
@@ -239,7 +239,7 @@ class GarbageCollector implements RunningController {
 
   private async act(
     place: GraphKey,
-    object: KubeObject,
+    object: ApiObject,
     decision: GarbageDecision,
     dependents: readonly GraphKey[],
   ): Promise<void> {
@@ -269,7 +269,7 @@ class GarbageCollector implements RunningController {
   private async change(
     place: GraphKey,
     uid: string | undefined,
-    change: (o: KubeObject) => KubeObject | undefined,
+    change: (o: ApiObject) => ApiObject | undefined,
   ): Promise<void> {
     await this.resource(place)
       .modify(place.namespace, place.name, (o) => (uid === undefined || o.metadata.uid === uid ? change(o) : undefined))
@@ -285,7 +285,7 @@ class GarbageCollector implements RunningController {
     });
   }
 
-  private dropFinalizer(place: GraphKey, object: KubeObject, finalizer: string): Promise<void> {
+  private dropFinalizer(place: GraphKey, object: ApiObject, finalizer: string): Promise<void> {
     return this.change(place, object.metadata.uid, (o) => {
       const kept = (o.metadata.finalizers ?? []).filter((f) => f !== finalizer);
       if (kept.length === (o.metadata.finalizers ?? []).length) return undefined;
@@ -314,7 +314,7 @@ class GarbageCollector implements RunningController {
    */
   private async delete(
     place: GraphKey,
-    object: KubeObject,
+    object: ApiObject,
     propagationPolicy: "Background" | "Foreground" | "Orphan",
   ): Promise<void> {
     const { uid, resourceVersion } = object.metadata;
@@ -337,7 +337,7 @@ class GarbageCollector implements RunningController {
    * Writes an Event about an owner that exists, but not in the dependent's namespace. Source: graph_builder.go
    * reportInvalidNamespaceOwnerRef.
    */
-  private reportForeignOwners(place: GraphKey, object: KubeObject, refs: readonly OwnerReference[] = []): void {
+  private reportForeignOwners(place: GraphKey, object: ApiObject, refs: readonly OwnerReference[] = []): void {
     for (const ref of refs) {
       const f = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
       if (

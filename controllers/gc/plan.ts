@@ -1,4 +1,4 @@
-import type { KubeObject, OwnerReference } from "../../api/kinds/object.js";
+import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";
 
 export const ORPHAN = "orphan";
 export const FOREGROUND = "foregroundDeletion";
@@ -6,7 +6,7 @@ export const FOREGROUND = "foregroundDeletion";
 /** What an owner reference points at. */
 export type OwnerState =
   /** The kind is not served in this version, so the collector does nothing. */
-  { readonly is: "unknown" } | { readonly is: "absent" } | { readonly is: "there"; readonly object: KubeObject };
+  { readonly is: "unknown" } | { readonly is: "absent" } | { readonly is: "there"; readonly object: ApiObject };
 
 type Propagation = "Background" | "Foreground" | "Orphan";
 
@@ -22,15 +22,14 @@ export type GarbageDecision =
   | { readonly do: "drop references"; readonly uids: readonly string[] }
   | { readonly do: "delete"; readonly policy: Propagation; readonly unblock: boolean };
 
-const has = (object: KubeObject, finalizer: string): boolean =>
-  object.metadata.finalizers?.includes(finalizer) ?? false;
+const has = (object: ApiObject, finalizer: string): boolean => object.metadata.finalizers?.includes(finalizer) ?? false;
 
 /** Whether the object is being deleted, and waits for its dependents. */
-export const deletingDependents = (object: KubeObject): boolean =>
+export const deletingDependents = (object: ApiObject): boolean =>
   object.metadata.deletionTimestamp !== undefined && has(object, FOREGROUND);
 
 /** Whether the dependent blocks a foreground deletion of the owner. */
-export const blocks = (dependent: KubeObject, owner: KubeObject): boolean =>
+export const blocks = (dependent: ApiObject, owner: ApiObject): boolean =>
   (dependent.metadata.ownerReferences ?? []).some((r) => r.uid === owner.metadata.uid && r.blockOwnerDeletion === true);
 
 /**
@@ -38,9 +37,9 @@ export const blocks = (dependent: KubeObject, owner: KubeObject): boolean =>
  * attemptToDeleteItem, processDeletingDependentsItem, processTransitions.
  */
 export function decide(
-  object: KubeObject,
+  object: ApiObject,
   owners: readonly (readonly [OwnerReference, OwnerState])[],
-  dependents: readonly KubeObject[],
+  dependents: readonly ApiObject[],
 ): GarbageDecision {
   if (object.metadata.deletionTimestamp) {
     if (has(object, ORPHAN)) return { do: "orphan dependents" };

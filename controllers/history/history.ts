@@ -2,7 +2,7 @@
 
 import type { Selector } from "../../api/kinds/labels.js";
 import { compareInt64, type Int64, successor } from "../../api/machinery/int64.js";
-import type { ControllerRevision, Gvk, KubeObject, PodTemplateSpec } from "../../client/api.js";
+import type { ApiObject, ControllerRevision, Gvk, PodTemplateSpec } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
 import { isAlreadyExists } from "../../client/errors.js";
 import { controllerOf, controllerRef } from "../../client/helpers/pod-template.js";
@@ -24,14 +24,14 @@ const revisionName = (parent: string, hash: string): string => `${parent.slice(0
 
 /** A new revision of a template, not yet written, with the template's labels and the parent's annotations. */
 export function newRevision(
-  parent: KubeObject,
+  parent: ApiObject,
   gvk: Gvk,
   template: PodTemplateSpec,
   revision: Int64,
   collisionCount: number | undefined,
 ): ControllerRevision {
   const hash = revisionHash(patchText(template), collisionCount);
-  const labels = template.metadata?.labels as Record<string, string> | undefined;
+  const labels = template.metadata?.labels;
   const { annotations, name = "", namespace } = parent.metadata;
   return {
     apiVersion: "apps/v1",
@@ -73,7 +73,7 @@ export class RevisionHistory {
   }
 
   /** The parent's own revisions and the orphans that match, unsorted. */
-  list(parent: KubeObject, selector: Selector): ControllerRevision[] {
+  list(parent: ApiObject, selector: Selector): ControllerRevision[] {
     const { namespace = "", uid = "" } = parent.metadata;
     return [...ownedBy(this.informer, uid), ...orphans(this.informer, namespace)].filter(
       (revision) => revision.metadata.namespace === namespace && selector.matches(revision.metadata.labels),
@@ -85,7 +85,7 @@ export class RevisionHistory {
    * the written revision and the new count.
    */
   async create(
-    parent: KubeObject,
+    parent: ApiObject,
     revision: ControllerRevision,
     collisionCount: number,
   ): Promise<{ revision: ControllerRevision; collisionCount: number }> {
@@ -120,7 +120,7 @@ export class RevisionHistory {
   }
 
   /** Makes `parent` the controller of an orphan. */
-  async adopt(parent: KubeObject, revision: ControllerRevision): Promise<ControllerRevision> {
+  async adopt(parent: ApiObject, revision: ControllerRevision): Promise<ControllerRevision> {
     const owner = controllerOf(revision);
     if (owner) throw new Error(`attempt to adopt revision owned by ${owner.kind} ${owner.name}`);
     const { namespace = "", name = "", uid } = revision.metadata;

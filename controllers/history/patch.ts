@@ -58,5 +58,5 @@ export function templateIn(revision: ControllerRevision): PodTemplateSpec | unde
     ?.template;
   if (!template) return undefined;
   const { $patch: _, ...rest } = template;
-  return rest as PodTemplateSpec;
+  return rest;
 }

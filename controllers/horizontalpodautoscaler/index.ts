@@ -1,4 +1,4 @@
-import { keyOf, PODS, type Pod, SERVICES } from "../../client/api.js";
+import { keyOf, PODS, SERVICES } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
 import { explainKind } from "../../client/component/journal.js";
 import type { Controller } from "../../client/component/types.js";
@@ -17,7 +17,7 @@ export const horizontalPodAutoscalerController = (served: ServedResources, askSe
   name: "horizontal-pod-autoscaler",
   start(ctx) {
     const autoscalers = ctx.informers.informer<Autoscaler>(AUTOSCALERS);
-    const pods = ctx.informers.informer<Pod>(PODS);
+    const pods = ctx.informers.informer(PODS);
     const client = controllerClient(ctx.client, "horizontal-pod-autoscaler");
     const { reconcile, forget, ofPod, ofNamespace } = createReconcile({
       client,

@@ -3,10 +3,10 @@
  * (computeReplicasForMetric, replica_calculator.go, metrics/client.go).
  */
 
-import type { MetricSpec, MetricStatus } from "../../api/kinds/schema/api/autoscaling.v2.js";
+import type { MetricSpec, MetricStatus, ResourceMetricSource } from "../../api/kinds/schema/api/autoscaling.v2.js";
 import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
 import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
-import type { Pod, WithObjectMeta } from "../../client/api.js";
+import type { Pod } from "../../client/api.js";
 import { errorMessage } from "../../client/errors.js";
 import { type AdapterResponses, ofExternal, ofObject, ofPods } from "./adapted.js";
 import { byAverage, byUtilization, type CalculatorInput, type ReplicaProposal, type Tolerances } from "./calculator.js";
@@ -35,14 +35,12 @@ export interface MetricsContext {
   readonly running?: number;
   readonly pods: readonly Pod[];
   /** A string is client-go's error text. */
-  readonly metrics: readonly WithObjectMeta<PodMetrics>[] | string;
+  readonly metrics: readonly PodMetrics[] | string;
   /** The adapters' answers for metrics that Kubernetes does not have itself. */
   readonly answers?: AdapterResponses;
   readonly tolerances: Tolerances;
   readonly now: number;
 }
-
-type ResourceMetricSource = NonNullable<MetricSpec["resource"]>;
 
 function measured(resource: string, container: string, { metrics, ...known }: MetricsContext): CalculatorInput {
   const fault =

@@ -9,13 +9,13 @@ import type {
   HorizontalPodAutoscalerStatus,
 } from "../../api/kinds/schema/api/autoscaling.v2.js";
 import { scaledValue } from "../../api/machinery/quantity.js";
-import type { Pod, WithObjectMeta } from "../../client/api.js";
+import type { Pod } from "../../client/api.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { isSettling, type Tolerances } from "./calculator.js";
 import { allow, beginHistory, remember, type ScaleHistory } from "./history.js";
 import { type MetricFailure, type MetricProposal, type MetricsContext, metricProposal } from "./metrics.js";
 
-export type Autoscaler = WithObjectMeta<HorizontalPodAutoscaler>;
+export type Autoscaler = HorizontalPodAutoscaler;
 export type AutoscalerStatus = HorizontalPodAutoscalerStatus;
 
 interface AutoscalerEvent {

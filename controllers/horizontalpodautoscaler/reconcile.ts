@@ -8,16 +8,8 @@ import { parseLabelSelector, type Selector } from "../../api/kinds/labels.js";
 import { METRICS_API } from "../../api/kinds/metrics/index.js";
 import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
-import {
-  API_SERVICES,
-  type KubeObject,
-  keyOf,
-  type Pod,
-  splitKey,
-  type WithObjectMeta,
-  withGvk,
-} from "../../client/api.js";
-import type { Client, Informer } from "../../client/client.js";
+import { API_SERVICES, keyOf, type Pod, splitKey, withGvk } from "../../client/api.js";
+import type { Client, Informer, ScaleObject } from "../../client/client.js";
 import type { Clock, EventRecorder, ReconcileResult } from "../../client/component/types.js";
 import { errorMessage, isConflict, isNotFound } from "../../client/errors.js";
 import type { ServedResource, ServedResources } from "../runtime/served-resources.js";
@@ -55,7 +47,7 @@ interface AutoscalerDeps {
 
 interface ResourceScale {
   readonly resource: ServedResource;
-  readonly scale: KubeObject;
+  readonly scale: ScaleObject;
 }
 
 interface Reconciling {
@@ -152,7 +144,7 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
   /** What the pods use, or client-go's error text. */
   async function metricsOf(namespace: string, labelSelector: string): Promise<ScaleTarget["metrics"]> {
     try {
-      return (await client.resource<WithObjectMeta<PodMetrics>>(POD_METRICS).list(namespace, { labelSelector })).items;
+      return (await client.resource<PodMetrics>(POD_METRICS).list(namespace, { labelSelector })).items;
     } catch (error) {
       if (!isNotFound(error)) return errorMessage(error);
     }

@@ -8,7 +8,7 @@ import { amountOf } from "../../api/kinds/resource-list.js";
 import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
 import { parseDuration } from "../../api/kinds/time.js";
 import { quantityMilliValue } from "../../api/machinery/quantity.js";
-import type { Pod, WithObjectMeta } from "../../client/api.js";
+import type { Pod } from "../../client/api.js";
 
 /** Amounts by the names of pods. */
 export type PodAmounts = ReadonlyMap<string, number>;
@@ -24,11 +24,7 @@ export interface AutoscalerSample {
 export type Samples = ReadonlyMap<string, AutoscalerSample>;
 
 /** `container`: "" for the whole pod. Leaves out a pod when one of its containers has no such metric. */
-export function samplesOf(
-  metrics: readonly WithObjectMeta<PodMetrics>[],
-  resource: string,
-  container: string,
-): Samples {
+export function samplesOf(metrics: readonly PodMetrics[], resource: string, container: string): Samples {
   const samples = new Map<string, AutoscalerSample>();
   for (const { metadata, timestamp, window, containers = [] } of metrics) {
     const amounts = (container ? containers.filter(({ name }) => name === container) : containers).map(({ usage }) =>

@@ -1,6 +1,7 @@
 import { addressObject } from "../../api/kinds/networking/ipaddress/allocation.js";
 import { findServiceCIDRsOf } from "../../api/kinds/networking/servicecidr/networks.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { IPAddress } from "../../api/kinds/schema/api/networking.v1.js";
 import { IP_ADDRESSES, keyOf, SERVICE_CIDRS, SERVICES, splitKey } from "../../client/api.js";
 import type { Controller, Timer } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
@@ -55,10 +56,10 @@ export const ipAddressRepairController: Controller = {
       },
     });
     // the allocator writes Service and IPAddress together, so most changes need no repair
-    const lookService = (service: KubeObject): void => {
+    const lookService = (service: Service): void => {
       if (planService(service, facts).length > 0) serviceQueue.add(keyOf(service));
     };
-    const lookAddress = (object: KubeObject): void => {
+    const lookAddress = (object: IPAddress): void => {
       if (planAddress(object, facts, ctx.clock.now())) addressQueue.add(keyOf(object));
     };
     const stops = [

@@ -8,7 +8,8 @@ import {
   hasAllocatorLabels,
   isAllocated,
 } from "../../api/kinds/networking/ipaddress/allocation.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { IPAddress, ParentReference } from "../../api/kinds/schema/api/networking.v1.js";
 import { parseIPSloppy } from "../../api/machinery/ip.js";
 
 /** How long an address may exist without its Service: the longest time of a request. */
@@ -27,16 +28,16 @@ interface AddressFix {
 }
 
 export interface AddressFacts {
-  address(name: string): KubeObject | undefined;
-  service(namespace: string, name: string): KubeObject | undefined;
+  address(name: string): IPAddress | undefined;
+  service(namespace: string, name: string): Service | undefined;
   /** Whether the address is in the range of a ServiceCIDR. */
   inRange(address: string): boolean;
 }
 
-const holds = (service: KubeObject | undefined, address: string): boolean =>
-  ((service?.spec?.clusterIPs ?? []) as string[]).includes(address);
+const holds = (service: Service | undefined, address: string): boolean =>
+  (service?.spec?.clusterIPs ?? []).includes(address);
 
-function fixOne(service: KubeObject, address: string, facts: AddressFacts): AddressFix | undefined {
+function fixOne(service: Service, address: string, facts: AddressFacts): AddressFix | undefined {
   const { namespace = "", name = "" } = service.metadata;
   const shown = `[${familyOf(address)}]: ${address}`;
   if (!facts.inRange(address))
@@ -54,7 +55,7 @@ function fixOne(service: KubeObject, address: string, facts: AddressFacts): Addr
       write: "create",
       finding: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${shown} is not allocated; repairing` },
     };
-  const parent = object.spec?.parentRef ?? {};
+  const parent: Partial<ParentReference> = object.spec?.parentRef ?? {};
   const wrong: AddressFix = {
     address,
     write: "recreate",
@@ -78,7 +79,7 @@ function fixOne(service: KubeObject, address: string, facts: AddressFacts): Addr
 }
 
 /** The repairs for the addresses of one Service. */
-export function planService(service: KubeObject, facts: AddressFacts): AddressFix[] {
+export function planService(service: Service, facts: AddressFacts): AddressFix[] {
   const addresses: readonly string[] = service.spec?.clusterIPs ?? [];
   if (service.spec?.type === "ExternalName" || addresses[0] === "None") return [];
   return addresses.flatMap((text) => (parseIPSloppy(text) && fixOne(service, addressName(text), facts)) || []);
@@ -87,7 +88,7 @@ export function planService(service: KubeObject, facts: AddressFacts): AddressFi
 /** What happens to one IPAddress: it is deleted with an Event, or checked again later. */
 type AddressPlan = { readonly remove: AddressProblem } | { readonly againMs: number } | undefined;
 
-export function planAddress(object: KubeObject, facts: Pick<AddressFacts, "service">, now: number): AddressPlan {
+export function planAddress(object: IPAddress, facts: Pick<AddressFacts, "service">, now: number): AddressPlan {
   if (!isAllocated(object)) return undefined;
   const address = object.metadata.name ?? "";
   const { group = "", resource = "", namespace = "", name = "" } = object.spec?.parentRef ?? {};

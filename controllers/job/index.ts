@@ -1,6 +1,6 @@
 import { isJobFinished } from "../../api/kinds/batch/job/conditions.js";
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
-import type { LabelSelector } from "../../api/kinds/validation/metadata.js";
+import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 import { JOBS, type Job, keyOf, PODS, type Pod, splitKey } from "../../client/api.js";
 import type { Controller } from "../../client/component/types.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
@@ -20,10 +20,10 @@ const NAME = "job-controller";
 export const jobController: Controller = {
   name: NAME,
   start(ctx) {
-    const jobs = ctx.informers.informer<Job>(JOBS);
-    const pods = ctx.informers.informer<Pod>(PODS);
+    const jobs = ctx.informers.informer(JOBS);
+    const pods = ctx.informers.informer(PODS);
     const deps = createReconcilerDeps(ctx, NAME, "Job");
-    const podClient = deps.client.resource<Pod>(PODS);
+    const podClient = deps.client.resource(PODS);
     const queue = createWorkQueue(ctx, {
       name: "job",
       workers: 5,

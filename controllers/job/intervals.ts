@@ -39,7 +39,7 @@ export class Indexes {
     let [low, high] = [0, this.intervals.length];
     while (high > low) {
       const middle = (low + high) >> 1;
-      if ((this.intervals[middle] as IndexInterval)[1] >= index) high = middle;
+      if (this.intervals[middle][1] >= index) high = middle;
       else low = middle + 1;
     }
     const found = this.intervals[low];
@@ -60,7 +60,7 @@ export class Indexes {
   overlap(other: Indexes): number {
     let [i, j, count] = [0, 0, 0];
     while (i < this.intervals.length && j < other.intervals.length) {
-      const [a, b] = [this.intervals[i] as IndexInterval, other.intervals[j] as IndexInterval];
+      const [a, b] = [this.intervals[i], other.intervals[j]];
       count += Math.max(0, Math.min(a[1], b[1]) - Math.max(a[0], b[0]) + 1);
       if (a[1] <= b[1]) i++;
       if (b[1] <= a[1]) j++;

@@ -46,8 +46,8 @@ interface JobPods {
 }
 
 export function createJobPods(client: Client, pods: Informer<Pod>, recorder: EventRecorder): JobPods {
-  const jobClient = client.resource<Job>(JOBS);
-  const podClient = client.resource<Pod>(PODS);
+  const jobClient = client.resource(JOBS);
+  const podClient = client.resource(PODS);
   const podControl = createPodControl(podClient, recorder, JOB);
   addControllerIndex(pods);
 
@@ -90,7 +90,7 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
     return claimObjects({
       owner: job,
       gvk: JOB,
-      selector: labelSelectorAsSelector(job.spec.selector as Parameters<typeof labelSelectorAsSelector>[0]),
+      selector: labelSelectorAsSelector(job.spec.selector),
       kind: "Pod",
       candidates: [
         ...ownedBy(pods, uid).filter((pod) => controllerOf(pod)?.kind === "Job"),

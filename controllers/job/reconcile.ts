@@ -1,6 +1,6 @@
 import { isJobFinished } from "../../api/kinds/batch/job/conditions.js";
 import type { JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
-import { JOBS, type Job, PODS, type Pod, splitKey, withGvk } from "../../client/api.js";
+import { JOBS, type Job, PODS, splitKey, withGvk } from "../../client/api.js";
 import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { timestamp } from "../../client/helpers/time.js";
@@ -19,16 +19,16 @@ export const isManagedElsewhere = (job: Job): boolean =>
   (job.spec.managedBy ?? "kubernetes.io/job-controller") !== "kubernetes.io/job-controller";
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
-  const jobs = deps.informers.informer<Job>(JOBS);
-  const pods = deps.informers.informer<Pod>(PODS);
-  const jobClient = deps.client.resource<Job>(JOBS);
+  const jobs = deps.informers.informer(JOBS);
+  const pods = deps.informers.informer(PODS);
+  const jobClient = deps.client.resource(JOBS);
   const jobPods = createJobPods(deps.client, pods, deps.recorder);
   /** The back-off records. As upstream, a restart forgets them. */
   const records = new Map<string, BackoffRecord>();
 
   const record = (job: Job, type: "Normal" | "Warning", reason: string, message: string): void =>
     deps.recorder.event(withGvk(job, JOB), type, reason, message);
-  const trackStatus = createStatusTracker(jobClient, deps.client.resource<Pod>(PODS), record);
+  const trackStatus = createStatusTracker(jobClient, deps.client.resource(PODS), record);
 
   /** Writes the Events Suspended and Resumed once each. Resuming restarts the active deadline, suspending stops it. */
   const suspension = (job: Job, status: JobStatus, now: number): JobStatus => {

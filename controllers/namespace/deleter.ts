@@ -3,7 +3,8 @@
  * pkg/controller/namespace/deletion/namespaced_resources_deleter.go.
  */
 
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { Namespace } from "../../api/kinds/schema/api/core.v1.js";
 import { NAMESPACES } from "../../client/api.js";
 import type { Client, Informer } from "../../client/client.js";
 import type { NamedObject } from "../../client/component/journal.js";
@@ -22,17 +23,17 @@ interface ResourcesDeleter {
   /** Deletes the objects of these resources, and returns what is left. */
   empty(resources: readonly ServedResource[], namespace: string): Promise<Content>;
   /** Writes what is left into the conditions of the namespace. */
-  report(namespace: KubeObject, content: Content): Promise<void>;
+  report(namespace: Namespace, content: Content): Promise<void>;
   /** Removes the finalizer, so that the namespace can go. */
-  finalize(namespace: KubeObject): Promise<void>;
+  finalize(namespace: Namespace): Promise<void>;
   forget(namespace: string): void;
 }
 
 export function createResourcesDeleter(ctx: ControllerContext, client: Client): ResourcesDeleter {
   const notes = ctx.journal.notes("namespace-controller", "Namespace");
 
-  const finalize = async (namespace: KubeObject): Promise<void> => {
-    const finalized = (current: KubeObject): KubeObject | undefined => {
+  const finalize = async (namespace: Namespace): Promise<void> => {
+    const finalized = (current: Namespace): Namespace | undefined => {
       const finalizers: string[] = current.spec?.finalizers ?? [];
       if (!finalizers.includes(FINALIZER)) return undefined;
       return { ...current, spec: { ...current.spec, finalizers: finalizers.filter((f) => f !== FINALIZER).sort() } };
@@ -40,9 +41,9 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     await modifyIfSameUid(client.resource(NAMESPACES), namespace, finalized, "finalize");
   };
 
-  const report = async (namespace: KubeObject, content: Content): Promise<void> => {
+  const report = async (namespace: Namespace, content: Content): Promise<void> => {
     const now = timestamp(ctx.clock.now());
-    const reported = (current: KubeObject): KubeObject | undefined => {
+    const reported = (current: Namespace): Namespace | undefined => {
       const conditions = conditionsAfter(current.status?.conditions ?? [], content, now);
       return conditions && { ...current, status: { ...current.status, conditions } };
     };
@@ -53,7 +54,7 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
   const emptyOne = async (
     r: ServedResource,
     namespace: string,
-  ): Promise<{ left: readonly KubeObject[]; errors: string[] }> => {
+  ): Promise<{ left: readonly ApiObject[]; errors: string[] }> => {
     const informer: Informer = ctx.informers.informer(r);
     const errors: string[] = [];
     await Promise.all(

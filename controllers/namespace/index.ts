@@ -1,5 +1,6 @@
-import type { KubeObject } from "../../api/kinds/object.js";
-import { NAMESPACES } from "../../client/api.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { Namespace } from "../../api/kinds/schema/api/core.v1.js";
+import { NAMESPACES, PODS } from "../../client/api.js";
 import type { Client, Informer, ResourceRef } from "../../client/client.js";
 import type {
   Controller,
@@ -47,7 +48,7 @@ function start(
   { delayMs = 500, others }: NamespaceOptions,
 ): RunningController {
   const client: Client = ctx.client.as(USER, "kube-controller-manager");
-  const namespaces: Informer = ctx.informers.informer(NAMESPACES);
+  const namespaces: Informer<Namespace> = ctx.informers.informer(NAMESPACES);
   const terminating = new Set<string>();
   const followed = new Map<string, WatchedResource>();
   const deleter = createResourcesDeleter(ctx, client);
@@ -61,9 +62,9 @@ function start(
   const follow = (): void => {
     const wanted = resources.list().filter((r) => r.namespaced);
     for (const resource of syncWatchedResources(followed, wanted)) {
-      const informer: Informer = ctx.informers.informer(resource);
+      const informer = ctx.informers.informer(resource);
       // Objects that were created just before the deletion count too.
-      const look = (o: KubeObject): void => {
+      const look = (o: ApiObject): void => {
         const namespace = o.metadata.namespace ?? "";
         if (terminating.has(namespace)) queue.add(namespace);
       };
@@ -92,11 +93,11 @@ function start(
             },
           );
       }
-      if (!((namespace.spec?.finalizers ?? []) as string[]).length) return undefined;
+      if (!(namespace.spec?.finalizers ?? []).length) return undefined;
       const all = resources.list().filter((r) => r.namespaced);
       const pods = all.find(isPods);
       if (pods) {
-        const informer: Informer = ctx.informers.informer(pods);
+        const informer = ctx.informers.informer(PODS);
         const estimate = podEstimate(
           informer.list(name),
           parseTime(namespace.metadata.deletionTimestamp) ?? 0,
@@ -132,7 +133,7 @@ function start(
     return undefined;
   };
 
-  const seen = (namespace: KubeObject): void => {
+  const seen = (namespace: Namespace): void => {
     if (!namespace.metadata.deletionTimestamp) return;
     queue.addAfter(namespace.metadata.name ?? "", delayMs);
   };

@@ -1,13 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
-
-/** core/v1 NamespaceCondition. */
-export interface NamespaceCondition {
-  type: string;
-  status: "True" | "False";
-  lastTransitionTime?: string | null;
-  reason: string;
-  message: string;
-}
+import type { NamespaceCondition, Pod } from "../../api/kinds/schema/api/core.v1.js";
 
 /**
  * What was found in a namespace that is being deleted. Resources are written as `configmaps.` or `statefulsets.apps`.
@@ -99,7 +90,7 @@ export function conditionsAfter(
  * How many seconds the pods may still take to end; 0 after that. Times in milliseconds. Source:
  * estimateGracefulTermination.
  */
-export function podEstimate(pods: readonly KubeObject[], deletedAt: number, now: number): number {
+export function podEstimate(pods: readonly Pod[], deletedAt: number, now: number): number {
   const graces = pods
     .filter((p) => p.status?.phase !== "Succeeded" && p.status?.phase !== "Failed")
     .map((p) => Number(p.spec?.terminationGracePeriodSeconds ?? 0));

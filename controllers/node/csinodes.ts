@@ -5,7 +5,7 @@
 
 import { ZONE } from "../../api/kinds/core/node/labels.js";
 import type { CSINodeDriver, CSINode as CSINodeFields } from "../../api/kinds/schema/api/storage.v1.js";
-import { CSI_NODES, NODES, type Node, type WithObjectMeta } from "../../client/api.js";
+import { CSI_NODES, NODES, type Node } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
 import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
@@ -58,7 +58,7 @@ const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, (machine: Machine) =>
   ],
 };
 
-export function csiNodeOf({ metadata, spec }: Node, environment: ClusterEnvironment): WithObjectMeta<CSINodeFields> {
+export function csiNodeOf({ metadata, spec }: Node, environment: ClusterEnvironment): CSINodeFields {
   const { name = "", uid = "", labels = {} } = metadata;
   const id = spec?.providerID?.split("/").at(-1) || `i-${uid.replaceAll("-", "").slice(0, 17)}`;
   const machine = { name, type: labels["node.kubernetes.io/instance-type"] ?? "", zone: labels[ZONE] ?? "", id };
@@ -76,7 +76,7 @@ export function csiNodeOf({ metadata, spec }: Node, environment: ClusterEnvironm
 
 /** Makes the CSINode of each node, and makes it again when it is deleted. */
 export function startCSINodes(ctx: ControllerContext, environment: ClusterEnvironment): RunningController {
-  const nodes: Informer<Node> = ctx.informers.informer<Node>(NODES);
+  const nodes: Informer<Node> = ctx.informers.informer(NODES);
   const csiNodes = ctx.informers.informer(CSI_NODES);
   const queue = createWorkQueue(ctx, {
     name: "csinodes",
@@ -84,7 +84,7 @@ export function startCSINodes(ctx: ControllerContext, environment: ClusterEnviro
     reconcile: async (name) => {
       const node = nodes.get("", name);
       if (!node || node.metadata.deletionTimestamp || csiNodes.get("", name)) return;
-      const client = ctx.client.as(`system:node:${name}`, "kubelet").resource<WithObjectMeta<CSINodeFields>>(CSI_NODES);
+      const client = ctx.client.as(`system:node:${name}`, "kubelet").resource(CSI_NODES);
       await client.create("", csiNodeOf(node, environment)).catch(ignoreErrors(isAlreadyExists));
     },
   });

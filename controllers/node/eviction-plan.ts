@@ -1,18 +1,16 @@
-import type { KubeObject } from "../../api/kinds/object.js";
-import type { Toleration } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod, Taint } from "../../api/kinds/schema/api/core.v1.js";
 import { type Int64, milliseconds } from "../../api/machinery/int64.js";
 import { tolerates } from "../../client/helpers/nodes.js";
-import type { Taint } from "./plan.js";
 
 /**
  * Milliseconds for which a pod may stay on a node with these taints: 0 not at all, undefined for ever. Only NoExecute
  * counts. Source: pkg/controller/tainteviction processPodOnNode, getMinTolerationTime.
  */
-export function getTolerationTime(pod: KubeObject, taints: readonly Taint[]): number | undefined {
+export function getTolerationTime(pod: Pod, taints: readonly Taint[]): number | undefined {
   let least: Int64 | undefined;
   for (const taint of taints) {
     if (taint.effect !== "NoExecute") continue;
-    const used = ((pod.spec?.tolerations ?? []) as Toleration[]).find((t) => tolerates(t, taint));
+    const used = (pod.spec?.tolerations ?? []).find((t) => tolerates(t, taint));
     if (!used) return 0;
     if (used.tolerationSeconds === undefined || used.tolerationSeconds === null) continue;
     if (used.tolerationSeconds <= 0) return 0;

@@ -1,5 +1,5 @@
 import { sameJson } from "../../api/kinds/go-fmt.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { Node, Taint } from "../../api/kinds/schema/api/core.v1.js";
 import { keyOf, NODES, PODS, type Pod, splitKey } from "../../client/api.js";
 import { CHANGES_ONLY, type Informer } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
@@ -9,12 +9,11 @@ import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
 import { getTolerationTime } from "./eviction-plan.js";
-import type { Taint } from "./plan.js";
 
 const NAME = "taint-eviction-controller";
 
-const noExecute = (node: KubeObject | undefined): Taint[] =>
-  ((node?.spec?.taints ?? []) as Taint[]).filter((t) => t.effect === "NoExecute");
+const noExecute = (node: Node | undefined): Taint[] =>
+  (node?.spec?.taints ?? []).filter((t) => t.effect === "NoExecute");
 const changed = (a: unknown, b: unknown): boolean => !sameJson(a, b);
 
 /** A pod that will be evicted. */
@@ -33,10 +32,10 @@ export const taintEvictionController: Controller = {
   name: NAME,
   start(ctx) {
     // It uses the node controller's role: newTaintEvictionController in kube-controller-manager's core.go.
-    const client = controllerClient(ctx.client, "node-controller").resource<Pod>(PODS);
+    const client = controllerClient(ctx.client, "node-controller").resource(PODS);
     const recorder = ctx.recorder(NAME);
-    const nodes: Informer = ctx.informers.informer(NODES);
-    const pods: Informer<Pod> = ctx.informers.informer<Pod>(PODS);
+    const nodes: Informer<Node> = ctx.informers.informer(NODES);
+    const pods: Informer<Pod> = ctx.informers.informer(PODS);
     const podsOn = indexByNode(pods);
     const work = new Map<string, TimedEviction>();
 
@@ -87,11 +86,11 @@ export const taintEvictionController: Controller = {
         return undefined;
       },
     });
-    const consider = (pod: KubeObject): void => {
+    const consider = (pod: Pod): void => {
       if (pod.spec?.nodeName && (work.has(keyOf(pod)) || noExecute(nodes.get("", pod.spec.nodeName)).length > 0))
         queue.add(keyOf(pod));
     };
-    const considerAll = (node: KubeObject): void => {
+    const considerAll = (node: Node): void => {
       for (const pod of podsOn(node.metadata.name ?? "")) queue.add(keyOf(pod));
     };
     const stops = [

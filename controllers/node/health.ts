@@ -3,7 +3,7 @@
  * since the epoch.
  */
 
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { Lease } from "../../api/kinds/schema/api/coordination.v1.js";
 import type { NodeCondition } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node } from "../../client/api.js";
 import { readyCondition } from "../../client/helpers/nodes.js";
@@ -31,7 +31,7 @@ export interface NodeHealth {
  */
 export function observe(
   node: Node,
-  lease: KubeObject | boolean | undefined,
+  lease: Lease | boolean | undefined,
   saved: NodeHealth | undefined,
   now: number,
 ): NodeHealth {

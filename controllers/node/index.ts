@@ -1,4 +1,3 @@
-import type { KubeObject } from "../../api/kinds/object.js";
 import { NODES, type Node } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
@@ -20,10 +19,10 @@ export const nodeLifecycleController: Controller = {
   name: "node-lifecycle-controller",
   start(ctx) {
     const client = controllerClient(ctx.client, "node-controller").resource(NODES);
-    const nodes: Informer = ctx.informers.informer(NODES);
+    const nodes: Informer<Node> = ctx.informers.informer(NODES);
     const recorder = ctx.recorder("node-controller");
     const known = new Set<string>();
-    const tell = (node: KubeObject, reason: string, text: string): void => {
+    const tell = (node: Node, reason: string, text: string): void => {
       const { name, uid } = node.metadata;
       recorder.event(
         { apiVersion: "v1", kind: "Node", metadata: { name, uid } },
@@ -40,7 +39,7 @@ export const nodeLifecycleController: Controller = {
         const node = nodes.get("", name);
         if (!node) return undefined;
         const wait =
-          missingEviction(node) && taintsFor(node, now, false) === undefined ? monitor.leave(node as Node) : undefined;
+          missingEviction(node) && taintsFor(node, now, false) === undefined ? monitor.leave(node) : undefined;
         const evict = wait === 0;
         if (evict || taintsFor(node, now, false)) {
           await client
@@ -57,7 +56,7 @@ export const nodeLifecycleController: Controller = {
       },
     });
     const monitor = runMonitor(ctx, queue.add);
-    const look = (node: KubeObject): void => {
+    const look = (node: Node): void => {
       if (missingEviction(node) || taintsFor(node, "", false)) queue.add(node.metadata.name ?? "");
     };
     let wereKnown = ctx.isResumed;

@@ -1,6 +1,6 @@
-import type { KubeObject } from "../../api/kinds/object.js";
-import { NODES, type Node, PODS, type Pod } from "../../client/api.js";
-import type { Informer, ResourceRef } from "../../client/client.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import { LEASES, NODES, type Node, PODS, type Pod } from "../../client/api.js";
+import type { Informer } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
 import { isNotFound } from "../../client/errors.js";
@@ -13,7 +13,6 @@ import { isSilent, type NodeHealth, observe, silentConditions } from "./health.j
 import { evicts, missingEviction } from "./plan.js";
 import { Zones } from "./zones.js";
 
-const LEASES: ResourceRef = { group: "coordination.k8s.io", version: "v1", resource: "leases" };
 const LEASE_NAMESPACE = "kube-node-lease";
 /** --node-monitor-period */
 const PERIOD_MS = 5_000;
@@ -30,9 +29,9 @@ interface Monitor extends RunningController {
  */
 export function runMonitor(ctx: ControllerContext, look: (node: string) => void): Monitor {
   const client = controllerClient(ctx.client, "node-controller");
-  const nodes: Informer<Node> = ctx.informers.informer<Node>(NODES);
-  const pods: Informer<Pod> = ctx.informers.informer<Pod>(PODS);
-  const leases: Informer = ctx.informers.informer(LEASES);
+  const nodes: Informer<Node> = ctx.informers.informer(NODES);
+  const pods: Informer<Pod> = ctx.informers.informer(PODS);
+  const leases = ctx.informers.informer(LEASES);
   const recorder = ctx.recorder("node-controller");
   const healths = new Map<string, NodeHealth>();
   /** Nodes whose pods may not all be marked as not ready, because of an error or a restart. */
@@ -52,7 +51,7 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
       };
       if (!unready(pod)) return;
       try {
-        await modifyIfSameUid(client.resource<Pod>(PODS), pod, unready, "status");
+        await modifyIfSameUid(client.resource(PODS), pod, unready, "status");
       } catch (error) {
         if (isNotFound(error)) return;
         throw error;
@@ -80,7 +79,7 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
       wasReady = conditions !== undefined && readyCondition(current)?.status === "True";
       return conditions && { ...current, status: { ...current.status, conditions } };
     };
-    await modifyIfSameUid(client.resource<Node>(NODES), node, silenced, "status");
+    await modifyIfSameUid(client.resource(NODES), node, silenced, "status");
     if (!wasReady) return;
     // the Event is written once, when the status changes
     recorder.event(
@@ -109,9 +108,7 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
     const now = ctx.clock.now();
     const all = nodes.list();
     const change = zones.look(all, now);
-    if (change === "stop")
-      for (const node of all)
-        if (((node.spec?.taints ?? []) as { key: string; effect: string }[]).some(evicts)) void spare(node);
+    if (change === "stop") for (const node of all) if ((node.spec?.taints ?? []).some(evicts)) void spare(node);
     if (change === "resume") for (const [name, health] of healths) healths.set(name, { ...health, probe: now });
   };
 
@@ -120,7 +117,7 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
     ctx.activity.begin();
     try {
       await client
-        .resource<Node>(NODES)
+        .resource(NODES)
         .modify("", node.metadata.name ?? "", ({ spec: { taints = [], ...spec } = {}, ...current }) => {
           const kept = taints.filter((t) => !evicts(t));
           return kept.length === taints.length
@@ -156,7 +153,7 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
   // by then the nodes of a new cluster have reported
   queue.addAfter("", PERIOD_MS);
   const stop = nodes.handle({
-    delete: ({ metadata: { name = "" } }: KubeObject) => {
+    delete: ({ metadata: { name = "" } }: ApiObject) => {
       healths.delete(name);
       unmarked.delete(name);
     },

@@ -1,13 +1,5 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { Node, NodeCondition, Taint } from "../../api/kinds/schema/api/core.v1.js";
 import { readyCondition } from "../../client/helpers/nodes.js";
-
-/** core/v1 Taint. */
-export interface Taint {
-  key: string;
-  value?: string;
-  effect: string;
-  timeAdded?: string;
-}
 
 const NOT_READY = "node.kubernetes.io/not-ready";
 const UNREACHABLE = "node.kubernetes.io/unreachable";
@@ -28,14 +20,14 @@ const OWN_NO_EXECUTE = new Set([NOT_READY, UNREACHABLE]);
 
 const mine = (t: Taint): boolean => (t.effect === "NoSchedule" && OWN_NO_SCHEDULE.has(t.key)) || evicts(t);
 const same = (a: Taint, b: Taint): boolean => a.key === b.key && a.effect === b.effect;
-const conditionsOf = (node: KubeObject): { type: string; status: string }[] => node.status?.conditions ?? [];
-const taintsOf = (node: KubeObject): Taint[] => node.spec?.taints ?? [];
+const conditionsOf = (node: Node): NodeCondition[] => node.status?.conditions ?? [];
+const taintsOf = (node: Node): Taint[] => node.spec?.taints ?? [];
 
 /** Whether the taint is one of this controller's that evict pods. */
 export const evicts = (t: Taint): boolean => t.effect === "NoExecute" && OWN_NO_EXECUTE.has(t.key);
 
 /** The taint that evicts pods for the node's Ready condition; undefined when the node has it already. */
-export function missingEviction(node: KubeObject): Taint | undefined {
+export function missingEviction(node: Node): Taint | undefined {
   const ready = readyCondition(node);
   const key = ready && BY_CONDITION.Ready[ready.status];
   return key && !taintsOf(node).some((t) => t.effect === "NoExecute" && t.key === key)
@@ -48,7 +40,7 @@ export function missingEviction(node: KubeObject): Taint | undefined {
  * stay. `evict` allows a new NoExecute taint. `now` is RFC 3339. Sources: doNoScheduleTaintingPass,
  * processTaintBaseEviction.
  */
-export function taintsFor(node: KubeObject, now: string, evict: boolean): Taint[] | undefined {
+export function taintsFor(node: Node, now: string, evict: boolean): Taint[] | undefined {
   const taints = taintsOf(node);
   const wanted: Taint[] = [];
   for (const { type, status } of conditionsOf(node)) {

@@ -4,7 +4,7 @@ import { controllerClient } from "../../client/component/context.js";
 import type { Controller } from "../../client/component/types.js";
 import { CHANGES_ONLY } from "../../client/index.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { neededSecrets, planPlaceholder, type Secret } from "./plan.js";
+import { neededSecrets, planPlaceholder } from "./plan.js";
 
 /** The skipped containers that had permission to create Secrets. */
 export interface SecretCreators {
@@ -23,9 +23,9 @@ const neededKeys = (pod: Pod): string[] => [
 export const createPlaceholderSecretController = (creators: SecretCreators): Controller => ({
   name: NAME,
   start(ctx) {
-    const pods = ctx.informers.informer<Pod>(PODS);
-    const secrets = ctx.informers.informer<Secret>(SECRETS);
-    const client = controllerClient(ctx.client, NAME).resource<Secret>(SECRETS);
+    const pods = ctx.informers.informer(PODS);
+    const secrets = ctx.informers.informer(SECRETS);
+    const client = controllerClient(ctx.client, NAME).resource(SECRETS);
     pods.addIndex(BY_NEEDED_SECRET, neededKeys);
     const queue = createWorkQueue(ctx, {
       name: "placeholder-secret",

@@ -1,6 +1,6 @@
 /** Decides which placeholder Secrets pods need. Pure. */
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
-import type { Pod, WithObjectMeta } from "../../client/api.js";
+import type { Pod } from "../../client/api.js";
 import {
   type ConfigReference,
   configReferences,
@@ -8,7 +8,7 @@ import {
 } from "../../client/helpers/config-references.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 
-export type Secret = WithObjectMeta<core.Secret>;
+export type Secret = core.Secret;
 
 const PLACEHOLDER_LABEL = "mockube.dev/placeholder";
 /** Not empty, because programs refuse an empty password. */

@@ -21,9 +21,9 @@ const LEAVING = "podgc/leaving";
 export const podGCController: Controller = {
   name: "pod-garbage-collector",
   start(ctx) {
-    const pods = ctx.informers.informer<Pod>(PODS);
-    const nodes = ctx.informers.informer<Node>(NODES);
-    const client = controllerClient(ctx.client, "pod-garbage-collector").resource<Pod>(PODS);
+    const pods = ctx.informers.informer(PODS);
+    const nodes = ctx.informers.informer(NODES);
+    const client = controllerClient(ctx.client, "pod-garbage-collector").resource(PODS);
     const quarantine = new Map<string, number>();
     const podsOn = indexByNode(pods);
     pods.addIndex(LEAVING, (pod) => (isOnItsWayOut(pod) ? [""] : []));

@@ -3,7 +3,7 @@
  * pkg/controller/replicaset.
  */
 
-import type { LabelSelector } from "../../api/kinds/validation/metadata.js";
+import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 import { type Gvk, REPLICA_SETS, REPLICATION_CONTROLLERS, type ReplicaSet } from "../../client/api.js";
 import type { ResourceRef } from "../../client/client.js";
 

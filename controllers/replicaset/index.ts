@@ -1,4 +1,4 @@
-import { keyOf, PODS, type Pod, type ReplicaSet } from "../../client/api.js";
+import { keyOf, PODS, type ReplicaSet } from "../../client/api.js";
 import { CHANGES_ONLY } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
@@ -20,7 +20,7 @@ function controllerOfSets(flavour: Flavour): Controller {
 function start(ctx: ControllerContext, flavour: Flavour): RunningController {
   const { component, gvk, resource, selectorOf } = flavour;
   const sets = ctx.informers.informer<ReplicaSet>(resource);
-  const pods = ctx.informers.informer<Pod>(PODS);
+  const pods = ctx.informers.informer(PODS);
   const reconcile = createReconcile({ ...createReconcilerDeps(ctx, component, gvk.kind), flavour });
   const queue = createWorkQueue(ctx, {
     name: resource.resource,

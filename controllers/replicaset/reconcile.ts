@@ -22,9 +22,9 @@ interface ReplicaSetDeps extends ReconcilerDeps {
 export function createReconcile(deps: ReplicaSetDeps): Reconcile {
   const { gvk, resource, selectorOf } = deps.flavour;
   const sets = deps.informers.informer<ReplicaSet>(resource);
-  const pods = deps.informers.informer<Pod>(PODS);
+  const pods = deps.informers.informer(PODS);
   const setClient = deps.client.resource<ReplicaSet>(resource);
-  const podClient = deps.client.resource<Pod>(PODS);
+  const podClient = deps.client.resource(PODS);
   addControllerIndex(pods);
   addControllerIndex(sets);
 

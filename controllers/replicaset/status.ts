@@ -1,4 +1,6 @@
 /** What a ReplicaSet reports. Source: pkg/controller/replicaset/replica_set_utils.go. */
+
+import { matchesLabelSet } from "../../api/kinds/labels.js";
 import type { ReplicaSetCondition, ReplicaSetStatus } from "../../api/kinds/schema/api/apps.v1.js";
 import type { Pod, ReplicaSet } from "../../client/api.js";
 import { errorMessage } from "../../client/errors.js";
@@ -20,12 +22,12 @@ export function calculateStatus(
   now: number,
 ): ReplicaSetStatus {
   const minReadySeconds = set.spec.minReadySeconds ?? 0;
-  const labels = Object.entries(set.spec.template?.metadata?.labels ?? {});
+  const labels = set.spec.template?.metadata?.labels;
   let fullyLabeled = 0;
   let ready = 0;
   let available = 0;
   for (const pod of active) {
-    if (labels.every(([key, value]) => pod.metadata.labels?.[key] === value)) fullyLabeled++;
+    if (matchesLabelSet(labels, pod.metadata.labels)) fullyLabeled++;
     if (!isPodReady(pod)) continue;
     ready++;
     if (isPodAvailable(pod, minReadySeconds, now)) available++;

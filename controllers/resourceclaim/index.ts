@@ -24,7 +24,7 @@ import { BY_POD, ResourceClaims } from "./reconcile.js";
 export const resourceClaimController: Controller = {
   name: "resource-claim-controller",
   start(ctx) {
-    const pods = ctx.informers.informer<Pod>(PODS);
+    const pods = ctx.informers.informer(PODS);
     const claims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
     const templates = ctx.informers.informer<ResourceClaimTemplate>(RESOURCE_CLAIM_TEMPLATES);
     addClaimIndex(pods);

@@ -34,7 +34,7 @@ export class ResourceClaims {
     private readonly events: EventRecorder,
   ) {
     this.claimClient = client.resource<ResourceClaim>(RESOURCE_CLAIMS);
-    this.podClient = client.resource<Pod>(PODS);
+    this.podClient = client.resource(PODS);
   }
 
   /** Makes missing claims, names them in the pod's status, and reserves allocated ones for a pod that has a node. */

@@ -10,7 +10,16 @@ import {
   type QuotaFacts,
 } from "../../api/kinds/core/resourcequota/usage/index.js";
 import { addLists, equalLists, maskList, type ResourceList, subtractLists } from "../../api/kinds/resource-list.js";
-import { type KubeObject, keyOf, PODS, RESOURCE_QUOTAS, type ResourceQuota, splitKey } from "../../client/api.js";
+import {
+  type ApiObject,
+  DEVICE_CLASSES,
+  keyOf,
+  PODS,
+  RESOURCE_CLAIMS,
+  RESOURCE_QUOTAS,
+  type ResourceQuota,
+  splitKey,
+} from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
 import type {
   Controller,
@@ -61,8 +70,8 @@ class Quotas implements RunningController {
     private readonly ctx: ControllerContext,
     private readonly served: ServedResources,
   ) {
-    this.quotas = ctx.informers.informer<ResourceQuota>(RESOURCE_QUOTAS);
-    this.client = controllerClient(ctx.client, "resourcequota-controller").resource<ResourceQuota>(RESOURCE_QUOTAS);
+    this.quotas = ctx.informers.informer(RESOURCE_QUOTAS);
+    this.client = controllerClient(ctx.client, "resourcequota-controller").resource(RESOURCE_QUOTAS);
     this.queue = createWorkQueue(ctx, {
       name: "resourcequota",
       workers: 5,
@@ -138,7 +147,7 @@ class Quotas implements RunningController {
     });
   }
 
-  private readonly list = (group: string, resource: string, namespace?: string): readonly KubeObject[] => {
+  private readonly list = (group: string, resource: string, namespace?: string): readonly ApiObject[] => {
     const ref = this.served.list().find((r) => r.group === group && r.resource === resource);
     return ref ? this.ctx.informers.informer(ref).list(namespace) : [];
   };
@@ -146,9 +155,9 @@ class Quotas implements RunningController {
   private facts(): QuotaFacts {
     return {
       now: this.ctx.clock.now(),
-      deviceClasses: () => this.list("resource.k8s.io", "deviceclasses"),
+      deviceClasses: () => this.ctx.informers.informer(DEVICE_CLASSES).list(),
       pod: (namespace, name) => this.ctx.informers.informer(PODS).get(namespace, name),
-      resourceClaims: (namespace) => this.list("resource.k8s.io", "resourceclaims", namespace),
+      resourceClaims: (namespace) => this.ctx.informers.informer(RESOURCE_CLAIMS).list(namespace),
     };
   }
 
@@ -184,7 +193,7 @@ class Quotas implements RunningController {
     const { group, resource: name } = resource;
     const id = `${group}/${name}`;
     if (this.followed.has(id)) return;
-    const replenish = (old: KubeObject, object?: KubeObject): void => {
+    const replenish = (old: ApiObject, object?: ApiObject): void => {
       const facts = this.facts();
       let freed: ResourceList | undefined;
       for (const quota of this.quotas.list(old.metadata.namespace)) {

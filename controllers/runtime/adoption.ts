@@ -4,7 +4,7 @@
  */
 
 import type { Selector } from "../../api/kinds/labels.js";
-import type { Gvk, KubeObject } from "../../client/api.js";
+import type { ApiObject, Gvk } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
 import { aggregate, errorMessage, ignoreErrors, isInvalid, isNotFound } from "../../client/errors.js";
 import { controllerOf, controllerRef } from "../../client/helpers/pod-template.js";
@@ -16,20 +16,20 @@ const orphanIndexKey = (namespace: string): string => `orphans/${namespace}`;
  * Adds the index for `ownedBy` and `orphans`: by the uid of the managing controller, or by namespace for objects
  * without one.
  */
-export function addControllerIndex<T extends KubeObject>(informer: Informer<T>): void {
+export function addControllerIndex<T extends ApiObject>(informer: Informer<T>): void {
   informer.addIndex(INDEX, (object) => [controllerOf(object)?.uid ?? orphanIndexKey(object.metadata.namespace ?? "")]);
 }
 
 /** Objects whose managing controller has this uid. */
-export const ownedBy = <T extends KubeObject>(informer: Informer<T>, uid: string): readonly T[] =>
+export const ownedBy = <T extends ApiObject>(informer: Informer<T>, uid: string): readonly T[] =>
   informer.byIndex(INDEX, uid);
 
 /** Objects of a namespace that no controller manages. */
-export const orphans = <T extends KubeObject>(informer: Informer<T>, namespace: string): readonly T[] =>
+export const orphans = <T extends ApiObject>(informer: Informer<T>, namespace: string): readonly T[] =>
   informer.byIndex(INDEX, orphanIndexKey(namespace));
 
-interface ClaimObjectsOptions<T extends KubeObject> {
-  readonly owner: KubeObject;
+interface ClaimObjectsOptions<T extends ApiObject> {
+  readonly owner: ApiObject;
   readonly gvk: Gvk;
   readonly selector: Selector;
   /** The owner's objects, and the orphans in its namespace. */
@@ -42,14 +42,14 @@ interface ClaimObjectsOptions<T extends KubeObject> {
   /** A finalizer that adopted objects get and released ones lose. */
   readonly finalizer?: string;
   /** Reads the latest owner. Called once, before the first adoption. */
-  fresh(): Promise<KubeObject>;
+  fresh(): Promise<ApiObject>;
 }
 
 /**
  * Returns the objects that the owner manages. Unless the owner is being deleted, adopts orphans that match and releases
  * own objects that do not. Throws when a patch fails, unless its object is gone.
  */
-export async function claimObjects<T extends KubeObject>(request: ClaimObjectsOptions<T>): Promise<T[]> {
+export async function claimObjects<T extends ApiObject>(request: ClaimObjectsOptions<T>): Promise<T[]> {
   const { owner, selector, filter } = request;
   const claimed: T[] = [];
   const errors: unknown[] = [];
@@ -78,9 +78,9 @@ export async function claimObjects<T extends KubeObject>(request: ClaimObjectsOp
 
 /** Prevents adoptions by an owner that is being deleted or has been replaced (kubernetes #42639). */
 async function recheckDeletionTimestamp(
-  request: Pick<ClaimObjectsOptions<KubeObject>, "owner" | "gvk" | "fresh">,
+  request: Pick<ClaimObjectsOptions<ApiObject>, "owner" | "gvk" | "fresh">,
 ): Promise<void> {
-  let fresh: KubeObject;
+  let fresh: ApiObject;
   const { namespace, name, uid } = request.owner.metadata;
   try {
     fresh = await request.fresh();
@@ -95,7 +95,7 @@ async function recheckDeletionTimestamp(
     throw new Error(`${namespace}/${name} has just been deleted at ${fresh.metadata.deletionTimestamp}`);
 }
 
-async function adopt<T extends KubeObject>(
+async function adopt<T extends ApiObject>(
   request: ClaimObjectsOptions<T>,
   object: T,
   mayAdopt: Promise<void>,
@@ -118,11 +118,11 @@ async function adopt<T extends KubeObject>(
  * The patch that makes `owner` the managing controller; with the uid, the API server refuses it for another object of
  * the same name.
  */
-export const adoptionPatch = (owner: KubeObject, gvk: Gvk, uid: string | undefined, finalizer?: string): object => ({
+export const adoptionPatch = (owner: ApiObject, gvk: Gvk, uid: string | undefined, finalizer?: string): object => ({
   metadata: { ownerReferences: [controllerRef(owner, gvk)], uid, ...(finalizer ? { finalizers: [finalizer] } : {}) },
 });
 
-async function release<T extends KubeObject>(
+async function release<T extends ApiObject>(
   { resource, owner, finalizer }: ClaimObjectsOptions<T>,
   object: T,
 ): Promise<void> {

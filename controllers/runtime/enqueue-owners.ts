@@ -4,23 +4,23 @@
  */
 
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
-import type { LabelSelector } from "../../api/kinds/validation/metadata.js";
-import { type KubeObject, keyOf } from "../../client/api.js";
+import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
+import { type ApiObject, keyOf } from "../../client/api.js";
 import type { Informer, InformerHandler } from "../../client/client.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 
 /** The object that manages `dependent`, if it is of this kind and no other object has its name now. */
-export function resolveControllerRef<T extends KubeObject>(
+export function resolveControllerRef<T extends ApiObject>(
   owners: Informer<T>,
   kind: string,
-  dependent: KubeObject,
+  dependent: ApiObject,
 ): T | undefined {
   const ref = controllerOf(dependent);
   const owner = ref?.kind === kind ? owners.get(dependent.metadata.namespace ?? "", ref.name) : undefined;
   return owner?.metadata.uid === ref?.uid ? owner : undefined;
 }
 
-interface EnqueueOwnersOptions<T extends KubeObject> {
+interface EnqueueOwnersOptions<T extends ApiObject> {
   readonly owners: Informer<T>;
   readonly kind: string;
   selectorOf(owner: T): LabelSelector | undefined;
@@ -29,17 +29,17 @@ interface EnqueueOwnersOptions<T extends KubeObject> {
 }
 
 /** Wakes the owner of a dependent that has changed. An orphan wakes all owners that may adopt it. */
-export function enqueueOwnersHandler<T extends KubeObject>({
+export function enqueueOwnersHandler<T extends ApiObject>({
   owners,
   kind,
   selectorOf,
   wake,
-}: EnqueueOwnersOptions<T>): Required<Omit<InformerHandler<KubeObject>, "canWait">> {
-  const wakeController = (dependent: KubeObject): void => {
+}: EnqueueOwnersOptions<T>): Required<Omit<InformerHandler<ApiObject>, "canWait">> {
+  const wakeController = (dependent: ApiObject): void => {
     const owner = resolveControllerRef(owners, kind, dependent);
     if (owner) wake(keyOf(owner));
   };
-  const look = (dependent: KubeObject): void => {
+  const look = (dependent: ApiObject): void => {
     const { namespace, labels = {} } = dependent.metadata;
     if (controllerOf(dependent)) wakeController(dependent);
     else if (Object.keys(labels).length > 0)

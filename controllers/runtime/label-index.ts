@@ -3,7 +3,7 @@
  * workloads.
  */
 
-import type { KubeObject } from "../../client/api.js";
+import type { ApiObject } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 
 /** Each index costs a little for each change of an object. Clusters select by a few keys, such as `app`. */
@@ -12,10 +12,10 @@ const MAX_LABEL_INDEXES = 16;
 /** The keys of labels for which an informer has an index. */
 const indexed = new WeakMap<object, Set<string>>();
 
-export const byName = (a: KubeObject, b: KubeObject): number =>
+export const byName = (a: ApiObject, b: ApiObject): number =>
   (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1;
 
-function hasIndex<T extends KubeObject>(informer: Informer<T>, key: string): boolean {
+function hasIndex<T extends ApiObject>(informer: Informer<T>, key: string): boolean {
   const keys = indexed.get(informer) ?? new Set<string>();
   indexed.set(informer, keys);
   if (keys.has(key) || keys.size === MAX_LABEL_INDEXES) return keys.has(key);
@@ -27,7 +27,7 @@ function hasIndex<T extends KubeObject>(informer: Informer<T>, key: string): boo
 }
 
 /** The objects of a namespace that `matches` accepts, sorted by name. `wanted`: labels that all of them have. */
-export function listByLabels<T extends KubeObject>(
+export function listByLabels<T extends ApiObject>(
   informer: Informer<T>,
   namespace: string,
   wanted: Readonly<Record<string, string>> | undefined,
@@ -49,10 +49,10 @@ const selectorIndexKey = (namespace = "", label: readonly string[] = []): string
  * The other way round: returns a function that finds the objects whose selector may match some labels, sorted by name.
  * `wantedBy`: labels that an object's selector asks for, if any.
  */
-export function indexBySelector<T extends KubeObject>(
+export function indexBySelector<T extends ApiObject>(
   informer: Informer<T>,
   wantedBy: (object: T) => Readonly<Record<string, string>> | undefined,
-): (labelled: KubeObject) => T[] {
+): (labelled: ApiObject) => T[] {
   informer.addIndex(BY_SELECTOR, (object) => [
     selectorIndexKey(object.metadata.namespace, Object.entries(wantedBy(object) ?? {})[0]),
   ]);

@@ -3,21 +3,21 @@
  * RealPodControl.
  */
 
-import { type Gvk, type KubeObject, type Pod, withGvk } from "../../client/api.js";
+import { type ApiObject, type Gvk, type Pod, withGvk } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
 import type { EventRecorder } from "../../client/component/types.js";
 import { errorMessage, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 
 interface PodControl {
   /** Throws errors, but not when the namespace is being deleted and takes no pods. */
-  create(parent: KubeObject, pod: Pod): Promise<void>;
+  create(parent: ApiObject, pod: Pod): Promise<void>;
   /** A pod that is gone already is no error. */
-  delete(parent: KubeObject, name: string): Promise<void>;
+  delete(parent: ApiObject, name: string): Promise<void>;
 }
 
 /** `gvk`: apiVersion and kind of the parents. */
 export function createPodControl(pods: ResourceClient<Pod>, recorder: EventRecorder, gvk: Gvk): PodControl {
-  const record = (parent: KubeObject, type: "Normal" | "Warning", reason: string, message: string): void =>
+  const record = (parent: ApiObject, type: "Normal" | "Warning", reason: string, message: string): void =>
     recorder.event(withGvk(parent, gvk), type, reason, message);
   return {
     async create(parent, pod) {

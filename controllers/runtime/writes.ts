@@ -1,6 +1,6 @@
 /** Writes that several controllers make. */
 
-import type { KubeObject, Pod } from "../../client/api.js";
+import type { ApiObject, Pod } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
 import { withPodCondition } from "../../client/helpers/pod-util.js";
@@ -9,7 +9,7 @@ import { withPodCondition } from "../../client/helpers/pod-util.js";
  * Changes an object, unless another one has its name now. `change` returns undefined for no change. `subresource`: as
  * in `ResourceClient.modify`.
  */
-export function modifyIfSameUid<T extends KubeObject>(
+export function modifyIfSameUid<T extends ApiObject>(
   resource: ResourceClient<T>,
   { metadata: { namespace = "", name = "", uid } }: T,
   change: (current: T) => T | undefined,

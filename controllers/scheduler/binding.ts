@@ -2,6 +2,8 @@
  * Binds a pod to its chosen node: volumes first, then the pod. Source: pkg/scheduler bindingCycle, volumebinding
  * BindPodVolumes.
  */
+
+import type { Binding } from "../../api/kinds/schema/api/core.v1.js";
 import type { Client } from "../../client/client.js";
 import type { ControllerContext, Timer } from "../../client/component/types.js";
 import { errorMessage } from "../../client/errors.js";
@@ -14,8 +16,6 @@ import {
   hasAnnotation,
   keyOf,
   NODES,
-  type Node,
-  type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
@@ -99,12 +99,13 @@ export class BindingCycle {
     }
     const { namespace = "", name = "", uid } = pod.metadata;
     try {
-      await this.client.resource(PODS).createSubresource(namespace, name, "binding", {
+      const binding: Binding = {
         apiVersion: "v1",
         kind: "Binding",
         metadata: { namespace, name, uid },
         target: { kind: "Node", name: node },
-      });
+      };
+      await this.client.resource(PODS).createSubresource(namespace, name, "binding", binding);
     } catch (error) {
       throw new Error(`binding rejected: running Bind plugin "DefaultBinder": ${errorMessage(error)}`, {
         cause: error,
@@ -115,7 +116,7 @@ export class BindingCycle {
   /** Sets the pod's nominated node while the binding takes time, so that other components (an autoscaler) see it. */
   private async nominate(pod: Pod, node: string): Promise<void> {
     await this.client
-      .resource<Pod>(PODS)
+      .resource(PODS)
       .modify(
         pod.metadata.namespace ?? "",
         pod.metadata.name ?? "",
@@ -142,7 +143,7 @@ export class BindingCycle {
       `waiting for binding conditions for device on node ${node}`,
     );
     const areReady = (): boolean => {
-      if (informers.informer<Pod>(PODS).get(namespace, podName)?.metadata.uid !== uid)
+      if (informers.informer(PODS).get(namespace, podName)?.metadata.uid !== uid)
         throw new Error(`pod "${podName}" not found`);
       return waiting.every((name) => {
         const claim = claimOf(name);
@@ -177,10 +178,10 @@ export class BindingCycle {
   /** Whether every claim is bound. Throws when that cannot happen any more. */
   private allBound(pod: Pod, node: string, choice: VolumeChoice): boolean {
     const { informers } = this.ctx;
-    const claims = informers.informer<PersistentVolumeClaim>(CLAIMS);
-    const volumes = informers.informer<PersistentVolume>(VOLUMES);
+    const claims = informers.informer(CLAIMS);
+    const volumes = informers.informer(VOLUMES);
     const { namespace = "", name = "", uid } = pod.metadata;
-    if (informers.informer<Pod>(PODS).get(namespace, name)?.metadata.uid !== uid)
+    if (informers.informer(PODS).get(namespace, name)?.metadata.uid !== uid)
       throw new Error(`binding volumes: pod does not exist any more: pod "${name}" not found`);
     const isBound = (claim: PersistentVolumeClaim): boolean =>
       !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
@@ -212,7 +213,7 @@ export class BindingCycle {
         throw new Error(`binding volumes: provisioning failed for PVC "${claim.metadata.name}"`);
       // a copy lies where its source does
       const made = current.spec.volumeName ? volumes.get("", current.spec.volumeName) : undefined;
-      if (made && !volumeFitsNode(made, informers.informer<Node>(NODES).get("", node)?.metadata.labels ?? {}))
+      if (made && !volumeFitsNode(made, informers.informer(NODES).get("", node)?.metadata.labels ?? {}))
         throw new Error(
           `binding volumes: pv "${made.metadata.name}" node affinity doesn't match node "${node}": no matching NodeSelectorTerms`,
         );

@@ -1,11 +1,11 @@
 /** Whether a driver has room for a new volume. Pure. Source: plugins/volumebinding/binder.go hasEnoughCapacity. */
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
-import type { CSIDriver, WithObjectMeta } from "../../client/api.js";
+import type { CSIDriver } from "../../client/api.js";
 import { amount } from "../volume/amount.js";
 import type { PersistentVolumeClaim, StorageClass } from "../volume/api.js";
 
-export type CSIStorageCapacity = WithObjectMeta<storage.CSIStorageCapacity>;
+export type CSIStorageCapacity = storage.CSIStorageCapacity;
 
 /** The known capacity of the storage classes. */
 export interface CapacityFacts {

@@ -7,7 +7,7 @@ import { CSI_NODES, type CSIDriver, type VolumeAttachment } from "../../client/a
 import { CHANGES_ONLY, type Informers } from "../../client/client.js";
 import type { CapacityFacts, CSIStorageCapacity } from "./capacity.js";
 import { type Changed, tellOf } from "./hints.js";
-import type { CSINode, LimitFacts } from "./limits.js";
+import type { LimitFacts } from "./limits.js";
 
 const ref = (resource: string) => ({ group: "storage.k8s.io", version: "v1", resource });
 const CAPACITIES = ref("csistoragecapacities");
@@ -18,7 +18,7 @@ const BY_NODE = "scheduler.node";
 export function csiFacts(informers: Informers): CapacityFacts & LimitFacts {
   const drivers = informers.informer<CSIDriver>(ref("csidrivers"));
   const capacities = informers.informer<CSIStorageCapacity>(CAPACITIES);
-  const nodes = informers.informer<CSINode>(CSI_NODES);
+  const nodes = informers.informer(CSI_NODES);
   const attachments = informers.informer<VolumeAttachment>(ATTACHMENTS);
   capacities.addIndex(BY_CLASS, (capacity) => [capacity.storageClassName]);
   attachments.addIndex(BY_NODE, (attachment) => [attachment.spec.nodeName]);
@@ -36,6 +36,6 @@ export function csiFacts(informers: Informers): CapacityFacts & LimitFacts {
  */
 export const watchCsi = (informers: Informers, changed: Changed): (() => void)[] => [
   informers.informer<CSIStorageCapacity>(CAPACITIES).handle(tellOf("Capacity", changed), CHANGES_ONLY),
-  informers.informer<CSINode>(CSI_NODES).handle(tellOf("CSINode", changed), CHANGES_ONLY),
+  informers.informer(CSI_NODES).handle(tellOf("CSINode", changed), CHANGES_ONLY),
   informers.informer<VolumeAttachment>(ATTACHMENTS).handle(tellOf("Attachment", changed), CHANGES_ONLY),
 ];

@@ -64,7 +64,7 @@ export class Evictions {
   private delete(victim: Pod, preemptor: Pod): Promise<void> {
     const message = `${preemptor.spec.schedulerName ?? "default-scheduler"}: preempting to accommodate a higher priority pod`;
     return addConditionAndDeletePod(
-      this.client.resource<Pod>(PODS),
+      this.client.resource(PODS),
       victim,
       PREEMPTED,
       message,

@@ -252,9 +252,9 @@ export function shouldRequeuePod<K extends keyof HintResources>(
   plugins: ReadonlySet<SchedulerPlugin>,
   news: HintChange<HintResources[K]>,
 ): boolean {
-  if (plugins.size === 0) return what === "Node" && came(news as HintChange<object>);
+  if (plugins.size === 0) return what === "Node" && came(news);
   for (const plugin of plugins) {
-    const hint = HINTS[plugin][what] as Hint<HintResources[K]> | undefined;
+    const hint = HINTS[plugin][what];
     if (hint?.(news)) return true;
   }
   return false;

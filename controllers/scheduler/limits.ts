@@ -3,7 +3,7 @@
  */
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
-import type { VolumeAttachment, WithObjectMeta } from "../../client/api.js";
+import type { VolumeAttachment } from "../../client/api.js";
 import {
   claimClass,
   claimIsForPod,
@@ -15,7 +15,7 @@ import {
 import type { NodeInfo } from "./node-info.js";
 import type { VolumeFacts } from "./volumes.js";
 
-export type CSINode = WithObjectMeta<storage.CSINode>;
+export type CSINode = storage.CSINode;
 
 /** The limits that nodes report for their drivers, and the attached volumes. */
 export interface LimitFacts {

@@ -327,7 +327,7 @@ export class Scheduler implements RunningController {
       const { nominatedNodeName: _, ...status } = now.status;
       return { ...now, status };
     };
-    await modifyIfSameUid(this.client.resource<Pod>(PODS), info.pod, drop, "status").catch(ignoreErrors(isNotFound));
+    await modifyIfSameUid(this.client.resource(PODS), info.pod, drop, "status").catch(ignoreErrors(isNotFound));
   }
 
   private background(work: Promise<void>): void {
@@ -373,6 +373,6 @@ export class Scheduler implements RunningController {
     this.events(pod, "Warning", "FailedScheduling", "Scheduling", message);
     const unscheduled = (now: Pod): Pod | undefined =>
       now.spec.nodeName ? undefined : withPodScheduled(now, reason, message, this.ctx.clock.now(), nominated);
-    await modifyIfSameUid(this.client.resource<Pod>(PODS), pod, unscheduled, "status").catch(ignoreErrors(isNotFound));
+    await modifyIfSameUid(this.client.resource(PODS), pod, unscheduled, "status").catch(ignoreErrors(isNotFound));
   }
 }

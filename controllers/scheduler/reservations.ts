@@ -83,7 +83,7 @@ export class DeviceReservations {
     const { namespace = "", name = "", uid } = pod.metadata;
     const change = (now: Pod): Pod | undefined =>
       now.metadata.uid === uid ? { ...now, status: { ...now.status, extendedResourceClaimStatus } } : undefined;
-    await this.client.resource<Pod>(PODS).modify(namespace, name, change, { subresource: "status" });
+    await this.client.resource(PODS).modify(namespace, name, change, { subresource: "status" });
   }
 
   /** The pod does not get its node: its claims stay allocated, for this pod or another one. */

@@ -1,6 +1,5 @@
 /** Topology spread constraints. Pure. Source: pkg/scheduler/framework/plugins/podtopologyspread. */
 import { labelSelectorAsSelector, type Selector, selectorFromSet } from "../../api/kinds/labels.js";
-import type { TopologySpreadConstraint } from "../../api/kinds/schema/api/core.v1.js";
 import { untoleratedTaint } from "../../client/helpers/nodes.js";
 import type { Pod } from "../volume/api.js";
 import type { PodMatcher, PodsByNode } from "./matching-pods.js";
@@ -18,14 +17,14 @@ export interface SpreadConstraint extends PodMatcher {
 }
 
 export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleAnyway"): SpreadConstraint[] {
-  return ((pod.spec.topologySpreadConstraints ?? []) as TopologySpreadConstraint[])
+  return (pod.spec.topologySpreadConstraints ?? [])
     .filter((c) => c.whenUnsatisfiable === action)
     .map((c) => {
       const selector: Selector = labelSelectorAsSelector(c.labelSelector);
       const same: Record<string, string> = {};
       for (const key of c.matchLabelKeys ?? []) {
         const labels = pod.metadata.labels ?? {};
-        if (Object.hasOwn(labels, key)) same[key] = labels[key] as string;
+        if (Object.hasOwn(labels, key)) same[key] = labels[key];
       }
       const also = Object.keys(same).length ? selectorFromSet(same) : undefined;
       return {

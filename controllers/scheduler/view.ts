@@ -4,7 +4,7 @@
  */
 
 import { selectorFromSet } from "../../api/kinds/labels.js";
-import { NAMESPACES, POD_DISRUPTION_BUDGETS, type PodDisruptionBudget, SERVICES } from "../../client/api.js";
+import { NAMESPACES, POD_DISRUPTION_BUDGETS, SERVICES } from "../../client/api.js";
 import { CHANGES_ONLY, type Informer, type Informers } from "../../client/client.js";
 import { indexServices } from "../runtime/endpoints/pods.js";
 import {
@@ -61,12 +61,12 @@ export class SchedulerCache {
     private readonly informers: Informers,
     now: () => number,
   ) {
-    this.pods = informers.informer<Pod>(PODS);
-    this.claims = informers.informer<PersistentVolumeClaim>(CLAIMS);
-    this.volumes = informers.informer<PersistentVolume>(VOLUMES);
+    this.pods = informers.informer(PODS);
+    this.claims = informers.informer(CLAIMS);
+    this.volumes = informers.informer(VOLUMES);
     this.classes = informers.informer<StorageClass>(CLASSES);
     this.devices = new DeviceInventory(informers, now);
-    const budgets = informers.informer<PodDisruptionBudget>(POD_DISRUPTION_BUDGETS);
+    const budgets = informers.informer(POD_DISRUPTION_BUDGETS);
     const namespaces = informers.informer(NAMESPACES);
     const servicesOf = indexServices(informers.informer(SERVICES));
     this.volumes.addIndex(VOLUMES_BY_USE, (volume) => {
@@ -110,7 +110,7 @@ export class SchedulerCache {
       changed("Claim", claim, old);
     };
     return [
-      this.informers.informer<Node>(NODES).handle({
+      this.informers.informer(NODES).handle({
         add: (node) => {
           this.cluster.setNode(node);
           changed("Node", node);

@@ -1,15 +1,15 @@
-import type { KubeObject } from "../../api/kinds/object.js";
-import { NAMESPACES, SERVICE_ACCOUNTS } from "../../client/api.js";
-import type { Informer, ResourceRef } from "../../client/client.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { ConfigMap, Namespace, ServiceAccount } from "../../api/kinds/schema/api/core.v1.js";
+import { CONFIG_MAPS, NAMESPACES, SERVICE_ACCOUNTS } from "../../client/api.js";
+import type { Informer } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { ignoreErrors, isAlreadyExists, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { ROOT_CA_NAME, rootCAConfigMap, rootCAIsCorrect } from "./plan.js";
 
-const CONFIG_MAPS: ResourceRef = { group: "", version: "v1", resource: "configmaps" };
 const DEFAULT_ACCOUNT = "default";
 
-const isActive = (namespace: KubeObject | undefined): boolean =>
+const isActive = (namespace: Namespace | undefined): boolean =>
   namespace?.status?.phase === "Active" && !namespace.metadata.deletionTimestamp;
 /** After these errors a new try does not help, as the namespace is gone or the object exists. */
 const unlessFutile = ignoreErrors(isNamespaceTerminating, isNotFound, isAlreadyExists);
@@ -24,8 +24,8 @@ export const serviceAccountController: Controller = {
     const client = ctx.client
       .as("system:serviceaccount:kube-system:service-account-controller", "kube-controller-manager")
       .resource(SERVICE_ACCOUNTS);
-    const namespaces: Informer = ctx.informers.informer(NAMESPACES);
-    const accounts: Informer = ctx.informers.informer(SERVICE_ACCOUNTS);
+    const namespaces: Informer<Namespace> = ctx.informers.informer(NAMESPACES);
+    const accounts: Informer<ServiceAccount> = ctx.informers.informer(SERVICE_ACCOUNTS);
     const queue = createWorkQueue(ctx, {
       name: "service-account-controller",
       workers: 5,
@@ -35,7 +35,7 @@ export const serviceAccountController: Controller = {
         await client.create(namespace, account).catch(unlessFutile);
       },
     });
-    const look = (namespace: KubeObject): void => {
+    const look = (namespace: Namespace): void => {
       if (isActive(namespace) && !accounts.get(namespace.metadata.name ?? "", DEFAULT_ACCOUNT))
         queue.add(namespace.metadata.name ?? "");
     };
@@ -66,8 +66,8 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
       const client = ctx.client
         .as("system:serviceaccount:kube-system:root-ca-cert-publisher", "kube-controller-manager")
         .resource(CONFIG_MAPS);
-      const namespaces: Informer = ctx.informers.informer(NAMESPACES);
-      const configMaps: Informer = ctx.informers.informer(CONFIG_MAPS);
+      const namespaces: Informer<Namespace> = ctx.informers.informer(NAMESPACES);
+      const configMaps = ctx.informers.informer(CONFIG_MAPS);
       const wanted = rootCAConfigMap(options.caCert);
       const queue = createWorkQueue(ctx, {
         name: "root-ca-cert-publisher",
@@ -82,7 +82,7 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
               .catch(unlessFutile);
             return;
           }
-          const corrected = (now: KubeObject): KubeObject | undefined => {
+          const corrected = (now: ConfigMap): ConfigMap | undefined => {
             if (rootCAIsCorrect(now, options.caCert)) return undefined;
             return {
               ...now,
@@ -96,11 +96,11 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
           await client.modify(namespace, ROOT_CA_NAME, corrected).catch(unlessFutile);
         },
       });
-      const look = (namespace: KubeObject): void => {
+      const look = (namespace: Namespace): void => {
         if (isActive(namespace) && !configMaps.get(namespace.metadata.name ?? "", ROOT_CA_NAME))
           queue.add(namespace.metadata.name ?? "");
       };
-      const changed = (map: KubeObject): void => {
+      const changed = (map: ApiObject): void => {
         if (map.metadata.name === ROOT_CA_NAME) queue.add(map.metadata.namespace ?? "");
       };
       return stoppable(

@@ -1,4 +1,5 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { ConfigMap, Secret, ServiceAccount } from "../../api/kinds/schema/api/core.v1.js";
 
 export const ROOT_CA_NAME = "kube-root-ca.crt";
 const DESCRIPTION_KEY = "kubernetes.io/description";
@@ -7,7 +8,7 @@ const DESCRIPTION =
   "kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.";
 
 /** The ConfigMap as it is published, without a namespace. */
-export const rootCAConfigMap = (caCert: string): KubeObject => ({
+export const rootCAConfigMap = (caCert: string): ConfigMap => ({
   apiVersion: "v1",
   kind: "ConfigMap",
   metadata: { name: ROOT_CA_NAME, annotations: { [DESCRIPTION_KEY]: DESCRIPTION } },
@@ -15,7 +16,7 @@ export const rootCAConfigMap = (caCert: string): KubeObject => ({
 });
 
 /** The data must be exactly the certificate; as upstream, any description is accepted. */
-export const rootCAIsCorrect = (map: KubeObject, caCert: string): boolean => {
+export const rootCAIsCorrect = (map: ConfigMap, caCert: string): boolean => {
   const data: Record<string, string> = map.data ?? {};
   return (
     Object.keys(data).length === 1 &&
@@ -28,17 +29,17 @@ const NAME_KEY = "kubernetes.io/service-account.name";
 const UID_KEY = "kubernetes.io/service-account.uid";
 
 /** Whether a Secret is made to hold the token of an account. */
-export const isTokenSecret = ({ type, metadata }: KubeObject): boolean =>
+export const isTokenSecret = ({ type, metadata }: Secret): boolean =>
   type === "kubernetes.io/service-account-token" && Boolean(metadata.annotations?.[NAME_KEY]);
 
 /** The name of the account whose token a Secret holds. */
-export const accountOf = ({ metadata }: KubeObject): string => metadata.annotations?.[NAME_KEY] ?? "";
+export const accountOf = ({ metadata }: ApiObject): string => metadata.annotations?.[NAME_KEY] ?? "";
 
 /**
  * Whether the token in a Secret is of this account, and not of an earlier one with its name. Source:
  * serviceaccount.IsServiceAccountToken.
  */
-export function belongsTo(secret: KubeObject, { metadata: { name, uid } }: KubeObject): boolean {
+export function belongsTo(secret: Secret, { metadata: { name, uid } }: ApiObject): boolean {
   const wanted = secret.metadata.annotations?.[UID_KEY];
   return accountOf(secret) === name && (!wanted || wanted === uid);
 }
@@ -46,16 +47,16 @@ export function belongsTo(secret: KubeObject, { metadata: { name, uid } }: KubeO
 const encoded = (text = ""): string => Buffer.from(text).toString("base64");
 
 /** Whether the Secret lacks a part of what a token Secret contains. */
-export const lacks = ({ data }: KubeObject, caCert: string): boolean =>
+export const lacks = ({ data }: Secret, caCert: string): boolean =>
   data?.["ca.crt"] !== encoded(caCert) || !data.namespace || !data.token;
 
 /** The Secret with everything that it lacks. Present values stay, except for another CA. */
 export function filled(
-  secret: KubeObject,
-  { metadata: { name = "", uid = "" } }: KubeObject,
+  secret: Secret,
+  { metadata: { name = "", uid = "" } }: ApiObject,
   caCert: string,
   token: string,
-): KubeObject {
+): Secret {
   const { metadata, data } = secret;
   return {
     ...secret,
@@ -70,8 +71,8 @@ export function filled(
 }
 
 /** The account without its reference to this Secret; undefined where it has none. */
-export function withoutSecret(account: KubeObject, name: string | undefined): KubeObject | undefined {
-  const secrets: readonly { readonly name?: string }[] = account.secrets ?? [];
+export function withoutSecret(account: ServiceAccount, name: string | undefined): ServiceAccount | undefined {
+  const secrets = account.secrets ?? [];
   const left = secrets.filter((secret) => secret.name !== name);
   return left.length < secrets.length ? { ...account, secrets: left } : undefined;
 }

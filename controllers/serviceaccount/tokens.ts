@@ -1,4 +1,5 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { Secret, ServiceAccount } from "../../api/kinds/schema/api/core.v1.js";
 import { SECRETS, SERVICE_ACCOUNTS } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
@@ -12,7 +13,7 @@ export interface TokenControllerOptions {
   /** PEM of the cluster's CA. */
   readonly caCert: string;
   /** The token of an account for this Secret. */
-  readonly token: (account: KubeObject, secret: KubeObject) => string;
+  readonly token: (account: ServiceAccount, secret: Secret) => string;
 }
 
 /**
@@ -33,7 +34,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
       isTokenSecret(secret) ? [`${secret.metadata.namespace}/${accountOf(secret)}`] : [],
     );
 
-    async function fill(secret: KubeObject): Promise<void> {
+    async function fill(secret: Secret): Promise<void> {
       const { namespace = "", name = "", uid, resourceVersion } = secret.metadata;
       const account = knownAccounts.get(namespace, accountOf(secret));
       if (!account || !belongsTo(secret, account)) return secrets.delete(namespace, name, { preconditions: { uid } });
@@ -61,8 +62,8 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
         }
       },
     });
-    const keyOf = ({ metadata: { namespace, name } }: KubeObject): string => `${namespace}/${name}`;
-    const look = (secret: KubeObject): void => {
+    const keyOf = ({ metadata: { namespace, name } }: ApiObject): string => `${namespace}/${name}`;
+    const look = (secret: Secret): void => {
       if (isTokenSecret(secret)) queue.add(keyOf(secret));
     };
     const stops = [

@@ -5,7 +5,7 @@
 
 import { isAllocated } from "../../api/kinds/networking/ipaddress/allocation.js";
 import { findServiceCIDRsOf, overlapping } from "../../api/kinds/networking/servicecidr/networks.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { IPAddress, ServiceCIDR } from "../../api/kinds/schema/api/networking.v1.js";
 import { IP_ADDRESSES, SERVICE_CIDRS } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { Controller } from "../../client/component/types.js";
@@ -59,9 +59,9 @@ export const serviceCIDRController: Controller = {
         }
       },
     });
-    const add = (object: KubeObject): void => queue.add(object.metadata.name ?? "");
+    const add = (object: ServiceCIDR): void => queue.add(object.metadata.name ?? "");
     // a deleted address matters only to ServiceCIDRs that are being deleted
-    const leaving = (address: KubeObject): void => {
+    const leaving = (address: IPAddress): void => {
       if (!isAllocated(address)) return;
       const going = cidrs.list().filter((object) => object.metadata.deletionTimestamp);
       for (const name of new Set(findServiceCIDRsOf(address.metadata.name ?? "", going))) queue.add(name);
@@ -89,14 +89,14 @@ export async function ensureDefaultServiceCIDR(client: Client, cidrs: readonly s
   const resources = client.resource(SERVICE_CIDRS);
   const wanted = defaultServiceCIDR(cidrs);
   const name = wanted.metadata.name ?? "";
-  let object: KubeObject;
+  let object: ServiceCIDR;
   try {
     object = await resources.get("", name);
   } catch (error) {
     if (!isNotFound(error)) throw error;
     object = await resources.create("", wanted);
   }
-  const conditions: readonly { type?: string; status?: string }[] = object.status?.conditions ?? [];
+  const conditions = object.status?.conditions ?? [];
   const ready = conditions.find((condition) => condition.type === "Ready")?.status ?? "Unknown";
   if (
     object.metadata.deletionTimestamp ||

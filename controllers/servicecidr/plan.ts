@@ -4,7 +4,8 @@
  */
 import { FAMILY_LABEL, isAllocated } from "../../api/kinds/networking/ipaddress/allocation.js";
 import { findServiceCIDRsOf, networksOf, overlap } from "../../api/kinds/networking/servicecidr/networks.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { IPAddress, ServiceCIDR } from "../../api/kinds/schema/api/networking.v1.js";
 
 export const FINALIZER = "networking.k8s.io/service-cidr-finalizer";
 
@@ -27,10 +28,10 @@ interface ServiceCIDRPlan {
   readonly ready?: Ready;
 }
 
-const nameOf = (object: KubeObject): string => object.metadata.name ?? "";
+const nameOf = (object: ApiObject): string => object.metadata.name ?? "";
 
 /** Whether each of its networks is inside another ServiceCIDR, so that every address stays covered. */
-function hasParent(object: KubeObject, all: readonly KubeObject[]): boolean {
+function hasParent(object: ServiceCIDR, all: readonly ServiceCIDR[]): boolean {
   return networksOf(object).every((network) => {
     const around = all.flatMap((other) =>
       networksOf(other).flatMap((n) => (n.prefix <= network.prefix && overlap(n, network) ? [nameOf(other)] : [])),
@@ -39,10 +40,10 @@ function hasParent(object: KubeObject, all: readonly KubeObject[]): boolean {
   });
 }
 
-function mayGo(object: KubeObject, all: readonly KubeObject[], addresses: readonly KubeObject[]): boolean {
+function mayGo(object: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly IPAddress[]): boolean {
   if (hasParent(object, all)) return true;
   const families = new Set(networksOf(object).map((network) => (network.bits === 32 ? "IPv4" : "IPv6")));
-  const only = (address: KubeObject): boolean => {
+  const only = (address: IPAddress): boolean => {
     const givers = findServiceCIDRsOf(nameOf(address), all);
     return givers.length === 1 && givers[0] === nameOf(object);
   };
@@ -52,18 +53,17 @@ function mayGo(object: KubeObject, all: readonly KubeObject[], addresses: readon
   );
 }
 
-function differs(object: KubeObject, wanted: Ready): boolean {
-  const conditions: readonly { type?: string; status?: string; reason?: string; message?: string }[] =
-    object.status?.conditions ?? [];
+function differs(object: ServiceCIDR, wanted: Ready): boolean {
+  const conditions = object.status?.conditions ?? [];
   const now = conditions.find((condition) => condition.type === "Ready");
   return now?.status !== wanted.status || (now?.reason ?? "") !== wanted.reason || now?.message !== wanted.message;
 }
 
 /** The writes for a ServiceCIDR. `addresses` is called only when the decision depends on them. */
 export function planServiceCIDR(
-  object: KubeObject,
-  all: readonly KubeObject[],
-  addresses: () => readonly KubeObject[],
+  object: ServiceCIDR,
+  all: readonly ServiceCIDR[],
+  addresses: () => readonly IPAddress[],
 ): ServiceCIDRPlan {
   const has = object.metadata.finalizers?.includes(FINALIZER) ?? false;
   if (object.metadata.deletionTimestamp) {
@@ -77,7 +77,7 @@ export function planServiceCIDR(
  * The first ServiceCIDR of a cluster, and its condition as the API server applies it. Source:
  * pkg/controlplane/controller/defaultservicecidr.
  */
-export const defaultServiceCIDR = (cidrs: readonly string[]): KubeObject => ({
+export const defaultServiceCIDR = (cidrs: readonly string[]): ServiceCIDR => ({
   metadata: { name: "kubernetes" },
   spec: { cidrs: [...cidrs] },
 });

@@ -2,7 +2,7 @@
  * Names, labels, volumes and claims of a StatefulSet's pods, by ordinal. Source:
  * pkg/controller/statefulset/stateful_set_utils.go.
  */
-import type { KubeObject, PersistentVolumeClaim, Pod, PodTemplateSpec, StatefulSet } from "../../client/api.js";
+import type { PersistentVolumeClaim, Pod, PodTemplateSpec, StatefulSet } from "../../client/api.js";
 import { podFromTemplate } from "../../client/helpers/pod-template.js";
 
 export const STATEFUL_SET = { apiVersion: "apps/v1", kind: "StatefulSet" } as const;
@@ -40,12 +40,12 @@ function ordinalAt(podName: string, start: number): number {
   return ordinal <= MAX_INT32 ? ordinal : -1;
 }
 
-export function ordinalOf(pod: KubeObject): number {
+export function ordinalOf(pod: Pod): number {
   const name = pod.metadata.name ?? "";
   const start = ordinalOffset(name);
   return start < 0 ? -1 : ordinalAt(name, start);
 }
-export function isMemberOf(set: StatefulSet, pod: KubeObject): boolean {
+export function isMemberOf(set: StatefulSet, pod: Pod): boolean {
   const name = pod.metadata.name ?? "";
   const start = ordinalOffset(name);
   return start === (set.metadata.name ?? "").length + 1 && name.startsWith(set.metadata.name ?? "");
@@ -59,7 +59,7 @@ export const inRange = (set: StatefulSet, ordinal: number): boolean =>
 export const podName = (set: StatefulSet, ordinal: number): string => `${set.metadata.name}-${ordinal}`;
 export const claimName = (set: StatefulSet, template: string, ordinal: number): string =>
   `${template}-${set.metadata.name}-${ordinal}`;
-export const revisionOf = (pod: KubeObject): string => pod.metadata.labels?.[REVISION_LABEL] ?? "";
+export const revisionOf = (pod: Pod): string => pod.metadata.labels?.[REVISION_LABEL] ?? "";
 
 /** The claim templates by name, in order. When a name appears twice, the last one counts. */
 const claimTemplates = (set: StatefulSet): Map<string, PersistentVolumeClaim> =>

@@ -2,21 +2,21 @@
  * The owner references of claims for persistentVolumeClaimRetentionPolicy. Source:
  * pkg/controller/statefulset/stateful_set_utils.go.
  */
-import type { Gvk, KubeObject, OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
+import type { ApiObject, Gvk, OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
 import { controllerRef } from "../../client/helpers/pod-template.js";
 import { inRange, ordinalOf, STATEFUL_SET } from "./identity.js";
 
 const POD: Gvk = { apiVersion: "v1", kind: "Pod" };
 
-const refersTo = (ref: OwnerReference, object: KubeObject, gvk: Gvk): boolean =>
+const refersTo = (ref: OwnerReference, object: ApiObject, gvk: Gvk): boolean =>
   ref.apiVersion === gvk.apiVersion && ref.kind === gvk.kind && ref.name === object.metadata.name;
-const uidOf = (object: KubeObject): string => object.metadata.uid ?? "";
+const uidOf = (object: ApiObject): string => object.metadata.uid ?? "";
 const refsOf = (claim: PersistentVolumeClaim): readonly OwnerReference[] => claim.metadata.ownerReferences ?? [];
-const ownedBy = (claim: PersistentVolumeClaim, owner: KubeObject): boolean =>
+const ownedBy = (claim: PersistentVolumeClaim, owner: ApiObject): boolean =>
   refsOf(claim).some((ref) => ref.uid === uidOf(owner));
 
 /** Whether the claim refers to an earlier owner with the same name. */
-function hasStaleOwner(claim: PersistentVolumeClaim, owner: KubeObject, gvk: Gvk): boolean {
+function hasStaleOwner(claim: PersistentVolumeClaim, owner: ApiObject, gvk: Gvk): boolean {
   const ref = refsOf(claim).find((r) => refersTo(r, owner, gvk));
   return ref !== undefined && ref.uid !== uidOf(owner);
 }
@@ -65,7 +65,7 @@ export function ownersFor(claim: PersistentVolumeClaim, set: StatefulSet, pod: P
   const refs = refsOf(claim).filter((ref) => !refersTo(ref, set, STATEFUL_SET) && !refersTo(ref, pod, POD));
   if (!hasUnexpectedController(claim, set, pod)) {
     const want = desiredOwners(set, pod);
-    const add = (owner: KubeObject, gvk: Gvk): void => {
+    const add = (owner: ApiObject, gvk: Gvk): void => {
       if (!refs.some((ref) => ref.uid === uidOf(owner))) refs.push(controllerRef(owner, gvk));
     };
     if (want.set) add(set, STATEFUL_SET);

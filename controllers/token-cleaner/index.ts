@@ -1,5 +1,5 @@
 import { bootstrapExpiry, isBootstrapSecret } from "../../api/kinds/core/secret/bootstrap-token.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { Secret } from "../../api/kinds/schema/api/core.v1.js";
 import { keyOf, SECRETS, splitKey } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
 import type { Controller } from "../../client/component/types.js";
@@ -27,7 +27,7 @@ export const tokenCleanerController: Controller = {
         return undefined;
       },
     });
-    const look = (secret: KubeObject): void => {
+    const look = (secret: Secret): void => {
       if (isBootstrapSecret(secret)) queue.add(keyOf(secret));
     };
     const off = secrets.handle({ add: look, update: look });

@@ -14,8 +14,8 @@ const NAME = "ttl-controller";
 export const ttlController: Controller = {
   name: NAME,
   start(ctx) {
-    const nodes = ctx.informers.informer<Node>(NODES);
-    const client = controllerClient(ctx.client, NAME).resource<Node>(NODES);
+    const nodes = ctx.informers.informer(NODES);
+    const client = controllerClient(ctx.client, NAME).resource(NODES);
     let nodeCount = 0;
     /** Undefined if the annotation is right. */
     const annotated = (node: Node): Node | undefined => {

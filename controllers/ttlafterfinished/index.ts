@@ -24,8 +24,8 @@ export function expiry(job: Job): number | undefined {
 export const createTtlAfterFinishedController = (shortestStayMs = 0): Controller => ({
   name: "ttl-after-finished-controller",
   start(ctx) {
-    const jobs = ctx.informers.informer<Job>(JOBS);
-    const client = controllerClient(ctx.client, "ttl-after-finished-controller").resource<Job>(JOBS);
+    const jobs = ctx.informers.informer(JOBS);
+    const client = controllerClient(ctx.client, "ttl-after-finished-controller").resource(JOBS);
     const queue = createWorkQueue(ctx, {
       name: "ttl-after-finished",
       workers: 5,

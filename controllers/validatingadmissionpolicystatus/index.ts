@@ -1,15 +1,15 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
-import type { ResourceRef } from "../../client/client.js";
+import { typedResource } from "../../api/kinds/resources.js";
+import type { ValidatingAdmissionPolicy } from "../../api/kinds/schema/api/admissionregistration.v1.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { planStatus } from "./plan.js";
 
-const POLICIES: ResourceRef = {
-  group: "admissionregistration.k8s.io",
-  version: "v1",
-  resource: "validatingadmissionpolicies",
-};
+const POLICIES = typedResource<ValidatingAdmissionPolicy>(
+  "admissionregistration.k8s.io",
+  "validatingadmissionpolicies",
+);
 const MANAGER = "validatingadmissionpolicy-status";
 
 /**

@@ -2,6 +2,7 @@
 
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
+import type { VolumeAttributesClass } from "../../api/kinds/schema/api/storage.v1.js";
 import {
   CLAIMS,
   keyOf,
@@ -13,8 +14,8 @@ import {
   PODS,
   type Pod,
   splitKey,
+  typedResource,
   VOLUMES,
-  type WithObjectMeta,
   withGvk,
 } from "../../client/api.js";
 import type { ResourceRef } from "../../client/client.js";
@@ -35,16 +36,12 @@ export {
   splitKey,
   VOLUMES,
 };
-export type StorageClass = WithObjectMeta<storage.StorageClass>;
-export type AttributesClass = WithObjectMeta<storage.VolumeAttributesClass>;
+export type StorageClass = storage.StorageClass;
+export type AttributesClass = storage.VolumeAttributesClass;
 export type ObjectReference = core.ObjectReference;
 
 export const CLASSES: ResourceRef = { group: "storage.k8s.io", version: "v1", resource: "storageclasses" };
-export const ATTRIBUTES_CLASSES: ResourceRef = {
-  group: "storage.k8s.io",
-  version: "v1",
-  resource: "volumeattributesclasses",
-};
+export const ATTRIBUTES_CLASSES = typedResource<VolumeAttributesClass>("storage.k8s.io", "volumeattributesclasses");
 
 /** Marks a claim whose binding has completed. The value is ignored. */
 export const BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
@@ -61,8 +58,6 @@ export const BETA_STORAGE_PROVISIONER = "volume.beta.kubernetes.io/storage-provi
 export const STORAGE_RESIZER = "volume.kubernetes.io/storage-resizer";
 /** On a volume whose file system must still be expanded: the claim's earlier capacity. */
 export const PRE_RESIZE_CAPACITY = "volume.alpha.kubernetes.io/pre-resize-capacity";
-export const DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
-export const BETA_DEFAULT_CLASS = "storageclass.beta.kubernetes.io/is-default-class";
 /** The annotation that named the class before there was a field. It takes precedence over the field. */
 export const BETA_CLASS = "volume.beta.kubernetes.io/storage-class";
 /** The provisioner name of classes with statically provisioned volumes. */

@@ -2,8 +2,10 @@
  * The StorageClasses of a new cluster, by the environment that it imitates. Each is what the environment ships, as
  * `kubectl get sc -o yaml` shows it.
  */
+
+import { DEFAULT_CLASS } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
-import { DEFAULT_CLASS, type StorageClass } from "./api.js";
+import type { StorageClass } from "./api.js";
 
 export type { ClusterEnvironment } from "../runtime/environment.js";
 

@@ -1,5 +1,6 @@
 /** What to do about a claim that waits because the cluster has no default StorageClass. Pure. */
-import { isDefaultClass } from "../../api/kinds/storage/storageclass/index.js";
+
+import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { PersistentVolumeClaim, StorageClass } from "./api.js";
 
 /** An empty class name asks for an existing volume, so a default class would not help. */

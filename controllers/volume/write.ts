@@ -3,7 +3,7 @@
  * `StaleObjectError`, and the key is retried.
  */
 
-import type { KubeObject } from "../../client/api.js";
+import type { ApiObject } from "../../client/api.js";
 import type { Client, ResourceClient } from "../../client/client.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { amount } from "./amount.js";
@@ -115,7 +115,7 @@ export function createWriter(client: Client): VolumeWriter {
   const claims = client.resource<PersistentVolumeClaim>(CLAIMS);
   const volumes = client.resource<PersistentVolume>(VOLUMES);
   /** `kind` names the object in error messages. */
-  const changePlanned = async <T extends KubeObject>(
+  const changePlanned = async <T extends ApiObject>(
     kind: string,
     resource: ResourceClient<T>,
     planned: T,

@@ -4,7 +4,7 @@
  */
 
 import type * as coordination from "../../api/kinds/schema/api/coordination.v1.js";
-import type { Node, WithObjectMeta } from "../../client/api.js";
+import type { Node } from "../../client/api.js";
 import type { Informer, ResourceRef } from "../../client/client.js";
 import type { ControllerContext, RunningController, Timer } from "../../client/component/types.js";
 import { isAlreadyExists, isForbidden, isNotFound } from "../../client/errors.js";
@@ -16,7 +16,7 @@ import { clientAs } from "../node-clients.js";
 import { PerNode } from "../per-node.js";
 import { isStopped } from "./status.js";
 
-export type NodeLease = WithObjectMeta<coordination.Lease>;
+export type NodeLease = coordination.Lease;
 
 export const LEASES: ResourceRef = { group: "coordination.k8s.io", version: "v1", resource: "leases" };
 export const LEASE_NAMESPACE = "kube-node-lease";

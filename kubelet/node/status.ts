@@ -1,6 +1,6 @@
 import { HOSTNAME } from "../../api/kinds/core/node/labels.js";
 import { isExtendedResource } from "../../api/kinds/core/pod/resources.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { findRelease, lacks, NEWEST, type Release } from "../../api/kinds/releases/index.js";
 import type { NodeAddress, NodeCondition, NodeStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node } from "../../client/api.js";
@@ -9,7 +9,7 @@ import { isNodeReady, readyCondition } from "../../client/helpers/nodes.js";
 /**
  * The node as its kubelet's Events refer to it. The kubelet uses the name as uid: nodeRef in pkg/kubelet/kubelet.go.
  */
-export const nodeRef = (name: string): KubeObject => ({
+export const nodeRef = (name: string): ApiObject => ({
   apiVersion: "v1",
   kind: "Node",
   metadata: { name, uid: name },

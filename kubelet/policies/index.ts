@@ -1,7 +1,8 @@
 /** Applies NetworkPolicies to connections between pods, and remembers the blocked ones, so that it can explain them. */
 
 import type { Pod } from "../../client/api.js";
-import type { Informers, ResourceRef } from "../../client/client.js";
+import { NAMESPACES, NETWORK_POLICIES } from "../../client/api.js";
+import type { Informers } from "../../client/client.js";
 import type { DecisionJournal, DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import type { Place } from "../../containers/container.js";
@@ -32,8 +33,6 @@ interface PoliciesOptions {
 export const NAME_SERVER: Place = { address: "10.244.0.1", port: 53 };
 const DNS_LABELS = { "k8s-app": "kube-dns" };
 
-const POLICIES: ResourceRef = { group: "networking.k8s.io", version: "v1", resource: "networkpolicies" };
-const NAMESPACES: ResourceRef = { group: "", version: "v1", resource: "namespaces" };
 const BY_NAMESPACE = "policies/namespace";
 /** How many blocked connections are remembered. */
 const MOST = 100;
@@ -84,7 +83,7 @@ function statementOf(
 }
 
 export function createPolicies({ informers, addresses, journal, now }: PoliciesOptions): Policies {
-  const policies = informers.informer<NetworkPolicy>(POLICIES);
+  const policies = informers.informer<NetworkPolicy>(NETWORK_POLICIES);
   const namespaces = informers.informer(NAMESPACES);
   policies.addIndex(BY_NAMESPACE, ({ metadata }) => [metadata.namespace ?? ""]);
   let count = 0;

@@ -5,7 +5,6 @@
 
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type * as networking from "../../api/kinds/schema/api/networking.v1.js";
-import type { WithObjectMeta } from "../../client/api.js";
 import { isWithin } from "../addresses.js";
 
 export type PolicyProtocol = "TCP" | "UDP" | "SCTP";
@@ -47,7 +46,7 @@ export interface Stopped {
   readonly policies: readonly string[];
 }
 
-export type NetworkPolicy = WithObjectMeta<networking.NetworkPolicy>;
+export type NetworkPolicy = networking.NetworkPolicy;
 
 /** Without `policyTypes` a policy is about ingress, and also about egress where it has egress rules. */
 const isAbout = ({ policyTypes, egress }: networking.NetworkPolicySpec, direction: Direction): boolean =>

@@ -1,5 +1,6 @@
 /** One learner: a cluster, the lab in it, and the page that shows both. */
 import path from "node:path";
+import { CONFIG_MAPS } from "../../api/kinds/resources.js";
 import { renderKubeconfig } from "../../client/kubeconfig/render.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
@@ -9,7 +10,7 @@ import { learnerToken } from "../../ui/class/tokens.js";
 import { pageToken, siteOfCluster } from "../../ui/server/index.js";
 import type { PageSite } from "../../ui/server/server.js";
 import { finishExam, restartStep } from "../engine/course.js";
-import { CONFIG_MAPS, type Progress, stepIn } from "../engine/progress.js";
+import { type Progress, stepIn } from "../engine/progress.js";
 import { labRoutes } from "../engine/routes.js";
 import type { LabSession } from "../engine/steps.js";
 import type { ClassAddress } from "./address.js";

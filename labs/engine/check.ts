@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { celValue } from "../../api/cel/evaluate/json.js";
 import { CALL_LIMIT, type CelProgram, programOf } from "../../api/cel/evaluate/program.js";
 import { CelEnvironment } from "../../api/cel/index.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { type CommandEnvironment, inTurnAt, type Ran, run } from "./commands.js";
 import type { LabCheck, StepDefinition } from "./format.js";
@@ -90,7 +90,7 @@ async function isTrue(
       variables.before = await savedUids(place.api, place.progress.step, get);
       // without a record, the learner could never finish the step
       if (!variables.before) return true;
-    } else if (Object.hasOwn(VARIABLES, name)) variables[name] = await VARIABLES[name](object as KubeObject, place.api);
+    } else if (Object.hasOwn(VARIABLES, name)) variables[name] = await VARIABLES[name](object as ApiObject, place.api);
   }
   return evaluate(program, variables) === true;
 }

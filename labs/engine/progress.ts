@@ -1,7 +1,9 @@
 /**
  * The learner's progress, kept in the cluster itself: it survives a restart, and a snapshot restores it with the rest.
  */
-import type { KubeObject } from "../../api/kinds/object.js";
+
+import { CONFIG_MAPS } from "../../api/kinds/resources.js";
+import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
 import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import type { Cluster } from "../../cluster/index.js";
@@ -51,7 +53,6 @@ export const firstStep = (lab: Lab, desk: string, language: string): Progress =>
   finished: 0,
 });
 
-export const CONFIG_MAPS = { group: "", version: "v1", resource: "configmaps" };
 const PLACE = "/api/v1/namespaces/kube-system/configmaps";
 const NAME = "mockube-lab";
 const SNAPSHOT = "lab-step";
@@ -87,7 +88,7 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
 }
 
 /** The step in the object that keeps the progress; undefined for all other objects. */
-export const stepIn = ({ metadata, data }: KubeObject): Pick<Progress, "step" | "begun"> | undefined =>
+export const stepIn = ({ metadata, data }: ConfigMap): Pick<Progress, "step" | "begun"> | undefined =>
   metadata.namespace === "kube-system" && metadata.name === NAME
     ? { step: Number(data?.step), begun: Number(data?.begun) }
     : undefined;

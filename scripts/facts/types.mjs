@@ -29,6 +29,12 @@ const SPECIAL = {
   FieldsV1: "Record<string, unknown>",
 };
 
+/** Fields whose Go type says too little: a string enum, and a time that Kubernetes before 1.34 writes as null. */
+const REFINED = {
+  "ManagedFieldsEntry.operation": '"Apply" | "Update"',
+  "ObjectMeta.creationTimestamp": "string | null",
+};
+
 const files = new Map();
 for (const name of Object.keys(structs).sort()) {
   const { file, type } = place(name);
@@ -76,7 +82,8 @@ for (const name of Object.keys(structs).sort()) {
       (field.type.k === "list" || field.type.k === "map") &&
       !field.omitempty &&
       !["items", "containers", "initContainers"].includes(field.name);
-    return `  ${key}${always ? "" : "?"}: ${typeOf(field.type)}${open ? " | null" : ""};`;
+    const fieldType = REFINED[`${type}.${field.name}`] ?? typeOf(field.type);
+    return `  ${key}${always ? "" : "?"}: ${fieldType}${open ? " | null" : ""};`;
   });
   const kinds = (struct.gvk ?? []).map((g) => `${g.group ? `${g.group}/` : ""}${g.version} ${g.kind}`);
   if (kinds.length > 0 && kinds.length < 3) target.body.push(`/** ${kinds.join(", ")} */`);

@@ -18,7 +18,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
   "Cluster settings": `NodePool DnsSettings IngressSettings AdmissionSettings PodSecuritySettings AuditSettings Logger
     AuthorizationMode AUTHORIZATION_MODES ENVIRONMENTS IMAGE_MODES PACES`,
   "Object types": "KubeObject AnyObject Stored ObjectLike ObjectForName ObjectForKind",
-  "Clients and informers": "Client ClusterClient ResourceRef ResourceClient Informers Informer",
+  "Clients and informers": "PublicClient ClusterClient ResourceRef PublicResourceClient PublicInformers Informer",
   "Custom programs": "Programs WebProgram PodProgram ProgramContext Process ProcessFiles ProgramInput ProgramOutput",
 };
 
@@ -37,7 +37,12 @@ In the examples, \`cluster\` is a running cluster with a manual clock and the St
 /** The members of an interface, including those of bases that have no section. */
 export function membersOf(api: Api, item: Item | undefined): Item[] {
   const inherited = (item?.bases ?? []).filter((base) => !LISTED.includes(base));
-  return [...(item?.members ?? []), ...inherited.flatMap((base) => membersOf(api, api.items.get(base)))];
+  const own = item?.members ?? [];
+  const isOverridden = (member: Item): boolean => own.some(({ name }) => name === member.name);
+  return [
+    ...own,
+    ...inherited.flatMap((base) => membersOf(api, api.items.get(base.replace(/<\w>$/, "")))).filter((member) => !isOverridden(member)),
+  ];
 }
 
 /** The literals of a type such as `"a" | "b"` or `(typeof NAMES)[number]`. */

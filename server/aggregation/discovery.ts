@@ -2,6 +2,8 @@
  * The resources of a server behind an aggregated API, in the form of aggregated discovery. Source: kube-aggregator
  * pkg/apiserver/handler_discovery.go fetchFreshDiscoveryForService.
  */
+
+import type { APIResource } from "../../api/kinds/schema/api/meta.v1.js";
 import type { ProxyTransport } from "../proxy/exchange.js";
 import { get } from "./request.js";
 
@@ -29,26 +31,13 @@ interface AggregatedGroup {
   readonly versions?: readonly { readonly version: string; readonly resources?: readonly AggregatedResource[] }[];
 }
 
-/** A resource or `RESOURCE/SUBRESOURCE` in the older form of discovery. */
-interface ListedResource {
-  readonly name: string;
-  readonly singularName?: string;
-  readonly namespaced?: boolean;
-  readonly group?: string;
-  readonly version?: string;
-  readonly kind: string;
-  readonly verbs?: readonly string[];
-  readonly shortNames?: readonly string[];
-  readonly categories?: readonly string[];
-}
-
 const EMPTY = { group: "", version: "", kind: "" };
-const kindOf = ({ group = "", version = "", kind }: ListedResource): object => ({ group, version, kind });
+const kindOf = ({ group = "", version = "", kind }: APIResource): object => ({ group, version, kind });
 /** Some client versions fail when the field is absent. */
 const withKind = <T extends Subresource>(one: T): T => ({ ...one, responseKind: one.responseKind ?? EMPTY });
 
 /** Source: apiserver pkg/endpoints ConvertGroupVersionIntoToDiscovery. */
-function toAggregatedDiscovery(listed: readonly ListedResource[]): readonly object[] {
+function toAggregatedDiscovery(listed: readonly APIResource[]): readonly object[] {
   const below = (name: string): object[] =>
     listed
       .filter((one) => one.name.startsWith(`${name}/`))
@@ -96,6 +85,6 @@ export async function discover(
   const path = group === "" ? `/api/${version}` : `/apis/${group}/${version}`;
   const { status, body } = await get(way, path, "application/json");
   if (status !== 200) throw new Error(`failed to download legacy discovery for ${path}: ${status}`);
-  const { resources = [] } = JSON.parse(body.toString()) as { readonly resources?: readonly ListedResource[] };
+  const { resources = [] } = JSON.parse(body.toString()) as { readonly resources?: readonly APIResource[] };
   return { version, resources: toAggregatedDiscovery(resources) };
 }

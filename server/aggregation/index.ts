@@ -91,7 +91,7 @@ export class Aggregator {
     const entry = this.options.store.get(storageKey(apiService, "", `${version}.${group}`));
     if (!entry) return undefined;
     const { spec, status = {} } = decodeEntry(entry, apiService);
-    return spec?.service ? { spec: spec as APIServiceSpec, available: isAvailable(status) } : undefined;
+    return spec?.service ? { spec: spec, available: isAvailable(status) } : undefined;
   }
 
   /** Whether a service answers requests for a group version that is not built in. */
@@ -144,7 +144,7 @@ export class Aggregator {
   /** Checks whether an aggregated server is available. Returns the error, if there is one. */
   async check({ group = "", version = "", ...rest }: APIServiceSpec): Promise<string | undefined> {
     const name = `${version}.${group}`;
-    if (name === this.options.own && !this.isOutside(rest as APIServiceSpec)) return undefined;
+    if (name === this.options.own && !this.isOutside(rest)) return undefined;
     const path = name === "v1." ? `/api/${version}` : `/apis/${group}/${version}`;
     let fault: string | undefined;
     for (
@@ -178,7 +178,7 @@ export class Aggregator {
   private available(): readonly (APIServiceSpec & { readonly group: string; readonly version: string })[] {
     return this.options.store.list(storagePrefix(apiService)).entries.flatMap((entry) => {
       const { metadata, spec, status = {} } = decodeEntry(entry, apiService);
-      const { group = "", version = "", ...rest } = spec as APIServiceSpec;
+      const { group = "", version = "", ...rest } = spec;
       return rest.service && metadata.name !== this.options.own && isAvailable(status)
         ? [{ ...rest, group, version }]
         : [];

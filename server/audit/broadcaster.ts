@@ -1,4 +1,4 @@
-import { type AuditLevel, LEVELS } from "./policy.js";
+import { LEVELS } from "./policy.js";
 import { AuditRecorder, type AuditRequest, type AuditSink } from "./recorder.js";
 
 /** The functions with which a request reports to the audit log. */
@@ -35,7 +35,7 @@ export class AuditBroadcaster {
   /** Begins the record of a request. Receivers that join later get none of its events. */
   record(request: AuditRequest): RequestAudit {
     const all = [...(this.parent?.sinks ?? []), ...this.sinks].map((sink) => new AuditRecorder(sink, request));
-    return all.length === 1 ? (all[0] as AuditRecorder) : combineRecorders(all);
+    return all.length === 1 ? all[0] : combineRecorders(all);
   }
 }
 
@@ -44,7 +44,7 @@ function combineRecorders(all: readonly RequestAudit[]): RequestAudit {
     for (const one of all) tell(one);
   };
   return {
-    wants: LEVELS[Math.max(...all.map((one) => LEVELS.indexOf(one.wants)))] as AuditLevel,
+    wants: LEVELS[Math.max(...all.map((one) => LEVELS.indexOf(one.wants)))],
     authenticated: (user) => each((one) => one.authenticated(user)),
     impersonating: (user, constraint) => each((one) => one.impersonating(user, constraint)),
     authorized: (allowed, reason) => each((one) => one.authorized(allowed, reason)),

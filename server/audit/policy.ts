@@ -65,7 +65,7 @@ function ruleMatches(rule: PolicyRule, request: AuditAttributes): boolean {
       ruleMatchesResource(rule, request as ResourceAttributes)
     );
   if (isNonEmpty(rule.nonResourceURLs))
-    return "path" in request && rule.nonResourceURLs.some((url) => pathMatches(url, request.path as string));
+    return "path" in request && rule.nonResourceURLs.some((url) => pathMatches(url, request.path));
   return true;
 }
 

@@ -183,7 +183,7 @@ function firstSuccess<W, T>(
   };
   for (let at = from; at < authenticators.length; at++) {
     try {
-      const answer = ask(authenticators[at] as W);
+      const answer = ask(authenticators[at]);
       if (answer instanceof Promise)
         return answer.catch(keep).then((found) => found ?? firstSuccess(authenticators, ask, at + 1, wrong));
       if (answer) return answer;

@@ -119,7 +119,7 @@ export function userFromCertificate({ raw, attributes }: Certificate): UserInfo 
 
 function read([certificate, ...others]: readonly X509Certificate[]): ClientCertificate {
   try {
-    return { certificate: readCertificate(certificate as X509Certificate), others: others.map(readCertificate) };
+    return { certificate: readCertificate(certificate), others: others.map(readCertificate) };
   } catch (error) {
     throw error instanceof DerError ? new InvalidCredentialsError(error.message) : error;
   }

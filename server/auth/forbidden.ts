@@ -8,7 +8,7 @@ export const NO_SNIFF = { "x-content-type-options": "nosniff" } as const;
 
 /** The 403 for a request that an authorizer refused. Source: apiserver responsewriters.ForbiddenStatusError. */
 export function forbiddenStatusError(a: AuthorizationAttributes, reason: string): ApiError {
-  const message = forbiddenMessage(a).replace(/[&<>]/g, (c) => HTML[c] as string);
+  const message = forbiddenMessage(a).replace(/[&<>]/g, (c) => HTML[c]);
   const about = isNonResourceRequest(a) ? { group: "", resource: "" } : { group: a.group, resource: a.resource };
   const error = forbidden(about, isNonResourceRequest(a) ? "" : a.name, reason ? `${message}: ${reason}` : message);
   return new ApiError(error.status, NO_SNIFF);

@@ -44,12 +44,12 @@ export function parseImpersonatedUser(raw: readonly string[]): UserInfo | undefi
   const groups = values("impersonate-group");
   const keys = new Map<string, string[]>();
   for (let i = 0; i < raw.length; i += 2) {
-    const header = (raw[i] as string).toLowerCase();
+    const header = raw[i].toLowerCase();
     if (!header.startsWith(EXTRA_HEADER)) continue;
     const key = unescaped(header.slice(EXTRA_HEADER.length));
     const known = keys.get(key);
-    if (known) known.push(raw[i + 1] as string);
-    else keys.set(key, [raw[i + 1] as string]);
+    if (known) known.push(raw[i + 1]);
+    else keys.set(key, [raw[i + 1]]);
   }
   const extra: UserExtra = Object.fromEntries(keys);
   const hasExtra = keys.size > 0;
@@ -76,7 +76,7 @@ function goUser(uid: string, groups: readonly string[], extra: UserExtra | undef
   const map = extra
     ? `{${Object.keys(extra)
         .sort()
-        .map((key) => `${quote(key)}:${list(extra[key] as string[])}`)
+        .map((key) => `${quote(key)}:${list(extra[key])}`)
         .join(", ")}}`
     : "(nil)";
   return `&user.DefaultInfo{Name:"", UID:${quote(uid)}, Groups:${list(groups)}, Extra:map[string][]string${map}}`;

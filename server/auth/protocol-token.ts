@@ -17,7 +17,7 @@ export function protocolToken(header: string | undefined): ProtocolToken | "malf
   const given = protocols.filter((protocol) => protocol.startsWith(PREFIX));
   if (given.length === 0) return undefined;
   const others = protocols.filter((protocol) => !protocol.startsWith(PREFIX));
-  const encoded = (given[0] as string).slice(PREFIX.length);
+  const encoded = given[0].slice(PREFIX.length);
   if (given.length > 1 || !/^[\w-]*$/.test(encoded)) return "malformed";
   const bytes = Buffer.from(encoded, "base64url");
   if (!isUtf8(bytes)) return "malformed";

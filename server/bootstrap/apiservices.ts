@@ -1,7 +1,7 @@
 import { apiService, localCondition } from "../../api/kinds/apiregistration/apiservice/index.js";
 import { builtInPriority, CUSTOM_PRIORITY, type Priority } from "../../api/kinds/apiregistration/priorities.js";
 import { storageKey, storagePrefix } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { APIService, APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { remove } from "../pipeline/delete.js";
 import { decodeEntry } from "../pipeline/objects.js";
@@ -114,7 +114,7 @@ async function ensure(
   else await seed(services, key, registration(services, name, spec, managed));
 }
 
-function registration(services: Services, name: string, spec: Record<string, unknown>, managed: string): KubeObject {
+function registration(services: Services, name: string, spec: APIServiceSpec, managed: string): APIService {
   const fields = [
     `f:metadata f:labels .`,
     `f:metadata f:labels f:${AUTOMANAGED}`,
@@ -130,7 +130,7 @@ function registration(services: Services, name: string, spec: Record<string, unk
   };
 }
 
-async function updateAPIService(services: Services, existing: KubeObject, spec: object): Promise<void> {
+async function updateAPIService(services: Services, existing: APIService, spec: APIServiceSpec): Promise<void> {
   if (
     !["true", "onstart"].includes(existing.metadata.labels?.[AUTOMANAGED] ?? "") ||
     semanticEqual(existing.spec, spec)

@@ -9,7 +9,12 @@ import { danglingCondition } from "../../api/kinds/flowcontrol/dangling.js";
 import { flowSchema } from "../../api/kinds/flowcontrol/flowschema/index.js";
 import { priorityLevelConfiguration } from "../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";
 import { type Kind, storageKey } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type {
+  FlowSchema,
+  FlowSchemaSpec,
+  PriorityLevelConfiguration,
+  PriorityLevelConfigurationSpec,
+} from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import { seed, seedManager, seedMetadata } from "../pipeline/seed.js";
 import type { Services } from "../pipeline/types.js";
 
@@ -23,9 +28,9 @@ const CONDITION = 'f:status f:conditions k:{"type":"Dangling"}';
  * pkg/registry/flowcontrol/rest.
  */
 export async function ensureFlowControl(services: Services): Promise<void> {
-  const write = (kind: Kind, objects: Readonly<Record<string, object>>): Promise<unknown>[] =>
+  const write = (kind: Kind, objects: Readonly<Record<string, FlowControlSpec>>): Promise<unknown>[] =>
     Object.entries(objects).map(([name, spec]) =>
-      seed(services, storageKey(kind, "", name), bootstrapObject(services, kind, name, spec)),
+      seed(services, storageKey(kind, "", name), bootstrapObject(services, name, spec)),
     );
   await Promise.all([
     ...write(priorityLevelConfiguration, SUGGESTED_LEVELS),
@@ -44,7 +49,13 @@ function paths(value: unknown, at: string, structs: readonly string[]): string[]
 }
 const OPTIONAL_STRUCTS = ["distinguisherMethod", "limited", "exempt", "limitResponse", "queuing"];
 
-function bootstrapObject(services: Services, kind: Kind, name: string, spec: object): KubeObject {
+type FlowControlSpec = FlowSchemaSpec | PriorityLevelConfigurationSpec;
+
+function bootstrapObject(
+  services: Services,
+  name: string,
+  spec: FlowControlSpec,
+): FlowSchema | PriorityLevelConfiguration {
   const own = [
     "f:metadata f:annotations .",
     `f:metadata f:annotations f:${AUTOUPDATE}`,
@@ -52,12 +63,12 @@ function bootstrapObject(services: Services, kind: Kind, name: string, spec: obj
   ];
   const managedFields = [seedManager(services, PRODUCER, API_VERSION, own)];
   const metadata = seedMetadata(services, name, { generation: 1, annotations: { [AUTOUPDATE]: "true" } });
-  if (kind !== flowSchema) return { metadata: { ...metadata, managedFields }, spec, status: {} };
+  if (!("priorityLevelConfiguration" in spec)) return { metadata: { ...metadata, managedFields }, spec, status: {} };
   const fields = [
     `${CONDITION} .`,
     ...["lastTransitionTime", "message", "reason", "status", "type"].map((f) => `${CONDITION} f:${f}`),
   ];
   managedFields.unshift(seedManager(services, CONSUMER, API_VERSION, fields, "Apply"));
-  const object: KubeObject = { metadata: { ...metadata, managedFields }, spec };
+  const object: FlowSchema = { metadata: { ...metadata, managedFields }, spec };
   return { ...object, status: { conditions: [danglingCondition(object, true, services.now())] } };
 }

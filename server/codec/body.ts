@@ -4,10 +4,11 @@
  */
 
 import type { Kind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { NEWEST, type Release } from "../../api/kinds/releases/index.js";
 import { knownIn } from "../../api/kinds/releases/rules.js";
 import { internalPackage, isRetiredVersion } from "../../api/kinds/retired.js";
+import type { GroupVersionKind } from "../../api/kinds/schema/api/meta.v1.js";
 import { gvkType, schemaOfKind } from "../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import { quote } from "../../api/machinery/field.js";
@@ -21,18 +22,12 @@ import { jsonTypeName } from "./specials.js";
 const protobuf = loadOnce(() => import("./protobuf/body.js"));
 const yaml = loadOnce(() => import("./yaml.js"));
 
-export interface GroupVersionKind {
-  readonly group: string;
-  readonly version: string;
-  readonly kind: string;
-}
-
 /**
  * A decoded body. `strictErrors` are findings for `fieldValidation`; with Strict, `strictMessage` is the whole text of
  * the 400.
  */
 interface DecodedBody {
-  readonly object: KubeObject;
+  readonly object: ApiObject;
   readonly strictErrors: readonly string[];
   readonly gvk: GroupVersionKind;
 }
@@ -189,7 +184,7 @@ interface BodySource {
   /** The type in the body; the expected type fills in missing values. */
   gvk(expected: GroupVersionKind): GroupVersionKind;
   readonly strictErrors: readonly string[];
-  decode(schema: KindSchema, gvk: GroupVersionKind): { object: KubeObject; strictErrors: readonly string[] };
+  decode(schema: KindSchema, gvk: GroupVersionKind): { object: ApiObject; strictErrors: readonly string[] };
 }
 
 async function protobufSource(body: Buffer): Promise<BodySource> {

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import { canonicalCustom } from "./custom.js";
 import { decodeLoosely } from "./decode.js";
@@ -11,7 +11,7 @@ const NONE: ReadonlySet<unknown> = new Set();
  * the fields whose values are in `kept`, which are canonical already. Throws DecodeError on values of the wrong type.
  */
 export function canonical(schema: KindSchema, value: unknown, kept: ReadonlySet<unknown> = NONE): unknown {
-  if (!schema.builtIn) return canonicalCustom(schema, value as KubeObject, kept);
+  if (!schema.builtIn) return canonicalCustom(schema, value as ApiObject, kept);
   fastDecodeState.storing = true;
   fastDecodeState.kept = kept.size > 0 ? kept : undefined;
   try {

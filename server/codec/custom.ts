@@ -6,7 +6,7 @@
 
 import { coerceEmbedded } from "../../api/kinds/apiextensions/objects/embedded.js";
 import { prune } from "../../api/kinds/apiextensions/objects/prune.js";
-import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
+import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import type { CustomSchema } from "../../api/kinds/schema/schema.js";
 import { define } from "../../api/machinery/exact.js";
 import { DecodeError } from "./errors.js";
@@ -18,10 +18,10 @@ const objectMeta = structDecoder("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMet
 
 /** Decodes a parsed value as an object of the schema; unknown fields are dropped and reported. Throws DecodeError. */
 export const decodeCustom = (schema: CustomSchema, value: ExactJson): Decoded =>
-  decodeInPlace(schema, toPlainJson(value) as KubeObject);
+  decodeInPlace(schema, toPlainJson(value) as ApiObject);
 
 /** The same for an object that is not shared: it is modified. */
-function decodeInPlace({ structural }: CustomSchema, object: KubeObject): Decoded {
+function decodeInPlace({ structural }: CustomSchema, object: ApiObject): Decoded {
   if (typeof object !== "object" || object === null) return { object, strictErrors: [] };
   const strictErrors: string[] = [];
   if (object.metadata !== undefined) {
@@ -46,12 +46,12 @@ export function decodeCustomText(
 ): Decoded {
   const twice = body.keys >= 0 && body.keys === countKeysDeep(body.value) ? [] : duplicateFields(body.text);
   const { object, strictErrors } =
-    body.keys >= 0 ? decodeInPlace(schema, body.value as KubeObject) : decodeCustom(schema, body.value);
+    body.keys >= 0 ? decodeInPlace(schema, body.value as unknown as ApiObject) : decodeCustom(schema, body.value);
   return { object, strictErrors: [...twice, ...strictErrors] };
 }
 
 /** The object in its stored form. `kept` are parts that are canonical already. */
-export function canonicalCustom(_schema: CustomSchema, object: KubeObject, kept: ReadonlySet<unknown>): KubeObject {
+export function canonicalCustom(_schema: CustomSchema, object: ApiObject, kept: ReadonlySet<unknown>): ApiObject {
   const { metadata } = object;
   return metadata === undefined || kept.has(metadata)
     ? object

@@ -1,5 +1,5 @@
 /** Decodes values with a kind's schema, as apimachinery's JSON serializer does with sigs.k8s.io/json. */
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { type BuiltInSchema, compiled, type KindSchema } from "../../api/kinds/schema/schema.js";
 import { compact, RawText } from "../../api/machinery/exact.js";
 import { decodeCustom, decodeCustomText } from "./custom.js";
@@ -23,15 +23,15 @@ export function decodeValue(schema: KindSchema, value: unknown): Decoded {
   const decoder = decoderFor(schema);
   const object = decodeFast(decoder, value as ExactJson, false);
   if (object === undefined || fastDecodeState.unknown > 0) return decodeWithErrors(decoder, value as ExactJson);
-  return { object: object as KubeObject, strictErrors: [] };
+  return { object: object as ApiObject, strictErrors: [] };
 }
 
 /** Only the canonical object of `decodeValue`: unknown fields are dropped without a report. */
-export function decodeLoosely(schema: KindSchema, value: unknown): KubeObject {
+export function decodeLoosely(schema: KindSchema, value: unknown): ApiObject {
   if (!schema.builtIn) return decodeCustom(schema, value as ExactJson).object;
   const decoder = decoderFor(schema);
   return (decodeFast(decoder, value as ExactJson, false) ??
-    decodeWithErrors(decoder, value as ExactJson).object) as KubeObject;
+    decodeWithErrors(decoder, value as ExactJson).object) as ApiObject;
 }
 
 /** JSON text, parsed once: with JSON.parse where this loses nothing. */
@@ -65,7 +65,7 @@ export class JsonText {
     if (this.keys >= 0) {
       const object = decodeFast(decoder, this.value, true);
       if (object !== undefined && fastDecodeState.unknown === 0 && fastDecodeState.keys === this.keys)
-        return { object: object as KubeObject, strictErrors: [] };
+        return { object: object as ApiObject, strictErrors: [] };
       // if the numbers of keys are equal, there are no duplicate keys
       return decodeWithErrors(decoder, countKeysDeep(this.value) === this.keys ? this.value : parseExactly(this.text));
     }
@@ -99,9 +99,9 @@ export function rawJson(text: string): unknown {
 }
 
 /** The object in stored text, including the parts that JSON.parse would lose. */
-export function decodeExact(text: string, schema: KindSchema): KubeObject {
+export function decodeExact(text: string, schema: KindSchema): ApiObject {
   const value = parseExactly(text);
-  return schema.builtIn ? decodeLoosely(schema, value) : (toPlainJson(value) as KubeObject);
+  return schema.builtIn ? decodeLoosely(schema, value) : (toPlainJson(value) as ApiObject);
 }
 
 /** Decodes JSON text or bytes. Throws DecodeError with Go's messages for syntax errors and type errors. */

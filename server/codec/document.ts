@@ -1,6 +1,7 @@
+import type { GroupVersionKind } from "../../api/kinds/schema/api/meta.v1.js";
 import type { BuiltInSchema } from "../../api/kinds/schema/schema.js";
 import { quote } from "../../api/machinery/field.js";
-import { apiVersionText, EMPTY_GVK, type GroupVersionKind, jsonSource, yamlSource } from "./body.js";
+import { apiVersionText, EMPTY_GVK, jsonSource, yamlSource } from "./body.js";
 import { DecodeError } from "./errors.js";
 import type { Decoded } from "./run.js";
 

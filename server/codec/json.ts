@@ -126,7 +126,7 @@ class JsonScanner {
         /^in |decimal/.test(context) ? `invalid character ' ' ${context}` : "unexpected end of JSON input",
       );
     // Go reads bytes, so its error shows the first byte of a character beyond ASCII.
-    const byte = Buffer.from(String.fromCodePoint(text.codePointAt(at) as number))[0] as number;
+    const byte = Buffer.from(String.fromCodePoint(text.codePointAt(at) as number))[0];
     return new DecodeError(`invalid character ${quoteByte(byte)} ${context}`);
   }
 
@@ -149,17 +149,16 @@ class JsonScanner {
     let escaped = false;
     for (; text[this.at] !== '"'; this.at++) {
       if (this.at >= text.length) throw this.syntax("");
-      const c = text[this.at] as string;
+      const c = text[this.at];
       if (c < " ") throw this.syntax("in string literal");
       if (c !== "\\") continue;
       escaped = true;
       this.at++;
-      if (this.at >= text.length || !'bfnrt\\/"u'.includes(text[this.at] as string))
-        throw this.syntax("in string escape code");
+      if (this.at >= text.length || !'bfnrt\\/"u'.includes(text[this.at])) throw this.syntax("in string escape code");
       if (text[this.at] !== "u") continue;
       for (let i = 0; i < 4; i++) {
         this.at++;
-        if (this.at >= text.length || !/[0-9a-fA-F]/.test(text[this.at] as string))
+        if (this.at >= text.length || !/[0-9a-fA-F]/.test(text[this.at]))
           throw this.syntax("in \\u hexadecimal character escape");
       }
     }
@@ -364,7 +363,7 @@ export function toPlainJson(value: ExactJson, keep?: (number: NumberText) => boo
   if (value instanceof JsonEntries)
     return Object.fromEntries(value.list.map(([key, item]) => [key, toPlainJson(item, keep)]));
   const out: Record<string, unknown> = {};
-  for (const key in value) define(out, key, toPlainJson(value[key] as ExactJson, keep));
+  for (const key in value) define(out, key, toPlainJson(value[key], keep));
   return out;
 }
 

@@ -1,5 +1,5 @@
 /** Runs a compiled decoder, in its fast or in its complete mode. */
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { DecodeError } from "./errors.js";
 import type { ExactJson } from "./json.js";
 import { type Decoder, fastDecodeState, RETRY } from "./plan.js";
@@ -7,7 +7,7 @@ import { DecodeTracker } from "./tracker.js";
 
 /** The canonical object, and the errors of strict decoding, with upstream's text and order. */
 export interface Decoded {
-  readonly object: KubeObject;
+  readonly object: ApiObject;
   readonly strictErrors: readonly string[];
 }
 
@@ -17,7 +17,7 @@ export function decodeWithErrors(decoder: Decoder, value: ExactJson, path = ""):
   track.path = path;
   const object = decoder(value, track);
   if (track.error) throw new DecodeError(track.error.message);
-  return { object: (object ?? decoder({}, undefined)) as KubeObject, strictErrors: track.strict };
+  return { object: (object ?? decoder({}, undefined)) as ApiObject, strictErrors: track.strict };
 }
 
 /** Decodes in blind mode; undefined when a tracked run is needed. */

@@ -90,9 +90,7 @@ function check(type: TypeRef, value: unknown, path: string, unknown: string[]): 
     case "map":
       if (kind !== "map") throw new DecodeError(`cannot restore map from ${kind}`);
       if (value instanceof RawText) return value;
-      return Object.fromEntries(
-        Object.entries(value as object).map(([key, item]) => [key, check(type.of, item, path, unknown)]),
-      );
+      return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, check(type.of, item, path, unknown)]));
   }
 }
 
@@ -100,7 +98,7 @@ const BITS: Readonly<Record<string, number>> = { int32: 32, int64: 64, uint32: 3
 
 /** Go's conversion of an integer to a smaller type drops the upper bits. */
 function wrapped(value: number | bigint, type: string): number | bigint {
-  const bits = BITS[type] as number;
+  const bits = BITS[type];
   // a float beyond int64 becomes the smallest one
   const all = typeof value === "number" && Math.abs(value) >= 2 ** 63 ? -(2n ** 63n) : BigInt(value);
   const kept = type.startsWith("u") ? BigInt.asUintN(bits, all) : BigInt.asIntN(bits, all);

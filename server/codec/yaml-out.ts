@@ -303,7 +303,7 @@ export function compareNaturally(a: string, b: string): number {
   const x = [...a];
   const y = [...b];
   for (let i = 0; i < x.length && i < y.length; i++) {
-    const [p, q] = [x[i] as string, y[i] as string];
+    const [p, q] = [x[i], y[i]];
     if (p === q) continue;
     const [pl, ql] = [isLetter(p), isLetter(q)];
     if (pl !== ql) return pl ? 1 : -1;
@@ -319,9 +319,9 @@ export function compareNaturally(a: string, b: string): number {
           break;
         }
     let at = i;
-    for (; isDigit(x[at]); at++) m = m * 10n + BigInt((x[at] as string).charCodeAt(0) - 48);
+    for (; isDigit(x[at]); at++) m = m * 10n + BigInt(x[at].charCodeAt(0) - 48);
     let bt = i;
-    for (; isDigit(y[bt]); bt++) n = n * 10n + BigInt((y[bt] as string).charCodeAt(0) - 48);
+    for (; isDigit(y[bt]); bt++) n = n * 10n + BigInt(y[bt].charCodeAt(0) - 48);
     if (m !== n) return m < n ? -1 : 1;
     return at !== bt ? at - bt : codes;
   }

@@ -26,7 +26,7 @@ export function wholeNumber(text: string): bigint | undefined {
       ? BigInt(`0o${octal}`)
       : binary
         ? BigInt(`0b${binary}`)
-        : BigInt(decimal as string);
+        : BigInt(decimal);
   const value = sign === "-" ? -size : size;
   return value >= -INT64 && value < (sign === "" ? INT64 * 2n : INT64) ? value : undefined;
 }
@@ -46,12 +46,7 @@ export function isTimestamp(text: string): boolean {
     .map((part) => (part === undefined ? undefined : Number(part))) as number[];
   const [hour = 0, minute = 0, second = 0] = [h1 ?? h2, m1 ?? m2, s1 ?? s2];
   if (hour > 23 || minute > 59 || second > 59 || (zh ?? 0) > 24 || (zm ?? 0) > 60) return false;
-  return (
-    (month as number) >= 1 &&
-    (month as number) <= 12 &&
-    (day as number) >= 1 &&
-    (day as number) <= new Date(Date.UTC(2000 + ((year as number) % 400), month as number, 0)).getUTCDate()
-  );
+  return month >= 1 && month <= 12 && day >= 1 && day <= new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 }
 
 /** Whether YAML would not read the unquoted text as the same string. */

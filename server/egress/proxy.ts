@@ -61,7 +61,7 @@ export async function connectThrough(
     throw new Error(`the proxy ${proxyText(proxy)} is not supported: it must have http, https or socks5`);
   const hop = {
     host: bare(hostname),
-    port: Number(port) || (PORTS[protocol] as number),
+    port: Number(port) || PORTS[protocol],
     isSecure: protocol === "https:",
   };
   const socket = await open(hop).catch((error: Error) => {

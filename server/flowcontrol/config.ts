@@ -3,6 +3,7 @@ import { MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "../../api/kinds/flowcontrol
 import { flowSchema } from "../../api/kinds/flowcontrol/flowschema/index.js";
 import { priorityLevelConfiguration } from "../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";
 import type { Kind } from "../../api/kinds/kind.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { FlowSchemaSpec, PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import type { KeyValue } from "../../storage/store.js";
 import { decodeEntry } from "../pipeline/objects.js";
@@ -43,12 +44,12 @@ interface FlowObject<S> {
 /** The objects of a kind. Mandatory ones are included even if they are not stored. */
 function objectsOf<S>(
   entries: readonly KeyValue[],
-  kind: Kind,
+  kind: Kind<ApiObject & { spec: S }>,
   mandatory: Readonly<Record<string, S>>,
 ): FlowObject<S>[] {
   const found = entries.map((entry): FlowObject<S> => {
     const { metadata, spec } = decodeEntry(entry, kind);
-    return { name: metadata.name ?? "", uid: metadata.uid ?? "", spec: spec as S };
+    return { name: metadata.name ?? "", uid: metadata.uid ?? "", spec };
   });
   const missing = Object.entries(mandatory).filter(([name]) => !found.some((one) => one.name === name));
   return [...found, ...missing.map(([name, spec]) => ({ name, uid: "", spec }))];
@@ -71,15 +72,13 @@ export function computeSeats(
     }),
     { ...exempt, peak: 0 },
   );
-  return new Map(limited.map(({ name }, i) => [name, seats[i] as number]));
+  return new Map(limited.map(({ name }, i) => [name, seats[i]]));
 }
 
 function digest(schemas: readonly KeyValue[], levelEntries: readonly KeyValue[]): FlowConfig {
   const known = objectsOf<PriorityLevelConfigurationSpec>(levelEntries, priorityLevelConfiguration, MANDATORY_LEVELS);
   const bounds = computeSeatBounds(known.map(({ spec }) => spec));
-  const levels = new Map(
-    known.map((one, i): [string, LevelConfig] => [one.name, { ...one, bounds: bounds[i] as SeatBounds }]),
-  );
+  const levels = new Map(known.map((one, i): [string, LevelConfig] => [one.name, { ...one, bounds: bounds[i] }]));
   const sorted = objectsOf<FlowSchemaSpec>(schemas, flowSchema, MANDATORY_SCHEMAS)
     .flatMap(({ name, uid, spec }): FlowSchemaConfig[] => {
       const level = levels.get(spec.priorityLevelConfiguration.name);

@@ -248,7 +248,7 @@ export class PriorityLevel {
     const { queues = 1, handSize = 1 } = this.queuing ?? {};
     const hand = dealHand(schema, queues > 1 ? distinguisher : "", queues, handSize);
     const first = this.dealt++ % hand.length;
-    const dealt = [...hand.slice(first), ...hand.slice(0, first)].map((index) => this.queues[index] as FlowQueue);
+    const dealt = [...hand.slice(first), ...hand.slice(0, first)].map((index) => this.queues[index]);
     return dealt.reduce((a, b) => (b.waiting.length < a.waiting.length ? b : a));
   }
 

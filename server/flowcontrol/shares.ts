@@ -54,10 +54,10 @@ export function allocate(
   if (rest <= least) return leasts;
   if (rest <= most)
     return levels.map(
-      (level, i) => level.least + Math.round((((wanted[i] as number) - level.least) * (rest - least)) / (most - least)),
+      (level, i) => level.least + Math.round(((wanted[i] - level.least) * (rest - least)) / (most - least)),
     );
   const bounded = levels.map((level, i) => {
-    const lower = wanted[i] as number;
+    const lower = wanted[i];
     return { lower, upper: level.most, target: Math.max(lower, level.smoothed, 0.001) };
   });
   return fairShares(total, bounded).map(Math.round);
@@ -78,7 +78,7 @@ function fairShares(sum: number, all: readonly Bounded[]): number[] {
   const marks = all.flatMap(({ lower, upper, target }) => [lower / target, upper / target]).sort((a, b) => a - b);
   const next = marks.findIndex((mark) => total(mark) >= sum);
   if (next < 0) return share(marks.at(-1) ?? 0);
-  const [from, to] = [marks[next - 1] ?? 0, marks[next] as number];
+  const [from, to] = [marks[next - 1] ?? 0, marks[next]];
   const [low, high] = [total(from), total(to)];
   return share(high > low ? from + ((to - from) * (sum - low)) / (high - low) : to);
 }

@@ -3,7 +3,6 @@ import { builtInPriority, CUSTOM_PRIORITY, type Priority } from "../../api/kinds
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { type ApiGroup, compareVersions } from "../../api/kinds/groups.js";
 import { storagePrefix } from "../../api/kinds/kind.js";
-import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import type { Store } from "../../storage/index.js";
 import { decodeEntry } from "../pipeline/objects.js";
 
@@ -33,8 +32,7 @@ export function registeredGroups(kinds: KindCatalogue, store: Store, form: "plai
   for (const { name, versions } of kinds.groups)
     for (const version of versions) add(name, version, priorityOf(name, version));
   for (const entry of store.list(storagePrefix(apiService)).entries) {
-    const { group, version, groupPriorityMinimum, versionPriority, service } = decodeEntry(entry, apiService)
-      .spec as APIServiceSpec;
+    const { group, version, groupPriorityMinimum, versionPriority, service } = decodeEntry(entry, apiService).spec;
     if (!group || !version || kinds.hasVersion(group, version) || (form === "aggregated" && !service)) continue;
     add(group, version, { group: groupPriorityMinimum, version: versionPriority });
   }

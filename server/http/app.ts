@@ -20,15 +20,7 @@ import type { Authenticator, MaybePromise } from "../auth/authenticator.js";
 import { type AuthorizationAttributes, isPrivileged } from "../auth/authorizer.js";
 import { forbiddenStatusError } from "../auth/forbidden.js";
 import { createImpersonation, hasImpersonationHeaders, parseImpersonatedUser } from "../auth/impersonation.js";
-import {
-  ApiError,
-  badRequest,
-  bareError,
-  internalError,
-  methodNotSupported,
-  type Status,
-  unauthorized,
-} from "../errors.js";
+import { ApiError, badRequest, bareError, internalError, methodNotSupported, unauthorized } from "../errors.js";
 import type { RequestFaults } from "../faults/requests.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import { TooManyRequests } from "../flowcontrol/level.js";
@@ -375,7 +367,7 @@ async function sendError(
     reply.raw.destroy();
     return;
   }
-  await sendStatus(reply, status as Status, tryNegotiate(request), headers);
+  await sendStatus(reply, status, tryNegotiate(request), headers);
 }
 
 /** Converts a storage error to the API error that etcd would cause. Source: etcd api/v3rpc/rpctypes ErrNoSpace. */

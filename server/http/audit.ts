@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { isIP, type Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Kind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { schemaOfKind } from "../../api/kinds/schema/index.js";
 import { compact } from "../../api/machinery/exact.js";
 import { escaped, goJson } from "../../api/machinery/go-json.js";
@@ -114,7 +114,7 @@ function sourceIPs({ headers, socket }: IncomingMessage): string[] {
 }
 
 /** Tells the audit log the object in a request's body, with its defaults. Source: audit.LogRequestObject. */
-export function auditObject(request: FastifyRequest, kind: Kind, object: KubeObject): KubeObject {
+export function auditObject(request: FastifyRequest, kind: Kind, object: ApiObject): ApiObject {
   request.audit?.logRequestObject(object.metadata, () => {
     const given = copyToEdit(object);
     kind.defaults?.(given);

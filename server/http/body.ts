@@ -1,11 +1,12 @@
 import type { FastifyRequest } from "fastify";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { Release } from "../../api/kinds/releases/index.js";
+import type { GroupVersionKind } from "../../api/kinds/schema/api/meta.v1.js";
 import { schemaOfKind } from "../../api/kinds/schema/index.js";
 import { builtIn, type KindSchema } from "../../api/kinds/schema/schema.js";
 import { quote } from "../../api/machinery/field.js";
-import { decodeBody as decode, EMPTY_GVK, type GroupVersionKind, jsonSource, yamlSource } from "../codec/body.js";
+import { decodeBody as decode, EMPTY_GVK, jsonSource, yamlSource } from "../codec/body.js";
 import { DecodeError } from "../codec/errors.js";
 import { type ExactJson, toPlainJson } from "../codec/json.js";
 import { loadOnce } from "../codec/lazy.js";
@@ -63,7 +64,7 @@ export async function decodeBody(
   kind: Kind,
   ctx: RequestContext,
   { accepts = [], release }: { readonly accepts?: readonly string[]; readonly release?: Release } = {},
-): Promise<KubeObject> {
+): Promise<ApiObject> {
   const form = negotiateBodyFormat(request);
   const { group, version } = kind;
   const expected = {
@@ -100,12 +101,12 @@ export async function decodeDeleteOptions(request: FastifyRequest): Promise<Reco
     if (form === "protobuf") {
       const body = (await protobuf()).protobufBody(bytes);
       checkDeleteOptions(body.gvk);
-      return body.decode(DELETE_OPTIONS.schema, DELETE_OPTIONS) as unknown as Record<string, unknown>;
+      return body.decode(DELETE_OPTIONS.schema, DELETE_OPTIONS);
     }
     const source = form === "yaml" ? await yamlSource(bytes) : jsonSource(bytes);
     const gvk = source.gvk(EMPTY_GVK);
     checkDeleteOptions(gvk);
-    return source.decode(DELETE_OPTIONS.schema, gvk).object as unknown as Record<string, unknown>;
+    return source.decode(DELETE_OPTIONS.schema, gvk).object;
   });
 }
 

@@ -102,14 +102,14 @@ export async function compressList(list: ListParts): Promise<Buffer> {
 function* splitIntoGroups(entries: readonly KeyValue[]): Iterable<readonly KeyValue[]> {
   for (let start = 0; start < entries.length; ) {
     let end = start + 1;
-    while (end < entries.length && end - start < MAX_ITEMS && !endsGroup(entries[end - 1] as KeyValue)) end++;
+    while (end < entries.length && end - start < MAX_ITEMS && !endsGroup(entries[end - 1])) end++;
     yield entries.slice(start, end);
     start = end;
   }
 }
 
 function compressGroup(list: ListParts, entries: readonly KeyValue[]): Promise<GzipPart> {
-  const first = entries[0] as KeyValue;
+  const first = entries[0];
   let forms = groups.get(first);
   if (!forms) {
     forms = new Map();

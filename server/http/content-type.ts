@@ -19,7 +19,7 @@ export function parseMediaType(header: string): string | undefined {
     const match = PARAMETER.exec(rest);
     // a semicolon at the end is ignored
     if (!match) return rest.trim() === ";" ? type : undefined;
-    const name = (match[1] as string).toLowerCase();
+    const name = match[1].toLowerCase();
     if (seen.has(name)) return undefined;
     seen.add(name);
     rest = rest.slice(match[0].length);

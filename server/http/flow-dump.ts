@@ -21,11 +21,9 @@ const DETAILS = "UserName Verb APIPath Namespace Name APIVersion Resource SubRes
 /** The layout of Go's tabwriter. */
 function formatTable(rows: readonly DumpRow[]): string {
   const cells = rows.map((row) => row.map((cell, at) => (at < row.length - 1 ? `${cell},` : String(cell))));
-  const widths = (cells[0] ?? []).map((_, at) => Math.max(8, ...cells.map((row) => (row[at] as string).length + 1)));
+  const widths = (cells[0] ?? []).map((_, at) => Math.max(8, ...cells.map((row) => row[at].length + 1)));
   return cells
-    .map(
-      (row) => `${row.map((cell, at) => (at < row.length - 1 ? cell.padEnd(widths[at] as number) : cell)).join("")}\n`,
-    )
+    .map((row) => `${row.map((cell, at) => (at < row.length - 1 ? cell.padEnd(widths[at]) : cell)).join("")}\n`)
     .join("");
 }
 
@@ -103,7 +101,7 @@ export async function serveFlowControlDump(
       levels.flatMap((level) => requestRows(level, isLong)),
     ],
   };
-  const wanted = parts.length === 3 ? rows[parts[2] as string] : undefined;
+  const wanted = parts.length === 3 ? rows[parts[2]] : undefined;
   if (!wanted) return plainNotFound(reply);
   const [head, found] = wanted();
   reply.header("content-type", "text/plain; charset=utf-8").send(formatTable([head.split(" "), ...found]));

@@ -79,7 +79,7 @@ const POWERS: number[] = [];
 function combineCrc32(first: number, second: number, secondLength: number): number {
   let shifted = first;
   for (let k = 0, rest = secondLength; rest > 0; k++, rest = Math.floor(rest / 2))
-    if (rest & 1) shifted = multiply(POWERS[k] as number, shifted);
+    if (rest & 1) shifted = multiply(POWERS[k], shifted);
   return (shifted ^ second) >>> 0;
 }
 
@@ -95,6 +95,6 @@ function crc32Fallback(bytes: Buffer): number {
     return value;
   });
   let crc = 0xffffffff;
-  for (const byte of bytes) crc = (table[(crc ^ byte) & 0xff] as number) ^ (crc >>> 8);
+  for (const byte of bytes) crc = table[(crc ^ byte) & 0xff] ^ (crc >>> 8);
   return (crc ^ 0xffffffff) >>> 0;
 }

@@ -72,7 +72,7 @@ export class ServerHealth {
   /** `type` is the path's first part. */
   async answer(type: string, call: NonResourceRequest): Promise<void> {
     const name = call.parts.slice(1).join("/");
-    const names = CHECKS[type] as readonly string[];
+    const names = CHECKS[type];
     if (call.parts.length === 1) return this.all(type, names, call);
     if (!names.includes(name)) return plainNotFound(call.reply);
     if (!this.passes(name)) return sendPlainText(call.reply, 500, "internal server error: not finished");

@@ -30,15 +30,15 @@ export function parsePath(pathname: string): ParsedPath {
   const legacy = parts[0] === "api";
   const head = legacy ? 2 : 3;
   if ((!legacy && parts[0] !== "apis") || parts.length <= head) return { type: "other", parts };
-  const group = legacy ? "" : (parts[1] as string);
-  const version = parts[head - 1] as string;
+  const group = legacy ? "" : parts[1];
+  const version = parts[head - 1];
   let tail = parts.slice(head);
   const watch = tail[0] === "watch" && tail.length > 1;
   if (watch) tail = tail.slice(1);
   let namespace = "";
   let inNamespace = false;
-  if (tail[0] === "namespaces" && tail.length > 2 && !NAMESPACE_SUBRESOURCES.has(tail[2] as string)) {
-    namespace = tail[1] as string;
+  if (tail[0] === "namespaces" && tail.length > 2 && !NAMESPACE_SUBRESOURCES.has(tail[2])) {
+    namespace = tail[1];
     inNamespace = true;
     tail = tail.slice(2);
   }

@@ -165,7 +165,7 @@ const tableOptions = ({ now, includeObject }: ResponseOptions, version: string) 
 /** The Go type of the internal object in two errors: `core.ConfigMap`. */
 const goType = (kind: Kind): string =>
   kind.schema.builtIn
-    ? `${kind.group === "" ? "core" : (kind.group.split(".")[0] as string)}.${kind.kind}`
+    ? `${kind.group === "" ? "core" : kind.group.split(".")[0]}.${kind.kind}`
     : "unstructured.Unstructured";
 
 function notAcceptableText(message: string): ApiError {

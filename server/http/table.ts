@@ -1,5 +1,5 @@
 import type { Kind, Printer, TableColumn } from "../../api/kinds/kind.js";
-import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
+import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import { DEFAULT_PRINTER } from "../../api/kinds/printing.js";
 import { withSortedKeys } from "../codec/custom.js";
 
@@ -27,7 +27,7 @@ const definition = (c: TableColumn): object => ({
  * A metav1.Table for objects of one kind. `listMeta` is the list's metadata, or `{ resourceVersion }` for a single
  * object. Source: rest.TableConvertor and handlers.asTable.
  */
-export function toTable(kind: Kind, objects: readonly KubeObject[], listMeta: object, options: TableOptions): object {
+export function toTable(kind: Kind, objects: readonly ApiObject[], listMeta: object, options: TableOptions): object {
   const printer: Printer = kind.printer ?? DEFAULT_PRINTER;
   const { order } = printer;
   const rows = (order ? [...objects].sort(order) : objects).map((object) => {
@@ -48,14 +48,14 @@ export function toTable(kind: Kind, objects: readonly KubeObject[], listMeta: ob
   };
 }
 
-function rowObject(kind: Kind, object: KubeObject, options: TableOptions): object | null {
+function rowObject(kind: Kind, object: ApiObject, options: TableOptions): object | null {
   if (options.includeObject === "None") return null;
   if (options.includeObject === "Metadata") return toPartialObjectMetadata(kind, object, options.version);
   return kind.schema.builtIn ? object : withSortedKeys(object);
 }
 
 /** metav1.PartialObjectMetadata of an object. */
-export const toPartialObjectMetadata = (kind: Kind, { metadata }: KubeObject, version: string): object => ({
+export const toPartialObjectMetadata = (kind: Kind, { metadata }: ApiObject, version: string): object => ({
   kind: "PartialObjectMetadata",
   apiVersion: `meta.k8s.io/${version}`,
   metadata: kind.hiddenAnnotations?.some((key) => metadata.annotations?.[key] !== undefined)

@@ -156,7 +156,7 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
     const table = (object: { metadata: object }, rv: string | undefined) => {
       const value = toTable(
         kind,
-        [object as never],
+        [object],
         { resourceVersion: rv },
         { now: now(), includeObject, version, withoutColumns: !first },
       );

@@ -60,7 +60,7 @@ export class ZPages {
 
   async status(call: NonResourceRequest): Promise<void> {
     const { now, started, goVersion, version, paths } = this.options;
-    const folders = new Set(paths().map((path) => path.split("/")[1] as string));
+    const folders = new Set(paths().map((path) => path.split("/")[1]));
     const pages = [...folders].filter((folder) => folder && !UNLISTED_PATHS.has(folder)).map((folder) => `/${folder}`);
     const uptimeSeconds = Math.max(0, Math.floor((now() - started) / 1000));
     const fields = {
@@ -105,7 +105,7 @@ export class ZPages {
       const head = `\napiserver ${page}\nWarning: This endpoint is not meant to be machine parseable, has no formatting compatibility guarantees and is for debugging purposes only.\n`;
       reply
         .header("content-type", "text/plain; charset=utf-8")
-        .send(`${head}${text(DELIMITERS[this.shown++ % DELIMITERS.length] as string)}\n`);
+        .send(`${head}${text(DELIMITERS[this.shown++ % DELIMITERS.length])}\n`);
       return;
     }
     const { mediaType, version } = form;

@@ -81,7 +81,7 @@ export class AdmissionMetrics {
     const turns = this.turnsOf(step, operation);
     if (turns.plugins.length === 0)
       turns.plugins = plugins.map(({ name }) => this.histogram({ name, type: step, operation, rejected: "false" }));
-    if (times) turns.seconds = plugins.map((_, i) => ((times[i + 1] as number) - (times[i] as number)) / 1000);
+    if (times) turns.seconds = plugins.map((_, i) => (times[i + 1] - times[i]) / 1000);
     let sum = 0;
     for (let i = 0; i < (refused ?? plugins.length); i++) {
       const seconds = turns.seconds[i] ?? 0;

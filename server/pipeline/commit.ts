@@ -1,5 +1,5 @@
 import { isConvertedOutside, type Kind, storedKind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { EncodedValue, KeyValue, WriteDecision } from "../../storage/store.js";
 import { retryWhilePending, write } from "./deciding.js";
 import { decodeEntry, encodeAt, encodeDeleted, isStored, toServedVersion, toStorageVersion } from "./objects.js";
@@ -12,14 +12,14 @@ import type { DecisionServices, RequestContext, Services } from "./types.js";
  * stored.
  */
 export type CommitDecision =
-  | { readonly action: "put"; readonly object: KubeObject }
+  | { readonly action: "put"; readonly object: ApiObject }
   /** `answer`: returned to the client instead of the deleted object. */
-  | { readonly action: "delete"; readonly object: KubeObject; readonly answer?: KubeObject }
-  | { readonly action: "none"; readonly object: KubeObject };
+  | { readonly action: "delete"; readonly object: ApiObject; readonly answer?: ApiObject }
+  | { readonly action: "none"; readonly object: ApiObject };
 
 export interface CommitResult {
   /** The object as it is stored now; for a dry run as it would be, for a deletion as it was. */
-  readonly object: KubeObject;
+  readonly object: ApiObject;
   /** The stored entry; absent for dry runs that would have changed it. */
   readonly entry: KeyValue | undefined;
   readonly action: CommitDecision["action"];
@@ -30,7 +30,7 @@ export interface CommitResult {
 /** The current object, in the version of the request. */
 interface CurrentState {
   readonly entry: KeyValue | undefined;
-  readonly current: KubeObject | undefined;
+  readonly current: ApiObject | undefined;
 }
 
 function toWriteDecision(
@@ -68,7 +68,7 @@ function toWriteDecision(
  * The object as a read from storage would return it: without fields that the storage version of a custom kind does not
  * have. Source: registry.DryRunnableStorage.
  */
-const readBack = (services: DecisionServices, kind: Kind, object: KubeObject): KubeObject =>
+const readBack = (services: DecisionServices, kind: Kind, object: ApiObject): ApiObject =>
   toServedVersion(kind, toStorageVersion(kind, object, services), services);
 
 /** A write in the same commit as the current one: both are stored, or none. */
@@ -76,7 +76,7 @@ export function commitInTransaction(
   services: DecisionServices,
   kind: Kind,
   key: string,
-  decide: (current: KubeObject | undefined) => CommitDecision,
+  decide: (current: ApiObject | undefined) => CommitDecision,
 ): void {
   services.store.alsoWrite(key, (entry) => {
     const current = entry && decodeEntry(entry, kind);
@@ -88,12 +88,12 @@ export function commitInTransaction(
  * Calls `decide` with the latest state of a key, and stores the result. A dry run makes all checks and defaults, but
  * stores nothing. When the write is decided again, the key may differ.
  */
-export async function commit(
+export async function commit<T extends ApiObject>(
   services: Services,
   ctx: RequestContext,
-  kind: Kind,
+  kind: Kind<T>,
   keyOrGetter: string | (() => string),
-  decide: (current: KubeObject | undefined, services: DecisionServices) => CommitDecision,
+  decide: (current: T | undefined, services: DecisionServices) => CommitDecision,
 ): Promise<CommitResult> {
   let decision: CommitDecision | undefined;
   const currentKey = typeof keyOrGetter === "string" ? () => keyOrGetter : keyOrGetter;
@@ -120,7 +120,7 @@ export async function commit(
   const answer = decision?.action === "delete" ? decision.answer : undefined;
   const entry = ctx.dryRun && action !== "none" ? undefined : outcome.entry;
   // an object in another version is converted, which may need a webhook
-  const read = (): KubeObject => (entry ? decodeEntry(entry, kind) : object);
+  const read = (): ApiObject => (entry ? decodeEntry(entry, kind) : object);
   const responseObject = answer ?? (kind.storedAs || isConvertedOutside(kind) ? await retryWhilePending(read) : read());
   return { object: responseObject, entry, action, created: outcome.previous === undefined };
 }

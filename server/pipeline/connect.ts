@@ -1,6 +1,6 @@
 /** What is asked below an object by something else than a view of it: `pods/binding`, `pods/exec`. */
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { schemaOfKind } from "../../api/kinds/schema/index.js";
 import type { AdmissionAttributes, ObjectType } from "./admission/types.js";
 import { decideWithoutWrite } from "./deciding.js";
@@ -21,9 +21,9 @@ export function subresourceBodyType(kind: Kind, subresource: string): ObjectType
   return schema ? { group, version, kind: name, schema } : kind;
 }
 
-interface AdmittedBody {
+interface AdmittedBody<T> {
   /** As the mutating part of admission has left it. */
-  readonly body: KubeObject;
+  readonly body: T;
   /** Runs the other part: to be called as soon as nothing but admission stands against the body. */
   validate(): void;
 }
@@ -32,12 +32,12 @@ interface AdmittedBody {
  * The body of a POST on such a subresource, which is admitted like any new object. Source:
  * handlers.CreateNamedResource.
  */
-export function admitBody(
+export function admitBody<T extends ApiObject>(
   services: DecisionServices,
   ctx: RequestContext,
   target: RequestTarget,
-  given: KubeObject,
-): AdmittedBody {
+  given: T,
+): AdmittedBody<T> {
   const { kind, subresource, namespace, name } = target;
   const type = subresourceBodyType(kind, subresource);
   const object = copyToEdit({ ...given, kind: type.kind, apiVersion: apiVersionOf(type) });
@@ -70,7 +70,7 @@ export async function admitConnection(
   const { kind, subresource, namespace, name } = target;
   const type = subresourceBodyType(kind, subresource);
   await decideWithoutWrite(services, (deciding) => {
-    const object = { kind: type.kind, apiVersion: apiVersionOf(type), ...options } as KubeObject;
+    const object = { kind: type.kind, apiVersion: apiVersionOf(type), ...options } as ApiObject;
     const attributes: AdmissionAttributes = {
       operation: "CONNECT",
       kind,

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { forbiddenStatusError } from "../auth/forbidden.js";
 import { bareError } from "../errors.js";
 import type { CommitDecision } from "./commit.js";
@@ -12,7 +12,7 @@ export function createByUpdate(
   services: DecisionServices,
   ctx: RequestContext,
   target: RequestTarget,
-  object: KubeObject,
+  object: ApiObject,
 ): CommitDecision {
   setTypeMeta(object, target.kind);
   const attributes = newObjectAttributes(target, object);

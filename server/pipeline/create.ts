@@ -1,5 +1,5 @@
 import { type Kind, storageKey } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { ApiError, alreadyExists, bareError } from "../errors.js";
 import { commit } from "./commit.js";
 import { PendingDecision } from "./deciding.js";
@@ -23,7 +23,7 @@ export async function create(
   services: Services,
   ctx: RequestContext,
   target: RequestTarget,
-  input: KubeObject,
+  input: ApiObject,
 ): Promise<VerbResponse> {
   const { kind } = target;
   const hook = getResourceHook(services, kind);
@@ -43,7 +43,7 @@ async function createNamed(
   services: Services,
   ctx: RequestContext,
   target: RequestTarget,
-  input: KubeObject,
+  input: ApiObject,
   name: string,
 ): Promise<VerbResponse> {
   const { kind, namespace } = target;
@@ -74,12 +74,12 @@ async function createNamed(
 }
 
 /** An unparsable resourceVersion is ignored. Source: etcd3 store.Create. */
-function checkNoResourceVersion({ metadata: { resourceVersion = "" } }: KubeObject): void {
+function checkNoResourceVersion({ metadata: { resourceVersion = "" } }: ApiObject): void {
   if (validateResourceVersion(resourceVersion) === undefined && Number(resourceVersion) !== 0)
     throw bareError("resourceVersion should not be set on objects to be created");
 }
 
-function existsError(kind: Kind, object: KubeObject, current: KubeObject): ApiError {
+function existsError(kind: Kind, object: ApiObject, current: ApiObject): ApiError {
   const error = alreadyExists(resourceName(kind), object.metadata.name ?? "");
   // also if the object has both a name and a generateName
   if (object.metadata.generateName) return generatedNameConflict(kind, error);

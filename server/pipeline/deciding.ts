@@ -112,12 +112,12 @@ class WriteAttempts implements DecisionServices {
 
   uid(): string {
     this.#uids[this.#nextUid] ??= this.#services.uid();
-    return this.#uids[this.#nextUid++] as string;
+    return this.#uids[this.#nextUid++];
   }
 
   random(): number {
     this.#randoms[this.#nextRandom] ??= this.#services.random();
-    return this.#randoms[this.#nextRandom++] as number;
+    return this.#randoms[this.#nextRandom++];
   }
 
   callExternal<T>(calls: readonly ExternalCall<T>[]): T[] {

@@ -1,5 +1,5 @@
 import { apiVersionOf, isConvertedOutside, type Kind, storageKey, storedKind } from "../../api/kinds/kind.js";
-import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
+import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import { milliseconds } from "../../api/machinery/int64.js";
 import { contains } from "../../api/machinery/lists.js";
 import { conflict, notFound } from "../errors.js";
@@ -22,7 +22,7 @@ import type { DecisionServices, RequestContext, RequestTarget, Services, VerbRes
 /** metav1.DeleteOptions, decoded and validated. */
 export interface DeleteParameters {
   readonly gracePeriodSeconds?: number;
-  readonly propagationPolicy?: "Background" | "Foreground" | "Orphan";
+  readonly propagationPolicy?: string;
   /** Legacy: true means Orphan; overrides everything. */
   readonly orphanDependents?: boolean;
   readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
@@ -76,7 +76,7 @@ export async function remove(
   });
   // a client that says orphanDependents=false is told whether the object is still there (handlers.DeleteResource)
   const later = options.orphanDependents === false ? 202 : 200;
-  const after = async (object: KubeObject): Promise<void> => {
+  const after = async (object: ApiObject): Promise<void> => {
     if (!ctx.dryRun) await getResourceHook(services, kind)?.afterDelete?.(object, ctx, services);
   };
   if (fate === "gone") {
@@ -84,7 +84,7 @@ export async function remove(
     return deletionResponse(target.kind, done.object, 200);
   }
   if (fate === "pending") return deletionResponse(target.kind, done.object, later);
-  const shown = (): Promise<KubeObject> =>
+  const shown = (): Promise<ApiObject> =>
     decideWithoutWrite(services, (deciding) => toServedVersion(target.kind, done.object, deciding));
   if (fate === "marked") {
     const { entry } = done;
@@ -110,7 +110,7 @@ export function warnOfPropagation(kind: Kind, ctx: RequestContext, options: Dele
 }
 
 /** `object` is in its stored form. Source: registry.Store.finalizeDelete. */
-function deletionResponse(kind: Kind, object: KubeObject, code: VerbResponse["code"]): VerbResponse {
+function deletionResponse(kind: Kind, object: ApiObject, code: VerbResponse["code"]): VerbResponse {
   if (kind.returnDeletedObject) return objectResponse(code, toServedVersion(kind, object));
   const details = {
     name: object.metadata.name,
@@ -125,12 +125,12 @@ function decide(
   services: DecisionServices,
   ctx: RequestContext,
   deletion: Deletion,
-  current: KubeObject | undefined,
+  current: ApiObject | undefined,
 ): [CommitDecision, DeletionOutcome] {
   const { target, options } = deletion;
   const kind = storedKind(target.kind);
   if (!current) throw notFound(resourceName(target.kind), target.name);
-  const mark = (object: KubeObject): CommitDecision => {
+  const mark = (object: ApiObject): CommitDecision => {
     const next = canonicalize(kind, object, current);
     return sameContent(next, current) ? { action: "none", object: current } : { action: "put", object: next };
   };
@@ -141,7 +141,7 @@ function decide(
   }
   checkPreconditions(kind, current, options);
 
-  const object: KubeObject = {
+  const object: ApiObject = {
     kind: kind.kind,
     apiVersion: apiVersionOf(kind),
     ...current,
@@ -168,7 +168,7 @@ function admit(
   ctx: RequestContext,
   { target, of }: Deletion,
   options: DeleteParameters,
-  current: KubeObject,
+  current: ApiObject,
 ): void {
   if (of.unadmitted) return;
   const { kind, namespace } = target;
@@ -191,7 +191,7 @@ function admit(
 
 export function checkPreconditions(
   { group, kind }: Kind,
-  { metadata }: KubeObject,
+  { metadata }: ApiObject,
   { preconditions }: DeleteParameters,
 ): void {
   if (!preconditions) return;
@@ -213,7 +213,7 @@ function applyGracePeriod(
   services: DecisionServices,
   kind: Kind,
   meta: ObjectMeta,
-  object: KubeObject,
+  object: ApiObject,
   options: DeleteParameters,
 ): number | undefined | "pending" {
   if (!kind.gracefulDeletion) return undefined;

@@ -1,4 +1,5 @@
 import { storageKey } from "../../api/kinds/kind.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { bareError, notFound, tooLargeResourceVersion } from "../errors.js";
 import { getComputed } from "./computed.js";
 import { entryResponse, resourceName } from "./objects.js";
@@ -9,8 +10,12 @@ import type { RequestTarget, Services, VerbResponse } from "./types.js";
  * GET on one object or a view of it. `resourceVersion`: "" and "0" read the current state; other versions must not be
  * in the future. Source: etcd3 store.Get.
  */
-export function get(services: Services, target: RequestTarget, resourceVersion = ""): VerbResponse {
-  if (target.kind.computed) return getComputed(services, target);
+export function get<T extends ApiObject>(
+  services: Services,
+  target: RequestTarget<T>,
+  resourceVersion = "",
+): VerbResponse<T> {
+  if (target.kind.computed) return getComputed(services, target) as VerbResponse<T>;
   const version = parseResourceVersion(resourceVersion, bareError);
   if (version > services.store.revision)
     throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);

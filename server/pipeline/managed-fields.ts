@@ -1,5 +1,5 @@
 import { apiVersionOf, convert, isConvertedOutside, type Kind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { knownIn } from "../../api/kinds/releases/rules.js";
 import { isRetiredForm } from "../../api/kinds/retired.js";
 import { DecodeError } from "../codec/errors.js";
@@ -20,7 +20,7 @@ export const printKind = (kind: Kind): string => `${kind.group}/${kind.version},
  * What is applied may hold values of the wrong type; here is where it is read first. Source: Scheme.unstructuredToTyped
  * by way of merge.Updater.
  */
-function readApplied(kind: Kind, object: KubeObject): KubeObject {
+function readApplied(kind: Kind, object: ApiObject): ApiObject {
   try {
     return canonicalize(kind, object);
   } catch (error) {
@@ -72,13 +72,13 @@ export function createVersionConverter(
  * metadata.managedFields after a create, update or patch by this request. Returns the object with them (it may be the
  * one given).
  */
-export function trackUpdate(
+export function trackUpdate<T extends ApiObject>(
   services: ReadServices,
   ctx: RequestContext,
   { kind, subresource }: Pick<RequestTarget, "kind" | "subresource">,
-  live: KubeObject | undefined,
-  next: KubeObject,
-): KubeObject {
+  live: ApiObject | undefined,
+  next: T,
+): T {
   const { resetFields } = getFieldRules(kind, subresource);
   const { convert, isForm } = createVersionConverter(services, kind);
   return updateManagedFields({

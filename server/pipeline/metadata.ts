@@ -1,5 +1,5 @@
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
-import type { KubeObject, OwnerReference } from "../../api/kinds/object.js";
+import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";
 import { badRequest } from "../errors.js";
 import { copyToEdit } from "./objects.js";
 import type { RequestContext, RequestTarget } from "./types.js";
@@ -14,7 +14,7 @@ const SYSTEM_FIELDS = [
 ] as const;
 
 /** Copies the object of a POST without what only the server may say. Source: rest.WipeObjectMetaSystemFields. */
-export function wipeSystemFields(given: KubeObject, { kind, namespace }: RequestTarget): KubeObject {
+export function wipeSystemFields(given: ApiObject, { kind, namespace }: RequestTarget): ApiObject {
   const object = copyToEdit(given);
   for (const field of SYSTEM_FIELDS) delete object.metadata[field];
   ensureNamespace(object, kind, namespace);
@@ -22,7 +22,7 @@ export function wipeSystemFields(given: KubeObject, { kind, namespace }: Request
 }
 
 /** Fills in or checks metadata.namespace. Source: rest.EnsureObjectNamespaceMatchesRequestNamespace. */
-export function ensureNamespace(object: KubeObject, kind: Kind, namespace: string): void {
+export function ensureNamespace(object: ApiObject, kind: Kind, namespace: string): void {
   const expected = kind.namespaced ? namespace : "";
   const actual = object.metadata.namespace ?? "";
   if (actual === expected) return;
@@ -32,7 +32,7 @@ export function ensureNamespace(object: KubeObject, kind: Kind, namespace: strin
 }
 
 /** The body's name must be the URL's, and so must its namespace. Source: handlers.checkName. */
-export function checkName(object: KubeObject, target: RequestTarget): void {
+export function checkName(object: ApiObject, target: RequestTarget): void {
   checkNameOnly(object, target);
   const { namespace } = object.metadata;
   if (target.namespace && namespace && namespace !== target.namespace)
@@ -41,7 +41,7 @@ export function checkName(object: KubeObject, target: RequestTarget): void {
     );
 }
 
-export function checkNameOnly({ metadata: { name } }: KubeObject, target: RequestTarget): void {
+export function checkNameOnly({ metadata: { name } }: ApiObject, target: RequestTarget): void {
   if (!name)
     throw badRequest(`the name of the object (${target.name} based on URL) was undeterminable: name must be provided`);
   if (name !== target.name)
@@ -49,13 +49,13 @@ export function checkNameOnly({ metadata: { name } }: KubeObject, target: Reques
 }
 
 /** kind and apiVersion as the kind has them. */
-export function setTypeMeta(object: KubeObject, kind: Kind): void {
+export function setTypeMeta(object: ApiObject, kind: Kind): void {
   object.kind = kind.kind;
   object.apiVersion = apiVersionOf(kind);
 }
 
 /** Folds equal ownerReferences, with upstream's warning. Source: handlers.dedupOwnerReferencesAndAddWarning. */
-export function dedupOwnerReferences(object: KubeObject, ctx: RequestContext, afterAdmission: boolean): void {
+export function dedupOwnerReferences(object: ApiObject, ctx: RequestContext, afterAdmission: boolean): void {
   const refs = object.metadata.ownerReferences;
   if (!refs || refs.length < 2) return;
   const kept = new Map<string, OwnerReference>();

@@ -1,5 +1,5 @@
 import { storageKey } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { errorsIn, warningsIn } from "../../api/kinds/releases/findings.js";
 import { dropDisabledFields } from "../../api/kinds/releases/rules.js";
 import { bareError, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../errors.js";
@@ -28,7 +28,7 @@ export interface ObjectChange {
    * The new object, which will be edited, with its managedFields already up to date; a new one for each decision.
    * `current` is shared and must not be written into; it is undefined when nothing is there and `allowCreate` holds.
    */
-  transform(current: KubeObject | undefined, services: DecisionServices): KubeObject;
+  transform(current: ApiObject | undefined, services: DecisionServices): ApiObject;
   /** A missing name is created. */
   readonly allowCreate: boolean;
   /** The uid the body names, if it names one: another uid is a conflict (PUT only). */
@@ -37,7 +37,7 @@ export interface ObjectChange {
    * What admission is shown of an object where that is a type of its own, as a Scale is. Then `transform` has the new
    * one admitted before it is written into the object.
    */
-  readonly admissionView?: { readonly type: ObjectType; of(object: KubeObject): KubeObject };
+  readonly admissionView?: { readonly type: ObjectType; of(object: ApiObject): ApiObject };
 }
 
 /**
@@ -83,7 +83,7 @@ function decide(
   ctx: RequestContext,
   target: RequestTarget,
   change: ObjectChange,
-  current: KubeObject | undefined,
+  current: ApiObject | undefined,
 ): CommitDecision {
   const { kind, subresource } = target;
   if (!current) {
@@ -138,7 +138,7 @@ function uidPrecondition(
   target: RequestTarget,
   dryRun: boolean,
   wanted: string,
-  current: KubeObject | undefined,
+  current: ApiObject | undefined,
 ): Error {
   const key = storageKey(target.kind, target.namespace, target.name);
   return conflict(
@@ -148,7 +148,7 @@ function uidPrecondition(
   );
 }
 
-function checkVersion(target: RequestTarget, object: KubeObject, current: KubeObject): void {
+function checkVersion(target: RequestTarget, object: ApiObject, current: ApiObject): void {
   const { kind } = target;
   const version = object.metadata.resourceVersion ?? "";
   const versionError = version === "" ? undefined : validateResourceVersion(version);
@@ -174,9 +174,9 @@ function beforeUpdate(
   services: DecisionServices,
   ctx: RequestContext,
   target: RequestTarget,
-  object: KubeObject,
-  current: KubeObject,
-): KubeObject {
+  object: ApiObject,
+  current: ApiObject,
+): ApiObject {
   const { kind, subresource } = target;
   ensureNamespace(object, kind, target.namespace);
   const { release } = services.kinds;
@@ -213,7 +213,7 @@ function beforeUpdate(
 }
 
 /** The deletion that was held up may finish. Source: registry.ShouldDeleteDuringUpdate. */
-function shouldDeleteDuringUpdate(next: KubeObject, current: KubeObject): boolean {
+function shouldDeleteDuringUpdate(next: ApiObject, current: ApiObject): boolean {
   if ((next.metadata.finalizers?.length ?? 0) > 0 || !current.metadata.deletionTimestamp) return false;
   return (current.metadata.deletionGracePeriodSeconds ?? 0) === 0;
 }

@@ -3,7 +3,7 @@
  * rest.BeforeCreate.
  */
 import type { Kind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { errorsIn, warningsIn } from "../../api/kinds/releases/findings.js";
 import { dropDisabledFields } from "../../api/kinds/releases/rules.js";
 import { invalid } from "../errors.js";
@@ -17,7 +17,7 @@ import { prepareForCreate, validateCreate } from "./strategy.js";
 import type { DecisionServices, RequestContext, RequestTarget } from "./types.js";
 
 interface NewObjectAttributes extends AdmissionAttributes {
-  readonly object: KubeObject;
+  readonly object: ApiObject;
 }
 
 /** Makes of a POST's body an object to be edited, with defaults and managed fields. */
@@ -25,8 +25,8 @@ export function initializeNewObject(
   services: DecisionServices,
   ctx: RequestContext,
   target: RequestTarget,
-  given: KubeObject,
-): KubeObject {
+  given: ApiObject,
+): ApiObject {
   const { kind } = target;
   const object = wipeSystemFields(given, target);
   setTypeMeta(object, kind);
@@ -39,7 +39,7 @@ export function initializeNewObject(
  * Describes a new object for admission. A name that is yet to be generated shows as its prefix. Source:
  * admission.extractResourceName.
  */
-export function newObjectAttributes({ kind, namespace }: RequestTarget, object: KubeObject): NewObjectAttributes {
+export function newObjectAttributes({ kind, namespace }: RequestTarget, object: ApiObject): NewObjectAttributes {
   const name = object.metadata.name || (object.metadata.generateName ?? "");
   return { operation: "CREATE", kind, subresource: "", namespace, name, object, old: undefined };
 }
@@ -60,7 +60,7 @@ export function prepareNewObject(
   services: DecisionServices,
   ctx: RequestContext,
   target: RequestTarget,
-  object: KubeObject,
+  object: ApiObject,
   name: string,
 ): void {
   const { kind } = target;
@@ -110,7 +110,7 @@ export function validateNewObject(
   return { action: "put", object: isMutated ? pruneUnknownFields(kind, next) : next };
 }
 
-function readBackObject(kind: Kind, object: KubeObject): KubeObject {
+function readBackObject(kind: Kind, object: ApiObject): ApiObject {
   kind.readBack?.(object);
   return canonicalize(kind, object);
 }

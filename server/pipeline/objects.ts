@@ -1,6 +1,6 @@
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import { apiVersionOf, isConvertedOutside, type Kind, storedKind } from "../../api/kinds/kind.js";
-import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
+import type { ApiObject, ObjectMeta, Unstructured } from "../../api/kinds/object.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import { cloneJson, define, RawText } from "../../api/machinery/exact.js";
 import { isShrinkableEntry } from "../../storage/entry.js";
@@ -21,20 +21,20 @@ import { convertByWebhook, convertInDecision, forEachConcurrently } from "./webh
  * The parsed object of a stored entry, with kind and apiVersion. It is parsed (and converted) once for each entry and
  * shared: never modify it.
  */
-export function decodeEntry(entry: KeyValue, kind: Kind): KubeObject {
+export function decodeEntry<T extends ApiObject>(entry: KeyValue, kind: Kind<T>): T {
   const own = toServedEntry(entry, kind);
   own.memo ??= parseEntry(own, kind);
-  return own.memo as KubeObject;
+  return own.memo as T;
 }
 
-function parseEntry(entry: KeyValue, kind: Kind): KubeObject {
+function parseEntry(entry: KeyValue, kind: Kind): ApiObject {
   const content = entry.content ?? entry.bytes;
   const stored = isInexact(content)
     ? decodeExact(content.toString(), kind.schema)
     : (parsedText(entry, content, kind) as object);
-  const object = { kind: kind.kind, apiVersion: apiVersionOf(kind), ...stored } as KubeObject;
+  const object = { kind: kind.kind, apiVersion: apiVersionOf(kind), ...stored } as ApiObject;
   // custom objects are stored with sorted keys, but returned with metadata in the struct's order
-  return kind.schema.builtIn ? object : (canonical(kind.schema, object) as KubeObject);
+  return kind.schema.builtIn ? object : (canonical(kind.schema, object) as ApiObject);
 }
 
 /** Informers read the entries of a large store in the order of their keys, where neighbours have much in common. */
@@ -56,7 +56,7 @@ class ServedEntry implements KeyValue {
 
   constructor(
     stored: KeyValue,
-    readonly memo: KubeObject,
+    readonly memo: ApiObject,
     private readonly schema: KindSchema,
   ) {
     this.key = stored.key;
@@ -126,21 +126,21 @@ export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
 }
 
 /** A custom object in the version in which it was written. */
-export const readWrittenObject = (entry: KeyValue, kind: Kind): KubeObject =>
-  (entry.memo ?? parseEntry(entry, storedKind(kind))) as KubeObject;
+export const readWrittenObject = (entry: KeyValue, kind: Kind): ApiObject =>
+  (entry.memo ?? parseEntry(entry, storedKind(kind))) as ApiObject;
 
 /** Whether an entry contains this object, with the same version and schema. `object` is in its stored form. */
-export const isStored = (entry: KeyValue, kind: Kind, object: KubeObject): boolean =>
+export const isStored = (entry: KeyValue, kind: Kind, object: ApiObject): boolean =>
   kind.schema.builtIn || isAsWritten(entry, kind) || sameContent(readWrittenObject(entry, kind), object);
 
-const findVersion = ({ apiVersion = "" }: KubeObject, kind: Kind): Kind | undefined =>
+const findVersion = ({ apiVersion = "" }: ApiObject, kind: Kind): Kind | undefined =>
   apiVersion === apiVersionOf(kind) ? kind : kind.versions?.find(apiVersion);
 
 /**
  * The version in which a custom object was written. Source: apiextensions-apiserver
  * pkg/apiserver/conversion/converter.go ConvertToVersion.
  */
-function writtenVersion(object: KubeObject, kind: Kind): Kind {
+function writtenVersion(object: ApiObject, kind: Kind): Kind {
   const version = findVersion(object, kind);
   if (!version) throw bareError(`request to convert CR from an invalid group/version: ${object.apiVersion}`);
   return version;
@@ -154,18 +154,18 @@ export const isReadable = (entry: KeyValue, kind: Kind): boolean =>
  * A custom object with the current schema: changes of the definition take effect at once. Source:
  * customresource_handler.go crdConversionRESTOptionsGetter.
  */
-function readWithSchema(entry: KeyValue, kind: Kind, stored: KubeObject): KeyValue {
+function readWithSchema(entry: KeyValue, kind: Kind, stored: ApiObject): KeyValue {
   const read = decodeLoosely(kind.schema, stored);
   kind.defaults?.(read);
   return sameJson(read, stored) ? entry : new ServedEntry(entry, read, kind.schema);
 }
 
 /** The converted entry without unknown fields. It gets no defaults, because the stored version has its own. */
-const readAs = (entry: KeyValue, kind: Kind, object: KubeObject): KeyValue =>
+const readAs = (entry: KeyValue, kind: Kind, object: ApiObject): KeyValue =>
   new ServedEntry(entry, coerceConverted(kind, object), kind.schema);
 
 /** Source: customresource_handler.go schemaCoercingConverter, whose errors have no reason. */
-function coerceConverted(kind: Kind, converted: KubeObject): KubeObject {
+function coerceConverted(kind: Kind, converted: ApiObject): ApiObject {
   try {
     return decodeLoosely(kind.schema, converted);
   } catch (error) {
@@ -209,9 +209,9 @@ export function ensureConverted(entries: readonly KeyValue[], kind: Kind): void 
 /** An object in its stored version. */
 export function toStorageVersion(
   kind: Kind,
-  object: KubeObject,
+  object: ApiObject,
   services: Pick<DecisionServices, "callExternal">,
-): KubeObject {
+): ApiObject {
   if (!kind.storedAs) return object;
   const { kind: to, toStored } = kind.storedAs;
   if (!isConvertedOutside(kind)) return canonicalize(to, toStored(object));
@@ -224,9 +224,9 @@ export function toStorageVersion(
 /** A stored object in the kind's own version. */
 export function toServedVersion(
   kind: Kind,
-  stored: KubeObject,
+  stored: ApiObject,
   services?: Pick<DecisionServices, "callExternal">,
-): KubeObject {
+): ApiObject {
   if (!kind.storedAs) return stored;
   return services && isConvertedOutside(kind)
     ? coerceConverted(kind, convertInDecision(services, stored, kind))
@@ -237,13 +237,13 @@ export function toServedVersion(
  * A copy of an object that may be edited. Its managedFields are shared and must not be modified: their decoded form is
  * cached by identity.
  */
-export function copyToEdit(object: KubeObject): KubeObject {
+export function copyToEdit<T extends ApiObject>(object: T): T {
   const given = object.metadata as Readonly<Record<string, unknown>>;
   const metadata: Record<string, unknown> = {};
   for (const key in given) define(metadata, key, key === "managedFields" ? given[key] : cloneJson(given[key]));
   const copy: Record<string, unknown> = {};
   for (const key in object) define(copy, key, key === "metadata" ? metadata : cloneJson(object[key]));
-  return copy as KubeObject;
+  return copy as T;
 }
 
 /** The metadata with the resourceVersion in Go's order, between uid and generation. */
@@ -260,7 +260,7 @@ function withResourceVersion(meta: ObjectMeta, resourceVersion: string): ObjectM
 
 /** The stored text of a built-in kind's object. */
 function serializeForStorage(object: unknown): string {
-  const { kind: _, apiVersion: __, ...stored } = object as KubeObject;
+  const { kind: _, apiVersion: __, ...stored } = object as ApiObject;
   return storedText(stored);
 }
 
@@ -270,8 +270,8 @@ const PARSED: ParsedForm = { text: serializeForStorage, share: shareParts };
  * The stored bytes of an object (in its stored version) at a revision, and the equal parsed object. The given object is
  * not kept.
  */
-export function encodeAt(object: KubeObject, revision: number, schema?: KindSchema): EncodedValue {
-  const memo: KubeObject = { ...object, metadata: withResourceVersion(object.metadata, String(revision)) };
+export function encodeAt(object: ApiObject, revision: number, schema?: KindSchema): EncodedValue {
+  const memo: ApiObject = { ...object, metadata: withResourceVersion(object.metadata, String(revision)) };
   if (schema?.builtIn !== false) {
     return { bytes: serializeForStorage(memo), memo, form: PARSED };
   }
@@ -284,7 +284,7 @@ export function encodeAt(object: KubeObject, revision: number, schema?: KindSche
 /**
  * The same for the tombstone of an unchanged object, whose text differs from the entry's only in the resourceVersion.
  */
-export function encodeDeleted(entry: KeyValue, object: KubeObject, revision: number, schema: KindSchema): EncodedValue {
+export function encodeDeleted(entry: KeyValue, object: ApiObject, revision: number, schema: KindSchema): EncodedValue {
   const text = isShrinkableEntry(entry) ? entry.content : undefined;
   if (typeof text !== "string" || !text.startsWith('{"metadata":{')) return encodeAt(object, revision, schema);
   // only names and the UID stand before it, and quotes in them are escaped
@@ -314,25 +314,25 @@ export function fromReplicaText(kind: Kind | undefined, text: string): EncodedVa
  */
 export function canonicalize(
   kind: Pick<Kind, "group" | "version" | "kind" | "schema">,
-  object: KubeObject,
-  stored?: KubeObject,
-): KubeObject {
+  object: ApiObject,
+  stored?: ApiObject,
+): ApiObject {
   const {
     kind: _,
     apiVersion: __,
     ...rest
-  } = canonical(kind.schema, object, stored && sharedMembers(object, stored)) as KubeObject;
-  return { kind: kind.kind, apiVersion: apiVersionOf(kind), ...rest } as KubeObject;
+  } = canonical(kind.schema, object, stored && sharedMembers(object, stored)) as ApiObject;
+  return { kind: kind.kind, apiVersion: apiVersionOf(kind), ...rest } as ApiObject;
 }
 
 /**
  * A canonical object without fields that its schema does not know. Objects of built-in kinds never have such fields.
  */
-export const pruneUnknownFields = ({ schema }: Kind, object: KubeObject): KubeObject =>
+export const pruneUnknownFields = ({ schema }: Kind, object: ApiObject): ApiObject =>
   schema.builtIn ? object : decodeLoosely(schema, object);
 
 /** The members that both objects share, by identity. */
-function sharedMembers(object: KubeObject, stored: KubeObject): ReadonlySet<unknown> {
+function sharedMembers(object: Unstructured, stored: Unstructured): ReadonlySet<unknown> {
   const common = new Set<unknown>();
   for (const name in stored) {
     const part = stored[name];
@@ -342,7 +342,7 @@ function sharedMembers(object: KubeObject, stored: KubeObject): ReadonlySet<unkn
 }
 
 /** Whether two objects are equal except for their resourceVersion. */
-export function sameContent(a: KubeObject, b: KubeObject): boolean {
+export function sameContent(a: ApiObject, b: ApiObject): boolean {
   return sameJson(
     { ...a, metadata: { ...a.metadata, resourceVersion: "" } },
     { ...b, metadata: { ...b.metadata, resourceVersion: "" } },
@@ -395,14 +395,14 @@ export function timestamp(ms: number): string {
 }
 
 /** An answer from the store. Its object is parsed only if code reads it: stored bytes can be sent without parsing. */
-class StoredResponse implements VerbResponse {
+class StoredResponse<T extends ApiObject> implements VerbResponse<T> {
   readonly apiVersion: string;
   readonly kind: string;
   /** In the served version. */
   readonly entry: KeyValue;
   constructor(
     readonly code: VerbResponse["code"],
-    private readonly of: Kind,
+    private readonly of: Kind<T>,
     private readonly stored: KeyValue,
   ) {
     this.apiVersion = apiVersionOf(of);
@@ -410,16 +410,19 @@ class StoredResponse implements VerbResponse {
     this.entry = toServedEntry(stored, of);
   }
 
-  get object(): KubeObject {
+  get object(): T {
     return decodeEntry(this.stored, this.of);
   }
 }
 
-export const entryResponse = (code: VerbResponse["code"], kind: Kind, entry: KeyValue): VerbResponse =>
-  new StoredResponse(code, kind, entry);
+export const entryResponse = <T extends ApiObject>(
+  code: VerbResponse["code"],
+  kind: Kind<T>,
+  entry: KeyValue,
+): VerbResponse<T> => new StoredResponse(code, kind, entry);
 
 /** An answer that is not stored (dry run, Scale, …). */
-export const objectResponse = (code: VerbResponse["code"], object: KubeObject): VerbResponse => ({
+export const objectResponse = <T extends ApiObject>(code: VerbResponse["code"], object: T): VerbResponse<T> => ({
   code,
   apiVersion: object.apiVersion ?? "",
   kind: object.kind ?? "",

@@ -1,6 +1,6 @@
 import { goPlain, isObject } from "../../api/kinds/go-fmt.js";
 import { apiVersionOf, convert, type Kind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { NEWEST, type Release } from "../../api/kinds/releases/index.js";
 import { knownIn } from "../../api/kinds/releases/rules.js";
 import type { BuiltInSchema, KindSchema } from "../../api/kinds/schema/schema.js";
@@ -97,7 +97,7 @@ export function patch(
 }
 
 /** What a patch made of an object that may have become one in another form of its kind, which is read as such. */
-function decodeInVersion(kind: Kind, form: Kind, given: KubeObject): Decoded {
+function decodeInVersion(kind: Kind, form: Kind, given: ApiObject): Decoded {
   checkTypeMeta(kind, given);
   const decoded = decodeValue(form.schema, given);
   const fault = form.conversionFault?.(decoded.object);
@@ -114,10 +114,10 @@ function decodeInVersion(kind: Kind, form: Kind, given: KubeObject): Decoded {
 function applyPatch(
   ctx: RequestContext,
   { schema, release = NEWEST }: { readonly schema: KindSchema; readonly release?: Release },
-  current: KubeObject,
+  current: ApiObject,
   request: PatchBody,
-  decode = (given: KubeObject): Decoded => decodeValue(schema, given),
-): KubeObject {
+  decode = (given: ApiObject): Decoded => decodeValue(schema, given),
+): ApiObject {
   const { type, body } = request;
   const strict: string[] = [...(request.strictErrors ?? [])];
   let value: unknown;
@@ -159,16 +159,16 @@ function applyPatch(
 }
 
 /** Upstream decodes the text of the patched document, whose order of keys decides which errors come first. */
-function decodeInOrder(decode: (given: KubeObject) => Decoded, value: unknown, text: () => string): Decoded {
+function decodeInOrder(decode: (given: ApiObject) => Decoded, value: unknown, text: () => string): Decoded {
   try {
-    return decode(value as KubeObject);
+    return decode(value as ApiObject);
   } catch (error) {
-    if (error instanceof DecodeError) decode(parsePatchText(text()) as KubeObject);
+    if (error instanceof DecodeError) decode(parsePatchText(text()) as ApiObject);
     throw error;
   }
 }
 
-function gvkOf({ apiVersion = "", kind = "" }: KubeObject): { group: string; version: string; kind: string } {
+function gvkOf({ apiVersion = "", kind = "" }: ApiObject): { group: string; version: string; kind: string } {
   const slash = apiVersion.indexOf("/");
   return { group: apiVersion.slice(0, Math.max(slash, 0)), version: apiVersion.slice(slash + 1), kind };
 }
@@ -187,11 +187,11 @@ function applyServerSide(
   services: ReadServices,
   ctx: RequestContext,
   target: RequestTarget,
-  current: KubeObject | undefined,
+  current: ApiObject | undefined,
   request: PatchBody,
-): KubeObject {
+): ApiObject {
   const { kind, subresource } = target;
-  const patchObject = request.body as KubeObject;
+  const patchObject = request.body as ApiObject;
   checkApplied(kind, patchObject);
   const { object, merged } = apply({
     schema: kind.schema,
@@ -237,10 +237,10 @@ function applyScale(
   services: ReadServices,
   ctx: RequestContext,
   target: RequestTarget,
-  scale: KubeObject,
+  scale: ApiObject,
   request: PatchBody,
-): KubeObject {
-  const patchObject = request.body as KubeObject;
+): ApiObject {
+  const patchObject = request.body as ApiObject;
   checkApplied(SCALE_KIND, patchObject);
   const isCustom = !target.kind.schema.builtIn;
   if (isCustom && !scale.metadata.managedFields?.length)
@@ -261,11 +261,11 @@ function applyScale(
   return decodeApplied(SCALE_KIND, patchObject, object);
 }
 
-const describeApplied = (kind: Kind, { metadata }: KubeObject): string =>
+const describeApplied = (kind: Kind, { metadata }: ApiObject): string =>
   `(${metadata?.namespace ?? ""}/${metadata?.name ?? ""}; ${printKind(kind)})`;
 
 /** The result of an apply in its struct's form. */
-function decodeApplied(kind: Kind, patchObject: KubeObject, merged: KubeObject): KubeObject {
+function decodeApplied(kind: Kind, patchObject: ApiObject, merged: ApiObject): ApiObject {
   try {
     return fromUnstructured(kind.schema, merged).object;
   } catch (error) {
@@ -275,7 +275,7 @@ function decodeApplied(kind: Kind, patchObject: KubeObject, merged: KubeObject):
   }
 }
 
-function checkApplied(kind: Pick<Kind, "group" | "version" | "kind">, object: KubeObject): void {
+function checkApplied(kind: Pick<Kind, "group" | "version" | "kind">, object: ApiObject): void {
   const expected = apiVersionOf(kind);
   if ((object.apiVersion ?? expected) === expected && (object.kind ?? kind.kind) === kind.kind) return;
   // what is no text is none

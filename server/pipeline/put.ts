@@ -1,4 +1,5 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { KindHook } from "../../api/kinds/kind.js";
+import type { ApiObject, Unstructured } from "../../api/kinds/object.js";
 import { trackUpdate } from "./managed-fields.js";
 import { checkName, dedupOwnerReferences, ensureNamespace } from "./metadata.js";
 import { mutate, mutateInTransaction, type ObjectChange } from "./mutate.js";
@@ -6,11 +7,11 @@ import { copyToEdit } from "./objects.js";
 import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
 /** PUT on an object or on a view of it. `given` is decoded and has no defaults yet. Source: handlers.UpdateResource. */
-export function put(
+export function put<T extends ApiObject>(
   services: Services,
   ctx: RequestContext,
-  target: RequestTarget,
-  given: KubeObject,
+  target: RequestTarget<T>,
+  given: T,
 ): Promise<VerbResponse> {
   const { kind } = target;
   const object = { ...given, metadata: { ...given.metadata } };
@@ -28,35 +29,35 @@ export function put(
   });
 }
 
-type Edit = (current: KubeObject) => KubeObject | undefined;
+type Edit<T = ApiObject> = KindHook<[current: T], T | undefined>;
 
 /**
  * Read-modify-write inside the commit, for the in-process client: `edit` gets the shared current object and returns a
  * new one, or undefined (or the same) to leave things
  * as they are.
  */
-export const modify = (
+export const modify = <T extends ApiObject>(
   services: Services,
   ctx: RequestContext,
-  target: RequestTarget,
-  edit: Edit,
+  target: RequestTarget<T>,
+  edit: Edit<T>,
 ): Promise<VerbResponse> => mutate(services, ctx, target, editToChange(ctx, target, edit));
 
 /** The same as part of another write. */
-export const modifyInTransaction = (
+export const modifyInTransaction = <T extends ApiObject>(
   services: DecisionServices,
   ctx: RequestContext,
-  target: RequestTarget,
-  edit: Edit,
+  target: RequestTarget<T>,
+  edit: Edit<T>,
 ): void => mutateInTransaction(services, ctx, target, editToChange(ctx, target, edit));
 
 function editToChange(ctx: RequestContext, target: RequestTarget, edit: Edit): ObjectChange {
   const { kind, subresource } = target;
   return {
     allowCreate: false,
-    transform(current, services) {
-      const next = edit(current as KubeObject);
-      if (!next || next === current) return current as KubeObject;
+    transform(current: Unstructured | undefined, services) {
+      const next: Unstructured | undefined = edit(current as ApiObject);
+      if (!next || next === current) return current as ApiObject;
       // parts of `next` may be shared with `current`; what follows edits in place
       const object = copyToEdit(next);
       kind.defaults?.(object);

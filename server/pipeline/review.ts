@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { decideWithoutWrite } from "./deciding.js";
 import { initializeNewObject, newObjectAttributes } from "./new-object.js";
 import { canonicalize, objectResponse } from "./objects.js";
@@ -10,7 +10,7 @@ export function createReview(
   services: Services,
   ctx: RequestContext,
   target: RequestTarget,
-  given: KubeObject,
+  given: ApiObject,
   answer: NonNullable<ResourceHook["answer"]>,
 ): Promise<VerbResponse> {
   return decideWithoutWrite(services, (deciding) => {

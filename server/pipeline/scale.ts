@@ -1,6 +1,7 @@
 import { scale as scaleKind, validateScale } from "../../api/kinds/autoscaling/scale/index.js";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { Scale } from "../../api/kinds/schema/api/autoscaling.v1.js";
 import { cloneJson } from "../../api/machinery/exact.js";
 import { findSome, quote } from "../../api/machinery/field.js";
 import { badRequest, bareError, conflict, internalError, invalid } from "../errors.js";
@@ -19,7 +20,7 @@ export const SCALE_SCHEMA = scaleKind.schema;
 export const SCALE_KIND: Kind = scaleKind;
 
 /** The Scale of an object. Source: the scaleFromX functions of pkg/registry/apps. */
-export function toScale(kind: Kind, object: KubeObject): KubeObject {
+export function toScale(kind: Kind, object: ApiObject): Scale {
   const scale = kind.scale;
   if (!scale) throw badRequest(`${apiVersionOf(kind)} ${kind.kind} has no scale`);
   const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata;
@@ -37,7 +38,7 @@ export function toScale(kind: Kind, object: KubeObject): KubeObject {
 }
 
 /** Source: ScaleREST.Get of pkg/registry/apps. */
-export function getScale(services: Services, target: RequestTarget): VerbResponse {
+export function getScale(services: Services, target: RequestTarget): VerbResponse<Scale> {
   const { object } = get(services, target);
   const scale = toScale(target.kind, object);
   if (target.kind.scale?.getReplicas(object) === undefined)
@@ -60,7 +61,7 @@ interface ScaleChange {
    * Makes the new Scale from the current one: PUT returns a copy of the body, PATCH applies the patch. The current one
    * has the managers of the replicas.
    */
-  next(scale: KubeObject, services: DecisionServices): KubeObject;
+  next(scale: ApiObject, services: DecisionServices): ApiObject;
   /** Whether the change is an apply, which updates the managers itself. */
   readonly applied: boolean;
   /** The preconditions of a PUT. */
@@ -76,7 +77,7 @@ export async function writeScale(
   ctx: RequestContext,
   target: RequestTarget,
   change: ScaleChange,
-): Promise<VerbResponse> {
+): Promise<VerbResponse<Scale>> {
   const { kind } = target;
   const apiVersion = apiVersionOf(kind);
   const paths = kind.scale?.replicasPaths ?? { [apiVersion]: replicasPath(kind) };
@@ -85,11 +86,11 @@ export async function writeScale(
     uid: change.uid,
     admissionView: { type: SCALE_KIND, of: (object) => toScale(kind, object) },
     transform(current, deciding) {
-      const live = current as KubeObject;
+      const live = current as ApiObject;
       const before = toScale(kind, live);
       if (kind.scale?.getReplicas(live) === undefined) before.spec = { replicas: NO_REPLICAS };
       before.metadata.managedFields = toScaleManagedFields(live.metadata.managedFields, paths);
-      const made = change.next(before, deciding);
+      const made = change.next(before, deciding) as Scale;
       const { uid } = made.metadata;
       ensureNamespace(made, kind, target.namespace);
       checkNameOnly(made, target);
@@ -143,7 +144,7 @@ export async function writeScale(
   return objectResponse(200, toScale(kind, answer.object));
 }
 
-const withoutManagers = (scale: KubeObject): KubeObject => ({
+const withoutManagers = (scale: Scale): Scale => ({
   ...scale,
   metadata: { ...scale.metadata, managedFields: undefined },
 });
@@ -153,7 +154,7 @@ export function putScale(
   services: Services,
   ctx: RequestContext,
   target: RequestTarget,
-  given: KubeObject,
+  given: ApiObject,
 ): Promise<VerbResponse> {
   const scale = { ...given, metadata: { ...given.metadata } };
   ensureNamespace(scale, target.kind, target.namespace);
@@ -170,10 +171,10 @@ export function putScale(
 export const conversionErrorText = (which: "live" | "new", object = "/"): string =>
   `failed to convert ${which} object (${object}; autoscaling/v1, Kind=Scale) to proper version: request to convert CR to an invalid group/version: autoscaling/v1`;
 
-const isTracked = (kind: Kind, live: KubeObject): boolean =>
+const isTracked = (kind: Kind, live: ApiObject): boolean =>
   kind.schema.builtIn || (live.metadata.managedFields ?? []).length > 0;
 
-const trackScale = (services: ReadServices, ctx: RequestContext, live: KubeObject, next: KubeObject): KubeObject =>
+const trackScale = (services: ReadServices, ctx: RequestContext, live: Scale, next: Scale): Scale =>
   updateManagedFields({
     schema: SCALE_SCHEMA,
     live,

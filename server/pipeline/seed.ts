@@ -1,4 +1,5 @@
-import type { KubeObject, ManagedFieldsEntry } from "../../api/kinds/object.js";
+import type { ApiObject, ManagedFieldsEntry } from "../../api/kinds/object.js";
+import type { ObjectMeta } from "../../api/kinds/schema/api/meta.v1.js";
 import { encodeAt, timestamp } from "./objects.js";
 import type { Services } from "./types.js";
 
@@ -6,7 +7,7 @@ import type { Services } from "./types.js";
  * Stores one of the server's own objects unchanged: without defaults, admission and validation. All writes of a turn
  * share one commit, so a new cluster gets its hundred objects quickly. An existing object stays.
  */
-export function seed(services: Services, key: string, object: KubeObject): Promise<unknown> {
+export function seed<T extends ApiObject>(services: Services, key: string, object: T): Promise<unknown> {
   return services.store.write(key, (current) =>
     current
       ? { action: "none" }
@@ -15,11 +16,7 @@ export function seed(services: Services, key: string, object: KubeObject): Promi
 }
 
 /** The metadata of a new object. */
-export const seedMetadata = (
-  services: Services,
-  name: string,
-  rest: Partial<KubeObject["metadata"]> = {},
-): KubeObject["metadata"] => ({
+export const seedMetadata = (services: Services, name: string, rest: Partial<ObjectMeta> = {}): ObjectMeta => ({
   name,
   uid: services.uid(),
   creationTimestamp: timestamp(services.now()),

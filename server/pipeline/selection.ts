@@ -1,7 +1,7 @@
 import { type FieldSelector, FieldSelectorError, parseFieldSelector } from "../../api/kinds/fields.js";
 import type { Kind } from "../../api/kinds/kind.js";
 import { parseLabelSelector, type Selector, SelectorError } from "../../api/kinds/labels.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { quote } from "../../api/machinery/field.js";
 import { badRequest } from "../errors.js";
 
@@ -11,7 +11,7 @@ export interface Selection {
   readonly everything: boolean;
   /** The only name that can match, if a selector requires one. */
   readonly name?: string;
-  matches(object: KubeObject): boolean;
+  matches(object: ApiObject): boolean;
 }
 
 /** The objects of one collection that a selection includes. */
@@ -69,7 +69,7 @@ const unsupportedText = (kind: Kind, field: string): string =>
     ? (kind.unselectable?.(field) ?? `field label not supported: ${field}`)
     : `${quote(field)} is not a known field selector: only "metadata.name", "metadata.namespace"`;
 
-function getFieldValue(kind: Kind, object: KubeObject, field: string): string {
+function getFieldValue(kind: Kind, object: ApiObject, field: string): string {
   if (field === "metadata.name") return object.metadata.name ?? "";
   if (field === "metadata.namespace") return object.metadata.namespace ?? "";
   return kind.selectable?.[field]?.(object) ?? "";

@@ -5,7 +5,7 @@
  */
 
 import type { Kind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { goJson } from "../../api/machinery/go-json.js";
 import type { EncodedValue } from "../../storage/store.js";
 import { loadOnce } from "../codec/lazy.js";
@@ -59,7 +59,7 @@ const RAFT_BYTES = 18;
 function checkObjectSize(
   kind: Kind,
   key: string,
-  object: KubeObject,
+  object: ApiObject,
   json: number,
   previous: number,
 ): ApiError | undefined {
@@ -85,7 +85,7 @@ function checkObjectSize(
 export function encodeWithinLimit(
   kind: Kind,
   key: string,
-  object: KubeObject,
+  object: ApiObject,
   revision: number,
   previous: number,
 ): EncodedValue {

@@ -1,6 +1,6 @@
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import type { FieldRules, Kind, PrepareContext, ViewSubresource } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject, SpecAndStatus, Unstructured } from "../../api/kinds/object.js";
 import { SPEC_AND_METADATA, VIEW_VERBS } from "../../api/kinds/status.js";
 import {
   validateCommonFields,
@@ -33,7 +33,7 @@ export const hasSubresource = (kind: Kind, name: string): boolean =>
     ? kind.scale !== undefined
     : getSubresourceView(kind, name) !== undefined || kind.connect?.some((each) => each.name === name) === true);
 
-const plainStatus: ViewSubresource = {
+const plainStatus: ViewSubresource<Unstructured> = {
   name: "status",
   verbs: VIEW_VERBS,
   prepareForUpdate(object, old) {
@@ -56,7 +56,7 @@ export function getFieldRules(kind: Kind, subresource: string): FieldRules {
   return { resetFields: view?.resetFields ?? reset };
 }
 
-export function prepareForCreate(kind: Kind, object: KubeObject, ctx: PrepareContext): void {
+export function prepareForCreate(kind: Kind, object: SpecAndStatus, ctx: PrepareContext): void {
   if (kind.generation !== undefined && kind.generation !== "none") object.metadata.generation = 1;
   if (kind.prepareForCreate) kind.prepareForCreate(object, ctx);
   else if (kind.status) object.status = undefined;
@@ -65,8 +65,8 @@ export function prepareForCreate(kind: Kind, object: KubeObject, ctx: PrepareCon
 export function prepareForUpdate(
   kind: Kind,
   subresource: string,
-  object: KubeObject,
-  old: KubeObject,
+  object: SpecAndStatus,
+  old: SpecAndStatus,
   ctx: PrepareContext,
 ): void {
   object.metadata.generation = old.metadata.generation;
@@ -85,18 +85,18 @@ export function prepareForUpdate(
  * Takes over the parts of the stored object that have not changed: what follows sees by identity that they are the
  * same. Nothing may write into them any more.
  */
-function shareUnchanged(object: KubeObject, old: KubeObject): void {
+function shareUnchanged(object: Unstructured, old: Unstructured): void {
   for (const name in old)
     if (name !== "metadata" && object[name] !== old[name] && sameJson(object[name], old[name]))
       object[name] = old[name];
 }
 
-function sameOutsideMetadataAndStatus(kind: Kind, object: KubeObject, old: KubeObject): boolean {
+function sameOutsideMetadataAndStatus(kind: Kind, object: Unstructured, old: Unstructured): boolean {
   const names = [...new Set([...Object.keys(object), ...Object.keys(old)])].filter((name) => !OUTSIDE_SPEC.has(name));
   if (names.every((name) => sameJson(object[name], old[name]))) return true;
   // empty lists and maps are not stored; the schema distinguishes them from an empty struct, which is
   if (!names.every((name) => equalIgnoringEmpty(object[name], old[name]))) return false;
-  const stored = canonicalize(kind, object);
+  const stored: Unstructured = canonicalize(kind, object);
   return names.every((name) => sameJson(stored[name], old[name]));
 }
 
@@ -104,10 +104,10 @@ function sameOutsideMetadataAndStatus(kind: Kind, object: KubeObject, old: KubeO
  * Findings on a new object, first those of its resource's hook (`first`). The generic ones on metadata are added only
  * if the strategy found nothing (rest.BeforeCreate).
  */
-export const validateCreate = (kind: Kind, object: KubeObject, first: readonly FieldError[] = []): FieldError[] =>
+export const validateCreate = (kind: Kind, object: ApiObject, first: readonly FieldError[] = []): FieldError[] =>
   findSome(() => collectCreateErrors(kind, object, first));
 
-function collectCreateErrors(kind: Kind, object: KubeObject, first: readonly FieldError[]): FieldError[] {
+function collectCreateErrors(kind: Kind, object: ApiObject, first: readonly FieldError[]): FieldError[] {
   if (kind.metadataRules === "apart") {
     const errors = [...first, ...(kind.validate?.(object) ?? [])];
     return errors.length ? errors : validateObjectMeta(object.metadata, kind.namespaced, nameIsPathSegment, "metadata");
@@ -127,16 +127,16 @@ function collectCreateErrors(kind: Kind, object: KubeObject, first: readonly Fie
 export const validateUpdate = (
   kind: Kind,
   subresource: string,
-  object: KubeObject,
-  old: KubeObject,
+  object: ApiObject,
+  old: ApiObject,
   first: readonly FieldError[] = [],
 ): FieldError[] => findSome(() => collectUpdateErrors(kind, subresource, object, old, first));
 
 function collectUpdateErrors(
   kind: Kind,
   subresource: string,
-  object: KubeObject,
-  old: KubeObject,
+  object: ApiObject,
+  old: ApiObject,
   first: readonly FieldError[],
 ): FieldError[] {
   const errors = [...validateCommonFields(object.metadata, old.metadata, kind.namespaced), ...first];

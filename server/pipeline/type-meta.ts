@@ -1,5 +1,5 @@
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { type FieldError, invalid as invalidField } from "../../api/machinery/field.js";
 import { invalid } from "../errors.js";
 
@@ -7,7 +7,7 @@ import { invalid } from "../errors.js";
  * A custom object contains its apiVersion and kind, and is refused when these are wrong; objects of built-in kinds were
  * decoded as the expected type. Source: pkg/registry/customresource/validator.go ValidateTypeMeta.
  */
-export function checkTypeMeta(kind: Kind, object: KubeObject): void {
+export function checkTypeMeta(kind: Kind, object: ApiObject): void {
   if (kind.schema.builtIn) return;
   const must = (field: "kind" | "apiVersion", wanted: string): FieldError[] =>
     object[field] === wanted ? [] : [invalidField(field, object[field] ?? "", `must be ${wanted}`)];

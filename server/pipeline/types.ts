@@ -1,6 +1,6 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { Kind } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { Draft, KeyValue, Store, StoreView } from "../../storage/store.js";
 import type { Authenticator } from "../auth/authenticator.js";
 import type { Authorizer } from "../auth/authorizer.js";
@@ -74,7 +74,7 @@ export interface PipelineReplicas {
   /** The same for an object that will be written. */
   isLargeObject(object: unknown): boolean;
   /** Resolves with the object's type and metadata, or with the whole object. Rejects with an ApiError. */
-  write(write: OffloadedWrite): Promise<KubeObject>;
+  write(write: OffloadedWrite): Promise<ApiObject>;
 }
 
 /**
@@ -136,8 +136,8 @@ export interface RequestContext {
 }
 
 /** The object or collection of a request. */
-export interface RequestTarget {
-  readonly kind: Kind;
+export interface RequestTarget<T extends ApiObject = ApiObject> {
+  readonly kind: Kind<T>;
   /** "" for cluster-scoped kinds, and for lists over all namespaces. */
   readonly namespace: string;
   readonly name: string;
@@ -149,10 +149,10 @@ export interface RequestTarget {
  * The answer of a verb: a parsed object and, if it comes from the store unchanged, its stored bytes (without kind and
  * apiVersion), which can be sent without parsing.
  */
-export interface VerbResponse {
+export interface VerbResponse<T extends ApiObject = ApiObject> {
   readonly code: 200 | 201 | 202;
   readonly apiVersion: string;
   readonly kind: string;
-  readonly object: KubeObject;
+  readonly object: T;
   readonly entry?: KeyValue;
 }

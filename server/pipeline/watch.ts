@@ -144,7 +144,7 @@ function selectEvent(kind: Kind, selection: Selection, event: StoreEvent): Watch
   const shared = was === (event.previous !== undefined) ? event.encoded : undefined;
   if (is) return { type: was ? "MODIFIED" : "ADDED", entry: toServedEntry(event.entry, kind), encoded: shared };
   if (!was) return undefined;
-  const last = event.previous as KeyValue;
+  const last = event.previous;
   // custom objects may be stored in any version
   const form = kind.schema.builtIn ? storedKind(kind) : kind;
   const { bytes, memo } = encodeAt(decodeEntry(last, form), event.revision, form.schema);

@@ -1,6 +1,6 @@
 /** Conversions by webhooks: how requests call them. The callers cache the answers. */
 import { apiVersionOf, type Conversion, type Kind, type Versions } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject, Unstructured } from "../../api/kinds/object.js";
 import { storedText } from "../codec/encode.js";
 import type { DecisionServices } from "./types.js";
 
@@ -11,7 +11,7 @@ const MAX_CONCURRENCY = 16;
 export async function forEachConcurrently<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
   let next = 0;
   const work = async (): Promise<void> => {
-    while (next < items.length) await run(items[next++] as T);
+    while (next < items.length) await run(items[next++]);
   };
   try {
     await Promise.all(Array.from({ length: Math.min(MAX_CONCURRENCY, items.length) }, work));
@@ -21,14 +21,14 @@ export async function forEachConcurrently<T>(items: readonly T[], run: (item: T)
 }
 
 /** An object with only apiVersion and kind needs no webhook. Source: webhook_converter.go isEmptyUnstructuredObject. */
-const isEmpty = (object: KubeObject): boolean =>
+const isEmpty = (object: Unstructured): boolean =>
   Object.keys(object).every((key) => key === "apiVersion" || key === "kind" || object[key] === undefined);
 
 /**
  * Converts an object to another version of its custom kind, without checking its schema. The webhook gets no
  * resourceVersion, because upstream's stored objects have none.
  */
-export async function convertByWebhook(object: KubeObject, to: Kind): Promise<KubeObject> {
+export async function convertByWebhook(object: ApiObject, to: Kind): Promise<ApiObject> {
   const { convert } = to.versions as Versions & { readonly convert: Conversion };
   const apiVersion = apiVersionOf(to);
   // field managers also convert parts of objects
@@ -43,9 +43,9 @@ export async function convertByWebhook(object: KubeObject, to: Kind): Promise<Ku
 /** The same for a decision, which ends here when it has no answer yet. */
 export function convertInDecision(
   services: Pick<DecisionServices, "callExternal">,
-  object: KubeObject,
+  object: ApiObject,
   to: Kind,
-): KubeObject {
+): ApiObject {
   const text = `${apiVersionOf(to)} ${storedText(object)}`;
-  return services.callExternal([{ text, run: () => convertByWebhook(object, to) }])[0] as KubeObject;
+  return services.callExternal([{ text, run: () => convertByWebhook(object, to) }])[0];
 }

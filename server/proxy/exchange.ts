@@ -70,7 +70,7 @@ export function sendProxyRequest(
   { method, target, headers, isPacked }: ProxyRequest,
 ): ProxyExchange {
   const outgoing = request({
-    createConnection: () => connection as never,
+    createConnection: () => connection,
     method,
     path: target,
     setHost: false,
@@ -78,8 +78,7 @@ export function sendProxyRequest(
   });
   // Go sends no header for keep-alive connections
   outgoing.removeHeader("connection");
-  for (const [name, values] of sortHeaders(headers))
-    outgoing.setHeader(name, values.length === 1 ? (values[0] as string) : values);
+  for (const [name, values] of sortHeaders(headers)) outgoing.setHeader(name, values.length === 1 ? values[0] : values);
   // Go adds this header last
   if (isPacked) outgoing.setHeader("Accept-Encoding", "gzip");
   const answer = new Promise<IncomingMessage | UpgradedResponse>((resolve, reject) => {

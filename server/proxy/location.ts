@@ -80,7 +80,7 @@ const nodes: Locate = (server, _, { scheme, name, port }) => {
   const known = status?.addresses ?? [];
   if (known.length === 0) throw bareError("no preferred addresses found; known addresses: []");
   // upstream prefers the node's host name, which leads to the same address
-  const { address } = known.find(({ type }) => type === "InternalIP") ?? (known[0] as { address: string });
+  const { address } = known.find(({ type }) => type === "InternalIP") ?? known[0];
   const own = String(status?.daemonEndpoints?.kubeletEndpoint?.Port || KUBELET_PORT);
   // a real kubelet uses TLS here, but this one is in the same process
   if (port === "" || port === own) return { isSecure: false, address, port: own };
@@ -93,5 +93,5 @@ const WAYS: Readonly<Record<string, Locate>> = { pods, services, nodes };
 export function resolveProxyLocation(server: Services, resource: string, namespace: string, id: string): ProxyLocation {
   const named = splitSchemeNamePort(id);
   if (!named) throw badRequest(`invalid ${resource.slice(0, -1)} request ${quote(id)}`);
-  return (WAYS[resource] as Locate)(server, namespace, named, id);
+  return WAYS[resource](server, namespace, named, id);
 }

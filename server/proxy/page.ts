@@ -38,7 +38,7 @@ export const canRewrite = (type: string, encoding: string): boolean =>
   type.split(";")[0]?.trim() === "text/html" && Object.hasOwn(CODES, encoding);
 
 async function rewritten(page: Buffer, encoding: string, origin: ProxyOrigin): Promise<Buffer> {
-  const [decode, encode] = CODES[encoding] as readonly [Code, Code];
+  const [decode, encode] = CODES[encoding];
   const plain = await decode(page).catch(() => undefined);
   return plain ? encode(Buffer.from(rewritePage(plain.toString("latin1"), linkAt(origin)), "latin1")) : page;
 }

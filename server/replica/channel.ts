@@ -47,7 +47,7 @@ export class ReplicaChannel {
   ask<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): Promise<OriginResult<N>> {
     const id = ++this.#last;
     return new Promise((resolve, reject) => {
-      this.#open.set(id, { resolve: resolve as PendingReplicaCall["resolve"], reject });
+      this.#open.set(id, { resolve: resolve, reject });
       this.#port.postMessage({ id, name, args } satisfies ReplicaCall);
     });
   }

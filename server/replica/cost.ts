@@ -38,7 +38,7 @@ function countValues(text: Buffer): number {
   const isProtobuf = text[0] === 0x6b && text[3] === 0;
   let count = 0;
   for (let i = 0; i < text.length; i++) {
-    const byte = text[i] as number;
+    const byte = text[i];
     if (byte === 0x2c || byte < 0x20) count++;
     else if (byte === 0x22 && !isProtobuf) i = endOf(text, i);
   }

@@ -4,7 +4,7 @@
  * starts when none is free, and ends after some idle time.
  */
 import type { FastifyReply, FastifyRequest } from "fastify";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { KeyValue } from "../../storage/store.js";
 import { ApiError } from "../errors.js";
 import { getRequestDeadline } from "../http/deadline.js";
@@ -70,7 +70,7 @@ export class ReplicaPool implements PipelineReplicas {
     return hasManyValues(object);
   }
 
-  async write({ method, url, type, body, isWhole, user, userAgent, annotate }: OffloadedWrite): Promise<KubeObject> {
+  async write({ method, url, type, body, isWhole, user, userAgent, annotate }: OffloadedWrite): Promise<ApiObject> {
     const headers = { accept: isWhole ? "application/json" : METADATA, "content-type": type, "user-agent": userAgent };
     const asked: ReplicaRequest = {
       method,

@@ -104,7 +104,7 @@ async function commit({ store, kinds, checkCapacity }: Services, proposal: Repli
     });
     return { action: change.type, encode };
   };
-  const own = changes[changes.length - 1] as ReplicaChange;
+  const own = changes[changes.length - 1];
   try {
     const { revision } = await write(store, own.key, (draft) => {
       if (hasChanged(draft, proposal)) throw CHANGED;

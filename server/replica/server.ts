@@ -57,14 +57,14 @@ export function createReplicaServer(
         (made, answer) => {
           // with the original length, not that of the forwarded body
           const args = body ? { ...headers, "content-length": String(body.length) } : headers;
-          const request = Object.assign(made as unknown as IncomingMessage, { url, headers: args });
+          const request = Object.assign(made, { url, headers: args });
           sites.set(request, {
             options,
             server: { ...site.server, trusted },
             authorizeRequest: (requestor) => requestor,
             closeStreams: site.closeStreams,
           });
-          routes.routing(request, answer as never);
+          routes.routing(request, answer);
         },
         {
           method: method as "POST",

@@ -93,7 +93,7 @@ export class RemoteStore implements Store {
         changes: changes as unknown as ReplicaWrite["changes"],
       });
       if (revision === undefined) continue;
-      const own = changes[changes.length - 1] as ReplicaChange;
+      const own = changes[changes.length - 1];
       const created = outcome.previous?.created ?? revision;
       return { ...outcome, revision, entry: deserializeEntry({ key, revision, created, text: textAt(own, revision) }) };
     }

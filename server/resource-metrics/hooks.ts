@@ -5,7 +5,8 @@
 import { node } from "../../api/kinds/core/node/index.js";
 import { pod } from "../../api/kinds/core/pod/index.js";
 import { type Kind, storageKey, storagePrefix } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { ObjectMeta } from "../../api/kinds/schema/api/meta.v1.js";
 import type { KeyValue } from "../../storage/store.js";
 import { notFound } from "../errors.js";
 import { decodeEntry } from "../pipeline/objects.js";
@@ -19,14 +20,13 @@ import {
 } from "./usage.js";
 
 const GROUP = "metrics.k8s.io";
-const byName = (a: KubeObject["metadata"], b: KubeObject["metadata"]): number =>
-  order(a.namespace, b.namespace) || order(a.name, b.name);
+const byName = (a: ObjectMeta, b: ObjectMeta): number => order(a.namespace, b.namespace) || order(a.name, b.name);
 const order = (a = "", b = ""): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** The objects that a request selects. Throws when a named one does not exist. */
-function sources(kind: Kind, { services, namespace, name, selection }: ComputedQuery): KubeObject[] {
+function sources<T extends ApiObject>(kind: Kind<T>, { services, namespace, name, selection }: ComputedQuery): T[] {
   const { store } = services;
-  const all = (entries: readonly KeyValue[]): KubeObject[] => entries.map((entry) => decodeEntry(entry, kind));
+  const all = (entries: readonly KeyValue[]): T[] => entries.map((entry) => decodeEntry(entry, kind));
   if (name !== undefined) {
     const entry = store.get(storageKey(kind, namespace, name));
     if (!entry) throw notFound({ group: "", resource: kind.resource }, name);
@@ -40,8 +40,8 @@ function sources(kind: Kind, { services, namespace, name, selection }: ComputedQ
 function requireFound(
   resource: string,
   { namespace, name }: ComputedQuery,
-  found: readonly KubeObject[],
-): readonly KubeObject[] {
+  found: readonly ApiObject[],
+): readonly ApiObject[] {
   if (name !== undefined && found.length === 0)
     throw notFound({ group: GROUP, resource }, namespace ? `${namespace}/${name}` : name);
   return [...found].sort((a, b) => byName(a.metadata, b.metadata));
@@ -83,7 +83,7 @@ const nodeMetrics = (source: UsageSource): ResourceHook => ({
         cpu += usage.cpu;
         memory += usage.memory;
       }
-      used.set(one.spec.nodeName, { cpu, memory });
+      used.set(one.spec.nodeName ?? "", { cpu, memory });
     }
     const known = nodes.flatMap(
       (one) => computeNodeMetrics(one, used.get(one.metadata.name ?? "") as MetricsUsage, source, now()) ?? [],

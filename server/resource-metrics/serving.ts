@@ -2,7 +2,6 @@ import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js"
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { storageKey } from "../../api/kinds/kind.js";
 import { METRICS_API, METRICS_KINDS } from "../../api/kinds/metrics/index.js";
-import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import type { KeyValue, Store, Watcher } from "../../storage/store.js";
 import type { Aggregator } from "../aggregation/index.js";
 import { decodeEntry } from "../pipeline/objects.js";
@@ -14,7 +13,7 @@ import { decodeEntry } from "../pipeline/objects.js";
 function isRegistered(entry: KeyValue | undefined, servers: Pick<Aggregator, "isOutside">): boolean {
   if (!entry) return false;
   const { spec, status } = decodeEntry(entry, apiService);
-  if (servers.isOutside(spec as APIServiceSpec)) return false;
+  if (servers.isOutside(spec)) return false;
   return (
     !spec?.service ||
     (status?.conditions ?? []).some(

@@ -4,9 +4,10 @@
  * nothing until a client reads them. Pure.
  * Source: kubernetes-sigs/metrics-server pkg/storage/{pod,node,types}.go.
  */
-import type { KubeObject } from "../../api/kinds/object.js";
 import type { ResourceList } from "../../api/kinds/resource-list.js";
-import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { ContainerStatus, Node, Pod } from "../../api/kinds/schema/api/core.v1.js";
+import type { ObjectMeta } from "../../api/kinds/schema/api/meta.v1.js";
+import type { NodeMetrics, PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
 import { formatDuration, formatTime } from "../../api/kinds/time.js";
 import { formatQuantity, type QuantityFormat } from "../../api/machinery/quantity.js";
 
@@ -25,9 +26,9 @@ export interface UsageSource {
    */
   readonly every: number;
   /** The usage of running containers, by name. */
-  containers(pod: KubeObject): ReadonlyMap<string, MetricsUsage>;
+  containers(pod: Pod): ReadonlyMap<string, MetricsUsage>;
   /** `pods`: the usage of the node's pods. */
-  node(node: KubeObject, pods: MetricsUsage): MetricsUsage;
+  node(node: Node, pods: MetricsUsage): MetricsUsage;
 }
 
 /**
@@ -50,11 +51,11 @@ const MIN_WINDOW_MS = 1000;
 const lastScrapeTime = (every: number, now: number): number => (every > 0 ? now - (now % every) : now);
 
 const measured = (
-  { name, namespace, labels }: KubeObject["metadata"],
+  { name, namespace, labels }: ObjectMeta,
   now: number,
   at: number,
   since: number,
-): KubeObject => ({
+): Omit<NodeMetrics, "usage"> => ({
   metadata: {
     name,
     ...(namespace ? { namespace } : {}),
@@ -66,7 +67,7 @@ const measured = (
 });
 
 /** The start times of running containers, by name. */
-function containerStartTimes({ status = {} }: KubeObject): ReadonlyMap<string, number> {
+function containerStartTimes({ status = {} }: Pod): ReadonlyMap<string, number> {
   const all: ContainerStatus[] = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
   return new Map(
     all.flatMap(({ name, state }) => (state?.running ? [[name, Date.parse(state.running.startedAt ?? "") || 0]] : [])),
@@ -77,7 +78,7 @@ function containerStartTimes({ status = {} }: KubeObject): ReadonlyMap<string, n
  * The PodMetrics of a pod; undefined while they are not available. A single container that has just started is enough
  * for that.
  */
-export function computePodMetrics(pod: KubeObject, source: UsageSource, now: number): KubeObject | undefined {
+export function computePodMetrics(pod: Pod, source: UsageSource, now: number): PodMetrics | undefined {
   const { every } = source;
   const at = lastScrapeTime(every, now);
   const starts = containerStartTimes(pod);
@@ -91,18 +92,18 @@ export function computePodMetrics(pod: KubeObject, source: UsageSource, now: num
 }
 
 /** Whether the kubelet of a node answers; it also does when it reports that the node is not ready. */
-export function isKubeletReachable({ status }: KubeObject): boolean {
-  const ready = (status?.conditions ?? []).find(({ type }: { type: string }) => type === "Ready");
+export function isKubeletReachable({ status }: Node): boolean {
+  const ready = (status?.conditions ?? []).find(({ type }) => type === "Ready");
   return ready !== undefined && ready.status !== "Unknown";
 }
 
 /** The NodeMetrics of a node with this usage of its pods; undefined while they are not available. */
 export function computeNodeMetrics(
-  node: KubeObject,
+  node: Node,
   pods: MetricsUsage,
   source: UsageSource,
   now: number,
-): KubeObject | undefined {
+): NodeMetrics | undefined {
   const { every } = source;
   const at = lastScrapeTime(every, now);
   if (!isKubeletReachable(node) || at - every < Date.parse(node.metadata.creationTimestamp ?? "")) return undefined;

@@ -153,7 +153,7 @@ export async function serveStreamEndpoint(
   path: readonly string[],
   query: URLSearchParams,
 ): Promise<void> {
-  const { serve, check, methods, hasContainer } = ROUTES[path[0] ?? ""] as StreamRoute;
+  const { serve, check, methods, hasContainer } = ROUTES[path[0] ?? ""];
   const [namespace = "", name = "", ...more] = path.slice(1);
   const container = hasContainer ? (more.pop() ?? "") : "";
   const [uid, ...others] = more;

@@ -10,7 +10,7 @@ import {
   reviewVersion,
 } from "../../api/kinds/apiextensions/conversion/review.js";
 import type { Conversion } from "../../api/kinds/kind.js";
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { kindText } from "../../api/kinds/reviews.js";
 import type { WebhookConversion } from "../../api/kinds/schema/api/apiextensions.v1.js";
 import { withSortedKeys } from "../codec/custom.js";
@@ -28,7 +28,7 @@ export function createWebhookConverter(
   { clientConfig, conversionReviewVersions }: WebhookConversion,
   uid: () => string,
 ): Conversion {
-  const ask = async (object: KubeObject, apiVersion: string): Promise<readonly unknown[]> => {
+  const ask = async (object: ApiObject, apiVersion: string): Promise<readonly unknown[]> => {
     const version = reviewVersion(conversionReviewVersions);
     const id = uid();
     const question = reviewText(version, id, apiVersion, storedText(withSortedKeys(object)).trimEnd());

@@ -145,7 +145,7 @@ const isSpace = (byte: number): boolean => byte === 0x20 || (byte >= 0x09 && byt
 /** The offset of the first byte that is not white space. */
 function start(bytes: Buffer): number {
   let at = 0;
-  while (at < bytes.length && isSpace(bytes[at] as number)) at++;
+  while (at < bytes.length && isSpace(bytes[at])) at++;
   return at;
 }
 

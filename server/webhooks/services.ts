@@ -3,7 +3,6 @@ import type { Duplex } from "node:stream";
 import { service } from "../../api/kinds/core/service/index.js";
 import { endpointSlice } from "../../api/kinds/discovery/endpointslice/index.js";
 import { storageKey, storagePrefix } from "../../api/kinds/kind.js";
-import type { ServiceSpec } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint } from "../../api/kinds/schema/api/discovery.v1.js";
 import { quote } from "../../api/machinery/field.js";
 import type { StoreView } from "../../storage/store.js";
@@ -63,7 +62,7 @@ export function resolveService(store: StoreView, namespace: string, name: string
   const entry = store.get(storageKey(service, namespace, name));
   if (!entry) throw new Error(`service ${quote(name)} not found`);
   const { metadata, spec } = decodeEntry(entry, service);
-  const { type, clusterIP = "", externalName = "", ports } = spec as ServiceSpec;
+  const { type, clusterIP = "", externalName = "", ports } = spec;
   const isExternal = type === "ExternalName";
   if (type === "ClusterIP" && clusterIP === "None") throw new Error('cannot route to service with ClusterIP "None"');
   if (!isExternal && !ports?.some((each) => each.port === port))

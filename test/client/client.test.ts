@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { DeferredInitialSync } from "../../client/deferred-initial-sync.js";
 import { createClient, createInformers } from "../../client/index.js";
 import { world } from "../server/pipeline/world.js";
+import type { Fixture } from "../support/fixture.js";
 import { describeClient, MAPS } from "./contract.js";
 
 describeClient("in the same process", ({ services }) => {
@@ -12,20 +13,22 @@ describeClient("in the same process", ({ services }) => {
 describe("informers in the same process", () => {
   it("share one object with everybody", async () => {
     const made = await world();
-    const client = createClient(made.services).resource(MAPS);
+    const client = createClient(made.services).resource<Fixture>(MAPS);
     await client.create("default", { metadata: { name: "a" } });
-    expect(createInformers(made.services).informer(MAPS).get("default", "a")).toBe(await client.get("default", "a"));
+    expect(createInformers(made.services).informer<Fixture>(MAPS).get("default", "a")).toBe(
+      await client.get("default", "a"),
+    );
   });
   it("can pass over what is there already and does not mention something; what comes later is told all the same", async () => {
     const made = await world();
-    const maps = createClient(made.services).resource(MAPS);
+    const maps = createClient(made.services).resource<Fixture>(MAPS);
     for (const [name, k] of Object.entries({ a: "green", b: "blue" }))
       await maps.create("default", { metadata: { name }, data: { k } });
     for (const { entries } of [made.services.store.list("/registry/configmaps/")])
       for (const entry of entries) entry.memo = undefined;
     const seen: string[] = [];
     createInformers(made.services)
-      .informer(MAPS)
+      .informer<Fixture>(MAPS)
       .handle({ add: ({ metadata }) => seen.push(metadata.name ?? "") }, ['"blue"', '"red"']);
     expect(seen).toEqual(["b"]);
     await maps.create("default", { metadata: { name: "c" }, data: { k: "green" } });
@@ -33,7 +36,7 @@ describe("informers in the same process", () => {
   });
   async function restarted(old: number) {
     const { services } = await world();
-    const maps = createClient(services).resource(MAPS);
+    const maps = createClient(services).resource<Fixture>(MAPS);
     await Promise.all(
       Array.from({ length: old }, (_, i) => maps.create("default", { metadata: { name: `old-${i}` } })),
     );
@@ -42,7 +45,7 @@ describe("informers in the same process", () => {
     await maps.create("default", { metadata: { name: "new" } });
     const seen: string[] = [];
     const add = ({ metadata }: { metadata: { name?: string } }) => seen.push(`${metadata.name} ${objects.isOldWork()}`);
-    return { maps, objects, seen, add, informer: createInformers(services, objects).informer(MAPS) };
+    return { maps, objects, seen, add, informer: createInformers(services, objects).informer<Fixture>(MAPS) };
   }
   it("say whether a new handler is told of an object from before the start", async () => {
     const { maps, seen, add, informer } = await restarted(1);
@@ -75,8 +78,8 @@ describe("informers in the same process", () => {
   });
   it("are there for what is served, and for nothing else", async () => {
     const { services } = await world();
-    expect(() => createInformers(services).informer({ group: "", version: "v1", resource: "nothing" })).toThrow(
-      "not served",
-    );
+    expect(() =>
+      createInformers(services).informer<Fixture>({ group: "", version: "v1", resource: "nothing" }),
+    ).toThrow("not served");
   });
 });

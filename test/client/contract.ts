@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { type Client, type Informers, isAlreadyExists, isConflict, isInvalid, isNotFound } from "../../client/index.js";
 import { podSpec, type World, world } from "../server/pipeline/world.js";
+import type { Fixture } from "../support/fixture.js";
 import { waitFor } from "../support/wait-for.js";
 
 export const MAPS = { group: "", version: "v1", resource: "configmaps" };
@@ -36,7 +37,9 @@ export function describeClient(
 
   describe(`${name}: client`, () => {
     it("takes the way through the pipeline: defaults, managers, checks", async () => {
-      const maps = client.as("system:serviceaccount:kube-system:x", "kube-controller-manager").resource(MAPS);
+      const maps = client
+        .as("system:serviceaccount:kube-system:x", "kube-controller-manager")
+        .resource<KubeObject>(MAPS);
       const given = Object.freeze({ metadata: Object.freeze({ name: "way" }), data: Object.freeze({ k: "1" }) });
       const map = await maps.create("default", given);
       expect(map).toMatchObject({ kind: "ConfigMap", apiVersion: "v1", data: { k: "1" } });
@@ -62,7 +65,7 @@ export function describeClient(
     });
 
     it("modifies without conflicts: nothing is lost among writers of one turn", async () => {
-      const maps = client.resource(MAPS);
+      const maps = client.resource<KubeObject>(MAPS);
       await maps.create("default", { metadata: { name: "sum" }, data: { n: "0" } });
       const more = (current: KubeObject): KubeObject => ({
         ...current,
@@ -78,7 +81,7 @@ export function describeClient(
     });
 
     it("writes a view and nothing else through it", async () => {
-      const pods = client.resource(PODS);
+      const pods = client.resource<KubeObject>(PODS);
       const pod = await pods.create("default", { metadata: { name: "view" }, spec: podSpec });
       const metadata = { ...pod.metadata, labels: { x: "y" } };
       const written = await pods.updateStatus("default", {
@@ -94,7 +97,7 @@ export function describeClient(
     });
 
     it("does nothing on a dry run", async () => {
-      const maps = client.resource(MAPS);
+      const maps = client.resource<KubeObject>(MAPS);
       const before = made.store.revision;
       expect((await maps.create("default", { metadata: { name: "dry" } }, { dryRun: true })).metadata.uid).toBeTruthy();
       await expect(maps.delete("default", "none", { dryRun: true })).rejects.toSatisfy(isNotFound);
@@ -102,7 +105,7 @@ export function describeClient(
     });
 
     it("patches, applies, scales, and writes to subresources", async () => {
-      const deployments = client.resource(DEPLOYMENTS);
+      const deployments = client.resource<KubeObject>(DEPLOYMENTS);
       const [selector, template] = [
         { matchLabels: { app: "x" } },
         { metadata: { labels: { app: "x" } }, spec: podSpec },
@@ -115,7 +118,7 @@ export function describeClient(
       };
       await deployments.patch("default", "web", "application/apply-patch+yaml", object, { fieldManager: "me" });
       const scale = await deployments.getScale("default", "web");
-      expect((await deployments.updateScale("default", { ...scale, spec: { replicas: 3 } })).spec.replicas).toBe(3);
+      expect((await deployments.updateScale("default", { ...scale, spec: { replicas: 3 } })).spec?.replicas).toBe(3);
       const merge = { metadata: { labels: { a: "b" } } };
       const patched = await deployments.patch("default", "web", "application/merge-patch+json", merge);
       expect([patched.metadata.labels, patched.spec.replicas]).toEqual([{ a: "b" }, 3]);
@@ -128,16 +131,17 @@ export function describeClient(
         force: true,
       });
       expect(forced.metadata.labels).toEqual({ a: "c" });
-      await client.resource(PODS).create("default", { metadata: { name: "bound" }, spec: podSpec });
+      await client.resource<KubeObject>(PODS).create("default", { metadata: { name: "bound" }, spec: podSpec });
       const binding = { metadata: { name: "bound" }, target: { kind: "Node", name: "node-0" } };
-      expect((await client.resource(PODS).createSubresource("default", "bound", "binding", binding)).status).toBe(
-        "Success",
-      );
-      expect((await client.resource(PODS).get("default", "bound")).spec.nodeName).toBe("node-0");
+      expect(
+        ((await client.resource<KubeObject>(PODS).createSubresource("default", "bound", "binding", binding)) as Fixture)
+          .status,
+      ).toBe("Success");
+      expect((await client.resource<KubeObject>(PODS).get("default", "bound")).spec.nodeName).toBe("node-0");
     });
 
     it("keeps numbers that JavaScript has no exact value for", async () => {
-      const pods = client.resource(PODS);
+      const pods = client.resource<KubeObject>(PODS);
       const seconds = 9_007_199_254_740_993n;
       const spec = { ...podSpec, terminationGracePeriodSeconds: seconds as unknown as number };
       const pod = await pods.create("default", { metadata: { name: "patient" }, spec });
@@ -152,8 +156,8 @@ export function describeClient(
 
   describe(`${name}: informers`, () => {
     it("are not behind what their reader has awaited, and tell each change once", async () => {
-      const maps = client.as("", "teller").resource(MAPS);
-      const informer = under.informers.informer(MAPS);
+      const maps = client.as("", "teller").resource<KubeObject>(MAPS);
+      const informer = under.informers.informer<KubeObject>(MAPS);
       await under.ready(MAPS);
       const seen: string[] = [];
       const note = (text: string, { metadata }: KubeObject): void => {
@@ -180,8 +184,8 @@ export function describeClient(
     });
 
     it("keep indexes up to date before any handler runs", async () => {
-      const pods = client.resource(PODS);
-      const informer = under.informers.informer(PODS);
+      const pods = client.resource<KubeObject>(PODS);
+      const informer = under.informers.informer<KubeObject>(PODS);
       await under.ready(PODS);
       await pods.create("default", { metadata: { name: "a", labels: { app: "x" } }, spec: podSpec });
       informer.addIndex("app", (o) => (nameOf(o) === "a" ? Object.values(o.metadata.labels ?? {}) : []));
@@ -200,7 +204,7 @@ export function describeClient(
       // an informer may leave out who has written what, and a change of what it shows keeps that
       const changed = await client
         .as("", "another")
-        .resource(PODS)
+        .resource<KubeObject>(PODS)
         .modify("default", "a", (o) => ({ ...o, metadata: { ...o.metadata, finalizers: ["a/b"] } }));
       expect(new Set(changed.metadata.managedFields?.map(({ manager }) => manager))).toEqual(
         new Set(["mockube", "another"]),
@@ -209,7 +213,7 @@ export function describeClient(
       await pods.delete("default", "a", { gracePeriodSeconds: 0 });
       await waitFor(() => expect([at("x"), at("y"), at("x2")]).toEqual([[], [], []]));
       expect(() => informer.byIndex("nope", "x")).toThrow("informer of pods has no index nope");
-      expect(under.informers.informer(PODS)).toBe(informer);
+      expect(under.informers.informer<KubeObject>(PODS)).toBe(informer);
     });
   });
 }

@@ -4,6 +4,7 @@ import { createClient } from "../../client/index.js";
 import type { PipelineReplicas } from "../../server/pipeline/types.js";
 import { type World, world } from "../server/pipeline/world.js";
 import { replicaOf } from "../server/replica/direct.js";
+import type { Fixture } from "../support/fixture.js";
 
 /** A client for which all writes are long. */
 function clientOf(made: World, accepted: string[] = []) {
@@ -25,7 +26,7 @@ function clientOf(made: World, accepted: string[] = []) {
 describe("long writes of controllers", () => {
   it("change what is stored, under the controller's name", async () => {
     const made = await world();
-    const maps = clientOf(made).resource({ group: "", version: "v1", resource: "configmaps" });
+    const maps = clientOf(made).resource<KubeObject>({ group: "", version: "v1", resource: "configmaps" });
     await maps.create("default", { metadata: { name: "a" }, data: { a: "1", b: "2" } });
     const changed = await maps.modify("default", "a", (current) => ({ ...current, data: { b: "3" } }));
     expect(changed).toBe(made.get("configmaps/a"));
@@ -37,7 +38,7 @@ describe("long writes of controllers", () => {
 
   it("resolve also where the last finalizer goes, and the object with it", async () => {
     const made = await world();
-    const maps = clientOf(made).resource({ group: "", version: "v1", resource: "configmaps" });
+    const maps = clientOf(made).resource<KubeObject>({ group: "", version: "v1", resource: "configmaps" });
     await maps.create("default", { metadata: { name: "a", finalizers: ["a.com/b"] } });
     await maps.delete("default", "a");
     const last = await maps.modify("default", "a", (current) => ({
@@ -51,14 +52,14 @@ describe("long writes of controllers", () => {
     const made = await world();
     await made.create("pods/web", { spec: { containers: [{ name: "web", image: "nginx" }] } });
     const accepted: string[] = [];
-    const pods = clientOf(made, accepted).resource({ group: "", version: "v1", resource: "pods" });
+    const pods = clientOf(made, accepted).resource<KubeObject>({ group: "", version: "v1", resource: "pods" });
     const binding = {
       apiVersion: "v1",
       kind: "Binding",
       metadata: { name: "web" },
       target: { kind: "Node", name: "node-0" },
     };
-    expect((await pods.createSubresource("default", "web", "binding", binding)).status).toBe("Success");
+    expect(((await pods.createSubresource("default", "web", "binding", binding)) as Fixture).status).toBe("Success");
     expect([accepted, made.get("pods/web").spec?.nodeName]).toEqual([["all"], "node-0"]);
   });
 });

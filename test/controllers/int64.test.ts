@@ -3,6 +3,7 @@ import { compareInt64, milliseconds, parseInt64, successor } from "../../api/mac
 import { deploymentController } from "../../controllers/deployment/index.js";
 import { getTolerationTime } from "../../controllers/node/eviction-plan.js";
 import { until, wire } from "../support/cluster.js";
+import type { Fixture } from "../support/fixture.js";
 import { live } from "./support/live.js";
 
 const MAX = 9223372036854775807n;
@@ -27,7 +28,7 @@ describe("integers of 64 bits in controllers", () => {
       metadata: {},
       spec: { tolerations: [{ operator: "Exists", tolerationSeconds }] },
     });
-    const stay = (seconds: unknown) => getTolerationTime(pod(seconds), [{ key: "k", effect: "NoExecute" }]);
+    const stay = (seconds: unknown) => getTolerationTime(pod(seconds) as Fixture, [{ key: "k", effect: "NoExecute" }]);
     expect([30, 0, -1, MAX].map(stay)).toEqual([30_000, 0, 0, undefined]);
   });
 

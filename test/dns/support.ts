@@ -18,6 +18,7 @@ import {
   TYPE,
   typeOf,
 } from "../../dns/wire/records.js";
+import type { Fixture } from "../support/fixture.js";
 
 export const namespace = (name: string): KubeObject => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } });
 
@@ -66,7 +67,7 @@ const PUT = {
 } as const;
 
 export function put(zone: ClusterZone, ...objects: readonly KubeObject[]): ClusterZone {
-  for (const o of objects) zone[PUT[o.kind as keyof typeof PUT]](o);
+  for (const o of objects) zone[PUT[o.kind as keyof typeof PUT]](o as Fixture);
   return zone;
 }
 

@@ -1,12 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { Pace } from "../../kubelet/index.js";
+import type { Fixture } from "../support/fixture.js";
 import { onePod, PODS, startOver, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const change = async (w: World, spec: (old: KubeObject["spec"]) => object): Promise<void> => {
   await w.ctx.client
-    .resource(PODS)
+    .resource<Fixture>(PODS)
     .modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, ...spec(pod.spec) } }));
   await w.settle();
 };

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readCommand } from "../../kubelet/command.js";
 import type { Pace } from "../../kubelet/index.js";
+import type { Fixture } from "../support/fixture.js";
 import { onePod, PODS, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
@@ -120,7 +121,9 @@ describe("kubelet: a container that crashes", () => {
     await w.pass(16_000);
     expect(container(w)).toEqual(["Error", 1, 1, false]);
     const containers = [{ name: "c", image: "busybox:1.36", command: ["sleep", "3600"] }];
-    await w.ctx.client.resource(PODS).modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, containers } }));
+    await w.ctx.client
+      .resource<Fixture>(PODS)
+      .modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, containers } }));
     await w.pass(2_000);
     expect(container(w)).toEqual(["running", 1, 2, true]);
   });
@@ -204,7 +207,7 @@ describe("kubelet: pods of Jobs end", () => {
   });
   it("go when they are deleted, also after their end", async () => {
     const w = await run("instant");
-    await w.ctx.client.resource(PODS).delete("default", "p");
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
     await w.settle();
     expect(w.store(PODS).get("default", "p")).toBeUndefined();
   });

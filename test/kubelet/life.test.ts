@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ResourceRef } from "../../client/client.js";
+import type { Fixture } from "../support/fixture.js";
 import { onePod, PODS, startOver, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
@@ -246,7 +247,7 @@ describe("the kubelet ends a pod", () => {
 describe("stopping", () => {
   const deleted = async (told: Record<string, string>, spec: object = {}): Promise<World> => {
     const w = await run(told, { terminationGracePeriodSeconds: 30, ...spec });
-    await w.ctx.client.resource(PODS).delete("default", "p", { gracePeriodSeconds: 30 });
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p", { gracePeriodSeconds: 30 });
     await w.settle();
     return w;
   };
@@ -399,7 +400,7 @@ describe("a status that a client writes", () => {
   it("stays until the kubelet has news of its own", async () => {
     const w = await run({ exit: "1 after 30s" });
     await w.ctx.client
-      .resource(PODS)
+      .resource<Fixture>(PODS)
       .modify(
         "default",
         "p",

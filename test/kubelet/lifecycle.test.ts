@@ -3,6 +3,7 @@ import type { KubeObject } from "../../api/kinds/object.js";
 import type { ResourceRef } from "../../client/client.js";
 import { createImageBehaviour } from "../../kubelet/behaviour.js";
 import { type Behaviour, createKubelet, defaultNodes, type Pace } from "../../kubelet/index.js";
+import type { Fixture } from "../support/fixture.js";
 import { World } from "./world.js";
 
 const PODS: ResourceRef = { group: "", version: "v1", resource: "pods" };
@@ -192,7 +193,7 @@ describe("kubelet: pods come to life", () => {
     });
     const conditions = [...get(w, "p").status.conditions, { type: "example.com/in", status: "True" }];
     await w.ctx.client
-      .resource(PODS)
+      .resource<Fixture>(PODS)
       .modify("default", "p", (o) => ({ ...o, status: { ...o.status, conditions } }), { subresource: "status" });
     await w.settle();
     expect(condition(get(w, "p"), "Ready").status).toBe("True");
@@ -223,11 +224,11 @@ describe("kubelet: pods come to life", () => {
         ),
       },
     });
-    await w.ctx.client.resource(PODS).modify("default", "p", unready, { subresource: "status" });
+    await w.ctx.client.resource<Fixture>(PODS).modify("default", "p", unready, { subresource: "status" });
     await w.pass(60_000);
     expect(condition(get(w, "p"), "Ready").status).toBe("False");
     await w.ctx.client
-      .resource(PODS)
+      .resource<Fixture>(PODS)
       .modify("default", "p", (o) => ({ ...o, status: { ...o.status, phase: "Failed" } }), { subresource: "status" });
     await w.pass(60_000);
     expect(get(w, "p").status.phase).toBe("Failed");
@@ -238,7 +239,7 @@ describe("kubelet: pods come to life", () => {
     await w.add(PODS, pod("p"));
     await w.settle();
     await w.ctx.client
-      .resource(PODS)
+      .resource<Fixture>(PODS)
       .modify("default", "p", (o) => ({ ...o, spec: { ...o.spec, containers: [{ name: "c", image: "nginx:1.28" }] } }));
     await w.settle();
     const [c] = get(w, "p").status.containerStatuses;
@@ -300,7 +301,7 @@ describe("kubelet: pods end", () => {
       update: (o) => seen.push(`${o.status.phase}/${o.metadata.deletionGracePeriodSeconds}`),
       delete: () => seen.push("gone"),
     });
-    await w.ctx.client.resource(PODS).delete("default", "p");
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
     await w.settle();
     expect(seen).toEqual(["Running/30", "Succeeded/30", "gone"]);
     expect(w.events.find((e) => e.reason === "Killing")).toMatchObject({
@@ -313,7 +314,7 @@ describe("kubelet: pods end", () => {
     const w = await world("real");
     await w.add(PODS, pod("p"));
     await w.pass(10_000);
-    await w.ctx.client.resource(PODS).delete("default", "p");
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
     await w.pass(500);
     expect(get(w, "p").status.phase).toBe("Running");
     await w.pass(1500);
@@ -326,7 +327,7 @@ describe("kubelet: pods end", () => {
     for (const node of defaultNodes(1)) await w.add(NODES, node);
     await w.add(PODS, pod("p"));
     await w.settle();
-    await w.ctx.client.resource(PODS).delete("default", "p");
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
     await w.pass(200);
     expect(get(w, "p").status.phase).toBe("Running");
     await w.pass(100);
@@ -342,9 +343,9 @@ describe("kubelet: pods end", () => {
       for (const name of ["a", "b"]) await w.add(PODS, pod(name));
       await w.pass(10_020);
       const there = (): readonly boolean[] => ["a", "b"].map((name) => get(w, name) !== undefined);
-      await w.ctx.client.resource(PODS).delete("default", "a");
+      await w.ctx.client.resource<Fixture>(PODS).delete("default", "a");
       await w.pass(30);
-      await w.ctx.client.resource(PODS).delete("default", "b");
+      await w.ctx.client.resource<Fixture>(PODS).delete("default", "b");
       const seen = new Set<string>();
       for (let i = 0; i < 50; i++) {
         seen.add(there().join());
@@ -368,7 +369,7 @@ describe("kubelet: pods end", () => {
       ),
     );
     await w.settle();
-    await w.ctx.client.resource(PODS).delete("default", "crash");
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "crash");
     await w.settle();
     expect(get(w, "crash")).toBeUndefined();
   });
@@ -377,7 +378,7 @@ describe("kubelet: pods end", () => {
     const w = await world("instant");
     await w.add(PODS, pod("p", {}, { finalizers: ["example.com/hold"] }));
     await w.settle();
-    await w.ctx.client.resource(PODS).delete("default", "p");
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
     await w.settle();
     const writes = w.writes.length;
     expect(get(w, "p")).toMatchObject({ metadata: { deletionGracePeriodSeconds: 0 }, status: { phase: "Succeeded" } });
@@ -391,7 +392,7 @@ describe("kubelet: pods end", () => {
     const w = await world("real");
     await w.add(PODS, pod("p", {}, { finalizers: ["example.com/hold"] }));
     await w.settle();
-    await w.ctx.client.resource(PODS).delete("default", "p");
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
     await w.settle();
     expect(get(w, "p").status.phase).toBe("Failed");
   });
@@ -414,7 +415,7 @@ describe("kubelet: pods end", () => {
     const w = await world("instant");
     await w.add(PODS, pod("a"));
     await w.settle();
-    await w.ctx.client.resource(PODS).delete("default", "a");
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "a");
     await w.settle();
     await w.add(PODS, pod("a"));
     await w.add(PODS, pod("h", { hostNetwork: true }));

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../api/kinds/object.js";
 import { NEWEST } from "../../api/kinds/releases/index.js";
 import { NODES, type Node } from "../../client/api.js";
 import { createNetwork } from "../../kubelet/network.js";
 import { runNodes } from "../../kubelet/node/index.js";
 import { STOPPED } from "../../kubelet/node/status.js";
+import type { Fixture } from "../support/fixture.js";
 import { World } from "./world.js";
 
 const LEASES = { group: "coordination.k8s.io", version: "v1", resource: "leases" };
@@ -68,7 +68,7 @@ describe("a node", () => {
     running.stop();
   });
   const at = (second: number): string => `2025-01-01T00:00:${String(second).padStart(2, "0")}.000000Z`;
-  const stop = (now: KubeObject): KubeObject => ({
+  const stop = (now: Fixture): Fixture => ({
     ...now,
     metadata: { ...now.metadata, annotations: { [STOPPED]: "true" } },
   });
@@ -103,7 +103,7 @@ describe("a node", () => {
   it("renews a lease from the future, as it finds one after a restart on a clock that was set back", async () => {
     const { world, lease, running } = await clusterWith();
     await world.ctx.client
-      .resource(LEASES)
+      .resource<Fixture>(LEASES)
       .modify("kube-node-lease", "n", (now) => ({ ...now, spec: { ...now.spec, renewTime: at(59) } }));
     await world.pass(10_000);
     await world.ctx.heartbeats.renew();
@@ -114,7 +114,7 @@ describe("a node", () => {
     const { world, lease, running } = await clusterWith();
     expect(world.ctx.heartbeats.isBeating("n")).toBe(true);
     await world.pass(20_000);
-    await world.ctx.client.resource(NODES).modify("", "n", stop);
+    await world.ctx.client.resource<Fixture>(NODES).modify("", "n", stop);
     await world.pass(20_000);
     await world.ctx.heartbeats.renew();
     expect([lease().renewTime, world.ctx.heartbeats.isBeating("n")]).toEqual([at(20), false]);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
+import type { Fixture } from "../support/fixture.js";
 import { onePod, PODS, startOver, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
@@ -12,7 +13,7 @@ const settled = async (w: World): Promise<World> => {
   return w;
 };
 const resize = async (w: World, resources: object, name = "p"): Promise<void> => {
-  await w.ctx.client.resource(PODS).modify("default", name, (pod) => ({
+  await w.ctx.client.resource<Fixture>(PODS).modify("default", name, (pod) => ({
     ...pod,
     spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], resources }] },
   }));
@@ -97,7 +98,7 @@ describe("resources that change in place", () => {
       return { promised: allocatedResources, has: resources, restartCount, state: Object.keys(status.state)[0] };
     };
     await w.ctx.client
-      .resource(PODS)
+      .resource<Fixture>(PODS)
       .modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, initContainers: [first(both("2", "1Gi"))] } }));
     await w.settle();
     expect([conditions(w), seen()]).toEqual([
@@ -121,7 +122,7 @@ describe("resources that change in place", () => {
     const why = "Node didn't have enough resource: cpu, requested: 20000, used: 20000, capacity: 32000";
     expect(conditions(w)).toEqual([`PodResizePending | Deferred | ${why} | 2`]);
     expect(told(w)[0]).toMatch(/^Warning ResizeDeferred Pod resize OutOfcpu: /);
-    await w.ctx.client.resource(PODS).delete("default", "r", { gracePeriodSeconds: 1 });
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "r", { gracePeriodSeconds: 1 });
     await settled(w);
     expect([conditions(w, "q"), conditions(w)]).toEqual([[], [`PodResizePending | Deferred | ${why} | 2`]]);
     // a pod that gets less makes room, too
@@ -137,7 +138,7 @@ describe("resources that change in place", () => {
     await startOver(w, "brisk");
     await settled(w);
     expect([conditions(w).length, has(w).has, told(w).length]).toEqual([1, both("10", "1Gi"), 1]);
-    await w.ctx.client.resource(PODS).delete("default", "q", { gracePeriodSeconds: 1 });
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "q", { gracePeriodSeconds: 1 });
     await settled(w);
     expect([conditions(w), has(w)]).toEqual([
       [],
@@ -148,7 +149,7 @@ describe("resources that change in place", () => {
   it("a container is started with the resources it has, whatever is asked for", async () => {
     const w = await start(both("1", "1Gi"));
     await resize(w, both("1000", "1Gi"));
-    await w.ctx.client.resource(PODS).modify("default", "p", (pod) => ({
+    await w.ctx.client.resource<Fixture>(PODS).modify("default", "p", (pod) => ({
       ...pod,
       spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], image: "i:2" }] },
     }));

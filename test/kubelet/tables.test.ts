@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
-import type { KubeObject } from "../../api/kinds/object.js";
 import type { Pod } from "../../client/api.js";
 import { canonicalImage, imageID, pullsAlways } from "../../kubelet/identity.js";
 import { createNetwork } from "../../kubelet/network.js";
 import { needsStatus, nodeStatus } from "../../kubelet/node/status.js";
 import { newRuntime, startContainer, stopContainer } from "../../kubelet/runtime-manager/runtime.js";
 import { podPhase } from "../../kubelet/status-manager/status.js";
+import type { Fixture } from "../support/fixture.js";
 
 const DIGEST = `sha256:${"0123456789abcdef".repeat(4)}`;
 
@@ -89,7 +89,7 @@ describe("kubelet: addresses", () => {
 });
 
 describe("kubelet: what a pod asks for", () => {
-  const pod = (containers: object[], more: object = {}): KubeObject => ({
+  const pod = (containers: object[], more: object = {}): Fixture => ({
     metadata: {},
     spec: { containers, ...more },
   });
@@ -97,7 +97,7 @@ describe("kubelet: what a pod asks for", () => {
     ...more,
     resources: { requests: { ...(cpu ? { cpu } : {}), ...(memory ? { memory } : {}) } },
   });
-  it.each<[string, KubeObject, Record<string, string>]>([
+  it.each<[string, Fixture, Record<string, string>]>([
     ["nothing", pod([{}]), {}],
     ["as Go writes it", pod([asks("0.1", "64Mi")]), { cpu: "100m", memory: "64Mi" }],
     ["a sum", pod([asks("100m", "64Mi"), asks("950m", "960Mi")]), { cpu: "1050m", memory: "1Gi" }],
@@ -151,7 +151,7 @@ describe("kubelet: phases", () => {
 
 describe("kubelet: node status", () => {
   it("keeps what a client set, and conditions of others", () => {
-    const node: KubeObject = {
+    const node: Fixture = {
       metadata: { name: "n" },
       status: {
         allocatable: { cpu: "2" },

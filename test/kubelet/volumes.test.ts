@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ResourceRef } from "../../client/client.js";
+import type { Fixture } from "../support/fixture.js";
 import { onePod, PODS, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
@@ -133,7 +134,7 @@ describe("sources that are not there", () => {
     });
     await w.add(CONFIG_MAPS, { metadata: { name: "there", namespace: "default" }, data: { yes: "1" } });
     await w.ctx.client
-      .resource(PODS)
+      .resource<Fixture>(PODS)
       .modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, nodeName: "node-0" } }));
     await w.settle();
     expect(warnings(w)).toEqual([failed(why)]);
@@ -276,7 +277,7 @@ describe("volumes that are not this node's", () => {
       ),
     );
     await w.ctx.client
-      .resource(drivers)
+      .resource<Fixture>(drivers)
       .modify("", "secrets-store.csi.k8s.io", (d) => ({ ...d, spec: { volumeLifecycleModes: ["Ephemeral"] } }));
     await w.pass(2_000);
     expect(statusOf(w).phase).toBe("Running");

@@ -17,6 +17,7 @@ import type { ControllerContext } from "../../client/component/types.js";
 import { createEventNameGenerator } from "../../client/events/names.js";
 import { WorkQueueMetrics } from "../../client/workqueue/metrics.js";
 import { manualTime } from "../../cluster/time/settle.js";
+import type { Fixture } from "../support/fixture.js";
 
 /** An error as the API gives it, for the fake. */
 const failure = (code: number, reason: string, message: string): Error =>
@@ -148,7 +149,7 @@ export class World {
   }
 
   add(ref: ResourceRef, object: KubeObject): Promise<KubeObject> {
-    return this.ctx.client.resource(ref).create(object.metadata.namespace ?? "", object);
+    return this.ctx.client.resource<Fixture>(ref).create(object.metadata.namespace ?? "", object);
   }
 
   private clientAs(user: string, manager: string): Client {
@@ -221,7 +222,7 @@ export class World {
       },
       update: (ns, object, options) => modify(ns, object.metadata.name ?? "", () => object, options),
       updateStatus: (ns, object, options) =>
-        modify(ns, object.metadata.name ?? "", (o) => ({ ...o, status: object.status }), options),
+        modify(ns, object.metadata.name ?? "", (o) => ({ ...o, status: (object as Fixture).status }), options),
       modify,
       patch: (ns, name, _type, patch, options) => modify(ns, name, (o) => ({ ...o, ...(patch as object) }), options),
       delete: async (ns, name, options?: ClientDeleteOptions) => {

@@ -1,6 +1,7 @@
 /** Reads the file that says what `mockube load` does. */
 import path from "node:path";
-import type { KubeObject } from "../../api/kinds/object.js";
+import { isKind } from "../../api/kinds/conventions.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import { parseDuration } from "../../api/kinds/time.js";
 import { prefixError } from "../../client/user-error.js";
 import { readYamlFile } from "../../cluster/copies/import-export/documents.js";
@@ -117,7 +118,7 @@ async function objectsOf(
     throw new Error(`${place}.template: needs an apiVersion and a kind`);
   const given = fieldsOf(template.metadata ?? {}, `${place}.template.metadata`);
   const { metadata: kept, ...fields } =
-    given.uid === undefined ? { ...template, metadata: given } : withoutPast(template as KubeObject);
+    given.uid === undefined ? { ...template, metadata: given } : withoutPast(template as ApiObject);
   const { namespace: _, ownerReferences: __, ...metadata } = kept as LoadFields;
   const base = String(metadata.name ?? kind.toLowerCase());
   const remove = shareOf(all.delete, `${place}.delete`);
@@ -145,10 +146,10 @@ async function objectsOf(
 }
 
 /** `kubectl get -o yaml` prints fields that no new object may have. */
-function withoutPast(template: KubeObject): KubeObject {
+function withoutPast(template: ApiObject): ApiObject {
   const object = toPortable(template, () => false);
   // each Service needs ports of its own
-  if (object.apiVersion === "v1" && object.kind === "Service")
+  if (object.apiVersion === "v1" && isKind(object, "Service"))
     for (const port of object.spec.ports ?? []) delete port.nodePort;
   return object;
 }

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../api/kinds/object.js";
+import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { Latencies } from "./latencies.js";
 
 /**
@@ -16,7 +16,7 @@ export class PodTimes {
   }
 
   /** `now`: milliseconds. */
-  note(type: string, { metadata: { uid = "" }, spec, status }: KubeObject, now: number): void {
+  note(type: string, { metadata: { uid = "" }, spec, status }: Pod, now: number): void {
     if (type === "ADDED") this.pending.set(uid, { since: now, isScheduled: false });
     const pod = this.pending.get(uid);
     if (!pod) return;

@@ -1,34 +1,49 @@
 /** Reduces objects to what the picture shows. */
 
+import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import { podSummary } from "../../api/kinds/core/pod/printer.js";
+import type { TemplateOwner } from "../../api/kinds/core/podtemplate/workload.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { DaemonSet, StatefulSet } from "../../api/kinds/schema/api/apps.v1.js";
+import type { CronJob, Job } from "../../api/kinds/schema/api/batch.v1.js";
+import type { PersistentVolume, PersistentVolumeClaim, Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import type {
+  Ingress,
   IngressBackend,
   IngressSpec,
+  NetworkPolicy,
   NetworkPolicyPort,
   NetworkPolicySpec,
 } from "../../api/kinds/schema/api/networking.v1.js";
+import type { StorageClass } from "../../api/kinds/schema/api/storage.v1.js";
+import type { Event, Node, ResourceRef } from "../../client/api.js";
 import {
   CLAIMS,
   CRON_JOBS,
   DAEMON_SETS,
   DEPLOYMENTS,
+  ENDPOINT_SLICES,
   EVENTS,
+  INGRESSES,
   JOBS,
   NAMESPACES,
+  NETWORK_POLICIES,
   NODES,
   PODS,
   REPLICA_SETS,
   REPLICATION_CONTROLLERS,
+  SERVICES,
   STATEFUL_SETS,
+  STORAGE_CLASSES,
   VOLUMES,
 } from "../../client/api.js";
-import type { KubeObject, ResourceRef } from "../../cluster/index.js";
 import { REVISION } from "../../controllers/deployment/annotations.js";
 import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import { isStopped } from "../../kubelet/node/status.js";
 import { keyOf, type ObjectSummary, type SummaryBase, type WorkloadSummary } from "../film/summary.js";
 
-function summarizeMetadata({ metadata }: KubeObject): SummaryBase {
+function summarizeMetadata({ metadata }: ApiObject): SummaryBase {
   const { namespace = "", name = "", ownerReferences = [], deletionTimestamp } = metadata;
   const owner = ownerReferences.find(({ controller }) => controller);
   return {
@@ -39,23 +54,19 @@ function summarizeMetadata({ metadata }: KubeObject): SummaryBase {
   };
 }
 
-const isTrue = (object: KubeObject, type: string): boolean =>
-  (object.status?.conditions ?? []).some(
-    (one: { type: string; status: string }) => one.type === type && one.status === "True",
-  );
+const isTrue = (object: ConventionalObject, type: string): boolean =>
+  (object.status?.conditions ?? []).some((one) => one.type === type && one.status === "True");
 
-const claimsOf = (pod: KubeObject): string[] =>
-  (pod.spec?.volumes ?? []).flatMap(
-    (volume: { name: string; persistentVolumeClaim?: { claimName: string }; ephemeral?: object }) => {
-      if (volume.persistentVolumeClaim) return volume.persistentVolumeClaim.claimName;
-      return volume.ephemeral ? `${pod.metadata.name}-${volume.name}` : [];
-    },
-  );
+const claimsOf = (pod: Pod): string[] =>
+  (pod.spec?.volumes ?? []).flatMap((volume) => {
+    if (volume.persistentVolumeClaim) return volume.persistentVolumeClaim.claimName;
+    return volume.ephemeral ? `${pod.metadata.name}-${volume.name}` : [];
+  });
 
-function summarizePod(pod: KubeObject): ObjectSummary {
+function summarizePod(pod: Pod): ObjectSummary {
   const { status } = podSummary(pod, { now: 0 });
   const { hostname, subdomain, nodeName, containers = [], initContainers = [] } = pod.spec ?? {};
-  const names = [...containers, ...initContainers].map(({ name }: { name: string }) => name);
+  const names = [...containers, ...initContainers].map(({ name }) => name);
   const { phase, podIP, containerStatuses = [] } = pod.status ?? {};
   return {
     ...summarizeMetadata(pod),
@@ -63,10 +74,7 @@ function summarizePod(pod: KubeObject): ObjectSummary {
     status,
     ready: isTrue(pod, "Ready"),
     ...(phase === "Succeeded" || phase === "Failed" ? { ended: true } : {}),
-    restarts: containerStatuses.reduce(
-      (sum: number, one: { restartCount?: number }) => sum + (one.restartCount ?? 0),
-      0,
-    ),
+    restarts: containerStatuses.reduce((sum, { restartCount = 0 }) => sum + restartCount, 0),
     node: nodeName || undefined,
     ip: podIP || undefined,
     subdomain: (hostname && subdomain) || undefined,
@@ -77,27 +85,29 @@ function summarizePod(pod: KubeObject): ObjectSummary {
 }
 
 const workload =
-  (kind: WorkloadSummary["kind"], counts: (object: KubeObject) => Omit<WorkloadSummary, keyof SummaryBase | "kind">) =>
-  (object: KubeObject): ObjectSummary => {
-    const { labels } = (object.spec?.jobTemplate?.spec ?? object.spec)?.template?.metadata ?? {};
+  <T extends TemplateOwner | CronJob>(
+    kind: WorkloadSummary["kind"],
+    counts: (object: T) => Omit<WorkloadSummary, keyof SummaryBase | "kind">,
+  ) =>
+  (object: T): ObjectSummary => {
+    const spec: (TemplateOwner | CronJob)["spec"] = object.spec;
+    const { labels } = ("jobTemplate" in spec ? spec.jobTemplate.spec : spec)?.template?.metadata ?? {};
     return { ...summarizeMetadata(object), kind, ...counts(object), ...(labels ? { labels } : {}) };
   };
 
-const replicas = ({ spec, status }: KubeObject) => ({ wanted: spec?.replicas ?? 1, ready: status?.readyReplicas ?? 0 });
+const replicas = ({ spec, status }: ConventionalObject) => ({
+  wanted: spec?.replicas ?? 1,
+  ready: status?.readyReplicas ?? 0,
+});
 
-function summarizeEndpoints(slice: KubeObject): ObjectSummary {
-  const answers = (slice.endpoints ?? []) as {
-    addresses: string[];
-    hostname?: string;
-    conditions?: { ready?: boolean };
-    targetRef?: { kind?: string; name?: string };
-  }[];
+function summarizeEndpoints(slice: EndpointSlice): ObjectSummary {
+  const answers = slice.endpoints ?? [];
   return {
     ...summarizeMetadata(slice),
     kind: "EndpointSlice",
     service: slice.metadata.labels?.["kubernetes.io/service-name"] ?? "",
     answers: answers.map(({ addresses, hostname, conditions, targetRef }) => ({
-      address: addresses[0] ?? "",
+      address: addresses?.[0] ?? "",
       hostname: hostname || undefined,
       ...(targetRef?.kind === "Pod" ? { pod: targetRef.name } : {}),
       ready: conditions?.ready !== false,
@@ -105,7 +115,7 @@ function summarizeEndpoints(slice: KubeObject): ObjectSummary {
   };
 }
 
-function summarizeIngress(ingress: KubeObject): ObjectSummary {
+function summarizeIngress(ingress: Ingress): ObjectSummary {
   const { defaultBackend, rules = [] }: IngressSpec = ingress.spec ?? {};
   const route = (from: string, { service }: IngressBackend) => ({
     from,
@@ -127,7 +137,7 @@ function summarizeIngress(ingress: KubeObject): ObjectSummary {
 const portsOf = ({ port = "", endPort, protocol = "TCP" }: NetworkPolicyPort): string =>
   `${port}${endPort ? `-${endPort}` : ""}/${protocol}`;
 
-function summarizePolicy(policy: KubeObject): ObjectSummary {
+function summarizePolicy(policy: NetworkPolicy): ObjectSummary {
   const { podSelector = {}, policyTypes = ["Ingress"], ingress = [] }: NetworkPolicySpec = policy.spec ?? {};
   // an empty list of peers allows all connections, as a missing one does
   const rules = ingress.map(({ from, ports = [] }) => ({
@@ -142,7 +152,7 @@ function summarizePolicy(policy: KubeObject): ObjectSummary {
   };
 }
 
-function summarizeEvent(event: KubeObject): ObjectSummary {
+function summarizeEvent(event: Event): ObjectSummary {
   const {
     involvedObject = {},
     type,
@@ -171,11 +181,11 @@ const portText = ({ port, protocol }: { port: number; protocol?: string }): stri
 /** The resources that the page shows, and how each object is reduced. */
 export const SEEN: readonly {
   readonly resource: ResourceRef;
-  readonly glimpse: (object: KubeObject) => ObjectSummary;
+  glimpse(object: ApiObject): ObjectSummary;
 }[] = [
   {
     resource: NODES,
-    glimpse: (node) => ({
+    glimpse: (node: Node) => ({
       ...summarizeMetadata(node),
       kind: "Node",
       ready: isTrue(node, "Ready"),
@@ -186,10 +196,10 @@ export const SEEN: readonly {
   { resource: PODS, glimpse: summarizePod },
   {
     resource: STATEFUL_SETS,
-    glimpse: workload("StatefulSet", (set) => ({
+    glimpse: workload("StatefulSet", (set: StatefulSet) => ({
       ...replicas(set),
       first: set.spec?.ordinals?.start ?? 0,
-      claims: (set.spec?.volumeClaimTemplates ?? []).map((template: KubeObject) => template.metadata.name ?? ""),
+      claims: (set.spec?.volumeClaimTemplates ?? []).map((template) => template.metadata.name ?? ""),
     })),
   },
   { resource: DEPLOYMENTS, glimpse: workload("Deployment", replicas) },
@@ -203,14 +213,14 @@ export const SEEN: readonly {
   { resource: REPLICATION_CONTROLLERS, glimpse: workload("ReplicationController", replicas) },
   {
     resource: DAEMON_SETS,
-    glimpse: workload("DaemonSet", ({ status }) => ({
+    glimpse: workload("DaemonSet", ({ status }: DaemonSet) => ({
       wanted: status?.desiredNumberScheduled ?? 0,
       ready: status?.numberReady ?? 0,
     })),
   },
   {
     resource: JOBS,
-    glimpse: workload("Job", ({ spec, status }) => ({
+    glimpse: workload("Job", ({ spec, status }: Job) => ({
       wanted: spec?.completions ?? undefined,
       ready: status?.succeeded ?? 0,
     })),
@@ -218,7 +228,7 @@ export const SEEN: readonly {
   { resource: CRON_JOBS, glimpse: workload("CronJob", () => ({ ready: 0 })) },
   {
     resource: CLAIMS,
-    glimpse: (claim) => ({
+    glimpse: (claim: PersistentVolumeClaim) => ({
       ...summarizeMetadata(claim),
       kind: "PersistentVolumeClaim",
       status: claim.status?.phase ?? "",
@@ -229,7 +239,7 @@ export const SEEN: readonly {
   },
   {
     resource: VOLUMES,
-    glimpse: (volume) => {
+    glimpse: (volume: PersistentVolume) => {
       const { capacity, claimRef } = volume.spec ?? {};
       const claim = claimRef
         ? { claim: keyOf("PersistentVolumeClaim", claimRef.namespace ?? "", claimRef.name ?? "") }
@@ -245,16 +255,16 @@ export const SEEN: readonly {
     },
   },
   {
-    resource: { group: "storage.k8s.io", version: "v1", resource: "storageclasses" },
-    glimpse: (one) => ({
+    resource: STORAGE_CLASSES,
+    glimpse: (one: StorageClass) => ({
       ...summarizeMetadata(one),
       kind: "StorageClass",
       ...(one.volumeBindingMode === "WaitForFirstConsumer" ? { waitsForPod: true } : {}),
     }),
   },
   {
-    resource: { group: "", version: "v1", resource: "services" },
-    glimpse: (service) => {
+    resource: SERVICES,
+    glimpse: (service: Service) => {
       const { clusterIP, type = "ClusterIP", ports = [], selector } = service.spec ?? {};
       const ip = clusterIP === "None" ? undefined : clusterIP || undefined;
       return {
@@ -268,12 +278,12 @@ export const SEEN: readonly {
       };
     },
   },
-  { resource: { group: "networking.k8s.io", version: "v1", resource: "ingresses" }, glimpse: summarizeIngress },
-  { resource: { group: "networking.k8s.io", version: "v1", resource: "networkpolicies" }, glimpse: summarizePolicy },
+  { resource: INGRESSES, glimpse: summarizeIngress },
+  { resource: NETWORK_POLICIES, glimpse: summarizePolicy },
   {
     resource: NAMESPACES,
     glimpse: (one) => ({ ...summarizeMetadata(one), kind: "Namespace", labels: one.metadata.labels }),
   },
-  { resource: { group: "discovery.k8s.io", version: "v1", resource: "endpointslices" }, glimpse: summarizeEndpoints },
+  { resource: ENDPOINT_SLICES, glimpse: summarizeEndpoints },
   { resource: EVENTS, glimpse: summarizeEvent },
 ];

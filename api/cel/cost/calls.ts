@@ -49,10 +49,7 @@ const replace: Estimate = (args) => {
       : from.max <= to.min
         ? [0, size.min]
         : [Math.ceil(size.min / from.max), 0];
-  const [count, kept] = [0, 1].map((i) => ({ min: least[i] as number, max: most[i] as number })) as [
-    CostRange,
-    CostRange,
-  ];
+  const [count, kept] = [0, 1].map((i) => ({ min: least[i], max: most[i] })) as [CostRange, CostRange];
   return { cost: scale(size, 2 * STRING_FACTOR), size: add(multiply(count, to), kept) };
 };
 

@@ -100,7 +100,7 @@ class Estimator {
     const callee = this.facts.calls.get(e);
     const args = e.args.map((arg) => this.cost(arg)) as [CostRange, CostRange, CostRange];
     if (e.name === "dyn") {
-      this.copySizes(e, e.args[0] as Expr);
+      this.copySizes(e, e.args[0]);
       return add(ONE, args[0]);
     }
     if (e.name === "_&&_" || e.name === "_||_") return { min: args[0].min, max: add(args[0], args[1]).max };
@@ -119,14 +119,14 @@ class Estimator {
       const container = e.name === "_[_]" ? overload?.args[0]?.kind : undefined;
       if (container === "list" || container === "map") {
         const { size: _, ...rest } = estimate;
-        const size = this.entryOf(e.args[0] as Expr)?.value;
+        const size = this.entryOf(e.args[0])?.value;
         estimate = size ? { ...rest, size } : rest;
-        this.paths.set(e, [...this.pathOf(e.args[0] as Expr), container === "list" ? "@items" : "@values"]);
+        this.paths.set(e, [...this.pathOf(e.args[0]), container === "list" ? "@items" : "@values"]);
       }
       const size = estimate.size ?? this.sizeOf(e);
       if (size) estimate = { ...estimate, size };
     }
-    if (e.name === "_+_") this.joinEntries(e, e.args[0] as Expr, e.args[1] as Expr);
+    if (e.name === "_+_") this.joinEntries(e, e.args[0], e.args[1]);
     if (estimate?.size) this.sizes.set(e, estimate.size);
     return add(target, estimate?.cost ?? NOTHING, ...args);
   }

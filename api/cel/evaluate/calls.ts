@@ -29,7 +29,7 @@ function spend(frame: EvaluationFrame, cost: Cost, a: CelResult, b: CelResult, r
 
 /** Both arguments are always evaluated, and the call has its cost, even if one of them is an error. */
 function binaryStep(name: string, a: CelStep, b: CelStep, cost: Cost): CelStep {
-  const general = BINARY[name] as LibraryFunction;
+  const general = BINARY[name];
   const slow = (frame: EvaluationFrame, x: CelResult, y: CelResult): CelResult =>
     spend(frame, cost, x, y, isFailed(x) ? x : isFailed(y) ? y : invoke(general, x, y));
   const fast = FAST[name];
@@ -103,7 +103,7 @@ export function callStep(
       return typeof value === "boolean" ? value : true;
     };
   const unguarded = find(UNARY, name) ?? find(UNGUARDED, name);
-  const fn = unguarded ?? find(LANGUAGE, name) ?? (name === "sum" ? sumOf(types[0] as CelType) : find(LIBRARY, name));
+  const fn = unguarded ?? find(LANGUAGE, name) ?? (name === "sum" ? sumOf(types[0]) : find(LIBRARY, name));
   if (!fn) return () => new CelError(`no such overload: ${name}`);
   // `flatten` also accepts a list that is already flat, although its signature wants a list of lists.
   const isChecked = unguarded !== undefined || name === "flatten" || types.every(isCertain);
@@ -131,11 +131,9 @@ export function callStep(
       // A call with more than two arguments or several possible functions ends at the first error, and has its cost
       // only if that was the last argument.
       if (isFailed(value))
-        return values.length === args.length - 1
-          ? spend(frame, cost, values[0] as CelValue, values[1] as CelValue, value)
-          : value;
+        return values.length === args.length - 1 ? spend(frame, cost, values[0], values[1], value) : value;
       values.push(value);
     }
-    return spend(frame, cost, values[0] as CelValue, values[1] as CelValue, call(...values));
+    return spend(frame, cost, values[0], values[1], call(...values));
   };
 }

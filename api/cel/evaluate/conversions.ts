@@ -109,11 +109,7 @@ const BOOLS: Readonly<Record<string, boolean>> = {
 };
 
 const toBool = (value: CelValue): CelValue =>
-  typeof value === "string"
-    ? Object.hasOwn(BOOLS, value)
-      ? (BOOLS[value] as boolean)
-      : impossible(value, "bool")
-    : value;
+  typeof value === "string" ? (Object.hasOwn(BOOLS, value) ? BOOLS[value] : impossible(value, "bool")) : value;
 
 function toTimestamp(value: CelValue): CelValue {
   if (typeof value === "number" || typeof value === "bigint") return timestampOf(BigInt(value) * SECOND);

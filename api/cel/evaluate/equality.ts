@@ -37,7 +37,7 @@ export const work = { parts: 0 };
 function sameList(a: CelList, b: CelList): boolean {
   if (a.length !== b.length) return false;
   work.parts += a.length;
-  for (let i = 0; i < a.length; i++) if (!equals(a[i] as CelValue, b[i] as CelValue)) return false;
+  for (let i = 0; i < a.length; i++) if (!equals(a[i], b[i])) return false;
   return true;
 }
 
@@ -57,7 +57,7 @@ function sameObject(a: PlainMap, b: PlainMap): boolean {
   const keys = Object.keys(a);
   if (keys.length !== Object.keys(b).length) return false;
   work.parts += keys.length;
-  return keys.every((key) => Object.hasOwn(b, key) && equals(a[key] as CelValue, b[key] as CelValue));
+  return keys.every((key) => Object.hasOwn(b, key) && equals(a[key], b[key]));
 }
 
 const sign = (a: number | bigint, b: number | bigint): number => (a < b ? -1 : a > b ? 1 : 0);

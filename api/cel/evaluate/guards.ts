@@ -21,11 +21,10 @@ export const isCertain = (type: CelType): boolean =>
 function fits(type: CelType, value: CelValue): boolean {
   if (isAny(type)) return true;
   if (type.kind === "list")
-    return Array.isArray(value) && (value.length === 0 || fits(type.params[0] as CelType, value[0] as CelValue));
+    return Array.isArray(value) && (value.length === 0 || fits(type.params[0], value[0] as CelValue));
   if (type.kind === "map") {
     if (!isMap(value)) return false;
-    for (const [key, each] of mapEntries(value))
-      return fits(type.params[0] as CelType, key) && fits(type.params[1] as CelType, each);
+    for (const [key, each] of mapEntries(value)) return fits(type.params[0], key) && fits(type.params[1], each);
     return true;
   }
   if (type.kind === "struct" && !(value instanceof SpecialValue)) return isMap(value);
@@ -36,8 +35,7 @@ function fits(type: CelType, value: CelValue): boolean {
 export function checkOverload({ name, overloads }: Callee, args: readonly CelValue[]): CelError | undefined {
   if (
     overloads.some(
-      (overload) =>
-        overload.args.length === args.length && overload.args.every((type, i) => fits(type, args[i] as CelValue)),
+      (overload) => overload.args.length === args.length && overload.args.every((type, i) => fits(type, args[i])),
     )
   )
     return undefined;

@@ -49,7 +49,7 @@ export class ListOf extends Array<CelValue> {
     const places = this.places();
     return other.every((element) => {
       const place = places.get(this.identity(element));
-      return place !== undefined && equals(this[place] as CelValue, element);
+      return place !== undefined && equals(this[place], element);
     });
   }
 }

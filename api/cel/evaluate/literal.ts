@@ -12,6 +12,6 @@ export function literalValue(e: Expr & { kind: "literal" }): CelValue {
     case "bytes":
       return Buffer.from(e.value as string, "latin1");
     default:
-      return e.value as CelValue;
+      return e.value;
   }
 }

@@ -41,7 +41,7 @@ const isPlainRefusal = (name: string, a: CelValue): boolean =>
   (name === "_+_" && (Array.isArray(a) || a instanceof Uint8Array));
 
 function arithmetic(name: string): BinaryOperator {
-  const { whole, fraction } = ARITHMETIC[name] as Arithmetic;
+  const { whole, fraction } = ARITHMETIC[name];
   return (a, b) => {
     if (isInt(a)) return isInt(b) ? intOf(whole(BigInt(a), BigInt(b))) : fail("no such overload");
     if (a instanceof Uint) return b instanceof Uint ? uintOf(whole(a.value, b.value)) : fail("no such overload");

@@ -184,7 +184,7 @@ export class Planner {
     const make = (frame: EvaluationFrame): CelResult => {
       const list: CelValue[] = [];
       for (let i = 0; i < steps.length; i++) {
-        const value = (steps[i] as CelStep)(frame);
+        const value = steps[i](frame);
         if (isFailed(value)) return value;
         if (!e.optional.has(i)) list.push(value);
         else if (!isOptional(value))
@@ -264,7 +264,7 @@ export class Planner {
       e.step.kind !== "call"
     )
       return undefined;
-    return { predicate: this.plan(e.step.args[1] as Expr, scope).run, settles: e.step.name === "_||_" };
+    return { predicate: this.plan(e.step.args[1], scope).run, settles: e.step.name === "_||_" };
   }
 
   /**
@@ -283,7 +283,7 @@ export class Planner {
       added.elements.length !== 1
     )
       return undefined;
-    const element = this.plan(added.elements[0] as Expr, scope);
+    const element = this.plan(added.elements[0], scope);
     const append = appendStep(accu, element.run, element.constant === undefined ? LIST_COST : 0);
     if (!filter) return append;
     return conditional(this.plan(filter, scope).run, Planned.step(append), this.plan(accumulator, scope)).run;

@@ -79,7 +79,7 @@ export function parseDuration(text: string): bigint | undefined {
   for (const [, whole = "", fraction = "", unit] of text.matchAll(
     /(\d*)(?:\.(\d*))?(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/g,
   )) {
-    const size = UNITS[unit as string] as bigint;
+    const size = UNITS[unit];
     if (whole.length > 1000) return undefined;
     // Further digits add less than a nanosecond.
     const digits = fraction.slice(0, 18);
@@ -128,13 +128,11 @@ const PARTS: Readonly<Record<string, (time: Date) => number>> = {
 export function timePart(name: string, value: Timestamp | CelDuration, zone = "UTC"): number {
   if (value instanceof CelDuration) {
     const unit = { getHours: "h", getMinutes: "m", getSeconds: "s" }[name] ?? "ms";
-    return Number(value.ns / (UNITS[unit] as bigint));
+    return Number(value.ns / UNITS[unit]);
   }
   const { millis, nanos } = split(value.ns);
   const offset = offsetOf(zone, millis);
-  return name === "getMilliseconds"
-    ? Math.trunc(nanos / 1_000_000)
-    : (PARTS[name] as (time: Date) => number)(new Date(millis + offset * 1000));
+  return name === "getMilliseconds" ? Math.trunc(nanos / 1_000_000) : PARTS[name](new Date(millis + offset * 1000));
 }
 
 export const TIME_FUNCTIONS: readonly string[] = [...Object.keys(PARTS), "getMilliseconds"];

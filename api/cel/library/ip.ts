@@ -95,10 +95,10 @@ const isLoopback = on(
 );
 const isLinkLocalUnicast = on(
   ([a, b]) => a === 169 && b === 254,
-  ([a, b]) => a === 0xfe && ((b as number) & 0xc0) === 0x80,
+  ([a, b]) => a === 0xfe && (b & 0xc0) === 0x80,
 );
 const isMulticast = on(
-  ([a]) => ((a as number) & 0xf0) === 0xe0,
+  ([a]) => (a & 0xf0) === 0xe0,
   ([a]) => a === 0xff,
 );
 const isBroadcast = on(all(255), () => false);
@@ -122,7 +122,7 @@ export const IPS: CelLibrary = {
   isIP,
   isLinkLocalMulticast: on(
     ([a, b, c]) => a === 224 && b === 0 && c === 0,
-    ([a, b]) => a === 0xff && ((b as number) & 0x0f) === 2,
+    ([a, b]) => a === 0xff && (b & 0x0f) === 2,
   ),
   isLinkLocalUnicast,
   isLoopback,

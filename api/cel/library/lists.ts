@@ -69,19 +69,13 @@ function sortBy(list: CelList, keys: CelList): CelList {
       `@sortByAssociatedKeys() expected a list of the same size as the associated keys list, but got ${list.length} and ${keys.length} elements respectively`,
     );
   if (list.length === 0) return list;
-  const type = typeName(keys[0] as CelValue);
+  const type = typeName(keys[0]);
   if (!COMPARABLE.has(type)) fail("list elements must be comparable");
   if (keys.some((key) => typeName(key) !== type)) fail("list elements must have the same type");
   const order = keys
     .map((_, i) => i)
-    .sort((a, b) =>
-      isAfter(keys[a] as CelValue, keys[b] as CelValue)
-        ? 1
-        : isAfter(keys[b] as CelValue, keys[a] as CelValue)
-          ? -1
-          : 0,
-    );
-  return order.map((i) => list[i] as CelValue);
+    .sort((a, b) => (isAfter(keys[a], keys[b]) ? 1 : isAfter(keys[b], keys[a]) ? -1 : 0));
+  return order.map((i) => list[i]);
 }
 
 /**
@@ -148,7 +142,7 @@ export const LISTS: CelLibrary = {
     typeof list === "string"
       ? textIndexOf(list, wanted as string, offset)
       : list.findIndex((each) => equals(each, wanted)),
-  isSorted: (list: CelList) => list.every((each, i) => i === 0 || !isAfter(list[i - 1] as CelValue, each)),
+  isSorted: (list: CelList) => list.every((each, i) => i === 0 || !isAfter(list[i - 1], each)),
   lastIndexOf: (list: CelList | string, wanted: CelValue, offset?: number) =>
     typeof list === "string"
       ? textLastIndexOf(list, wanted as string, offset)

@@ -61,6 +61,6 @@ export function scientific(value: number): string {
     digits = String(rounded(Math.abs(value), PLACES - power));
   }
   const exponent = String(Math.abs(power)).padStart(2, "0");
-  const raised = exponent.replace(/\d/g, (digit) => RAISED[Number(digit)] as string);
+  const raised = exponent.replace(/\d/g, (digit) => RAISED[Number(digit)]);
   return `${signOf(value)}${joined(...withPoint(digits, PLACES))}×10${power < 0 ? "⁻" : ""}${raised}`;
 }

@@ -67,7 +67,7 @@ function normalized(text: string): string {
   const [major = "", minor, ...others] = text.replace(/^v/, "").split(".");
   const parts = [major, ...(minor === undefined ? [] : [minor]), ...(others.length > 0 ? [others.join(".")] : [])];
   const plain = parts.map((part) => (part.length > 1 ? part.replace(/^0*(?=\d)/, "").replace(/^0*(?!\d)/, "0") : part));
-  if (plain.length < 3 && /[+-]/.test(plain[plain.length - 1] as string))
+  if (plain.length < 3 && /[+-]/.test(plain[plain.length - 1]))
     fail("short version cannot contain PreRelease/Build meta data");
   return [...plain, "0", "0"].slice(0, 3).join(".");
 }
@@ -83,8 +83,7 @@ function compareIdentifiers(a: Identifier, b: Identifier): number {
 }
 
 export function compareVersions(a: Semver, b: Semver): number {
-  for (const [i, number] of a.numbers.entries())
-    if (number !== b.numbers[i]) return number < (b.numbers[i] as bigint) ? -1 : 1;
+  for (const [i, number] of a.numbers.entries()) if (number !== b.numbers[i]) return number < b.numbers[i] ? -1 : 1;
   // A version comes after its prereleases.
   if (a.prerelease.length === 0 || b.prerelease.length === 0)
     return Number(b.prerelease.length > 0) - Number(a.prerelease.length > 0);
@@ -100,6 +99,6 @@ export function compareVersions(a: Semver, b: Semver): number {
 const number =
   (index: number) =>
   ({ numbers }: Semver) =>
-    intOf(BigInt.asIntN(64, numbers[index] as bigint));
+    intOf(BigInt.asIntN(64, numbers[index]));
 
 export const SEMVER: CelLibrary = { isSemver, major: number(0), minor: number(1), patch: number(2), semver: read };

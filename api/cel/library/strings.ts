@@ -89,7 +89,7 @@ const isSpace = new RegExp(SPACE);
 /** Source: strings.TrimSpace. */
 export function trimSpace(text: string): string {
   let end = text.length;
-  while (end > 0 && isSpace.test(text[end - 1] as string)) end--;
+  while (end > 0 && isSpace.test(text[end - 1])) end--;
   return text.slice(0, end).replace(BEFORE, "");
 }
 

@@ -88,9 +88,7 @@ const SPECIAL: Readonly<Record<string, number>> = {
 
 function double(clause: string, value: CelValue): number {
   if (value instanceof Double) return value.value;
-  return typeof value === "string" && Object.hasOwn(SPECIAL, value)
-    ? (SPECIAL[value] as number)
-    : refused(clause, value);
+  return typeof value === "string" && Object.hasOwn(SPECIAL, value) ? SPECIAL[value] : refused(clause, value);
 }
 
 const inBase =
@@ -141,7 +139,7 @@ function format(template: string, args: CelList): string {
         return failed(
           `unrecognized formatting clause "${Buffer.from(template.slice(at + all.length - 1)).toString("latin1")[0]}"`,
         );
-      return formatter(args[next++] as CelValue, digits === undefined ? undefined : Number(digits));
+      return formatter(args[next++], digits === undefined ? undefined : Number(digits));
     },
   );
 }

@@ -1,11 +1,11 @@
 /** Source: pkg/apis/admissionregistration/v1/defaults.go. */
-import type { KubeObject } from "../object.js";
 import type {
   MatchResources,
-  MutatingWebhook,
+  MutatingWebhookConfiguration,
   RuleWithOperations,
   ValidatingWebhook,
 } from "../schema/api/admissionregistration.v1.js";
+import type { PolicyBindingObject, PolicyObject } from "./types.js";
 
 const defaultRules = (rules: readonly RuleWithOperations[] | null | undefined): void => {
   for (const rule of rules ?? []) rule.scope ??= "*";
@@ -17,8 +17,8 @@ function defaultMatch(match: Pick<ValidatingWebhook, "matchPolicy" | "namespaceS
   match.objectSelector ??= {};
 }
 
-export function defaultWebhooks(object: KubeObject, mutating: boolean): void {
-  for (const webhook of (object.webhooks ?? []) as (ValidatingWebhook & MutatingWebhook)[]) {
+export function defaultWebhooks(object: MutatingWebhookConfiguration, mutating: boolean): void {
+  for (const webhook of object.webhooks ?? []) {
     webhook.failurePolicy ??= "Fail";
     defaultMatch(webhook);
     webhook.timeoutSeconds ??= 10;
@@ -31,17 +31,17 @@ export function defaultWebhooks(object: KubeObject, mutating: boolean): void {
 function defaultMatchResources(match: MatchResources | null | undefined): void {
   if (!match) return;
   defaultMatch(match);
-  defaultRules(match.resourceRules as RuleWithOperations[] | undefined);
-  defaultRules(match.excludeResourceRules as RuleWithOperations[] | undefined);
+  defaultRules(match.resourceRules);
+  defaultRules(match.excludeResourceRules);
 }
 
-export function defaultPolicy(object: KubeObject): void {
+export function defaultPolicy(object: PolicyObject): void {
   object.spec ??= {};
   object.spec.failurePolicy ??= "Fail";
   defaultMatchResources(object.spec.matchConstraints);
 }
 
-export function defaultPolicyBinding(object: KubeObject): void {
+export function defaultPolicyBinding(object: PolicyBindingObject): void {
   object.spec ??= {};
   defaultMatchResources(object.spec.matchResources);
 }

@@ -9,11 +9,12 @@ import { type FieldError, forbidden, invalid, notSupported, required } from "../
 import { isDNS1035Label, isDNS1123Subdomain, nameIsPathSegment } from "../../machinery/names.js";
 import { builtInKind } from "../builtin.js";
 import type { Kind } from "../kind.js";
-import type { KubeObject } from "../object.js";
+import type { ApiObject } from "../object.js";
 import type { ParamKind, ParamRef, Variable } from "../schema/api/admissionregistration.v1.js";
 import { semanticEqual } from "../validation/equality.js";
 import { validateLabelSelector } from "../validation/metadata.js";
 import { expressionErrors } from "./expressions.js";
+import type { PolicyBindingObject, PolicyObject } from "./types.js";
 import { variableType } from "./variables.js";
 
 const STATIC_SUFFIX = ".static.k8s.io";
@@ -21,7 +22,7 @@ const STATIC_SUFFIX = ".static.k8s.io";
 /**
  * Warns about names that kube-apiserver reserves for policies from manifest files. Source: validation/static_suffix.go.
  */
-const staticSuffixWarnings = (object: KubeObject): string[] =>
+const staticSuffixWarnings = (object: ApiObject): string[] =>
   object.metadata.name?.endsWith(STATIC_SUFFIX)
     ? [
         `metadata.name: names ending with "${STATIC_SUFFIX}" are reserved for static manifest-based configurations and cannot be managed via the API`,
@@ -44,11 +45,7 @@ export const admissionKind = (kind: string) =>
 function groupVersion(apiVersion: string): readonly [group: string, version: string] | undefined {
   if (apiVersion === "" || apiVersion === "/") return ["", ""];
   const parts = apiVersion.split("/");
-  return parts.length === 1
-    ? ["", apiVersion]
-    : parts.length === 2
-      ? [parts[0] as string, parts[1] as string]
-      : undefined;
+  return parts.length === 1 ? ["", apiVersion] : parts.length === 2 ? [parts[0], parts[1]] : undefined;
 }
 
 export function validateParamKind(paramKind: ParamKind | null | undefined, path: string): FieldError[] {
@@ -137,7 +134,7 @@ export class PolicyCompiler {
 }
 
 /** Whether an update changes the conditions, or the parameters that they may use: then they are validated again. */
-export const conditionsChanged = (object: KubeObject, old: KubeObject): boolean =>
+export const conditionsChanged = (object: PolicyObject, old: PolicyObject): boolean =>
   !semanticEqual(object.spec?.paramKind, old.spec?.paramKind) ||
   !semanticEqual(object.spec?.matchConditions, old.spec?.matchConditions);
 
@@ -162,7 +159,7 @@ export function validateParamRef(ref: ParamRef | null | undefined, path: string)
   return out;
 }
 
-export const paramKindCell = (object: KubeObject): string => {
+export const paramKindCell = (object: PolicyObject): string => {
   const { paramKind } = object.spec ?? {};
   return paramKind ? `${paramKind.apiVersion ?? ""}/${paramKind.kind ?? ""}` : "<unset>";
 };
@@ -179,8 +176,8 @@ function selectorText({ matchLabels = {}, matchExpressions = [] }: NonNullable<P
   return `&LabelSelector{MatchLabels:map[string]string{${labels.join("")}},MatchExpressions:[]LabelSelectorRequirement{${terms.join("")}},}`;
 }
 
-export function paramRefCell(object: KubeObject): string {
-  const ref = object.spec?.paramRef as ParamRef | undefined;
+export function paramRefCell(object: PolicyBindingObject): string {
+  const ref = object.spec?.paramRef;
   if (ref?.name) return `${ref.namespace || "*"}/${ref.name}`;
   return ref?.selector ? selectorText(ref.selector) : "<unset>";
 }

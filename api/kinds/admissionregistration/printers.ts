@@ -1,9 +1,11 @@
 /** Source: pkg/printers/internalversion printMutatingWebhook … printMutatingAdmissionPolicyBinding. */
 import type { Printer } from "../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../printing.js";
+import type { MutatingAdmissionPolicy, ValidatingAdmissionPolicy } from "../schema/api/admissionregistration.v1.js";
 import { paramKindCell, paramRefCell } from "./policy.js";
+import type { PolicyBindingObject, WebhookConfiguration } from "./types.js";
 
-export const webhookPrinter: Printer = objectPrinter(
+export const webhookPrinter: Printer<WebhookConfiguration> = objectPrinter(
   [
     column("Webhooks", "integer", "Webhooks indicates the number of webhooks registered in this configuration"),
     AGE_COLUMN,
@@ -17,7 +19,7 @@ const PARAM_KIND = column(
   "ParamKind specifies the kind of resources used to parameterize this policy",
 );
 
-export const validatingPolicyPrinter: Printer = objectPrinter(
+export const validatingPolicyPrinter: Printer<ValidatingAdmissionPolicy> = objectPrinter(
   [
     column(
       "Validations",
@@ -30,7 +32,7 @@ export const validatingPolicyPrinter: Printer = objectPrinter(
   (o) => [o.spec?.validations?.length ?? 0, paramKindCell(o)],
 );
 
-export const mutatingPolicyPrinter: Printer = objectPrinter(
+export const mutatingPolicyPrinter: Printer<MutatingAdmissionPolicy> = objectPrinter(
   [
     column("Mutations", "integer", "Mutation indicates the number of mutations rules defined in this configuration"),
     PARAM_KIND,
@@ -39,7 +41,7 @@ export const mutatingPolicyPrinter: Printer = objectPrinter(
   (o) => [o.spec?.mutations?.length ?? 0, paramKindCell(o)],
 );
 
-export const policyBindingPrinter: Printer = objectPrinter(
+export const policyBindingPrinter: Printer<PolicyBindingObject> = objectPrinter(
   [
     column("PolicyName", "string", "PolicyName indicates the policy definition which the policy binding binded to"),
     column("ParamRef", "string", "ParamRef indicates the param resource which sets the configuration param"),

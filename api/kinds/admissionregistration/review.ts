@@ -5,16 +5,10 @@
 import { quote } from "../../machinery/field.js";
 import { goJson } from "../../machinery/go-json.js";
 import { kindText, type ReviewVersion } from "../reviews.js";
-import type { Status } from "../schema/api/meta.v1.js";
+import type { GroupVersionKind, Status } from "../schema/api/meta.v1.js";
 
 export const ADMISSION_GROUP = "admission.k8s.io";
 const KIND = "AdmissionReview";
-
-interface TypeName {
-  readonly group: string;
-  readonly version: string;
-  readonly kind: string;
-}
 
 export interface ResourceName {
   readonly group: string;
@@ -25,9 +19,9 @@ export interface ResourceName {
 /** What the webhook is asked about. Objects and options are JSON text, undefined where there are none. */
 export interface AdmissionQuestion {
   /** The type by the webhook's rule, and by the request. */
-  readonly kind: TypeName;
+  readonly kind: GroupVersionKind;
   readonly resource: ResourceName;
-  readonly requestKind: TypeName;
+  readonly requestKind: GroupVersionKind;
   readonly requestResource: ResourceName;
   readonly subresource: string;
   readonly name: string;
@@ -45,7 +39,7 @@ export interface AdmissionQuestion {
   readonly options: string | undefined;
 }
 
-const typeText = ({ group, version, kind }: TypeName): string => goJson({ group, version, kind });
+const typeText = ({ group, version, kind }: GroupVersionKind): string => goJson({ group, version, kind });
 const resourceText = ({ group, version, resource }: ResourceName): string => goJson({ group, version, resource });
 const given = (name: string, value = ""): string => (value === "" ? "" : `"${name}":${goJson(value)},`);
 

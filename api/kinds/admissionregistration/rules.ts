@@ -95,7 +95,7 @@ function validateNamedRule(rule: NamedRuleWithOperations, path: string): FieldEr
     seen.add(name);
     return out;
   });
-  return [...names, ...validateRuleWithOperations(rule as RuleWithOperations, path)];
+  return [...names, ...validateRuleWithOperations(rule, path)];
 }
 
 export function validateMatchResources(match: MatchResources | null | undefined, path: string): FieldError[] {

@@ -4,7 +4,6 @@
  */
 import { duplicate, type FieldError, invalid, notSupported, required } from "../../machinery/field.js";
 import { isFullyQualifiedName, nameIsDNSSubdomain } from "../../machinery/names.js";
-import type { KubeObject } from "../object.js";
 import { knownReviewVersion, REVIEW_VERSIONS } from "../reviews.js";
 import type { MutatingWebhook, ValidatingWebhook } from "../schema/api/admissionregistration.v1.js";
 import { semanticEqual } from "../validation/equality.js";
@@ -18,6 +17,7 @@ import {
   validateMatchConditions,
   validateRuleWithOperations,
 } from "./rules.js";
+import type { WebhookConfiguration } from "./types.js";
 
 export type Webhook = ValidatingWebhook & MutatingWebhook;
 
@@ -41,9 +41,9 @@ const NO_REVIEWS = `must specify one of ${REVIEW_VERSIONS.join(", ")}`;
 const SIDE_EFFECTS = ["None", "NoneOnDryRun", "Some", "Unknown"];
 const NO_SIDE_EFFECTS = ["None", "NoneOnDryRun"];
 
-const webhooksOf = (object: KubeObject): Webhook[] => object.webhooks ?? [];
+const webhooksOf = (object: WebhookConfiguration): Webhook[] => object.webhooks ?? [];
 
-function strictnessFor(object: KubeObject, old: KubeObject): WebhookStrictness {
+function strictnessFor(object: WebhookConfiguration, old: WebhookConfiguration): WebhookStrictness {
   const [now, before] = [webhooksOf(object), webhooksOf(old)];
   const isRefused = (selector: Webhook["namespaceSelector"]): boolean =>
     validateLabelSelector(selector, {}, "").length > 0;
@@ -88,7 +88,7 @@ function validateWebhook(webhook: Webhook, mutating: boolean, strict: WebhookStr
   return out;
 }
 
-function validateAll(object: KubeObject, mutating: boolean, strict: WebhookStrictness): FieldError[] {
+function validateAll(object: WebhookConfiguration, mutating: boolean, strict: WebhookStrictness): FieldError[] {
   const names = new Set<string>();
   return webhooksOf(object).flatMap((webhook, i) => {
     const path = `webhooks[${i}]`;
@@ -108,10 +108,14 @@ function validateAll(object: KubeObject, mutating: boolean, strict: WebhookStric
   });
 }
 
-export const validateWebhooks = (object: KubeObject, mutating: boolean): FieldError[] =>
+export const validateWebhooks = (object: WebhookConfiguration, mutating: boolean): FieldError[] =>
   validateAll(object, mutating, STRICT);
 
-export const validateWebhooksUpdate = (object: KubeObject, old: KubeObject, mutating: boolean): FieldError[] => [
+export const validateWebhooksUpdate = (
+  object: WebhookConfiguration,
+  old: WebhookConfiguration,
+  mutating: boolean,
+): FieldError[] => [
   ...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain),
   ...validateAll(object, mutating, strictnessFor(object, old)),
 ];

@@ -7,7 +7,7 @@ import { cloneJson, define } from "../../machinery/exact.js";
 import { goPlain, sameJson } from "../go-fmt.js";
 import { compareVersions } from "../groups.js";
 import type { Conversion, Kind, ScaleSubresource, StoredAs, Verb, Versions, ViewSubresource } from "../kind.js";
-import type { KubeObject } from "../object.js";
+import type { ApiObject, Unstructured } from "../object.js";
 import type {
   CustomResourceDefinition,
   CustomResourceDefinitionVersion,
@@ -118,7 +118,7 @@ function makeKind(
       return rulesOf(schema.structural);
     },
   };
-  const defaults = (object: KubeObject): void => applyDefaults(object, schema.structural);
+  const defaults = (object: ApiObject): void => applyDefaults(object, schema.structural);
   const storage = spec.versions?.find((each) => each.storage);
   // for other versions the stored form applies the defaults
   const readBack = storage?.name === version.name ? defaults : undefined;
@@ -163,7 +163,7 @@ function makeKind(
 }
 
 /** Through `/status` a client can change only the status; managed fields follow the request. */
-const statusOf = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresource => ({
+const statusOf = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresource<Unstructured> => ({
   name: "status",
   verbs: VIEW_VERBS,
   resetFields: [["metadata"], ["spec"]],
@@ -183,7 +183,7 @@ const statusOf = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresour
 });
 
 /** A selected field as text, "" where there is none. */
-function textAt(path: string): (object: KubeObject) => string {
+function textAt(path: string): (object: ApiObject) => string {
   const find = jsonPath(path);
   return (object) => {
     const value = find?.(object)[0];
@@ -196,7 +196,7 @@ function scaleOf(
   { group, versions }: CustomResourceDefinition["spec"],
 ): ScaleSubresource {
   const replicasPath = partsOf(specReplicasPath);
-  const number = (object: KubeObject, path: string): number | undefined => {
+  const number = (object: ApiObject, path: string): number | undefined => {
     const found = nestedNumber(object, path);
     return "fault" in found || found.value === undefined ? undefined : Number(found.value) | 0;
   };
@@ -221,7 +221,7 @@ function scaleOf(
         if (!isMap(at[part])) define(at, part, {});
         at = at[part] as JsonMap;
       }
-      define(at, replicasPath[replicasPath.length - 1] as string, replicas);
+      define(at, replicasPath[replicasPath.length - 1], replicas);
     },
     getStatusReplicas: (object) => number(object, statusReplicasPath) ?? 0,
     getSelector: (object) => {
@@ -243,9 +243,9 @@ const storedAs = (kind: Kind, apiVersion: string, schema: OwnSchema): StoredAs =
   fromStored: (object) => inVersion(object, apiVersion, schema.structural),
 });
 
-function inVersion(object: KubeObject, apiVersion: string, structural: Structural | undefined): KubeObject {
+function inVersion(object: ApiObject, apiVersion: string, structural: Structural | undefined): ApiObject {
   const { metadata, ...rest } = object;
-  const converted: KubeObject = { ...cloneJson(rest), apiVersion, metadata };
+  const converted: ApiObject = { ...cloneJson(rest), apiVersion, metadata };
   prune(converted, structural);
   return converted;
 }

@@ -1,11 +1,12 @@
 import type { ScaleSubresource } from "../kind.js";
 import { labelSelectorAsSelector } from "../labels.js";
+import type { Deployment, ReplicaSet, StatefulSet } from "../schema/api/apps.v1.js";
 
 /**
  * `/scale` of the workloads that have replicas and selector in the usual fields. Source: pkg/registry/apps/…/storage
  * scaleFrom….
  */
-export const workloadScale: ScaleSubresource = {
+export const workloadScale: ScaleSubresource<StatefulSet | Deployment | ReplicaSet> = {
   getReplicas: (object) => object.spec?.replicas ?? 0,
   setReplicas(object, replicas) {
     object.spec ??= {};

@@ -1,21 +1,28 @@
 /** Access reviews. Source: pkg/apis/authorization/validation. */
 import { type FieldError, forbidden, invalid, required } from "../../machinery/field.js";
 import { internalMetadata } from "../core/pod/internal.js";
-import type { KubeObject } from "../object.js";
-import type { NonResourceAttributes, ResourceAttributes } from "../schema/api/authorization.v1.js";
-import { type LabelSelectorRequirement, validateLabelSelectorRequirement } from "../validation/metadata.js";
+import type { ApiObject } from "../object.js";
+import type {
+  LocalSubjectAccessReview,
+  NonResourceAttributes,
+  ResourceAttributes,
+  SelfSubjectAccessReview,
+  SubjectAccessReview,
+  SubjectAccessReviewSpec,
+} from "../schema/api/authorization.v1.js";
+import { validateLabelSelectorRequirement } from "../validation/metadata.js";
 
-export const validateSubjectAccessReview = (review: KubeObject): FieldError[] => [
+export const validateSubjectAccessReview = (review: SubjectAccessReview): FieldError[] => [
   ...validateSpec(review.spec ?? {}, true),
   ...emptyMetadata(review),
 ];
 
-export const validateSelfSubjectAccessReview = (review: KubeObject): FieldError[] => [
+export const validateSelfSubjectAccessReview = (review: SelfSubjectAccessReview): FieldError[] => [
   ...validateSpec(review.spec ?? {}, false),
   ...emptyMetadata(review),
 ];
 
-export function validateLocalSubjectAccessReview(review: KubeObject): FieldError[] {
+export function validateLocalSubjectAccessReview(review: LocalSubjectAccessReview): FieldError[] {
   const spec = review.spec ?? {};
   const out = [...validateSpec(spec, true), ...emptyMetadata(review, "namespace")];
   const namespace: string = spec.resourceAttributes?.namespace ?? "";
@@ -31,15 +38,8 @@ export function validateLocalSubjectAccessReview(review: KubeObject): FieldError
 /** The value as errors print the internal type, which has no JSON names. */
 const shown = ({ path = "", verb = "" }: NonResourceAttributes) => ({ Path: path, Verb: verb });
 
-interface AccessReviewSpec {
-  readonly resourceAttributes?: ResourceAttributes;
-  readonly nonResourceAttributes?: NonResourceAttributes;
-  readonly user?: string;
-  readonly groups?: readonly string[];
-}
-
 function validateSpec(
-  { resourceAttributes, nonResourceAttributes, user, groups }: AccessReviewSpec,
+  { resourceAttributes, nonResourceAttributes, user, groups }: SubjectAccessReviewSpec,
   ofOthers: boolean,
 ): FieldError[] {
   const out: FieldError[] = [];
@@ -74,7 +74,7 @@ function validateSelectors({ fieldSelector, labelSelector }: ResourceAttributes 
   }
   if (labelSelector) {
     out.push(...oneOf(labelSelector, `${path}.labelSelector`));
-    for (const [i, r] of ((labelSelector.requirements ?? []) as LabelSelectorRequirement[]).entries())
+    for (const [i, r] of (labelSelector.requirements ?? []).entries())
       out.push(
         ...validateLabelSelectorRequirement(
           r,
@@ -113,7 +113,7 @@ function validateFieldRequirement(
 }
 
 /** Metadata must be empty except for the field `but`; managedFields are ignored, but errors print them. */
-function emptyMetadata({ metadata }: KubeObject, but = ""): FieldError[] {
+function emptyMetadata({ metadata }: ApiObject, but = ""): FieldError[] {
   const shownMetadata = internalMetadata(metadata);
   if (Object.keys(shownMetadata).every((name) => name === but || name === "managedFields")) return [];
   return [invalid("metadata", shownMetadata, but ? `must be empty except for ${but}` : "must be empty")];

@@ -45,7 +45,7 @@ interface DerHeader {
 function base128At(bytes: Buffer, offset: number): { readonly value: number; readonly next: number } {
   let value = 0;
   for (let at = offset; at < bytes.length; at++) {
-    const byte = bytes[at] as number;
+    const byte = bytes[at];
     if (at - offset === 5) throw structure("base 128 integer too large");
     if (at === offset && byte === 0x80) throw syntax("integer is not minimally encoded");
     value = value * 128 + (byte & 0x7f);
@@ -58,7 +58,7 @@ function base128At(bytes: Buffer, offset: number): { readonly value: number; rea
 
 /** Source: parseTagAndLength. */
 function headerAt(bytes: Buffer, offset: number): DerHeader {
-  const lead = bytes[offset] as number;
+  const lead = bytes[offset];
   let at = offset + 1;
   let tag = lead & 0x1f;
   if (tag === 0x1f) {
@@ -215,7 +215,7 @@ export function int64Of(content: Buffer): Buffer {
 export function bitsOf(content: Buffer): Buffer {
   const padding = content[0];
   if (padding === undefined) throw syntax("zero length BIT STRING");
-  const last = content[content.length - 1] as number;
+  const last = content[content.length - 1];
   if (padding > 7 || (content.length === 1 && padding > 0) || (last & ((1 << padding) - 1)) !== 0)
     throw syntax("invalid padding bits in BIT STRING");
   const bits = content.subarray(1);

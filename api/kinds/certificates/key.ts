@@ -45,7 +45,7 @@ function rsaKey(parameters: Buffer, bits: Buffer): KeyObject {
   const numbers = or("x509: invalid RSA public key", () => new DerReader(bits).sequence("").reader);
   const modulus = or("x509: invalid RSA modulus", () => numbers.integer(""));
   const exponent = or("x509: invalid RSA public exponent", () => numbers.int64(""));
-  const isPositive = (number: Buffer): boolean => (number[0] as number) < 0x80 && number.some((byte) => byte !== 0);
+  const isPositive = (number: Buffer): boolean => number[0] < 0x80 && number.some((byte) => byte !== 0);
   if (!isPositive(modulus)) throw new DerError("x509: RSA modulus is not a positive number");
   if (!isPositive(exponent)) throw new DerError("x509: RSA public exponent is not a positive number");
   return publicKey([oid(RSA), NULL], sequence([unsigned(modulus), unsigned(exponent)]), "x509: invalid RSA public key");

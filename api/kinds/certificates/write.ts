@@ -42,7 +42,7 @@ function base128(value: number): number[] {
 export function unsigned(bytes: Uint8Array): Buffer {
   const first = bytes.findIndex((byte) => byte !== 0);
   const digits = first < 0 ? Buffer.alloc(1) : bytes.subarray(first);
-  return element(TAG.integer, [Buffer.alloc((digits[0] as number) > 0x7f ? 1 : 0), digits]);
+  return element(TAG.integer, [Buffer.alloc(digits[0] > 0x7f ? 1 : 0), digits]);
 }
 
 /** A bit string, without the last `unused` bits. */

@@ -1,5 +1,5 @@
 /** Helpers for PersistentVolumes and claims. Source: pkg/apis/core/helper. */
-import type { KubeObject } from "../object.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../schema/api/core.v1.js";
 
 export const STORAGE_CLASS_ANNOTATION = "volume.beta.kubernetes.io/storage-class";
 export const ACCESS_MODES = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];
@@ -19,5 +19,5 @@ export const accessModesText = (modes: readonly string[] | undefined): string =>
     .join(",");
 
 /** The class of a volume or claim: the beta annotation takes precedence over the field. */
-export const storageClassOf = (object: KubeObject): string =>
+export const storageClassOf = (object: PersistentVolume | PersistentVolumeClaim): string =>
   object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? object.spec?.storageClassName ?? "";

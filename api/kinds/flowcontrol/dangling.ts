@@ -3,21 +3,13 @@
  * presyncFlowSchemaStatus.
  */
 import { quote } from "../../machinery/field.js";
-import type { KubeObject } from "../object.js";
+import type { FlowSchema, FlowSchemaCondition } from "../schema/api/flowcontrol.v1.js";
 import { formatTime } from "../time.js";
 
-interface DanglingCondition {
-  readonly type?: string;
-  readonly status?: string;
-  readonly lastTransitionTime?: string | null;
-  readonly reason?: string;
-  readonly message?: string;
-}
-
 /** The condition that a flow schema should have; its current one when that is equal. */
-export function danglingCondition(schema: KubeObject, exists: boolean, now: number): DanglingCondition {
+export function danglingCondition(schema: FlowSchema, exists: boolean, now: number): FlowSchemaCondition {
   const name = schema.spec?.priorityLevelConfiguration?.name ?? "";
-  const current = (schema.status?.conditions as DanglingCondition[] | undefined)?.find((c) => c.type === "Dangling");
+  const current = schema.status?.conditions?.find((c) => c.type === "Dangling");
   const status = exists ? "False" : "True";
   const reason = exists ? "Found" : "NotFound";
   const what = exists ? "and it exists" : "but there is no such object";

@@ -3,12 +3,12 @@
  * pkg/registry/flowcontrol, pkg/apis/flowcontrol/validation.
  */
 import { duplicate, type FieldError, required, typed } from "../../machinery/field.js";
-import type { KubeObject } from "../object.js";
+import type { FlowSchema, PriorityLevelConfiguration } from "../schema/api/flowcontrol.v1.js";
 import { SPEC_AND_METADATA, statusView } from "../status.js";
 
-export function validateFlowConditions(object: KubeObject): FieldError[] {
+export function validateFlowConditions(object: FlowSchema | PriorityLevelConfiguration): FieldError[] {
   const seen = new Set<string>();
-  return ((object.status?.conditions ?? []) as { type?: string }[]).flatMap(({ type = "" }, i) => {
+  return (object.status?.conditions ?? []).flatMap(({ type = "" }, i) => {
     const path = `status.conditions[${i}].type`;
     const out = seen.has(type) ? [duplicate(path, typed(type))] : [];
     seen.add(type);

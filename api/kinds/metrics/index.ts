@@ -4,9 +4,9 @@
  * k8s.io/metrics pkg/apis/metrics/v1beta1.
  */
 import type { Kind, TableColumn } from "../kind.js";
-import type { KubeObject } from "../object.js";
 import { printer } from "../printing.js";
 import { addLists, type ResourceList, type SomeList } from "../resource-list.js";
+import type { NodeMetrics, PodMetrics } from "../schema/api/metrics.v1beta1.js";
 import { builtIn } from "../schema/schema.js";
 
 const COLUMNS: readonly TableColumn[] = [
@@ -16,12 +16,12 @@ const COLUMNS: readonly TableColumn[] = [
   { name: "Window", type: "string", format: "duration" },
 ];
 
-const metricsKind = (
+const metricsKind = <T extends NodeMetrics | PodMetrics>(
   resource: string,
   kind: string,
   namespaced: boolean,
-  usageOf: (object: KubeObject) => SomeList,
-): Kind => ({
+  usageOf: (object: T) => SomeList,
+): Kind<T> => ({
   group: "metrics.k8s.io",
   version: "v1beta1",
   kind,
@@ -38,10 +38,10 @@ const metricsKind = (
   }),
 });
 
-export const nodeMetrics: Kind = metricsKind("nodes", "NodeMetrics", false, ({ usage }) => usage);
+export const nodeMetrics: Kind<NodeMetrics> = metricsKind("nodes", "NodeMetrics", false, ({ usage }) => usage);
 
-export const podMetrics: Kind = metricsKind("pods", "PodMetrics", true, ({ containers = [] }) =>
-  containers.reduce((sum: ResourceList, { usage }: { readonly usage: SomeList }) => addLists(sum, usage), {}),
+export const podMetrics: Kind<PodMetrics> = metricsKind("pods", "PodMetrics", true, ({ containers = [] }) =>
+  containers.reduce((sum: ResourceList, { usage }) => addLists(sum, usage), {}),
 );
 
 export const METRICS_KINDS: readonly Kind[] = [nodeMetrics, podMetrics];

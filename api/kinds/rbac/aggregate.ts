@@ -1,7 +1,6 @@
 /** The rules of an aggregated ClusterRole. Source: pkg/controller/clusterroleaggregation syncClusterRole. */
 import { labelSelectorAsSelector } from "../labels.js";
-import type { KubeObject } from "../object.js";
-import type { PolicyRule } from "../schema/api/rbac.v1.js";
+import type { ClusterRole, PolicyRule } from "../schema/api/rbac.v1.js";
 
 type RoleSelector = Parameters<typeof labelSelectorAsSelector>[0];
 
@@ -13,13 +12,13 @@ const identity = (r: PolicyRule): string =>
  * The rules of all roles that the selectors of `role` match, without duplicates: selectors in their order, roles by
  * name. `roles` is sorted by name.
  */
-export function aggregatedRules(role: KubeObject, roles: readonly KubeObject[]): PolicyRule[] {
+export function aggregatedRules(role: ClusterRole, roles: readonly ClusterRole[]): PolicyRule[] {
   const out = new Map<string, PolicyRule>();
   for (const text of (role.aggregationRule?.clusterRoleSelectors ?? []) as RoleSelector[]) {
     const selector = labelSelectorAsSelector(text);
     for (const other of roles) {
       if (other.metadata.name === role.metadata.name || !selector.matches(other.metadata.labels ?? {})) continue;
-      for (const rule of (other.rules ?? []) as PolicyRule[]) {
+      for (const rule of other.rules ?? []) {
         const key = identity(rule);
         if (!out.has(key)) out.set(key, rule);
       }

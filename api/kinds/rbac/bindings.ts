@@ -4,28 +4,28 @@
  */
 import { type FieldError, invalid, notSupportedText, required } from "../../machinery/field.js";
 import type { Printer } from "../kind.js";
-import type { KubeObject } from "../object.js";
+import { emptyStruct } from "../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../printing.js";
-import type { RoleRef, Subject } from "../schema/api/rbac.v1.js";
+import type { RoleBinding, RoleRef, Subject } from "../schema/api/rbac.v1.js";
 import { validateDNS1123Subdomain, validateGiven } from "../validation/core.js";
 import { nameIsRbacName, RBAC_GROUP } from "./common.js";
 
 /** The default API group of users, groups and roles is this one; service accounts are in the legacy group. */
-export function defaultBinding(object: KubeObject): void {
-  object.roleRef ??= {};
+export function defaultBinding(object: RoleBinding): void {
+  object.roleRef ??= emptyStruct();
   object.roleRef.apiGroup ||= RBAC_GROUP;
-  for (const subject of (object.subjects ?? []) as Subject[])
+  for (const subject of object.subjects ?? [])
     if (subject.kind === "User" || subject.kind === "Group") subject.apiGroup ||= RBAC_GROUP;
 }
 
 /** Validates roleRef and subjects; `roleKinds` are the kinds that roleRef may have. */
-export function validateBinding(object: KubeObject, namespaced: boolean, roleKinds: readonly string[]): FieldError[] {
+export function validateBinding(object: RoleBinding, namespaced: boolean, roleKinds: readonly string[]): FieldError[] {
   const out: FieldError[] = [];
   const { apiGroup = "", kind = "", name = "" }: Partial<RoleRef> = object.roleRef ?? {};
   if (apiGroup !== RBAC_GROUP) out.push(notSupportedText("roleRef.apiGroup", apiGroup, [RBAC_GROUP]));
   if (!roleKinds.includes(kind)) out.push(notSupportedText("roleRef.kind", kind, roleKinds));
   out.push(...validateGiven(name, nameIsRbacName, "roleRef.name"));
-  for (const [i, subject] of ((object.subjects ?? []) as Subject[]).entries())
+  for (const [i, subject] of (object.subjects ?? []).entries())
     out.push(...validateSubject(subject, namespaced, `subjects[${i}]`));
   return out;
 }
@@ -45,7 +45,7 @@ function validateSubject(subject: Subject, namespaced: boolean, path: string): F
 }
 
 /** The role of a binding cannot change. The error shows the value of the internal type. */
-export function validateRoleRefUnchanged(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateRoleRefUnchanged(object: RoleBinding, old: RoleBinding): FieldError[] {
   const shown = ({ apiGroup = "", kind = "", name = "" }: Partial<RoleRef>) => ({
     APIGroup: apiGroup,
     Kind: kind,
@@ -58,7 +58,7 @@ export function validateRoleRefUnchanged(object: KubeObject, old: KubeObject): F
 }
 
 /** Columns of `kubectl get`; `kind` as in the descriptions. */
-export function bindingPrinter(kind: string, roleDescription: string): Printer {
+export function bindingPrinter(kind: string, roleDescription: string): Printer<RoleBinding> {
   const columns = [
     column("Role", "string", roleDescription),
     AGE_COLUMN,

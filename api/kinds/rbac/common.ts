@@ -5,8 +5,8 @@
 import { type FieldError, invalid, required } from "../../machinery/field.js";
 import { nameIsPathSegment } from "../../machinery/names.js";
 import type { Kind } from "../kind.js";
-import type { KubeObject } from "../object.js";
-import type { PolicyRule } from "../schema/api/rbac.v1.js";
+import type { ApiObject } from "../object.js";
+import type { ClusterRole, PolicyRule, RoleBinding } from "../schema/api/rbac.v1.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../validation/metadata.js";
 
 export const RBAC_GROUP = "rbac.authorization.k8s.io";
@@ -25,12 +25,12 @@ export const RBAC_KIND = {
  * again.
  */
 export const validateAsUpdate =
-  (
+  <T extends ApiObject>(
     namespaced: boolean,
-    validate: (object: KubeObject) => FieldError[],
-    unchanged: (object: KubeObject, old: KubeObject) => FieldError[] = () => [],
+    validate: (object: T) => FieldError[],
+    unchanged: (object: T, old: T) => FieldError[] = () => [],
   ) =>
-  (object: KubeObject, old: KubeObject): FieldError[] => [
+  (object: T, old: T): FieldError[] => [
     ...validateKubeObjectMeta(object.metadata, namespaced, nameIsRbacName),
     ...validate(object),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
@@ -56,3 +56,6 @@ function validateRule(rule: PolicyRule, namespaced: boolean, path: string): Fiel
   if (!resources?.length) out.push(required(`${path}.resources`, "resource rules must supply at least one resource"));
   return out;
 }
+
+/** A role or a binding, namespaced or not. */
+export type RbacObject = ClusterRole & Partial<Pick<RoleBinding, "roleRef" | "subjects">>;

@@ -4,9 +4,11 @@
  */
 import { type FieldError, forbidden, invalid, notSupported } from "../../machinery/field.js";
 import { nameIsDNS1035Label } from "../../machinery/names.js";
+import { isKind } from "../conventions.js";
 import { sameJson } from "../go-fmt.js";
 import type { Kind } from "../kind.js";
-import type { KubeObject } from "../object.js";
+import type { ApiObject } from "../object.js";
+import type { Job } from "../schema/api/batch.v1.js";
 import type { Container } from "../schema/api/core.v1.js";
 import type { IngressSpec } from "../schema/api/networking.v1.js";
 import { podSpecIn, stepsText } from "./fields.js";
@@ -15,8 +17,8 @@ import { lacks, NEWEST, type Release } from "./index.js";
 interface JudgedWrite {
   readonly release: Release;
   readonly kind: Kind;
-  readonly object: KubeObject;
-  readonly old?: KubeObject | undefined;
+  readonly object: ApiObject;
+  readonly old?: ApiObject | undefined;
 }
 
 const oldNameErrors = (field: string, name = ""): FieldError[] =>
@@ -26,7 +28,7 @@ const oldNameErrors = (field: string, name = ""): FieldError[] =>
 function serviceNames({ release, kind, object, old }: JudgedWrite): FieldError[] {
   if (!lacks(release, "RelaxedServiceNameValidation")) return [];
   if (kind.kind === "Service") return old ? [] : oldNameErrors("metadata.name", object.metadata.name);
-  if (kind.kind !== "Ingress") return [];
+  if (!isKind(object, "Ingress", kind.kind)) return [];
   const { defaultBackend, rules = [] }: IngressSpec = object.spec ?? {};
   return [
     ...oldNameErrors("spec.defaultBackend.service.name", defaultBackend?.service?.name),
@@ -41,7 +43,7 @@ function serviceNames({ release, kind, object, old }: JudgedWrite): FieldError[]
 
 function trafficDistribution({ release, kind, object }: JudgedWrite): FieldError[] {
   const value =
-    kind.kind === "Service" && lacks(release, "PreferSameTrafficDistribution")
+    isKind(object, "Service", kind.kind) && lacks(release, "PreferSameTrafficDistribution")
       ? object.spec?.trafficDistribution
       : undefined;
   return value === undefined || value === "PreferClose"
@@ -76,17 +78,20 @@ function restartRules({ release, kind, object }: JudgedWrite): FieldError[] {
 
 /** The resources of a Job's pods could not change while it is suspended. */
 function suspendedJob({ release, kind, object, old }: JudgedWrite): FieldError[] {
-  if (kind.kind !== "Job" || !old || !lacks(release, "MutablePodResourcesForSuspendedJobs")) return [];
-  const resourcesOf = ({ spec }: KubeObject): unknown =>
+  if (
+    !old ||
+    !isKind(object, "Job", kind.kind) ||
+    !isKind(old, "Job", kind.kind) ||
+    !lacks(release, "MutablePodResourcesForSuspendedJobs")
+  )
+    return [];
+  const resourcesOf = ({ spec }: Job): unknown =>
     [spec?.template?.spec?.containers, spec?.template?.spec?.initContainers].map((list?: Container[]) =>
       list?.map(({ resources }) => resources),
     );
   if (sameJson(resourcesOf(object), resourcesOf(old))) return [];
-  return (
-    kind
-      .validateUpdate?.(object, { ...old, spec: { ...old.spec, suspend: false } })
-      .filter(({ field }) => field.startsWith("spec.template")) ?? []
-  );
+  const resumed: Job = { ...old, spec: { ...old.spec, suspend: false } };
+  return kind.validateUpdate?.(object, resumed).filter(({ field }) => field.startsWith("spec.template")) ?? [];
 }
 
 const RULES = [serviceNames, trafficDistribution, restartRules, suspendedJob];
@@ -100,8 +105,8 @@ export function errorsIn(
   release: Release,
   kind: Kind,
   found: FieldError[],
-  object: KubeObject,
-  old?: KubeObject,
+  object: ApiObject,
+  old?: ApiObject,
 ): FieldError[] {
   if (release === NEWEST || !kind.schema.builtIn) return found;
   const own = RULES.flatMap((rule) => rule({ release, kind, object, old }));

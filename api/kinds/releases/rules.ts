@@ -1,7 +1,7 @@
 /** What older versions of Kubernetes drop from a write. Each rule names the feature gate that changed it. */
 import { quote } from "../../machinery/field.js";
 import type { Kind } from "../kind.js";
-import type { KubeObject } from "../object.js";
+import type { ApiObject } from "../object.js";
 import type { PodSpec } from "../schema/api/core.v1.js";
 import type { KindSchema } from "../schema/schema.js";
 import { type FieldSteps, podSpecIn, stepsText, withoutFields } from "./fields.js";
@@ -65,7 +65,7 @@ const replacedAt = (value: unknown, [step, ...rest]: FieldSteps, by: unknown): u
  * Drops the fields whose feature gates are off, and unknown ones that admission has added. Source: the strategies'
  * dropDisabledFields.
  */
-export function dropDisabledFields(release: Release, { schema }: Kind, object: KubeObject): void {
+export function dropDisabledFields(release: Release, { schema }: Kind, object: ApiObject): void {
   if (release === NEWEST) return;
   const known = knownIn(release, schema, object).object;
   const pod = podSpecIn(schema, known);

@@ -69,6 +69,6 @@ export function validateMap<T>(
   if (max >= 0 && keys.length > max) return [tooMany(path, keys.length, max)];
   return keys.flatMap((key) => [
     ...keyRule(key, path),
-    ...rule((map as Record<string, T>)[key] as T, `${path}[${shortened(key, longest)}]`),
+    ...rule((map as Record<string, T>)[key], `${path}[${shortened(key, longest)}]`),
   ]);
 }

@@ -14,7 +14,7 @@ const MAX_DEPTH = 1000;
 /** Go's scanner reads bytes, and prints the first byte of a character as if it were a code point. */
 function quoteChar(ch: string): string {
   if (ch === "'") return "'\\''";
-  return ch === '"' ? `'"'` : `'${quote(String.fromCharCode(Buffer.from(ch)[0] as number)).slice(1, -1)}'`;
+  return ch === '"' ? `'"'` : `'${quote(String.fromCharCode(Buffer.from(ch)[0])).slice(1, -1)}'`;
 }
 
 /**
@@ -34,7 +34,7 @@ export function goJSONError(
     );
   };
   const space = (): void => {
-    while (at < text.length && " \t\r\n".includes(text[at] as string)) at++;
+    while (at < text.length && " \t\r\n".includes(text[at])) at++;
   };
   const string = (): void => {
     at++;

@@ -15,7 +15,7 @@ function action(text: string): string {
   };
   const field = (start: number): void => {
     let i = start;
-    while (i < rest.length && !TERMINATOR.test(rest[i] as string)) i += rest[i] === "\\" ? 2 : 1;
+    while (i < rest.length && !TERMINATOR.test(rest[i])) i += rest[i] === "\\" ? 2 : 1;
     take(i);
   };
   for (;;) {
@@ -70,7 +70,7 @@ function filter(text: string): string {
   let quote = "";
   let closed = false;
   for (let i = 0; i < text.length && text[i] !== "\n"; i++) {
-    const char = text[i] as string;
+    const char = text[i];
     if (char === '"' || char === "'") {
       if (quote === "") quote = char;
       else if (text[i - 1] !== "\\" && char === quote) closed = true;

@@ -24,6 +24,7 @@ import {
   regexError,
 } from "../../machinery/names.js";
 import type { ManagedFieldsEntry, ObjectMeta, OwnerReference } from "../object.js";
+import type { Condition, LabelSelector, LabelSelectorRequirement } from "../schema/api/meta.v1.js";
 import { fieldsOf, OBJECT_META } from "../schema/index.js";
 import { shownTime } from "../time.js";
 import { validateGiven, validateQualifiedName } from "./core.js";
@@ -39,14 +40,14 @@ export function validateLabelName(name: string, path: string): FieldError[] {
 /** Sorted keys: upstream's order is random. Decoded objects have sorted keys already. */
 function sortedKeys(map: Readonly<Record<string, string>>): string[] {
   const keys = Object.keys(map);
-  for (let i = 1; i < keys.length; i++) if ((keys[i - 1] as string) > (keys[i] as string)) return keys.sort();
+  for (let i = 1; i < keys.length; i++) if (keys[i - 1] > keys[i]) return keys.sort();
   return keys;
 }
 
 export function validateLabels(labels: Readonly<Record<string, string>> = {}, path: string): FieldError[] {
   const out: FieldError[] = [];
   for (const key of sortedKeys(labels)) {
-    const value = labels[key] as string;
+    const value = labels[key];
     out.push(...validateQualifiedName(key, path));
     for (const text of isValidLabelValue(value)) out.push(invalid(path, value, text));
   }
@@ -59,7 +60,7 @@ export function validateAnnotations(annotations: Readonly<Record<string, string>
   let size = 0;
   for (const key of sortedKeys(annotations)) {
     for (const text of isQualifiedName(key.toLowerCase())) out.push(invalid(path, key, text));
-    size += byteLength(key) + byteLength(annotations[key] as string);
+    size += byteLength(key) + byteLength(annotations[key]);
   }
   if (size > TOTAL_ANNOTATION_BYTES) out.push(tooLong(path, TOTAL_ANNOTATION_BYTES));
   return out;
@@ -83,8 +84,8 @@ function splitOwner(ref: OwnerReference): { group: string; version: string; kind
   const parts = (ref.apiVersion ?? "").split("/");
   if (parts.length > 2) return { group: "", version: "", kind: ref.kind ?? "" };
   return parts.length === 2
-    ? { group: parts[0] as string, version: parts[1] as string, kind: ref.kind ?? "" }
-    : { group: "", version: parts[0] as string, kind: ref.kind ?? "" };
+    ? { group: parts[0], version: parts[1], kind: ref.kind ?? "" }
+    : { group: "", version: parts[0], kind: ref.kind ?? "" };
 }
 
 function validateOwnerReferences(refs: readonly OwnerReference[] | undefined, path: string): FieldError[] {
@@ -321,18 +322,6 @@ export function validateNonnegative(value: Int64, path: string): FieldError[] {
   return value < 0 ? [invalid(path, value, IS_NEGATIVE)] : [];
 }
 
-export interface LabelSelectorRequirement {
-  key: string;
-  operator: string;
-  values?: string[];
-}
-
-/** metav1.LabelSelector. */
-export interface LabelSelector {
-  matchLabels?: Record<string, string>;
-  matchExpressions?: LabelSelectorRequirement[];
-}
-
 /** Exceptions for the validation of a label selector. */
 export interface LabelSelectorOptions {
   /** Accepts invalid label values, for updates of objects that already have one. */
@@ -387,16 +376,6 @@ export function validateLabelSelectorRequirement(
 /** Whether a stored selector already has invalid label values: then updates may keep them. */
 export function selectorHasInvalidLabelValue(selector: LabelSelector | null | undefined): boolean {
   return (selector?.matchExpressions ?? []).some((e) => (e.values ?? []).some((v) => isValidLabelValue(v).length > 0));
-}
-
-/** metav1.Condition, for kinds that use the shared type. */
-export interface Condition {
-  type?: string;
-  status?: string;
-  observedGeneration?: number;
-  lastTransitionTime?: string | null;
-  reason?: string;
-  message?: string;
 }
 
 const CONDITION_REASON = "[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?";

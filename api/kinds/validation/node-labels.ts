@@ -1,5 +1,6 @@
 import { isValidLabelValue } from "../../machinery/names.js";
 import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../core/node/labels.js";
+import type { NodeSelectorTerm } from "../schema/api/core.v1.js";
 
 /** Deprecated node labels. Source: pkg/api/node/util.go. */
 const DEPRECATED: Readonly<Record<string, string>> = {
@@ -25,10 +26,6 @@ export const BETA_TO_GA: Readonly<Record<string, string>> = {
   "beta.kubernetes.io/arch": "kubernetes.io/arch",
   "beta.kubernetes.io/instance-type": "node.kubernetes.io/instance-type",
 };
-
-interface NodeSelectorTerm {
-  matchExpressions?: { key: string; values?: string[] }[];
-}
 
 /**
  * Warnings about one node selector term; about label values only where validation accepts invalid ones. Source:

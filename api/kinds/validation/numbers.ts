@@ -32,8 +32,8 @@ export const validateAtMost100Percent = (value: IntOrString | undefined, path: s
   (percent(value) ?? 0) > 100 ? [invalid(path, value, "must not be greater than 100%")] : [];
 
 /** Status counters that may not be negative, in upstream's order. `path` is the status's. */
-export const validateCounters = (
-  status: Readonly<Record<string, unknown>>,
-  fields: readonly string[],
+export const validateCounters = <Field extends string>(
+  status: Partial<Record<NoInfer<Field>, Int64>>,
+  fields: readonly Field[],
   path = "status",
-): FieldError[] => fields.flatMap((field) => validateNonnegative((status[field] ?? 0) as Int64, `${path}.${field}`));
+): FieldError[] => fields.flatMap((field) => validateNonnegative(status[field] ?? 0, `${path}.${field}`));

@@ -1,7 +1,7 @@
 /** Databases that have a claim, but keep their data elsewhere. */
 import { posix } from "node:path";
+import { isKind } from "../../../api/kinds/conventions.js";
 import type { Container, PodSpec } from "../../../api/kinds/schema/api/core.v1.js";
-import type { PersistentVolumeClaim } from "../../../client/api.js";
 import { say } from "../../../client/component/phrase.js";
 import { type ConfigReference, configReferences } from "../../../client/helpers/config-references.js";
 import type { Rule } from "../context.js";
@@ -100,7 +100,7 @@ export const checkDataDirectories: Rule = ({ informers }, subject) => {
   const { ref, object } = subject;
   const spec = templateOf(subject)?.spec;
   if (!spec) return [];
-  const templates: readonly PersistentVolumeClaim[] = object.spec.volumeClaimTemplates ?? [];
+  const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
   const claims = [
     ...templates.map(({ metadata }) => metadata.name ?? ""),
     ...(spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim }) => (persistentVolumeClaim ? [name] : [])),

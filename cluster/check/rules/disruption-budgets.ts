@@ -19,7 +19,7 @@ function countDesiredPods(informers: Informers, budget: PodDisruptionBudget, pod
   for (const pod of pods) {
     const workload = topWorkloadOf(informers, pod);
     const { metadata, spec } = workload.object;
-    if (spec.replicas && selects(budget, templateOf(workload)?.metadata?.labels))
+    if (spec?.replicas && selects(budget, templateOf(workload)?.metadata?.labels))
       counts.set(metadata.uid, spec.replicas);
     else counts.set(pod.metadata.uid, 1);
   }

@@ -1,4 +1,6 @@
 /** Placeholder Secrets, each of which may hide a misspelt name. */
+
+import type { Secret } from "../../../api/kinds/schema/api/core.v1.js";
 import { say } from "../../../client/component/phrase.js";
 import { configReferences } from "../../../client/helpers/config-references.js";
 import { isPlaceholder } from "../../../controllers/placeholder-secrets/plan.js";
@@ -7,7 +9,7 @@ import { formatList, formatObject } from "../finding.js";
 import { subjectOf, templateOf } from "../workloads.js";
 import { findConfig } from "./pod-causes.js";
 
-export const checkPlaceholder: Rule = ({ skipHistory }, { ref, object }) => {
+export const checkPlaceholder: Rule<Secret> = ({ skipHistory }, { ref, object }) => {
   if (!isPlaceholder(object)) return [];
   const keys = formatList(Object.keys(object.data ?? {}));
   const creators = formatList(skipHistory.of(ref.namespace).secretCreators.map(formatObject));

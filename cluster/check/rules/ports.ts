@@ -1,6 +1,6 @@
 /** Probes and Services that refer to ports which containers do not declare. */
 import { isSidecar } from "../../../api/kinds/core/pod/visit.js";
-import type { ContainerPort, PodSpec, ServiceSpec } from "../../../api/kinds/schema/api/core.v1.js";
+import type { ContainerPort, PodSpec, Service, ServiceSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import { type Phrase, say } from "../../../client/component/phrase.js";
 import { containersWithFields } from "../../../client/helpers/config-references.js";
 import type { Rule } from "../context.js";
@@ -55,7 +55,7 @@ export const checkProbePorts: Rule = (_context, subject) => {
   return findings;
 };
 
-export const checkTargetPorts: Rule = ({ informers }, service) => {
+export const checkTargetPorts: Rule<Service> = ({ informers }, service) => {
   const { ports = [], clusterIP }: ServiceSpec = service.object.spec;
   const specs = selectedPodSpecs(informers, service);
   const declared = specs.flatMap(declaredPorts);

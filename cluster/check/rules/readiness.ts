@@ -1,4 +1,6 @@
 /** Workloads that are not ready, failed Jobs and unbound claims, explained with the reasons of `why`. */
+
+import { isKind } from "../../../api/kinds/conventions.js";
 import type { Pod } from "../../../client/api.js";
 import { type Phrase, say, verbatim } from "../../../client/component/phrase.js";
 import { isPodReady, isTerminating } from "../../../client/helpers/pod-util.js";
@@ -35,7 +37,7 @@ export function readinessOf(context: CheckContext, subject: Subject): WaitVerdic
   const kind = resource && context.kinds.findKind(resource.group, resource.version, judged.ref.kind);
   if (!kind) return true;
   const { spec, status } = judged.object;
-  if (status?.phase === "Succeeded" || spec.suspend) return true;
+  if (status?.phase === "Succeeded" || spec?.suspend) return true;
   if (status?.phase === "Failed") return { because: "it has failed", never: true };
   return createWaitCheck(kind, "ready")(judged.object);
 }
@@ -49,7 +51,7 @@ function fixFromReason(reason: DecisionChain | undefined): Phrase {
 function claimField({ ref, object }: Subject, reason: DecisionChain | undefined): string | undefined {
   const claim = reason && chain(reason).find(({ about }) => about.kind === "PersistentVolumeClaim")?.about.name;
   if (!claim) return undefined;
-  const templates: readonly { metadata: { name: string } }[] = object.spec.volumeClaimTemplates ?? [];
+  const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
   const template = templates.find(({ metadata }) => claim.startsWith(`${metadata.name}-${ref.name}-`));
   return template ? `spec.volumeClaimTemplates[${template.metadata.name}]` : podSpecField(ref, "volumes");
 }

@@ -1,10 +1,10 @@
 /** Bindings for ServiceAccounts that do not exist. A skipped program sends no requests, so nothing else reveals them. */
-import type { Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
+import type { RoleBinding, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
 import { SERVICE_ACCOUNTS } from "../../../client/api.js";
 import { say } from "../../../client/component/phrase.js";
 import type { Rule } from "../context.js";
 
-export const checkRoleBinding: Rule = ({ informers }, { ref, object }) => {
+export const checkRoleBinding: Rule<RoleBinding> = ({ informers }, { ref, object }) => {
   const subjects: readonly Subject[] = object.subjects ?? [];
   const accounts = informers.informer(SERVICE_ACCOUNTS);
   return subjects.flatMap(({ kind, name, namespace = ref.namespace ?? "" }) =>

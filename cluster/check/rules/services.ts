@@ -1,16 +1,11 @@
 /** Services that do not select the pods that they are meant for. */
+
+import { isKind } from "../../../api/kinds/conventions.js";
 import { selectorFromSet } from "../../../api/kinds/labels.js";
 import { slipOf } from "../../../api/kinds/nearest.js";
-import type { PodSpec } from "../../../api/kinds/schema/api/core.v1.js";
-import {
-  DAEMON_SETS,
-  DEPLOYMENTS,
-  type KubeObject,
-  PODS,
-  type Pod,
-  SERVICES,
-  STATEFUL_SETS,
-} from "../../../client/api.js";
+import type { DaemonSet, Deployment, StatefulSet } from "../../../api/kinds/schema/api/apps.v1.js";
+import type { PodSpec, PodTemplateSpec, Service } from "../../../api/kinds/schema/api/core.v1.js";
+import { DAEMON_SETS, DEPLOYMENTS, PODS, type Pod, SERVICES, STATEFUL_SETS } from "../../../client/api.js";
 import { type Phrase, say } from "../../../client/component/phrase.js";
 import { isPodActive } from "../../../client/helpers/pod-util.js";
 import type { Informers } from "../../../client/index.js";
@@ -22,31 +17,31 @@ import { podsOf, type Subject, templateOf } from "../workloads.js";
 type Labels = Readonly<Record<string, string>>;
 
 /** Undefined if Kubernetes does not manage the Service's endpoints. */
-const selectorOf = ({ spec }: KubeObject): Labels | undefined =>
+const selectorOf = ({ spec }: Service): Labels | undefined =>
   spec.type !== "ExternalName" && Object.keys(spec.selector ?? {}).length > 0 ? spec.selector : undefined;
 
 /** The pods with these labels. If there are none at the moment, the templates of workloads take their place. */
-function selectPods(informers: Informers, namespace = "", labels: Labels = {}): Pick<Pod, "metadata" | "spec">[] {
+function selectPods(informers: Informers, namespace = "", labels: Labels = {}): PodTemplateSpec[] {
   const selector = selectorFromSet(labels);
-  const matches = ({ metadata }: Pod): boolean => selector.matches(metadata?.labels);
+  const matches = ({ metadata }: PodTemplateSpec): boolean => selector.matches(metadata?.labels);
   const pods = listByLabels(informers.informer<Pod>(PODS), namespace, labels, matches).filter(isPodActive);
   if (pods.length > 0) return pods;
   return [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS]
-    .flatMap((resource) => informers.informer(resource).list(namespace))
+    .flatMap((resource) => informers.informer<Deployment | StatefulSet | DaemonSet>(resource).list(namespace))
     .map(({ spec }) => spec.template)
     .filter(matches);
 }
 
-export function selectedPodSpecs(informers: Informers, { ref, object }: Subject): PodSpec[] {
+export function selectedPodSpecs(informers: Informers, { ref, object }: Subject<Service>): PodSpec[] {
   const labels = selectorOf(object);
-  return labels ? selectPods(informers, ref.namespace, labels).map(({ spec }) => spec) : [];
+  return labels ? selectPods(informers, ref.namespace, labels).flatMap(({ spec }) => spec ?? []) : [];
 }
 
 /**
  * A Service without pods is often correct here, because an operator that was not run would create or label them. So only
  * a selector that looks like a misspelling of some pod's labels is reported.
  */
-export const checkServiceSelector: Rule = ({ informers }, service) => {
+export const checkServiceSelector: Rule<Service> = ({ informers }, service) => {
   const selector = selectorOf(service.object);
   if (!selector || selectedPodSpecs(informers, service).length > 0) return [];
   for (const { metadata } of selectPods(informers, service.ref.namespace)) {
@@ -74,10 +69,10 @@ const isMisspelling = (wanted: string, actual: string): boolean =>
 /** CoreDNS has a record for each endpoint with a host name, whether or not the Service is headless. */
 export const checkGoverningService: Rule = ({ informers }, subject) => {
   const { ref, object } = subject;
-  if (ref.kind !== "StatefulSet") return [];
+  if (!isKind(object, "StatefulSet", ref.kind)) return [];
   const name: string = object.spec.serviceName ?? "";
   const pods = [templateOf(subject), ...podsOf(informers, subject)];
-  const selectsPods = (service: KubeObject): boolean => {
+  const selectsPods = (service: Service): boolean => {
     const labels = selectorOf(service);
     return labels !== undefined && pods.some((pod) => selectorFromSet(labels).matches(pod?.metadata?.labels));
   };

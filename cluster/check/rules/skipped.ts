@@ -1,4 +1,6 @@
 /** What was not really run. */
+
+import { isKind } from "../../../api/kinds/conventions.js";
 import { type Phrase, say } from "../../../client/component/phrase.js";
 import type { CheckContext, Rule } from "../context.js";
 import { NOT_RUN, type RawFinding } from "../finding.js";
@@ -52,8 +54,11 @@ export const checkSkipped: Rule = (context, subject) => {
         });
       }
   const skipped = [...found.values()];
-  const { phase, completionTime } = subject.object.status ?? {};
-  const hasPassed = isHelmTest(subject.object) && (phase === "Succeeded" || completionTime);
+  const { object } = subject;
+  const hasSucceeded = isKind(object, "Job", subject.ref.kind)
+    ? object.status?.completionTime
+    : object.status?.phase === "Succeeded";
+  const hasPassed = isHelmTest(object) && hasSucceeded;
   const test = hasPassed ? skipped.find(({ skip }) => isMainProcess(skip)) : undefined;
   return [...(test ? [toTestWarning(test)] : []), ...skipped.map(toNote)];
 };

@@ -1,6 +1,10 @@
+import type { ConventionalObject } from "../../../api/kinds/conventions.js";
+import type { KindHook } from "../../../api/kinds/kind.js";
 import { groupOf } from "../../../api/kinds/kind.js";
 import { METRICS_API, METRICS_READER } from "../../../api/kinds/metrics/index.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
+import type { APIService } from "../../../api/kinds/schema/api/apiregistration.v1.js";
+import type { ConfigMap } from "../../../api/kinds/schema/api/core.v1.js";
 import { DEFAULT_COREFILE, defaultCorefile } from "../../../dns/corefile/default.js";
 import { isBuiltIn } from "./groups.js";
 
@@ -29,8 +33,8 @@ const TRANSIENT_KINDS: ReadonlySet<string> = new Set([
 ]);
 
 /** Objects that every cluster has, by kind. */
-const SYSTEM_OBJECTS: Readonly<Record<string, (object: KubeObject) => boolean>> = {
-  "/ConfigMap": ({ metadata: { name, namespace }, data }) =>
+const SYSTEM_OBJECTS: Readonly<Record<string, KindHook<[object: ApiObject], boolean>>> = {
+  "/ConfigMap": ({ metadata: { name, namespace }, data }: ConfigMap) =>
     name === "kube-root-ca.crt" ||
     (namespace === "kube-system" &&
       (["extension-apiserver-authentication", "kube-apiserver-legacy-service-account-token-tracking"].includes(
@@ -39,7 +43,7 @@ const SYSTEM_OBJECTS: Readonly<Record<string, (object: KubeObject) => boolean>> 
         (name === "coredns" && data?.Corefile === defaultCorefile(DEFAULT_COREFILE)))),
   "/Service": ({ metadata: { name, namespace } }) =>
     ["default/kubernetes", "kube-system/kube-dns"].includes(`${namespace}/${name}`),
-  "apiregistration.k8s.io/APIService": ({ metadata, spec }) =>
+  "apiregistration.k8s.io/APIService": ({ metadata, spec }: APIService) =>
     metadata.labels?.["kube-aggregator.kubernetes.io/automanaged"] !== undefined ||
     (metadata.name === METRICS_API && !spec?.service),
   "flowcontrol.apiserver.k8s.io/FlowSchema": isAutoUpdated,
@@ -49,18 +53,18 @@ const SYSTEM_OBJECTS: Readonly<Record<string, (object: KubeObject) => boolean>> 
   "scheduling.k8s.io/PriorityClass": ({ metadata }) => (metadata.name ?? "").startsWith("system-"),
 };
 
-function isAutoUpdated({ metadata }: KubeObject): boolean {
+function isAutoUpdated({ metadata }: ApiObject): boolean {
   return metadata.annotations?.["apf.kubernetes.io/autoupdate-spec"] === "true";
 }
 
 /** Default roles, which the server restores at each start. A user who changes one turns that off with an annotation. */
-const isBootstrapPolicy = ({ metadata: { labels, annotations } }: KubeObject): boolean =>
+const isBootstrapPolicy = ({ metadata: { labels, annotations } }: ApiObject): boolean =>
   labels?.["kubernetes.io/bootstrapping"] === "rbac-defaults" &&
   annotations?.["rbac.authorization.kubernetes.io/autoupdate"] !== "false";
 
 /** Whether one of Kubernetes' controllers made the object from another one, and would make it again. */
 function isControllerGenerated(
-  { apiVersion, kind, metadata }: KubeObject,
+  { apiVersion, kind, metadata }: ApiObject,
   { isThere, selects }: ClusterLookup,
 ): boolean {
   const { name = "", namespace = "", labels = {}, ownerReferences = [] } = metadata;
@@ -87,11 +91,11 @@ function isControllerGenerated(
 }
 
 /** Whether all objects of a kind are such records, so that it need not be read. */
-export const isTransientKind = ({ apiVersion, kind }: Pick<KubeObject, "apiVersion" | "kind">): boolean =>
+export const isTransientKind = ({ apiVersion, kind }: Pick<ApiObject, "apiVersion" | "kind">): boolean =>
   TRANSIENT_KINDS.has(`${groupOf(apiVersion)}/${kind}`);
 
 /** Whether a new cluster would have the object anyway, or would make it from others. */
-export function isExcludedFromExport(object: KubeObject, surroundings: ClusterLookup): boolean {
+export function isExcludedFromExport(object: ConventionalObject, surroundings: ClusterLookup): boolean {
   const key = `${groupOf(object.apiVersion)}/${object.kind}`;
   return (
     isTransientKind(object) ||
@@ -99,7 +103,7 @@ export function isExcludedFromExport(object: KubeObject, surroundings: ClusterLo
     isBootstrapPolicy(object) ||
     isControllerGenerated(object, surroundings) ||
     // pods that have finished
-    (key === "/Pod" && ["Succeeded", "Failed"].includes(object.status?.phase))
+    (key === "/Pod" && ["Succeeded", "Failed"].includes(object.status?.phase ?? ""))
   );
 }
 
@@ -109,7 +113,7 @@ const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-l
  * Whether a portable object contains only its name: the first namespaces, and the default service account of each
  * namespace.
  */
-export function isEmptyDefaultObject({ apiVersion, kind, metadata, ...content }: KubeObject): boolean {
+export function isEmptyDefaultObject({ apiVersion, kind, metadata, ...content }: ApiObject): boolean {
   const { name = "", namespace: _, ...more } = metadata;
   const isUsual =
     apiVersion === "v1" &&

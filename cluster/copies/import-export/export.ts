@@ -1,5 +1,6 @@
+import { isKind } from "../../../api/kinds/conventions.js";
 import { groupOf } from "../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import { exactText } from "../../../api/machinery/exact.js";
 import { jsonToYaml } from "../../../server/codec/yaml.js";
 import { ApiResponseError, type JsonApiClient } from "./api-client.js";
@@ -42,7 +43,7 @@ export async function exportTo(
   const wanted = resources.filter((resource) => shouldExport(resource, options));
   const missing = [...unread];
   const read = await Promise.all(
-    wanted.map(async (resource): Promise<[ResourceDescription, KubeObject[]]> => {
+    wanted.map(async (resource): Promise<[ResourceDescription, ApiObject[]]> => {
       const lists = resource.namespaced && options.namespaces ? options.namespaces : [""];
       try {
         return [
@@ -100,10 +101,10 @@ function shouldExport(
   );
 }
 
-function createClusterLookup(objects: readonly KubeObject[]): ClusterLookup {
+function createClusterLookup(objects: readonly ApiObject[]): ClusterLookup {
   const uids = new Set(objects.map(({ metadata }) => metadata.uid));
   const selecting = objects.filter(
-    ({ apiVersion, kind, spec }) => apiVersion === "v1" && kind === "Service" && spec?.selector,
+    (object) => object.apiVersion === "v1" && isKind(object, "Service") && object.spec?.selector,
   );
   const services = new Set(selecting.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`));
   return { isThere: (uid) => uids.has(uid), selects: (namespace, service) => services.has(`${namespace}/${service}`) };

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import { qualifiedResourceName, type ResourceDescription } from "./discovery.js";
 
 /** The folder of cluster-scoped objects. No namespace can have this name. */
@@ -14,7 +14,7 @@ const MAX_NAME_BYTES = 240;
  */
 export const exportFilePath = (
   resource: Pick<ResourceDescription, "name" | "apiVersion">,
-  { metadata }: KubeObject,
+  { metadata }: ApiObject,
 ): string =>
   [
     metadata.namespace ? escapePathSegment(metadata.namespace) : CLUSTER_SCOPED_FOLDER,

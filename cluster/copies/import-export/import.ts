@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ConventionalObject } from "../../../api/kinds/conventions.js";
 import { groupOf } from "../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject, SpecAndStatus } from "../../../api/kinds/object.js";
+import type { ObjectMeta } from "../../../api/kinds/schema/api/meta.v1.js";
 import { ApiResponseError, type JsonApiClient } from "./api-client.js";
 import { collectionPath, discoverResources, type ResourceDescription } from "./discovery.js";
 import { isCrd, objectIdentity, sortByInstallOrder } from "./order.js";
@@ -48,7 +50,7 @@ export async function importInto(
   const into = new Importer(
     wire,
     namespace,
-    new Set(items.filter(({ object }) => isCrd(object)).map(({ object }) => object.spec?.group)),
+    new Set(items.flatMap(({ object }) => (isCrd(object) ? [object.spec?.group] : []))),
   );
   const refused: string[] = [];
   for (const { object, source } of sortByInstallOrder(items)) {
@@ -87,12 +89,12 @@ class Importer {
     readonly defined: ReadonlySet<string>,
   ) {}
 
-  async importObject(given: KubeObject): Promise<void> {
+  async importObject(given: ApiObject): Promise<void> {
     const resource = await this.#resourceOf(given);
     const namespace = resource.namespaced ? (given.metadata.namespace ?? this.namespace) : "";
     if (namespace) await this.#ensureNamespace(namespace);
     const ownerReferences = await this.#owners(given, namespace);
-    const object: KubeObject = {
+    const object: ConventionalObject = {
       ...given,
       metadata: { ...given.metadata, ...(ownerReferences && { ownerReferences }) },
     };
@@ -101,7 +103,7 @@ class Importer {
     const status = isApart ? portableStatus(given) : undefined;
     if (isApart) delete object.status;
     // a finished Job must not start again before its status is set
-    const isHeld = resource.apiVersion === "batch/v1" && isJobFinished(status) && object.spec.suspend !== true;
+    const isHeld = resource.apiVersion === "batch/v1" && isJobFinished(status) && object.spec?.suspend !== true;
     const made = await this.#write(
       resource,
       namespace,
@@ -111,10 +113,10 @@ class Importer {
     if (resource.name === "namespaces") this.#known.add(made.metadata.name ?? "");
     const at = `${collectionPath(resource, namespace)}/${encodeURIComponent(made.metadata.name ?? "")}`;
     if (status) await this.wire.send("PATCH", `${at}/status`, { status }, MERGE);
-    if (isHeld) await this.wire.send("PATCH", at, { spec: { suspend: object.spec.suspend ?? false } }, MERGE);
+    if (isHeld) await this.wire.send("PATCH", at, { spec: { suspend: object.spec?.suspend ?? false } }, MERGE);
   }
 
-  async #write(resource: ResourceDescription, namespace: string, object: KubeObject): Promise<KubeObject> {
+  async #write(resource: ResourceDescription, namespace: string, object: SpecAndStatus): Promise<ApiObject> {
     const path = collectionPath(resource, namespace);
     const deadline = performance.now() + READY_TIMEOUT_MS;
     for (;;) {
@@ -150,7 +152,7 @@ class Importer {
       .catch(ignoreAlreadyExists);
   }
 
-  async #change(at: string, there: KubeObject, given: KubeObject): Promise<KubeObject> {
+  async #change(at: string, there: ApiObject, given: ApiObject): Promise<ApiObject> {
     const object = withFinalizersOf(there, given);
     if (isSubset({ ...object, metadata: { ...object.metadata, namespace: there.metadata.namespace } }, there)) {
       this.unchanged++;
@@ -163,13 +165,13 @@ class Importer {
     return changed;
   }
 
-  #get(resource: ResourceDescription, namespace: string, name: string): Promise<KubeObject | undefined> {
+  #get(resource: ResourceDescription, namespace: string, name: string): Promise<ApiObject | undefined> {
     return this.wire
       .get(`${collectionPath(resource, resource.namespaced ? namespace : "")}/${encodeURIComponent(name)}`)
       .catch(ignoreNotFound);
   }
 
-  async #resourceOf({ apiVersion = "", kind }: KubeObject): Promise<ResourceDescription> {
+  async #resourceOf({ apiVersion = "", kind }: ApiObject): Promise<ResourceDescription> {
     const deadline = performance.now() + READY_TIMEOUT_MS;
     for (;;) {
       const resources =
@@ -202,7 +204,7 @@ class Importer {
    * Owners with their uids in this cluster. Owners that do not exist here are left out, because the garbage collector
    * would delete the object.
    */
-  async #owners({ metadata }: KubeObject, namespace: string): Promise<KubeObject["metadata"]["ownerReferences"]> {
+  async #owners({ metadata }: ApiObject, namespace: string): Promise<ObjectMeta["ownerReferences"]> {
     if (!metadata.ownerReferences) return undefined;
     const found = await Promise.all(
       metadata.ownerReferences.map(async (owner) => {
@@ -240,7 +242,7 @@ function ignoreAlreadyExists(error: unknown): undefined {
 }
 
 /** Keeps the finalizers that the cluster has given to the object, because files do not contain them. */
-function withFinalizersOf({ metadata: { finalizers: old = [] } }: KubeObject, object: KubeObject): KubeObject {
+function withFinalizersOf({ metadata: { finalizers: old = [] } }: ApiObject, object: ApiObject): ApiObject {
   const { finalizers } = object.metadata;
   if (!finalizers) return object;
   const kept = old.filter((name) => finalizers.includes(name) || isSystemFinalizer(name));

@@ -1,5 +1,6 @@
 import { groupOf } from "../../../api/kinds/kind.js";
-import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
+import type { ApiObject, OwnerReference } from "../../../api/kinds/object.js";
+import type { CustomResourceDefinition } from "../../../api/kinds/schema/api/apiextensions.v1.js";
 import { isBuiltIn } from "./groups.js";
 
 /**
@@ -56,17 +57,17 @@ const WORKLOADS = [
 const RANKS = new Map([...FIRST, ...WORKLOADS, "", ...LAST].map((kind, rank) => [kind, rank]));
 const OTHERS = RANKS.get("") as number;
 
-const installRank = ({ apiVersion, kind = "" }: KubeObject): number =>
+const installRank = ({ apiVersion, kind = "" }: ApiObject): number =>
   isBuiltIn(apiVersion) ? (RANKS.get(kind) ?? OTHERS) : OTHERS;
 
-export const isCrd = ({ apiVersion, kind }: KubeObject): boolean =>
-  kind === "CustomResourceDefinition" && groupOf(apiVersion) === "apiextensions.k8s.io";
+export const isCrd = (object: ApiObject): object is CustomResourceDefinition =>
+  object.kind === "CustomResourceDefinition" && groupOf(object.apiVersion) === "apiextensions.k8s.io";
 
 /**
  * Sorts objects into an order in which they can be created: definitions, namespaces, kinds that others refer to, then
  * the rest, and owners before their dependents. Otherwise the order stays.
  */
-export function sortByInstallOrder<T extends { readonly object: KubeObject }>(found: readonly T[]): T[] {
+export function sortByInstallOrder<T extends { readonly object: ApiObject }>(found: readonly T[]): T[] {
   const sorted = found.toSorted((a, b) => installRank(a.object) - installRank(b.object));
   const places = new Map(sorted.map((item) => [objectIdentity(item.object, item.object.metadata.namespace), item]));
   const placed = new Set<T>();
@@ -89,11 +90,11 @@ export function sortByInstallOrder<T extends { readonly object: KubeObject }>(fo
   return [...placed];
 }
 
-function findOwner<T>(places: ReadonlyMap<string, T>, owner: OwnerReference, { metadata }: KubeObject): T | undefined {
+function findOwner<T>(places: ReadonlyMap<string, T>, owner: OwnerReference, { metadata }: ApiObject): T | undefined {
   const as = { ...owner, metadata: { name: owner.name } };
   return places.get(objectIdentity(as, metadata.namespace)) ?? places.get(objectIdentity(as, undefined));
 }
 
 /** Identifies an object without its uid, by group, kind, namespace and name. */
-export const objectIdentity = ({ apiVersion, kind, metadata }: KubeObject, namespace = ""): string =>
+export const objectIdentity = ({ apiVersion, kind, metadata }: ApiObject, namespace = ""): string =>
   `${groupOf(apiVersion)}/${kind}/${namespace}/${metadata.name}`;

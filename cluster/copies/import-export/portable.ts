@@ -1,6 +1,19 @@
+import type { ConventionalObject } from "../../../api/kinds/conventions.js";
 import { REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
+import type { KindHook } from "../../../api/kinds/kind.js";
 import { groupOf } from "../../../api/kinds/kind.js";
-import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
+import type { ApiObject, OwnerReference, SpecAndStatus } from "../../../api/kinds/object.js";
+import type { StatefulSet } from "../../../api/kinds/schema/api/apps.v1.js";
+import type { Job } from "../../../api/kinds/schema/api/batch.v1.js";
+import type {
+  Node,
+  PersistentVolume,
+  Pod,
+  Secret,
+  Service,
+  ServiceAccount,
+} from "../../../api/kinds/schema/api/core.v1.js";
+import type { Ingress } from "../../../api/kinds/schema/api/networking.v1.js";
 import { cloneJson } from "../../../api/machinery/exact.js";
 import { isBuiltIn } from "./groups.js";
 
@@ -8,8 +21,8 @@ import { isBuiltIn } from "./groups.js";
  * An object without the fields that belong to its cluster: another cluster would set them itself, or refuse them.
  * `isThere` says by uid which objects are in the same cluster. The status stays if no component would write it again.
  */
-export function toPortable(given: KubeObject, isThere: (uid: string) => boolean): KubeObject {
-  const object = cloneJson(given);
+export function toPortable(given: ApiObject, isThere: (uid: string) => boolean): ApiObject {
+  const object: ConventionalObject = cloneJson(given);
   const key = `${groupOf(object.apiVersion)}/${object.kind}`;
   const { metadata } = object;
   const { labels = {}, annotations = {}, finalizers = [], ownerReferences = [] } = metadata;
@@ -80,83 +93,94 @@ const LABELS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Removes the fields outside of metadata that the server and its controllers set, by kind. */
-const SANITIZERS: Readonly<Record<string, (object: KubeObject, isThere: (uid: string) => boolean) => void>> = {
-  "/Namespace": (object) => {
-    delete object.spec;
-  },
-  "/Node": ({ spec }) => {
-    // taints for the state of the node, which the node controller sets again
-    const taints = (spec.taints ?? []).filter(({ key }: { key: string }) => !key.startsWith("node.kubernetes.io/"));
-    if (taints.length > 0) spec.taints = taints;
-    else delete spec.taints;
-  },
-  "/PersistentVolume": ({ spec }, isThere) => {
-    // the claim gets a new uid and finds its volume by name. The uid of a deleted claim stays, so that no other claim
-    // takes the volume
-    const claim = spec.claimRef;
-    if (claim && isThere(claim.uid))
-      spec.claimRef = { apiVersion: claim.apiVersion, kind: claim.kind, namespace: claim.namespace, name: claim.name };
-    else if (claim) delete claim.resourceVersion;
-  },
-  "/Pod": ({ spec }) => {
-    delete spec.nodeName;
-    const isToken = ({ name }: { name: string }): boolean => /^kube-api-access-[a-z0-9]{5}$/.test(name);
-    filterList(spec, "volumes", (volume) => !isToken(volume));
-    for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])])
-      filterList(container, "volumeMounts", (mount) => !isToken(mount));
-    delete spec.ephemeralContainers;
-  },
-  "/Secret": (object) => {
-    // the token belongs to the old cluster, and a controller makes a new one
-    if (object.type === "kubernetes.io/service-account-token") delete object.data;
-  },
-  "/Service": ({ spec }) => {
-    if (spec.clusterIP === "None") return;
-    delete spec.clusterIP;
-    delete spec.clusterIPs;
-  },
-  "/ServiceAccount": (object) => {
-    delete object.secrets;
-  },
-  "apps/StatefulSet": ({ spec }) => {
-    for (const claim of spec.volumeClaimTemplates ?? []) delete claim.status;
-  },
-  "batch/Job": ({ spec }) => {
-    if (spec.manualSelector) return;
-    delete spec.selector;
-    const { metadata } = spec.template;
-    if (metadata?.labels)
-      spec.template.metadata = omitEmpty({ ...metadata, labels: without(metadata.labels, JOB_LABELS) });
-  },
-};
+const SANITIZERS: Readonly<Record<string, KindHook<[object: SpecAndStatus, isThere: (uid: string) => boolean], void>>> =
+  {
+    "/Namespace": (object) => {
+      delete object.spec;
+    },
+    "/Node": ({ spec }: Node) => {
+      // taints for the state of the node, which the node controller sets again
+      const taints = (spec.taints ?? []).filter(({ key }) => !key.startsWith("node.kubernetes.io/"));
+      if (taints.length > 0) spec.taints = taints;
+      else delete spec.taints;
+    },
+    "/PersistentVolume": ({ spec }: PersistentVolume, isThere) => {
+      // the claim gets a new uid and finds its volume by name. The uid of a deleted claim stays, so that no other claim
+      // takes the volume
+      const claim = spec.claimRef;
+      if (claim && isThere(claim.uid ?? ""))
+        spec.claimRef = {
+          apiVersion: claim.apiVersion,
+          kind: claim.kind,
+          namespace: claim.namespace,
+          name: claim.name,
+        };
+      else if (claim) delete claim.resourceVersion;
+    },
+    "/Pod": ({ spec }: Pod) => {
+      delete spec.nodeName;
+      const isToken = ({ name }: { name: string }): boolean => /^kube-api-access-[a-z0-9]{5}$/.test(name);
+      filterList(spec, "volumes", (volume) => !isToken(volume));
+      for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])])
+        filterList(container, "volumeMounts", (mount) => !isToken(mount));
+      delete spec.ephemeralContainers;
+    },
+    "/Secret": (object: Secret) => {
+      // the token belongs to the old cluster, and a controller makes a new one
+      if (object.type === "kubernetes.io/service-account-token") delete object.data;
+    },
+    "/Service": ({ spec }: Service) => {
+      if (spec.clusterIP === "None") return;
+      delete spec.clusterIP;
+      delete spec.clusterIPs;
+    },
+    "/ServiceAccount": (object: ServiceAccount) => {
+      delete object.secrets;
+    },
+    "apps/StatefulSet": ({ spec }: StatefulSet) => {
+      for (const claim of spec.volumeClaimTemplates ?? []) delete claim.status;
+    },
+    "batch/Job": ({ spec }: Job) => {
+      if (spec.manualSelector) return;
+      delete spec.selector;
+      const { metadata } = spec.template;
+      if (metadata?.labels)
+        spec.template.metadata = omitEmpty({ ...metadata, labels: without(metadata.labels, JOB_LABELS) });
+    },
+  };
 
-function filterList(object: KubeObject["spec"], list: string, wanted: (item: { name: string }) => boolean): void {
+function filterList<Field extends string>(
+  object: Partial<Record<NoInfer<Field>, { name: string }[]>>,
+  list: Field,
+  wanted: (item: { name: string }) => boolean,
+): void {
   const items = object[list]?.filter(wanted);
-  if (items?.length > 0) object[list] = items;
+  if (items?.length) object[list] = items;
   else delete object[list];
 }
+
+const loadBalancerStatus = ({ status }: Service | Ingress): object =>
+  omitEmpty({ loadBalancer: omitEmpty(status?.loadBalancer ?? {}) });
+
+const PORTABLE_STATUS: Readonly<Record<string, KindHook<[object: ApiObject], object | undefined>>> = {
+  "/Node": ({ status }: Node) => omitEmpty({ capacity: status?.capacity, allocatable: status?.allocatable }),
+  "/Service": loadBalancerStatus,
+  "networking.k8s.io/Ingress": loadBalancerStatus,
+  "batch/Job": ({ status }: Job) =>
+    isJobFinished(status) ? omitEmpty({ ...status, uncountedTerminatedPods: undefined }) : undefined,
+};
 
 /**
  * The status that must be exported. The status of a custom object belongs to its operator, which may not run in the
  * other cluster. For other kinds, it is the status that no controller of mockube's would write again.
  */
-export function portableStatus({ apiVersion, kind, status }: KubeObject): KubeObject["status"] | undefined {
-  if (!status || !isBuiltIn(apiVersion)) return status;
-  switch (`${groupOf(apiVersion)}/${kind}`) {
-    case "/Node":
-      return omitEmpty({ capacity: status.capacity, allocatable: status.allocatable });
-    case "/Service":
-    case "networking.k8s.io/Ingress":
-      return omitEmpty({ loadBalancer: omitEmpty(status.loadBalancer ?? {}) });
-    case "batch/Job":
-      return isJobFinished(status) ? omitEmpty({ ...status, uncountedTerminatedPods: undefined }) : undefined;
-    default:
-      return undefined;
-  }
+export function portableStatus(object: ConventionalObject): ConventionalObject["status"] {
+  if (!object.status || !isBuiltIn(object.apiVersion)) return object.status;
+  return PORTABLE_STATUS[`${groupOf(object.apiVersion)}/${object.kind}`]?.(object);
 }
 
 /** Whether a Job has finished, so that it must not run again. */
-export const isJobFinished = (status: KubeObject["status"]): boolean =>
+export const isJobFinished = (status: ConventionalObject["status"]): boolean =>
   (status?.conditions ?? []).some(
-    (c: { type: string; status: string }) => ["Complete", "Failed"].includes(c.type) && c.status === "True",
+    ({ type, status }) => (type === "Complete" || type === "Failed") && status === "True",
   );

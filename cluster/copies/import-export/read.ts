@@ -1,6 +1,6 @@
 import { readdir, realpath, stat } from "node:fs/promises";
 import path from "node:path";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import { LinesError, textOfFile } from "../../../api/kinds/text.js";
 import { readTextFile } from "../../options/text-file.js";
 import { parseDocument, type SourceDocument, splitDocuments } from "./documents.js";
@@ -8,7 +8,7 @@ import { isTemplate, templateLine } from "./templates.js";
 
 /** An object, and the place where it was found: `web.yaml`, or `all.yaml, line 12`. */
 export interface ManifestObject {
-  readonly object: KubeObject;
+  readonly object: ApiObject;
   readonly source: string;
 }
 
@@ -88,7 +88,7 @@ type ManifestFields = Readonly<Record<string, unknown>>;
 const isFields = (value: unknown): value is ManifestFields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-function extractObjects(value: unknown, source: string): KubeObject[] {
+function extractObjects(value: unknown, source: string): ApiObject[] {
   if (Array.isArray(value)) return value.flatMap((item) => extractObjects(item, source));
   if (!isFields(value)) throw new Error(`${source}: not a Kubernetes object`);
   const { apiVersion, kind, items, metadata } = value;
@@ -103,5 +103,5 @@ function extractObjects(value: unknown, source: string): KubeObject[] {
     return items.flatMap((item) => extractObjects(isFields(item) ? { ...of, ...item } : item, source));
   }
   if (!isFields(metadata)) throw new Error(`${source}: ${String(kind)} has no metadata`);
-  return [value as KubeObject];
+  return [value as ApiObject];
 }

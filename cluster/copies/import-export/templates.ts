@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { Unstructured } from "../../../api/kinds/object.js";
 import { isBuiltIn } from "./groups.js";
 
 /** Template expressions that only Helm uses. Other programs use the same braces in alerts, workflows and messages. */
@@ -18,7 +18,7 @@ export function templateLine(text: string): number | undefined {
  * checked only for Helm's own expressions, and only in built-in kinds: custom objects, annotations and the data of
  * ConfigMaps and Secrets may contain templates for other programs.
  */
-export function isTemplate({ apiVersion, kind, metadata, data, stringData, ...content }: KubeObject): boolean {
+export function isTemplate({ apiVersion, kind, metadata, data, stringData, ...content }: Unstructured): boolean {
   const { annotations, ...names } = metadata ?? {};
   if (containsMatch([apiVersion, kind, names], /\{\{/)) return true;
   // the descriptions in a definition may mention templates

@@ -2,7 +2,6 @@
  * Finds the endpoints of a backend: ingress controllers connect to these directly, not to the address of the Service.
  */
 
-import type { KubeObject } from "../../../api/kinds/object.js";
 import type { ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
 import type { EndpointSlice } from "../../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES, SERVICES } from "../../../client/api.js";
@@ -19,7 +18,7 @@ export interface BackendAddress {
 
 export function createEndpointResolver(informers: Informers): (backend: ServiceBackend) => readonly BackendAddress[] {
   const services = informers.informer(SERVICES);
-  const slices = informers.informer<EndpointSlice & KubeObject>(ENDPOINT_SLICES);
+  const slices = informers.informer<EndpointSlice>(ENDPOINT_SLICES);
   slices.addIndex(BY_SERVICE, ({ metadata }) => [`${metadata.namespace}/${metadata.labels?.[SERVICE_NAME]}`]);
   return ({ namespace, name, port }) => {
     const ports: ServicePort[] = services.get(namespace, name)?.spec?.ports ?? [];

@@ -102,7 +102,7 @@ async function dialUpstream(
   connect: GatewayOptions["connect"],
 ): Promise<Duplex | undefined> {
   for (let i = 0; i < places.length; i++) {
-    const { address, port } = places[(turn + i) % places.length] as BackendAddress;
+    const { address, port } = places[(turn + i) % places.length];
     const connection = await connect(address, port).catch(() => undefined);
     if (connection) return connection;
   }

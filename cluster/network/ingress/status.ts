@@ -1,9 +1,8 @@
 /** Decides by class which Ingresses are served, and sets the address in their status. */
 
 import { isDefaultIngressClass } from "../../../api/kinds/networking/ingressclass/index.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import type { Ingress, IngressClass } from "../../../api/kinds/schema/api/networking.v1.js";
-import { keyOf, splitKey, type WithObjectMeta } from "../../../client/api.js";
+import { keyOf, splitKey } from "../../../client/api.js";
 import type { Client, Informers, ResourceRef } from "../../../client/client.js";
 import type { ControllerContext } from "../../../client/component/types.js";
 import { createWorkQueue } from "../../../client/workqueue/work-queue.js";
@@ -21,19 +20,19 @@ const ADDRESS = { hostname: "localhost" };
 
 /** Makes the class if it is missing. It becomes the default if there is no other default class. */
 export async function ensureIngressClass(client: Client): Promise<void> {
-  const classes = client.resource<WithObjectMeta<IngressClass>>(CLASSES);
+  const classes = client.resource<IngressClass>(CLASSES);
   const { items } = await classes.list("");
   if (items.some(({ metadata, spec }) => spec?.controller === CONTROLLER || metadata.name === NAME)) return;
-  const isDefault = !items.some((one) => isDefaultIngressClass(one as KubeObject));
+  const isDefault = !items.some(isDefaultIngressClass);
   const annotations = isDefault ? { "ingressclass.kubernetes.io/is-default-class": "true" } : undefined;
   await classes.create("", { metadata: { name: NAME, annotations }, spec: { controller: CONTROLLER } });
 }
 
 /** The Ingresses that mockube serves: those of this class, and those without a class. */
 export function watchIngresses(informers: Informers) {
-  const ingresses = informers.informer<WithObjectMeta<Ingress>>(INGRESSES);
-  const classes = informers.informer<WithObjectMeta<IngressClass>>(CLASSES);
-  const isOurs = ({ metadata, spec }: WithObjectMeta<Ingress>): boolean => {
+  const ingresses = informers.informer<Ingress>(INGRESSES);
+  const classes = informers.informer<IngressClass>(CLASSES);
+  const isOurs = ({ metadata, spec }: Ingress): boolean => {
     const name = spec?.ingressClassName ?? metadata.annotations?.[OLD_ANNOTATION];
     return name === undefined || classes.get("", name)?.spec?.controller === CONTROLLER;
   };
@@ -56,21 +55,21 @@ export function startIngressStatusUpdater(
   ctx: ControllerContext,
   { ingresses, isOurs }: ReturnType<typeof watchIngresses>,
 ): () => void {
-  const client = ctx.client.resource<WithObjectMeta<Ingress>>(INGRESSES);
+  const client = ctx.client.resource<Ingress>(INGRESSES);
   const queue = createWorkQueue(ctx, {
     name: "ingress",
     async reconcile(key) {
       const { namespace, name } = splitKey(key);
       const ingress = ingresses.get(namespace, name);
       if (!ingress || !isOurs(ingress) || ingress.status?.loadBalancer?.ingress?.length) return;
-      const change = (now: WithObjectMeta<Ingress>): WithObjectMeta<Ingress> => ({
+      const change = (now: Ingress): Ingress => ({
         ...now,
         status: { ...now.status, loadBalancer: { ingress: [ADDRESS] } },
       });
       await client.modify(namespace, name, change, { subresource: "status" });
     },
   });
-  const add = (ingress: WithObjectMeta<Ingress>): void => queue.add(keyOf(ingress));
+  const add = (ingress: Ingress): void => queue.add(keyOf(ingress));
   const off = ingresses.handle({ add, update: add });
   return () => {
     off();

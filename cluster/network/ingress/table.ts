@@ -3,9 +3,8 @@
  * getBackendServers, template buildLocation.
  */
 
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Ingress, IngressBackend, IngressServiceBackend } from "../../../api/kinds/schema/api/networking.v1.js";
-import type { WithObjectMeta } from "../../../client/api.js";
 
 export interface ServiceBackend extends IngressServiceBackend {
   readonly namespace: string;
@@ -42,12 +41,10 @@ export const ANY_HOST = "";
 const ANNOTATION = "nginx.ingress.kubernetes.io/";
 const MATCHES = { Exact: "exact", Prefix: "elements", ImplementationSpecific: "text" } as const;
 
-const toServiceBackend = (
-  { metadata }: WithObjectMeta<Ingress>,
-  { service }: IngressBackend,
-): ServiceBackend | undefined => service && { ...service, namespace: metadata.namespace ?? "" };
+const toServiceBackend = ({ metadata }: Ingress, { service }: IngressBackend): ServiceBackend | undefined =>
+  service && { ...service, namespace: metadata.namespace ?? "" };
 
-const creationSortKey = ({ metadata }: KubeObject): string =>
+const creationSortKey = ({ metadata }: ApiObject): string =>
   `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
 
 /** `*.example.com` for `a.example.com`. */
@@ -100,7 +97,7 @@ interface IngressHostBuilder {
 }
 
 /** The rules by host. If several Ingresses have the same path, the oldest wins. */
-export function buildRoutingTable(ingresses: readonly WithObjectMeta<Ingress>[]): ReadonlyMap<string, IngressHost> {
+export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<string, IngressHost> {
   const sites = new Map<string, IngressHostBuilder>();
   const getOrAddHost = (host: string): IngressHostBuilder => {
     const site = sites.get(host) ?? { found: [], isRedirected: false };

@@ -86,7 +86,7 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
     async logs(target, options): Promise<LogStream> {
       const connection = await dialPodKubelet(target.namespace, target.pod);
       const asked = request({
-        createConnection: () => connection as never,
+        createConnection: () => connection,
         path: containerPath("containerLogs", target) + logQuery(options),
       });
       asked.end();

@@ -3,7 +3,7 @@
  * test/images/agnhost/crd-conversion-webhook.
  */
 
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
@@ -22,7 +22,7 @@ const REVIEWS = ["apiextensions.k8s.io/v1", "apiextensions.k8s.io/v1beta1"];
 /** A failed conversion, as a Status. */
 class AgnhostConversionError extends Error {}
 
-type Custom = KubeObject & { readonly hostPort?: string; readonly host?: string; readonly port?: string };
+type Custom = ApiObject & { readonly hostPort?: string; readonly host?: string; readonly port?: string };
 
 /** `hostPort` of v1 is `host` and `port` of v2. Error: Failure. */
 function converted(object: Custom, to: string): Custom {

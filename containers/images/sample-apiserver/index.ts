@@ -4,7 +4,7 @@
  */
 
 import { SelectorError } from "../../../api/kinds/labels.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import { goJson } from "../../../api/machinery/go-json.js";
 import { executable, folder } from "../../files/layer.js";
 import type { Program } from "../../program.js";
@@ -62,7 +62,7 @@ const COLUMNS = [
 ];
 
 /** Source: apiserver pkg/registry/rest defaultTableConvertor. */
-const tableOf = (metadata: object, objects: readonly KubeObject[]): object => ({
+const tableOf = (metadata: object, objects: readonly ApiObject[]): object => ({
   kind: "Table",
   apiVersion: "meta.k8s.io/v1",
   metadata,
@@ -76,7 +76,7 @@ const tableOf = (metadata: object, objects: readonly KubeObject[]): object => ({
 function act(objects: Objects, place: SampleApiPath, { method, query, headers, body }: WebRequest): WebResponse {
   const { resource, apiVersion, name } = place;
   const isTable = headers.accept?.includes("as=Table") === true;
-  const given = (): KubeObject => JSON.parse(body.toString()) as KubeObject;
+  const given = (): ApiObject => JSON.parse(body.toString()) as ApiObject;
   if (name === "") {
     const { items, resourceVersion } = objects.list(place, query.get("labelSelector") ?? "");
     if (method === "POST") return json(objects.create(place, given()), 201);

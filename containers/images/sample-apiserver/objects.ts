@@ -5,7 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { isObject } from "../../../api/kinds/go-fmt.js";
 import { parseLabelSelector } from "../../../api/kinds/labels.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 
 export const GROUP = "wardle.example.com";
 
@@ -54,27 +54,27 @@ const refused = ({ resource, name }: SampleApiPath, code: number, reason: string
   });
 
 export class Objects {
-  private readonly all = new Map<string, KubeObject>();
+  private readonly all = new Map<string, ApiObject>();
   private revision = 1;
 
   constructor(private readonly now: () => number) {}
 
   private keyOf = ({ resource, namespace, name }: SampleApiPath): string => `${resource.name}/${namespace}/${name}`;
 
-  private keep(place: SampleApiPath, object: KubeObject): KubeObject {
+  private keep(place: SampleApiPath, object: ApiObject): ApiObject {
     const kept = { ...object, metadata: { ...object.metadata, resourceVersion: String(++this.revision) } };
     this.all.set(this.keyOf(place), kept);
     return this.shown(place, kept);
   }
 
   /** The object in the requested version. */
-  private shown = ({ apiVersion, resource }: SampleApiPath, object: KubeObject): KubeObject => ({
+  private shown = ({ apiVersion, resource }: SampleApiPath, object: ApiObject): ApiObject => ({
     ...object,
     kind: resource.kind,
     apiVersion,
   });
 
-  get(place: SampleApiPath): KubeObject {
+  get(place: SampleApiPath): ApiObject {
     const found = this.all.get(this.keyOf(place));
     if (!found) throw refused(place, 404, "NotFound", "not found");
     return this.shown(place, found);
@@ -83,7 +83,7 @@ export class Objects {
   list(
     place: SampleApiPath,
     selector: string,
-  ): { readonly resourceVersion: string; readonly items: readonly KubeObject[] } {
+  ): { readonly resourceVersion: string; readonly items: readonly ApiObject[] } {
     const prefix = place.namespace === "" ? `${place.resource.name}/` : `${place.resource.name}/${place.namespace}/`;
     const { matches } = parseLabelSelector(selector);
     const items = [...this.all]
@@ -92,7 +92,7 @@ export class Objects {
     return { resourceVersion: String(this.revision), items: items.map(([, object]) => this.shown(place, object)) };
   }
 
-  create(at: SampleApiPath, { metadata = {}, ...rest }: Partial<KubeObject>): KubeObject {
+  create(at: SampleApiPath, { metadata = {}, ...rest }: Partial<ApiObject>): ApiObject {
     const name = metadata.name ?? (metadata.generateName ? metadata.generateName + randomUUID().slice(0, 5) : "");
     if (name === "")
       throw refused(
@@ -106,10 +106,10 @@ export class Objects {
     const made = { uid: randomUUID(), creationTimestamp: new Date(this.now()).toISOString().replace(/\.\d+/, "") };
     const own = place.resource.namespaced ? { namespace: place.namespace } : {};
     const empty = place.resource.name === "flunders" ? { spec: {}, status: {} } : {};
-    return this.keep(place, { ...empty, ...rest, metadata: { ...metadata, name, ...own, ...made } } as KubeObject);
+    return this.keep(place, { ...empty, ...rest, metadata: { ...metadata, name, ...own, ...made } } as ApiObject);
   }
 
-  replace(place: SampleApiPath, object: KubeObject): KubeObject {
+  replace(place: SampleApiPath, object: ApiObject): ApiObject {
     const { metadata: before } = this.get(place);
     const { resourceVersion } = object.metadata;
     if (!resourceVersion)
@@ -131,11 +131,11 @@ export class Objects {
     });
   }
 
-  patch(place: SampleApiPath, patch: unknown): KubeObject {
-    return this.keep(place, patched(this.get(place), patch) as KubeObject);
+  patch(place: SampleApiPath, patch: unknown): ApiObject {
+    return this.keep(place, patched(this.get(place), patch) as ApiObject);
   }
 
-  delete(place: SampleApiPath): KubeObject {
+  delete(place: SampleApiPath): ApiObject {
     const found = this.get(place);
     this.all.delete(this.keyOf(place));
     return found;

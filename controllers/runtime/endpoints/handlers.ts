@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { Pod, Service } from "../../../api/kinds/schema/api/core.v1.js";
 import { keyOf } from "../../../client/api.js";
 import { CHANGES_ONLY, type Informer } from "../../../client/client.js";
 import { indexServices, labelsChanged, podEndpointsChanged } from "./pods.js";
@@ -7,13 +7,17 @@ import { indexServices, labelsChanged, podEndpointsChanged } from "./pods.js";
  * Adds a service's key whenever the service changes, or a pod that it selects or has selected. Returns a function that
  * stops this.
  */
-export function watchServicesAndPods(services: Informer, pods: Informer, add: (key: string) => void): (() => void)[] {
+export function watchServicesAndPods(
+  services: Informer<Service>,
+  pods: Informer<Pod>,
+  add: (key: string) => void,
+): (() => void)[] {
   const servicesOf = indexServices(services);
-  const serviceMoved = (service: KubeObject): void => add(keyOf(service));
-  const podMoved = (pod: KubeObject): void => {
+  const serviceMoved = (service: Service): void => add(keyOf(service));
+  const podMoved = (pod: Pod): void => {
     for (const service of servicesOf(pod)) serviceMoved(service);
   };
-  const update = (pod: KubeObject, old: KubeObject): void => {
+  const update = (pod: Pod, old: Pod): void => {
     if (!podEndpointsChanged(pod, old)) return;
     if (labelsChanged(pod, old)) podMoved(old);
     podMoved(pod);

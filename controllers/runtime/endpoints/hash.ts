@@ -1,3 +1,6 @@
+import type { EndpointAddress, EndpointPort, EndpointSubset } from "../../../api/kinds/schema/api/core.v1.js";
+import type * as discoveryV1 from "../../../api/kinds/schema/api/discovery.v1.js";
+
 const PRIME = (1n << 88n) + 0x13bn;
 const OFFSET = 0x6c62272e07bb014262b821756295c58dn;
 const MASK = (1n << 128n) - 1n;
@@ -10,20 +13,7 @@ export function fnv128a(text: string): string {
 }
 
 /** A discovery/v1 EndpointPort. */
-export interface SlicePort {
-  name?: string | null;
-  protocol?: string | null;
-  port?: number | null;
-  appProtocol?: string | null;
-}
-
-/** A core/v1 EndpointPort. */
-export interface SubsetPort {
-  name?: string;
-  port: number;
-  protocol?: string;
-  appProtocol?: string | null;
-}
+export type SlicePort = discoveryV1.EndpointPort;
 
 // These functions write the text that k8s.io/utils/dump ForHash makes of the Go structs.
 const pointer = (type: string, value: string | number | null | undefined): string => `(*${type})${value ?? "<nil>"}`;
@@ -31,34 +21,11 @@ const pointer = (type: string, value: string | number | null | undefined): strin
 export const dumpSlicePort = (p: SlicePort): string =>
   `(v1.EndpointPort){Name:${pointer("string", p.name)} Protocol:${pointer("v1.Protocol", p.protocol)} Port:${pointer("int32", p.port)} AppProtocol:${pointer("string", p.appProtocol)}}`;
 
-const subsetPortFields = (p: SubsetPort): string =>
+const subsetPortFields = (p: EndpointPort): string =>
   `{Name:(string)${p.name ?? ""} Port:(int32)${p.port} Protocol:(v1.Protocol)${p.protocol ?? ""} AppProtocol:${pointer("string", p.appProtocol)}}`;
-export const dumpSubsetPort = (p: SubsetPort): string => `(v1.EndpointPort)${subsetPortFields(p)}`;
+export const dumpSubsetPort = (p: EndpointPort): string => `(v1.EndpointPort)${subsetPortFields(p)}`;
 
-/** core/v1 EndpointAddress. */
-export interface SubsetAddress {
-  ip: string;
-  hostname?: string;
-  nodeName?: string | null;
-  targetRef?: {
-    kind?: string;
-    namespace?: string;
-    name?: string;
-    uid?: string;
-    apiVersion?: string;
-    resourceVersion?: string;
-    fieldPath?: string;
-  };
-}
-
-/** core/v1 EndpointSubset. */
-export interface Subset {
-  addresses?: SubsetAddress[];
-  notReadyAddresses?: SubsetAddress[];
-  ports?: SubsetPort[];
-}
-
-function addressFields(a: SubsetAddress): string {
+function addressFields(a: EndpointAddress): string {
   const r = a.targetRef;
   const target = r
     ? `{Kind:(string)${r.kind ?? ""} Namespace:(string)${r.namespace ?? ""} Name:(string)${r.name ?? ""} UID:(types.UID)${r.uid ?? ""} APIVersion:(string)${r.apiVersion ?? ""} ResourceVersion:(string)${r.resourceVersion ?? ""} FieldPath:(string)${r.fieldPath ?? ""}}`
@@ -70,7 +37,7 @@ const list = <T>(type: string, items: readonly T[] | undefined, one: (item: T) =
   `([]${type})${items === undefined || items.length === 0 ? "<nil>" : `[${items.map(one).join(" ")}]`}`;
 
 /** Empty lists are nil, as in the structs that RepackSubsets sorts. */
-export const dumpSubset = (s: Subset): string =>
+export const dumpSubset = (s: EndpointSubset): string =>
   `(v1.EndpointSubset){Addresses:${list("v1.EndpointAddress", s.addresses, addressFields)} NotReadyAddresses:${list("v1.EndpointAddress", s.notReadyAddresses, addressFields)} Ports:${list("v1.EndpointPort", s.ports, subsetPortFields)}}`;
 
 /** Sorts by the hash of each item's dump. */

@@ -3,18 +3,12 @@
  * util/controller_utils.go, utils.go, util/trigger_time_tracker.go.
  */
 
-import type { KubeObject } from "../../../api/kinds/object.js";
+import { matchesLabelSet } from "../../../api/kinds/labels.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
+import type { Pod, PodCondition, Service, ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Informer } from "../../../client/client.js";
 import { parseTime, timestamp } from "../../../client/helpers/time.js";
 import { indexBySelector, listByLabels } from "../label-index.js";
-
-export interface ServicePort {
-  readonly name?: string;
-  readonly protocol?: string;
-  readonly port: number;
-  readonly targetPort?: number | string;
-  readonly appProtocol?: string;
-}
 
 export const HEADLESS_SERVICE_LABEL = "service.kubernetes.io/headless";
 /** How long the endpoints of a service may lag behind changes of its pods, in real milliseconds. */
@@ -25,21 +19,21 @@ export const MIN_ENDPOINTS_TO_BATCH = 16;
 export const ENDPOINT_WEIGHT = 4;
 export const LAST_CHANGE_TRIGGER_TIME = "endpoints.kubernetes.io/last-change-trigger-time";
 
-const isTerminal = (pod: KubeObject): boolean => pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
-const readyCondition = (pod: KubeObject): { status: string; lastTransitionTime?: string } | undefined =>
-  (pod.status?.conditions ?? []).find((c: { type: string }) => c.type === "Ready");
+const isTerminal = (pod: Pod): boolean => pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
+const readyCondition = (pod: Pod): PodCondition | undefined =>
+  (pod.status?.conditions ?? []).find((c) => c.type === "Ready");
 
-export const isReady = (pod: KubeObject): boolean => readyCondition(pod)?.status === "True";
-export const podIPs = (pod: KubeObject): string[] => (pod.status?.podIPs ?? []).map((p: { ip: string }) => p.ip);
+export const isReady = (pod: Pod): boolean => readyCondition(pod)?.status === "True";
+export const podIPs = (pod: Pod): string[] => (pod.status?.podIPs ?? []).map((p) => p.ip);
 
 /** ShouldPodBeInEndpoints. */
-export const shouldPodBeInEndpoints = (pod: KubeObject, terminatingToo: boolean): boolean =>
+export const shouldPodBeInEndpoints = (pod: Pod, terminatingToo: boolean): boolean =>
   !isTerminal(pod) &&
   Boolean(pod.status?.podIP || pod.status?.podIPs?.length) &&
   (terminatingToo || !pod.metadata.deletionTimestamp);
 
 /** The pod's hostname under the service's name, if it has one (ShouldSetHostname). */
-export const endpointHostname = (pod: KubeObject, service: KubeObject): string | undefined =>
+export const endpointHostname = (pod: Pod, service: Service): string | undefined =>
   pod.spec?.hostname &&
   pod.spec.subdomain === service.metadata.name &&
   pod.metadata.namespace === service.metadata.namespace
@@ -47,44 +41,37 @@ export const endpointHostname = (pod: KubeObject, service: KubeObject): string |
     : undefined;
 
 /** The pod's port for a port of the service; undefined when the pod has no port of that name (FindPort). */
-export function findPort(pod: KubeObject, port: ServicePort): number | undefined {
+export function findPort(pod: Pod, port: ServicePort): number | undefined {
   const target = port.targetPort ?? port.port;
   if (typeof target === "number") return target;
   const containers = [
     ...(pod.spec?.containers ?? []),
-    ...(pod.spec?.initContainers ?? []).filter((c: { restartPolicy?: string }) => c.restartPolicy === "Always"),
+    ...(pod.spec?.initContainers ?? []).filter((c) => c.restartPolicy === "Always"),
   ];
-  for (const c of containers as { ports?: { name?: string; protocol?: string; containerPort: number }[] }[]) {
+  for (const c of containers) {
     const found = c.ports?.find((p) => p.name === target && (p.protocol ?? "TCP") === (port.protocol ?? "TCP"));
     if (found) return found.containerPort;
   }
   return undefined;
 }
 
-export const isHeadless = (service: KubeObject): boolean =>
-  !service.spec?.clusterIP || service.spec.clusterIP === "None";
+export const isHeadless = (service: Service): boolean => !service.spec?.clusterIP || service.spec.clusterIP === "None";
 
 /**
  * Whether the controllers manage the service's endpoints. An empty selector counts as none, as protobuf does not keep
  * it.
  */
-export const hasManagedEndpoints = (service: KubeObject): boolean =>
+export const hasManagedEndpoints = (service: Service): boolean =>
   service.spec?.type !== "ExternalName" && Object.keys(service.spec?.selector ?? {}).length > 0;
 
-export function selects(
-  selector: Readonly<Record<string, string>>,
-  labels: Readonly<Record<string, string>> | undefined,
-): boolean {
-  for (const key in selector) if (labels?.[key] !== selector[key]) return false;
-  return true;
-}
-
 /** The pods that a service selects, sorted by name. */
-export const podsForService = (pods: Informer, { metadata, spec }: KubeObject): KubeObject[] =>
-  listByLabels(pods, metadata.namespace ?? "", spec.selector, (pod) => selects(spec.selector, pod.metadata.labels));
+export const podsForService = (pods: Informer<Pod>, { metadata, spec }: Service): Pod[] =>
+  listByLabels(pods, metadata.namespace ?? "", spec.selector ?? {}, (pod) =>
+    matchesLabelSet(spec.selector, pod.metadata.labels),
+  );
 
 /** Whether an update of a pod can matter to endpoints (podEndpointsChanged). */
-export function podEndpointsChanged(pod: KubeObject, old: KubeObject): boolean {
+export function podEndpointsChanged(pod: Pod, old: Pod): boolean {
   if (
     pod.metadata.deletionTimestamp !== old.metadata.deletionTimestamp ||
     isReady(pod) !== isReady(old) ||
@@ -96,17 +83,19 @@ export function podEndpointsChanged(pod: KubeObject, old: KubeObject): boolean {
   return labelsChanged(pod, old);
 }
 
-export function labelsChanged(a: KubeObject, b: KubeObject): boolean {
+export function labelsChanged(a: ApiObject, b: ApiObject): boolean {
   const [x, y] = [a.metadata.labels ?? {}, b.metadata.labels ?? {}];
   const keys = Object.keys(x);
   return keys.length !== Object.keys(y).length || keys.some((k) => x[k] !== y[k]);
 }
 
 /** Returns a function that finds the services that select a pod. */
-export function indexServices(services: Informer): (pod: KubeObject) => KubeObject[] {
+export function indexServices(services: Informer<Service>): (pod: Pod) => Service[] {
   const near = indexBySelector(services, (service) => service.spec?.selector);
   return (pod) =>
-    near(pod).filter((service) => hasManagedEndpoints(service) && selects(service.spec.selector, pod.metadata.labels));
+    near(pod).filter(
+      (service) => hasManagedEndpoints(service) && matchesLabelSet(service.spec.selector, pod.metadata.labels),
+    );
 }
 
 /**
@@ -116,7 +105,7 @@ export function indexServices(services: Informer): (pod: KubeObject) => KubeObje
 export class TriggerTimeTracker {
   private readonly seen = new Map<string, { service: number; pods: Map<string, number> }>();
 
-  next(key: string, service: KubeObject, pods: readonly KubeObject[]): string | undefined {
+  next(key: string, service: Service, pods: readonly Pod[]): string | undefined {
     const last = this.seen.get(key);
     const created = parseTime(service.metadata.creationTimestamp) ?? 0;
     const now = { service: created, pods: new Map<string, number>() };

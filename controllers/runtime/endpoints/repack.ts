@@ -1,22 +1,23 @@
-import { dumpSubset, dumpSubsetPort, type Subset, type SubsetAddress, type SubsetPort, sortByHash } from "./hash.js";
+import type { EndpointAddress, EndpointPort, EndpointSubset } from "../../../api/kinds/schema/api/core.v1.js";
+import { dumpSubset, dumpSubsetPort, sortByHash } from "./hash.js";
 
 interface SubsetGroup {
-  readonly ports: SubsetPort[];
-  readonly addresses: ReadonlyMap<SubsetAddress, boolean>;
+  readonly ports: EndpointPort[];
+  readonly addresses: ReadonlyMap<EndpointAddress, boolean>;
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-const byAddress = (a: SubsetAddress, b: SubsetAddress): number =>
+const byAddress = (a: EndpointAddress, b: EndpointAddress): number =>
   compare(a.ip, b.ip) || compare(a.targetRef?.uid ?? "", b.targetRef?.uid ?? "");
 
 /**
  * The canonical form of subsets: each set of addresses once, with all its ports, sorted. An address that is not ready
  * anywhere counts as not ready. Source: pkg/api/v1/endpoints RepackSubsets.
  */
-export function repackSubsets(subsets: readonly Subset[]): Subset[] {
-  const known = new Map<string, SubsetAddress>();
-  const ports = new Map<string, { port: SubsetPort | undefined; addresses: Map<SubsetAddress, boolean> }>();
-  const take = (address: SubsetAddress, port: SubsetPort | undefined, ready: boolean): void => {
+export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubset[] {
+  const known = new Map<string, EndpointAddress>();
+  const ports = new Map<string, { port: EndpointPort | undefined; addresses: Map<EndpointAddress, boolean> }>();
+  const take = (address: EndpointAddress, port: EndpointPort | undefined, ready: boolean): void => {
     const id = `${address.ip}|${address.targetRef?.uid ?? ""}`;
     const canonical = known.get(id) ?? address;
     known.set(id, canonical);
@@ -44,7 +45,7 @@ export function repackSubsets(subsets: readonly Subset[]): Subset[] {
     if (port) group.ports.push(port);
     groups.set(key, group);
   }
-  const packed = [...groups.values()].map(({ ports: list, addresses }): Subset => {
+  const packed = [...groups.values()].map(({ ports: list, addresses }): EndpointSubset => {
     const ready = [...addresses].filter(([, r]) => r).map(([a]) => a);
     const notReady = [...addresses].filter(([, r]) => !r).map(([a]) => a);
     return {

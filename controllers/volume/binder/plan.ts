@@ -2,16 +2,16 @@
  * What the binder does with one claim or one volume. Pure. Source:
  * pkg/controller/volume/persistentvolume/pv_controller.go.
  */
+
+import { defaultClass } from "../../../api/kinds/storage/storageclass/default-class.js";
 import {
   annotation,
   BETA_CLASS,
-  BETA_DEFAULT_CLASS,
   BETA_STORAGE_PROVISIONER,
   BIND_COMPLETED,
   BOUND_BY_CONTROLLER,
   claimClass,
   claimHasClass,
-  DEFAULT_CLASS,
   EXTERNAL_FINALIZER,
   hasAnnotation,
   IN_TREE_FINALIZER,
@@ -63,21 +63,6 @@ const delaysBinding = (
   const name = claimClass(claim);
   return name !== "" && storageClass(name)?.volumeBindingMode === "WaitForFirstConsumer";
 };
-
-/**
- * The class for claims that name none: the newest with the default annotation, by name among equals. Source:
- * pkg/volume/util GetDefaultClass.
- */
-export function defaultClass(classes: readonly StorageClass[]): StorageClass | undefined {
-  const marked = classes.filter(
-    (c) => annotation(c, DEFAULT_CLASS) === "true" || annotation(c, BETA_DEFAULT_CLASS) === "true",
-  );
-  const made = (c: StorageClass): string => c.metadata.creationTimestamp ?? "";
-  const name = (c: StorageClass): string => c.metadata.name ?? "";
-  return [...marked].sort((a, b) =>
-    made(a) === made(b) ? (name(a) < name(b) ? -1 : 1) : made(a) > made(b) ? -1 : 1,
-  )[0];
-}
 
 const waitingEvent = (pods: readonly string[]): BinderEvent => {
   if (pods.length === 0)

@@ -3,7 +3,8 @@
  * external-snapshotter project, as they would on a real cluster. Source: external-snapshotter client/config/crd; the
  * descriptions are our own.
  */
-import type { KubeObject } from "../../../api/kinds/object.js";
+
+import type { SpecAndStatus } from "../../../api/kinds/object.js";
 import type { ClusterEnvironment } from "../classes.js";
 import { SNAPSHOT_GROUP } from "./api.js";
 
@@ -238,7 +239,7 @@ function define({
   required,
   columns,
   approved,
-}: SnapshotKind): KubeObject {
+}: SnapshotKind): SpecAndStatus {
   const singular = kind.toLowerCase();
   const plural = singular.endsWith("s") ? `${singular}es` : `${singular}s`;
   const typed = { apiVersion: { type: "string" }, kind: { type: "string" }, metadata: { type: "object" } };
@@ -271,11 +272,11 @@ function define({
 }
 
 /** Returns fresh copies of the snapshot CRDs. */
-export const snapshotDefinitions = (): KubeObject[] => structuredClone(KINDS.map(define));
+export const snapshotDefinitions = (): SpecAndStatus[] => structuredClone(KINDS.map(define));
 
 /**
  * Managed clusters of Google and Azure come with the snapshot controller; EKS has it as an add-on that is off by
  * default.
  */
-export const snapshotDefinitionsFor = (environment: ClusterEnvironment): KubeObject[] =>
+export const snapshotDefinitionsFor = (environment: ClusterEnvironment): SpecAndStatus[] =>
   environment === "gke" || environment === "aks" ? snapshotDefinitions() : [];

@@ -1,4 +1,6 @@
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
+import type { Pod, Service } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Endpoint, EndpointSlice } from "../../../api/kinds/schema/api/discovery.v1.js";
 import { type DnsAddress, parseAddress } from "../../wire/address.js";
 
 /**
@@ -84,7 +86,7 @@ const ENDED = new Set(["Succeeded", "Failed", "Unknown"]);
 
 const sameLabels = (a: ZoneLabels, b: ZoneLabels): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
 
-const keyOf = (o: KubeObject): string => `${o.metadata.namespace}/${o.metadata.name}`;
+const keyOf = (o: ApiObject): string => `${o.metadata.namespace}/${o.metadata.name}`;
 
 interface PortObject {
   readonly name?: string;
@@ -110,7 +112,7 @@ function dashed(address: string): string {
   return label.endsWith("-") ? `${label}0` : label;
 }
 
-function serviceOf(object: KubeObject): ZoneService {
+function serviceOf(object: Service): ZoneService {
   const { type, clusterIP, clusterIPs, externalName, ports } = object.spec ?? {};
   const addresses: readonly string[] = clusterIPs?.length ? clusterIPs : [clusterIP ?? ""];
   return {
@@ -124,22 +126,15 @@ function serviceOf(object: KubeObject): ZoneService {
   };
 }
 
-interface EndpointObject {
-  readonly addresses?: readonly string[];
-  readonly targetRef?: { readonly kind?: string; readonly name?: string };
-  readonly hostname?: string;
-  readonly conditions?: { readonly ready?: boolean | null };
-}
-
 /** The pod's name, if it can be a label. */
-const podLabel = ({ targetRef }: EndpointObject): string =>
+const podLabel = ({ targetRef }: Endpoint): string =>
   targetRef?.name && targetRef.name.length < 64 ? targetRef.name : "";
 
-function sliceOf(object: KubeObject): Slice {
+function sliceOf(object: EndpointSlice): Slice {
   const ports = portsOf(object.ports);
   const labels: ZoneLabels = object.metadata.labels ?? {};
   const endpoints: ZoneEndpoint[] = [];
-  for (const endpoint of (object.endpoints ?? []) as readonly EndpointObject[]) {
+  for (const endpoint of object.endpoints ?? []) {
     // an unknown state counts as ready
     if (endpoint.conditions?.ready === false) continue;
     for (const text of endpoint.addresses ?? []) {
@@ -250,17 +245,17 @@ export class ClusterZone implements ZoneView {
     this.generation++;
   }
 
-  putNamespace(object: KubeObject): void {
+  putNamespace(object: ApiObject): void {
     this.#namespaces.set(object.metadata.name ?? "", object.metadata.labels ?? {});
     this.generation++;
   }
 
-  removeNamespace(object: KubeObject): void {
+  removeNamespace(object: ApiObject): void {
     this.#namespaces.delete(object.metadata.name ?? "");
     this.generation++;
   }
 
-  putService(object: KubeObject): void {
+  putService(object: Service): void {
     const key = keyOf(object);
     const service = serviceOf(object);
     const old = this.#services.get(key);
@@ -274,11 +269,11 @@ export class ClusterZone implements ZoneView {
       this.#touch();
   }
 
-  removeService(object: KubeObject): void {
+  removeService(object: ApiObject): void {
     if (this.#services.delete(keyOf(object))) this.#touch();
   }
 
-  putEndpointSlice(object: KubeObject): void {
+  putEndpointSlice(object: EndpointSlice): void {
     const key = keyOf(object);
     const slice = sliceOf(object);
     const old = this.#slices.get(key);
@@ -291,7 +286,7 @@ export class ClusterZone implements ZoneView {
     else this.#touch();
   }
 
-  removeEndpointSlice(object: KubeObject): void {
+  removeEndpointSlice(object: ApiObject): void {
     const old = this.#slices.delete(keyOf(object));
     this.#forget(old);
     if (old) this.#touch();
@@ -305,13 +300,13 @@ export class ClusterZone implements ZoneView {
   }
 
   /** Only needed for `pods verified`. */
-  putPod(object: KubeObject): void {
+  putPod(object: Pod): void {
     const key = keyOf(object);
-    if (ENDED.has(object.status?.phase)) {
+    if (ENDED.has(object.status?.phase ?? "")) {
       this.removePod(object);
       return;
     }
-    const ips: readonly { readonly ip?: string }[] = object.status?.podIPs ?? [];
+    const ips = object.status?.podIPs ?? [];
     const addresses = ips.flatMap(({ ip }) => (ip ? [`${object.metadata.namespace}/${ip}`] : []));
     const labels: ZoneLabels = object.metadata.labels ?? {};
     const old = this.#pods.get(key);
@@ -322,7 +317,7 @@ export class ClusterZone implements ZoneView {
     else this.#touch();
   }
 
-  removePod(object: KubeObject): void {
+  removePod(object: ApiObject): void {
     if (this.#pods.delete(keyOf(object))) this.#touch();
   }
 

@@ -3,7 +3,7 @@
  * progress, so they survive a restart and a reset restores them.
  */
 import { createHash } from "node:crypto";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import { type ClusterApi, requireSuccess } from "../../../client/remote/cluster-api.js";
 
 const NAME = "mockube-lab-uids";
@@ -17,7 +17,7 @@ const keyOf = (step: number, get: string): string =>
 export async function saveUids(api: ClusterApi, step: number, results: ReadonlyMap<string, unknown>): Promise<void> {
   const data: Record<string, string> = {};
   for (const [get, result] of results) {
-    const objects = result ? ((result as { items?: KubeObject[] }).items ?? [result as KubeObject]) : [];
+    const objects = result ? ((result as { items?: ApiObject[] }).items ?? [result as ApiObject]) : [];
     data[keyOf(step, get)] = objects.map(({ metadata }) => metadata.uid).join(" ");
   }
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: NAME }, data };

@@ -1,6 +1,6 @@
 /** The variables that a check's expression can read besides `object`. Each is computed only if it is read. */
 import { parseSchedule } from "../../../api/kinds/batch/cronjob/schedule.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Service } from "../../../api/kinds/schema/api/core.v1.js";
 import type { CronJob, Pod } from "../../../client/api.js";
 import type { ClusterApi } from "../../../client/remote/cluster-api.js";
@@ -24,7 +24,7 @@ const PATHS = {
 } as const;
 
 /** Lists the objects of some kinds, in one namespace or in all. */
-async function list<T = KubeObject>(api: ClusterApi, kinds: (keyof typeof PATHS)[], namespace?: string): Promise<T[]> {
+async function list<T = ApiObject>(api: ClusterApi, kinds: (keyof typeof PATHS)[], namespace?: string): Promise<T[]> {
   const lists = kinds.map(async (kind) => {
     const [root, resource] = PATHS[kind];
     const { body } = await api.ask("GET", `/${root}${namespace ? `/namespaces/${namespace}` : ""}/${resource}`);
@@ -33,7 +33,7 @@ async function list<T = KubeObject>(api: ClusterApi, kinds: (keyof typeof PATHS)
   return (await Promise.all(lists)).flat();
 }
 
-async function podsOf(object: KubeObject, api: ClusterApi): Promise<Pod[]> {
+async function podsOf(object: ApiObject, api: ClusterApi): Promise<Pod[]> {
   if (object.kind === "Pod") return [object as Pod];
   const { namespace, uid } = object.metadata;
   if (!namespace) return [];
@@ -42,7 +42,7 @@ async function podsOf(object: KubeObject, api: ClusterApi): Promise<Pod[]> {
   return controlledPods(uid, pods, object.kind === "Deployment" ? await list(api, ["ReplicaSet"], namespace) : []);
 }
 
-async function backend(service: KubeObject, api: ClusterApi): Promise<string> {
+async function backend(service: ApiObject, api: ClusterApi): Promise<string> {
   const { namespace, name } = service.metadata;
   const [slices, workloads, pods, sets] = await Promise.all([
     list(api, ["EndpointSlice"], namespace),
@@ -58,7 +58,7 @@ async function backend(service: KubeObject, api: ClusterApi): Promise<string> {
   return hasOtherEndpoints ? "" : backendOf(service as Service, workloads, pods, sets);
 }
 
-const traffic = (direction: "ingress" | "egress") => async (object: KubeObject, api: ClusterApi) =>
+const traffic = (direction: "ingress" | "egress") => async (object: ApiObject, api: ClusterApi) =>
   allowedTraffic(direction, await podsOf(object, api), {
     pods: await list<Pod>(api, ["Pod"]),
     namespaces: await list(api, ["Namespace"]),
@@ -78,7 +78,7 @@ export function dailyTime(text: string): string {
   return new Date(first).toISOString().slice(11, 16);
 }
 
-export const VARIABLES: Readonly<Record<string, (object: KubeObject, api: ClusterApi) => unknown>> = {
+export const VARIABLES: Readonly<Record<string, (object: ApiObject, api: ClusterApi) => unknown>> = {
   pods: podsOf,
   rolledOut: async (object, api) => isRolledOut(object as CheckedWorkload, await podsOf(object, api)),
   backend,

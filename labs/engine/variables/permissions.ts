@@ -1,5 +1,6 @@
 /** The permissions that RBAC grants beyond those of a new cluster. Pure. */
-import type { KubeObject } from "../../../api/kinds/object.js";
+
+import type { RbacObject } from "../../../api/kinds/rbac/common.js";
 import { bootstrapPolicy } from "../../../api/kinds/rbac/policy/parse.js";
 import type { PolicyRule, RoleBinding, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
 
@@ -44,7 +45,7 @@ function subjectName({ kind, name, namespace }: Subject, bindingNamespace = ""):
   return kind === "Group" ? `group:${name}` : name;
 }
 
-function grantsIn(objects: readonly KubeObject[]): GrantedPermissions[] {
+function grantsIn(objects: readonly RbacObject[]): GrantedPermissions[] {
   const rules = new Map(
     objects.map(({ kind, metadata, rules }) => [`${metadata.namespace ?? ""}/${kind}/${metadata.name}`, rules]),
   );
@@ -65,7 +66,7 @@ function grantsIn(objects: readonly KubeObject[]): GrantedPermissions[] {
 }
 
 /** `objects`: all roles and bindings of a cluster. */
-export function addedPermissions(objects: readonly KubeObject[]): GrantedPermissions[] {
+export function addedPermissions(objects: readonly RbacObject[]): GrantedPermissions[] {
   const grants = objects.reduce((sum, { subjects }) => sum + ((subjects as Subject[] | undefined)?.length ?? 0), 0);
   if (grants > MAX_GRANTS) return [{ subject: "*", namespace: "*", role: "*", actions: EVERYTHING }];
   const key = ({ subject, namespace, role }: GrantedPermissions): string => `${namespace} ${role} ${subject}`;

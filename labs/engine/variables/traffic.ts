@@ -2,7 +2,7 @@
  * The traffic that NetworkPolicies allow to or from some pods. Trying only the pods that exist would miss a rule that
  * is too broad, so this also tries pods that could be created. Pure.
  */
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import type { NetworkPolicyPeer } from "../../../api/kinds/schema/api/networking.v1.js";
 import type { Pod } from "../../../client/api.js";
 import { findBlockingPolicy, type NetworkPolicy, type PolicyPeer } from "../../../kubelet/policies/plan.js";
@@ -20,7 +20,7 @@ export interface AllowedTraffic {
 
 interface PolicedCluster {
   readonly pods: readonly Pod[];
-  readonly namespaces: readonly KubeObject[];
+  readonly namespaces: readonly ApiObject[];
   readonly policies: readonly NetworkPolicy[];
 }
 

@@ -1,13 +1,13 @@
 /** Which pods belong to a workload or a Service, and whether they are what it asks for. Pure. */
 import { matchesLabelSelector } from "../../../api/kinds/labels.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Service } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Deployment, Pod, StatefulSet } from "../../../client/api.js";
 
 export type CheckedWorkload = Deployment | StatefulSet;
 
 const isAlive = ({ metadata }: Pod): boolean => !metadata.deletionTimestamp;
-const controllerOf = ({ metadata }: Pod | KubeObject): string | undefined =>
+const controllerOf = ({ metadata }: Pod | ApiObject): string | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller)?.uid;
 
 /** A status that was written with kubectl says nothing about the containers. */
@@ -18,7 +18,7 @@ const isReady = ({ metadata, status }: Pod): boolean =>
   );
 
 /** The pods that an object controls, directly or through ReplicaSets, without those that are terminating. */
-export function controlledPods(uid: string | undefined, pods: readonly Pod[], sets: readonly KubeObject[]): Pod[] {
+export function controlledPods(uid: string | undefined, pods: readonly Pod[], sets: readonly ApiObject[]): Pod[] {
   const owners = new Set([uid, ...sets.filter((set) => controllerOf(set) === uid).map(({ metadata }) => metadata.uid)]);
   return pods.filter((pod) => isAlive(pod) && owners.has(controllerOf(pod)));
 }
@@ -57,7 +57,7 @@ export function backendOf(
   service: Service,
   workloads: readonly CheckedWorkload[],
   pods: readonly Pod[],
-  sets: readonly KubeObject[],
+  sets: readonly ApiObject[],
 ): string {
   const selected = selectedPods(service, pods);
   const backend = workloads.find(

@@ -1,6 +1,7 @@
 import { type Kind, storageKey } from "../../../api/kinds/kind.js";
-import type { KubeObject, ManagedFieldsEntry } from "../../../api/kinds/object.js";
+import type { ManagedFieldsEntry } from "../../../api/kinds/object.js";
 import { aggregatedRules } from "../../../api/kinds/rbac/aggregate.js";
+import type { RbacObject } from "../../../api/kinds/rbac/common.js";
 import { RBAC_GROUP } from "../../../api/kinds/rbac/common.js";
 import { bootstrapPolicy } from "../../../api/kinds/rbac/policy/parse.js";
 import { reconcilePolicy } from "../../../api/kinds/rbac/policy/reconcile.js";
@@ -25,7 +26,7 @@ const CONTEXT = serverContext("kube-apiserver");
 export async function ensurePolicy(
   services: Services,
   aggregate: boolean,
-  besides: readonly KubeObject[] = [],
+  besides: readonly RbacObject[] = [],
 ): Promise<void> {
   const policy = bootstrapPolicy();
   const roles = [...policy.filter((o) => o.kind === "ClusterRole"), ...besides].sort((a, b) =>
@@ -45,9 +46,9 @@ export async function ensurePolicy(
 }
 
 /** The aggregated roles, each after those that it aggregates: view, edit, admin. */
-function innermostFirst(roles: readonly KubeObject[]): KubeObject[] {
-  const out: KubeObject[] = [];
-  const visit = (role: KubeObject): void => {
+function innermostFirst(roles: readonly RbacObject[]): RbacObject[] {
+  const out: RbacObject[] = [];
+  const visit = (role: RbacObject): void => {
     if (!role.aggregationRule || out.includes(role)) return;
     for (const { matchLabels } of role.aggregationRule.clusterRoleSelectors as {
       matchLabels: Record<string, string>;
@@ -60,11 +61,11 @@ function innermostFirst(roles: readonly KubeObject[]): KubeObject[] {
   return out;
 }
 
-function writeNew(services: Services, key: string, object: KubeObject, aggregate: boolean): Promise<unknown> {
+function writeNew(services: Services, key: string, object: RbacObject, aggregate: boolean): Promise<unknown> {
   const time = timestamp(services.now());
   const { name, namespace, labels, annotations } = object.metadata;
   const { kind: _, apiVersion: __, metadata: ___, subjects, roleRef, rules, aggregationRule } = object;
-  const stored: KubeObject = {
+  const stored: RbacObject = {
     metadata: {
       name,
       ...(namespace ? { namespace } : {}),
@@ -83,7 +84,7 @@ function writeNew(services: Services, key: string, object: KubeObject, aggregate
 }
 
 /** The managed fields, as if the server had posted the object and the aggregation controller had applied the rules. */
-function bootstrapManagedFields(object: KubeObject, time: string, aggregate: boolean): ManagedFieldsEntry[] {
+function bootstrapManagedFields(object: RbacObject, time: string, aggregate: boolean): ManagedFieldsEntry[] {
   const names = (map: Readonly<Record<string, string>> = {}) => ({
     ".": {},
     ...Object.fromEntries(Object.keys(map).map((name) => [`f:${name}`, {}])),
@@ -105,7 +106,7 @@ function bootstrapManagedFields(object: KubeObject, time: string, aggregate: boo
     : [server];
 }
 
-async function reconcile(services: Services, kind: Kind, existing: KubeObject, expected: KubeObject): Promise<void> {
+async function reconcile(services: Services, kind: Kind, existing: RbacObject, expected: RbacObject): Promise<void> {
   // the controller owns the rules of aggregated roles
   const done = reconcilePolicy(existing, expected.aggregationRule ? { ...expected, rules: [] } : expected);
   if (done.action === "none") return;

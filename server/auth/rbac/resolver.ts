@@ -1,12 +1,11 @@
 /** Finds the rules that apply to a user. Source: pkg/registry/rbac/validation DefaultRuleResolver. */
 
 import { type Kind, storageKey, storagePrefix } from "../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { clusterRole } from "../../../api/kinds/rbac/clusterrole/index.js";
 import { clusterRoleBinding } from "../../../api/kinds/rbac/clusterrolebinding/index.js";
 import { role } from "../../../api/kinds/rbac/role/index.js";
 import { roleBinding } from "../../../api/kinds/rbac/rolebinding/index.js";
-import type { PolicyRule, RoleRef, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
+import type { PolicyRule, RoleBinding, RoleRef, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { StoreView } from "../../../storage/store.js";
 import { decodeEntry } from "../../pipeline/objects.js";
@@ -20,7 +19,7 @@ export interface MissingRole {
 
 /** A rule that applies, with its binding; or a binding whose role does not exist. */
 export type ResolvedRule =
-  | { readonly rule: PolicyRule; readonly binding: KubeObject; readonly subject: Subject }
+  | { readonly rule: PolicyRule; readonly binding: RoleBinding; readonly subject: Subject }
   | MissingRole;
 
 const ACCOUNT = "system:serviceaccount:";
@@ -33,11 +32,11 @@ export const clusterRules = (store: StoreView, user: UserInfo): ResolvedRule[] =
 export const namespaceRules = (store: StoreView, user: UserInfo, namespace: string): ResolvedRule[] =>
   resolveBindings(store, roleBinding, user, namespace);
 
-function resolveBindings(store: StoreView, kind: Kind, user: UserInfo, namespace: string): ResolvedRule[] {
+function resolveBindings(store: StoreView, kind: Kind<RoleBinding>, user: UserInfo, namespace: string): ResolvedRule[] {
   const out: ResolvedRule[] = [];
   for (const entry of store.list(storagePrefix(kind) + (namespace ? `${namespace}/` : "")).entries) {
     const binding = decodeEntry(entry, kind);
-    const subject = ((binding.subjects ?? []) as Subject[]).find((s) => appliesTo(s, user, namespace));
+    const subject = (binding.subjects ?? []).find((s) => appliesTo(s, user, namespace));
     if (!subject) continue;
     const rules = getRoleReferenceRules(store, binding.roleRef, namespace);
     if (Array.isArray(rules)) for (const rule of rules) out.push({ rule, binding, subject });

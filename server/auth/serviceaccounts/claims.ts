@@ -1,6 +1,7 @@
 /** The claims of a service account token, and the user that they name. Source: pkg/serviceaccount/claims.go. */
 
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
+import type { Node, Pod, Secret, ServiceAccount } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { UserInfo } from "../../pipeline/types.js";
 import { reject } from "../authenticator.js";
@@ -31,16 +32,13 @@ export interface TokenClaims {
 
 /** The object that a token is bound to, and for a pod also its node. */
 export interface BoundObjects {
-  readonly pod?: KubeObject;
-  readonly secret?: KubeObject;
-  readonly node?: KubeObject;
+  readonly pod?: ApiObject;
+  readonly secret?: ApiObject;
+  readonly node?: ApiObject;
 }
 
 /** The node of a pod; only its name when the node does not exist any more. */
-export function getPodNode(
-  { spec }: KubeObject,
-  find: (name: string) => KubeObject | undefined,
-): KubeObject | undefined {
+export function getPodNode({ spec }: Pod, find: (name: string) => ApiObject | undefined): ApiObject | undefined {
   const name: string | undefined = spec?.nodeName;
   return name ? (find(name) ?? { metadata: { name } }) : undefined;
 }
@@ -56,10 +54,10 @@ export interface TokenParameters {
   readonly id: string;
 }
 
-const refOf = ({ metadata: { name, uid } }: KubeObject): TokenReference => ({ name, ...(uid ? { uid } : {}) });
+const refOf = ({ metadata: { name, uid } }: ApiObject): TokenReference => ({ name, ...(uid ? { uid } : {}) });
 
 export function createClaims(
-  account: KubeObject,
+  account: ApiObject,
   { pod, secret, node }: BoundObjects,
   { issuer, audiences, now, seconds, warnAfter, id }: TokenParameters,
 ): TokenClaims {
@@ -84,12 +82,20 @@ export function createClaims(
   };
 }
 
+/** The objects that a token can refer to, by resource. */
+export interface TokenObjects {
+  serviceaccounts: ServiceAccount;
+  pods: Pod;
+  secrets: Secret;
+  nodes: Node;
+}
+
 /** The current object; undefined when it does not exist. */
-export type ObjectFinder = (
-  resource: "serviceaccounts" | "pods" | "secrets" | "nodes",
+export type ObjectFinder = <R extends keyof TokenObjects>(
+  resource: R,
   namespace: string,
   name: string,
-) => KubeObject | undefined;
+) => TokenObjects[R] | undefined;
 
 /** Clocks differ, and deleted objects have this time to end their work. Source: go-jose jwt.DefaultLeeway. */
 const LEEWAY = 60;
@@ -108,7 +114,7 @@ function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {
 export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: number): UserInfo {
   checkTime(claims, now);
   const { namespace = "", serviceaccount = {}, pod, secret, node } = claims["kubernetes.io"] ?? {};
-  const isGone = ({ metadata: { deletionTimestamp } }: KubeObject): boolean =>
+  const isGone = ({ metadata: { deletionTimestamp } }: ApiObject): boolean =>
     deletionTimestamp !== undefined && Date.parse(deletionTimestamp) < now - LEEWAY * 1000;
   const name = serviceaccount.name || reject("resource name may not be empty");
   const account = find("serviceaccounts", namespace, name) ?? reject(`serviceaccounts ${quote(name)} not found`);

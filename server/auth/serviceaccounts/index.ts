@@ -4,12 +4,14 @@ import { node } from "../../../api/kinds/core/node/index.js";
 import { pod } from "../../../api/kinds/core/pod/index.js";
 import { secret } from "../../../api/kinds/core/secret/index.js";
 import { serviceAccount } from "../../../api/kinds/core/serviceaccount/index.js";
+import type { Kind } from "../../../api/kinds/kind.js";
 import { storageKey } from "../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import { goJson } from "../../../api/machinery/go-json.js";
 import type { StoreView } from "../../../storage/store.js";
 import { decodeEntry } from "../../pipeline/objects.js";
 import type { TokenAuthenticator } from "../authenticator.js";
+import type { TokenObjects } from "./claims.js";
 import { type BoundObjects, createClaims, getPodNode, type ObjectFinder } from "./claims.js";
 import { isDiscoverable, type OpenIdDocuments, openIdDocuments } from "./discovery.js";
 import type { PublicKey, SigningKey } from "./keys.js";
@@ -42,7 +44,7 @@ export interface TokenIssuer {
   readonly audiences: readonly string[];
   /** A new token, and its name in the audit log. */
   grant(
-    account: KubeObject,
+    account: ApiObject,
     bound: BoundObjects,
     terms: TokenGrant,
   ): { readonly token: string; readonly credential: string };
@@ -52,14 +54,19 @@ export interface ServiceAccountTokens extends TokenIssuer {
   readonly issuers: readonly string[];
   readonly authenticate: TokenAuthenticator;
   /** A token for a pod, as its kubelet requests it; undefined when the pod or its account does not exist any more. */
-  forPod(pod: KubeObject, audience: string | undefined, seconds: number): string | undefined;
+  forPod(pod: ApiObject, audience: string | undefined, seconds: number): string | undefined;
   /** The token of an account for this Secret. */
-  forSecret(account: KubeObject, secret: KubeObject): string;
+  forSecret(account: ApiObject, secret: ApiObject): string;
   /** Undefined where the issuer cannot have them. `address`: the server's. */
   documents(address: string): OpenIdDocuments | undefined;
 }
 
-const KINDS = { serviceaccounts: serviceAccount, pods: pod, secrets: secret, nodes: node };
+const KINDS: { readonly [R in keyof TokenObjects]: Kind<TokenObjects[R]> } = {
+  serviceaccounts: serviceAccount,
+  pods: pod,
+  secrets: secret,
+  nodes: node,
+};
 
 export const createObjectFinder =
   (store: TokenOptions["store"]): ObjectFinder =>
@@ -113,7 +120,7 @@ export function createTokens({
     forSecret: (account, to) => signed(createSecretClaims(account, to)),
     forPod({ metadata: { namespace = "", name = "", uid } }, audience, seconds) {
       const there = find("pods", namespace, name);
-      const account = there && find("serviceaccounts", namespace, there.spec.serviceAccountName);
+      const account = there && find("serviceaccounts", namespace, there.spec.serviceAccountName ?? "");
       if (!account || there.metadata.uid !== uid) return undefined;
       const bound = { pod: there, node: getPodNode(there, (at) => find("nodes", "", at)) };
       return grant(account, bound, { audiences: audience ? [audience] : audiences, seconds, now: now() }).token;

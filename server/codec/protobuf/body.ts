@@ -1,9 +1,9 @@
 /** Protobuf bodies: the type in their envelope, and the object. */
 
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
+import type { GroupVersionKind } from "../../../api/kinds/schema/api/meta.v1.js";
 import { hasProtobuf } from "../../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../../api/kinds/schema/schema.js";
-import type { GroupVersionKind } from "../body.js";
 import { decodeValue } from "../decode.js";
 import { DecodeError } from "../errors.js";
 import { decodeMessage } from "./decode.js";
@@ -14,7 +14,7 @@ interface ProtobufBody {
   /** The type in the envelope, empty where it is missing. An invalid apiVersion counts as missing. */
   readonly gvk: GroupVersionKind;
   /** Decodes the message into a canonical object of type `gvk`. Throws DecodeError. */
-  decode(schema: KindSchema, gvk: GroupVersionKind): KubeObject;
+  decode(schema: KindSchema, gvk: GroupVersionKind): ApiObject;
 }
 
 /** Opens a body. Throws DecodeError with only the reason. */
@@ -22,7 +22,7 @@ export function protobufBody(body: Buffer): ProtobufBody {
   const { apiVersion, kind, raw } = unwrap(body);
   const parts = apiVersion === "/" ? [""] : apiVersion.split("/");
   const [group, version] =
-    parts.length === 1 ? ["", parts[0] as string] : parts.length === 2 ? (parts as [string, string]) : ["", ""];
+    parts.length === 1 ? ["", parts[0]] : parts.length === 2 ? (parts as [string, string]) : ["", ""];
   return {
     gvk: { group, version, kind },
     decode: (schema, gvk) => {

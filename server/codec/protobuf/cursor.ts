@@ -30,7 +30,7 @@ export class ProtobufCursor extends BinaryReader {
   /** Reads a length, and checks that this many bytes follow. */
   length(): number {
     const start = this.pos;
-    let length = this.data[start] as number;
+    let length = this.data[start];
     if (length < 0x80) this.pos++;
     else {
       length = this.uint32();
@@ -62,7 +62,7 @@ export class ProtobufCursor extends BinaryReader {
     if (length > SHORT) return data.toString("utf8", start, end);
     let text = "";
     for (let i = start; i < end; i++) {
-      const byte = data[i] as number;
+      const byte = data[i];
       if (byte > 0x7f) return data.toString("utf8", start, end);
       text += String.fromCharCode(byte);
     }

@@ -161,7 +161,7 @@ function readMessage(reader: ProtobufCursor, message: ProtobufMessage, out: Deco
   const { byNumber } = message;
   while (reader.pos < reader.end) {
     const start = reader.pos;
-    const byte = reader.data[start] as number;
+    const byte = reader.data[start];
     let no = byte >>> 3;
     let wire = byte & 7;
     // numbers below 16 have tags of one byte, and nearly all fields have such a number

@@ -75,7 +75,7 @@ function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): 
     let due = always;
     for (const name in values) due |= bits.get(name) ?? 0;
     // the lowest bit is the lowest number
-    for (; due !== 0; due &= due - 1) (fields[31 - Math.clz32(due & -due)] as FieldWrite)(writer, values);
+    for (; due !== 0; due &= due - 1) fields[31 - Math.clz32(due & -due)](writer, values);
   };
 }
 

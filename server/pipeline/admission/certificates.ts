@@ -1,17 +1,12 @@
 import { parseCertificateRequest, RequestError } from "../../../api/kinds/certificates/request.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import { SIGNING_REQUESTS } from "../../../api/kinds/resources.js";
+import type { CertificateSigningRequest } from "../../../api/kinds/schema/api/certificates.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { DecisionServices, RequestContext } from "../types.js";
 import { admissionForbidden } from "./errors.js";
+import { isWriteOf } from "./request.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
-
-const isSigningRequest = ({ kind }: AdmissionAttributes): boolean =>
-  kind.group === "certificates.k8s.io" && kind.resource === "certificatesigningrequests";
-
-/** The old object of an update; undefined for other kinds and for other subresources. */
-const getOldObject = (a: AdmissionAttributes, subresource: string): KubeObject | undefined =>
-  a.subresource === subresource && isSigningRequest(a) ? a.old : undefined;
 
 /**
  * Whether the user has a right on a signer, or on all signers of its domain. Source: pkg/certauthorization
@@ -39,9 +34,8 @@ export const certificateApproval: AdmissionPlugin = {
   name: "CertificateApproval",
   operations: ["UPDATE"],
   validate(a, ctx, services) {
-    const old = getOldObject(a, "approval");
-    if (!old) return;
-    const signer: string = old.spec?.signerName ?? "";
+    if (!isWriteOf(a, SIGNING_REQUESTS, "approval") || !a.old) return;
+    const signer = a.old.spec?.signerName ?? "";
     if (!isAuthorizedForSigner("approve", signer, ctx, services))
       throw admissionForbidden(a, `user not permitted to approve requests with signerName ${quote(signer)}`);
   },
@@ -55,11 +49,10 @@ export const certificateSigning: AdmissionPlugin = {
   name: "CertificateSigning",
   operations: ["UPDATE"],
   validate(a, ctx, services) {
-    const old = getOldObject(a, "status");
-    if (!old) return;
-    const [was, is] = [old.status, a.object?.status];
+    if (!isWriteOf(a, SIGNING_REQUESTS, "status") || !a.old) return;
+    const [was, is] = [a.old.status, a.object.status];
     if ((was?.certificate ?? "") === (is?.certificate ?? "") && semanticEqual(was?.conditions, is?.conditions)) return;
-    const signer: string = old.spec?.signerName ?? "";
+    const signer = a.old.spec?.signerName ?? "";
     if (!isAuthorizedForSigner("sign", signer, ctx, services))
       throw admissionForbidden(a, `user not permitted to sign requests with signerName ${quote(signer)}`);
   },
@@ -75,13 +68,13 @@ export const certificateSubjectRestriction: AdmissionPlugin = {
   name: "CertificateSubjectRestriction",
   operations: ["CREATE"],
   validate(a) {
-    if (a.subresource !== "" || !isSigningRequest(a) || a.object?.spec?.signerName !== CLIENT_SIGNER) return;
+    if (!isWriteOf(a, SIGNING_REQUESTS) || a.object.spec?.signerName !== CLIENT_SIGNER) return;
     if (organizations(a).includes(MASTERS))
       throw admissionForbidden(a, `use of ${CLIENT_SIGNER} signer with ${MASTERS} group is not allowed`);
   },
 };
 
-function organizations(a: AdmissionAttributes): readonly string[] {
+function organizations(a: AdmissionAttributes<CertificateSigningRequest>): readonly string[] {
   try {
     return parseCertificateRequest(a.object?.spec?.request).subject.organization;
   } catch (error) {

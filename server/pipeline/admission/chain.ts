@@ -121,7 +121,7 @@ export function createAdmissionChain(plugins: readonly AdmissionPlugin[], counts
     let at = 0;
     try {
       for (; at < list.length; at++) {
-        run(list[at] as AdmissionPlugin);
+        run(list[at]);
         times?.push(performance.now());
       }
     } catch (error) {

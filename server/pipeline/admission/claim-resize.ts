@@ -1,6 +1,9 @@
+import { storageClassOf } from "../../../api/kinds/core/storage.js";
+import { CLAIMS, STORAGE_CLASSES } from "../../../api/kinds/resources.js";
 import { compareQuantity } from "../../../api/machinery/quantity.js";
 import { admissionForbidden } from "./errors.js";
-import { lookupObject, STORAGE_CLASSES } from "./lookup.js";
+import { lookupObject } from "./lookup.js";
+import { isWriteOf } from "./request.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** Source: plugin/pkg/admission/storage/persistentvolume/resize. */
@@ -8,16 +11,14 @@ export const claimResize: AdmissionPlugin = {
   name: "PersistentVolumeClaimResize",
   operations: ["UPDATE"],
   validate(a, _ctx, services) {
-    const { kind, subresource, object, old } = a;
-    if (!object || !old || kind.group !== "" || kind.resource !== "persistentvolumeclaims" || subresource !== "")
-      return;
+    if (!isWriteOf(a, CLAIMS) || !a.old) return;
+    const { object, old } = a;
     const now = object.spec?.resources?.requests?.storage;
     const was = old.spec?.resources?.requests?.storage;
     if (now === undefined || was === undefined || compareQuantity(now, was) <= 0) return;
     if (old.status?.phase !== "Bound")
       throw admissionForbidden(a, "Only bound persistent volume claims can be expanded");
-    const className =
-      object.metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] ?? object.spec.storageClassName ?? "";
+    const className = storageClassOf(object);
     const found = className ? lookupObject(services, STORAGE_CLASSES, className) : undefined;
     if (!found?.allowVolumeExpansion)
       throw admissionForbidden(

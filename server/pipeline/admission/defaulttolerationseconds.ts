@@ -1,4 +1,6 @@
+import { PODS } from "../../../api/kinds/resources.js";
 import type { Toleration } from "../../../api/kinds/schema/api/core.v1.js";
+import { isWriteOf } from "./request.js";
 import type { AdmissionPlugin } from "./types.js";
 
 const NOT_READY = "node.kubernetes.io/not-ready";
@@ -9,8 +11,9 @@ const SECONDS = 300;
 export const defaultTolerationSeconds: AdmissionPlugin = {
   name: "DefaultTolerationSeconds",
   operations: ["CREATE", "UPDATE"],
-  admit({ kind, subresource, object }) {
-    if (!object || kind.group !== "" || kind.resource !== "pods" || subresource !== "") return;
+  admit(a) {
+    if (!isWriteOf(a, PODS)) return;
+    const { object } = a;
     const tolerations: Toleration[] = object.spec.tolerations ?? [];
     const has = (key: string) =>
       tolerations.some((t) => (t.key === key || !t.key) && (t.effect === "NoExecute" || !t.effect));

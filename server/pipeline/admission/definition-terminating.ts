@@ -1,7 +1,8 @@
 import { isConditionTrue } from "../../../api/kinds/apiextensions/definition/conditions.js";
+import { CRDS } from "../../../api/kinds/resources.js";
 import { forbidden } from "../../errors.js";
 import { resourceName } from "../objects.js";
-import { DEFINITIONS, lookupObject } from "./lookup.js";
+import { lookupObject } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /**
@@ -13,7 +14,7 @@ export const definitionTerminating: AdmissionPlugin = {
   operations: ["CREATE"],
   admit({ kind, name }, _ctx, services) {
     if (kind.schema.builtIn) return;
-    const definition = lookupObject(services, DEFINITIONS, `${kind.resource}.${kind.group}`);
+    const definition = lookupObject(services, CRDS, `${kind.resource}.${kind.group}`);
     if (definition && isConditionTrue(definition, "Terminating"))
       throw forbidden(resourceName(kind), name, "create not allowed while custom resource definition is terminating");
   },

@@ -1,7 +1,14 @@
 import { aggregateContainers } from "../../../api/kinds/core/pod/requirements.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { amountOf, type SomeList, sortedAmounts } from "../../../api/kinds/resource-list.js";
-import type { Container, LimitRangeItem, PodSpec } from "../../../api/kinds/schema/api/core.v1.js";
+import { CLAIMS, LIMIT_RANGES, PODS } from "../../../api/kinds/resources.js";
+import type {
+  Container,
+  LimitRange,
+  LimitRangeItem,
+  PersistentVolumeClaim,
+  Pod,
+  PodSpec,
+} from "../../../api/kinds/schema/api/core.v1.js";
 import {
   canonicalQuantity,
   compareQuantity,
@@ -11,7 +18,8 @@ import {
 } from "../../../api/machinery/quantity.js";
 import type { DecisionServices } from "../types.js";
 import { admissionForbidden } from "./errors.js";
-import { LIMIT_RANGES, lookupObjects } from "./lookup.js";
+import { lookupObjects } from "./lookup.js";
+import { isWriteOf } from "./request.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";
@@ -23,20 +31,24 @@ export const limitRanger: AdmissionPlugin = {
   name: "LimitRanger",
   operations: ["CREATE", "UPDATE"],
   admit(a, _ctx, services) {
-    if (!a.object || !applies(a) || a.kind.resource !== "pods") return;
+    if (!applies(a) || !isWriteOf(a, PODS, a.subresource)) return;
     for (const range of listLimitRanges(a, services)) setDefaults(a.object, itemsOf(range));
   },
   validate(a, _ctx, services) {
     if (!a.object || !applies(a)) return;
-    const rule = a.kind.resource === "pods" ? validatePodLimits : validateClaimLimits;
     for (const range of listLimitRanges(a, services)) {
-      const findings = [...new Set(itemsOf(range).flatMap((item) => rule(item, a.object as KubeObject)))];
+      const findings = [...new Set(itemsOf(range).flatMap((item) => validateLimits(item, a)))];
       if (findings.length === 0) continue;
-      const text = findings.length === 1 ? (findings[0] as string) : `[${findings.join(", ")}]`;
+      const text = findings.length === 1 ? findings[0] : `[${findings.join(", ")}]`;
       throw admissionForbidden(a, text);
     }
   },
 };
+
+function validateLimits(item: LimitRangeItem, a: AdmissionAttributes): string[] {
+  if (isWriteOf(a, PODS, a.subresource)) return validatePodLimits(item, a.object);
+  return isWriteOf(a, CLAIMS) ? validateClaimLimits(item, a.object) : [];
+}
 
 /**
  * Claims whenever they are written; pods when they are made and when they are resized. Nothing that is on its way out.
@@ -47,12 +59,12 @@ function applies({ kind, operation, subresource, old }: AdmissionAttributes): bo
   return kind.resource === "pods" && (operation === "CREATE" ? subresource === "" : subresource === "resize");
 }
 
-const listLimitRanges = (a: AdmissionAttributes, services: DecisionServices): KubeObject[] =>
+const listLimitRanges = (a: AdmissionAttributes, services: DecisionServices): LimitRange[] =>
   lookupObjects(services, LIMIT_RANGES, a.namespace);
-const itemsOf = (range: KubeObject): LimitRangeItem[] => range.spec?.limits ?? [];
+const itemsOf = (range: LimitRange): LimitRangeItem[] => range.spec?.limits ?? [];
 
 /** What containers leave out they get, and the pod says so in an annotation. */
-function setDefaults(pod: KubeObject, items: readonly LimitRangeItem[]): void {
+function setDefaults(pod: Pod, items: readonly LimitRangeItem[]): void {
   const defaults: Record<"requests" | "limits", Record<string, string>> = { requests: {}, limits: {} };
   for (const item of items) {
     if (item.type !== "Container") continue;
@@ -62,7 +74,7 @@ function setDefaults(pod: KubeObject, items: readonly LimitRangeItem[]): void {
   const notes: string[] = [];
   const fill = (container: Container, what: string): void => {
     for (const field of ["requests", "limits"] as const) {
-      const given = container.resources?.[field] as Record<string, string> | undefined;
+      const given = container.resources?.[field];
       const missing = sortedAmounts(defaults[field]).filter(([name]) => amountOf(given, name) === undefined);
       if (missing.length === 0) continue;
       container.resources = { ...container.resources, [field]: { ...given, ...Object.fromEntries(missing) } };
@@ -81,7 +93,7 @@ function setDefaults(pod: KubeObject, items: readonly LimitRangeItem[]): void {
     };
 }
 
-function validatePodLimits(item: LimitRangeItem, pod: KubeObject): string[] {
+function validatePodLimits(item: LimitRangeItem, pod: Pod): string[] {
   const spec: PodSpec = pod.spec;
   if (item.type === "Container")
     return [...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap((c) =>
@@ -101,7 +113,7 @@ function sumPodResources(spec: PodSpec, field: "requests" | "limits"): SomeList 
 }
 
 /** Claims are judged by what they request alone. */
-function validateClaimLimits(item: LimitRangeItem, claim: KubeObject): string[] {
+function validateClaimLimits(item: LimitRangeItem, claim: PersistentVolumeClaim): string[] {
   if (item.type !== "PersistentVolumeClaim") return [];
   const requests: SomeList = claim.spec?.resources?.requests;
   return [

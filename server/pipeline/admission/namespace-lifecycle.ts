@@ -1,7 +1,8 @@
+import { NAMESPACES } from "../../../api/kinds/resources.js";
 import { forbidden, notFound } from "../../errors.js";
 import { resourceName } from "../objects.js";
 import { admissionForbidden } from "./errors.js";
-import { lookupObject, NAMESPACES } from "./lookup.js";
+import { lookupObject } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 const IMMORTAL = new Set(["default", "kube-system", "kube-public"]);

@@ -1,14 +1,16 @@
 import { podRequirements } from "../../../api/kinds/core/pod/requirements.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import { NODES, PODS } from "../../../api/kinds/resources.js";
+import type { Node, Pod } from "../../../api/kinds/schema/api/core.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { compareQuantity, quantityMilliValue, quantityValue } from "../../../api/machinery/quantity.js";
 import type { DecisionServices } from "../types.js";
 import { admissionForbidden } from "./errors.js";
-import { lookupObject, NODES } from "./lookup.js";
+import { lookupObject } from "./lookup.js";
+import { isWriteOf } from "./request.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 /** What a node would have to be able to do. Source: component-helpers/nodedeclaredfeatures/features, InferForUpdate. */
-const FEATURES: readonly (readonly [name: string, isNeeded: (object: KubeObject, old: KubeObject) => boolean])[] = [
+const FEATURES: readonly (readonly [name: string, isNeeded: (object: Pod, old: Pod) => boolean])[] = [
   [
     "InPlacePodLevelResourcesVerticalScaling",
     (object, old) => !semanticEqual(object.spec.resources, old.spec.resources),
@@ -20,19 +22,15 @@ const FEATURES: readonly (readonly [name: string, isNeeded: (object: KubeObject,
 ];
 
 /** Of init containers that end, and are no sidecars. */
-const initContainerResources = ({ spec }: KubeObject): unknown[] =>
-  (spec.initContainers ?? []).flatMap((c: { restartPolicy?: string; resources?: object }) =>
-    c.restartPolicy === "Always" ? [] : [c.resources ?? {}],
-  );
+const initContainerResources = ({ spec }: Pod): unknown[] =>
+  (spec.initContainers ?? []).flatMap((c) => (c.restartPolicy === "Always" ? [] : [c.resources ?? {}]));
 
 /** The node of a pod whose spec changes. */
-function getNodeOfChangedPod({ kind, subresource, object, old }: AdmissionAttributes): string | undefined {
-  if (kind.group !== "" || kind.resource !== "pods" || !object || !old) return undefined;
-  if (subresource !== "" && subresource !== "resize") return undefined;
+function getNodeOfChangedPod(object: Pod, old: Pod): string | undefined {
   return object.metadata.generation === old.metadata.generation ? undefined : object.spec.nodeName || undefined;
 }
 
-function getNode(a: AdmissionAttributes, services: DecisionServices, name: string): KubeObject {
+function getNode(a: AdmissionAttributes, services: DecisionServices, name: string): Node {
   const node = lookupObject(services, NODES, name);
   if (!node) throw admissionForbidden(a, `node "${name}" not found`);
   return node;
@@ -43,11 +41,11 @@ export const nodeDeclaredFeatures: AdmissionPlugin = {
   name: "NodeDeclaredFeatureValidator",
   operations: ["UPDATE"],
   validate(a, _ctx, services) {
-    const name = getNodeOfChangedPod(a);
+    if (!(isWriteOf(a, PODS) || isWriteOf(a, PODS, "resize")) || !a.old) return;
+    const { object, old } = a;
+    const name = getNodeOfChangedPod(object, old);
     if (name === undefined) return;
-    const needed = FEATURES.filter(([, isNeeded]) => isNeeded(a.object as KubeObject, a.old as KubeObject)).map(
-      ([feature]) => feature,
-    );
+    const needed = FEATURES.filter(([, isNeeded]) => isNeeded(object, old)).map(([feature]) => feature);
     if (needed.length === 0) return;
     const declared: readonly string[] = getNode(a, services, name).status?.declaredFeatures ?? [];
     const missing = needed.filter((feature) => !declared.includes(feature));
@@ -69,7 +67,8 @@ export const podResize: AdmissionPlugin = {
   name: "PodResizeValidator",
   operations: ["UPDATE"],
   validate(a, _ctx, services) {
-    const name = a.subresource === "resize" ? getNodeOfChangedPod(a) : undefined;
+    if (!isWriteOf(a, PODS, "resize") || !a.old) return;
+    const name = getNodeOfChangedPod(a.object, a.old);
     if (name === undefined) return;
     const node = getNode(a, services, name);
     const system = node.metadata.labels?.["kubernetes.io/os"] ?? "linux";
@@ -77,7 +76,7 @@ export const podResize: AdmissionPlugin = {
       throw admissionForbidden(a, `pod resize is only supported on linux nodes, node "${name}" is "${system}"`, [
         { reason: "UnsupportedPlatform" },
       ]);
-    const requests = podRequirements(a.object as KubeObject, "requests");
+    const requests = podRequirements(a.object, "requests");
     const tooMuch = AMOUNTS.flatMap(([resource, amountOf]) => {
       const [requested, allocatable] = [requests[resource] ?? "0", node.status?.allocatable?.[resource] ?? "0"];
       return compareQuantity(requested, allocatable) > 0

@@ -1,16 +1,17 @@
 import { REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
+import { NODES, PODS, typedResource } from "../../../api/kinds/resources.js";
+import type { Binding } from "../../../api/kinds/schema/api/core.v1.js";
 import type { DecisionServices } from "../types.js";
-import { lookupObject, NODES } from "./lookup.js";
-import type { AdmissionPlugin } from "./types.js";
+import { lookupObject } from "./lookup.js";
+import { isWriteOf } from "./request.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 const COPIED = [ZONE, REGION];
 
 /** The labels of a node that its pods carry. */
 function topologyLabels(services: DecisionServices, node: string): Record<string, string> {
   const labels = lookupObject(services, NODES, node)?.metadata.labels ?? {};
-  return Object.fromEntries(
-    COPIED.filter((key) => labels[key] !== undefined).map((key) => [key, labels[key] as string]),
-  );
+  return Object.fromEntries(COPIED.filter((key) => labels[key] !== undefined).map((key) => [key, labels[key]]));
 }
 
 /**
@@ -20,13 +21,18 @@ function topologyLabels(services: DecisionServices, node: string): Record<string
 export const podTopologyLabels: AdmissionPlugin = {
   name: "PodTopologyLabels",
   operations: ["CREATE"],
-  admit({ kind, subresource, object }, _ctx, services) {
-    if (!object || kind.group !== "" || kind.resource !== "pods") return;
-    const bound: string | undefined =
-      subresource === "binding" && object.target?.kind === "Node" ? object.target.name : undefined;
-    const node = subresource === "" ? object.spec?.nodeName : bound;
-    if (!node) return;
+  admit(a, _ctx, services) {
+    const { object } = a;
+    const node = assignedNode(a);
+    if (!object || !node) return;
     const labels = topologyLabels(services, node);
     if (Object.keys(labels).length) object.metadata.labels = { ...object.metadata.labels, ...labels };
   },
 };
+
+const POD_BINDINGS = typedResource<Binding>("", "pods");
+
+function assignedNode(a: AdmissionAttributes): string | undefined {
+  if (isWriteOf(a, PODS)) return a.object.spec?.nodeName;
+  return isWriteOf(a, POD_BINDINGS, "binding") && a.object.target?.kind === "Node" ? a.object.target.name : undefined;
+}

@@ -1,11 +1,13 @@
-import type { KubeObject } from "../../../api/kinds/object.js";
+import { PODS, PRIORITY_CLASSES } from "../../../api/kinds/resources.js";
+import type { PriorityClass } from "../../../api/kinds/schema/api/scheduling.v1.js";
 import type { DecisionServices } from "../types.js";
 import { admissionForbidden } from "./errors.js";
-import { lookupObject, lookupObjects, PRIORITY_CLASSES } from "./lookup.js";
+import { lookupObject, lookupObjects } from "./lookup.js";
+import { isWriteOf } from "./request.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** The class of pods that name none: the lowest of those that say so. */
-const defaultClass = (services: DecisionServices): KubeObject | undefined =>
+const defaultClass = (services: DecisionServices): PriorityClass | undefined =>
   lookupObjects(services, PRIORITY_CLASSES)
     .filter((c) => c.globalDefault)
     .sort((a, b) => (a.value ?? 0) - (b.value ?? 0))[0];
@@ -14,21 +16,15 @@ const defaultClass = (services: DecisionServices): KubeObject | undefined =>
 export const priority: AdmissionPlugin = {
   name: "Priority",
   validate(a, _ctx, services) {
-    const { operation, kind, subresource, object } = a;
-    if (
-      !object?.globalDefault ||
-      subresource !== "" ||
-      kind.group !== "scheduling.k8s.io" ||
-      kind.resource !== "priorityclasses"
-    )
-      return;
+    if (!isWriteOf(a, PRIORITY_CLASSES) || !a.object.globalDefault) return;
+    const { operation, object } = a;
     const other = defaultClass(services)?.metadata.name;
     if (other !== undefined && (operation === "CREATE" || other !== object.metadata.name))
       throw admissionForbidden(a, `PriorityClass ${other} is already marked as default. Only one default can exist`);
   },
   admit(a, _ctx, services) {
-    const { operation, kind, subresource, object, old } = a;
-    if (!object || kind.group !== "" || kind.resource !== "pods" || subresource !== "") return;
+    if (!isWriteOf(a, PODS)) return;
+    const { operation, object, old } = a;
     const spec = object.spec;
     if (operation === "UPDATE") {
       // a pod keeps what it was given

@@ -1,11 +1,12 @@
 import { chargeQuotas, evaluatorOf, type QuotaFacts } from "../../../api/kinds/core/resourcequota/usage/index.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import { equalLists } from "../../../api/kinds/resource-list.js";
+import { DEVICE_CLASSES, PODS, RESOURCE_CLAIMS, RESOURCE_QUOTAS } from "../../../api/kinds/resources.js";
 import { toStorageVersion } from "../objects.js";
 import { modifyInTransaction } from "../put.js";
 import type { DecisionServices, RequestContext } from "../types.js";
 import { admissionForbidden } from "./errors.js";
-import { DEVICE_CLASSES, lookupObject, lookupObjects, PODS, RESOURCE_CLAIMS, RESOURCE_QUOTAS } from "./lookup.js";
+import { lookupObject, lookupObjects } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** What a quota is charged with is written by the server itself. */
@@ -34,7 +35,7 @@ export const resourceQuota: AdmissionPlugin = {
     const evaluator = quotas.length > 0 ? evaluatorOf(kind.group, kind.resource) : undefined;
     if (!evaluator) return;
     // custom objects are only counted
-    const stored = (one: KubeObject): KubeObject => (kind.schema.builtIn ? toStorageVersion(kind, one, services) : one);
+    const stored = (one: ApiObject): ApiObject => (kind.schema.builtIn ? toStorageVersion(kind, one, services) : one);
     const request = {
       operation: operation as "CREATE" | "UPDATE",
       subresource,
@@ -47,7 +48,7 @@ export const resourceQuota: AdmissionPlugin = {
     for (const { quota, used } of charges) {
       if (equalLists(quota.status?.used, used)) continue;
       const { name = "", namespace = "" } = quota.metadata;
-      const target = { kind: quotaKind(services), namespace, name, subresource: "status" };
+      const target = { kind: services.kinds.require(RESOURCE_QUOTAS), namespace, name, subresource: "status" };
       modifyInTransaction(services, SERVER_CONTEXT, target, (current) => ({
         ...current,
         status: { ...current.status, used: { ...used } },
@@ -55,9 +56,6 @@ export const resourceQuota: AdmissionPlugin = {
     }
   },
 };
-
-const quotaKind = (services: DecisionServices) =>
-  services.kinds.find("", "v1", "resourcequotas") as NonNullable<ReturnType<DecisionServices["kinds"]["find"]>>;
 
 const createQuotaFacts = (services: DecisionServices): QuotaFacts => ({
   now: services.now(),

@@ -1,12 +1,14 @@
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { equalLists } from "../../../api/kinds/resource-list.js";
+import { PODS, RUNTIME_CLASSES } from "../../../api/kinds/resources.js";
 import type { Toleration } from "../../../api/kinds/schema/api/core.v1.js";
+import type { RuntimeClass } from "../../../api/kinds/schema/api/node.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { quote } from "../../../api/machinery/field.js";
 import { bareError } from "../../errors.js";
 import type { DecisionServices } from "../types.js";
 import { admissionForbidden } from "./errors.js";
-import { lookupNameError, lookupObject, RUNTIME_CLASSES } from "./lookup.js";
+import { lookupNameError, lookupObject } from "./lookup.js";
+import { isWriteOf } from "./request.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 /** What a pod's runtime costs, and where it runs, comes from its class. Source: plugin/pkg/admission/runtimeclass. */
@@ -14,7 +16,8 @@ export const runtimeClass: AdmissionPlugin = {
   name: "RuntimeClass",
   operations: ["CREATE"],
   admit(a, _ctx, services) {
-    const spec = podSpec(a);
+    if (!isWriteOf(a, PODS)) return;
+    const { spec } = a.object;
     if (typeof spec?.runtimeClassName !== "string") return;
     const { overhead, scheduling } = getRuntimeClass(a, services, spec.runtimeClassName);
     if (overhead) {
@@ -36,8 +39,8 @@ export const runtimeClass: AdmissionPlugin = {
     if (tolerations.length) spec.tolerations = tolerations;
   },
   validate(a, _ctx, services) {
-    const spec = podSpec(a);
-    if (!spec) return;
+    if (!isWriteOf(a, PODS)) return;
+    const { spec } = a.object;
     const overhead =
       typeof spec.runtimeClassName === "string"
         ? getRuntimeClass(a, services, spec.runtimeClassName).overhead
@@ -51,10 +54,7 @@ export const runtimeClass: AdmissionPlugin = {
 
 const MISMATCH = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 
-const podSpec = ({ kind, subresource, object }: AdmissionAttributes): KubeObject["spec"] =>
-  kind.group === "" && kind.resource === "pods" && subresource === "" ? object?.spec : undefined;
-
-function getRuntimeClass(a: AdmissionAttributes, services: DecisionServices, name: string): KubeObject {
+function getRuntimeClass(a: AdmissionAttributes, services: DecisionServices, name: string): RuntimeClass {
   const found = lookupObject(services, RUNTIME_CLASSES, name);
   if (found) return found;
   const why = lookupNameError(name);

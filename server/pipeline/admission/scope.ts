@@ -8,14 +8,14 @@ import { type AccessCheck, CelAuthorizer, ResourceCheck } from "../../../api/cel
 import type { ExpressionScope } from "../../../api/kinds/admissionregistration/expressions.js";
 import { questionText } from "../../../api/kinds/admissionregistration/review.js";
 import type { Kind } from "../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject, SpecAndStatus } from "../../../api/kinds/object.js";
 import { RawText } from "../../../api/machinery/exact.js";
 import type { DecisionServices, RequestContext } from "../types.js";
 import { createAdmissionRequest, type VersionedAttributes } from "./webhooks/call.js";
 import type { WebhookRequest } from "./webhooks/matching.js";
 
 /** managedFields are the largest part of many objects, and nearly always need no conversion. */
-function objectValue(object: KubeObject | undefined): CelValue {
+function objectValue(object: ApiObject | undefined): CelValue {
   if (!object) return null;
   const managers = object.metadata?.managedFields;
   return celValue(object, managers?.some(({ fieldsV1 }) => fieldsV1 instanceof RawText) ? undefined : managers);
@@ -80,8 +80,8 @@ class RequestScope {
   constructor(
     private readonly requestValues: RequestValues,
     private readonly form: Kind,
-    private readonly findNamespace: () => KubeObject | undefined,
-    private readonly param: KubeObject | undefined,
+    private readonly findNamespace: () => SpecAndStatus | undefined,
+    private readonly param: ApiObject | undefined,
   ) {}
   get object(): CelValue {
     return this.requestValues.object;
@@ -114,12 +114,12 @@ class RequestScope {
 export const createMatchConditionScope = (
   requestValues: RequestValues,
   kind: Kind,
-  param?: KubeObject,
+  param?: ApiObject,
 ): ExpressionScope => createExpressionScope(requestValues, kind, () => undefined, param);
 
 export const createExpressionScope = (
   requestValues: RequestValues,
   form: Kind,
-  findNamespace: () => KubeObject | undefined,
-  param?: KubeObject,
+  findNamespace: () => ApiObject | undefined,
+  param?: ApiObject,
 ): ExpressionScope => new RequestScope(requestValues, form, findNamespace, param) as unknown as ExpressionScope;

@@ -1,11 +1,12 @@
 import { visitContainers } from "../../../api/kinds/core/pod/visit.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
-import type { Container, PodSpec, Volume } from "../../../api/kinds/schema/api/core.v1.js";
+import { PODS, SERVICE_ACCOUNTS } from "../../../api/kinds/resources.js";
+import type { Container, PodSpec, ServiceAccount, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import { generateName } from "../names.js";
 import type { DecisionServices } from "../types.js";
 import { admissionForbidden } from "./errors.js";
-import { lookupNameError, lookupObject, SERVICE_ACCOUNTS } from "./lookup.js";
+import { lookupNameError, lookupObject } from "./lookup.js";
+import { isWriteOf } from "./request.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 const TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -18,23 +19,22 @@ export const serviceAccount: AdmissionPlugin = {
   name: "ServiceAccount",
   operations: ["CREATE", "UPDATE"],
   admit(a, _ctx, services) {
+    if (a.operation !== "CREATE" || !isWriteOf(a, PODS)) return;
     const { object } = a;
-    if (!object || a.operation !== "CREATE" || !isPod(a)) return;
-    const spec = object.spec as PodSpec;
+    const spec = object.spec;
     if (object.metadata.annotations?.[MIRROR] !== undefined) return validateMirror(a, spec);
     spec.serviceAccountName ||= "default";
     spec.serviceAccount = spec.serviceAccountName;
     const account = getServiceAccount(a, services, spec.serviceAccountName);
     if (spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true) mountToken(spec, services);
     if (!spec.imagePullSecrets?.length && account.imagePullSecrets?.length)
-      spec.imagePullSecrets = account.imagePullSecrets.map((s: { name?: string }) => ({ name: s.name }));
+      spec.imagePullSecrets = account.imagePullSecrets.map((s) => ({ name: s.name }));
   },
   validate(a, _ctx, services) {
-    const { object } = a;
-    if (!object || a.kind.group !== "" || a.kind.resource !== "pods") return;
     const isDebugged = a.subresource === "ephemeralcontainers";
-    if (!isDebugged && (a.operation !== "CREATE" || a.subresource !== "")) return;
-    const spec = object.spec as PodSpec;
+    if (!isWriteOf(a, PODS, isDebugged ? a.subresource : "") || (!isDebugged && a.operation !== "CREATE")) return;
+    const { object } = a;
+    const spec = object.spec;
     if (!isDebugged && object.metadata.annotations?.[MIRROR] !== undefined) return validateMirror(a, spec);
     if (!spec.serviceAccountName)
       throw admissionForbidden(a, `no service account specified for pod ${a.namespace}/${object.metadata.name}`);
@@ -44,9 +44,6 @@ export const serviceAccount: AdmissionPlugin = {
     else limitSecrets(a, spec, account);
   },
 };
-
-const isPod = (a: AdmissionAttributes): boolean =>
-  a.kind.group === "" && a.kind.resource === "pods" && a.subresource === "";
 
 /** The Secrets of a volume's first source that can have any. Source: podutil.VisitPodSecretNames. */
 function volumeSecrets(volume: Volume): (string | undefined)[] {
@@ -77,7 +74,7 @@ function validateMirror(a: AdmissionAttributes, spec: PodSpec): void {
     throw admissionForbidden(a, "a mirror pod may not use ServiceAccountToken volume projections");
 }
 
-function getServiceAccount(a: AdmissionAttributes, services: DecisionServices, name: string): KubeObject {
+function getServiceAccount(a: AdmissionAttributes, services: DecisionServices, name: string): ServiceAccount {
   const account = lookupObject(services, SERVICE_ACCOUNTS, name, a.namespace);
   if (account) return account;
   const why = lookupNameError(name) ?? `serviceaccount ${quote(name)} not found`;
@@ -120,17 +117,17 @@ const tokenVolume = (name: string): Volume => ({
   },
 });
 
-const mountableSecrets = (account: KubeObject): ReadonlySet<string | undefined> =>
-  new Set((account.secrets ?? []).map((s: { name?: string }) => s.name));
+const mountableSecrets = (account: ServiceAccount): ReadonlySet<string | undefined> =>
+  new Set((account.secrets ?? []).map((s) => s.name));
 
-const notMountable = (account: KubeObject): string =>
+const notMountable = (account: ServiceAccount): string =>
   `is not allowed because service account ${account.metadata.name} does not reference that secret`;
 
 function limitContainerSecrets(
   a: AdmissionAttributes,
   label: string,
   containers: readonly Pick<Container, "name" | "env" | "envFrom">[] | undefined,
-  account: KubeObject,
+  account: ServiceAccount,
 ): void {
   const mountable = mountableSecrets(account);
   const tail = notMountable(account);
@@ -152,14 +149,14 @@ function limitContainerSecrets(
   }
 }
 
-function limitSecrets(a: AdmissionAttributes, spec: PodSpec, account: KubeObject): void {
+function limitSecrets(a: AdmissionAttributes, spec: PodSpec, account: ServiceAccount): void {
   const mountable = mountableSecrets(account);
   for (const { secret } of spec.volumes ?? [])
     if (secret && !mountable.has(secret.secretName))
       throw admissionForbidden(a, `volume with secret.secretName="${secret.secretName}" ${notMountable(account)}`);
   limitContainerSecrets(a, "init container", spec.initContainers, account);
   limitContainerSecrets(a, "container", spec.containers, account);
-  const pullable = new Set((account.imagePullSecrets ?? []).map((s: { name?: string }) => s.name));
+  const pullable = new Set((account.imagePullSecrets ?? []).map((s) => s.name));
   for (const [i, ref] of (spec.imagePullSecrets ?? []).entries())
     if (!pullable.has(ref.name))
       throw admissionForbidden(

@@ -1,3 +1,5 @@
+import { NODES } from "../../../api/kinds/resources.js";
+import { isWriteOf } from "./request.js";
 import type { AdmissionPlugin } from "./types.js";
 
 const TAINT = { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" };
@@ -6,9 +8,10 @@ const TAINT = { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" };
 export const taintNodesByCondition: AdmissionPlugin = {
   name: "TaintNodesByCondition",
   operations: ["CREATE"],
-  admit({ kind, subresource, object }) {
-    if (!object || kind.group !== "" || kind.resource !== "nodes" || subresource !== "") return;
-    const taints: { key?: string; effect?: string }[] = object.spec?.taints ?? [];
+  admit(a) {
+    if (!isWriteOf(a, NODES)) return;
+    const { object } = a;
+    const taints = object.spec?.taints ?? [];
     if (taints.some((t) => t.key === TAINT.key && t.effect === TAINT.effect)) return;
     object.spec = { ...object.spec, taints: [...taints, { ...TAINT }] };
   },

@@ -1,5 +1,5 @@
 import type { Kind } from "../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import type { DecisionServices, RequestContext } from "../types.js";
 
 export type AdmissionOperation = "CREATE" | "UPDATE" | "DELETE" | "CONNECT";
@@ -8,7 +8,7 @@ export type AdmissionOperation = "CREATE" | "UPDATE" | "DELETE" | "CONNECT";
 export type ObjectType = Pick<Kind, "group" | "version" | "kind" | "schema" | "defaults">;
 
 /** The request that plugins check. `object` is the new object (mutating plugins edit it in place), absent on DELETE. */
-export interface AdmissionAttributes {
+export interface AdmissionAttributes<T extends ApiObject = ApiObject> {
   readonly operation: AdmissionOperation;
   readonly kind: Kind;
   readonly subresource: string;
@@ -17,10 +17,10 @@ export interface AdmissionAttributes {
   readonly namespace: string;
   /** "" when it will be generated. */
   readonly name: string;
-  readonly object: KubeObject | undefined;
+  readonly object: T | undefined;
   /** For the validation of a new object: `object` with the empty lists and maps that storage drops. */
-  readonly decoded?: KubeObject;
-  readonly old: KubeObject | undefined;
+  readonly decoded?: T;
+  readonly old: T | undefined;
   /** The DeleteOptions of a deletion. Options of other writes are in the request's context. */
   readonly options?: object;
 }

@@ -253,7 +253,7 @@ class JsonPatcher {
     if (write) this.root = this.writable(this.root);
     let at = this.root;
     for (let i = 1; i < tokens.length - 1; i++) {
-      const key = decodeToken(tokens[i] as string);
+      const key = decodeToken(tokens[i]);
       const next = find(at, key);
       if (typeof next !== "object" || next === null) return undefined;
       if (!write) {
@@ -267,7 +267,7 @@ class JsonPatcher {
       }
       at = copy;
     }
-    return [at, decodeToken(tokens[tokens.length - 1] as string)];
+    return [at, decodeToken(tokens[tokens.length - 1])];
   }
 
   private writable(container: PatchContainer): PatchContainer {

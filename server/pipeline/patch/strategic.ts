@@ -193,7 +193,7 @@ function mergeList(
     const at = places.get(key);
     if (at === undefined) places.set(key, merged.push(item) - 1);
     else {
-      merged[at] = mergeMap(merged[at] as PatchDocument, item, meta.type);
+      merged[at] = mergeMap(merged[at], item, meta.type);
       // a null in the patch takes the key away, too
       if (key === null) places.delete(key);
     }

@@ -3,7 +3,9 @@
  * pkg/registry/admissionregistration/{validating,mutating}admissionpolicy{,binding}.
  */
 
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { PolicyBindingObject, PolicyObject } from "../../../api/kinds/admissionregistration/types.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
+import { typedResource } from "../../../api/kinds/resources.js";
 import type { ParamKind, ParamRef } from "../../../api/kinds/schema/api/admissionregistration.v1.js";
 import { type FieldError, forbidden } from "../../../api/machinery/field.js";
 import { isPrivileged, type ResourceAttributes } from "../../auth/authorizer.js";
@@ -12,18 +14,18 @@ import type { DecisionServices, RequestContext, RequestTarget, UserInfo } from "
 import type { ResourceHook } from "./types.js";
 
 /** Returns the error where the user lacks a permission. */
-type PolicyPermissionCheck = (
-  object: KubeObject,
-  old: KubeObject | undefined,
+type PolicyPermissionCheck<T> = (
+  object: T,
+  old: T | undefined,
   ctx: RequestContext,
   services: DecisionServices,
 ) => string | undefined;
 
 /** Rights are looked at last, when nothing else is wrong with the object. */
-const hook = (path: string, check: PolicyPermissionCheck): ResourceHook => ({
+const hook = <T extends ApiObject>(path: string, check: PolicyPermissionCheck<T>): ResourceHook<T> => ({
   validate(
-    object: KubeObject,
-    old: KubeObject | undefined,
+    object: T,
+    old: T | undefined,
     { kind, subresource }: RequestTarget,
     ctx: RequestContext,
     services: DecisionServices,
@@ -54,7 +56,7 @@ function formatUser({ name, uid = "", groups, extra = {} }: UserInfo): string {
   return `&{${name} ${uid} [${groups.join(" ")}] map[${entries.join(" ")}]}`;
 }
 
-const checkPolicy: PolicyPermissionCheck = (object, old, { user }, services) => {
+const checkPolicy: PolicyPermissionCheck<PolicyObject> = (object, old, { user }, services) => {
   const [kind, before]: readonly (ParamKind | undefined)[] = [object.spec?.paramKind, old?.spec?.paramKind];
   if (!kind || (before?.kind === kind.kind && before?.apiVersion === kind.apiVersion)) return undefined;
   const { group, resource } = resolveParamResource(kind, services);
@@ -69,14 +71,17 @@ const checkPolicy: PolicyPermissionCheck = (object, old, { user }, services) => 
 
 /** A binding is asked about at every change: upstream compares addresses of what is in its reference. */
 const checkBinding =
-  (policies: string, formatDenial: (user: string, verb: string) => string): PolicyPermissionCheck =>
+  (
+    policies: string,
+    formatDenial: (user: string, verb: string) => string,
+  ): PolicyPermissionCheck<PolicyBindingObject> =>
   (object, _old, { user }, services) => {
     const ref: ParamRef | undefined = object.spec?.paramRef;
     if (!ref) return undefined;
     const policyName: string = object.spec?.policyName ?? "";
     const policy = lookupObject(
       services,
-      { group: "admissionregistration.k8s.io", version: "v1", resource: policies },
+      typedResource<PolicyObject>("admissionregistration.k8s.io", policies),
       policyName,
     );
     const kind: ParamKind | undefined = policy?.spec?.paramKind;

@@ -2,7 +2,7 @@
  * Reviews that tell a client the user of a token, or its own user. Sources: pkg/registry/authentication/tokenreview,
  * pkg/registry/authentication/selfsubjectreview.
  */
-import type { TokenReviewSpec } from "../../../api/kinds/schema/api/authentication.v1.js";
+import type { TokenReview, TokenReviewSpec } from "../../../api/kinds/schema/api/authentication.v1.js";
 import { InvalidCredentialsError } from "../../auth/authenticator.js";
 import { badRequest } from "../../errors.js";
 import { timestamp } from "../objects.js";
@@ -27,7 +27,7 @@ async function review({ authenticateToken }: ReadServices, token: string, wanted
   }
 }
 
-const tokenReview: ResourceHook = {
+const tokenReview: ResourceHook<TokenReview> = {
   answer(object, _target, _ctx, services) {
     const { token = "", audiences = [] }: Partial<TokenReviewSpec> = object.spec ?? {};
     if (token === "") throw badRequest("token is required for TokenReview in authentication");

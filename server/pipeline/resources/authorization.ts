@@ -5,8 +5,9 @@
 
 import { parseFieldSelector } from "../../../api/kinds/fields.js";
 import { labelSelectorAsSelector, parseLabelSelector } from "../../../api/kinds/labels.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import type * as v1 from "../../../api/kinds/schema/api/authorization.v1.js";
+import type { LabelSelectorRequirement } from "../../../api/kinds/schema/api/meta.v1.js";
 import { findSome } from "../../../api/machinery/field.js";
 import { type AuthorizationAttributes, aggregate } from "../../auth/authorizer.js";
 import { badRequest, invalid } from "../../errors.js";
@@ -16,10 +17,12 @@ import type { ResourceHook } from "./types.js";
 const GROUP = "authorization.k8s.io";
 
 /** The three reviews about a single access differ only in the user. */
-const review = (userOf: (spec: v1.SubjectAccessReviewSpec, asking: UserInfo) => UserInfo): ResourceHook => ({
+const review = (
+  userOf: (spec: v1.SubjectAccessReviewSpec, asking: UserInfo) => UserInfo,
+): ResourceHook<v1.SubjectAccessReview> => ({
   answer(object, target, ctx, services) {
     validate(object, target);
-    const spec = object.spec as v1.SubjectAccessReviewSpec;
+    const spec = object.spec;
     const { allowed, reason } = services.authorizer.authorize(attributesFromSpec(spec, userOf(spec, ctx.user)));
     const evaluationError = selectorErrors(spec.resourceAttributes);
     return {
@@ -30,7 +33,7 @@ const review = (userOf: (spec: v1.SubjectAccessReviewSpec, asking: UserInfo) => 
 });
 
 /** Errors name no kind, because upstream validates the internal object, which has none. */
-function validate(object: KubeObject, { kind }: RequestTarget): void {
+function validate(object: ApiObject, { kind }: RequestTarget): void {
   const errors = findSome(() => kind.validate?.(object) ?? []);
   if (errors.length) throw invalid({ group: GROUP, kind: "" }, "", errors);
 }
@@ -39,7 +42,7 @@ const userFromSpec = ({ user = "", uid, groups = [], extra }: v1.SubjectAccessRe
   name: user,
   ...(uid ? { uid } : {}),
   groups,
-  ...(extra ? { extra: extra as UserInfo["extra"] } : {}),
+  ...(extra ? { extra: extra } : {}),
 });
 
 function attributesFromSpec(
@@ -57,7 +60,7 @@ function selectorErrors({ fieldSelector, labelSelector }: v1.ResourceAttributes 
     if (values?.length !== 1 || !["In", "NotIn"].includes(operator)) throw new Error("not supported");
   });
   const label = validateSelector(labelSelector, parseLabelSelector, (r) =>
-    labelSelectorAsSelector({ matchExpressions: [r as never] }),
+    labelSelectorAsSelector({ matchExpressions: [r] }),
   );
   const text = (name: string, found: string | undefined): string[] =>
     found
@@ -66,15 +69,10 @@ function selectorErrors({ fieldSelector, labelSelector }: v1.ResourceAttributes 
   return [...text("fieldSelector", field), ...text("labelSelector", label)].join("; ");
 }
 
-interface ReviewRequirement {
-  readonly operator: string;
-  readonly values?: readonly string[];
-}
-
 function validateSelector(
-  selector: { rawSelector?: string; requirements?: readonly ReviewRequirement[] } | undefined,
+  selector: { rawSelector?: string; requirements?: readonly LabelSelectorRequirement[] } | undefined,
   parse: (raw: string) => unknown,
-  check: (requirement: ReviewRequirement) => unknown,
+  check: (requirement: LabelSelectorRequirement) => unknown,
 ): "all" | "some" | undefined {
   const fails = (run: () => unknown): boolean => {
     try {
@@ -91,7 +89,7 @@ function validateSelector(
   return bad === 0 ? undefined : bad === requirements.length ? "all" : "some";
 }
 
-const rulesReview: ResourceHook = {
+const rulesReview: ResourceHook<v1.SelfSubjectRulesReview> = {
   answer(object, _target, { user }, services: DecisionServices) {
     const namespace: string = object.spec?.namespace ?? "";
     if (namespace === "") throw badRequest("no namespace on request");

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ComponentStatus } from "../../../api/kinds/schema/api/core.v1.js";
 import type { ResourceHook } from "./types.js";
 
 /**
@@ -7,7 +7,7 @@ import type { ResourceHook } from "./types.js";
  */
 const PORTS: Readonly<Record<string, number>> = { "controller-manager": 10257, scheduler: 10259 };
 
-const status = (name: string, healthy: boolean, message: string): KubeObject => ({
+const status = (name: string, healthy: boolean, message: string): ComponentStatus => ({
   metadata: { name },
   conditions: [{ type: "Healthy", status: healthy ? "True" : "False", message }],
 });

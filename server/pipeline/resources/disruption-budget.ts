@@ -1,15 +1,16 @@
-import type { Kind } from "../../../api/kinds/kind.js";
 import { matchesLabelSelector } from "../../../api/kinds/labels.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import { emptyStruct } from "../../../api/kinds/object.js";
 import {
   DISRUPTION_ALLOWED,
   disruptionNews,
   withDisruptionCondition,
 } from "../../../api/kinds/policy/poddisruptionbudget/condition.js";
+import { POD_DISRUPTION_BUDGETS } from "../../../api/kinds/resources.js";
+import type { Pod } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Condition } from "../../../api/kinds/schema/api/meta.v1.js";
-import type { PodDisruptionBudgetStatus } from "../../../api/kinds/schema/api/policy.v1.js";
+import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from "../../../api/kinds/schema/api/policy.v1.js";
 import { type ApiError, bareError, customError, forbidden } from "../../errors.js";
-import { DISRUPTION_BUDGETS, lookupObjects } from "../admission/lookup.js";
+import { lookupObjects } from "../admission/lookup.js";
 import { timestamp } from "../objects.js";
 import { modify } from "../put.js";
 import type { RequestContext, Services } from "../types.js";
@@ -35,8 +36,8 @@ export const createBudgetBusyError = (name: string): ApiError =>
   tooManyRequests(`The disruption budget ${name} is still being processed by the server.`, 10);
 
 /** The one budget that selects the pod; more than one cannot be honoured together. */
-export function findDisruptionBudget(services: Services, pod: KubeObject): KubeObject | undefined {
-  const budgets = lookupObjects(services, DISRUPTION_BUDGETS, pod.metadata.namespace).filter((budget) =>
+export function findDisruptionBudget(services: Services, pod: Pod): PodDisruptionBudget | undefined {
+  const budgets = lookupObjects(services, POD_DISRUPTION_BUDGETS, pod.metadata.namespace).filter((budget) =>
     matchesLabelSelector(budget.spec?.selector, pod.metadata.labels),
   );
   if (budgets.length > 1)
@@ -62,9 +63,9 @@ function budgetViolationError(
 }
 
 /** The status with one disruption less, or why there is none. */
-function checkAndDecrement(budget: KubeObject, pod: string, now: string): PodDisruptionBudgetStatus {
+function checkAndDecrement(budget: PodDisruptionBudget, pod: string, now: string): PodDisruptionBudgetStatus {
   const { name = "" } = budget.metadata;
-  const status: PodDisruptionBudgetStatus = budget.status ?? {};
+  const status: PodDisruptionBudgetStatus = budget.status ?? emptyStruct();
   const allowed = status.disruptionsAllowed ?? 0;
   if ((status.observedGeneration ?? 0) < (budget.metadata.generation ?? 0)) throw createBudgetBusyError(name);
   if (allowed < 0) throw forbidden(RESOURCE, name, "pdb disruptions allowed is negative");
@@ -84,8 +85,7 @@ function checkAndDecrement(budget: KubeObject, pod: string, now: string): PodDis
 export async function takeDisruption(
   services: Services,
   ctx: RequestContext,
-  kind: Kind,
-  budget: KubeObject,
+  budget: PodDisruptionBudget,
   pod: string,
 ): Promise<void> {
   const { namespace = "", name = "" } = budget.metadata;
@@ -100,6 +100,7 @@ export async function takeDisruption(
     userAgent: "kube-apiserver",
     fieldManager: "",
   };
+  const kind = services.kinds.require(POD_DISRUPTION_BUDGETS);
   await modify(services, self, { kind, namespace, name, subresource: "status" }, (current) => ({
     ...current,
     status: checkAndDecrement(current, pod, now),

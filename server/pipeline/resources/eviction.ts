@@ -1,6 +1,6 @@
 import { storageKey } from "../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
-import type { PodCondition } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Pod, PodCondition } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Eviction, PodDisruptionBudget } from "../../../api/kinds/schema/api/policy.v1.js";
 import { invalid as invalidField } from "../../../api/machinery/field.js";
 import { badRequest, bareError, invalid, isConflict, notFound } from "../../errors.js";
 import { commit } from "../commit.js";
@@ -25,8 +25,8 @@ const ATTEMPTS = 20;
  * pkg/registry/core/pod/storage/eviction.go.
  */
 export async function evict(
-  given: KubeObject,
-  target: RequestTarget,
+  given: Eviction,
+  target: RequestTarget<Pod>,
   request: RequestContext,
   services: Services,
 ): Promise<VerbResponse> {
@@ -59,13 +59,13 @@ export async function evict(
     metadata: {},
     status: "Success",
     code: 201,
-  } as KubeObject);
+  });
 }
 
 /** What an eviction asks for, once it is admitted. */
 function readEviction(
-  given: KubeObject,
-  target: RequestTarget,
+  given: Eviction,
+  target: RequestTarget<Pod>,
   request: RequestContext,
   services: DecisionServices,
 ): { readonly options: EvictionOptions; readonly ctx: RequestContext } {
@@ -86,9 +86,9 @@ function readEviction(
 }
 
 async function evictWithBudget(
-  pod: KubeObject,
+  pod: Pod,
   options: EvictionOptions,
-  target: RequestTarget,
+  target: RequestTarget<Pod>,
   ctx: RequestContext,
   services: Services,
 ): Promise<void> {
@@ -96,8 +96,7 @@ async function evictWithBudget(
   if (!budget) return addConditionAndDeletePod(services, ctx, target, options);
   const name = budget.metadata.name ?? "";
   if (!canEvictUnhealthy(pod, budget)) {
-    const kind = services.kinds.find("policy", "v1", "poddisruptionbudgets");
-    if (kind) await takeDisruption(services, ctx, kind, budget, target.name);
+    await takeDisruption(services, ctx, budget, target.name);
     return addConditionAndDeletePod(services, ctx, target, options);
   }
   try {
@@ -111,7 +110,7 @@ async function evictWithBudget(
 }
 
 /** A pod that is not ready is no disruption: always under AlwaysAllow, else while the budget is kept without it. */
-function canEvictUnhealthy(pod: KubeObject, budget: KubeObject): boolean {
+function canEvictUnhealthy(pod: Pod, budget: PodDisruptionBudget): boolean {
   const ready = (pod.status?.conditions ?? []).some((c: PodCondition) => c.type === "Ready" && c.status === "True");
   if (ready) return false;
   if (budget.spec?.unhealthyPodEvictionPolicy === "AlwaysAllow") return true;
@@ -126,12 +125,12 @@ function mergeDryRun(ctx: RequestContext, inBody: readonly string[]): boolean {
   return ctx.dryRun || inBody.length > 0;
 }
 
-const isTerminalOrDeleting = (pod: KubeObject): boolean =>
-  ["Succeeded", "Failed"].includes(pod.status?.phase) || pod.metadata.deletionTimestamp !== undefined;
+const isTerminalOrDeleting = (pod: Pod): boolean =>
+  ["Succeeded", "Failed"].includes(pod.status?.phase ?? "") || pod.metadata.deletionTimestamp !== undefined;
 /** Pods that do not run do not count. Source: canIgnorePDB. */
-const canIgnoreBudget = (pod: KubeObject): boolean => isTerminalOrDeleting(pod) || pod.status?.phase === "Pending";
+const canIgnoreBudget = (pod: Pod): boolean => isTerminalOrDeleting(pod) || pod.status?.phase === "Pending";
 
-const withVersionPrecondition = (options: EvictionOptions, pod: KubeObject): EvictionOptions => ({
+const withVersionPrecondition = (options: EvictionOptions, pod: Pod): EvictionOptions => ({
   ...options,
   preconditions: { ...options.preconditions, resourceVersion: pod.metadata.resourceVersion ?? "" },
 });
@@ -140,7 +139,7 @@ const withVersionPrecondition = (options: EvictionOptions, pod: KubeObject): Evi
 async function addConditionAndDeletePod(
   services: Services,
   ctx: RequestContext,
-  target: RequestTarget,
+  target: RequestTarget<Pod>,
   options: EvictionOptions,
 ): Promise<void> {
   let asked: EvictionOptions = options;

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { Namespace } from "../../../api/kinds/schema/api/core.v1.js";
 import { type DeleteParameters, deletionFinalizers } from "../delete.js";
 import { timestamp } from "../objects.js";
 import { checkPreconditions } from "./preconditions.js";
@@ -8,11 +8,11 @@ import type { ResourceHook } from "./types.js";
  * A namespace is deleted in two steps: the first DELETE marks it as Terminating. It is removed after the namespace
  * controller has deleted its objects and cleared spec.finalizers. Source: pkg/registry/core/namespace/storage.
  */
-export const namespaces: ResourceHook = {
+export const namespaces: ResourceHook<Namespace> = {
   beginDelete(current, options, _ctx, services) {
     checkPreconditions({ group: "", resource: "namespaces" }, current, options);
     if (current.metadata.deletionTimestamp) return isFinalized(current) ? undefined : { put: current };
-    const put: KubeObject = {
+    const put: Namespace = {
       ...current,
       metadata: {
         ...current.metadata,
@@ -26,12 +26,12 @@ export const namespaces: ResourceHook = {
   canDelete: isFinalized,
 };
 
-function isFinalized(object: KubeObject): boolean {
+function isFinalized(object: Namespace): boolean {
   return (object.spec?.finalizers?.length ?? 0) === 0;
 }
 
 /** For namespaces a missing option keeps a finalizer, and orphanDependents=false means foreground. */
-function finalizersOf(current: KubeObject, options: DeleteParameters): string[] | undefined {
+function finalizersOf(current: Namespace, options: DeleteParameters): string[] | undefined {
   if (options.orphanDependents !== undefined)
     return deletionFinalizers({}, current.metadata, {
       propagationPolicy: options.orphanDependents ? "Orphan" : "Foreground",

@@ -12,7 +12,7 @@ export function withPodCondition(
   const next: PodCondition = { ...condition, lastProbeTime: null as never, lastTransitionTime: now };
   const at = conditions.findIndex((c) => c.type === condition.type);
   if (at < 0) return [...conditions, next];
-  const was = conditions[at] as PodCondition;
+  const was = conditions[at];
   return conditions.map((c, i) =>
     i === at ? { ...next, lastTransitionTime: was.status === next.status ? was.lastTransitionTime : now } : c,
   );

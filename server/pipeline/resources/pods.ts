@@ -1,7 +1,8 @@
 import { storageKey } from "../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import { PODS } from "../../../api/kinds/resources.js";
+import type { Binding, Pod } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
-import { badRequest, bareError, conflict, notFound, unknownResource } from "../../errors.js";
+import { badRequest, bareError, conflict, notFound } from "../../errors.js";
 import { commit } from "../commit.js";
 import { admitBody } from "../connect.js";
 import { canonicalize, copyToEdit, objectResponse, timestamp } from "../objects.js";
@@ -13,16 +14,15 @@ import type { ResourceHook } from "./types.js";
 const BINDING = { group: "", resource: "pods/binding" };
 
 /** Source: pkg/registry/core/pod/storage. */
-export const pods: ResourceHook = { connect: { binding: bind, eviction: evict } };
+export const pods: ResourceHook<Pod> = { connect: { binding: bind, eviction: evict } };
 
 /**
  * POST to `bindings`, which is older than the subresource `binding`: the body contains the name, and system fields of
  * its metadata are cleared, as on every create. Source: LegacyBindingREST.
  */
-export const bindings: ResourceHook = {
+export const bindings: ResourceHook<Binding> = {
   async create(given, { kind, namespace }, ctx, services) {
-    const pod = services.kinds.find("", "v1", "pods");
-    if (!pod) throw unknownResource();
+    const pod = services.kinds.require(PODS);
     const { name = "" } = given.metadata;
     return bind(given, { kind: pod, namespace, name, subresource: "binding" }, ctx, services, {
       kind,
@@ -34,14 +34,14 @@ export const bindings: ResourceHook = {
 };
 
 /** Throws when a binding is invalid. */
-function checkBinding(body: KubeObject, name: string): void {
+function checkBinding(body: Binding, name: string): void {
   if ((body.metadata.name ?? "") !== name) throw badRequest("name in URL does not match name in Binding object");
   const findings: string[] = [];
   const { kind = "", name: node = "" } = body.target ?? {};
   if (kind !== "" && kind !== "Node")
     findings.push(`target.kind: Unsupported value: ${quote(kind)}: supported values: "Node", "<empty>"`);
   if (node === "") findings.push("target.name: Required value");
-  if (findings.length) throw bareError(findings.length === 1 ? (findings[0] as string) : `[${findings.join(", ")}]`);
+  if (findings.length) throw bareError(findings.length === 1 ? findings[0] : `[${findings.join(", ")}]`);
 }
 
 /**
@@ -49,11 +49,11 @@ function checkBinding(body: KubeObject, name: string): void {
  * Source: BindingREST.
  */
 export async function bind(
-  given: KubeObject,
-  target: RequestTarget,
+  given: Binding,
+  target: RequestTarget<Pod>,
   ctx: RequestContext,
   services: Services,
-  asked = target,
+  asked: RequestTarget = target,
 ): Promise<VerbResponse> {
   await commit(
     services,
@@ -107,5 +107,5 @@ export async function bind(
     metadata: {},
     status: "Success",
     code: 201,
-  } as KubeObject);
+  });
 }

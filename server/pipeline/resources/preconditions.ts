@@ -1,11 +1,11 @@
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import { conflict, type GroupResource } from "../../errors.js";
 import type { DeleteParameters } from "../delete.js";
 
 /** The same check as for other kinds, with the errors of registries that delete in two steps. */
 export function checkPreconditions(
   what: GroupResource,
-  { metadata }: KubeObject,
+  { metadata }: ApiObject,
   { preconditions = {} }: DeleteParameters,
 ): void {
   const refuse = (part: string, wanted: string, is = ""): void => {

@@ -5,10 +5,10 @@
  */
 
 import type { Kind } from "../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import { findUncoveredRules } from "../../../api/kinds/rbac/escalation.js";
 import { describeMissing, quoteAll } from "../../../api/kinds/rbac/rules.js";
-import type { PolicyRule, RoleRef } from "../../../api/kinds/schema/api/rbac.v1.js";
+import type { ClusterRole, PolicyRule, RoleBinding, RoleRef } from "../../../api/kinds/schema/api/rbac.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { quote } from "../../../api/machinery/field.js";
 import { aggregate, isPrivileged } from "../../auth/authorizer.js";
@@ -24,15 +24,15 @@ const FULL_AUTHORITY: readonly PolicyRule[] = [
   { verbs: ["*"], nonResourceURLs: ["*"] },
 ];
 
-type EscalationCheck = (
-  object: KubeObject,
-  old: KubeObject | undefined,
+type EscalationCheck<T> = (
+  object: T,
+  old: T | undefined,
   target: RequestTarget,
   ctx: RequestContext,
   services: DecisionServices,
 ) => void;
 
-const hook = (guard: EscalationCheck): ResourceHook => ({
+const hook = <T extends ApiObject>(guard: EscalationCheck<T>): ResourceHook<T> => ({
   authorizeCreate: (object, target, ctx, services) => {
     if (!ctx.trusted && !isPrivileged(ctx.user)) guard(object, undefined, target, ctx, services);
   },
@@ -43,7 +43,7 @@ const hook = (guard: EscalationCheck): ResourceHook => ({
 });
 
 /** The garbage collector may always change finalizers and owner references. Source: IsOnlyMutatingGCFields. */
-function isOnlyMutatingGCFields(object: KubeObject, old: KubeObject): boolean {
+function isOnlyMutatingGCFields(object: ApiObject, old: ApiObject): boolean {
   const { ownerReferences, finalizers, managedFields } = old.metadata;
   return semanticEqual(
     { ...object, metadata: { ...object.metadata, selfLink: undefined, ownerReferences, finalizers, managedFields } },
@@ -51,7 +51,7 @@ function isOnlyMutatingGCFields(object: KubeObject, old: KubeObject): boolean {
   );
 }
 
-const guardRole: EscalationCheck = (object, old, target, ctx, services) => {
+const guardRole: EscalationCheck<ClusterRole> = (object, old, target, ctx, services) => {
   const { kind, namespace, name } = target;
   const escalate = {
     user: ctx.user,
@@ -73,10 +73,10 @@ const guardRole: EscalationCheck = (object, old, target, ctx, services) => {
     );
 };
 
-const isAggregated = (role: KubeObject | undefined): boolean =>
+const isAggregated = (role: ClusterRole | undefined): boolean =>
   (role?.aggregationRule?.clusterRoleSelectors?.length ?? 0) > 0;
 
-const guardBinding: EscalationCheck = (object, _old, target, ctx, services) => {
+const guardBinding: EscalationCheck<RoleBinding> = (object, _old, target, ctx, services) => {
   const { kind, namespace } = target;
   const ref: RoleRef = object.roleRef;
   const resource = ({ ClusterRole: "clusterroles", Role: "roles" } as Readonly<Record<string, string>>)[ref.kind];
@@ -100,7 +100,7 @@ const guardBinding: EscalationCheck = (object, _old, target, ctx, services) => {
 
 function confirmNoEscalation(
   rules: readonly PolicyRule[],
-  object: KubeObject,
+  object: ApiObject,
   { kind, namespace }: RequestTarget,
   ctx: RequestContext,
   services: DecisionServices,

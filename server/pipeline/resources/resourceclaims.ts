@@ -4,13 +4,15 @@
  * pkg/registry/resource/resourceclaim/strategy.go.
  */
 import { internalEqual } from "../../../api/kinds/core/pod/internal.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import { NAMESPACES } from "../../../api/kinds/resources.js";
 import type {
   AllocatedDeviceStatus,
   AllocationResult,
   DeviceRequest,
   DeviceRequestAllocationResult,
+  ResourceClaim,
   ResourceClaimStatus,
+  ResourceClaimTemplate,
 } from "../../../api/kinds/schema/api/resource.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { type FieldError, forbidden, internal } from "../../../api/machinery/field.js";
@@ -18,7 +20,7 @@ import { nameIsDNSSubdomain } from "../../../api/machinery/names.js";
 import type { ResourceAttributes } from "../../auth/authorizer.js";
 import { forbiddenStatusError } from "../../auth/forbidden.js";
 import { splitServiceAccountUsername } from "../../auth/impersonation.js";
-import { lookupObject, NAMESPACES } from "../admission/lookup.js";
+import { lookupObject } from "../admission/lookup.js";
 import type { DecisionServices, RequestContext, RequestTarget, UserInfo } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
@@ -100,9 +102,7 @@ function allocatedNode(allocation: AllocationResult | undefined): string {
   const [term] = terms;
   const [field] = term?.matchFields ?? [];
   if (terms.length !== 1 || term?.matchExpressions?.length || term?.matchFields?.length !== 1) return "";
-  return field?.key === "metadata.name" && field.operator === "In" && field.values?.length === 1
-    ? (field.values[0] as string)
-    : "";
+  return field?.key === "metadata.name" && field.operator === "In" && field.values?.length === 1 ? field.values[0] : "";
 }
 
 /** Whether the account runs on that node, as its token says. */
@@ -142,8 +142,8 @@ function authorizeDeviceStatus(
 }
 
 function validateStatusUpdate(
-  object: KubeObject,
-  old: KubeObject,
+  object: ResourceClaim,
+  old: ResourceClaim,
   target: RequestTarget,
   ctx: RequestContext,
   services: DecisionServices,
@@ -169,14 +169,14 @@ function validateStatusUpdate(
   ];
 }
 
-export const resourceClaims: ResourceHook = {
+export const resourceClaims: ResourceHook<ResourceClaim> = {
   validate(object, old, target, ctx, services) {
     if (!old) return validateAdminAccess(adminRequest(object.spec?.devices?.requests), target, services);
     return target.subresource === "status" ? validateStatusUpdate(object, old, target, ctx, services) : [];
   },
 };
 
-export const resourceClaimTemplates: ResourceHook = {
+export const resourceClaimTemplates: ResourceHook<ResourceClaimTemplate> = {
   validate: (object, old, target, _, services) =>
     old ? [] : validateAdminAccess(adminRequest(object.spec?.spec?.devices?.requests), target, services),
 };

@@ -2,7 +2,8 @@
  * Cluster IPs: the addresses in the networks of ServiceCIDRs. Only single-stack IPv4.
  * Source: pkg/registry/core/service/ipallocator (cidrallocator.go, ipallocator.go).
  */
-import type { KubeObject } from "../../../api/kinds/object.js";
+
+import type { ServiceCIDR } from "../../../api/kinds/schema/api/networking.v1.js";
 import { cidrText, parseCIDRSloppy, parseIPSloppy } from "../../../api/machinery/ip.js";
 
 /** An IPv4 network for cluster IPs; several ServiceCIDRs may contain it. Addresses are numbers. */
@@ -44,9 +45,9 @@ const staticBand = (size: number): number => (size <= 16 ? 0 : Math.min(256, Mat
  * A ServiceCIDR provides addresses unless its Ready condition is false, or it is being deleted. Source: isReady,
  * syncAllocators.
  */
-function isReady(object: KubeObject): boolean {
+function isReady(object: ServiceCIDR): boolean {
   if (object.metadata.deletionTimestamp) return false;
-  const conditions: readonly { type?: string; status?: string }[] = object.status?.conditions ?? [];
+  const conditions = object.status?.conditions ?? [];
   const ready = conditions.find((condition) => condition.type === "Ready");
   return ready === undefined || ready.status === "True";
 }
@@ -55,10 +56,10 @@ function isReady(object: KubeObject): boolean {
  * The IPv4 networks of these ServiceCIDRs, without duplicates, in order; a network is ready if one of its ServiceCIDRs
  * is.
  */
-export function addressRanges(serviceCIDRs: readonly KubeObject[]): AddressRange[] {
+export function addressRanges(serviceCIDRs: readonly ServiceCIDR[]): AddressRange[] {
   const out = new Map<string, AddressRange>();
   for (const object of serviceCIDRs) {
-    for (const text of (object.spec?.cidrs ?? []) as string[]) {
+    for (const text of object.spec?.cidrs ?? []) {
       const cidr = parseCIDRSloppy(text);
       if (cidr?.bits !== 32) continue;
       const ready = isReady(object) || (out.get(text)?.ready ?? false);
@@ -111,7 +112,7 @@ export function pickFreeAddress(
   const ready = ranges.filter((range) => range.ready);
   const start = ready.length > 1 ? Math.floor(random() * ready.length) : 0;
   for (let i = 0; i < ready.length; i++) {
-    const found = pickFreeAddressInRange(ready[(start + i) % ready.length] as AddressRange, taken, random);
+    const found = pickFreeAddressInRange(ready[(start + i) % ready.length], taken, random);
     if (found !== undefined) return found;
   }
   return undefined;

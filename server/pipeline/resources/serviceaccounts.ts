@@ -2,13 +2,15 @@
  * POST serviceaccounts/NAME/token: a token for an account. Source: pkg/registry/core/serviceaccount/storage/token.go.
  */
 import { tokenRequest } from "../../../api/kinds/authentication/tokenrequest/index.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
-import type { BoundObjectReference, TokenRequestSpec } from "../../../api/kinds/schema/api/authentication.v1.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
+import type { TypedResource } from "../../../api/kinds/resources.js";
+import { NODES, PODS, SECRETS, SERVICE_ACCOUNTS } from "../../../api/kinds/resources.js";
+import type { BoundObjectReference, TokenRequest } from "../../../api/kinds/schema/api/authentication.v1.js";
 import { quote, invalid as wrong } from "../../../api/machinery/field.js";
 import { type BoundObjects, getPodNode } from "../../auth/serviceaccounts/claims.js";
 import type { TokenIssuer } from "../../auth/serviceaccounts/index.js";
 import { badRequest, conflict, invalid, notFound } from "../../errors.js";
-import { lookupObject, NODES } from "../admission/lookup.js";
+import { lookupObject } from "../admission/lookup.js";
 import type { AdmissionAttributes } from "../admission/types.js";
 import { decideWithoutWrite } from "../deciding.js";
 import { trackUpdate } from "../managed-fields.js";
@@ -21,13 +23,13 @@ const SUBJECT = { group: tokenRequest.group, kind: tokenRequest.kind };
 
 export const serviceAccounts = (tokens: TokenIssuer): ResourceHook => ({
   connect: {
-    token: (body, target, ctx, services) =>
+    token: (body: TokenRequest, target, ctx, services) =>
       decideWithoutWrite(services, (deciding) => createToken(copyToEdit(body), target, ctx, deciding, tokens)),
   },
 });
 
 function createToken(
-  given: KubeObject,
+  given: TokenRequest,
   target: RequestTarget,
   ctx: RequestContext,
   services: DecisionServices,
@@ -54,12 +56,12 @@ function createToken(
   dedupOwnerReferences(request, ctx, true);
 
   const { metadata } = request;
-  const spec = request.spec as TokenRequestSpec;
+  const spec = request.spec;
   if (metadata.name && metadata.name !== name)
     throw invalid(SUBJECT, name, [
       wrong("metadata.name", metadata.name, "must match the service account name if specified"),
     ]);
-  const account = find(services, "serviceaccounts", namespace, name);
+  const account = find(services, SERVICE_ACCOUNTS, namespace, name);
   const { uid } = account.metadata;
   if (metadata.uid && metadata.uid !== uid)
     throw conflict(
@@ -83,10 +85,15 @@ function createToken(
   return objectResponse(201, canonicalize(tokenRequest, request));
 }
 
-function find(services: DecisionServices, resource: string, namespace: string, name: string): KubeObject {
+function find<T extends ApiObject>(
+  services: DecisionServices,
+  resource: TypedResource<T>,
+  namespace: string,
+  name: string,
+): T {
   if (name === "") throw badRequest("Name parameter required.");
-  const object = lookupObject(services, { group: "", version: "v1", resource }, name, namespace);
-  if (!object) throw notFound({ group: "", resource }, name);
+  const object = lookupObject(services, resource, name, namespace);
+  if (!object) throw notFound(resource, name);
   return object;
 }
 
@@ -100,7 +107,7 @@ function resolveBoundObject(
   if (more.length > 0) return resolveBoundObject({ kind, name, uid }, target, services);
   const bound = group === "" ? getBoundObject(kind, name, target, services) : undefined;
   if (!bound) throw badRequest(`cannot bind token to object of type ${group}/${version}, Kind=${kind}`);
-  const [object] = Object.values(bound) as [KubeObject];
+  const [object] = Object.values(bound) as [ApiObject];
   const { uid: actual } = object.metadata;
   if (uid && uid !== actual)
     throw conflict(
@@ -117,10 +124,10 @@ function getBoundObject(
   { namespace, name: account }: RequestTarget,
   services: DecisionServices,
 ): BoundObjects | undefined {
-  if (kind === "Secret") return { secret: find(services, "secrets", namespace, name) };
-  if (kind === "Node") return { node: find(services, "nodes", "", name) };
+  if (kind === "Secret") return { secret: find(services, SECRETS, namespace, name) };
+  if (kind === "Node") return { node: find(services, NODES, "", name) };
   if (kind !== "Pod") return undefined;
-  const pod = find(services, "pods", namespace, name);
+  const pod = find(services, PODS, namespace, name);
   if (pod.spec.serviceAccountName !== account)
     throw badRequest(
       `cannot bind token for serviceaccount ${quote(account)} to pod running with different serviceaccount name.`,

@@ -12,11 +12,13 @@ import {
 import type { PartialServiceSpec } from "../../../api/kinds/core/service/types.js";
 import { apiVersionOf, type Kind, storageKey, storagePrefix } from "../../../api/kinds/kind.js";
 import { addressName, addressObject } from "../../../api/kinds/networking/ipaddress/allocation.js";
-import type { KubeObject, ManagedFieldsEntry } from "../../../api/kinds/object.js";
-import type { ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
+import type { ManagedFieldsEntry } from "../../../api/kinds/object.js";
+import { SERVICE_CIDRS, SERVICES } from "../../../api/kinds/resources.js";
+import type { Service, ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
+import type { IPAddress, ServiceCIDR } from "../../../api/kinds/schema/api/networking.v1.js";
 import { invalid as invalidField, quote } from "../../../api/machinery/field.js";
 import { bareError, internalError, invalid } from "../../errors.js";
-import { lookupObjects, SERVICE_CIDRS, SERVICES } from "../admission/lookup.js";
+import { lookupObjects } from "../admission/lookup.js";
 import { commitInTransaction } from "../commit.js";
 import { remove } from "../delete.js";
 import { trackUpdate } from "../managed-fields.js";
@@ -54,7 +56,7 @@ const SUBJECT = { group: "", kind: "Service" };
  * Single-stack IPv4.
  * Source: pkg/registry/core/service/storage (alloc.go, storage.go).
  */
-export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHook {
+export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHook<Service> {
   const take = createIpAddressWriter();
   return {
     restoreHiddenFields: withTrafficPolicy,
@@ -81,7 +83,7 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
       if (!kind) return;
       const before = getClusterIPs(old);
       const after = getClusterIPs(now);
-      for (const address of after) if (!before.includes(address)) take(kind, address, now as KubeObject, services);
+      for (const address of after) if (!before.includes(address)) take(kind, address, now as Service, services);
       for (const address of before) if (!after.includes(address)) release(kind, address, services);
     },
     // the name may be taken again before the endpoints controller gets to it (storage.afterDelete)
@@ -97,8 +99,8 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
  * Nothing is routed to an external name, so reads show no policy. An invalid one stays, for validation to report.
  * Source: storage.defaultOnReadInternalTrafficPolicy.
  */
-function hideTrafficPolicy({ spec }: KubeObject): void {
-  if (spec?.type === "ExternalName" && ["Cluster", "Local"].includes(spec.internalTrafficPolicy))
+function hideTrafficPolicy({ spec }: Service): void {
+  if (spec?.type === "ExternalName" && ["Cluster", "Local"].includes(spec.internalTrafficPolicy ?? ""))
     spec.internalTrafficPolicy = undefined;
 }
 
@@ -107,7 +109,7 @@ function hideTrafficPolicy({ spec }: KubeObject): void {
  * out: until the next PUT, which thereby takes it away from who owned it. Source:
  * storage.defaultOnReadInternalTrafficPolicy.
  */
-function withTrafficPolicy(current: KubeObject): KubeObject {
+function withTrafficPolicy(current: Service): Service {
   const { spec, metadata } = current;
   if (spec?.type !== "ExternalName" || !metadata.managedFields?.some(({ fieldsV1 }) => ownsTrafficPolicy(fieldsV1)))
     return current;
@@ -115,10 +117,10 @@ function withTrafficPolicy(current: KubeObject): KubeObject {
 }
 
 const ownsTrafficPolicy = (fields: ManagedFieldsEntry["fieldsV1"]): boolean =>
-  Object.hasOwn((fields?.["f:spec"] ?? {}) as object, "f:internalTrafficPolicy");
+  Object.hasOwn(fields?.["f:spec"] ?? {}, "f:internalTrafficPolicy");
 
 /** The addresses a Service holds; none for headless and external ones. */
-export function getClusterIPs(service: KubeObject | undefined): readonly string[] {
+export function getClusterIPs(service: Service | undefined): readonly string[] {
   const spec: PartialServiceSpec = service?.spec ?? {};
   if (spec.type === "ExternalName" || spec.clusterIPs?.[0] === "None") return [];
   return (spec.clusterIPs ?? []).filter((address) => address !== "");
@@ -131,7 +133,7 @@ const LOOPBACK = {
   fieldManager: "kube-apiserver",
 };
 
-type IpAddressWriter = (kind: Kind, address: string, service: KubeObject, services: DecisionServices) => void;
+type IpAddressWriter = (kind: Kind, address: string, service: Service, services: DecisionServices) => void;
 
 /** Writes the IPAddress of an address. Who owns its fields is worked out for the first and is the same for all. */
 function createIpAddressWriter(): IpAddressWriter {
@@ -152,7 +154,7 @@ function createIpAddressWriter(): IpAddressWriter {
       const { manager, operation, apiVersion, ...rest } = owned;
       const managedFields = [{ manager, operation, apiVersion, time, ...rest }];
       // as Go orders the fields, so that there is nothing left to bring into form
-      const object: KubeObject = {
+      const object: IPAddress = {
         kind: kind.kind,
         apiVersion: apiVersionOf(kind),
         metadata: { name, uid: services.uid(), creationTimestamp: time, labels, managedFields },
@@ -188,14 +190,14 @@ class ServiceAllocation {
   constructor(
     private readonly ranges: ServiceRanges,
     private readonly services: DecisionServices,
-    object: KubeObject,
+    object: Service,
     private readonly ctx: RequestContext,
   ) {
     this.object = object;
     this.spec = object.spec ??= {};
     this.name = object.metadata.name ?? "";
   }
-  private readonly object: KubeObject;
+  private readonly object: Service;
 
   private refuse(field: string, value: unknown, why: string): Error {
     return invalid(SUBJECT, this.name, [invalidField(field, value, why)]);
@@ -209,7 +211,7 @@ class ServiceAllocation {
     return (address) => this.services.store.get(prefix + address) !== undefined;
   }
 
-  families(old: KubeObject | undefined): void {
+  families(old: Service | undefined): void {
     const errors = initIPFamilies(this.object, old, ["IPv4"]);
     if (errors.length) throw invalid(SUBJECT, this.name, errors);
   }
@@ -217,7 +219,7 @@ class ServiceAllocation {
   clusterIP(): void {
     const { spec } = this;
     if (spec.type === "ExternalName" || spec.clusterIPs?.[0] === "None" || spec.clusterIP === "None") return;
-    const isDefault = (object: KubeObject): boolean => object.metadata.name === DEFAULT_SERVICE_CIDR;
+    const isDefault = (object: ServiceCIDR): boolean => object.metadata.name === DEFAULT_SERVICE_CIDR;
     const cidrs = lookupObjects(this.services, SERVICE_CIDRS);
     const ranges = addressRanges([...cidrs.filter(isDefault), ...cidrs.filter((object) => !isDefault(object))]);
     const wanted = spec.clusterIPs?.[0] ?? "";

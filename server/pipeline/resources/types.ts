@@ -1,5 +1,5 @@
-import type { Kind } from "../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { Kind, KindHook } from "../../../api/kinds/kind.js";
+import type { ApiObject } from "../../../api/kinds/object.js";
 import type { FieldError } from "../../../api/machinery/field.js";
 import type { DeleteParameters } from "../delete.js";
 import type { Selection } from "../selection.js";
@@ -28,49 +28,37 @@ export interface ComputedQuery {
  * with `DecisionServices` are part of the decision, between admission and the strategy: synchronous, with the latest
  * state. They throw ApiErrors.
  */
-export interface ResourceHook {
+export interface ResourceHook<T extends ApiObject = ApiObject> {
   /** Further authorization of a create, because roles and bindings grant rights. Runs before a name is generated. */
-  authorizeCreate?(object: KubeObject, target: RequestTarget, ctx: RequestContext, services: DecisionServices): void;
+  authorizeCreate?(object: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): void;
   /** The same for an update; `old` is shared. */
-  authorizeUpdate?(
-    object: KubeObject,
-    old: KubeObject,
-    target: RequestTarget,
-    ctx: RequestContext,
-    services: DecisionServices,
-  ): void;
+  authorizeUpdate?(object: T, old: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): void;
   /**
    * For kinds that are not stored (with the verb create only): the answer to a POST. The object is defaulted and
    * admitted, and may be edited.
    */
-  answer?(object: KubeObject, target: RequestTarget, ctx: RequestContext, services: DecisionServices): KubeObject;
+  answer?(object: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): T;
   /** The current objects of a computed kind: all, or only the selected ones. */
-  computed?(query: ComputedQuery): readonly KubeObject[];
+  computed?(query: ComputedQuery): readonly T[];
   /**
    * For a POST on a kind that is not stored: acts and returns the answer. `object` is decoded and has its namespace.
    */
-  create?(object: KubeObject, target: RequestTarget, ctx: RequestContext, services: Services): Promise<VerbResponse>;
+  create?(object: T, target: RequestTarget, ctx: RequestContext, services: Services): Promise<VerbResponse>;
   /** Runs before a deletion by name (not for collections), and may refuse it, whether or not the object exists. */
   beforeDelete?(target: RequestTarget): void;
   /**
    * The stored object for a change, where upstream's storage contains fields that reads do not show. Returns a new
    * object, or `current` itself.
    */
-  restoreHiddenFields?(current: KubeObject): KubeObject;
+  restoreHiddenFields?(current: T): T;
   /** Runs before a new object is prepared and validated. May edit it. */
-  beginCreate?(object: KubeObject, ctx: RequestContext, services: DecisionServices): void;
+  beginCreate?(object: T, ctx: RequestContext, services: DecisionServices): void;
   /** Runs before a changed object is prepared and validated; `subresource` is "" for the object itself. May edit it. */
-  beginUpdate?(
-    object: KubeObject,
-    old: KubeObject,
-    subresource: string,
-    ctx: RequestContext,
-    services: DecisionServices,
-  ): void;
+  beginUpdate?(object: T, old: T, subresource: string, ctx: RequestContext, services: DecisionServices): void;
   /** Further findings of the strategy's validation, which come first; `old` is set on updates. */
   validate?(
-    object: KubeObject,
-    old: KubeObject | undefined,
+    object: T,
+    old: T | undefined,
     target: RequestTarget,
     ctx: RequestContext,
     services: DecisionServices,
@@ -79,32 +67,35 @@ export interface ResourceHook {
    * Further writes in the same commit, before the object's own. `now` is absent on deletions. Not called for dry runs
    * and unchanged objects.
    */
-  writeRelated?(old: KubeObject | undefined, now: KubeObject | undefined, services: DecisionServices): void;
+  writeRelated?(old: T | undefined, now: T | undefined, services: DecisionServices): void;
   /**
    * Replaces the generic deletion: returns the object to store instead (the current object to leave it unchanged), or
    * undefined for the generic deletion. `options`: as admission plugins get them.
    */
   beginDelete?(
-    current: KubeObject,
+    current: T,
     options: DeleteParameters,
     ctx: RequestContext,
     services: DecisionServices,
-  ): { readonly put: KubeObject; readonly options?: DeleteParameters } | undefined;
+  ): { readonly put: T; readonly options?: DeleteParameters } | undefined;
   /**
    * Runs after an object was removed (not for dry runs). The client does not get its errors, because the object is
    * already gone.
    */
-  afterDelete?(object: KubeObject, ctx: RequestContext, services: Services): Promise<void>;
+  afterDelete?(object: T, ctx: RequestContext, services: Services): Promise<void>;
   /**
    * Whether an object that is being deleted, without finalizers, may be removed (for namespaces spec.finalizers must be
    * empty too).
    */
-  canDelete?(object: KubeObject): boolean;
+  canDelete?(object: T): boolean;
   /** The functions for a POST to subresources that are not views, by name. */
   readonly connect?: Readonly<
     Record<
       string,
-      (body: KubeObject, target: RequestTarget, ctx: RequestContext, services: Services) => Promise<VerbResponse>
+      KindHook<
+        [body: ApiObject, target: RequestTarget<T>, ctx: RequestContext, services: Services],
+        Promise<VerbResponse>
+      >
     >
   >;
 }

@@ -13,16 +13,16 @@ import { secret } from "../../../api/kinds/core/secret/index.js";
 import { serviceAccount } from "../../../api/kinds/core/serviceaccount/index.js";
 import { endpointSlice } from "../../../api/kinds/discovery/endpointslice/index.js";
 import type { Kind } from "../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { storageClass } from "../../../api/kinds/storage/storageclass/index.js";
 import type { FieldError } from "../../../api/machinery/field.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const ctx = { now: Date.parse("2024-05-01T00:00:00.250Z"), user: "test" };
 const text = (list: readonly FieldError[]): string[] => list.map((e) => `${e.field}: ${e.message}`);
 
 /** An object as it is after decoding, defaults and the create strategy. */
-function made(kind: Kind, rest: Record<string, unknown>, meta: Partial<KubeObject["metadata"]> = {}): KubeObject {
-  const object: KubeObject = {
+function made(kind: Kind, rest: Record<string, unknown>, meta: Partial<Fixture["metadata"]> = {}): Fixture {
+  const object: Fixture = {
     metadata: { name: "x", resourceVersion: "1", ...(kind.namespaced ? { namespace: "n" } : {}), ...meta },
     ...structuredClone(rest),
   };
@@ -30,9 +30,9 @@ function made(kind: Kind, rest: Record<string, unknown>, meta: Partial<KubeObjec
   kind.prepareForCreate?.(object, ctx);
   return object;
 }
-const findings = (kind: Kind, rest: Record<string, unknown>, meta: Partial<KubeObject["metadata"]> = {}): string[] =>
+const findings = (kind: Kind, rest: Record<string, unknown>, meta: Partial<Fixture["metadata"]> = {}): string[] =>
   text(kind.validate?.(made(kind, rest, meta)) ?? []);
-function updated(kind: Kind, old: KubeObject, change: (object: KubeObject) => void): string[] {
+function updated(kind: Kind, old: Fixture, change: (object: Fixture) => void): string[] {
   const object = structuredClone(old);
   change(object);
   kind.defaults?.(object);
@@ -56,7 +56,7 @@ describe("ConfigMap and Secret", () => {
 
   it("immutable means the flag and the data", () => {
     const old = made(configMap, { immutable: true, data: { a: "1" } });
-    const change = (o: KubeObject): void => {
+    const change = (o: Fixture): void => {
       o.data.a = "2";
       delete o.immutable;
     };
@@ -214,7 +214,7 @@ describe("volumes", () => {
 
   it("a claim gets its volume once, and its default class late", () => {
     const old = made(persistentVolumeClaim, { spec: { ...claim, storageClassName: undefined } });
-    const bind = (o: KubeObject): void => {
+    const bind = (o: Fixture): void => {
       o.spec.volumeName = "v";
       o.spec.storageClassName = "late";
     };
@@ -299,7 +299,7 @@ describe("nodes, events, endpoints, leases, limits", () => {
   it("a node's pod range and provider are written once", () => {
     const old = made(node, { spec: { podCIDR: "10.1.0.0/24", providerID: "a" } });
     expect(old.spec.podCIDRs).toEqual(["10.1.0.0/24"]);
-    const change = (o: KubeObject): void => {
+    const change = (o: Fixture): void => {
       o.spec = { podCIDR: "10.2.0.0/24", providerID: "b" };
     };
     expect(updated(node, old, change)).toEqual([
@@ -333,7 +333,7 @@ describe("nodes, events, endpoints, leases, limits", () => {
         reportingComponent: "a/b",
       }),
     ).toEqual(["reportingInstance: Required value", "action: Required value", "reason: Required value"]);
-    expect(event.selectable?.source?.({ metadata: {}, reportingComponent: "r" })).toBe("r");
+    expect(event.selectable?.source?.({ metadata: {}, reportingComponent: "r" } as Fixture)).toBe("r");
   });
 
   it("endpoint addresses have to make sense", () => {

@@ -5,13 +5,13 @@ import {
   patchAllocatedValues,
   service,
 } from "../../../api/kinds/core/service/index.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import type { FieldError } from "../../../api/machinery/field.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const ctx = { now: 0, user: "test" };
 const text = (list: readonly FieldError[]): string[] => list.map((e) => `${e.field}: ${e.message}`);
-const of = (spec: Record<string, unknown>): KubeObject => {
-  const object: KubeObject = {
+const of = (spec: Record<string, unknown>): Fixture => {
+  const object: Fixture = {
     metadata: { name: "s", namespace: "n", resourceVersion: "1" },
     spec: structuredClone(spec),
   };
@@ -103,7 +103,7 @@ describe("Service", () => {
 
   it("an update keeps what was allocated, and never exchanges the address", () => {
     const old = of({ type: "NodePort", ports: [{ ...port, nodePort: 30001 }], clusterIP: "10.0.0.5" });
-    const object: KubeObject = { metadata: { ...old.metadata }, spec: { type: "NodePort", ports: [{ ...port }] } };
+    const object: Fixture = { metadata: { ...old.metadata }, spec: { type: "NodePort", ports: [{ ...port }] } };
     service.defaults?.(object);
     patchAllocatedValues(object, old);
     normalizeClusterIPs(object, old);

@@ -1,8 +1,8 @@
 /** Kinds by table: an object is given its defaults and prepared as the pipeline does, then judged. */
 
 import type { Kind } from "../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import type { FieldError } from "../../../api/machinery/field.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const ctx = { now: Date.parse("2026-01-02T03:04:05Z"), user: "test" };
 type Fields = Readonly<Record<string, unknown>>;
@@ -10,9 +10,9 @@ type Fields = Readonly<Record<string, unknown>>;
 export const texts = (errors: readonly FieldError[]): string[] => errors.map((e) => `${e.field}: ${e.message}`);
 
 /** An object of a kind with defaults, as a client may have sent it. */
-export function made(kind: Kind, fields: Fields, metadata: Fields = {}): KubeObject {
+export function made(kind: Kind, fields: Fields, metadata: Fields = {}): Fixture {
   const { ...rest } = structuredClone(fields);
-  const object: KubeObject = {
+  const object: Fixture = {
     metadata: { name: "x", ...(kind.namespaced ? { namespace: "n" } : {}), resourceVersion: "1", ...metadata },
     ...rest,
   };
@@ -29,7 +29,7 @@ export const onUpdate = (kind: Kind, old: Fields, fields: Fields): string[] =>
   texts(kind.validateUpdate?.(made(kind, fields), made(kind, old)) ?? []);
 
 /** The object after PUT's preparation. */
-export function updated(kind: Kind, old: Fields, fields: Fields, metadata?: Fields): KubeObject {
+export function updated(kind: Kind, old: Fields, fields: Fields, metadata?: Fields): Fixture {
   const object = made(kind, fields, metadata);
   kind.prepareForUpdate?.(object, made(kind, old, metadata), ctx);
   return object;

@@ -8,6 +8,7 @@ import {
   type RemoteInformersOptions,
 } from "../../../client/remote/index.js";
 import { createTransport, type RestTransport } from "../../../client/remote/transport.js";
+import type { Fixture } from "../../support/fixture.js";
 import { nameOf } from "../contract.js";
 import { cut, type FakeAnswer, type FakeServer, FakeWatch, fakeServer, json, list, map, status, text } from "./fake.js";
 
@@ -46,7 +47,7 @@ describe("informers of a server that fails", () => {
       report: (error) => troubles.push(error.message),
       ...options,
     });
-    const informer = informers.informer(MAPS);
+    const informer = informers.informer<Fixture>(MAPS);
     informer.handle({
       add: (o) => seen.push(`+${nameOf(o)}${o.metadata.resourceVersion}`),
       update: (o, old) => seen.push(`${nameOf(o)}${old.metadata.resourceVersion}→${o.metadata.resourceVersion}`),
@@ -265,11 +266,11 @@ describe("informers of a server that fails", () => {
     fake.next(list(5, [map("a", 2), map("b", 3)]), watch.answer);
     const informer = start();
     await told("+a2", "+b3");
-    const maps = createRemoteClient(server, { informers }).resource(MAPS);
+    const maps = createRemoteClient(server, { informers }).resource<Fixture>(MAPS);
     fake.next(json(map("a", 8, { data: { k: "8" } })), json(map("c", 9)));
     await maps.modify("default", "a", (now) => ({ ...now, data: { k: "8" } }));
     await maps.create("default", { metadata: { name: "c" } });
-    expect(informer.get("default", "a")?.data.k).toBe("8");
+    expect((informer.get("default", "a") as Fixture)?.data.k).toBe("8");
     await told("a2→8", "+c9");
     // earlier states, the write itself, and then what came after it
     watch.send(
@@ -318,7 +319,7 @@ describe("informers of a server that fails", () => {
     const maps = start({ selections, pause });
     const shown: string[] = [];
     informers
-      .informer(PODS)
+      .informer<Fixture>(PODS)
       .handle({ add: (o) => shown.push(`${nameOf(o)} ${maps.list(o.metadata.namespace).map(nameOf)}`) });
     fake.next(
       json({
@@ -335,13 +336,15 @@ describe("informers of a server that fails", () => {
       ["p a", "r "],
       expect.not.arrayContaining(["/api/v1/namespaces/real/configmaps"]),
     ]);
-    expect(informers.informer(PODS).get("default", "p")?.metadata.managedFields).toEqual([{ manager: "m", time: "t" }]);
+    expect(informers.informer<Fixture>(PODS).get("default", "p")?.metadata.managedFields).toEqual([
+      { manager: "m", time: "t" },
+    ]);
     await eventually(() => expect(fake.asked).toHaveLength(4));
     expect(
       String(fake.asked.find(({ path, query }) => path === "/api/v1/pods" && query.get("watch"))?.query),
     ).toContain("fieldSelector=spec.nodeName%21%3D");
     pods.send(["DELETED", pod("p", "default", 6)]);
-    await eventually(() => expect(informers.informer(PODS).list()).toHaveLength(1));
+    await eventually(() => expect(informers.informer<Fixture>(PODS).list()).toHaveLength(1));
     expect(maps.list()).toHaveLength(1);
     later();
     await eventually(() => expect(maps.list()).toEqual([]));

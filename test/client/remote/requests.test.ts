@@ -4,6 +4,7 @@ import { isAlreadyExists, isConflict, isNotFound, type ResourceClient } from "..
 import { createRemoteClient } from "../../../client/remote/index.js";
 import { createTransport, type RestTransport } from "../../../client/remote/transport.js";
 import { refusal } from "../../server/pipeline/world.js";
+import type { Fixture } from "../../support/fixture.js";
 import { cut, type FakeServer, fakeServer, json, list, map, status, text } from "./fake.js";
 
 const MAPS = { group: "", version: "v1", resource: "configmaps" };
@@ -18,7 +19,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
   beforeAll(async () => {
     fake = await fakeServer();
     server = createTransport({ url: fake.url, proxy: false });
-    maps = createRemoteClient(server, { pause }).as("anybody", "tester").resource(MAPS);
+    maps = createRemoteClient(server, { pause }).as("anybody", "tester").resource<Fixture>(MAPS);
   });
   beforeEach(() => {
     pauses.length = 0;
@@ -33,7 +34,9 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
   it("say who asks, about what, and what is sent", async () => {
     fake.next(json(map("a", 2)), json({ kind: "Status", metadata: {}, status: "Success" }));
     await maps.create("default", { metadata: { name: "a" } });
-    await createRemoteClient(server).resource(ROLES).delete("", "system:a b", { dryRun: true, gracePeriodSeconds: 0 });
+    await createRemoteClient(server)
+      .resource<Fixture>(ROLES)
+      .delete("", "system:a b", { dryRun: true, gracePeriodSeconds: 0 });
     const [created, deleted] = fake.asked;
     expect([
       created.headers["user-agent"],
@@ -89,7 +92,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
       (_, response) =>
         void response.write(bytes.subarray(0, middle), () => setImmediate(() => response.end(bytes.subarray(middle)))),
     );
-    expect((await maps.get("default", "a")).data.k).toBe("한");
+    expect(((await maps.get("default", "a")) as Fixture).data.k).toBe("한");
   });
 
   it("reject with the server's Status, and with client-go's where there is none", async () => {
@@ -150,7 +153,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     const [leases, nodes] = [
       { ...MAPS, group: "coordination.k8s.io", resource: "leases" },
       { ...MAPS, resource: "nodes" },
-    ].map((ref) => client.resource(ref));
+    ].map((ref) => client.resource<Fixture>(ref));
     fake.next(json(map("a", 3)), json(map("a", 3)), json(map("a", 3)), list(3, []));
     await leases.update("default", map("a", 2));
     await nodes.updateStatus("", map("a", 2));
@@ -182,7 +185,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     const few = createRemoteClient(server, { atOnce: 2 });
     const names = ["a", "b", "c"];
     const answers = [{ ...MAPS, resource: "events" }, MAPS].flatMap((ref) =>
-      names.map((name) => few.resource(ref).get("default", name)),
+      names.map((name) => few.resource<Fixture>(ref).get("default", name)),
     );
     while (fake.asked.length < 3) await new Promise(setImmediate);
     // a fourth request would have come by the time that another client's is there

@@ -15,7 +15,7 @@ interface Workloads {
   readonly damage: Step;
 }
 
-export interface Fixture {
+export interface KindFixture {
   /** The cluster for one test. */
   open(): Promise<Target>;
   stop(): Promise<void>;
@@ -25,7 +25,7 @@ export interface ClusterKind {
   readonly name: string;
   /** Whether it can have workloads from before a fork, restart or restore. */
   readonly inherits: boolean;
-  start(workloads: Workloads): Promise<Fixture>;
+  start(workloads: Workloads): Promise<KindFixture>;
 }
 
 /** GKE has VolumeSnapshots. */
@@ -62,7 +62,7 @@ async function inThread(): Promise<Origin> {
 /** Changes the origin, which the tests then use. */
 type Change<O = Origin> = (origin: O, damage: Step) => Promise<void>;
 /** Gives the tests copies of the origin. */
-type Fork = (origin: Origin, damage: Step) => Promise<Fixture["open"]>;
+type Fork = (origin: Origin, damage: Step) => Promise<KindFixture["open"]>;
 
 function kind<O extends Origin>(name: string, start: () => Promise<O>, derive?: Change<O> | Fork): ClusterKind {
   return {

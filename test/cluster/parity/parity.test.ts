@@ -1,7 +1,7 @@
 /** Runs every scenario against every kind of cluster. */
 import { afterAll, beforeAll, describe, it } from "vitest";
 import { API_SCENARIOS } from "./api-scenarios.js";
-import { type Fixture, KINDS } from "./kinds.js";
+import { KINDS, type KindFixture } from "./kinds.js";
 import { POD_SCENARIOS } from "./pod-scenarios.js";
 import type { Target } from "./target.js";
 import { VOLUME_SCENARIOS } from "./volume-scenarios.js";
@@ -16,7 +16,7 @@ const all = (step: "create" | "damage") => async (cluster: Target) => {
 for (const kind of KINDS)
   for (const isInherited of kind.inherits ? [false, true] : [false])
     describe(`${isInherited ? "existing" : "new"} workloads in ${kind.name}`, () => {
-      let fixture: Fixture;
+      let fixture: KindFixture;
       beforeAll(async () => {
         fixture = await kind.start(
           isInherited ? { create: all("create"), damage: all("damage") } : { create: nothing, damage: nothing },

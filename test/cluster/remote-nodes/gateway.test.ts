@@ -19,6 +19,7 @@ import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { type JoinedNodes, joinCluster } from "../../../cluster/remote-nodes/index.js";
 import { simulatedNodes } from "../../../cluster/remote-nodes/simulated.js";
 import { until } from "../../support/cluster.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const POOLS = [{ name: "sim", count: 1 }];
 const clock = manualClock(Date.now());
@@ -52,7 +53,9 @@ beforeAll(async () => {
   direct = createTransport({ url: cluster.url, ca: cluster.ca, token: cluster.token, proxy: false });
   const client = createRemoteClient(direct);
   pods = client.resource<Pod>(PODS);
-  await client.resource({ ...PODS, resource: "serviceaccounts" }).create("default", { metadata: { name: "app" } });
+  await client
+    .resource<Fixture>({ ...PODS, resource: "serviceaccounts" })
+    .create("default", { metadata: { name: "app" } });
   await once(gateway.listen(0, "127.0.0.1"), "listening");
   const access = { url: `http://127.0.0.1:${(gateway.address() as AddressInfo).port}`, proxy: false } as const;
   const log = { ...silentLog, warn: (_: object, message: string) => void warnings.push(message) };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { isOverdue, planApproval, planSigning } from "../../../controllers/certificates/plan.js";
 import { CERTIFICATE, EC, NODE, pem, SERVING } from "../../api/kinds/certificates/samples.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const ago = (hours: number): string => new Date(NOW - hours * 3600_000).toISOString();
@@ -11,7 +11,7 @@ const SERVER = "kubernetes.io/kubelet-serving";
 const approved = { type: "Approved", status: "True" };
 const AS_NODE = ["digital signature", "client auth"];
 
-const request = (spec: object, status: object = {}, created = ago(0)): KubeObject => ({
+const request = (spec: object, status: object = {}, created = ago(0)): Fixture => ({
   metadata: { name: "c", creationTimestamp: created },
   spec: { request: pem(EC), signerName: CLIENT, usages: ["client auth"], ...spec },
   status,

@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { inEnglish } from "../../../client/component/phrase.js";
 import {
   explainTerminatingDefinition,
   explainUnservedDefinition,
 } from "../../../controllers/customresourcedefinition/explanations.js";
+import type { Fixture } from "../../support/fixture.js";
 
-const definition = (...conditions: object[]): KubeObject => ({
+const definition = (...conditions: object[]): Fixture => ({
   metadata: { name: "cars.example.com" },
   spec: { names: { plural: "cars", kind: "Car" } },
   status: { conditions },
 });
-const car = (name: string, namespace?: string): KubeObject => ({ metadata: { name, namespace } });
+const car = (name: string, namespace?: string): Fixture => ({ metadata: { name, namespace } });
 const says = (statements: ReturnType<typeof explainTerminatingDefinition>) =>
   statements.map(({ about, state, because }) => `${about.name} ${inEnglish(state)}: ${inEnglish(because)}`);
 
 describe("what a definition waits for", () => {
-  it.each<[KubeObject[], string[]]>([
+  it.each<[Fixture[], string[]]>([
     [[], []],
     [[car("a", "shop")], ["cars.example.com is not gone: car a in namespace shop still exists"]],
     [[car("a"), car("b")], ["cars.example.com is not gone: car a, car b still exist"]],
@@ -34,7 +34,7 @@ describe("what a definition waits for", () => {
     reason: "ListKindConflict",
     message: '"CarList" is already in use',
   };
-  it.each<[KubeObject, string[]]>([
+  it.each<[Fixture, string[]]>([
     [definition(), []],
     [definition({ type: "NamesAccepted", status: "True" }), []],
     [definition(taken), ['cars.example.com is not served: "CarList" is already in use']],

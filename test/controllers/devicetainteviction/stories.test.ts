@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { deviceTaintEvictionController } from "../../../controllers/devicetainteviction/index.js";
+import type { Fixture } from "../../support/fixture.js";
 import { DRIVER, device, slice } from "../scheduler/allocator/support.js";
 import { type Live, live } from "../support/live.js";
 
@@ -12,7 +13,7 @@ afterEach(() => w.stop());
 
 /** A pod on a node that uses device `a`, and tolerates its taint for so many seconds. */
 async function makeUser(seconds?: number) {
-  await w.create("resourceslices", slice("pool", ["a"]));
+  await w.create("resourceslices", slice("pool", ["a"]) as Fixture);
   await w.create("pods", {
     metadata: { name: "p" },
     spec: {

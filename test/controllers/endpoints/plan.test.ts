@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { planEndpoints, subsetsFor, truncate } from "../../../controllers/endpoints/plan.js";
 import { repackSubsets } from "../../../controllers/runtime/endpoints/repack.js";
+import type { Fixture } from "../../support/fixture.js";
 
-const service = (spec: object = {}, labels?: Record<string, string>): KubeObject => ({
+const service = (spec: object = {}, labels?: Record<string, string>): Fixture => ({
   metadata: { name: "s", namespace: "d", uid: "svc", ...(labels ? { labels } : {}) },
   spec: { selector: { app: "x" }, clusterIP: "10.96.0.9", ports: [{ port: 80, protocol: "TCP" }], ...spec },
 });
-const pod = (name: string, ip: string, ready = true, meta: object = {}): KubeObject => ({
+const pod = (name: string, ip: string, ready = true, meta: object = {}): Fixture => ({
   metadata: { name, namespace: "d", uid: `uid-${name}`, ...meta },
   spec: { nodeName: "node-0", containers: [] },
   status: {
@@ -78,7 +78,7 @@ describe("endpoints: subsets", () => {
 describe("endpoints: plan", () => {
   it("makes the object with the service's labels and its own, and then leaves it", () => {
     const s = service({ clusterIP: "None" }, { team: "a" });
-    const first = planEndpoints(s, [pod("a", "10.0.0.2")], undefined, "2025-01-01T00:00:00Z") as KubeObject;
+    const first = planEndpoints(s, [pod("a", "10.0.0.2")], undefined, "2025-01-01T00:00:00Z") as Fixture;
     expect(first.metadata).toEqual({
       name: "s",
       namespace: "d",
@@ -90,12 +90,12 @@ describe("endpoints: plan", () => {
       annotations: { "endpoints.kubernetes.io/last-change-trigger-time": "2025-01-01T00:00:00Z" },
     });
     expect(planEndpoints(s, [pod("a", "10.0.0.2")], first, undefined)).toBeUndefined();
-    const none = planEndpoints(s, [], first, undefined) as KubeObject;
+    const none = planEndpoints(s, [], first, undefined) as Fixture;
     expect(none.subsets).toBeUndefined();
     expect(none.metadata.annotations).toBeUndefined();
   });
   it("takes a hand-made object over", () => {
-    const made: KubeObject = {
+    const made: Fixture = {
       metadata: { name: "s", namespace: "d", resourceVersion: "7", labels: { other: "1" } },
       subsets: [],
     };

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../api/kinds/object.js";
+import type { EndpointSlice } from "../../../api/kinds/schema/api/discovery.v1.js";
 import { planMirror } from "../../../controllers/endpointslice/mirror-plan.js";
 import { planSlices, podEndpoint, podPorts } from "../../../controllers/endpointslice/plan.js";
-import type { EndpointSlice } from "../../../controllers/endpointslice/slices.js";
 import { dumpSlicePort, dumpSubset, dumpSubsetPort, fnv128a } from "../../../controllers/runtime/endpoints/hash.js";
 import { TriggerTimeTracker } from "../../../controllers/runtime/endpoints/pods.js";
+import type { Fixture } from "../../support/fixture.js";
 
-const service = (spec: object = {}, meta: object = {}): KubeObject => ({
+const service = (spec: object = {}, meta: object = {}): Fixture => ({
   metadata: { name: "s", namespace: "d", uid: "svc", creationTimestamp: "2025-01-01T00:00:00Z", ...meta },
   spec: {
     selector: { app: "x" },
@@ -19,7 +19,7 @@ const service = (spec: object = {}, meta: object = {}): KubeObject => ({
 const pod = (
   name: string,
   more: { ready?: boolean; spec?: object; meta?: object; ip?: string; phase?: string; since?: string } = {},
-): KubeObject => ({
+): Fixture => ({
   metadata: { name, namespace: "d", uid: `uid-${name}`, labels: { app: "x" }, ...more.meta },
   spec: {
     nodeName: "node-0",
@@ -38,14 +38,14 @@ const pod = (
     ],
   },
 });
-const node: KubeObject = { metadata: { name: "node-0", labels: { "topology.kubernetes.io/zone": "zone-0" } } };
-const plan = (s: KubeObject, pods: KubeObject[], existing: EndpointSlice[] = [], maxEndpoints?: number) =>
+const node: Fixture = { metadata: { name: "node-0", labels: { "topology.kubernetes.io/zone": "zone-0" } } };
+const plan = (s: Fixture, pods: Fixture[], existing: EndpointSlice[] = [], maxEndpoints?: number) =>
   planSlices({ service: s, pods, node: (name) => (name === "node-0" ? node : undefined), existing, maxEndpoints });
 const stored = (slice: EndpointSlice, name: string): EndpointSlice => ({
   ...slice,
   metadata: { ...slice.metadata, name },
 });
-const many = (count: number): KubeObject[] =>
+const many = (count: number): Fixture[] =>
   Array.from({ length: count }, (_, i) => pod(`p${i}`, { ip: `10.244.0.${i + 2}` }));
 
 describe("endpoint slices: order", () => {
@@ -294,7 +294,7 @@ describe("endpoint slices: what set it off", () => {
 });
 
 describe("endpoint slices: mirrored from Endpoints", () => {
-  const endpoints: KubeObject = {
+  const endpoints: Fixture = {
     metadata: {
       name: "ext",
       namespace: "d",

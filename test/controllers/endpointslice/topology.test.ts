@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../api/kinds/object.js";
-import type { EndpointSlice } from "../../../controllers/endpointslice/slices.js";
+import type { EndpointSlice } from "../../../api/kinds/schema/api/discovery.v1.js";
 import { HintState, hintsByTopology, zoneShares } from "../../../controllers/endpointslice/topology.js";
+import type { Fixture } from "../../support/fixture.js";
 
 /** A slice told as its zones: `a` is ready, `A` is not, `ab` is in zone a with a hint for b, `-` has no zone. */
 const slice = (...endpoints: string[]): EndpointSlice => ({
@@ -82,7 +82,7 @@ describe("hints by topology", () => {
   });
 
   it("divide by the processors of the nodes that are ready and run pods", () => {
-    const node = (zone: string | undefined, cpu: string, labels: object = {}, status = "True"): KubeObject => ({
+    const node = (zone: string | undefined, cpu: string, labels: object = {}, status = "True"): Fixture => ({
       metadata: { name: "n", labels: { ...(zone && { "topology.kubernetes.io/zone": zone }), ...labels } },
       status: { allocatable: { cpu }, conditions: [{ type: "Ready", status }] },
     });

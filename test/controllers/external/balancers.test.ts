@@ -1,5 +1,4 @@
 import { afterEach, describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { createClient } from "../../../client/index.js";
 import { createBalancerController } from "../../../controllers/external/index.js";
 import {
@@ -10,9 +9,10 @@ import {
   neededStep,
 } from "../../../controllers/external/plan.js";
 import type { ClusterEnvironment } from "../../../controllers/runtime/environment.js";
+import type { Fixture } from "../../support/fixture.js";
 import { type Live, live } from "../support/live.js";
 
-const service = (spec: object = {}, metadata: object = {}): KubeObject => ({
+const service = (spec: object = {}, metadata: object = {}): Fixture => ({
   metadata: { name: "web", namespace: "default", uid: "0a1b2c3d-4e5f-4061-8273-849506a7b8c9", ...metadata },
   spec: { type: "LoadBalancer", ports: [{ port: 80 }], ...spec },
 });
@@ -22,7 +22,7 @@ const aws = (name: string, value: string) => ({
 
 describe("load balancers of clouds", () => {
   const free = { region: "local", isTaken: () => false };
-  it.each<[ClusterEnvironment, KubeObject, unknown]>([
+  it.each<[ClusterEnvironment, Fixture, unknown]>([
     ["eks", service(), [{ hostname: "a0a1b2c3d4e5f40618273849506a7b8c-1169552957.us-east-1.elb.amazonaws.com" }]],
     [
       "eks",
@@ -71,7 +71,7 @@ describe("load balancers of clouds", () => {
       metadata: { labels: { "node.kubernetes.io/exclude-from-external-load-balancers": value } },
     });
     const going = { metadata: {}, spec: { taints: [{ key: "ToBeDeletedByClusterAutoscaler" }] } };
-    expect([{ metadata: {} }, label("false"), label(""), label("true"), going].map(isBalanced)).toEqual([
+    expect([{ metadata: {} }, label("false"), label(""), label("true"), going].map(isBalanced as Fixture)).toEqual([
       true,
       true,
       false,
@@ -91,10 +91,12 @@ describe("load balancers: stories", () => {
     const client = createClient(world.services);
     const told = async (): Promise<string[]> => {
       await world.settle();
-      const { items } = await client.resource({ group: "", version: "v1", resource: "events" }).list("default");
+      const { items } = await client
+        .resource<Fixture>({ group: "", version: "v1", resource: "events" })
+        .list("default");
       return items.map((event) => (event as unknown as { reason: string }).reason);
     };
-    return { world, services: client.resource(SERVICES), told };
+    return { world, services: client.resource<Fixture>(SERVICES), told };
   };
 
   it("gives a Service an address, and lets it go after the load balancer", async () => {

@@ -1,23 +1,23 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { addressObject } from "../../../api/kinds/networking/ipaddress/allocation.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { ipAddressRepairController } from "../../../controllers/ipaddress/index.js";
 import { type AddressFacts, planAddress, planService } from "../../../controllers/ipaddress/plan.js";
 import { START } from "../../server/pipeline/world.js";
+import type { Fixture } from "../../support/fixture.js";
 import { type Live, live } from "../support/live.js";
 
-const service = (name: string, clusterIP: string, type = "ClusterIP"): KubeObject => ({
+const service = (name: string, clusterIP: string, type = "ClusterIP"): Fixture => ({
   metadata: { name, namespace: "n" },
   spec: { type, clusterIP, clusterIPs: [clusterIP] },
 });
 const A = service("a", "10.0.0.1");
 const good = addressObject("10.0.0.1", A);
-const facts = (addresses: KubeObject[], services: KubeObject[] = [A], inRange = true): AddressFacts => ({
+const facts = (addresses: Fixture[], services: Fixture[] = [A], inRange = true): AddressFacts => ({
   address: (name) => addresses.find((o) => o.metadata.name === name),
   service: (namespace, name) => services.find((o) => o.metadata.namespace === namespace && o.metadata.name === name),
   inRange: () => inRange,
 });
-const refer = (parentRef: object): KubeObject => ({ ...good, spec: { parentRef } });
+const refer = (parentRef: object): Fixture => ({ ...good, spec: { parentRef } });
 
 describe("addresses of Services: plan", () => {
   it.each([
@@ -48,7 +48,7 @@ describe("addresses of Services: plan", () => {
     expect(planService(subject, known).map((fix) => [fix.write, fix.finding?.reason])).toEqual(expected);
   });
 
-  const at = (object: KubeObject, age: number): KubeObject => ({
+  const at = (object: Fixture, age: number): Fixture => ({
     ...object,
     metadata: { ...object.metadata, creationTimestamp: new Date(START - age).toISOString() },
   });

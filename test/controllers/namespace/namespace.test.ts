@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { createNamespaceController } from "../../../controllers/namespace/index.js";
 import { conditionsAfter, podEstimate } from "../../../controllers/namespace/plan.js";
 import type { ServedResource } from "../../../controllers/runtime/served-resources.js";
 import { createRootCAPublisher, serviceAccountController } from "../../../controllers/serviceaccount/index.js";
 import { createKubelet, defaultNodes } from "../../../kubelet/index.js";
 import { World } from "../../kubelet/world.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const NS: ServedResource = { group: "", version: "v1", resource: "namespaces", kind: "Namespace", namespaced: false };
 const CM: ServedResource = { group: "", version: "v1", resource: "configmaps", kind: "ConfigMap", namespaced: true };
@@ -33,7 +33,7 @@ async function world(): Promise<World> {
   await w.settle();
   return w;
 }
-const namespace = (w: World): KubeObject | undefined => w.store(NS).get("", "x");
+const namespace = (w: World): Fixture | undefined => w.store(NS).get("", "x");
 
 describe("namespaces: what is in each", () => {
   it("has a default ServiceAccount and the CA, again when deleted, corrected when changed", async () => {
@@ -175,7 +175,7 @@ describe("namespaces: plan", () => {
     });
   });
   it("guesses by the longest grace, until it is over", () => {
-    const pod = (grace: number, phase = "Running"): KubeObject => ({
+    const pod = (grace: number, phase = "Running"): Fixture => ({
       metadata: {},
       spec: { terminationGracePeriodSeconds: grace },
       status: { phase },

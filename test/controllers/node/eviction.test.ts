@@ -1,15 +1,14 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../api/kinds/object.js";
-import type { Toleration } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Taint, Toleration } from "../../../api/kinds/schema/api/core.v1.js";
 import { getTolerationTime } from "../../../controllers/node/eviction-plan.js";
 import { taintEvictionController } from "../../../controllers/node/index.js";
-import type { Taint } from "../../../controllers/node/plan.js";
 import { World } from "../../kubelet/world.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const NODES = { group: "", version: "v1", resource: "nodes" };
 const PODS = { group: "", version: "v1", resource: "pods" };
 const taint: Taint = { key: "own", value: "x", effect: "NoExecute" };
-const pod = (name: string, ...tolerations: Toleration[]): KubeObject => ({
+const pod = (name: string, ...tolerations: Toleration[]): Fixture => ({
   kind: "Pod",
   metadata: { name, namespace: "d" },
   spec: { nodeName: "n", tolerations },

@@ -4,6 +4,7 @@ import type { ResourceRef } from "../../../client/client.js";
 import { nodeLifecycleController, taintEvictionController } from "../../../controllers/node/index.js";
 import { createKubelet, defaultNodes } from "../../../kubelet/index.js";
 import { World } from "../../kubelet/world.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const NODES: ResourceRef = { group: "", version: "v1", resource: "nodes" };
 const PODS: ResourceRef = { group: "", version: "v1", resource: "pods" };
@@ -36,7 +37,7 @@ const add = (w: World, name = "p", spec: object = {}): Promise<KubeObject> =>
     status: { phase: "Pending", conditions: [] },
   });
 const set = (w: World, value: string | undefined, name = "node-0"): Promise<KubeObject> =>
-  w.ctx.client.resource(NODES).modify("", name, (o) => {
+  w.ctx.client.resource<Fixture>(NODES).modify("", name, (o) => {
     const { [STOPPED]: _, ...annotations } = o.metadata.annotations ?? {};
     return {
       ...o,
@@ -105,8 +106,8 @@ describe("a node that is stopped", () => {
     await w.settle();
     await set(w, "true");
     await w.pass(100_000);
-    await w.ctx.client.resource(PODS).delete("default", "deleted");
-    await w.ctx.client.resource(PODS).delete("default", "forced", { gracePeriodSeconds: 0 });
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "deleted");
+    await w.ctx.client.resource<Fixture>(PODS).delete("default", "forced", { gracePeriodSeconds: 0 });
     await add(w, "new");
     await w.pass(100_000);
     expect(
@@ -213,7 +214,7 @@ describe("a node that is stopped", () => {
     });
     const p = await add(w);
     await w.ctx.client
-      .resource(PODS)
+      .resource<Fixture>(PODS)
       .updateStatus("default", { ...p, status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] } });
     nodeLifecycleController.start(w.ctx);
     w.failNext = { verb: "update", resource: "pods", error: new Error("no") };
@@ -238,7 +239,7 @@ describe("nodes that are well", () => {
     const unknown = (o: KubeObject) =>
       o.status.conditions.map((c: object) => ({ ...c, status: "Unknown", reason: "NodeStatusUnknown" }));
     await w.ctx.client
-      .resource(NODES)
+      .resource<Fixture>(NODES)
       .modify("", "node-0", (o) => ({ ...o, status: { ...o.status, conditions: unknown(o) } }), {
         subresource: "status",
       });
@@ -254,7 +255,7 @@ describe("nodes that are well", () => {
   });
 
   const overwrite = (w: World, type: string, status: string) =>
-    w.ctx.client.resource(NODES).modify(
+    w.ctx.client.resource<Fixture>(NODES).modify(
       "",
       "node-0",
       (o) => {
@@ -299,7 +300,7 @@ describe("nodes that are well", () => {
     const w = await world();
     await overwrite(w, "Ready", "False");
     await w.ctx.client
-      .resource(NODES)
+      .resource<Fixture>(NODES)
       .modify("", "node-0", (o) => ({ ...o, metadata: { ...o.metadata, annotations: { [STOPPED]: "true" } } }));
     await w.pass(20_000);
     expect(conditionsOf(node(w)).Ready).toBe("False");

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { Taint } from "../../../api/kinds/schema/api/core.v1.js";
 import { nodeLifecycleController } from "../../../controllers/node/index.js";
-import { type Taint, taintsFor } from "../../../controllers/node/plan.js";
+import { taintsFor } from "../../../controllers/node/plan.js";
 import { createKubelet } from "../../../kubelet/index.js";
 import { World } from "../../kubelet/world.js";
 

@@ -1,12 +1,12 @@
 import { describe, expect, it, vi } from "vitest";
-import type { KubeObject } from "../../../client/api.js";
 import { createInformers } from "../../../client/index.js";
 import { indexBySelector, listByLabels } from "../../../controllers/runtime/label-index.js";
 import { world } from "../../server/pipeline/world.js";
+import type { Fixture } from "../../support/fixture.js";
 
 type Labels = Record<string, string>;
-const namesOf = (objects: readonly KubeObject[]): unknown[] => objects.map(({ metadata }) => metadata.name);
-const hasAll = (wanted: Labels) => (object: KubeObject) =>
+const namesOf = (objects: readonly Fixture[]): unknown[] => objects.map(({ metadata }) => metadata.name);
+const hasAll = (wanted: Labels) => (object: Fixture) =>
   Object.entries(wanted).every(([key, value]) => object.metadata.labels?.[key] === value);
 
 /** ConfigMaps with these labels, which also stand in their data. */
@@ -14,7 +14,10 @@ async function labelled(all: Record<string, Labels>) {
   const made = await world();
   for (const [name, labels] of Object.entries(all))
     await made.create(`configmaps/${name}`, { metadata: { name, labels }, data: labels });
-  return { made, maps: createInformers(made.services).informer({ group: "", version: "v1", resource: "configmaps" }) };
+  return {
+    made,
+    maps: createInformers(made.services).informer<Fixture>({ group: "", version: "v1", resource: "configmaps" }),
+  };
 }
 
 describe("objects by their labels", () => {

@@ -3,6 +3,7 @@ import type { KubeObject } from "../../../api/kinds/object.js";
 import { resourceClaimController } from "../../../controllers/resourceclaim/index.js";
 import { FINALIZER } from "../../../controllers/resourceclaim/plan.js";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
+import type { Fixture } from "../../support/fixture.js";
 import { type Live, live } from "../support/live.js";
 import { cel, DRIVER, slice } from "./allocator/support.js";
 
@@ -29,7 +30,7 @@ beforeEach(async () => {
 afterEach(() => w.stop());
 
 const gpu = { name: "gpu", exactly: { deviceClassName: "gpu" } };
-const makeSlice = (...devices: string[]) => w.create("resourceslices", slice("pool", devices));
+const makeSlice = (...devices: string[]) => w.create("resourceslices", slice("pool", devices) as Fixture);
 const makeClaim = (name: string, exactly: object = {}) =>
   w.create("resourceclaims", {
     metadata: { name },
@@ -105,8 +106,11 @@ describe("pods that claim devices", () => {
 
   it("prefer the node with the earlier alternative", async () => {
     const memory = (size: number) => ({ memory: { int: size } });
-    await w.create("resourceslices", slice("small", [{ name: "a", attributes: memory(16) }], { nodeName: "node-0" }));
-    await w.create("resourceslices", slice("large", [{ name: "a", attributes: memory(80) }]));
+    await w.create(
+      "resourceslices",
+      slice("small", [{ name: "a", attributes: memory(16) }], { nodeName: "node-0" }) as Fixture,
+    );
+    await w.create("resourceslices", slice("large", [{ name: "a", attributes: memory(80) }]) as Fixture);
     const option = (name: string, least: number) => ({
       name,
       deviceClassName: "gpu",
@@ -171,7 +175,7 @@ describe("pods that claim devices", () => {
     };
     beforeEach(async () => {
       const device = { bindingConditions: ["attached"], bindingFailureConditions: ["lost"] };
-      await w.create("resourceslices", slice("pool", [{ name: "a", ...device }]));
+      await w.create("resourceslices", slice("pool", [{ name: "a", ...device }]) as Fixture);
       await makePod("p", template);
       await w.settle();
     });
@@ -188,7 +192,7 @@ describe("pods that claim devices", () => {
           /"DynamicResources": device binding failed: claim=p-gpu-0-\w+, reason=Told, message="by the driver"$/,
         ),
       });
-      await w.create("resourceslices", slice("another", ["b"]));
+      await w.create("resourceslices", slice("another", ["b"]) as Fixture);
       await later();
       await later();
       expect(nodeOf("p")).toBe("node-1");
@@ -197,7 +201,7 @@ describe("pods that claim devices", () => {
       w.clock.advance(601_000);
       await w.settle();
       expect(condition("p").message).toContain("device binding timeout");
-      await w.create("resourceslices", slice("another", ["b"]));
+      await w.create("resourceslices", slice("another", ["b"]) as Fixture);
       await later();
       await later();
       expect(nodeOf("p")).toBe("node-1");

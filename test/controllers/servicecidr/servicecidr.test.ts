@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { findServiceCIDRsOf, overlapping } from "../../../api/kinds/networking/servicecidr/networks.js";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import { createClient } from "../../../client/index.js";
 import {
   createDefaultServiceCIDRController,
@@ -8,14 +7,15 @@ import {
   serviceCIDRController,
 } from "../../../controllers/servicecidr/index.js";
 import { FINALIZER, planServiceCIDR } from "../../../controllers/servicecidr/plan.js";
+import type { Fixture } from "../../support/fixture.js";
 import { type Live, live } from "../support/live.js";
 
 const RANGE = "10.96.0.0/16";
-const cidr = (name: string, cidrs: string[], going = false): KubeObject => ({
+const cidr = (name: string, cidrs: string[], going = false): Fixture => ({
   metadata: { name, finalizers: [FINALIZER], ...(going ? { deletionTimestamp: "t" } : {}) },
   spec: { cidrs },
 });
-const address = (name: string, managedBy = "ipallocator.k8s.io", family = "IPv4"): KubeObject => ({
+const address = (name: string, managedBy = "ipallocator.k8s.io", family = "IPv4"): Fixture => ({
   metadata: {
     name,
     labels: { "ipaddress.kubernetes.io/managed-by": managedBy, "ipaddress.kubernetes.io/ip-family": family },
@@ -48,7 +48,7 @@ describe("ServiceCIDRs: what they share", () => {
 });
 
 describe("ServiceCIDRs: plan", () => {
-  const plan = (object: KubeObject, others: KubeObject[] = [], addresses: KubeObject[] = []) =>
+  const plan = (object: Fixture, others: Fixture[] = [], addresses: Fixture[] = []) =>
     planServiceCIDR(object, [object, ...others], () => addresses);
   const blocked = { ready: expect.objectContaining({ status: "False", reason: "Terminating" }) };
 

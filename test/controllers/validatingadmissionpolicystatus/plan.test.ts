@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
 import { planStatus } from "../../../controllers/validatingadmissionpolicystatus/plan.js";
+import type { Fixture } from "../../support/fixture.js";
 
 describe("the status of validating admission policies", () => {
   it.each([
@@ -9,9 +10,9 @@ describe("the status of validating admission policies", () => {
     [2, 2, undefined],
     [1, 2, undefined],
   ])("generation %d, observed %s", (generation, observedGeneration, status) => {
-    expect(planStatus({ metadata: { generation }, status: { observedGeneration } }, new KindCatalogue())).toEqual(
-      status,
-    );
+    expect(
+      planStatus({ metadata: { generation }, status: { observedGeneration } } as Fixture, new KindCatalogue()),
+    ).toEqual(status);
   });
 
   it("says what does not fit the objects that a policy is about", () => {

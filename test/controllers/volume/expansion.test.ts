@@ -14,6 +14,7 @@ import { Resizer } from "../../../controllers/volume/expansion/resizer.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
 import { createKubelet } from "../../../kubelet/index.js";
 import { nodeExpansion } from "../../../kubelet/volume-manager/expansion.js";
+import type { Fixture } from "../../support/fixture.js";
 import { type Live, live } from "../support/live.js";
 import { Cluster, claim, pod, volume, withClaim } from "./support.js";
 
@@ -304,7 +305,7 @@ describe("growing, from the request to the file system", () => {
   const volumeOf = (name: string): KubeObject => cluster.get(`persistentvolumes/${claimOf(name).spec.volumeName}`);
   const events = async (about: string): Promise<string[]> => {
     const { items } = await createClient(cluster.services)
-      .resource({ group: "", version: "v1", resource: "events" })
+      .resource<Fixture>({ group: "", version: "v1", resource: "events" })
       .list("default");
     return items
       .filter((e) => e.involvedObject.name === about)

@@ -6,6 +6,7 @@ import { DriverError, type GrpcCode } from "../../../controllers/volume/driver/e
 import { RETRY_MAX_MS } from "../../../controllers/volume/expansion/pauses.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
 import { planModify } from "../../../controllers/volume/modify/plan.js";
+import type { Fixture } from "../../support/fixture.js";
 import { type Live, live } from "../support/live.js";
 
 interface State {
@@ -130,7 +131,7 @@ describe("volume attributes, from the claim to the driver", () => {
       .volumeAttributesClassName;
   const events = async (): Promise<string[]> => {
     const { items } = await createClient(cluster.services)
-      .resource({ group: "", version: "v1", resource: "events" })
+      .resource<Fixture>({ group: "", version: "v1", resource: "events" })
       .list("default");
     return items
       .filter((e) => /Modify|ProvisioningFailed/.test(e.reason))

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { defaultClass } from "../../../api/kinds/storage/storageclass/default-class.js";
 import { nodeSelectorMatches } from "../../../client/helpers/nodes.js";
 import { amount } from "../../../controllers/volume/amount.js";
 import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../../controllers/volume/api.js";
 import {
   type ClaimFacts,
-  defaultClass,
   deletionFinalizers,
   isVolumeReleased,
   migrationAnnotations,

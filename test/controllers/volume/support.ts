@@ -19,6 +19,7 @@ import { createActivity } from "../../../client/component/activity.js";
 import { createControllerContext, silentLog } from "../../../client/component/context.js";
 import type { Controller, ControllerContext, RunningController } from "../../../client/component/types.js";
 import { alreadyExists, notFound } from "../../../server/errors.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const CLUSTER = new Set([
   "persistentvolumes",
@@ -230,7 +231,7 @@ export class Cluster {
           resource,
           name,
           (pod) => {
-            pod.spec.nodeName = body.target.name;
+            pod.spec.nodeName = (body as Fixture).target.name;
             pod.status = { ...pod.status, conditions: [{ type: "PodScheduled", status: "True" }] };
           },
           ns,

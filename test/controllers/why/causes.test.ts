@@ -1,8 +1,9 @@
 /** What `why` says ends in something that the reader can act on. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { inEnglish } from "../../../client/component/phrase.js";
-import type { Cluster, KubeObject } from "../../../cluster/index.js";
+import type { Cluster } from "../../../cluster/index.js";
 import { aboutRequest } from "../../../controllers/certificates/explanations.js";
+import type { Fixture } from "../../support/fixture.js";
 import { claim, pod, Stage, set, still, storageClass } from "./support.js";
 
 const mounted = (name: string, volume: object, spec: object = {}) =>
@@ -245,7 +246,7 @@ describe("why: every chain ends in a cause", () => {
       metadata: { name: "me" },
       spec: { signerName: "example.com/x" },
       status,
-    } as unknown as KubeObject);
+    } as unknown as Fixture);
     expect([about.name, inEnglish(state), `${inEnglish(because)} (${rule})`]).toEqual([
       "me",
       "has no certificate",

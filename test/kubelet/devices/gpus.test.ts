@@ -9,6 +9,7 @@ import {
 import { containerGPUs, withClaimedDevices } from "../../../kubelet/devices/claimed.js";
 import { runGPUDriver } from "../../../kubelet/devices/driver.js";
 import { gpuSlice, nodeGPUs } from "../../../kubelet/devices/gpus.js";
+import type { Fixture } from "../../support/fixture.js";
 import { onePod, statusOf } from "../one-pod.js";
 import { World } from "../world.js";
 
@@ -53,14 +54,14 @@ describe("the GPUs of a node", () => {
       await world.settle();
     };
     const taints = [{ key: "broken", effect: "NoExecute" }];
-    const slices = world.ctx.client.resource(RESOURCE_SLICES);
+    const slices = world.ctx.client.resource<Fixture>(RESOURCE_SLICES);
     await slices.modify("", "n-gpu.mockube.dev", (now) => ({
       ...now,
       spec: { ...now.spec, devices: [{ ...now.spec.devices[0], taints }] },
     }));
     await annotate("1");
     expect(slice()?.spec.devices).toMatchObject([{ name: "gpu-0", taints }]);
-    await world.ctx.client.resource(RESOURCE_SLICES).delete("", "n-gpu.mockube.dev");
+    await world.ctx.client.resource<Fixture>(RESOURCE_SLICES).delete("", "n-gpu.mockube.dev");
     await world.settle();
     expect(slice()?.spec.devices).toHaveLength(1);
     await annotate("0");

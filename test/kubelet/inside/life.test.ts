@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { Program } from "../../../containers/program.js";
+import type { Fixture } from "../../support/fixture.js";
 import { PODS, statusOf } from "../one-pod.js";
 import { PROGRAMS } from "./programs.js";
 import { type Inhabited, type InhabitedOptions, inhabited } from "./world.js";
@@ -34,7 +35,7 @@ const statuses = ({ w }: Inhabited) =>
 const events = ({ w }: Inhabited, ...reasons: string[]): string[] =>
   w.events.filter((e) => reasons.includes(e.reason)).map((e) => `${e.reason}: ${e.message}`);
 const remove = async ({ w }: Inhabited, gracePeriodSeconds = 30): Promise<void> => {
-  await w.ctx.client.resource(PODS).delete("default", "p", { gracePeriodSeconds });
+  await w.ctx.client.resource<Fixture>(PODS).delete("default", "p", { gracePeriodSeconds });
   await w.settle();
 };
 
@@ -114,7 +115,7 @@ describe("a program's life is its container's", () => {
       const [container] = pod.spec.containers;
       return { ...pod, spec: { ...pod.spec, containers: [{ ...container, resources: { requests: { cpu: "2" } } }] } };
     };
-    await all.w.ctx.client.resource(PODS).modify("default", "p", change);
+    await all.w.ctx.client.resource<Fixture>(PODS).modify("default", "p", change);
     await all.w.pass(5_000);
     expect([now(all), all.containers.started.length]).toEqual(["Running running 137 1", 2]);
   });
@@ -125,7 +126,7 @@ describe("a program's life is its container's", () => {
       ...pod,
       spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], image: "i:2" }] },
     });
-    await all.w.ctx.client.resource(PODS).modify("default", "p", change);
+    await all.w.ctx.client.resource<Fixture>(PODS).modify("default", "p", change);
     await all.w.pass(1_000);
     expect(now(all)).toBe("Running running 0");
     await all.w.pass(2_000);
@@ -149,7 +150,7 @@ describe("a program's life is its container's", () => {
     };
     const all = await run({ command: ["greet"] }, {}, { programs, natures: { greet: nature } });
     if (isRead) await all.kubelet.inside.container(all.w.store(PODS).get("default", "p")?.metadata.uid ?? "", "c");
-    await all.w.ctx.client.resource(PODS).modify("default", "p", (pod) => ({
+    await all.w.ctx.client.resource<Fixture>(PODS).modify("default", "p", (pod) => ({
       ...pod,
       spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], image: "i:2" }] },
     }));

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { bootstrapTokenAuthenticator } from "../../../server/auth/bootstrap-tokens.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const TOKEN = "07401b.f395accd246ae52d";
@@ -17,7 +18,7 @@ function login(token: string, data: Record<string, string> = {}, more: object = 
     ...more,
   };
   const knows = bootstrapTokenAuthenticator(
-    (resource, namespace, name) =>
+    (resource, namespace, name): Fixture =>
       `${resource}/${namespace}/${name}` === "secrets/kube-system/bootstrap-token-07401b" ? secret : undefined,
     ["api"],
     () => NOW,

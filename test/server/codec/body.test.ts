@@ -4,6 +4,7 @@ import { decodeBody, type ExpectedType } from "../../../server/codec/body.js";
 import { encodeStored, listFrame, stringify, withTypeMeta } from "../../../server/codec/encode.js";
 import { resolvePlain } from "../../../server/codec/yaml/resolve.js";
 import { jsonToYaml, yamlToJson } from "../../../server/codec/yaml.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const MAP: ExpectedType = {
   group: "",
@@ -91,7 +92,7 @@ describe("bodies", () => {
         yaml: true,
       },
     );
-    expect(object.data).toEqual({ a: "two" });
+    expect((object as Fixture).data).toEqual({ a: "two" });
     expect(strictErrors).toEqual([
       'yaml: unmarshal errors:\n  line 6: key "a" already set in map',
       'unknown field "zz"',

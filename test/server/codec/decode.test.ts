@@ -4,6 +4,7 @@ import { canonical } from "../../../server/codec/canonical.js";
 import { decodeJson, decodeValue } from "../../../server/codec/decode.js";
 import { DecodeError } from "../../../server/codec/errors.js";
 import { fromUnstructured } from "../../../server/codec/unstructured.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const CORE = "io.k8s.api.core.v1.";
 const APPS = "io.k8s.api.apps.v1.";
@@ -87,12 +88,12 @@ describe("decoding: type errors in Go's words", () => {
   it("knows 1.0 from 1, though JSON.parse does not", () => {
     expect(refusal(() => decodeJson('{"spec":{"replicas":1.0}}', builtIn(SET)))).toContain("number 1.0 into");
     expect(refusal(() => decodeJson('{"spec":{"replicas":1e1}}', builtIn(SET)))).toContain("number 1e1 into");
-    expect(decodeJson('{"spec":{"replicas":1}}', builtIn(SET)).object.spec.replicas).toBe(1);
+    expect((decodeJson('{"spec":{"replicas":1}}', builtIn(SET)).object as Fixture).spec.replicas).toBe(1);
   });
 
   it("writes base64 as Go does: without line breaks, and with nothing in the bits that no byte has", () => {
     const data = { a: "QQ==", b: "QR==", c: "QUE=", d: "QUF=", e: "QU\nFB", f: "" };
-    expect(decodeValue(builtIn(`${CORE}Secret`), { data }).object.data).toEqual({
+    expect((decodeValue(builtIn(`${CORE}Secret`), { data }).object as Fixture).data).toEqual({
       a: "QQ==",
       b: "QQ==",
       c: "QUE=",
@@ -150,7 +151,7 @@ describe("decoding: strict findings", () => {
       builtIn(MAP),
     );
     expect(strictErrors).toEqual(['duplicate field "data.a"', 'duplicate field "metadata.name"']);
-    expect(object.data).toEqual({ a: "2" });
+    expect((object as Fixture).data).toEqual({ a: "2" });
     expect(object.metadata.name).toBe("y");
   });
 
@@ -236,7 +237,7 @@ describe("canonical form", () => {
 
   it("takes keys of any name", () => {
     const { object } = decodeJson('{"data":{"__proto__":"x","constructor":"y"}}', builtIn(MAP));
-    expect(JSON.stringify(object.data)).toBe('{"__proto__":"x","constructor":"y"}');
+    expect(JSON.stringify((object as Fixture).data)).toBe('{"__proto__":"x","constructor":"y"}');
   });
 });
 

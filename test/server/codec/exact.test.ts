@@ -6,6 +6,7 @@ import { encodeStored, indented, isInexact, stringify } from "../../../server/co
 import { parseExactly, parseJson } from "../../../server/codec/json.js";
 import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
 import { encodeMessage } from "../../../server/codec/protobuf/members.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const POD = builtIn("io.k8s.api.core.v1.Pod");
 const REVISION = builtIn("io.k8s.api.apps.v1.ControllerRevision");
@@ -17,7 +18,7 @@ describe("whole numbers beyond 2^53", () => {
 
   it("keep their digits from the body to the store and back", () => {
     const { object } = decodeJson(text, POD);
-    expect(object.spec.terminationGracePeriodSeconds).toBe(2n ** 63n - 1n);
+    expect((object as Fixture).spec.terminationGracePeriodSeconds).toBe(2n ** 63n - 1n);
     const bytes = encodeStored(object);
     expect(bytes.toString()).toContain(`"terminationGracePeriodSeconds":${MAX}`);
     expect(isInexact(bytes)).toBe(true);
@@ -78,7 +79,7 @@ describe("keys that look like numbers", () => {
 
 describe("free-form fields", () => {
   const data = (text: string): unknown =>
-    decodeJson(`{"metadata":{},"revision":1,"data":${text}}`, REVISION).object.data;
+    (decodeJson(`{"metadata":{},"revision":1,"data":${text}}`, REVISION).object as Fixture).data;
 
   it.each([
     ['{"b":1,"a":"x"}', '{"b":1,"a":"x"}'],
@@ -88,12 +89,12 @@ describe("free-form fields", () => {
   ])("give back %s as it came", (given, expected) => {
     expect(stringify(data(given))).toBe(expected);
     const stored = encodeStored({ metadata: {}, data: data(given), revision: 1 });
-    expect(stringify(decodeExact(stored.toString(), REVISION).data)).toBe(expected);
+    expect(stringify((decodeExact(stored.toString(), REVISION) as Fixture).data)).toBe(expected);
   });
 
   it("are plain values where JavaScript holds them", () => {
     expect(data('{"spec":{"a":[1,"x",null,true]}}')).toEqual({ spec: { a: [1, "x", null, true] } });
-    expect(decodeValue(REVISION, { metadata: {}, data: { a: 1 } }).object.data).toEqual({ a: 1 });
+    expect((decodeValue(REVISION, { metadata: {}, data: { a: 1 } }).object as Fixture).data).toEqual({ a: 1 });
   });
 });
 
@@ -102,7 +103,7 @@ describe("nesting", () => {
 
   it.each([[600], [5000], [9999]])("%s levels are read, kept and written without recursion", (depth) => {
     const { object } = decodeJson(`{"metadata":{},"data":${nest(depth)}}`, REVISION);
-    expect(object.data).toBeInstanceOf(RawText);
+    expect((object as Fixture).data).toBeInstanceOf(RawText);
     expect(stringify(object)).toContain(`"data":${nest(depth)}`);
     expect(decodeJson(`{"metadata":{},"x":${nest(depth)}}`, MAP).strictErrors).toEqual(['unknown field "x"']);
     expect(() => parseJson(`[${nest(depth)}]`)).not.toThrow();

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../api/kinds/object.js";
 import {
   computeNodeMetrics,
   computePodMetrics,
   isKubeletReachable,
   type UsageSource,
 } from "../../../server/resource-metrics/usage.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const NOON = Date.parse("2030-01-01T12:00:00Z");
 const at = (seconds: number): string => new Date(NOON + seconds * 1000).toISOString();
@@ -16,11 +16,11 @@ const source = (every: number): UsageSource => ({
   every,
   containers: ({ status }) =>
     new Map(
-      status.containerStatuses.map(({ name }: { name: string }) => [name, { cpu: 123_456_789, memory: 20 * MIB }]),
+      status?.containerStatuses?.map(({ name }: { name: string }) => [name, { cpu: 123_456_789, memory: 20 * MIB }]),
     ),
   node: (_, { cpu, memory }) => ({ cpu: cpu + 1, memory: memory + 1 }),
 });
-const pod = (starts: Record<string, number>): KubeObject => ({
+const pod = (starts: Record<string, number>): Fixture => ({
   metadata: { name: "p", namespace: "n", labels: { a: "b" } },
   status: {
     containerStatuses: Object.entries(starts).map(([name, start]) => ({
@@ -59,7 +59,7 @@ describe("metrics of pods, as metrics-server would have them that looks every 15
 });
 
 describe("metrics of nodes", () => {
-  const node = (ready: string | undefined): KubeObject => ({
+  const node = (ready: string | undefined): Fixture => ({
     metadata: { name: "node-0", creationTimestamp: at(1) },
     status: { conditions: ready ? [{ type: "Ready", status: ready }] : [] },
   });

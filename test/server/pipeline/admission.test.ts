@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import type { Fixture } from "../../support/fixture.js";
 import { podSpec, refusal, type World, world } from "./world.js";
 
 const pod = (spec: object = {}) => ({ spec: { ...podSpec, ...spec } });
@@ -118,7 +119,7 @@ describe("pipeline: admission of pods", () => {
       made.services.resources
         .get("/pods")
         ?.connect?.binding?.(
-          { metadata: { name: "a" }, target: { kind: "Node", name: "n" } },
+          { metadata: { name: "a" }, target: { kind: "Node", name: "n" } } as Fixture,
           made.target("pods/a/binding"),
           made.ctx(),
           made.services,

@@ -11,6 +11,7 @@ import { createGarbageCollector } from "../../../controllers/gc/index.js";
 import { createNamespaceController } from "../../../controllers/namespace/index.js";
 import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";
 import { decodeEntry, encodeAt } from "../../../server/pipeline/objects.js";
+import type { Fixture } from "../../support/fixture.js";
 import { appOf, world } from "./world.js";
 
 const wheels = {
@@ -46,7 +47,7 @@ const bus: Kind = {
   status: true,
   printer: printer([NAME_COLUMN, column("Wheels", "integer", "")], (o) => [
     o.metadata.name ?? "",
-    o.spec?.wheels?.length ?? 0,
+    (o as Fixture).spec?.wheels?.length ?? 0,
   ]),
 };
 const ROOT = "/apis/traffic.example.com/v1";
@@ -276,7 +277,7 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     // the same name again, as another kind: what followed the first one follows this one
     await made.remove("buses/blue");
     kinds.change({ removed: [bus] });
-    expect(() => informers.informer(bus)).toThrow("not served");
+    expect(() => informers.informer<Fixture>(bus)).toThrow("not served");
     kinds.change({ added: [{ ...bus, version: "v2" }] });
     await made.create("buses/late", one("late", { apiVersion: "traffic.example.com/v2" }));
     await settled();
@@ -315,7 +316,7 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     const spec = { kept: "b", doors: 4 };
     expect((await ask("GET", `${url}/t`)).body.spec).toEqual(spec);
     expect((await ask("GET", url)).body.items[0].spec).toEqual(spec);
-    expect(createInformers(made.services).informer(second).get("default", "t")?.spec).toEqual(spec);
+    expect(createInformers(made.services).informer<Fixture>(second).get("default", "t")?.spec).toEqual(spec);
     // it is stored so with the next write
     const { body } = await ask(
       "PATCH",

@@ -11,6 +11,7 @@ import { patch } from "../../../server/pipeline/patch.js";
 import { modify, put } from "../../../server/pipeline/put.js";
 import { putScale } from "../../../server/pipeline/scale.js";
 import type { DecisionServices, Services } from "../../../server/pipeline/types.js";
+import type { Fixture } from "../../support/fixture.js";
 import { committingLater } from "./stores.js";
 import { podSpec, refusal, type World, world } from "./world.js";
 
@@ -202,7 +203,7 @@ describe("a decision can wait for somebody outside", () => {
     expect(asked).toHaveLength(1);
     const { resourceVersion: _, ...metadata } = service.metadata;
     expect({ ...service, metadata }).toEqual(asked[0]);
-    expect(made.get(`ipaddresses/${service.spec.clusterIP}`).spec.parentRef.name).toBe("web");
+    expect(made.get(`ipaddresses/${(service as Fixture).spec.clusterIP}`).spec.parentRef.name).toBe("web");
   });
 
   it("others write in the meantime, and it is decided again on what they wrote", async () => {
@@ -213,8 +214,11 @@ describe("a decision can wait for somebody outside", () => {
     });
     const service = await make("services/web", { spec: { ports: [{ port: 80 }] } });
     const other = made.get("services/other");
-    expect(asked.map((object) => object.spec.clusterIP)).toEqual([other.spec.clusterIP, service.spec.clusterIP]);
-    expect(service.spec.clusterIP).not.toBe(other.spec.clusterIP);
+    expect(asked.map((object) => object.spec.clusterIP)).toEqual([
+      other.spec.clusterIP,
+      (service as Fixture).spec.clusterIP,
+    ]);
+    expect((service as Fixture).spec.clusterIP).not.toBe(other.spec.clusterIP);
   });
 
   it("is refused by what has happened since, by the answer, and by a question that fails", async () => {
@@ -252,17 +256,23 @@ describe("a decision can wait for somebody outside", () => {
     };
     const kind: Kind = { ...stored, storedAs: { kind: stored, toStored: convert("to"), fromStored: convert("from") } };
     const target = { ...made.target("configmaps/a"), kind };
-    const answer = await create(made.services, made.ctx(), target, { metadata: { name: "a" }, data: { text: "abc" } });
-    expect([answer.object.data, made.get("configmaps/a").data, calls]).toEqual([
+    const answer = await create(made.services, made.ctx(), target, {
+      metadata: { name: "a" },
+      data: { text: "abc" },
+    } as Fixture);
+    expect([(answer.object as Fixture).data, made.get("configmaps/a").data, calls]).toEqual([
       { text: "abc" },
       { text: "cba" },
       ["to", "from"],
     ]);
     const next = await modify(made.services, made.ctx(), target, (current) => ({
       ...current,
-      data: { text: `${current.data.text}d` },
+      data: { text: `${(current as Fixture).data.text}d` },
     }));
-    expect([next.object.data, made.get("configmaps/a").data]).toEqual([{ text: "abcd" }, { text: "dcba" }]);
+    expect([(next.object as Fixture).data, made.get("configmaps/a").data]).toEqual([
+      { text: "abcd" },
+      { text: "dcba" },
+    ]);
   });
 
   it("ends when the question never stays the same", async () => {

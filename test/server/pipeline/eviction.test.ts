@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { evict } from "../../../server/pipeline/resources/eviction.js";
+import type { Fixture } from "../../support/fixture.js";
 import { podSpec, refusal, type World, world } from "./world.js";
 
 const CONDITION = {
@@ -16,7 +17,7 @@ const eviction = (made: World, pod = "a", options?: object, dryRun = false): Pro
     metadata: { name: pod },
     ...(options ? { deleteOptions: options } : {}),
   };
-  return evict(body, made.target(`pods/${pod}/eviction`), made.ctx({ dryRun }), made.services);
+  return evict(body, made.target(`pods/${pod}/eviction`) as Fixture, made.ctx({ dryRun }), made.services);
 };
 
 async function withPod(status: object = {}, name = "a"): Promise<World> {
@@ -165,7 +166,9 @@ describe("eviction", () => {
   it("refuses what does not fit together", async () => {
     const made = await withPod();
     expect(
-      await refusal(evict({ metadata: { name: "other" } }, made.target("pods/a/eviction"), made.ctx(), made.services)),
+      await refusal(
+        evict({ metadata: { name: "other" } }, made.target("pods/a/eviction") as Fixture, made.ctx(), made.services),
+      ),
     ).toMatchObject({
       code: 400,
       message: "name in URL does not match name in Eviction object",

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createClient } from "../../../client/index.js";
 import type { StoreEvent } from "../../../storage/store.js";
+import type { Fixture } from "../../support/fixture.js";
 import { world } from "./world.js";
 
 const MAPS = { group: "", version: "v1", resource: "configmaps" };
@@ -8,7 +9,7 @@ const MAPS = { group: "", version: "v1", resource: "configmaps" };
 describe("work that writes have in common", () => {
   it("leaves a tombstone with the revision of the deletion, whatever the object says of versions", async () => {
     const { services } = await world();
-    const maps = createClient(services).resource(MAPS);
+    const maps = createClient(services).resource<Fixture>(MAPS);
     const data = { resourceVersion: String(services.store.revision + 1) };
     const made = await maps.create("default", { metadata: { name: "a", annotations: data }, data });
     expect(made.metadata.resourceVersion).toBe(data.resourceVersion);
@@ -27,7 +28,7 @@ describe("work that writes have in common", () => {
 
   it("gives similar objects the same managed fields after the same change, and others after another one", async () => {
     const { services } = await world();
-    const maps = createClient(services).resource(MAPS);
+    const maps = createClient(services).resource<Fixture>(MAPS);
     const owned: unknown[] = [];
     for (const [name, key] of Object.entries({ a: "x", b: "x", c: "y" })) {
       await maps.create("default", { metadata: { name }, data: { first: "1" } });

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { PortOperation, staticBand } from "../../../server/pipeline/resources/node-ports.js";
 import { addressRanges, pickFreeAddress } from "../../../server/pipeline/resources/service-ips.js";
+import type { Fixture } from "../../support/fixture.js";
 import { refusal, type World, world } from "./world.js";
 
 const service = (spec: Record<string, unknown> = {}): Record<string, unknown> => ({
@@ -179,7 +180,7 @@ describe("ServiceCIDRs give addresses", () => {
   });
 
   it("leave the first addresses of a large network to those who choose", () => {
-    const at = (text: string) => addressRanges([{ metadata: {}, ...cidr(text) }])[0];
+    const at = (text: string) => addressRanges([{ metadata: {}, ...cidr(text) }] as Fixture)[0];
     const first = (text: string) =>
       pickFreeAddress(
         [at(text) as never],
@@ -198,10 +199,10 @@ describe("ServiceCIDRs give addresses", () => {
 
   it("of the IPv4 networks only, each once", () => {
     const going = { metadata: { deletionTimestamp: "t" }, ...cidr("10.0.0.0/24") };
-    expect(addressRanges([{ metadata: {}, ...cidr("10.0.0.0/24", "2001:db8::/64") }, going])).toMatchObject([
+    expect(addressRanges([{ metadata: {}, ...cidr("10.0.0.0/24", "2001:db8::/64") }, going] as Fixture)).toMatchObject([
       { cidr: "10.0.0.0/24", ready: true },
     ]);
-    expect(addressRanges([going])).toMatchObject([{ ready: false }]);
+    expect(addressRanges([going] as Fixture)).toMatchObject([{ ready: false }]);
   });
 });
 

@@ -6,6 +6,7 @@ import { play } from "../../../testing/load/player.js";
 import { PodTimes } from "../../../testing/load/pod-times.js";
 import { LoadReport } from "../../../testing/load/report.js";
 import type { LoadRequest } from "../../../testing/load/request.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const request = (object: string, more: Partial<LoadRequest> = {}): LoadRequest => ({
   at: 0,
@@ -102,7 +103,7 @@ describe("what a run measures", () => {
   });
   it("follows each pod until it runs or is gone", () => {
     const times = new PodTimes();
-    const pod = (uid: string, nodeName?: string, phase = "Pending") => ({
+    const pod = (uid: string, nodeName?: string, phase = "Pending"): Fixture => ({
       metadata: { uid },
       spec: { nodeName },
       status: { phase },

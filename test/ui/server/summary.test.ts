@@ -1,12 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { SEEN } from "../../../ui/server/summary.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const glimpse = (resource: string, spec: object, more: object = {}) =>
   SEEN.find((one) => one.resource.resource === resource)?.glimpse({
     metadata: { name: "one", namespace: "default" },
     spec,
     ...more,
-  });
+  } as Fixture);
 
 describe("what the page knows of objects", () => {
   it("is where the hosts and paths of an Ingress lead", () => {

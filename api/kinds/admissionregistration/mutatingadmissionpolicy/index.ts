@@ -5,8 +5,7 @@
 import { type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
-import type { MutatingAdmissionPolicySpec, Mutation } from "../../schema/api/admissionregistration.v1.js";
+import type { MutatingAdmissionPolicy, Mutation } from "../../schema/api/admissionregistration.v1.js";
 import { validateObjectMeta } from "../../validation/metadata.js";
 import { defaultPolicy } from "../defaults.js";
 import { admissionKind, conditionsChanged, PolicyCompiler, validateParamKind } from "../policy.js";
@@ -45,8 +44,8 @@ function validateMutation(mutation: Mutation, compiler: PolicyCompiler, path: st
   return out;
 }
 
-function validateSpec(object: KubeObject, conditions: boolean): FieldError[] {
-  const spec = (object.spec ?? {}) as MutatingAdmissionPolicySpec;
+function validateSpec(object: MutatingAdmissionPolicy, conditions: boolean): FieldError[] {
+  const spec = object.spec ?? {};
   const { mutations = [], reinvocationPolicy = "" } = spec;
   const params = Boolean(spec.paramKind);
   const compiler = new PolicyCompiler({ params }, true);
@@ -63,7 +62,7 @@ function validateSpec(object: KubeObject, conditions: boolean): FieldError[] {
   ];
 }
 
-export const mutatingAdmissionPolicy: Kind = {
+export const mutatingAdmissionPolicy: Kind<MutatingAdmissionPolicy> = {
   ...admissionKind("MutatingAdmissionPolicy"),
   storageVersion: "v1beta1",
   defaults: defaultPolicy,

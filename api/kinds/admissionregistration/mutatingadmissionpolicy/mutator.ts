@@ -75,7 +75,7 @@ export class Mutator {
 
   /** The patch that a mutation makes for the object of the scope. Throws MutationFault. */
   patch(index: number, scope: ExpressionScope): PolicyPatch {
-    const { isConfiguration, expression } = this.#mutations[index] as Mutation;
+    const { isConfiguration, expression } = this.#mutations[index];
     const value = this.#evaluate(expression, scope);
     return isConfiguration
       ? { configuration: configurationOf(value) }

@@ -5,7 +5,7 @@
 import type { FieldError } from "../../../machinery/field.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
+import type { MutatingAdmissionPolicyBinding } from "../../schema/api/admissionregistration.v1.js";
 import { validateObjectMeta } from "../../validation/metadata.js";
 import { validatePolicyBinding } from "../binding.js";
 import { defaultPolicyBinding } from "../defaults.js";
@@ -13,12 +13,12 @@ import { admissionKind } from "../policy.js";
 import { policyBindingPrinter } from "../printers.js";
 import { validateMutatingOperations } from "../rules.js";
 
-const validate = (object: KubeObject): FieldError[] => [
+const validate = (object: MutatingAdmissionPolicyBinding): FieldError[] => [
   ...validatePolicyBinding(object),
   ...validateMutatingOperations(object.spec?.matchResources, "spec.matchResources"),
 ];
 
-export const mutatingAdmissionPolicyBinding: Kind = {
+export const mutatingAdmissionPolicyBinding: Kind<MutatingAdmissionPolicyBinding> = {
   ...admissionKind("MutatingAdmissionPolicyBinding"),
   storageVersion: "v1beta1",
   defaults: defaultPolicyBinding,

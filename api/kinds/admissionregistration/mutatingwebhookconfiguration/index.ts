@@ -1,11 +1,12 @@
 /** MutatingWebhookConfiguration. Source: pkg/registry/admissionregistration/mutatingwebhookconfiguration. */
 import type { Kind } from "../../kind.js";
+import type { MutatingWebhookConfiguration } from "../../schema/api/admissionregistration.v1.js";
 import { defaultWebhooks } from "../defaults.js";
 import { admissionKind } from "../policy.js";
 import { webhookPrinter } from "../printers.js";
 import { validateWebhooks, validateWebhooksUpdate } from "../webhooks.js";
 
-export const mutatingWebhookConfiguration: Kind = {
+export const mutatingWebhookConfiguration: Kind<MutatingWebhookConfiguration> = {
   ...admissionKind("MutatingWebhookConfiguration"),
   defaults: (object) => defaultWebhooks(object, true),
   validate: (object) => validateWebhooks(object, true),

@@ -5,11 +5,10 @@
 import { duplicate, type FieldError, invalid, PrintedValue, required } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import { byteLength, isQualifiedName, nameIsDNSSubdomain } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
 import type {
   AuditAnnotation,
   ExpressionWarning,
-  ValidatingAdmissionPolicySpec,
+  ValidatingAdmissionPolicy,
   Validation,
 } from "../../schema/api/admissionregistration.v1.js";
 import { jsonPathError } from "../../validation/jsonpath.js";
@@ -57,8 +56,8 @@ function validateAuditAnnotation(
   return [...out, ...compiler.errors(expression, ["string", "null_type"], at, {}, valueExpression)];
 }
 
-function validateSpec(object: KubeObject, conditions: boolean): FieldError[] {
-  const spec = (object.spec ?? {}) as ValidatingAdmissionPolicySpec;
+function validateSpec(object: ValidatingAdmissionPolicy, conditions: boolean): FieldError[] {
+  const spec = object.spec ?? {};
   const { variables = [], validations = [], auditAnnotations = [] } = spec;
   const params = Boolean(spec.paramKind);
   const compiler = new PolicyCompiler({ params }, variables.length > 0);
@@ -93,9 +92,12 @@ function validateSpec(object: KubeObject, conditions: boolean): FieldError[] {
   return out;
 }
 
-export const validatePolicy = (object: KubeObject): FieldError[] => validateSpec(object, true);
+export const validatePolicy = (object: ValidatingAdmissionPolicy): FieldError[] => validateSpec(object, true);
 
-export const validatePolicyUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validatePolicyUpdate = (
+  object: ValidatingAdmissionPolicy,
+  old: ValidatingAdmissionPolicy,
+): FieldError[] => [
   ...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain),
   ...validateSpec(object, conditionsChanged(object, old)),
 ];
@@ -108,8 +110,8 @@ function validateWarning({ fieldRef = "", warning = "" }: ExpressionWarning, pat
   return error === undefined ? out : [...out, invalid(`${path}.fieldRef`, ref, `invalid JSONPath: ${error}`)];
 }
 
-export const validatePolicyStatus = (object: KubeObject): FieldError[] => [
-  ...((object.status?.typeChecking?.expressionWarnings ?? []) as ExpressionWarning[]).flatMap((warning, i) =>
+export const validatePolicyStatus = (object: ValidatingAdmissionPolicy): FieldError[] => [
+  ...(object.status?.typeChecking?.expressionWarnings ?? []).flatMap((warning, i) =>
     validateWarning(warning, `status.typeChecking.expressionWarnings[${i}]`),
   ),
   ...validateConditions(object.status?.conditions, "status.conditions"),

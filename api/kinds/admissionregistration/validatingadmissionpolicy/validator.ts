@@ -111,7 +111,7 @@ export class PolicyValidator {
       if ("error" in outcome) return this.#failed(outcome.error, index);
       if (messages instanceof OutOfBudget) return this.#failed(`failed messageExpression: ${messages.message}`, index);
       if (outcome.value === true) return [];
-      const { validation } = this.#rules[index] as PolicyValidation;
+      const { validation } = this.#rules[index];
       return [{ index, message: messageOf(validation, messages[index]), reason: validation.reason ?? "Invalid" }];
     });
   }

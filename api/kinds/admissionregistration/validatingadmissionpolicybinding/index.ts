@@ -6,7 +6,7 @@ import { duplicate, type FieldError, invalid, notSupported, required, typed } fr
 import { repeats } from "../../../machinery/lists.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
+import type { ValidatingAdmissionPolicyBinding } from "../../schema/api/admissionregistration.v1.js";
 import { validateObjectMeta } from "../../validation/metadata.js";
 import { validatePolicyBinding } from "../binding.js";
 import { defaultPolicyBinding } from "../defaults.js";
@@ -27,12 +27,12 @@ function validateActions(actions: readonly string[], path: string): FieldError[]
   return actions.includes("Deny") && actions.includes("Warn") ? [...out, invalid(path, actions, both)] : out;
 }
 
-const validate = (object: KubeObject): FieldError[] => [
+const validate = (object: ValidatingAdmissionPolicyBinding): FieldError[] => [
   ...validatePolicyBinding(object),
   ...validateActions(object.spec?.validationActions ?? [], "spec.validationActions"),
 ];
 
-export const validatingAdmissionPolicyBinding: Kind = {
+export const validatingAdmissionPolicyBinding: Kind<ValidatingAdmissionPolicyBinding> = {
   ...admissionKind("ValidatingAdmissionPolicyBinding"),
   defaults: defaultPolicyBinding,
   validate,

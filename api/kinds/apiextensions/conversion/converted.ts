@@ -5,7 +5,7 @@
 
 import { goJson } from "../../../machinery/go-json.js";
 import { aggregateFindings, goTypeOf, jsonKind } from "../../go-fmt.js";
-import type { KubeObject, ObjectMeta } from "../../object.js";
+import type { ApiObject, ObjectMeta } from "../../object.js";
 import { kindText } from "../../reviews.js";
 import { validateAnnotations, validateLabels } from "../../validation/metadata.js";
 import { isMap, type JsonMap } from "../objects/values.js";
@@ -72,8 +72,8 @@ const SAME = [
 ] as const;
 
 /** The object in its new version, from the objects in the webhook's answer. Throws ConversionFault. */
-export function readConvertedObject(original: KubeObject, objects: readonly unknown[], apiVersion: string): KubeObject {
-  const { kind = "", metadata = {} } = original as Partial<KubeObject>;
+export function readConvertedObject(original: ApiObject, objects: readonly unknown[], apiVersion: string): ApiObject {
+  const { kind = "", metadata = {} } = original as Partial<ApiObject>;
   const webhook = `conversion webhook for ${kindText(original.apiVersion ?? "", kind)}`;
   if (objects.length !== 1)
     throw new ConversionReviewError(`${webhook} returned ${objects.length} objects, expected 1`);

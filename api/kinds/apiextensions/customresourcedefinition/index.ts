@@ -5,8 +5,9 @@
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
+import { emptyStruct } from "../../object.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
+import type { CustomResourceDefinition } from "../../schema/api/apiextensions.v1.js";
 import { builtIn } from "../../schema/schema.js";
 import { statusView } from "../../status.js";
 import { storedForm } from "../definition/stored.js";
@@ -19,11 +20,11 @@ import {
   warningsOf,
 } from "./rules.js";
 
-function defaultStoredVersions(object: KubeObject): void {
+function defaultStoredVersions(object: CustomResourceDefinition): void {
   if (object.status && !object.status.storedVersions?.length) object.status.storedVersions = storedVersions(object, []);
 }
 
-export const customResourceDefinition: Kind = {
+export const customResourceDefinition: Kind<CustomResourceDefinition> = {
   ...builtInKind("apiextensions.k8s.io/v1", "CustomResourceDefinition"),
   shortNames: ["crd", "crds"],
   categories: ["api-extensions"],
@@ -36,7 +37,7 @@ export const customResourceDefinition: Kind = {
   generation: "spec",
   allowUnconditionalUpdate: false,
   defaults(object) {
-    object.spec ??= {};
+    object.spec ??= emptyStruct();
     const { spec } = object;
     const { kind = "" } = spec.names ?? {};
     if (kind) {

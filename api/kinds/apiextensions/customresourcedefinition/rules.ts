@@ -2,8 +2,7 @@
 import { type FieldError, invalid, quote } from "../../../machinery/field.js";
 import { repeats } from "../../../machinery/lists.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
-import type { CustomResourceDefinitionVersion } from "../../schema/api/apiextensions.v1.js";
+import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from "../../schema/api/apiextensions.v1.js";
 import { validateImmutableField, validateImmutableType, validateObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateApproval } from "../definition/approval.js";
 import { isConditionTrue } from "../definition/conditions.js";
@@ -13,22 +12,23 @@ import { specOf } from "../definition/spec.js";
 import { ON_CREATE, onUpdate } from "../definition/tolerance.js";
 import { validateSpec } from "../definition/validate.js";
 
-export function definitionName(name: string, prefix: boolean, object?: KubeObject): string[] {
+export function definitionName(name: string, prefix: boolean, object?: CustomResourceDefinition): string[] {
   const { group = "", names } = object?.spec ?? {};
   const fits = name === `${names?.plural ?? ""}.${group}`;
   return [...nameIsDNSSubdomain(name, prefix), ...(fits ? [] : ['must be spec.names.plural+"."+spec.group'])];
 }
 
-const versionsOf = (object: KubeObject): readonly CustomResourceDefinitionVersion[] => object.spec?.versions ?? [];
+const versionsOf = (object: CustomResourceDefinition): readonly CustomResourceDefinitionVersion[] =>
+  object.spec?.versions ?? [];
 
 /** Versions in which objects may be stored: the earlier ones, and the current storage version. */
-export function storedVersions(object: KubeObject, before: readonly string[]): readonly string[] | null {
+export function storedVersions(object: CustomResourceDefinition, before: string[]): string[] | null {
   const now = versionsOf(object).find(({ storage }) => storage)?.name;
   const all = now === undefined || before.includes(now) ? before : [...before, now];
   return all.length > 0 ? all : null;
 }
 
-function validateStoredVersions(object: KubeObject): FieldError[] {
+function validateStoredVersions(object: CustomResourceDefinition): FieldError[] {
   const stored: readonly string[] | null = object.status?.storedVersions ?? null;
   const at = "status.storedVersions";
   if (!stored?.length) return [invalid(at, stored, "must have at least one stored version")];
@@ -53,7 +53,7 @@ function validateStoredVersions(object: KubeObject): FieldError[] {
 }
 
 /** After the spec: the checks that creates and updates share. */
-const validateRest = (object: KubeObject, old?: KubeObject): FieldError[] => [
+const validateRest = (object: CustomResourceDefinition, old?: CustomResourceDefinition): FieldError[] => [
   ...validateNames(object.status?.acceptedNames ?? {}, "status.acceptedNames"),
   ...validateStoredVersions(object),
   ...validateApproval(object.spec?.group ?? "", object.metadata, old?.metadata),
@@ -83,10 +83,13 @@ function withinReason(errors: readonly FieldError[]): FieldError[] {
   return errors.slice(0, end < 0 ? errors.length : Math.max(1, end));
 }
 
-export const validateDefinition = (object: KubeObject): FieldError[] =>
+export const validateDefinition = (object: CustomResourceDefinition): FieldError[] =>
   withinReason([...validateSpec(specOf(object.spec), ON_CREATE), ...validateRest(object)]);
 
-export function validateDefinitionUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateDefinitionUpdate(
+  object: CustomResourceDefinition,
+  old: CustomResourceDefinition,
+): FieldError[] {
   const [spec, before] = [specOf(object.spec), specOf(old.spec)];
   const demands = onUpdate(spec, before, isConditionTrue(old, "Established"));
   return withinReason([
@@ -104,13 +107,16 @@ export function validateDefinitionUpdate(object: KubeObject, old: KubeObject): F
   ]);
 }
 
-export const validateDefinitionStatus = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateDefinitionStatus = (
+  object: CustomResourceDefinition,
+  old: CustomResourceDefinition,
+): FieldError[] => [
   ...validateObjectMetaUpdate(object.metadata, old.metadata),
   ...validateNames(object.status?.acceptedNames ?? {}, "status.acceptedNames"),
 ];
 
 /** Warnings about unknown formats, which are not checked; on an update only about new ones. */
-export function warningsOf(object: KubeObject, old?: KubeObject): string[] {
+export function warningsOf(object: CustomResourceDefinition, old?: CustomResourceDefinition): string[] {
   const known = new Set(old ? unknownFormats(specOf(old.spec)) : []);
   return unknownFormats(specOf(object.spec)).flatMap((format) =>
     known.has(format) ? [] : [`unrecognized format ${quote(format)}`],

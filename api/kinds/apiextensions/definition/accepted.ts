@@ -5,13 +5,12 @@
  */
 import { quote } from "../../../machinery/field.js";
 import { aggregate } from "../../go-fmt.js";
-import type { KubeObject } from "../../object.js";
-import type { CustomResourceDefinitionNames } from "../../schema/api/apiextensions.v1.js";
+import type { CustomResourceDefinition, CustomResourceDefinitionNames } from "../../schema/api/apiextensions.v1.js";
 import { reflectEqual, semanticEqual } from "../../validation/equality.js";
 import { conditionOf, type DefinitionCondition, saysSame } from "./conditions.js";
 
 const NO_NAMES: CustomResourceDefinitionNames = { plural: "", kind: "" };
-const acceptedOf = (definition: KubeObject): CustomResourceDefinitionNames =>
+const acceptedOf = (definition: CustomResourceDefinition): CustomResourceDefinitionNames =>
   definition.status?.acceptedNames ?? NO_NAMES;
 
 interface Naming {
@@ -20,7 +19,10 @@ interface Naming {
 }
 
 /** `peers` gives all definitions; those of other groups are ignored. Undefined when the status is already right. */
-export function nameDefinition(definition: KubeObject, peers: () => Iterable<KubeObject>): Naming | undefined {
+export function nameDefinition(
+  definition: CustomResourceDefinition,
+  peers: () => Iterable<CustomResourceDefinition>,
+): Naming | undefined {
   const wanted: CustomResourceDefinitionNames = definition.spec.names;
   const had = acceptedOf(definition);
   if (semanticEqual(wanted, had)) return undefined;

@@ -1,6 +1,5 @@
 /** Conditions of a definition. Source: apiextensions-apiserver pkg/apihelpers/helpers.go. */
-import type { KubeObject } from "../../object.js";
-import type { CustomResourceDefinitionCondition } from "../../schema/api/apiextensions.v1.js";
+import type { CustomResourceDefinition, CustomResourceDefinitionCondition } from "../../schema/api/apiextensions.v1.js";
 import { formatTime } from "../../time.js";
 
 export type ConditionType =
@@ -18,16 +17,16 @@ export interface DefinitionCondition {
   readonly message: string;
 }
 
-export const conditionsOf = (definition: KubeObject): readonly CustomResourceDefinitionCondition[] =>
+export const conditionsOf = (definition: CustomResourceDefinition): readonly CustomResourceDefinitionCondition[] =>
   definition.status?.conditions ?? [];
 
 export const conditionOf = (
-  definition: KubeObject,
+  definition: CustomResourceDefinition,
   type: ConditionType,
 ): CustomResourceDefinitionCondition | undefined =>
   conditionsOf(definition).find((condition) => condition.type === type);
 
-export const isConditionTrue = (definition: KubeObject, type: ConditionType): boolean =>
+export const isConditionTrue = (definition: CustomResourceDefinition, type: ConditionType): boolean =>
   conditionOf(definition, type)?.status === "True";
 
 export const saysSame = (
@@ -44,7 +43,7 @@ export function withCondition(
   conditions: readonly CustomResourceDefinitionCondition[],
   said: DefinitionCondition,
   now: number,
-): readonly CustomResourceDefinitionCondition[] {
+): CustomResourceDefinitionCondition[] {
   const { type, status, reason, message } = said;
   const at = conditions.findIndex((condition) => condition.type === type);
   const old = conditions[at];

@@ -2,7 +2,8 @@
  * The end of a definition: it stays until all of its objects are gone. Sources: apiextensions-apiserver
  * pkg/registry/customresourcedefinition/etcd.go, pkg/controller/finalizer/crd_finalizer.go.
  */
-import type { KubeObject } from "../../object.js";
+
+import type { CustomResourceDefinition } from "../../schema/api/apiextensions.v1.js";
 import { formatTime } from "../../time.js";
 import {
   conditionOf,
@@ -22,13 +23,20 @@ const terminating = (status: "True" | "False", reason: string, message: string):
   message,
 });
 
-const withTerminating = (definition: KubeObject, said: DefinitionCondition, now: number): KubeObject => ({
+const withTerminating = (
+  definition: CustomResourceDefinition,
+  said: DefinitionCondition,
+  now: number,
+): CustomResourceDefinition => ({
   ...definition,
   status: { ...definition.status, conditions: withCondition(conditionsOf(definition), said, now) },
 });
 
 /** The definition after the first DELETE; undefined when it is being deleted already. */
-export function markedForDeletion(definition: KubeObject, now: number): KubeObject | undefined {
+export function markedForDeletion(
+  definition: CustomResourceDefinition,
+  now: number,
+): CustomResourceDefinition | undefined {
   const { metadata } = definition;
   if (metadata.deletionTimestamp) return undefined;
   const finalizers = metadata.finalizers ?? [];
@@ -45,7 +53,7 @@ export function markedForDeletion(definition: KubeObject, now: number): KubeObje
 }
 
 /** Whether its objects are still to be deleted. */
-export const awaitsCleanup = ({ metadata }: KubeObject): boolean =>
+export const awaitsCleanup = ({ metadata }: CustomResourceDefinition): boolean =>
   Boolean(metadata.deletionTimestamp) && (metadata.finalizers ?? []).includes(CLEANUP);
 
 /**
@@ -53,10 +61,10 @@ export const awaitsCleanup = ({ metadata }: KubeObject): boolean =>
  * already says so.
  */
 export function markDeletionInProgress(
-  definition: KubeObject,
+  definition: CustomResourceDefinition,
   now: number,
   failure?: { readonly reason: string; readonly message: string },
-): KubeObject | undefined {
+): CustomResourceDefinition | undefined {
   const { reason, message } = failure ?? {
     reason: "InstanceDeletionInProgress",
     message: "CustomResource deletion is in progress",
@@ -66,17 +74,17 @@ export function markDeletionInProgress(
 }
 
 /** Whether there can be custom objects to delete. A definition that repeats a built-in kind owns none. */
-export function hasObjects(definition: KubeObject): boolean {
+export function hasObjects(definition: CustomResourceDefinition): boolean {
   return isConditionTrue(definition, "Established") && !isBuiltIn(definition);
 }
 
-const isBuiltIn = ({ spec }: KubeObject): boolean =>
+const isBuiltIn = ({ spec }: CustomResourceDefinition): boolean =>
   ["apiservices.apiregistration.k8s.io", "customresourcedefinitions.apiextensions.k8s.io"].includes(
     `${spec.names.plural}.${spec.group}`,
   );
 
 /** The definition without its finalizer. */
-export function markDeletionFinished(definition: KubeObject, now: number): KubeObject {
+export function markDeletionFinished(definition: CustomResourceDefinition, now: number): CustomResourceDefinition {
   const said = isBuiltIn(definition)
     ? terminating("False", "OverlappingBuiltInResource", "instances overlap with built-in resources in storage")
     : isConditionTrue(definition, "Established")

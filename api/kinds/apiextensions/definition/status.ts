@@ -5,11 +5,7 @@
  */
 
 import { aggregate } from "../../go-fmt.js";
-import type { KubeObject } from "../../object.js";
-import type {
-  CustomResourceDefinitionSpec,
-  CustomResourceDefinitionStatus,
-} from "../../schema/api/apiextensions.v1.js";
+import type { CustomResourceDefinition, CustomResourceDefinitionStatus } from "../../schema/api/apiextensions.v1.js";
 import { nameDefinition } from "./accepted.js";
 import { approvalOf } from "./approval.js";
 import {
@@ -24,7 +20,7 @@ import { validateCABundle } from "./conversion.js";
 import { findUnsupportedField, structuralErrors } from "./structure.js";
 
 /** Whether the kind is served. An established definition stays established, even when its names conflict later. */
-function established(definition: KubeObject, namesAccepted: boolean): DefinitionCondition | undefined {
+function established(definition: CustomResourceDefinition, namesAccepted: boolean): DefinitionCondition | undefined {
   if (isConditionTrue(definition, "Established")) return undefined;
   const said = (status: "True" | "False", reason: string, message: string): DefinitionCondition => ({
     type: "Established",
@@ -36,7 +32,7 @@ function established(definition: KubeObject, namesAccepted: boolean): Definition
     return conditionOf(definition, "Established")
       ? undefined
       : said("False", "NotAccepted", "not all names are accepted");
-  const bundle = (definition.spec as CustomResourceDefinitionSpec).conversion?.webhook?.clientConfig?.caBundle;
+  const bundle = definition.spec.conversion?.webhook?.clientConfig?.caBundle;
   if (validateCABundle(bundle) !== undefined)
     return said("False", "InvalidCABundle", "The conversion webhook CABundle is invalid");
   return said("True", "InitialNamesAccepted", "the initial names have been accepted");
@@ -46,8 +42,8 @@ function established(definition: KubeObject, namesAccepted: boolean): Definition
  * Why a schema is not structural. Only definitions with `preserveUnknownFields` can have such a schema: all others are
  * validated at each write.
  */
-function nonStructural({ spec }: KubeObject): DefinitionCondition | undefined {
-  const { preserveUnknownFields, versions } = spec as CustomResourceDefinitionSpec;
+function nonStructural({ spec }: CustomResourceDefinition): DefinitionCondition | undefined {
+  const { preserveUnknownFields, versions } = spec;
   if (!preserveUnknownFields) return undefined;
   const texts = ["spec.preserveUnknownFields: Invalid value: true: must be false"];
   for (const [i, { name, schema }] of (versions ?? []).entries()) {
@@ -70,7 +66,7 @@ const APPROVAL = {
   Approved: { status: "True", reason: "ApprovedAnnotation" },
 } as const;
 
-function approved({ spec, metadata }: KubeObject): DefinitionCondition | undefined {
+function approved({ spec, metadata }: CustomResourceDefinition): DefinitionCondition | undefined {
   const approval = approvalOf(spec.group, metadata);
   return (
     approval && { type: "KubernetesAPIApprovalPolicyConformant", ...APPROVAL[approval.state], message: approval.reason }
@@ -79,8 +75,8 @@ function approved({ spec, metadata }: KubeObject): DefinitionCondition | undefin
 
 /** The status to write, or undefined when it is right already. `all` gives every definition. */
 export function planStatus(
-  definition: KubeObject,
-  all: () => Iterable<KubeObject>,
+  definition: CustomResourceDefinition,
+  all: () => Iterable<CustomResourceDefinition>,
   now: number,
 ): CustomResourceDefinitionStatus | undefined {
   const naming = nameDefinition(definition, all);

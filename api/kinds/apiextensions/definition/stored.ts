@@ -3,10 +3,12 @@
  * size limit of etcd applies to this form. Sources: kubernetes pkg/controlplane/apiserver/apiextensions.go,
  * apiextensions-apiserver pkg/apis/apiextensions/v1beta1/types.go.
  */
-import type { KubeObject } from "../../object.js";
+
+import type { SpecAndStatus } from "../../object.js";
+import type { CustomResourceDefinition } from "../../schema/api/apiextensions.v1.js";
 import { specOf } from "./spec.js";
 
-export function storedForm(object: KubeObject): KubeObject {
+export function storedForm(object: CustomResourceDefinition): SpecAndStatus {
   const { shared, versions, conversion, ...spec } = specOf(object.spec);
   const { schema, ...rest } = shared;
   const { strategy, webhook } = conversion ?? {};

@@ -62,7 +62,7 @@ export function findUnsupportedField(schema: JSONSchemaProps): string | undefine
   if (Array.isArray(items))
     return items.length > 0 ? "OpenAPIV3Schema 'items' must be a schema, but is an array" : undefined;
   if (items) fault = findUnsupportedField(items);
-  for (const name in properties) fault ??= findUnsupportedField(properties[name] as JSONSchemaProps);
+  for (const name in properties) fault ??= findUnsupportedField(properties[name]);
   return fault ?? (typeof additionalProperties === "object" ? findUnsupportedField(additionalProperties) : undefined);
 }
 

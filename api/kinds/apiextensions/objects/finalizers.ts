@@ -1,13 +1,13 @@
 import { quote } from "../../../machinery/field.js";
 import { isQualifiedName } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
+import type { ApiObject } from "../../object.js";
 
 const STANDARD: ReadonlySet<string> = new Set(["orphan", "foregroundDeletion", "kubernetes"]);
 
 /**
  * Warnings about new finalizers. Source: apiextensions-apiserver pkg/registry/customresource/{strategy,validator}.go.
  */
-export function finalizerWarnings({ metadata }: KubeObject, old?: KubeObject): string[] {
+export function finalizerWarnings({ metadata }: ApiObject, old?: ApiObject): string[] {
   if (!metadata.finalizers?.length) return [];
   const before = new Set(old?.metadata.finalizers);
   const added = new Set(metadata.finalizers.filter((name) => !before.has(name)));

@@ -43,13 +43,13 @@ function steps(text: string): JsonPathStep[] {
   let rest = text;
   const field = (from: number): void => {
     let end = from;
-    while (end < rest.length && !TERMINATOR.test(rest[end] as string)) end += rest[end] === "\\" ? 2 : 1;
+    while (end < rest.length && !TERMINATOR.test(rest[end])) end += rest[end] === "\\" ? 2 : 1;
     const name = rest.slice(from, end);
     out.push(name === "*" ? wildcard : member(name.replaceAll("\\", "")));
     rest = rest.slice(end);
   };
   while (rest && rest[0] !== "}") {
-    const char = rest[0] as string;
+    const char = rest[0];
     if (rest.startsWith("[?(")) {
       const end = filterEnd(rest);
       out.push(filter(rest.slice(3, end)));
@@ -155,7 +155,7 @@ const slice =
 function filterEnd(text: string): number {
   let quote = "";
   for (let i = 3; ; i++) {
-    const char = text[i] as string;
+    const char = text[i];
     if (quote ? char === quote && text[i - 1] !== "\\" : char === '"' || char === "'") quote = quote ? "" : char;
     else if (char === ")" && !quote) return i;
   }
@@ -164,13 +164,13 @@ function filterEnd(text: string): number {
 function filter(text: string): JsonPathStep {
   const sides = /^([^!<>=]+)([!<>=]+)(.+?)$/s.exec(text);
   const left = walk(steps(sides?.[1] ?? text));
-  const right = sides ? walk(steps(sides[3] as string)) : undefined;
+  const right = sides ? walk(steps(sides[3])) : undefined;
   const passes = (item: unknown): boolean => {
     if (!right) return left([item]).length > 0;
     const found = [left([item]), right([item])];
     if (found.some((values) => values.length === 0)) return false;
     if (found.some((values) => values.length > 1)) throw new JsonPathMismatch();
-    return compare((found[0] as unknown[])[0], sides?.[2] as string, (found[1] as unknown[])[0]);
+    return compare(found[0][0], sides?.[2] as string, found[1][0]);
   };
   return (values) =>
     values.flatMap((value) => {

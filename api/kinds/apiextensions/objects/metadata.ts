@@ -1,6 +1,5 @@
 /** Types of metadata that no decoder has checked: defaults in schemas. Source: the fields of metav1.ObjectMeta. */
 import { jsonKind } from "../../go-fmt.js";
-import type { ObjectMeta } from "../../object.js";
 import type { ReadMetadata } from "./embedded.js";
 import { isMap } from "./values.js";
 
@@ -42,5 +41,5 @@ export function validateMetadataTypes(metadata: unknown): string | undefined {
 export const readTypedMetadata: ReadMetadata = (metadata) => {
   const fault = validateMetadataTypes(metadata);
   if (fault !== undefined) throw new Error(fault);
-  return { metadata: (metadata ?? {}) as ObjectMeta, strictErrors: [] };
+  return { metadata: metadata ?? {}, strictErrors: [] };
 };

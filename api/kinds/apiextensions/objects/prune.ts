@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../object.js";
+import type { ApiObject } from "../../object.js";
 import type { Structural } from "../structural.js";
 import { has, isMap, pathText } from "./values.js";
 
@@ -18,14 +18,14 @@ interface PruneWalk {
  * unknown fields as strict field validation lists them. Source: apiextensions-apiserver pkg/apiserver/schema/pruning,
  * PruneNonNullableNullsWithoutDefaults of schema/defaulting.
  */
-export function prune(object: KubeObject, schema: Structural | undefined): string[] {
+export function prune(object: ApiObject, schema: Structural | undefined): string[] {
   const walk: PruneWalk = { path: [], unknown: [] };
   pruneValue(object, schema, true, schema?.props["x-kubernetes-preserve-unknown-fields"] === true, walk);
   return walk.unknown.sort();
 }
 
 /** Drops unknown fields, in place, and nothing else. */
-export function dropUnknown(object: KubeObject, schema: Structural): void {
+export function dropUnknown(object: ApiObject, schema: Structural): void {
   pruneValue(object, schema, true, schema.props["x-kubernetes-preserve-unknown-fields"] === true, {
     path: [],
     unknown: [],

@@ -1,15 +1,15 @@
 import type { FieldError } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
+import type { ApiObject } from "../../object.js";
 import { hasRules, validateRules } from "../rules/index.js";
 import type { Structural } from "../structural.js";
 
 /** Broken rules that were tolerated when an object was validated; the client gets them as warnings. */
-const forgiven = new WeakMap<KubeObject, readonly string[]>();
+const forgiven = new WeakMap<ApiObject, readonly string[]>();
 
 /** The CEL rules of a schema, as a validation of objects; undefined where it has none. */
 export const rulesOf = (
   schema: Structural,
-): ((object: KubeObject, old?: KubeObject) => readonly FieldError[]) | undefined =>
+): ((object: ApiObject, old?: ApiObject) => readonly FieldError[]) | undefined =>
   hasRules(schema)
     ? (object, old) => {
         const { errors, warnings } = validateRules(schema, object, old);
@@ -22,4 +22,4 @@ export const rulesOf = (
  * Rules that an object breaks as it did before the update. Source: apiextensions-apiserver
  * pkg/apiserver/schema/cel/validation.go.
  */
-export const forgivenRules = (object: KubeObject): readonly string[] => forgiven.get(object) ?? [];
+export const forgivenRules = (object: ApiObject): readonly string[] => forgiven.get(object) ?? [];

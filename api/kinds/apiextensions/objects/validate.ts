@@ -3,7 +3,7 @@
  * pkg/registry/customresource/{strategy,status_strategy,validator}.go.
  */
 import { type FieldError, type FieldErrorType, invalid } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
+import type { ApiObject, Unstructured } from "../../object.js";
 import type { CustomResourceSubresourceScale } from "../../schema/api/apiextensions.v1.js";
 import type { Structural } from "../structural.js";
 import { validateEmbedded } from "./embedded.js";
@@ -19,15 +19,11 @@ export interface ObjectRules {
   readonly schema: Structural;
   readonly scale?: CustomResourceSubresourceScale;
   /** The schema's CEL rules, if it has any. They run only on objects whose types and sizes are right. */
-  readonly validateRules?: (object: KubeObject, old?: KubeObject) => readonly FieldError[];
+  readonly validateRules?: (object: ApiObject, old?: ApiObject) => readonly FieldError[];
 }
 
 /** Findings on a new object, except for its metadata, whose findings are given. */
-export function validateObject(
-  rules: ObjectRules,
-  object: KubeObject,
-  found: readonly FieldError[] = [],
-): FieldError[] {
+export function validateObject(rules: ObjectRules, object: ApiObject, found: readonly FieldError[] = []): FieldError[] {
   const { schema, scale } = rules;
   const errors = [
     ...validateSchema(object, schema),
@@ -42,8 +38,8 @@ export function validateObject(
 /** Findings on a changed object. Errors in unchanged values are tolerated. */
 export function validateObjectUpdate(
   rules: ObjectRules,
-  object: KubeObject,
-  old: KubeObject,
+  object: ApiObject,
+  old: ApiObject,
   found: readonly FieldError[] = [],
 ): FieldError[] {
   const { schema, scale } = rules;
@@ -60,8 +56,8 @@ export function validateObjectUpdate(
 /** Findings on a change through `/status`: only the status is validated with the schema. */
 export function validateStatusUpdate(
   rules: ObjectRules,
-  object: KubeObject,
-  old: KubeObject,
+  object: Unstructured,
+  old: Unstructured,
   found: readonly FieldError[] = [],
 ): FieldError[] {
   const { schema, scale } = rules;
@@ -82,7 +78,7 @@ export function validateSchema(value: unknown, { props }: Structural, old?: unkn
 }
 
 /** Duplicates in lists, unless the old lists had duplicates too. */
-const newlyRepeated = (object: KubeObject, old: KubeObject, schema: Structural): FieldError[] => {
+const newlyRepeated = (object: ApiObject, old: ApiObject, schema: Structural): FieldError[] => {
   const errors = validateListTypes(object, schema);
   return errors.length > 0 && validateListTypes(old, schema).length > 0 ? [] : errors;
 };
@@ -103,8 +99,8 @@ function withRules(
   errors: FieldError[],
   { validateRules }: ObjectRules,
   found: readonly FieldError[],
-  object: KubeObject,
-  old?: KubeObject,
+  object: ApiObject,
+  old?: ApiObject,
 ): FieldError[] {
   if (!validateRules) return errors;
   if ([...found, ...errors].some(({ type }) => BLOCKING.has(type)))

@@ -20,7 +20,7 @@ export const isReserved = (word: string): boolean => RESERVED.has(word);
 export function escapeName(name: string): string | undefined {
   if (RESERVED.has(name)) return `__${name}__`;
   if (!/^[A-Za-z_./-][\w./-]*$/.test(name)) return undefined;
-  return /__|[./-]/.test(name) ? name.replace(/__|[./-]/g, (c) => CHARACTERS[c] as string) : name;
+  return /__|[./-]/.test(name) ? name.replace(/__|[./-]/g, (c) => CHARACTERS[c]) : name;
 }
 
 /** The property that a name in an expression stands for; undefined when it is none. */

@@ -49,7 +49,7 @@ const longest = (maxLength: number | undefined): number =>
   maxLength === undefined ? LONGEST_TEXT : atLeastZero(maxLength) * 4;
 
 function stringType({ format, maxLength, enum: values }: Structural["props"]): Declared {
-  if (format !== undefined && Object.hasOwn(TIMES, format)) return TIMES[format] as Declared;
+  if (format !== undefined && Object.hasOwn(TIMES, format)) return TIMES[format];
   if (format === "byte")
     return {
       type: simpleType("bytes"),

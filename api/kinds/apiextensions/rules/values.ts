@@ -42,7 +42,7 @@ function duration(text: string): CelValue | CelError {
     for (const [, count = "", unit = ""] of text.matchAll(/(\d+)[\t\n\f\r ]*([A-Za-z\u00b5]+)/g)) {
       const word = unit.toLowerCase();
       for (const [names, size] of UNITS)
-        if (names.includes(word) || word.startsWith(names[names.length - 1] as string))
+        if (names.includes(word) || word.startsWith(names[names.length - 1]))
           ns = BigInt.asIntN(64, (ns ?? 0n) + BigInt(count) * size);
     }
   return ns === undefined

@@ -2,8 +2,8 @@
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { APIService, APIServiceCondition } from "../../schema/api/apiregistration.v1.js";
 import { builtIn } from "../../schema/schema.js";
 import { FIXED_METADATA, statusView } from "../../status.js";
 import { formatTime } from "../../time.js";
@@ -14,14 +14,8 @@ import {
   validateAPIServiceUpdate,
 } from "./validate.js";
 
-interface AvailableCondition {
-  readonly type?: string;
-  readonly status?: string;
-  readonly reason?: string;
-}
-
 /** The condition of a group version that the API server itself serves. */
-export const localCondition = (now: number): object => ({
+export const localCondition = (now: number): APIServiceCondition => ({
   type: "Available",
   status: "True",
   lastTransitionTime: formatTime(now),
@@ -30,17 +24,15 @@ export const localCondition = (now: number): object => ({
 });
 
 /** The Available condition as `kubectl get` shows it. */
-function availability(object: KubeObject): string {
-  const condition = object.status?.conditions?.find((c: AvailableCondition) => c.type === "Available") as
-    | AvailableCondition
-    | undefined;
+function availability(object: APIService): string {
+  const condition = object.status?.conditions?.find((c: APIServiceCondition) => c.type === "Available");
   if (!condition) return "Unknown";
   return condition.status !== "True" && condition.reason
     ? `${condition.status} (${condition.reason})`
     : (condition.status ?? "");
 }
 
-export const apiService: Kind = {
+export const apiService: Kind<APIService> = {
   ...builtInKind("apiregistration.k8s.io/v1", "APIService"),
   categories: ["api-extensions"],
   namespaced: false,

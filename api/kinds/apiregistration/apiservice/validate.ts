@@ -1,14 +1,13 @@
 /** Source: kube-aggregator pkg/apis/apiregistration/validation. */
 import { type FieldError, invalid, notSupported, quote, required } from "../../../machinery/field.js";
 import { isDNS1035Label, isDNS1123Subdomain, isValidPortNum, nameIsPathSegment } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
-import type { APIServiceSpec } from "../../schema/api/apiregistration.v1.js";
+import type { APIService, APIServiceSpec } from "../../schema/api/apiregistration.v1.js";
 import { validateObjectMeta, validateObjectMetaUpdate } from "../../validation/metadata.js";
 
-const specOf = (object: KubeObject | undefined): Partial<APIServiceSpec> => object?.spec ?? {};
+const specOf = (object: APIService | undefined): Partial<APIServiceSpec> => object?.spec ?? {};
 
 /** An APIService is named after its version and group, so a generated name is never valid. */
-export function apiServiceName(name: string, _prefix: boolean, object?: KubeObject): string[] {
+export function apiServiceName(name: string, _prefix: boolean, object?: APIService): string[] {
   const texts = nameIsPathSegment(name, false);
   if (texts.length > 0) return texts;
   const { version = "", group = "" } = specOf(object);
@@ -17,7 +16,7 @@ export function apiServiceName(name: string, _prefix: boolean, object?: KubeObje
     : [`must be \`spec.version+"."+spec.group\`: ${quote(`${version}.${group}`)}`];
 }
 
-export function validateAPIService(object: KubeObject): FieldError[] {
+export function validateAPIService(object: APIService): FieldError[] {
   const {
     group = "",
     version = "",
@@ -53,7 +52,7 @@ export function validateAPIService(object: KubeObject): FieldError[] {
   return out;
 }
 
-export const validateAPIServiceUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateAPIServiceUpdate = (object: APIService, old: APIService): FieldError[] => [
   ...validateObjectMetaUpdate(object.metadata, old.metadata),
   ...validateObjectMeta(object.metadata, false, (name, prefix) => apiServiceName(name, prefix, object)),
   ...validateAPIService(object),
@@ -61,9 +60,9 @@ export const validateAPIServiceUpdate = (object: KubeObject, old: KubeObject): F
 
 const STATUSES = ["True", "False", "Unknown"];
 
-export const validateAPIServiceStatusUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateAPIServiceStatusUpdate = (object: APIService, old: APIService): FieldError[] => [
   ...validateObjectMetaUpdate(object.metadata, old.metadata),
-  ...((object.status?.conditions ?? []) as { status?: string }[]).flatMap(({ status = "" }, i) =>
+  ...(object.status?.conditions ?? []).flatMap(({ status = "" }, i) =>
     STATUSES.includes(status) ? [] : [notSupported(`status.conditions[${i}].status`, status, STATUSES)],
   ),
 ];

@@ -9,8 +9,8 @@ import { goJson } from "../../../machinery/go-json.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import { groupOf, type Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { ControllerRevision } from "../../schema/api/apps.v1.js";
 import {
   FIELD_IS_IMMUTABLE,
   validateKubeObjectMeta,
@@ -18,16 +18,17 @@ import {
   validateNonnegative,
 } from "../../validation/metadata.js";
 
-const validateRevision = (object: KubeObject): FieldError[] => validateNonnegative(object.revision ?? 0, "revision");
+const validateRevision = (object: ControllerRevision): FieldError[] =>
+  validateNonnegative(object.revision ?? 0, "revision");
 
-function validateData(object: KubeObject): FieldError[] {
+function validateData(object: ControllerRevision): FieldError[] {
   const { data } = object;
   if (data === undefined || data === null) return [required("data", "data is mandatory")];
   return isRawObject(data) ? [] : [required("data", "data must be a valid JSON object")];
 }
 
 /** `statefulset.apps/web`, as kubectl names the owner; the group is everything before the version. */
-function controllerName(object: KubeObject): string {
+function controllerName(object: ControllerRevision): string {
   const owner = object.metadata.ownerReferences?.find((ref) => ref.controller);
   if (!owner) return "<none>";
   const group = groupOf(owner.apiVersion);
@@ -35,7 +36,7 @@ function controllerName(object: KubeObject): string {
   return kind === "" ? owner.name : `${kind}${group ? `.${group}` : ""}/${owner.name}`;
 }
 
-export const controllerRevision: Kind = {
+export const controllerRevision: Kind<ControllerRevision> = {
   ...builtInKind("apps/v1", "ControllerRevision"),
   namespaced: true,
   validate: (object) => [...validateRevision(object), ...validateData(object)],

@@ -1,12 +1,12 @@
 /** Source: pkg/apis/apps/v1 SetDefaults_DaemonSet, and conversion.go for the annotation. */
 import { defaultPodTemplate } from "../../core/pod/defaults.js";
-import type { KubeObject } from "../../object.js";
+import { emptyStruct } from "../../object.js";
 import type { DaemonSet } from "../../schema/api/apps.v1.js";
 import { defaultTemplateGeneration } from "./strategy.js";
 
-export function defaultDaemonSet(object: KubeObject): void {
-  object.spec ??= {};
-  const spec = (object as unknown as DaemonSet).spec as NonNullable<DaemonSet["spec"]>;
+export function defaultDaemonSet(object: DaemonSet): void {
+  object.spec ??= emptyStruct();
+  const spec = object.spec;
   spec.updateStrategy ??= {};
   const strategy = spec.updateStrategy;
   strategy.type ||= "RollingUpdate";
@@ -20,7 +20,7 @@ export function defaultDaemonSet(object: KubeObject): void {
     strategy.rollingUpdate.maxSurge ??= 0;
   }
   spec.revisionHistoryLimit ??= 10;
-  spec.template ??= {} as typeof spec.template;
+  spec.template ??= emptyStruct();
   defaultPodTemplate(spec.template);
   defaultTemplateGeneration(object);
 }

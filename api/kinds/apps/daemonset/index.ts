@@ -4,6 +4,7 @@ import { builtInKind } from "../../builtin.js";
 import { specChanged } from "../../core/pod/internal.js";
 import { podTemplateWarnings } from "../../core/pod/warnings.js";
 import type { Kind } from "../../kind.js";
+import type { DaemonSet } from "../../schema/api/apps.v1.js";
 import { statusView } from "../../status.js";
 import { defaultDaemonSet } from "./defaults.js";
 import { daemonSetPrinter } from "./printer.js";
@@ -17,7 +18,7 @@ import {
 } from "./strategy.js";
 import { validateDaemonSet, validateDaemonSetStatusUpdate, validateDaemonSetUpdate } from "./validate.js";
 
-export const daemonSet: Kind = {
+export const daemonSet: Kind<DaemonSet> = {
   ...builtInKind("apps/v1", "DaemonSet"),
   shortNames: ["ds"],
   categories: ["all"],

@@ -3,6 +3,7 @@
 import { templateCells } from "../../core/podtemplate/workload.js";
 import { formatLabelSelector } from "../../labels.js";
 import { AGE_COLUMN, CONTAINERS_COLUMN, column, formatLabels, IMAGES_COLUMN, objectPrinter } from "../../printing.js";
+import type { DaemonSet } from "../../schema/api/apps.v1.js";
 
 const DOCS = "More info: https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/";
 const SELECTOR =
@@ -10,7 +11,7 @@ const SELECTOR =
 const NODE_SELECTOR =
   "NodeSelector is a selector which must be true for the pod to fit on a node. Selector which must match a node's labels for the pod to be scheduled on that node. More info: https://kubernetes.io/docs/concepts/configuration/assign-pod-node/";
 
-export const daemonSetPrinter = objectPrinter(
+export const daemonSetPrinter = objectPrinter<DaemonSet>(
   [
     column(
       "Desired",

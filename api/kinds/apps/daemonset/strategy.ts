@@ -5,30 +5,30 @@
 
 import { type Int64, parseInt64, successor } from "../../../machinery/int64.js";
 import { dropDisabledTemplateFields, templateEqual } from "../../core/podtemplate/workload.js";
-import type { KubeObject } from "../../object.js";
+import type { DaemonSet } from "../../schema/api/apps.v1.js";
 import { keepStatus } from "../../status.js";
 import { validateInt64 } from "../../validation/numbers.js";
 
 export const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
 /** `conversionError` already refused values that Go's ParseInt would not accept. */
-const templateGeneration = (object: KubeObject): Int64 =>
+const templateGeneration = (object: DaemonSet): Int64 =>
   parseInt64(object.metadata.annotations?.[TEMPLATE_GENERATION] ?? "") ?? 0;
 
-export function conversionError(object: KubeObject): string | undefined {
+export function conversionError(object: DaemonSet): string | undefined {
   const text = object.metadata.annotations?.[TEMPLATE_GENERATION];
   return text === undefined ? undefined : validateInt64(text);
 }
 
 /** The internal type always has the number, so a stored object always has the annotation. */
-export const defaultTemplateGeneration = (object: KubeObject): void =>
+export const defaultTemplateGeneration = (object: DaemonSet): void =>
   setTemplateGeneration(object, templateGeneration(object));
 
-function setTemplateGeneration(object: KubeObject, n: Int64): void {
+function setTemplateGeneration(object: DaemonSet, n: Int64): void {
   object.metadata.annotations = { ...object.metadata.annotations, [TEMPLATE_GENERATION]: String(n) };
 }
 
-export function prepareForCreate(object: KubeObject): void {
+export function prepareForCreate(object: DaemonSet): void {
   object.metadata.generation = 1;
   object.status = { currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0 };
   const generation = templateGeneration(object);
@@ -37,15 +37,15 @@ export function prepareForCreate(object: KubeObject): void {
 }
 
 /** Clients cannot change the template generation: it counts changes of the template. */
-export function prepareForUpdate(object: KubeObject, old: KubeObject): void {
+export function prepareForUpdate(object: DaemonSet, old: DaemonSet): void {
   keepStatus(object, old);
   dropDisabledTemplateFields(object.spec?.template, old.spec?.template);
   const changed = !templateEqual(object.spec?.template, old.spec?.template);
   setTemplateGeneration(object, changed ? successor(templateGeneration(old)) : templateGeneration(old));
 }
 
-export const templateChanged = (object: KubeObject, old: KubeObject): boolean =>
+export const templateChanged = (object: DaemonSet, old: DaemonSet): boolean =>
   templateGeneration(object) !== templateGeneration(old);
 
-export const prepareStatusForUpdate = (object: KubeObject, old: KubeObject): void =>
+export const prepareStatusForUpdate = (object: DaemonSet, old: DaemonSet): void =>
   setTemplateGeneration(object, templateGeneration(old));

@@ -12,10 +12,8 @@ import {
   validateTemplateLabels,
   validateTemplateRuns,
 } from "../../core/podtemplate/workload.js";
-import type { KubeObject } from "../../object.js";
-import type { DaemonSetSpec, DaemonSetUpdateStrategy } from "../../schema/api/apps.v1.js";
+import type { DaemonSet, DaemonSetSpec, DaemonSetUpdateStrategy } from "../../schema/api/apps.v1.js";
 import {
-  type LabelSelector,
   selectorHasInvalidLabelValue,
   validateKubeObjectMetaUpdate,
   validateLabelSelector,
@@ -50,7 +48,7 @@ function validateStrategy(strategy: DaemonSetUpdateStrategy, path: string): Fiel
 }
 
 function validateSpec(spec: DaemonSetSpec, options: PodValidationOptions): FieldError[] {
-  const selector = spec.selector as LabelSelector | undefined;
+  const selector = spec.selector;
   const out = validateLabelSelector(
     selector,
     { allowInvalidLabelValueInSelector: options.allowInvalidLabelValueInSelector },
@@ -71,9 +69,9 @@ function validateSpec(spec: DaemonSetSpec, options: PodValidationOptions): Field
   return out;
 }
 
-export const validateDaemonSet = (object: KubeObject): FieldError[] => validateSpec(object.spec, templateOptions());
+export const validateDaemonSet = (object: DaemonSet): FieldError[] => validateSpec(object.spec, templateOptions());
 
-export function validateDaemonSetUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateDaemonSetUpdate(object: DaemonSet, old: DaemonSet): FieldError[] {
   const options = templateOptions(old.spec?.template);
   const allowInvalidLabelValueInSelector =
     options.allowInvalidLabelValueInSelector || selectorHasInvalidLabelValue(old.spec?.selector);
@@ -94,9 +92,9 @@ const COUNTERS = [
   "numberAvailable",
   "numberUnavailable",
   "collisionCount",
-];
+] as const;
 
-export const validateDaemonSetStatusUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateDaemonSetStatusUpdate = (object: DaemonSet, old: DaemonSet): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateCounters(object.status ?? {}, COUNTERS),
   ...validateCollisionCount(object.status, old.status),

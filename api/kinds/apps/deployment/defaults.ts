@@ -3,14 +3,14 @@
  * the internal type.
  */
 import { defaultPodTemplate } from "../../core/pod/defaults.js";
-import type { KubeObject } from "../../object.js";
+import { emptyStruct } from "../../object.js";
 import type { Deployment } from "../../schema/api/apps.v1.js";
 import { validateInt64 } from "../../validation/numbers.js";
 import { ROLLBACK_TO } from "./validate.js";
 
-export function defaultDeployment(object: KubeObject): void {
-  object.spec ??= {};
-  const spec = (object as unknown as Deployment).spec as NonNullable<Deployment["spec"]>;
+export function defaultDeployment(object: Deployment): void {
+  object.spec ??= emptyStruct();
+  const spec = object.spec;
   spec.replicas ??= 1;
   spec.strategy ??= {};
   const strategy = spec.strategy;
@@ -23,7 +23,7 @@ export function defaultDeployment(object: KubeObject): void {
   }
   spec.revisionHistoryLimit ??= 10;
   spec.progressDeadlineSeconds ??= 600;
-  spec.template ??= {} as typeof spec.template;
+  spec.template ??= emptyStruct();
   defaultPodTemplate(spec.template);
   const { [ROLLBACK_TO]: rollback, ...annotations } = object.metadata.annotations ?? {};
   if (rollback !== undefined && validateInt64(rollback || "0") === undefined)

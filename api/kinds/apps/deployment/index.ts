@@ -5,6 +5,7 @@ import { internalEqual } from "../../core/pod/internal.js";
 import { podTemplateWarnings } from "../../core/pod/warnings.js";
 import { workloadStrategy, workloadWarnings } from "../../core/podtemplate/workload.js";
 import type { Kind } from "../../kind.js";
+import type { Deployment } from "../../schema/api/apps.v1.js";
 import { statusView } from "../../status.js";
 import { validateInt64 } from "../../validation/numbers.js";
 import { workloadScale } from "../scale.js";
@@ -17,7 +18,7 @@ import {
   validateDeploymentUpdate,
 } from "./validate.js";
 
-export const deployment: Kind = {
+export const deployment: Kind<Deployment> = {
   ...builtInKind("apps/v1", "Deployment"),
   shortNames: ["deploy"],
   categories: ["all"],

@@ -3,7 +3,8 @@
 import { templateCells } from "../../core/podtemplate/workload.js";
 import { labelSelectorAsSelector } from "../../labels.js";
 import { AGE_COLUMN, CONTAINERS_COLUMN, column, IMAGES_COLUMN, objectPrinter } from "../../printing.js";
-import type { LabelSelector } from "../../validation/metadata.js";
+import type { Deployment } from "../../schema/api/apps.v1.js";
+import type { LabelSelector } from "../../schema/api/meta.v1.js";
 
 const UPDATED = "Total number of non-terminating pods targeted by this deployment that have the desired template spec.";
 const AVAILABLE =
@@ -20,7 +21,7 @@ function selectorText(selector: LabelSelector | undefined): string {
   }
 }
 
-export const deploymentPrinter = objectPrinter(
+export const deploymentPrinter = objectPrinter<Deployment>(
   [
     column("Ready", "string", "Number of the pod with ready state"),
     column("Up-to-date", "string", UPDATED),

@@ -12,14 +12,9 @@ import {
   validateReplicaCounters,
   validateReplicaTemplate,
 } from "../../core/podtemplate/workload.js";
-import type { KubeObject } from "../../object.js";
-import type { DeploymentSpec, DeploymentStrategy } from "../../schema/api/apps.v1.js";
-import {
-  type LabelSelector,
-  validateKubeObjectMetaUpdate,
-  validateLabelSelector,
-  validateNonnegative,
-} from "../../validation/metadata.js";
+import type { Deployment, DeploymentStrategy } from "../../schema/api/apps.v1.js";
+import type { LabelSelector } from "../../schema/api/meta.v1.js";
+import { validateKubeObjectMetaUpdate, validateLabelSelector, validateNonnegative } from "../../validation/metadata.js";
 import {
   intOrPercentValue,
   validateAtMost100Percent,
@@ -71,12 +66,9 @@ export function validateReplicaSelector(
   return [out, compiled];
 }
 
-function validateSpec(object: KubeObject, options: PodValidationOptions): FieldError[] {
-  const spec = object.spec as DeploymentSpec;
-  const [selectorErrors, selector] = validateReplicaSelector(
-    spec.selector as LabelSelector | undefined,
-    "spec.selector",
-  );
+function validateSpec(object: Deployment, options: PodValidationOptions): FieldError[] {
+  const spec = object.spec;
+  const [selectorErrors, selector] = validateReplicaSelector(spec.selector, "spec.selector");
   const out = [
     ...validateNonnegative(spec.replicas ?? 0, "spec.replicas"),
     ...selectorErrors,
@@ -98,9 +90,9 @@ function validateSpec(object: KubeObject, options: PodValidationOptions): FieldE
   return out;
 }
 
-export const validateDeployment = (object: KubeObject): FieldError[] => validateSpec(object, templateOptions());
+export const validateDeployment = (object: Deployment): FieldError[] => validateSpec(object, templateOptions());
 
-export const validateDeploymentUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateDeploymentUpdate = (object: Deployment, old: Deployment): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateSpec(object, templateOptions(old.spec?.template)),
   ...validateImmutableSelector(object, old),
@@ -115,9 +107,9 @@ const COUNTERS = [
   "unavailableReplicas",
   "terminatingReplicas",
   "collisionCount",
-];
+] as const;
 
-export const validateDeploymentStatusUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateDeploymentStatusUpdate = (object: Deployment, old: Deployment): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateCounters(object.status ?? {}, COUNTERS),
   ...validateReplicaCounters(

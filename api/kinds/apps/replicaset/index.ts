@@ -17,7 +17,7 @@ import {
   workloadWarnings,
 } from "../../core/podtemplate/workload.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
+import type { ReplicaSet } from "../../schema/api/apps.v1.js";
 import { statusView } from "../../status.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
 import { validateCounters } from "../../validation/numbers.js";
@@ -25,14 +25,14 @@ import { validateReplicaSelector } from "../deployment/validate.js";
 import { workloadScale } from "../scale.js";
 import { replicaSetPrinter } from "./printer.js";
 
-function defaults(object: KubeObject): void {
+function defaults(object: ReplicaSet): void {
   object.spec ??= {};
   object.spec.replicas ??= 1;
   object.spec.template ??= {};
   defaultPodTemplate(object.spec.template);
 }
 
-function validate(object: KubeObject, old?: KubeObject): FieldError[] {
+function validate(object: ReplicaSet, old?: ReplicaSet): FieldError[] {
   const { spec } = object;
   const [selectorErrors, selector] = validateReplicaSelector(spec.selector, "spec.selector");
   return [
@@ -40,12 +40,12 @@ function validate(object: KubeObject, old?: KubeObject): FieldError[] {
     ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
     ...selectorErrors,
     ...(selector
-      ? validateReplicaTemplate(spec.template, selector, "spec.template", templateOptions(old?.spec?.template))
+      ? validateReplicaTemplate(spec.template ?? {}, selector, "spec.template", templateOptions(old?.spec?.template))
       : []),
   ];
 }
 
-export const replicaSet: Kind = {
+export const replicaSet: Kind<ReplicaSet> = {
   ...builtInKind("apps/v1", "ReplicaSet"),
   shortNames: ["rs"],
   categories: ["all"],

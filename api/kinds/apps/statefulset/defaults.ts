@@ -2,12 +2,12 @@
 
 import { defaultPodTemplate } from "../../core/pod/defaults.js";
 import { roundAmounts } from "../../core/pod/resources.js";
-import type { KubeObject } from "../../object.js";
+import { emptyStruct } from "../../object.js";
 import type { StatefulSet } from "../../schema/api/apps.v1.js";
 
-export function defaultStatefulSet(object: KubeObject): void {
-  object.spec ??= {};
-  const spec = (object as unknown as StatefulSet).spec as NonNullable<StatefulSet["spec"]>;
+export function defaultStatefulSet(object: StatefulSet): void {
+  object.spec ??= emptyStruct();
+  const spec = object.spec;
   spec.podManagementPolicy ||= "OrderedReady";
   spec.updateStrategy ??= {};
   const strategy = spec.updateStrategy;
@@ -22,14 +22,14 @@ export function defaultStatefulSet(object: KubeObject): void {
   retention.whenScaled ||= "Retain";
   spec.replicas ??= 1;
   spec.revisionHistoryLimit ??= 10;
-  spec.template ??= {} as typeof spec.template;
+  spec.template ??= emptyStruct();
   defaultPodTemplate(spec.template);
   for (const claim of spec.volumeClaimTemplates ?? []) {
     claim.apiVersion = "v1";
     claim.kind = "PersistentVolumeClaim";
     claim.status ??= {};
     claim.status.phase ||= "Pending";
-    claim.spec ??= {} as typeof claim.spec;
+    claim.spec ??= emptyStruct();
     claim.spec.volumeMode ??= "Filesystem";
     for (const list of [
       claim.spec.resources?.limits,

@@ -4,6 +4,7 @@ import { nameIsDNSLabel } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import { specChanged } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
+import type { StatefulSet } from "../../schema/api/apps.v1.js";
 import { statusView } from "../../status.js";
 import { workloadScale } from "../scale.js";
 import { defaultStatefulSet } from "./defaults.js";
@@ -11,7 +12,7 @@ import { statefulSetPrinter } from "./printer.js";
 import { prepareForCreate, prepareForUpdate, warnings } from "./strategy.js";
 import { validateStatefulSet, validateStatefulSetStatusUpdate, validateStatefulSetUpdate } from "./validate.js";
 
-export const statefulSet: Kind = {
+export const statefulSet: Kind<StatefulSet> = {
   ...builtInKind("apps/v1", "StatefulSet"),
   shortNames: ["sts"],
   categories: ["all"],

@@ -2,26 +2,26 @@
 
 import { claimSpecWarnings, podTemplateWarnings } from "../../core/pod/warnings.js";
 import { dropDisabledTemplateFields } from "../../core/podtemplate/workload.js";
-import type { KubeObject } from "../../object.js";
+import type { StatefulSet } from "../../schema/api/apps.v1.js";
 import { keepStatus } from "../../status.js";
 
 /**
  * maxUnavailable is behind a feature gate that is off in 1.36: it is dropped without a warning, unless the stored
  * StatefulSet has it.
  */
-function dropMaxUnavailable(object: KubeObject, old?: KubeObject): void {
+function dropMaxUnavailable(object: StatefulSet, old?: StatefulSet): void {
   if (old?.spec?.updateStrategy?.rollingUpdate?.maxUnavailable !== undefined) return;
   if (object.spec?.updateStrategy?.rollingUpdate) delete object.spec.updateStrategy.rollingUpdate.maxUnavailable;
 }
 
-export function prepareForCreate(object: KubeObject): void {
+export function prepareForCreate(object: StatefulSet): void {
   object.metadata.generation = 1;
   object.status = { replicas: 0, availableReplicas: 0 };
   dropMaxUnavailable(object);
   dropDisabledTemplateFields(object.spec?.template);
 }
 
-export function prepareForUpdate(object: KubeObject, old: KubeObject): void {
+export function prepareForUpdate(object: StatefulSet, old: StatefulSet): void {
   keepStatus(object, old);
   dropMaxUnavailable(object, old);
   dropDisabledTemplateFields(object.spec?.template, old.spec?.template);
@@ -31,7 +31,7 @@ export function prepareForUpdate(object: KubeObject, old: KubeObject): void {
  * On updates the template is checked only when the spec changed; claim templates always are, under a path that upstream
  * spells with a capital.
  */
-export function warnings(object: KubeObject, old?: KubeObject): string[] {
+export function warnings(object: StatefulSet, old?: StatefulSet): string[] {
   const out =
     old && object.metadata.generation === old.metadata.generation
       ? []

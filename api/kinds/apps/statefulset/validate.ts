@@ -14,12 +14,10 @@ import {
   validateTemplateLabels,
   validateTemplateRuns,
 } from "../../core/podtemplate/workload.js";
-import type { KubeObject } from "../../object.js";
-import type { RollingUpdateStatefulSetStrategy, StatefulSetSpec } from "../../schema/api/apps.v1.js";
+import type { RollingUpdateStatefulSetStrategy, StatefulSet, StatefulSetSpec } from "../../schema/api/apps.v1.js";
 import type { PodTemplateSpec, Volume } from "../../schema/api/core.v1.js";
 import { validateDNS1123Label } from "../../validation/core.js";
 import {
-  type LabelSelector,
   validateAnnotations,
   validateKubeObjectMetaUpdate,
   validateLabelSelector,
@@ -123,7 +121,7 @@ function validateSpec(
   if (spec.ordinals) out.push(...validateNonnegative(spec.ordinals.start ?? 0, `${path}.ordinals.start`));
   if (!set.allowInvalidServiceName && spec.serviceName)
     out.push(...validateDNS1123Label(spec.serviceName, `${path}.serviceName`));
-  const selector = spec.selector as LabelSelector | undefined;
+  const selector = spec.selector;
   if (!selector) out.push(required(`${path}.selector`));
   else {
     out.push(...validateLabelSelector(selector, {}, `${path}.selector`));
@@ -135,12 +133,12 @@ function validateSpec(
   else {
     const template = templateOfPods(spec);
     const at = `${path}.template`;
-    const annotations = template.metadata?.annotations as Record<string, string> | undefined;
+    const annotations = template.metadata?.annotations;
     out.push(...validateTemplateLabels(template, compiled, at));
     if (!set.skipPodTemplate) out.push(...validatePodTemplateSpec(template, at, options));
     // Labels and annotations are validated twice, as upstream does, so the causes list both.
     out.push(
-      ...validateLabels(template.metadata?.labels as Record<string, string> | undefined, `${at}.labels`),
+      ...validateLabels(template.metadata?.labels, `${at}.labels`),
       ...validateAnnotations(annotations, `${at}.annotations`),
       ...validatePodAnnotations(annotations, template.spec ?? { containers: [] }, `${at}.annotations`, options),
     );
@@ -148,7 +146,7 @@ function validateSpec(
   return [...out, ...validateTemplateRuns(spec.template, "StatefulSet", `${path}.template`)];
 }
 
-export const validateStatefulSet = (object: KubeObject): FieldError[] =>
+export const validateStatefulSet = (object: StatefulSet): FieldError[] =>
   validateSpec(object.spec, "spec", templateOptions(), {});
 
 const CHANGEABLE = [
@@ -166,7 +164,7 @@ const IMMUTABLE =
 const immutablePart = (spec: StatefulSetSpec): object =>
   Object.fromEntries(Object.entries(spec).filter(([field]) => !CHANGEABLE.includes(field)));
 
-export function validateStatefulSetUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateStatefulSetUpdate(object: StatefulSet, old: StatefulSet): FieldError[] {
   const options = templateOptions(old.spec?.template);
   const relaxed = { allowInvalidServiceName: true, skipClaimTemplates: true };
   // When the stored template is not valid by today's rules, updates do not validate the template.
@@ -180,7 +178,7 @@ export function validateStatefulSetUpdate(object: KubeObject, old: KubeObject): 
   return out;
 }
 
-export function validateStatefulSetStatusUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateStatefulSetStatusUpdate(object: StatefulSet, old: StatefulSet): FieldError[] {
   const status = object.status ?? {};
   return [
     ...validateCounters(status, [

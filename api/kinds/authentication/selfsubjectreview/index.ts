@@ -3,8 +3,9 @@
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
+import type { SelfSubjectReview } from "../../schema/api/authentication.v1.js";
 
-export const selfSubjectReview: Kind = {
+export const selfSubjectReview: Kind<SelfSubjectReview> = {
   ...builtInKind("authentication.k8s.io/v1", "SelfSubjectReview"),
   namespaced: false,
   verbs: ["create"],

@@ -4,7 +4,7 @@
  */
 import { type FieldError, invalid } from "../../../machinery/field.js";
 import type { Kind } from "../../kind.js";
-import type { TokenRequestSpec } from "../../schema/api/authentication.v1.js";
+import type { TokenRequest } from "../../schema/api/authentication.v1.js";
 import { builtIn } from "../../schema/schema.js";
 
 const HOUR = 3600;
@@ -12,7 +12,7 @@ const SHORTEST = 600;
 const LONGEST = 2 ** 32;
 
 /** It has no path of its own: it is a subresource of service accounts. */
-export const tokenRequest: Kind = {
+export const tokenRequest: Kind<TokenRequest> = {
   group: "authentication.k8s.io",
   version: "v1",
   kind: "TokenRequest",
@@ -25,7 +25,7 @@ export const tokenRequest: Kind = {
     object.spec = { ...object.spec, expirationSeconds: object.spec?.expirationSeconds ?? HOUR };
   },
   validate(object): FieldError[] {
-    const { expirationSeconds = 0 } = object.spec as TokenRequestSpec;
+    const { expirationSeconds = 0 } = object.spec;
     const wrong = (detail: string): FieldError[] => [
       invalid("spec.expirationSeconds", expirationSeconds, `may not specify a duration ${detail}`),
     ];

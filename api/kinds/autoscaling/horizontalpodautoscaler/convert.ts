@@ -4,9 +4,20 @@
  * Source: pkg/apis/autoscaling/v1/conversion.go, v2/conversion.go, annotations.go, helpers.go.
  */
 import { goJson } from "../../../machinery/go-json.js";
-import type { KubeObject } from "../../object.js";
-import { type MetricTree, specFromV1, specToV1, statusFromV1, statusToV1 } from "./metrics.js";
+import { emptyStruct } from "../../object.js";
+import type * as autoscalingV1 from "../../schema/api/autoscaling.v1.js";
+import type {
+  HorizontalPodAutoscaler,
+  HorizontalPodAutoscalerSpec,
+  HorizontalPodAutoscalerStatus,
+  HPAScalingRules,
+  MetricSpec,
+} from "../../schema/api/autoscaling.v2.js";
+import type { ObjectMeta } from "../../schema/api/meta.v1.js";
+import { specFromV1, specToV1, statusFromV1, statusToV1 } from "./metrics.js";
 import { JsonObjectReader } from "./reader.js";
+
+export type AutoscalerV1 = autoscalingV1.HorizontalPodAutoscaler;
 
 const PREFIX = "autoscaling.alpha.kubernetes.io/";
 const METRICS = `${PREFIX}metrics`;
@@ -24,12 +35,12 @@ export const CARRIERS: readonly string[] = [
 ];
 
 /** The default of v2 for a missing list of metrics. */
-export const DEFAULT_METRICS = (averageUtilization = 80): object[] => [
+export const DEFAULT_METRICS = (averageUtilization = 80): MetricSpec[] => [
   { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization } } },
 ];
 
 /** Metadata without these annotations; the same object where it has none. */
-export function withoutCarriers(metadata: KubeObject["metadata"]): KubeObject["metadata"] {
+export function withoutCarriers(metadata: ObjectMeta): ObjectMeta {
   const { annotations } = metadata;
   if (!annotations || !Object.keys(annotations).some((key) => CARRIERS.includes(key))) return metadata;
   return {
@@ -38,19 +49,19 @@ export function withoutCarriers(metadata: KubeObject["metadata"]): KubeObject["m
   };
 }
 
-const isCpuUtilization = (metric: MetricTree): boolean =>
+const isCpuUtilization = (metric: MetricSpec): boolean =>
   metric.type === "Resource" &&
   metric.resource?.name === "cpu" &&
   (metric.resource.target?.averageUtilization ?? null) !== null;
 
 /** v2's scaling rules with the field names of Go's internal struct, as upstream writes them. */
-const rulesToText = (rules: MetricTree): MetricTree =>
+const rulesToText = (rules: HPAScalingRules | undefined): object | null =>
   rules
     ? {
         StabilizationWindowSeconds: rules.stabilizationWindowSeconds ?? null,
         SelectPolicy: rules.selectPolicy ?? null,
         Policies:
-          rules.policies?.map((p: MetricTree) => ({
+          rules.policies?.map((p) => ({
             Type: p.type ?? "",
             Value: p.value ?? 0,
             PeriodSeconds: p.periodSeconds ?? 0,
@@ -59,7 +70,7 @@ const rulesToText = (rules: MetricTree): MetricTree =>
       }
     : null;
 
-const rulesFromText = (r: JsonObjectReader | undefined): MetricTree =>
+const rulesFromText = (r: JsonObjectReader | undefined): HPAScalingRules | undefined =>
   r && {
     stabilizationWindowSeconds: r.int("StabilizationWindowSeconds"),
     selectPolicy: r.text("SelectPolicy"),
@@ -72,11 +83,12 @@ const rulesFromText = (r: JsonObjectReader | undefined): MetricTree =>
   };
 
 /** A v2 object as v1. */
-export function toV1(object: KubeObject): KubeObject {
-  const { spec = {}, status = {} } = object;
+export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
+  const { spec = emptyStruct<HorizontalPodAutoscalerSpec>(), status = emptyStruct<HorizontalPodAutoscalerStatus>() } =
+    object;
   const metadata = withoutCarriers(object.metadata);
   const carried: Record<string, string> = {};
-  const others = (spec.metrics ?? []).filter((metric: MetricTree) => !isCpuUtilization(metric));
+  const others = (spec.metrics ?? []).filter((metric) => !isCpuUtilization(metric));
   if (others.length) carried[METRICS] = goJson(others.map(specToV1));
   if (status.currentMetrics?.length) carried[CURRENT_METRICS] = goJson(status.currentMetrics.map(statusToV1));
   if (spec.behavior)
@@ -86,7 +98,7 @@ export function toV1(object: KubeObject): KubeObject {
     });
   if (status.conditions?.length)
     carried[CONDITIONS] = goJson(
-      status.conditions.map((c: MetricTree) => ({
+      status.conditions.map((c) => ({
         type: c.type ?? "",
         status: c.status ?? "",
         lastTransitionTime: c.lastTransitionTime ?? null,
@@ -95,7 +107,7 @@ export function toV1(object: KubeObject): KubeObject {
       })),
     );
   const current = (status.currentMetrics ?? []).filter(
-    (m: MetricTree) =>
+    (m) =>
       m.type === "Resource" && m.resource?.name === "cpu" && (m.resource.current?.averageUtilization ?? null) !== null,
   );
   return {
@@ -107,21 +119,24 @@ export function toV1(object: KubeObject): KubeObject {
       scaleTargetRef: spec.scaleTargetRef,
       minReplicas: spec.minReplicas,
       maxReplicas: spec.maxReplicas,
-      targetCPUUtilizationPercentage: spec.metrics?.find(isCpuUtilization)?.resource.target.averageUtilization,
+      targetCPUUtilizationPercentage: spec.metrics?.find(isCpuUtilization)?.resource?.target.averageUtilization,
     },
     status: {
       observedGeneration: status.observedGeneration,
       lastScaleTime: status.lastScaleTime,
-      currentReplicas: status.currentReplicas,
+      currentReplicas: status.currentReplicas ?? 0,
       desiredReplicas: status.desiredReplicas,
-      currentCPUUtilizationPercentage: current.at(-1)?.resource.current.averageUtilization,
+      currentCPUUtilizationPercentage: current.at(-1)?.resource?.current.averageUtilization,
     },
   };
 }
 
 /** A v1 object as v2. Annotations that cannot be read are ignored. */
-export function fromV1(object: KubeObject): KubeObject {
-  const { spec = {}, status = {} } = object;
+export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
+  const {
+    spec = emptyStruct<AutoscalerV1["spec"]>(),
+    status = emptyStruct<autoscalingV1.HorizontalPodAutoscalerStatus>(),
+  } = object;
   const carried = object.metadata.annotations ?? {};
   const read = <T>(name: string, how: (text: string) => T | undefined): T | undefined =>
     carried[name] === undefined ? undefined : how(carried[name]);

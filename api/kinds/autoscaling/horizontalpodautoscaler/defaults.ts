@@ -1,6 +1,8 @@
 /** Sources: pkg/apis/autoscaling/v1/defaults.go, v2/defaults.go. */
-import type { KubeObject } from "../../object.js";
-import type { HPAScalingRules } from "../../schema/api/autoscaling.v2.js";
+
+import { emptyStruct } from "../../object.js";
+import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../schema/api/autoscaling.v2.js";
+import type { AutoscalerV1 } from "./convert.js";
 import { DEFAULT_METRICS, fromV1, toV1, withoutCarriers } from "./convert.js";
 
 const PERIOD = 15;
@@ -29,9 +31,9 @@ function rules(
 }
 
 /** Scaling rules get defaults only when the object has a behavior. */
-export function defaultV2(object: KubeObject): void {
+export function defaultV2(object: HorizontalPodAutoscaler): void {
   object.metadata = withoutCarriers(object.metadata);
-  object.spec ??= {};
+  object.spec ??= emptyStruct();
   const { spec } = object;
   spec.minReplicas ??= 1;
   if (!spec.metrics?.length) spec.metrics = DEFAULT_METRICS();
@@ -43,8 +45,8 @@ export function defaultV2(object: KubeObject): void {
 }
 
 /** v1 gets the default metric through v2, which also writes the annotations again. */
-export function defaultV1(object: KubeObject): void {
-  object.spec ??= {};
+export function defaultV1(object: AutoscalerV1): void {
+  object.spec ??= emptyStruct();
   object.spec.minReplicas ??= 1;
   const { metadata, spec, status } = toV1(fromV1(object));
   Object.assign(object, { metadata, spec, status });

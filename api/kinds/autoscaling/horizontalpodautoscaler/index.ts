@@ -7,13 +7,14 @@
 import { builtInKind } from "../../builtin.js";
 import { servedForm } from "../../forms.js";
 import type { Kind } from "../../kind.js";
+import type { HorizontalPodAutoscaler } from "../../schema/api/autoscaling.v2.js";
 import { emptyStatus, keepStatus, statusView } from "../../status.js";
 import { CARRIERS, fromV1, toV1 } from "./convert.js";
 import { defaultV1, defaultV2 } from "./defaults.js";
 import { autoscalerPrinter } from "./printer.js";
 import { validateAutoscaler, validateAutoscalerStatusUpdate, validateAutoscalerUpdate } from "./validate.js";
 
-export const horizontalPodAutoscaler: Kind = {
+export const horizontalPodAutoscaler: Kind<HorizontalPodAutoscaler> = {
   ...builtInKind("autoscaling/v2", "HorizontalPodAutoscaler"),
   shortNames: ["hpa"],
   categories: ["all"],

@@ -4,29 +4,37 @@
  * Source: pkg/apis/autoscaling/v1/conversion.go.
  */
 import { isZeroQuantity } from "../../../machinery/quantity.js";
+import type {
+  CrossVersionObjectReference,
+  MetricIdentifier,
+  MetricSpec,
+  MetricStatus,
+  MetricTarget,
+  MetricValueStatus,
+} from "../../schema/api/autoscaling.v2.js";
+import type { LabelSelector } from "../../schema/api/meta.v1.js";
 import type { JsonObjectReader } from "./reader.js";
 
-/** A metric in either form: both are plain JSON trees here. */
-// biome-ignore lint/suspicious/noExplicitAny: two trees of the same leaves
-export type MetricTree = any;
+type MetricSides = Partial<Record<"target" | "current", MetricValueStatus>>;
 
-const reference = (ref: MetricTree): MetricTree => ({
+const reference = (ref: CrossVersionObjectReference | undefined): CrossVersionObjectReference => ({
   kind: ref?.kind ?? "",
   name: ref?.name ?? "",
   apiVersion: ref?.apiVersion || undefined,
 });
 
 /** An empty selector is dropped, as Go omits nil pointers. */
-const identifier = (name: string | undefined, selector: MetricTree): MetricTree => ({
+const identifier = (name: string | undefined, selector: LabelSelector | undefined): MetricIdentifier => ({
   name: name ?? "",
   selector: selector ?? undefined,
 });
 
 /** A metric of v2 as v1 has it. `side` is "target" for specs, "current" for statuses, which have all their values. */
-function toV1(metric: MetricTree, side: "target" | "current"): MetricTree {
+function toV1(metric: MetricSpec | MetricStatus, side: keyof MetricSides): object {
   const { object, pods, resource, containerResource, external } = metric;
   const missing = side === "current" ? "0" : undefined;
-  const utilization = (source: MetricTree): MetricTree => ({
+  const valuesOf = (sides: MetricSides): MetricValueStatus | undefined => sides[side];
+  const utilization = (source: MetricSides): object => ({
     [`${side}AverageUtilization`]: source[side]?.averageUtilization ?? undefined,
     [`${side}AverageValue`]: source[side]?.averageValue ?? missing,
   });
@@ -35,13 +43,13 @@ function toV1(metric: MetricTree, side: "target" | "current"): MetricTree {
     object: object && {
       target: reference(object.describedObject),
       metricName: object.metric?.name ?? "",
-      [`${side}Value`]: object[side]?.value ?? "0",
+      [`${side}Value`]: valuesOf(object)?.value ?? "0",
       selector: object.metric?.selector ?? undefined,
-      averageValue: object[side]?.averageValue ?? undefined,
+      averageValue: valuesOf(object)?.averageValue ?? undefined,
     },
     pods: pods && {
       metricName: pods.metric?.name ?? "",
-      [`${side}AverageValue`]: pods[side]?.averageValue ?? "0",
+      [`${side}AverageValue`]: valuesOf(pods)?.averageValue ?? "0",
       selector: pods.metric?.selector ?? undefined,
     },
     resource: resource && { name: resource.name ?? "", ...utilization(resource) },
@@ -53,24 +61,24 @@ function toV1(metric: MetricTree, side: "target" | "current"): MetricTree {
     external: external && {
       metricName: external.metric?.name ?? "",
       metricSelector: external.metric?.selector ?? undefined,
-      [`${side}Value`]: external[side]?.value ?? missing,
-      [`${side}AverageValue`]: external[side]?.averageValue ?? undefined,
+      [`${side}Value`]: valuesOf(external)?.value ?? missing,
+      [`${side}AverageValue`]: valuesOf(external)?.averageValue ?? undefined,
     },
   };
 }
 
-export const specToV1 = (metric: MetricTree): MetricTree => toV1(metric, "target");
-export const statusToV1 = (metric: MetricTree): MetricTree => toV1(metric, "current");
+export const specToV1 = (metric: MetricSpec): object => toV1(metric, "target");
+export const statusToV1 = (metric: MetricStatus): object => toV1(metric, "current");
 
-const readReference = (r: JsonObjectReader | undefined): MetricTree => ({
+const readReference = (r: JsonObjectReader | undefined): CrossVersionObjectReference => ({
   kind: r?.text("kind") ?? "",
   name: r?.text("name") ?? "",
   apiVersion: r?.text("apiVersion"),
 });
 
 /** A v1 MetricSpec from an annotation. The reader throws on values of the wrong type. */
-export function specFromV1(r: JsonObjectReader): MetricTree {
-  const utilization = (s: JsonObjectReader): MetricTree => {
+export function specFromV1(r: JsonObjectReader): MetricSpec {
+  const utilization = (s: JsonObjectReader): MetricTarget => {
     const averageUtilization = s.int("targetAverageUtilization");
     const type = averageUtilization === undefined ? "AverageValue" : "Utilization";
     return { type, averageValue: s.quantity("targetAverageValue"), averageUtilization };
@@ -116,8 +124,8 @@ export function specFromV1(r: JsonObjectReader): MetricTree {
 }
 
 /** A v1 MetricStatus from an annotation. */
-export function statusFromV1(r: JsonObjectReader): MetricTree {
-  const utilization = (s: JsonObjectReader): MetricTree => ({
+export function statusFromV1(r: JsonObjectReader): MetricStatus {
+  const utilization = (s: JsonObjectReader): MetricValueStatus => ({
     averageValue: s.quantity("currentAverageValue") ?? "0",
     averageUtilization: s.int("currentAverageUtilization"),
   });

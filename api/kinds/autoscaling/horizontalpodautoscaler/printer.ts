@@ -1,7 +1,13 @@
 /** Columns of `kubectl get hpa`. Source: pkg/printers/internalversion printHorizontalPodAutoscaler. */
 import type { Printer } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import type { MetricSpec, MetricStatus, MetricTarget, MetricValueStatus } from "../../schema/api/autoscaling.v2.js";
+import type {
+  HorizontalPodAutoscaler,
+  MetricSpec,
+  MetricStatus,
+  MetricTarget,
+  MetricValueStatus,
+} from "../../schema/api/autoscaling.v2.js";
 
 const UNKNOWN = "<unknown>";
 const SHOWN = 2;
@@ -61,7 +67,7 @@ const TEXTS = {
     "currentReplicas is current number of replicas of pods managed by this autoscaler, as last seen by the autoscaler.",
 };
 
-export const autoscalerPrinter: Printer = objectPrinter(
+export const autoscalerPrinter: Printer<HorizontalPodAutoscaler> = objectPrinter(
   [
     column("Reference", "string", TEXTS.reference),
     column("Targets", "string", TEXTS.metrics),

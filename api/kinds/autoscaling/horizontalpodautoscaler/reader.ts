@@ -42,7 +42,7 @@ export class JsonObjectReader {
   int(name: string): number | undefined {
     const v = this.get(name);
     if (v !== undefined && (typeof v !== "number" || v !== (v | 0))) throw new UnmarshalTypeError(name);
-    return v as number | undefined;
+    return v;
   }
 
   quantity(name: string): string | undefined {

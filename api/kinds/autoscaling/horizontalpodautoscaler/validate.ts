@@ -7,9 +7,9 @@ import { type FieldError, forbidden, invalid, notSupported, required, typed } fr
 import { IS_NEGATIVE, nameIsPathSegment } from "../../../machinery/names.js";
 import { signQuantity } from "../../../machinery/quantity.js";
 import { isNegativeAmount, validateContainerResourceName } from "../../core/pod/resources.js";
-import type { KubeObject } from "../../object.js";
 import type {
   CrossVersionObjectReference,
+  HorizontalPodAutoscaler,
   HorizontalPodAutoscalerSpec,
   HPAScalingPolicy,
   HPAScalingRules,
@@ -220,7 +220,7 @@ function validateRules(rules: Partial<HPAScalingRules> | null | undefined, path:
   return out;
 }
 
-function validateSpec(object: KubeObject, options: AutoscalerValidationOptions): FieldError[] {
+function validateSpec(object: HorizontalPodAutoscaler, options: AutoscalerValidationOptions): FieldError[] {
   const spec: Partial<HorizontalPodAutoscalerSpec> = object.spec ?? {};
   const { minReplicas: min, maxReplicas: max = 0, metrics = [] } = spec;
   const out: FieldError[] = [];
@@ -249,7 +249,7 @@ function validateSpec(object: KubeObject, options: AutoscalerValidationOptions):
 /**
  * An update may keep what the stored object has: zero replicas, an unchanged apiVersion, metrics of invalid objects.
  */
-function optionsFor(object: KubeObject, old?: KubeObject): AutoscalerValidationOptions {
+function optionsFor(object: HorizontalPodAutoscaler, old?: HorizontalPodAutoscaler): AutoscalerValidationOptions {
   const ref: PartialObjectReference = object.spec?.scaleTargetRef;
   const before: PartialObjectReference = old?.spec?.scaleTargetRef;
   const unchanged =
@@ -257,7 +257,7 @@ function optionsFor(object: KubeObject, old?: KubeObject): AutoscalerValidationO
     (before?.apiVersion ?? "") === (ref?.apiVersion ?? "") &&
     (before?.kind ?? "") === (ref?.kind ?? "");
   const described = { allowEmptyGroup: true, allowInvalid: false };
-  const wasInvalid = ((old?.spec?.metrics ?? []) as Partial<MetricSpec>[]).some(
+  const wasInvalid = (old?.spec?.metrics ?? []).some(
     (m) => m.type === "Object" && m.object && validateAPIVersion(m.object.describedObject, described) !== undefined,
   );
   return {
@@ -267,14 +267,21 @@ function optionsFor(object: KubeObject, old?: KubeObject): AutoscalerValidationO
   };
 }
 
-export const validateAutoscaler = (object: KubeObject): FieldError[] => validateSpec(object, optionsFor(object));
+export const validateAutoscaler = (object: HorizontalPodAutoscaler): FieldError[] =>
+  validateSpec(object, optionsFor(object));
 
-export const validateAutoscalerUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateAutoscalerUpdate = (
+  object: HorizontalPodAutoscaler,
+  old: HorizontalPodAutoscaler,
+): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateSpec(object, optionsFor(object, old)),
 ];
 
-export const validateAutoscalerStatusUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateAutoscalerStatusUpdate = (
+  object: HorizontalPodAutoscaler,
+  old: HorizontalPodAutoscaler,
+): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateNonnegative(object.status?.currentReplicas ?? 0, "status.currentReplicas"),
   ...validateNonnegative(object.status?.desiredReplicas ?? 0, "status.desiredReplicas"),

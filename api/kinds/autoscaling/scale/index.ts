@@ -7,19 +7,19 @@ import type { FieldError } from "../../../machinery/field.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
+import type { Scale } from "../../schema/api/autoscaling.v1.js";
 import { validateKubeObjectMeta, validateNonnegative } from "../../validation/metadata.js";
 
 const { format: _, ...NAME } = NAME_COLUMN;
 
 /** Source: pkg/apis/autoscaling/validation ValidateScale. */
-export const validateScale = ({ metadata, spec }: KubeObject): FieldError[] => [
+export const validateScale = ({ metadata, spec }: Scale): FieldError[] => [
   ...validateKubeObjectMeta(metadata, true, nameIsDNSSubdomain),
   ...validateNonnegative(spec?.replicas ?? 0, "spec.replicas"),
 ];
 
-export const scale: Kind = {
+export const scale: Kind<Scale> = {
   ...builtInKind("autoscaling/v1", "Scale"),
   namespaced: true,
   printer: printer(

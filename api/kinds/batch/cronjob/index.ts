@@ -7,23 +7,23 @@ import { builtInKind } from "../../builtin.js";
 import { specChanged } from "../../core/pod/internal.js";
 import { dropDisabledTemplateFields, workloadWarnings } from "../../core/podtemplate/workload.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
-import type { CronJobSpec } from "../../schema/api/batch.v1.js";
+import { emptyStruct } from "../../object.js";
+import type { CronJob } from "../../schema/api/batch.v1.js";
 import { keepStatus, statusView } from "../../status.js";
 import { defaultJobParts } from "../job/defaults.js";
 import { jobSpecWarnings } from "../job/index.js";
 import { cronJobPrinter } from "./printer.js";
 import { validateCronJob, validateCronJobUpdate } from "./validate.js";
 
-function defaultCronJob(object: KubeObject): void {
-  object.spec ??= {};
-  const spec = object.spec as CronJobSpec;
+function defaultCronJob(object: CronJob): void {
+  object.spec ??= emptyStruct();
+  const spec = object.spec;
   spec.concurrencyPolicy ||= "Allow";
   spec.suspend ??= false;
   spec.successfulJobsHistoryLimit ??= 3;
   spec.failedJobsHistoryLimit ??= 1;
   spec.jobTemplate ??= {};
-  spec.jobTemplate.spec ??= {} as NonNullable<typeof spec.jobTemplate.spec>;
+  spec.jobTemplate.spec ??= emptyStruct();
   defaultJobParts(spec.jobTemplate.spec);
 }
 
@@ -35,9 +35,9 @@ const zoneWarning = (schedule: string | undefined): string[] =>
       ]
     : [];
 
-const templateOf = (object: KubeObject) => object.spec?.jobTemplate?.spec?.template;
+const templateOf = (object: CronJob) => object.spec?.jobTemplate?.spec?.template;
 
-export const cronJob: Kind = {
+export const cronJob: Kind<CronJob> = {
   ...builtInKind("batch/v1", "CronJob"),
   shortNames: ["cj"],
   categories: ["all"],

@@ -9,6 +9,7 @@ import {
   objectPrinter,
   translateTimestampSince,
 } from "../../printing.js";
+import type { CronJob } from "../../schema/api/batch.v1.js";
 import { SELECTOR_COLUMN } from "../job/printer.js";
 
 const TIME_ZONE =
@@ -16,7 +17,7 @@ const TIME_ZONE =
 const SUSPEND =
   "This flag tells the controller to suspend subsequent executions, it does not apply to already started executions.  Defaults to false.";
 
-export const cronJobPrinter = objectPrinter(
+export const cronJobPrinter = objectPrinter<CronJob>(
   [
     column("Schedule", "string", "The schedule in Cron format, see https://en.wikipedia.org/wiki/Cron."),
     column("Timezone", "string", TIME_ZONE),
@@ -29,7 +30,7 @@ export const cronJobPrinter = objectPrinter(
     SELECTOR_COLUMN,
   ],
   (object, ctx) => {
-    const { spec = {}, status = {} } = object;
+    const { spec, status = {} } = object;
     const suspended = spec.suspend === undefined ? "<unset>" : spec.suspend ? "True" : "False";
     return [
       spec.schedule ?? "",

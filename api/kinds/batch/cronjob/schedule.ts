@@ -65,11 +65,11 @@ function parseRange(text: string, bounds: CronBounds, values: Set<number>): bool
   if (!star) {
     start = numberOrName(low, bounds);
     if (highs.length > 1) throw new ScheduleError(`too many hyphens: ${text}`);
-    end = highs.length === 1 ? numberOrName(highs[0] as string, bounds) : start;
+    end = highs.length === 1 ? numberOrName(highs[0], bounds) : start;
   }
   if (steps.length > 1) throw new ScheduleError(`too many slashes: ${text}`);
   if (steps.length === 1) {
-    step = toNumber(steps[0] as string);
+    step = toNumber(steps[0]);
     // n/step continues to the end of the range
     if (highs.length === 0) end = bounds.max;
     if (step > 1) star = false;

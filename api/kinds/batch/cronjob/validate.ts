@@ -6,8 +6,7 @@ import { loadLocation, ZoneError } from "../../../machinery/time-zone.js";
 import { showInternal } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import { templateOptions } from "../../core/podtemplate/workload.js";
-import type { KubeObject } from "../../object.js";
-import type { CronJobSpec, JobTemplateSpec } from "../../schema/api/batch.v1.js";
+import type { CronJob, CronJobSpec, JobTemplateSpec } from "../../schema/api/batch.v1.js";
 import { validateOneOf } from "../../validation/core.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
 import { validateJobTemplateParts } from "../job/spec.js";
@@ -92,17 +91,17 @@ function validateSpec(spec: CronJobSpec, old: CronJobSpec | undefined): FieldErr
   ];
 }
 
-export function validateCronJob(object: KubeObject): FieldError[] {
+export function validateCronJob(object: CronJob): FieldError[] {
   const { name = "" } = object.metadata;
   return [
-    ...validateSpec(object.spec as CronJobSpec, undefined),
+    ...validateSpec(object.spec, undefined),
     ...(byteLength(name) > MAX_NAME
       ? [invalid("metadata.name", name, `must be no more than ${MAX_NAME} characters`)]
       : []),
   ];
 }
 
-export const validateCronJobUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateCronJobUpdate = (object: CronJob, old: CronJob): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-  ...validateSpec(object.spec as CronJobSpec, old.spec as CronJobSpec),
+  ...validateSpec(object.spec, old.spec),
 ];

@@ -1,7 +1,7 @@
 /** Source: pkg/apis/batch/v1 SetDefaults_Job and the functions that zz_generated.defaults.go calls beside it. */
 import { defaultPodTemplate } from "../../core/pod/defaults.js";
-import type { KubeObject } from "../../object.js";
-import type { JobSpec } from "../../schema/api/batch.v1.js";
+import { emptyStruct } from "../../object.js";
+import type { Job, JobSpec } from "../../schema/api/batch.v1.js";
 
 const MAX_INT32 = 2147483647;
 
@@ -9,13 +9,13 @@ const MAX_INT32 = 2147483647;
 export function defaultJobParts(spec: JobSpec): void {
   for (const rule of spec.podFailurePolicy?.rules ?? [])
     for (const pattern of rule.onPodConditions ?? []) pattern.status ||= "True";
-  spec.template ??= {} as typeof spec.template;
+  spec.template ??= emptyStruct();
   defaultPodTemplate(spec.template);
 }
 
-export function defaultJob(object: KubeObject): void {
-  object.spec ??= {};
-  const spec = object.spec as JobSpec;
+export function defaultJob(object: Job): void {
+  object.spec ??= emptyStruct();
+  const spec = object.spec;
   defaultJobParts(spec);
   if (spec.completions === undefined && spec.parallelism === undefined) spec.completions = 1;
   spec.parallelism ??= 1;
@@ -28,7 +28,7 @@ export function defaultJob(object: KubeObject): void {
 }
 
 /** A Job without labels has those of its template. */
-export function defaultJobLabels(object: KubeObject): void {
+export function defaultJobLabels(object: Job): void {
   const labels: Record<string, string> | undefined = object.spec.template.metadata?.labels;
   // Both share one map, as upstream: labels that are generated into the template later also become labels of the Job.
   if (labels && Object.keys(object.metadata.labels ?? {}).length === 0) object.metadata.labels = labels;

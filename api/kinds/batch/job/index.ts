@@ -6,7 +6,7 @@ import { specChanged } from "../../core/pod/internal.js";
 import { podTemplateWarnings } from "../../core/pod/warnings.js";
 import { dropDisabledTemplateFields, workloadWarnings } from "../../core/podtemplate/workload.js";
 import type { Kind } from "../../kind.js";
-import type { JobSpec } from "../../schema/api/batch.v1.js";
+import type { Job, JobSpec } from "../../schema/api/batch.v1.js";
 import { keepStatus, statusView } from "../../status.js";
 import { defaultJob, defaultJobLabels } from "./defaults.js";
 import { jobPrinter } from "./printer.js";
@@ -23,7 +23,7 @@ export function jobSpecWarnings(spec: Partial<JobSpec> | undefined, path: string
   return [...(many ? [`${path}: ${text}`] : []), ...podTemplateWarnings(spec?.template, `${path}.template`)];
 }
 
-export const job: Kind = {
+export const job: Kind<Job> = {
   ...builtInKind("batch/v1", "Job"),
   categories: ["all"],
   namespaced: true,

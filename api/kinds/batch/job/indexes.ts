@@ -30,9 +30,9 @@ function parseInterval(text: string, completions: number): IndexInterval {
     throw new IndexesError(
       `the fragment ${quote(text)} violates the requirement that an index interval can have at most two parts separated by '-'`,
     );
-  const first = below(parts[0] as string, completions);
+  const first = below(parts[0], completions);
   if (parts.length === 1) return [first, first];
-  const last = below(parts[1] as string, completions);
+  const last = below(parts[1], completions);
   if (first >= last) throw new IndexesError(`non-increasing order, previous: ${first}, current: ${last}`);
   return [first, last];
 }
@@ -66,7 +66,7 @@ export function overlapAt(completed: string, failed: string, completions: number
   const [a, b] = [wellFormed(completed), wellFormed(failed)];
   let [i, j] = [0, 0];
   while (i < a.length && j < b.length) {
-    const [c, f] = [a[i] as IndexInterval, b[j] as IndexInterval];
+    const [c, f] = [a[i], b[j]];
     if (c[0] <= f[1] && f[0] <= c[1]) return Math.max(c[0], f[0]);
     if (c[0] <= f[0]) i++;
     else j++;

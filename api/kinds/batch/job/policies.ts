@@ -63,7 +63,7 @@ function validateOnExitCodes(
       out.push(invalid(`${path}.values[${i}]`, value, "must not be 0 for the In operator"));
     if (seen.has(value)) out.push(duplicate(`${path}.values[${i}]`, value));
     seen.add(value);
-    if (i > 0 && (values[i - 1] as number) > value) ordered = false;
+    if (i > 0 && values[i - 1] > value) ordered = false;
   }
   if (!ordered) out.push(invalid(`${path}.values`, values, "must be ordered"));
   return out;

@@ -2,7 +2,7 @@
 import { templateCells } from "../../core/podtemplate/workload.js";
 import { formatLabelSelector } from "../../labels.js";
 import { AGE_COLUMN, CONTAINERS_COLUMN, column, humanDuration, IMAGES_COLUMN, objectPrinter } from "../../printing.js";
-import type { JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
+import type { Job, JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
 import { isConditionTrue } from "./conditions.js";
 
 const SUCCEEDED =
@@ -31,7 +31,7 @@ function state(status: JobStatus, terminating: boolean): string {
   return "Running";
 }
 
-export const jobPrinter = objectPrinter(
+export const jobPrinter = objectPrinter<Job>(
   [
     column("Status", "string", "Status of the job."),
     column("Completions", "string", SUCCEEDED),

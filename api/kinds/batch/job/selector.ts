@@ -6,9 +6,8 @@
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
 import { showInternal } from "../../core/pod/internal.js";
 import { compileSelector } from "../../core/podtemplate/workload.js";
-import type { KubeObject } from "../../object.js";
+import type { Job } from "../../schema/api/batch.v1.js";
 import { sortedMap } from "../../validation/equality.js";
-import type { LabelSelector } from "../../validation/metadata.js";
 
 export const CONTROLLER_UID = "batch.kubernetes.io/controller-uid";
 export const JOB_NAME = "batch.kubernetes.io/job-name";
@@ -20,7 +19,7 @@ const LEGACY_JOB_NAME = "job-name";
  * refuses those that conflict.
  * Writes into the template's own label map, which may also be the Job's (see defaultJob).
  */
-export function generateSelector(job: KubeObject): void {
+export function generateSelector(job: Job): void {
   const { name = "", uid = "" } = job.metadata;
   job.spec.template.metadata ??= {};
   job.spec.template.metadata.labels ??= {};
@@ -44,8 +43,8 @@ function validateHasLabel(
 }
 
 /** `prefixed`: the labels with a prefix are required too; older Jobs do not have them. */
-export function validateGeneratedSelector(job: KubeObject, prefixed: boolean): FieldError[] {
-  const selector = job.spec?.selector as LabelSelector | undefined;
+export function validateGeneratedSelector(job: Job, prefixed: boolean): FieldError[] {
+  const selector = job.spec?.selector;
   if (job.spec?.manualSelector || !selector) return [];
   const { name = "", uid = "" } = job.metadata;
   const expected: Record<string, string> = {

@@ -9,7 +9,7 @@ import type { PodValidationOptions } from "../../core/pod/options.js";
 import { validatePodTemplateSpec } from "../../core/pod/spec.js";
 import { compileSelector, validateTemplateLabels } from "../../core/podtemplate/workload.js";
 import type { JobSpec } from "../../schema/api/batch.v1.js";
-import { type LabelSelector, validateLabelSelector, validateNonnegative } from "../../validation/metadata.js";
+import { validateLabelSelector, validateNonnegative } from "../../validation/metadata.js";
 import { validatePodFailurePolicy, validatePodReplacementPolicy, validateSuccessPolicy } from "./policies.js";
 
 /** These limits keep completedIndexes and failedIndexes small enough to store. */
@@ -112,7 +112,7 @@ export function validateJobTemplateParts(spec: JobSpec, path: string, options: P
 /** Validates a Job's own spec: the rules for templates, and a selector that matches the template's pods. */
 export function validateJobSpec(spec: JobSpec, path: string, options: PodValidationOptions): FieldError[] {
   const out = validateJobTemplateParts(spec, path, options);
-  const selector = spec.selector as LabelSelector | undefined;
+  const selector = spec.selector;
   if (!selector) out.push(required(`${path}.selector`));
   else out.push(...validateLabelSelector(selector, options, `${path}.selector`));
   const compiled = compileSelector(selector);

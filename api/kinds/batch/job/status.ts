@@ -6,8 +6,7 @@
 
 import { duplicate, type FieldError, invalid, invalidWithoutValue, required, typed } from "../../../machinery/field.js";
 import { showInternal } from "../../core/pod/internal.js";
-import type { KubeObject } from "../../object.js";
-import type { JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
+import type { Job, JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
 import { shownTime } from "../../time.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
@@ -189,8 +188,8 @@ function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): Fie
   return out;
 }
 
-export function validateJobStatusUpdate(job: KubeObject, oldJob: KubeObject): FieldError[] {
-  const spec = job.spec as JobSpec;
+export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
+  const spec = job.spec;
   const [status, old]: [JobStatus, JobStatus] = [job.status ?? {}, oldJob.status ?? {}];
   const changed = changesOf(status, old);
   const out = [

@@ -5,8 +5,7 @@ import { isDNS1123Label, nameIsDNSSubdomain } from "../../../machinery/names.js"
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import { templateEqual, templateOptions, validateImmutableSelector } from "../../core/podtemplate/workload.js";
-import type { KubeObject } from "../../object.js";
-import type { JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
+import type { Job, JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
 import type { Container, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
 import {
   FIELD_IS_IMMUTABLE,
@@ -27,7 +26,7 @@ interface JobValidationOptions {
   readonly mutableTemplate: boolean;
 }
 
-function optionsFor(old?: KubeObject): JobValidationOptions {
+function optionsFor(old?: Job): JobValidationOptions {
   const pod = templateOptions(old?.spec?.template);
   if (!old) return { pod, requirePrefixedLabels: true, mutableTemplate: false };
   const { status = {} as JobStatus, spec } = old;
@@ -46,8 +45,8 @@ function optionsFor(old?: KubeObject): JobValidationOptions {
   };
 }
 
-function validate(job: KubeObject, options: JobValidationOptions): FieldError[] {
-  const spec = job.spec as JobSpec;
+function validate(job: Job, options: JobValidationOptions): FieldError[] {
+  const spec = job.spec;
   const out = [
     ...validateGeneratedSelector(job, options.requirePrefixedLabels),
     ...validateJobSpec(spec, "spec", options.pod),
@@ -118,7 +117,7 @@ function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean): 
   const before = withNewScheduling(old.template, spec.template).spec as PodSpec;
   const allowed = {
     ...before,
-    containers: withNewResources(before.containers as Container[], pod.containers as Container[]),
+    containers: withNewResources(before.containers, pod.containers),
     initContainers: withNewResources(before.initContainers, pod.initContainers),
   };
   return internalEqual("PodSpec", pod, allowed)
@@ -129,12 +128,12 @@ function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean): 
 const immutablePolicy = (type: string, value: unknown, old: unknown, path: string): FieldError[] =>
   internalEqual(`*${type}`, value, old) ? [] : [invalid(path, showInternal(type, value), FIELD_IS_IMMUTABLE)];
 
-export const validateJob = (job: KubeObject): FieldError[] => validate(job, optionsFor());
+export const validateJob = (job: Job): FieldError[] => validate(job, optionsFor());
 
 /** Upstream validates the new object as on create, and then its spec again with the old one. */
-export function validateJobUpdate(job: KubeObject, oldJob: KubeObject): FieldError[] {
+export function validateJobUpdate(job: Job, oldJob: Job): FieldError[] {
   const options = optionsFor(oldJob);
-  const [spec, old] = [job.spec as JobSpec, oldJob.spec as JobSpec];
+  const [spec, old] = [job.spec, oldJob.spec];
   return [
     ...validateKubeObjectMeta(job.metadata, true, nameIsDNSSubdomain),
     ...validate(job, options),

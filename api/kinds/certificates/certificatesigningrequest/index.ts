@@ -2,20 +2,26 @@
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind, PrepareContext, ViewSubresource } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
-import type { CertificateSigningRequestCondition } from "../../schema/api/certificates.v1.js";
+import type {
+  CertificateSigningRequest,
+  CertificateSigningRequestCondition,
+} from "../../schema/api/certificates.v1.js";
 import { keepStatus, statusView, VIEW_VERBS } from "../../status.js";
 import { formatTime } from "../../time.js";
 import { certificateSigningRequestPrinter } from "./printer.js";
 import { validateCertificateSigningRequest, validateCertificateSigningRequestUpdate } from "./validate.js";
 
 type SigningCondition = Partial<CertificateSigningRequestCondition>;
-const conditionsOf = (object: KubeObject): SigningCondition[] => object.status?.conditions ?? [];
+const conditionsOf = (object: CertificateSigningRequest): SigningCondition[] => object.status?.conditions ?? [];
 
 /**
  * The API server fills in the time of conditions that a client adds without one. Source: populateConditionTimestamps.
  */
-function populateTimestamps(object: KubeObject, old: KubeObject, { now }: PrepareContext): void {
+function populateTimestamps(
+  object: CertificateSigningRequest,
+  old: CertificateSigningRequest,
+  { now }: PrepareContext,
+): void {
   for (const c of conditionsOf(object)) {
     c.lastUpdateTime ??= formatTime(now);
     if (c.lastTransitionTime) continue;
@@ -28,14 +34,14 @@ function populateTimestamps(object: KubeObject, old: KubeObject, { now }: Prepar
  * Existing approval conditions stay unchanged. When conditions were added or removed, validation reports it. Source:
  * preserveConditionInstances.
  */
-function preserve(object: KubeObject, old: KubeObject, type: string): void {
+function preserve(object: CertificateSigningRequest, old: CertificateSigningRequest, type: string): void {
   const kept = conditionsOf(old).filter((c) => c.type === type);
   const conditions = conditionsOf(object);
   if (kept.length !== conditions.filter((c) => c.type === type).length) return;
   for (const [i, c] of conditions.entries()) if (c.type === type) conditions[i] = kept.shift() as SigningCondition;
 }
 
-const status = statusView({
+const status = statusView<CertificateSigningRequest>({
   resetFields: [["spec"], ["status", "conditions"]],
   prepareForUpdate(object, old, ctx) {
     preserve(object, old, "Approved");
@@ -45,7 +51,7 @@ const status = statusView({
   validateUpdate: (object, old) => validateCertificateSigningRequestUpdate(object, old, { certificate: true }),
 });
 
-const approval: ViewSubresource = {
+const approval: ViewSubresource<CertificateSigningRequest> = {
   name: "approval",
   tableless: true,
   resetFields: [["spec"], ["status", "certificate"]],
@@ -60,14 +66,14 @@ const approval: ViewSubresource = {
   validateUpdate: (object, old) => validateCertificateSigningRequestUpdate(object, old, { approval: true }),
 };
 
-export const certificateSigningRequest: Kind = {
+export const certificateSigningRequest: Kind<CertificateSigningRequest> = {
   ...builtInKind("certificates.k8s.io/v1", "CertificateSigningRequest"),
   shortNames: ["csr"],
   namespaced: false,
   validateName: () => [],
   prepareForCreate(object, { user, uid, groups, extra }) {
     const spec = { ...object.spec };
-    for (const key of ["username", "uid", "groups", "extra"]) delete spec[key];
+    for (const key of ["username", "uid", "groups", "extra"] as const) delete spec[key];
     if (user) spec.username = user;
     if (uid) spec.uid = uid;
     if (groups?.length) spec.groups = [...groups];

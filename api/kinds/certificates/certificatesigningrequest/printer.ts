@@ -1,15 +1,15 @@
 /** Source: pkg/printers/internalversion printCertificateSigningRequest. */
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, humanDuration, objectPrinter } from "../../printing.js";
+import type { CertificateSigningRequest } from "../../schema/api/certificates.v1.js";
 
 /** Denied takes precedence over Approved; Failed and Issued are added to either. */
-function statusOf(object: KubeObject): string {
-  const types = new Set(((object.status?.conditions ?? []) as { type?: string }[]).map((c) => c.type));
+function statusOf(object: CertificateSigningRequest): string {
+  const types = new Set((object.status?.conditions ?? []).map((c) => c.type));
   const decided = types.has("Denied") ? "Denied" : types.has("Approved") ? "Approved" : "Pending";
   return `${decided}${types.has("Failed") ? ",Failed" : ""}${object.status?.certificate ? ",Issued" : ""}`;
 }
 
-export const certificateSigningRequestPrinter = objectPrinter(
+export const certificateSigningRequestPrinter = objectPrinter<CertificateSigningRequest>(
   [
     AGE_COLUMN,
     column(

@@ -13,8 +13,10 @@ import {
   required,
   typed,
 } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
-import type { CertificateSigningRequestCondition } from "../../schema/api/certificates.v1.js";
+import type {
+  CertificateSigningRequest,
+  CertificateSigningRequestCondition,
+} from "../../schema/api/certificates.v1.js";
 import { validateOneOf } from "../../validation/core.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateSignerName } from "../../validation/signer-name.js";
@@ -54,11 +56,12 @@ const CONDITIONS = "status.conditions";
 /** Final conditions: each is either absent or true. */
 const FINAL = ["Approved", "Denied", "Failed"];
 
-const conditionsOf = (object: KubeObject): readonly Partial<CertificateSigningRequestCondition>[] =>
+const conditionsOf = (object: CertificateSigningRequest): readonly Partial<CertificateSigningRequestCondition>[] =>
   object.status?.conditions ?? [];
-const count = (object: KubeObject, type: string): number => conditionsOf(object).filter((c) => c.type === type).length;
+const count = (object: CertificateSigningRequest, type: string): number =>
+  conditionsOf(object).filter((c) => c.type === type).length;
 
-export function validateCertificateSigningRequest(object: KubeObject): FieldError[] {
+export function validateCertificateSigningRequest(object: CertificateSigningRequest): FieldError[] {
   const { request, usages, signerName, expirationSeconds } = object.spec ?? {};
   const out: FieldError[] = [];
   const fault = validateCSR(request);
@@ -138,8 +141,8 @@ interface MaySet {
 }
 
 export function validateCertificateSigningRequestUpdate(
-  object: KubeObject,
-  old: KubeObject,
+  object: CertificateSigningRequest,
+  old: CertificateSigningRequest,
   may: MaySet,
 ): FieldError[] {
   const out = [

@@ -2,17 +2,17 @@
 import { type FieldError, invalid } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { Lease } from "../../schema/api/coordination.v1.js";
 import { validateNonnegative, validateObjectMetaUpdate } from "../../validation/metadata.js";
 
 /** Coordinated leader election is off, so its fields are dropped unless they are stored already. */
-function dropElection(object: KubeObject, old?: KubeObject): void {
-  for (const field of ["strategy", "preferredHolder"])
+function dropElection(object: Lease, old?: Lease): void {
+  for (const field of ["strategy", "preferredHolder"] as const)
     if (object.spec && (old?.spec?.[field] ?? null) === null) delete object.spec[field];
 }
 
-function validate(object: KubeObject): FieldError[] {
+function validate(object: Lease): FieldError[] {
   const { leaseDurationSeconds: duration, leaseTransitions: transitions } = object.spec ?? {};
   const out: FieldError[] = [];
   if (typeof duration === "number" && duration <= 0)
@@ -24,7 +24,7 @@ function validate(object: KubeObject): FieldError[] {
 const HOLDER_TEXT =
   "holderIdentity contains the identity of the holder of a current lease. If Coordinated Leader Election is used, the holder identity must be equal to the elected LeaseCandidate.metadata.name field.";
 
-export const lease: Kind = {
+export const lease: Kind<Lease> = {
   ...builtInKind("coordination.k8s.io/v1", "Lease"),
   namespaced: true,
   metadataRules: "plain",

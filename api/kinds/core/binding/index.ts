@@ -6,8 +6,9 @@
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
+import type { Binding } from "../../schema/api/core.v1.js";
 
-export const binding: Kind = {
+export const binding: Kind<Binding> = {
   ...builtInKind("v1", "Binding"),
   namespaced: true,
   verbs: ["create"],

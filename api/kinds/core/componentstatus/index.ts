@@ -6,8 +6,9 @@
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { column, objectPrinter } from "../../printing.js";
+import type { ComponentStatus } from "../../schema/api/core.v1.js";
 
-export const componentStatus: Kind = {
+export const componentStatus: Kind<ComponentStatus> = {
   ...builtInKind("v1", "ComponentStatus"),
   shortNames: ["cs"],
   namespaced: false,
@@ -21,7 +22,7 @@ export const componentStatus: Kind = {
       column("Error", "string", "Error of the component conditions"),
     ],
     (o) => {
-      const healthy = (o.conditions ?? []).find((c: { type?: string }) => c.type === "Healthy");
+      const healthy = (o.conditions ?? []).find((c) => c.type === "Healthy");
       const status = healthy ? (healthy.status === "True" ? "Healthy" : "Unhealthy") : "Unknown";
       return [status, healthy?.message ?? "", healthy?.error ?? ""];
     },

@@ -3,8 +3,8 @@ import { EMPTY_PATH, type FieldError, forbidden, invalid, tooLong } from "../../
 import { byteLength, isConfigMapKey, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { ConfigMap } from "../../schema/api/core.v1.js";
 import { reflectEqual } from "../../validation/equality.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
@@ -22,7 +22,7 @@ export const MAX_DATA_BYTES = 1024 * 1024;
 
 const IMMUTABLE = "field is immutable when `immutable` is set";
 
-function validate(object: KubeObject): FieldError[] {
+function validate(object: ConfigMap): FieldError[] {
   const out: FieldError[] = [];
   const data: Record<string, string> = object.data ?? {};
   const binary: Record<string, string> = object.binaryData ?? {};
@@ -46,14 +46,18 @@ function validate(object: KubeObject): FieldError[] {
  * The flag and the data of an immutable object cannot change. Upstream compares with reflect.DeepEqual, so an empty map
  * differs from a missing one.
  */
-export function validateImmutableData(object: KubeObject, old: KubeObject, fields: readonly string[]): FieldError[] {
+export function validateImmutableData(
+  object: ConfigMap,
+  old: ConfigMap,
+  fields: readonly ("data" | "binaryData")[],
+): FieldError[] {
   if (old.immutable !== true) return [];
   const out = object.immutable === true ? [] : [forbidden("immutable", IMMUTABLE)];
   for (const field of fields) if (!reflectEqual(object[field], old[field])) out.push(forbidden(field, IMMUTABLE));
   return out;
 }
 
-export const configMap: Kind = {
+export const configMap: Kind<ConfigMap> = {
   ...builtInKind("v1", "ConfigMap"),
   shortNames: ["cm"],
   namespaced: true,

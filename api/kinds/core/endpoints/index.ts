@@ -4,9 +4,8 @@ import { isValidIPForLegacyField, warningsForIP } from "../../../machinery/ip.js
 import { isValidPortNum, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import type { EndpointAddress, EndpointPort, EndpointSubset } from "../../schema/api/core.v1.js";
+import type { EndpointAddress, EndpointPort, EndpointSubset, Endpoints } from "../../schema/api/core.v1.js";
 import {
   PROTOCOLS,
   validateDNS1123Label,
@@ -27,7 +26,7 @@ const COLUMNS = [
   AGE_COLUMN,
 ];
 
-const subsetsOf = (object: KubeObject): EndpointSubset[] => object.subsets ?? [];
+const subsetsOf = (object: Endpoints): EndpointSubset[] => object.subsets ?? [];
 
 function validateAddress(address: EndpointAddress, path: string): FieldError[] {
   const out = isValidIPForLegacyField(`${path}.ip`, address.ip ?? "", true);
@@ -63,13 +62,13 @@ function validateSubsets(subsets: readonly EndpointSubset[]): FieldError[] {
   });
 }
 
-function validate(object: KubeObject, old?: KubeObject): FieldError[] {
+function validate(object: Endpoints, old?: Endpoints): FieldError[] {
   const out = validateSubsets(subsetsOf(object));
   // Older servers accepted other data, so unchanged subsets are not validated again.
   return out.length > 0 && old && semanticEqual(subsetsOf(old), subsetsOf(object)) ? [] : out;
 }
 
-function warnings(object: KubeObject): string[] {
+function warnings(object: Endpoints): string[] {
   if (object.metadata.labels?.["endpoints.kubernetes.io/managed-by"] === "endpoint-controller") return [];
   return subsetsOf(object).flatMap((subset, i) => [
     ...(subset.addresses ?? []).flatMap((a, j) => warningsForIP(`subsets[${i}].addresses[${j}].ip`, a.ip)),
@@ -80,7 +79,7 @@ function warnings(object: KubeObject): string[] {
 }
 
 /** At most three addresses, then the number of the others. Source: pkg/printers/internalversion formatEndpoints. */
-function formatEndpoints(object: KubeObject): string {
+function formatEndpoints(object: Endpoints): string {
   const subsets = subsetsOf(object);
   if (subsets.length === 0) return "<none>";
   const all = subsets.flatMap(({ addresses = [], ports = [] }) =>
@@ -92,7 +91,7 @@ function formatEndpoints(object: KubeObject): string {
   return all.length > 3 ? `${shown} + ${all.length - 3} more...` : shown;
 }
 
-export const endpoints: Kind = {
+export const endpoints: Kind<Endpoints> = {
   ...builtInKind("v1", "Endpoints"),
   deprecated: "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
   shortNames: ["ep"],

@@ -3,8 +3,8 @@
 import { nameIsPathSegment } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { column, NAME_COLUMN, printer, translateTimestampSince } from "../../printing.js";
+import type { Event, ObjectReference } from "../../schema/api/core.v1.js";
 import { validateLegacyEvent } from "./validate.js";
 
 const COLUMNS = [
@@ -40,14 +40,14 @@ const COLUMNS = [
 ];
 
 const involved =
-  (field: string) =>
-  (o: KubeObject): string =>
+  (field: keyof ObjectReference) =>
+  (o: Event): string =>
     o.involvedObject?.[field] ?? "";
 
 /**
  * Field selectors of Events, the same in both groups. `source` falls back to the reporting controller of events.k8s.io.
  */
-export const EVENT_FIELDS: Kind["selectable"] = {
+export const EVENT_FIELDS: Kind<Event>["selectable"] = {
   "involvedObject.kind": involved("kind"),
   "involvedObject.namespace": involved("namespace"),
   "involvedObject.name": involved("name"),
@@ -62,7 +62,7 @@ export const EVENT_FIELDS: Kind["selectable"] = {
 };
 
 /** Source: pkg/printers/internalversion printEvent. */
-export const eventPrinter = printer(COLUMNS, (o, ctx) => {
+export const eventPrinter = printer<Event>(COLUMNS, (o, ctx) => {
   const since = (time: string | null | undefined): string => translateTimestampSince(ctx.now, time);
   const first = since(o.firstTimestamp || o.eventTime);
   const last = o.series ? since(o.series.lastObservedTime) : o.lastTimestamp ? since(o.lastTimestamp) : first;
@@ -84,7 +84,7 @@ export const eventPrinter = printer(COLUMNS, (o, ctx) => {
   ];
 });
 
-export const event: Kind = {
+export const event: Kind<Event> = {
   ...builtInKind("v1", "Event"),
   shortNames: ["ev"],
   namespaced: true,

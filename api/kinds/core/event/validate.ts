@@ -1,7 +1,7 @@
 /** Source: pkg/apis/core/validation/events.go: the lenient rules of core/v1. events.k8s.io/v1 has further rules. */
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
 import { byteLength, isDNS1123Subdomain } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
+import type { Event } from "../../schema/api/core.v1.js";
 import { validateQualifiedName } from "../../validation/core.js";
 
 const LIMIT = 128;
@@ -9,7 +9,7 @@ const NOTE_LIMIT = 1024;
 
 /** `component` names the reporter's field, which differs between the two groups. */
 export function validateLegacyEvent(
-  event: KubeObject,
+  event: Event,
   component: "reportingComponent" | "reportingController",
 ): FieldError[] {
   const out: FieldError[] = [];

@@ -5,7 +5,7 @@ import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
 import type { WritableResourceList } from "../../resource-list.js";
-import type { LimitRangeItem } from "../../schema/api/core.v1.js";
+import type { LimitRange, LimitRangeItem } from "../../schema/api/core.v1.js";
 import { validateKubeObjectMeta } from "../../validation/metadata.js";
 import { roundAmounts } from "../pod/resources.js";
 import { validateLimitRange } from "./validate.js";
@@ -15,25 +15,25 @@ import { validateLimitRange } from "./validate.js";
  */
 function defaultItem(item: LimitRangeItem): void {
   for (const list of [item.max, item.min, item.default, item.defaultRequest, item.maxLimitRequestRatio])
-    roundAmounts(list as WritableResourceList | undefined);
+    roundAmounts(list);
   if (item.type !== "Container") return;
-  const given: WritableResourceList = (item.default as WritableResourceList | undefined) ?? {};
-  const limits: WritableResourceList = { ...(item.max as WritableResourceList | undefined), ...given };
+  const given: WritableResourceList = item.default ?? {};
+  const limits: WritableResourceList = { ...item.max, ...given };
   const requests: WritableResourceList = {
-    ...(item.min as WritableResourceList | undefined),
+    ...item.min,
     ...limits,
-    ...(item.defaultRequest as WritableResourceList | undefined),
+    ...item.defaultRequest,
   };
   if (Object.keys(limits).length > 0) item.default = limits;
   if (Object.keys(requests).length > 0) item.defaultRequest = requests;
 }
 
-export const limitRange: Kind = {
+export const limitRange: Kind<LimitRange> = {
   ...builtInKind("v1", "LimitRange"),
   shortNames: ["limits"],
   namespaced: true,
   defaults(object) {
-    for (const item of (object.spec?.limits ?? []) as LimitRangeItem[]) defaultItem(item);
+    for (const item of object.spec?.limits ?? []) defaultItem(item);
   },
   namelessGetsUid: true,
   validate: validateLimitRange,

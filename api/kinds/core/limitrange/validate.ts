@@ -2,9 +2,8 @@
 import { duplicate, type FieldError, forbidden, invalid, required, typed } from "../../../machinery/field.js";
 import { isQualifiedName } from "../../../machinery/names.js";
 import { canonicalQuantity, compareQuantity, quantityMilliValue, quantityValue } from "../../../machinery/quantity.js";
-import type { KubeObject } from "../../object.js";
 import { sortedAmounts, type WritableResourceList } from "../../resource-list.js";
-import type { LimitRangeItem } from "../../schema/api/core.v1.js";
+import type { LimitRange, LimitRangeItem } from "../../schema/api/core.v1.js";
 import { isOvercommitAllowed, validateContainerResourceName, validateResourceName } from "../pod/resources.js";
 
 const TYPES = ["Pod", "Container", "PersistentVolumeClaim"];
@@ -36,39 +35,20 @@ function validateResource(
   const add = (list: string, value: string, detail: string): void => {
     out.push(invalid(`${path}.${list}[${name}]`, show(value), detail));
   };
-  if (above(min, max))
-    add("min", min as string, `min value ${show(min as string)} is greater than max value ${show(max as string)}`);
+  if (above(min, max)) add("min", min, `min value ${show(min)} is greater than max value ${show(max)}`);
   if (above(min, request))
-    add(
-      "defaultRequest",
-      request as string,
-      `min value ${show(min as string)} is greater than default request value ${show(request as string)}`,
-    );
+    add("defaultRequest", request, `min value ${show(min)} is greater than default request value ${show(request)}`);
   if (above(request, max))
-    add(
-      "defaultRequest",
-      request as string,
-      `default request value ${show(request as string)} is greater than max value ${show(max as string)}`,
-    );
+    add("defaultRequest", request, `default request value ${show(request)} is greater than max value ${show(max)}`);
   if (above(request, limit))
     add(
       "defaultRequest",
-      request as string,
-      `default request value ${show(request as string)} is greater than default limit value ${show(limit as string)}`,
+      request,
+      `default request value ${show(request)} is greater than default limit value ${show(limit)}`,
     );
   // The error shows the two bounds, not the default, as upstream does.
-  if (above(min, limit))
-    add(
-      "default",
-      min as string,
-      `min value ${show(min as string)} is greater than default value ${show(limit as string)}`,
-    );
-  if (above(limit, max))
-    add(
-      "default",
-      max as string,
-      `default value ${show(limit as string)} is greater than max value ${show(max as string)}`,
-    );
+  if (above(min, limit)) add("default", min, `min value ${show(min)} is greater than default value ${show(limit)}`);
+  if (above(limit, max)) add("default", max, `default value ${show(limit)} is greater than max value ${show(max)}`);
   if (ratio !== undefined && compareQuantity(ratio, "1") < 0)
     add("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is less than 1`);
   if (ratio !== undefined && min !== undefined && max !== undefined) {
@@ -98,7 +78,7 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
   const names = new Set<string>();
   const take = (field: "min" | "max" | "default" | "defaultRequest" | "maxLimitRequestRatio"): WritableResourceList => {
     const list = Object.create(null) as WritableResourceList;
-    for (const [name, quantity] of sortedAmounts(item[field] as WritableResourceList | undefined)) {
+    for (const [name, quantity] of sortedAmounts(item[field])) {
       out.push(...rule(name, `${path}.${field}[${name}]`));
       names.add(name);
       list[name] = quantity;
@@ -123,9 +103,9 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
   return [...out, ...[...names].sort().flatMap((name) => validateResource(name, lists, path))];
 }
 
-export function validateLimitRange(object: KubeObject): FieldError[] {
+export function validateLimitRange(object: LimitRange): FieldError[] {
   const seen = new Set<string>();
-  return ((object.spec?.limits ?? []) as LimitRangeItem[]).flatMap((item, i) => {
+  return (object.spec?.limits ?? []).flatMap((item, i) => {
     const path = `spec.limits[${i}]`;
     const out = validateType(item.type ?? "", `${path}.type`);
     if (seen.has(item.type)) out.push(duplicate(`${path}.type`, typed(item.type)));

@@ -3,8 +3,8 @@ import { type FieldError, invalid, typed } from "../../../machinery/field.js";
 import { nameIsDNSLabel } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { Namespace } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
 import {
   validateFinalizerName,
@@ -16,13 +16,13 @@ import {
 const NAME_LABEL = "kubernetes.io/metadata.name";
 
 /** Every namespace gets its name as a label, whatever the client sent. */
-function labelName(object: KubeObject): void {
+function labelName(object: Namespace): void {
   if (!object.metadata.name) return;
   object.metadata.labels ??= {};
   object.metadata.labels[NAME_LABEL] = object.metadata.name;
 }
 
-function defaults(object: KubeObject): void {
+function defaults(object: Namespace): void {
   labelName(object);
   object.status ??= {};
   if (!object.status.phase) object.status.phase = "Active";
@@ -33,10 +33,10 @@ const finalizerErrors = (name: string, path: string): FieldError[] => [
   ...validateKubeFinalizerName(name, path),
 ];
 
-const validate = (object: KubeObject): FieldError[] =>
+const validate = (object: Namespace): FieldError[] =>
   (object.spec?.finalizers ?? []).flatMap((name: string) => finalizerErrors(name, "spec.finalizers"));
 
-export const namespace: Kind = {
+export const namespace: Kind<Namespace> = {
   ...builtInKind("v1", "Namespace"),
   shortNames: ["ns"],
   namespaced: false,
@@ -51,8 +51,7 @@ export const namespace: Kind = {
     labelName(object);
   },
   prepareForUpdate(object, old) {
-    if (old.spec === undefined) delete object.spec;
-    else object.spec = old.spec;
+    object.spec = old.spec;
     object.status = old.status;
     labelName(object);
   },

@@ -3,27 +3,27 @@
 import { warningsForCIDR } from "../../../machinery/ip.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
+import type { Node } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
 import { roundAmounts } from "../pod/resources.js";
 import { nodePrinter } from "./printer.js";
 import { validateNode, validateNodeChange, validateNodeUpdate } from "./validate.js";
 
 /** Upstream applies this default again when it reads a node back from storage, which drops an empty map. */
-function defaultAllocatable({ status }: KubeObject): void {
+function defaultAllocatable({ status }: Node): void {
   if (status?.capacity && Object.keys(status.allocatable ?? {}).length === 0)
     status.allocatable = { ...status.capacity };
 }
 
 /** podCIDR and podCIDRs are two forms of one field. Source: pkg/apis/core/v1 conversion of NodeSpec. */
-function joinPodCIDRs(object: KubeObject): void {
+function joinPodCIDRs(object: Node): void {
   const spec = object.spec;
   if (!spec) return;
   if (spec.podCIDR && spec.podCIDRs?.[0] !== spec.podCIDR) spec.podCIDRs = [spec.podCIDR];
   else if (!spec.podCIDR && spec.podCIDRs?.length) spec.podCIDR = spec.podCIDRs[0];
 }
 
-function warnings(object: KubeObject): string[] {
+function warnings(object: Node): string[] {
   const spec = object.spec ?? {};
   const out: string[] = [];
   if (spec.configSource) out.push("spec.configSource: the feature is removed");
@@ -34,7 +34,7 @@ function warnings(object: KubeObject): string[] {
   ];
 }
 
-export const node: Kind = {
+export const node: Kind<Node> = {
   ...builtInKind("v1", "Node"),
   shortNames: ["no"],
   namespaced: false,

@@ -1,6 +1,6 @@
 /** Source: pkg/printers/internalversion printNode. */
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { Node, NodeSystemInfo } from "../../schema/api/core.v1.js";
 
 const COLUMNS = [
   column("Status", "string", "The status of the node"),
@@ -41,7 +41,7 @@ const COLUMNS = [
 
 const ROLE_PREFIX = "node-role.kubernetes.io/";
 
-function roles(object: KubeObject): string {
+function roles(object: Node): string {
   const out = new Set<string>();
   for (const [key, value] of Object.entries(object.metadata.labels ?? {})) {
     if (key.startsWith(ROLE_PREFIX)) {
@@ -51,7 +51,7 @@ function roles(object: KubeObject): string {
   return [...out].sort().join(",") || "<none>";
 }
 
-function status(object: KubeObject): string {
+function status(object: Node): string {
   // If a type of condition occurs twice, the last one counts.
   const ready = (object.status?.conditions ?? []).findLast((c: { type?: string }) => c.type === "Ready");
   const out = [ready ? (ready.status === "True" ? "Ready" : "NotReady") : "Unknown"];
@@ -59,11 +59,11 @@ function status(object: KubeObject): string {
   return out.join(",");
 }
 
-const address = (object: KubeObject, type: string): string =>
-  (object.status?.addresses ?? []).find((a: { type?: string }) => a.type === type)?.address ?? "<none>";
+const address = (object: Node, type: string): string =>
+  (object.status?.addresses ?? []).find((a) => a.type === type)?.address ?? "<none>";
 
-export const nodePrinter = objectPrinter(COLUMNS, (o) => {
-  const info = o.status?.nodeInfo ?? {};
+export const nodePrinter = objectPrinter<Node>(COLUMNS, (o) => {
+  const info: Partial<NodeSystemInfo> = o.status?.nodeInfo ?? {};
   return [
     status(o),
     roles(o),

@@ -2,9 +2,8 @@
 import { duplicate, type FieldError, forbidden, internal, invalid, quote } from "../../../machinery/field.js";
 import { isIPv6String, isValidCIDRForLegacyField, parseCIDRSloppy } from "../../../machinery/ip.js";
 import { byteLength, isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
 import { sortedAmounts } from "../../resource-list.js";
-import type { NodeAddress, Taint } from "../../schema/api/core.v1.js";
+import type { Node, Taint } from "../../schema/api/core.v1.js";
 import { validateOneOf } from "../../validation/core.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateLabelName } from "../../validation/metadata.js";
 import { showInternal } from "../pod/internal.js";
@@ -33,8 +32,8 @@ function validateTaints(taints: readonly Taint[], list = "metadata.taints"): Fie
   });
 }
 
-function validateAmounts(object: KubeObject): FieldError[] {
-  return ["capacity", "allocatable"].flatMap((list) =>
+function validateAmounts(object: Node): FieldError[] {
+  return (["capacity", "allocatable"] as const).flatMap((list) =>
     sortedAmounts(object.status?.[list]).flatMap(([name, quantity]) =>
       validateAmount(name, quantity, `status.${list}.${name}`),
     ),
@@ -61,9 +60,9 @@ function validateDeclaredFeatures(features: readonly string[]): FieldError[] {
   return out;
 }
 
-const podCIDRsOf = (object: KubeObject): string[] => object.spec?.podCIDRs ?? [];
+const podCIDRsOf = (object: Node): string[] => object.spec?.podCIDRs ?? [];
 
-export function validateNode(object: KubeObject): FieldError[] {
+export function validateNode(object: Node): FieldError[] {
   const out = [
     ...validateNodeAnnotations(object.metadata.annotations ?? {}, validateTaints),
     ...validateTaints(object.spec?.taints ?? []),
@@ -81,7 +80,7 @@ export function validateNode(object: KubeObject): FieldError[] {
       const why = `invalid CIDR[${bad}]: <nil> (invalid CIDR address: ${cidrs[bad]})`;
       out.push(internal("spec.podCIDRs", `invalid PodCIDRs. failed to check with dual stack with error:${why}`));
     }
-    const six = cidrs.filter((cidr) => isIPv6String(cidr.split("/")[0] as string)).length;
+    const six = cidrs.filter((cidr) => isIPv6String(cidr.split("/")[0])).length;
     if (bad >= 0 || six === 0 || six === cidrs.length || cidrs.length > 2)
       out.push(invalid("spec.podCIDRs", cidrs, "may specify no more than one CIDR for each IP family"));
   }
@@ -89,7 +88,7 @@ export function validateNode(object: KubeObject): FieldError[] {
 }
 
 /** Validates an update; for a status update this is the whole validation. */
-export function validateNodeChange(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateNodeChange(object: Node, old: Node): FieldError[] {
   const out = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateNodeAnnotations(object.metadata.annotations ?? {}, validateTaints),
@@ -97,7 +96,7 @@ export function validateNodeChange(object: KubeObject, old: KubeObject): FieldEr
     ...validateDeclaredFeatures(object.status?.declaredFeatures ?? []),
   ];
   const seen = new Set<string>();
-  for (const [i, entry] of ((object.status?.addresses ?? []) as NodeAddress[]).entries()) {
+  for (const [i, entry] of (object.status?.addresses ?? []).entries()) {
     const key = `${entry.type}/${entry.address}`;
     if (seen.has(key))
       out.push(duplicate(`status.addresses[${i}]`, { Type: entry.type ?? "", Address: entry.address ?? "" }));
@@ -117,7 +116,7 @@ export function validateNodeChange(object: KubeObject, old: KubeObject): FieldEr
   return out;
 }
 
-export const validateNodeUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateNodeUpdate = (object: Node, old: Node): FieldError[] => [
   ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
   ...validateNode(object),
   ...validateNodeChange(object, old),

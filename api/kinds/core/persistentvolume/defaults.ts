@@ -1,9 +1,10 @@
 /** Source: pkg/apis/core/v1 SetDefaults_PersistentVolume and the declared defaults of its sources. */
-import type { KubeObject } from "../../object.js";
+
+import type { PersistentVolume } from "../../schema/api/core.v1.js";
 import { defaultSharedSources } from "../pod/defaults.js";
 import { roundAmounts } from "../pod/resources.js";
 
-export function persistentVolumeDefaults(object: KubeObject): void {
+export function persistentVolumeDefaults(object: PersistentVolume): void {
   object.status ??= {};
   if (!object.status.phase) object.status.phase = "Pending";
   object.spec ??= {};
@@ -14,7 +15,7 @@ export function persistentVolumeDefaults(object: KubeObject): void {
 }
 
 /** Defaults for the spec of any volume, including the one in a VolumeAttachment. */
-export function defaultVolumeSource(spec: KubeObject["spec"]): void {
+export function defaultVolumeSource(spec: PersistentVolume["spec"]): void {
   roundAmounts(spec.capacity);
   defaultSharedSources(spec);
 }

@@ -2,9 +2,8 @@
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import type { NodeSelectorTerm } from "../../schema/api/core.v1.js";
+import type { NodeSelectorTerm, PersistentVolume, PersistentVolumeSpec } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
 import { formatTime } from "../../time.js";
 import { warningsForNodeSelectorTerm } from "../../validation/node-labels.js";
@@ -62,7 +61,7 @@ const ANNOTATIONS: Readonly<Record<string, string>> = {
   [STORAGE_CLASS_ANNOTATION]: 'deprecated since v1.8; use "storageClassName" attribute instead',
   "volume.beta.kubernetes.io/mount-options": 'deprecated since v1.31; use "mountOptions" attribute instead',
 };
-const PLUGINS: readonly (readonly [field: string, shown: string, text: string])[] = [
+const PLUGINS: readonly (readonly [field: keyof PersistentVolumeSpec, shown: string, text: string])[] = [
   ["cephfs", "cephfs", "deprecated in v1.28, non-functional in v1.31+"],
   ["photonPersistentDisk", "photonPersistentDisk", "deprecated in v1.11, non-functional in v1.16+"],
   ["scaleIO", "scaleIO", "deprecated in v1.16, non-functional in v1.22+"],
@@ -71,7 +70,7 @@ const PLUGINS: readonly (readonly [field: string, shown: string, text: string])[
   ["rbd", "rbd", "deprecated in v1.28, non-functional in v1.31+"],
 ];
 
-function warnings(object: KubeObject): string[] {
+function warnings(object: PersistentVolume): string[] {
   const spec = object.spec ?? {};
   const out = Object.entries(ANNOTATIONS)
     .filter(([key]) => object.metadata.annotations?.[key] !== undefined)
@@ -89,7 +88,7 @@ function warnings(object: KubeObject): string[] {
   return [...out, ...PLUGINS.filter(([field]) => spec[field]).map(([, shown, text]) => `spec.${shown}: ${text}`)];
 }
 
-export const persistentVolume: Kind = {
+export const persistentVolume: Kind<PersistentVolume> = {
   ...builtInKind("v1", "PersistentVolume"),
   shortNames: ["pv"],
   namespaced: false,

@@ -39,9 +39,7 @@ function csi(source: CSIPersistentVolumeSource, path: string): FieldError[] {
   return [
     ...validateCSIDriverName(source.driver, `${path}.driver`),
     ...need(source.volumeHandle, `${path}.volumeHandle`),
-    ...refs.flatMap((name) =>
-      source[name] ? secretReference(source[name] as SecretReference, `${path}.${name}`) : [],
-    ),
+    ...refs.flatMap((name) => (source[name] ? secretReference(source[name], `${path}.${name}`) : [])),
   ];
 }
 
@@ -164,7 +162,7 @@ const SOURCES: readonly VolumeSourceRule[] = [
 ];
 
 /** JSON names of all sources. */
-export const SOURCE_FIELDS: readonly string[] = SOURCES.map((s) => s.field);
+export const SOURCE_FIELDS = SOURCES.map((s) => s.field);
 
 /** `name` is the volume's: iSCSI limits its length together with the portal's. `root` is the path of the spec. */
 export function validateSources(spec: PartialVolumeSpec, name: string, root = "spec"): FieldError[] {

@@ -5,8 +5,12 @@ import { type FieldError, forbidden, invalid, notSupported, required } from "../
 import { goJson } from "../../../machinery/go-json.js";
 import { isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { canonicalQuantity, compareQuantity, int64Value } from "../../../machinery/quantity.js";
-import type { KubeObject } from "../../object.js";
-import type { NodeSelectorTerm, PersistentVolumeSpec, VolumeNodeAffinity } from "../../schema/api/core.v1.js";
+import type {
+  NodeSelectorTerm,
+  PersistentVolume,
+  PersistentVolumeSpec,
+  VolumeNodeAffinity,
+} from "../../schema/api/core.v1.js";
 import { validateDNS1123Subdomain } from "../../validation/core.js";
 import {
   FIELD_IS_IMMUTABLE,
@@ -24,20 +28,20 @@ import { SOURCE_FIELDS, validateSources } from "./sources.js";
 const RECLAIM_POLICIES = ["Delete", "Recycle", "Retain"];
 const MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
 /** Sources that support mount options in the old annotation. */
-const MOUNTABLE = [
-  ...[
-    "gcePersistentDisk",
-    "awsElasticBlockStore",
-    "glusterfs",
-    "nfs",
-    "rbd",
-    "quobyte",
-    "iscsi",
-    "cinder",
-    "cephfs",
-    "azureFile",
-  ],
-  ...["vsphereVolume", "azureDisk", "photonPersistentDisk"],
+const MOUNTABLE: readonly (keyof PersistentVolumeSpec)[] = [
+  "gcePersistentDisk",
+  "awsElasticBlockStore",
+  "glusterfs",
+  "nfs",
+  "rbd",
+  "quobyte",
+  "iscsi",
+  "cinder",
+  "cephfs",
+  "azureFile",
+  "vsphereVolume",
+  "azureDisk",
+  "photonPersistentDisk",
 ];
 
 function validateCapacity(given: Record<string, string> | undefined): FieldError[] {
@@ -112,7 +116,7 @@ const recyclesRoot = (spec: Partial<PersistentVolumeSpec>): boolean =>
   posix.normalize(spec.hostPath.path || ".") === "/";
 
 /** `old` only relaxes rules that the stored object already breaks. */
-function validateSpec(object: KubeObject, old?: KubeObject): FieldError[] {
+function validateSpec(object: PersistentVolume, old?: PersistentVolume): FieldError[] {
   const spec = object.spec ?? {};
   const out = validateAccessModes(spec.accessModes ?? [], "spec.accessModes");
   out.push(...validateCapacity(spec.capacity));
@@ -126,7 +130,7 @@ function validateSpec(object: KubeObject, old?: KubeObject): FieldError[] {
   if (recyclesRoot(spec)) out.push(forbidden("spec.persistentVolumeReclaimPolicy", RECYCLES_ROOT));
   const className = (value: string, path: string): FieldError[] => validateDNS1123Subdomain(value, path);
   if (spec.storageClassName) out.push(...className(spec.storageClassName, "spec.storageClassName"));
-  if ((spec.volumeMode ?? null) !== null && !VOLUME_MODES.includes(spec.volumeMode))
+  if (typeof spec.volumeMode === "string" && !VOLUME_MODES.includes(spec.volumeMode))
     out.push(notSupported("spec.volumeMode", spec.volumeMode, VOLUME_MODES));
   const attributes = spec.volumeAttributesClassName ?? null;
   if (attributes === null) return out;
@@ -135,25 +139,25 @@ function validateSpec(object: KubeObject, old?: KubeObject): FieldError[] {
   return spec.csi ? out : [...out, required("spec.csi", "has to be specified when using volumeAttributesClassName")];
 }
 
-function validateMountOptions(object: KubeObject): FieldError[] {
+function validateMountOptions(object: PersistentVolume): FieldError[] {
   if (object.metadata.annotations?.[MOUNT_OPTIONS] === undefined || MOUNTABLE.some((source) => object.spec?.[source]))
     return [];
   return [forbidden(`metadata.annotations.${MOUNT_OPTIONS}`, "may not specify mount options for this volume type")];
 }
 
-export const validatePersistentVolume = (object: KubeObject): FieldError[] => [
+export const validatePersistentVolume = (object: PersistentVolume): FieldError[] => [
   ...validateSpec(object),
   ...validateMountOptions(object),
 ];
 
 /** The volume source alone, as Go prints the internal PersistentVolumeSource: all fields in upstream's order. */
-function internalSource(spec: KubeObject["spec"]): Record<string, unknown> {
+function internalSource(spec: PersistentVolume["spec"]): Record<string, unknown> {
   const all = internal("PersistentVolumeSpec", spec ?? {});
   const names = new Set(SOURCE_FIELDS.map((field) => field.toLowerCase()));
   return Object.fromEntries(Object.entries(all).filter(([name]) => names.has(name.toLowerCase())));
 }
 
-const sourceOf = (spec: KubeObject["spec"]): object =>
+const sourceOf = (spec: PersistentVolume["spec"]): object =>
   Object.fromEntries(SOURCE_FIELDS.map((field) => [field, spec?.[field]]));
 
 /** Whether the affinity is unchanged, except that final label names may replace beta ones. */
@@ -172,7 +176,7 @@ function sameAffinity(now: VolumeNodeAffinity | undefined, old: VolumeNodeAffini
   return internalEqual("*VolumeNodeAffinity", now, renamed);
 }
 
-export function validatePersistentVolumeUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validatePersistentVolumeUpdate(object: PersistentVolume, old: PersistentVolume): FieldError[] {
   const own = [...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain), ...validateSpec(object, old)];
   // The strategy validates the object, and the validation of the update validates it again.
   const out = [...own, ...validateMountOptions(object), ...own];
@@ -203,7 +207,7 @@ export function validatePersistentVolumeUpdate(object: KubeObject, old: KubeObje
   return out;
 }
 
-export function validatePersistentVolumeStatusUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validatePersistentVolumeStatusUpdate(object: PersistentVolume, old: PersistentVolume): FieldError[] {
   const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   return object.metadata.resourceVersion ? out : [...out, required("resourceVersion")];
 }

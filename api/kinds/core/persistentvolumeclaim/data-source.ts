@@ -2,7 +2,7 @@
  * dataSource and dataSourceRef have the same content in an old and a new form. Source:
  * pkg/api/persistentvolumeclaim/util.go.
  */
-import type { PersistentVolumeClaimSpec, TypedObjectReference } from "../../schema/api/core.v1.js";
+import type { PersistentVolumeClaimSpec } from "../../schema/api/core.v1.js";
 
 type PartialClaimSpec = Partial<PersistentVolumeClaimSpec> | undefined;
 
@@ -16,8 +16,7 @@ const isLegacySource = (source: { apiGroup?: string; kind?: string } | undefined
  */
 export function enforceDataSourceCompatibility(spec: PartialClaimSpec, old?: PartialClaimSpec): void {
   if (!spec) return;
-  if ((spec.dataSourceRef as TypedObjectReference | undefined)?.namespace && !old?.dataSourceRef)
-    delete spec.dataSourceRef;
+  if (spec.dataSourceRef?.namespace && !old?.dataSourceRef) delete spec.dataSourceRef;
   if (old?.dataSource || old?.dataSourceRef || spec.dataSourceRef) return;
   if (!isLegacySource(spec.dataSource)) delete spec.dataSource;
 }
@@ -25,10 +24,7 @@ export function enforceDataSourceCompatibility(spec: PartialClaimSpec, old?: Par
 /** Fills in the missing form. */
 export function normalizeDataSources(spec: PartialClaimSpec): void {
   if (!spec) return;
-  const { dataSource, dataSourceRef } = spec as {
-    dataSource?: TypedObjectReference;
-    dataSourceRef?: TypedObjectReference;
-  };
+  const { dataSource, dataSourceRef } = spec;
   if (dataSource && !dataSourceRef) spec.dataSourceRef = { ...dataSource };
   else if (dataSourceRef && !dataSource && !dataSourceRef.namespace) {
     const { namespace: _, ...rest } = dataSourceRef;

@@ -5,8 +5,8 @@
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { PersistentVolumeClaim } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
 import { roundAmounts } from "../pod/resources.js";
 import { claimSpecWarnings } from "../pod/warnings.js";
@@ -34,7 +34,7 @@ const COLUMNS = [
   ),
 ];
 
-function warnings(object: KubeObject): string[] {
+function warnings(object: PersistentVolumeClaim): string[] {
   const out: string[] = [];
   if (object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] !== undefined)
     out.push(
@@ -43,7 +43,7 @@ function warnings(object: KubeObject): string[] {
   return [...out, ...claimSpecWarnings(object.spec, "spec")];
 }
 
-export const persistentVolumeClaim: Kind = {
+export const persistentVolumeClaim: Kind<PersistentVolumeClaim> = {
   ...builtInKind("v1", "PersistentVolumeClaim"),
   shortNames: ["pvc"],
   namespaced: true,

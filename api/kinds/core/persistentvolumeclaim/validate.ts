@@ -9,8 +9,8 @@ import {
 } from "../../../machinery/field.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { compareQuantity, int64Value } from "../../../machinery/quantity.js";
-import type { KubeObject } from "../../object.js";
 import { sortedAmounts } from "../../resource-list.js";
+import type { PersistentVolumeClaim } from "../../schema/api/core.v1.js";
 import { validateQualifiedName } from "../../validation/core.js";
 import {
   FIELD_IS_IMMUTABLE,
@@ -33,10 +33,11 @@ const RESIZE_STATUSES = [
   "NodeResizePending",
 ];
 
-export const validateClaim = (object: KubeObject): FieldError[] => validateClaimSpec(object.spec ?? {}, "spec");
+export const validateClaim = (object: PersistentVolumeClaim): FieldError[] =>
+  validateClaimSpec(object.spec ?? {}, "spec");
 
 /** Whether the class moves from the annotation to the field with the same value. */
-function movesFromAnnotation(object: KubeObject, old: KubeObject): boolean {
+function movesFromAnnotation(object: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
   const before = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
   const after = object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
   const unset = (old.spec?.storageClassName ?? null) === null;
@@ -49,7 +50,7 @@ function movesFromAnnotation(object: KubeObject, old: KubeObject): boolean {
 }
 
 /** Whether a claim without a class gets one: the default class may be set later. */
-function getsClass(object: KubeObject, old: KubeObject): boolean {
+function getsClass(object: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
   const annotation = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
   const now = object.spec?.storageClassName ?? null;
   return (
@@ -59,9 +60,9 @@ function getsClass(object: KubeObject, old: KubeObject): boolean {
 
 /** Both specs without the differences that are allowed: the rest must be equal. */
 function comparable(
-  object: KubeObject,
-  old: KubeObject,
-): { spec: KubeObject["spec"]; before: KubeObject["spec"]; errors: FieldError[] } {
+  object: PersistentVolumeClaim,
+  old: PersistentVolumeClaim,
+): { spec: PersistentVolumeClaim["spec"]; before: PersistentVolumeClaim["spec"]; errors: FieldError[] } {
   const spec = structuredClone(object.spec ?? {});
   const before = structuredClone(old.spec ?? {});
   const errors: FieldError[] = [];
@@ -80,7 +81,7 @@ function comparable(
   return { spec, before, errors };
 }
 
-function validateClassChange(object: KubeObject, old: KubeObject): FieldError[] {
+function validateClassChange(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   const path = "spec.volumeAttributesClassName";
   const now = object.spec?.volumeAttributesClassName ?? null;
   if (
@@ -95,7 +96,7 @@ function validateClassChange(object: KubeObject, old: KubeObject): FieldError[] 
     : [];
 }
 
-export function validateClaimUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateClaimUpdate(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   const out = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
@@ -108,7 +109,7 @@ export function validateClaimUpdate(object: KubeObject, old: KubeObject): FieldE
       "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
     out.push(forbidden("spec", `${text}\n${internalDiff(SPEC, before, spec)}`));
   }
-  const size = (o: KubeObject): string => String(o.spec?.resources?.requests?.storage ?? "0");
+  const size = (o: PersistentVolumeClaim): string => String(o.spec?.resources?.requests?.storage ?? "0");
   // A smaller request undoes a failed expansion; it cannot be below the volume's capacity.
   if (
     compareQuantity(size(object), size(old)) < 0 &&
@@ -133,7 +134,7 @@ function validateResourceKey(name: string, path: string): FieldError[] {
 const negative = (quantity: string, path: string): FieldError[] =>
   int64Value(quantity, 0) < 0 ? [invalid(path, int64Value(quantity, 0), "must be a valid resource quantity")] : [];
 
-export function validateClaimStatusUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateClaimStatusUpdate(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   if (!object.metadata.resourceVersion) out.push(required("resourceVersion"));
   if (!object.spec?.accessModes?.length) out.push(required("Spec.accessModes"));

@@ -4,8 +4,7 @@
  */
 import { cloneJson } from "../../../machinery/exact.js";
 import { sameJson } from "../../go-fmt.js";
-import type { KubeObject } from "../../object.js";
-import type { PodSpec } from "../../schema/api/core.v1.js";
+import type { Pod } from "../../schema/api/core.v1.js";
 
 /** Pods of one template mostly come one after the other. */
 const MAX_KNOWN = 4;
@@ -22,8 +21,8 @@ interface KnownSpec {
 /**
  * Undefined if checks look at more than the spec: at annotations, or at the name of the pod, which its own claims have.
  */
-function specOf({ metadata, spec }: KubeObject): KnownSpec | undefined {
-  const { containers, volumes, resourceClaims } = spec as Partial<PodSpec>;
+function specOf({ metadata, spec }: Pod): KnownSpec | undefined {
+  const { containers, volumes, resourceClaims } = spec;
   const parts = (containers?.length ?? 0) + (volumes?.length ?? 0);
   if (metadata.annotations || resourceClaims || parts > MAX_PARTS || volumes?.some((volume) => volume.ephemeral))
     return undefined;
@@ -55,8 +54,8 @@ const areAlike = (a: KnownSpec, b: KnownSpec): boolean =>
  * pod, except as `specOf` says.
  */
 export function onceForAlike<Finding, More extends readonly unknown[]>(
-  check: (pod: KubeObject, ...more: More) => Finding[],
-): (pod: KubeObject, ...more: More) => Finding[] {
+  check: (pod: Pod, ...more: More) => Finding[],
+): (pod: Pod, ...more: More) => Finding[] {
   let clean: readonly KnownSpec[] = [];
   return (pod, ...more) => {
     const own = specOf(pod);

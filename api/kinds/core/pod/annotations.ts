@@ -57,14 +57,13 @@ export function validatePodAnnotations(
   if (all[SECCOMP_POD] !== undefined) out.push(...validateSeccompValue(all[SECCOMP_POD], `${path}.${SECCOMP_POD}`));
   const keys = Object.keys(all).sort();
   for (const key of keys)
-    if (key.startsWith(SECCOMP_CONTAINER_PREFIX))
-      out.push(...validateSeccompValue(all[key] as string, `${path}.${key}`));
+    if (key.startsWith(SECCOMP_CONTAINER_PREFIX)) out.push(...validateSeccompValue(all[key], `${path}.${key}`));
   let names: Set<string | undefined> | undefined;
   for (const key of keys) {
     if (!key.startsWith(APPARMOR_PREFIX)) continue;
     names ??= new Set(visitContainers(spec, "").map(([c]) => c.name));
     const container = key.slice(APPARMOR_PREFIX.length);
-    const profile = all[key] as string;
+    const profile = all[key];
     if (!names.has(container)) out.push(invalid(`${path}[${key}]`, container, "container not found"));
     if (!["", "runtime/default", "unconfined"].includes(profile) && !profile.startsWith("localhost/"))
       out.push(invalid(`${path}[${key}]`, profile, `invalid AppArmor profile name: ${quote(profile)}`));

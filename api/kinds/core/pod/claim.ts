@@ -4,18 +4,12 @@
  */
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
 import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
-import type { PersistentVolumeClaimSpec } from "../../schema/api/core.v1.js";
+import type { PersistentVolumeClaimSpec, TypedObjectReference } from "../../schema/api/core.v1.js";
+import type { LabelSelector } from "../../schema/api/meta.v1.js";
 import { validateDNS1123Label, validateDNS1123Subdomain } from "../../validation/core.js";
-import { type LabelSelector, validateLabelSelector } from "../../validation/metadata.js";
+import { validateLabelSelector } from "../../validation/metadata.js";
 import { ACCESS_MODES, VOLUME_MODES } from "../storage.js";
 import { validateAmount } from "./resources.js";
-
-interface DataReference {
-  readonly apiGroup?: string;
-  readonly kind?: string;
-  readonly name?: string;
-  readonly namespace?: string;
-}
 
 /** Errors of the stored claim that an update may keep. Source: ValidationOptionsForPersistentVolumeClaim. */
 interface ClaimOptions {
@@ -27,14 +21,14 @@ const STRICT: ClaimOptions = { anyGroup: false, anyLabelValue: false };
 
 /** The options for an update of a stored claim. */
 export function claimOptions(old: Partial<PersistentVolumeClaimSpec>): ClaimOptions {
-  const { dataSource, dataSourceRef } = old as { dataSource?: DataReference; dataSourceRef?: DataReference };
+  const { dataSource, dataSourceRef } = old;
   return {
     anyGroup: (dataSource?.apiGroup ?? null) !== null || (dataSourceRef?.apiGroup ?? null) !== null,
     anyLabelValue: validateLabelSelector(old.selector as LabelSelector, {}, "").length > 0,
   };
 }
 
-function validateReference(ref: DataReference, path: string, anyGroup: boolean): FieldError[] {
+function validateReference(ref: TypedObjectReference, path: string, anyGroup: boolean): FieldError[] {
   const out: FieldError[] = [
     ...(ref.name ? [] : [required(`${path}.name`)]),
     ...(ref.kind ? [] : [required(`${path}.kind`)]),
@@ -48,7 +42,7 @@ function validateReference(ref: DataReference, path: string, anyGroup: boolean):
 }
 
 /** The group is a pointer: "" differs from a missing one. */
-const sameSource = (a: DataReference, b: DataReference): boolean =>
+const sameSource = (a: TypedObjectReference, b: TypedObjectReference): boolean =>
   (a.apiGroup ?? null) === (b.apiGroup ?? null) &&
   (a.kind ?? "") === (b.kind ?? "") &&
   (a.name ?? "") === (b.name ?? "");
@@ -81,7 +75,7 @@ export function validateClaimSpec(
   if (spec.storageClassName) out.push(...validateDNS1123Subdomain(spec.storageClassName, `${path}.storageClassName`));
   if (spec.volumeMode !== undefined && !VOLUME_MODES.includes(spec.volumeMode))
     out.push(notSupported(`${path}.volumeMode`, spec.volumeMode, VOLUME_MODES));
-  const { dataSource, dataSourceRef } = spec as { dataSource?: DataReference; dataSourceRef?: DataReference };
+  const { dataSource, dataSourceRef } = spec;
   if (dataSource)
     out.push(...validateReference({ ...dataSource, namespace: undefined }, `${path}.dataSource`, options.anyGroup));
   if (dataSourceRef) out.push(...validateReference(dataSourceRef, `${path}.dataSourceRef`, options.anyGroup));

@@ -2,7 +2,8 @@
  * Defaults of pods and pod templates. Sources: pkg/apis/core/v1/defaults.go and zz_generated.defaults.go; conversion.go
  * for fields with two names (serviceAccount, podIP) and for negative grace periods.
  */
-import type { KubeObject } from "../../object.js";
+
+import { emptyStruct } from "../../object.js";
 import type {
   Container,
   EnvVar,
@@ -107,7 +108,7 @@ function defaultVolume(v: Mutable<Volume>): void {
   }
   const template = v.ephemeral?.volumeClaimTemplate;
   if (template) {
-    template.spec ??= {} as typeof template.spec;
+    template.spec ??= emptyStruct();
     const claim = template.spec;
     claim.volumeMode ??= "Filesystem";
     defaultRequirements(claim.resources);
@@ -127,7 +128,7 @@ function defaultPodSpec(spec: Mutable<PodSpec>): void {
   for (const volume of spec.volumes ?? []) defaultVolume(volume);
   for (const c of spec.initContainers ?? []) defaultContainer(c);
   for (const c of spec.containers ?? []) defaultContainer(c);
-  for (const c of spec.ephemeralContainers ?? []) defaultContainer(c as Container);
+  for (const c of spec.ephemeralContainers ?? []) defaultContainer(c);
   roundAmounts(spec.overhead as MutableAmounts);
   defaultRequirements(spec.resources);
 }
@@ -144,9 +145,9 @@ function dropInitContainerAnnotations(annotations: Record<string, string> | unde
 
 /** Defaults of a pod template in a workload; a missing spec is added, because it is a struct in Go. */
 export function defaultPodTemplate(template: Mutable<PodTemplateSpec>): void {
-  template.spec ??= { containers: [] } as unknown as PodSpec;
+  template.spec ??= { containers: [] };
   defaultPodSpec(template.spec);
-  dropInitContainerAnnotations(template.metadata?.annotations as Record<string, string> | undefined);
+  dropInitContainerAnnotations(template.metadata?.annotations);
 }
 
 /** Missing requests are copied from the limits. Only for pods: templates stay as written. */
@@ -180,9 +181,8 @@ function defaultPodLevelResources(spec: PodSpec): void {
 }
 
 /** Defaults of a Pod, in upstream's order: the pod's own come first, because requests depend on the client's values. */
-export function defaultPod(object: KubeObject): void {
-  const pod = object as unknown as Pod;
-  pod.spec ??= { containers: [] } as unknown as PodSpec;
+export function defaultPod(pod: Pod): void {
+  pod.spec ??= { containers: [] };
   const spec = pod.spec;
   for (const c of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) requestsFromLimits(c);
   defaultPodLevelResources(spec);
@@ -192,7 +192,7 @@ export function defaultPod(object: KubeObject): void {
       for (const port of c.ports ?? []) port.hostPort ||= port.containerPort;
   defaultPodSpec(spec);
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
-  dropInitContainerAnnotations(object.metadata?.annotations);
+  dropInitContainerAnnotations(pod.metadata?.annotations);
   const status = pod.status;
   if (!status) return;
   for (const list of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses])

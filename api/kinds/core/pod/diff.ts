@@ -38,7 +38,7 @@ function longestMatch({ a, b, at }: ComparedLines, alo: number, ahi: number, blo
   let lengths = new Map<number, number>();
   for (let i = alo; i < ahi; i++) {
     const next = new Map<number, number>();
-    for (const j of at.get(a[i] as string) ?? []) {
+    for (const j of at.get(a[i]) ?? []) {
       if (j < blo) continue;
       if (j >= bhi) break;
       const k = (lengths.get(j - 1) ?? 0) + 1;
@@ -128,8 +128,8 @@ export function unifiedDiff(from: string, to: string, context = 3): string {
   const b = to.split("\n");
   let out = "";
   for (const group of grouped(opCodes(a, b), context)) {
-    const first = group[0] as OpCode;
-    const last = group[group.length - 1] as OpCode;
+    const first = group[0];
+    const last = group[group.length - 1];
     out += `@@ -${range(first[1], last[2])} +${range(first[3], last[4])} @@\n`;
     for (const [tag, i1, i2, j1, j2] of group) {
       if (tag === "equal") for (const line of a.slice(i1, i2)) out += ` ${line}\n`;

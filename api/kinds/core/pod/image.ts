@@ -14,6 +14,6 @@ const REFERENCE = new RegExp(
 export function imageTag(image: string): string {
   if (/^[a-f0-9]{64}$/.test(image)) return "";
   const match = REFERENCE.exec(image);
-  if (!match || (match[1] as string).length > 255) return "";
+  if (!match || match[1].length > 255) return "";
   return match[2] ?? (match[3] ? "" : "latest");
 }

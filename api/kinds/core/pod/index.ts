@@ -2,6 +2,7 @@
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
+import type { Pod } from "../../schema/api/core.v1.js";
 import { defaultPod } from "./defaults.js";
 import { podPrinter } from "./printer.js";
 import { podStatusView } from "./status.js";
@@ -10,7 +11,7 @@ import { validatePod, validatePodUpdate } from "./validate.js";
 import { ephemeralContainersView, resizeView } from "./views.js";
 import { podWarnings } from "./warnings.js";
 
-export const pod: Kind = {
+export const pod: Kind<Pod> = {
   ...builtInKind("v1", "Pod"),
   shortNames: ["po"],
   categories: ["all"],

@@ -3,16 +3,18 @@ import { PrintedValue } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
 import { sameJson } from "../../go-fmt.js";
-import type { KubeObject } from "../../object.js";
+import type { SpecAndStatus } from "../../object.js";
+import type { LabelSelector } from "../../schema/api/meta.v1.js";
 import { OBJECT_META, fieldsOf as schemaFields } from "../../schema/index.js";
 import { shownTime } from "../../time.js";
 import { unifiedDiff } from "./diff.js";
 import { type InternalField, internalFields } from "./internal-types.js";
 
-/**
- * A part of a spec that the strict decoder has checked: its fields have the right types, and any of them may be absent.
- */
-type LooseObject = KubeObject[string];
+type InternalValues = Readonly<Record<string, unknown>>;
+
+// The shape of a value follows from the name of its Go type, which is only known at run time. Nil is empty.
+const structOf = (value: unknown): InternalValues => (value ?? {}) as InternalValues;
+const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
 const parsed = new Map<string, readonly InternalField[]>();
 
@@ -42,23 +44,35 @@ function typesOf(type: string): ReadonlyMap<string, string> {
  * Host namespaces and `hostUsers` are in the spec of the API, but in the security context of the internal type. Source:
  * pkg/apis/core/v1/conversion.go.
  */
-function internalPodSpec(spec: LooseObject): LooseObject {
+function internalPodSpec(spec: InternalValues): InternalValues {
   const { hostNetwork, hostPID, hostIPC, shareProcessNamespace, hostUsers, ...rest } = spec;
   return {
     ...rest,
     serviceAccountName: spec.serviceAccountName || spec.serviceAccount,
-    securityContext: { ...spec.securityContext, hostNetwork, hostPID, hostIPC, shareProcessNamespace, hostUsers },
+    securityContext: {
+      ...structOf(spec.securityContext),
+      hostNetwork,
+      hostPID,
+      hostIPC,
+      shareProcessNamespace,
+      hostUsers,
+    },
   };
 }
 
-function labelSelector(selector: LooseObject): LooseObject {
-  if (!selector || typeof selector !== "object" || !("matchLabels" in selector || "matchExpressions" in selector))
-    return selector;
+const internalStruct = (type: string, value: unknown): InternalValues =>
+  type === "PodSpec" ? internalPodSpec(structOf(value)) : structOf(value);
+
+const isSelector = (value: unknown): value is LabelSelector =>
+  typeof value === "object" && value !== null && ("matchLabels" in value || "matchExpressions" in value);
+
+function labelSelector(selector: unknown): unknown {
+  if (!isSelector(selector)) return selector;
   const out: Record<string, unknown> = {};
   if (selector.matchLabels && Object.keys(selector.matchLabels).length > 0)
     out.matchLabels = sortedMap(selector.matchLabels, (v) => v);
   if (selector.matchExpressions?.length)
-    out.matchExpressions = selector.matchExpressions.map((e: LooseObject) => ({
+    out.matchExpressions = selector.matchExpressions.map((e) => ({
       key: e.key ?? "",
       operator: e.operator ?? "",
       ...(e.values?.length ? { values: e.values } : {}),
@@ -73,13 +87,11 @@ const sortedMap = (map: Record<string, unknown>, f: (v: unknown) => unknown): Re
       .map((key) => [key, f(map[key])]),
   );
 
-function convert(type: string, value: LooseObject): unknown {
+function convert(type: string, value: unknown): unknown {
   if (type.startsWith("[]"))
-    return value === undefined || value === null
-      ? null
-      : value.map((item: LooseObject) => convert(type.slice(2), item));
+    return value === undefined || value === null ? null : listOf(value).map((item) => convert(type.slice(2), item));
   if (type.startsWith("{}"))
-    return value === undefined || value === null ? null : sortedMap(value, (v) => convert(type.slice(2), v));
+    return value === undefined || value === null ? null : sortedMap(structOf(value), (v) => convert(type.slice(2), v));
   if (type.startsWith("?") || type.startsWith("*"))
     return value === undefined || value === null ? null : convert(type.slice(1), value);
   switch (type) {
@@ -93,7 +105,7 @@ function convert(type: string, value: LooseObject): unknown {
     case "q":
       return value === undefined || value === null ? "0" : canonicalQuantity(String(value));
     case "t":
-      return shownTime(value);
+      return shownTime(value as string | undefined);
     case "j":
       return labelSelector(value) ?? null;
     case "r":
@@ -104,17 +116,17 @@ function convert(type: string, value: LooseObject): unknown {
 }
 
 /** Metadata as Go prints it: in the struct's order, without empty fields. */
-export function internalMetadata(meta: LooseObject): Record<string, unknown> {
+export function internalMetadata(meta: unknown): Record<string, unknown> {
   const out: Record<string, unknown> = {};
   for (const field of schemaFields(OBJECT_META).keys()) {
-    const value = meta?.[field] ?? "";
+    const value = structOf(meta)[field] ?? "";
     const empty =
       value === "" ||
       (value === 0 && field === "generation") ||
       (typeof value === "object" && Object.keys(value).length === 0);
     if (empty) continue;
-    if (field === "labels" || field === "annotations") out[field] = sortedMap(value, (v) => v);
-    else out[field] = field === "deletionTimestamp" ? shownTime(value) : value;
+    if (field === "labels" || field === "annotations") out[field] = sortedMap(structOf(value), (v) => v);
+    else out[field] = field === "deletionTimestamp" ? shownTime(String(value)) : value;
   }
   return out;
 }
@@ -122,8 +134,8 @@ export function internalMetadata(meta: LooseObject): Record<string, unknown> {
 /**
  * The object as Go prints its internal struct: all fields with Go's names and order, and zero values for unset ones.
  */
-export function internal(type: string, value: LooseObject): Record<string, unknown> {
-  const source = type === "PodSpec" ? internalPodSpec(value) : value;
+export function internal(type: string, value: unknown): Record<string, unknown> {
+  const source = internalStruct(type, value);
   const out: Record<string, unknown> = {};
   for (const field of fieldsOf(type)) {
     if (field.go === "~") Object.assign(out, internalMetadata(source.metadata));
@@ -133,37 +145,40 @@ export function internal(type: string, value: LooseObject): Record<string, unkno
 }
 
 /** The internal form as compact JSON, for "Invalid value" in errors. `list` prints a list of objects. */
-export const showInternal = (type: string, value: LooseObject): PrintedValue =>
+export const showInternal = (type: string, value: unknown): PrintedValue =>
   new PrintedValue(value === undefined || value === null ? "null" : goJson(convert(type, value)));
 
 /**
  * The diff in Forbidden errors: a unified diff of both internal forms, indented by one, with three lines of context.
  * Source: apimachinery util/diff.
  */
-export const internalDiff = (type: string, old: LooseObject, value: LooseObject): string =>
+export const internalDiff = (type: string, old: unknown, value: unknown): string =>
   unifiedDiff(goJson(convert(type, old), " "), goJson(convert(type, value), " "));
 
-function equal(type: string, a: LooseObject, b: LooseObject): boolean {
+function equal(type: string, a: unknown, b: unknown): boolean {
   if (a === b) return true;
   const noA = a === undefined || a === null;
   const noB = b === undefined || b === null;
   if (type.startsWith("[]")) {
-    const n = noA ? 0 : a.length;
-    if (n !== (noB ? 0 : b.length)) return false;
-    for (let i = 0; i < n; i++) if (!equal(type.slice(2), a[i], b[i])) return false;
+    const left = listOf(a);
+    const right = listOf(b);
+    if (left.length !== right.length) return false;
+    for (let i = 0; i < left.length; i++) if (!equal(type.slice(2), left[i], right[i])) return false;
     return true;
   }
   if (type.startsWith("{}")) {
-    const keys = noA ? [] : Object.keys(a);
-    if (keys.length !== (noB ? 0 : Object.keys(b).length)) return false;
-    return keys.every((key) => Object.hasOwn(b, key) && equal(type.slice(2), a[key], b[key]));
+    const left = structOf(a);
+    const right = structOf(b);
+    const keys = Object.keys(left);
+    if (keys.length !== Object.keys(right).length) return false;
+    return keys.every((key) => Object.hasOwn(right, key) && equal(type.slice(2), left[key], right[key]));
   }
   if (type.startsWith("?") || type.startsWith("*")) return noA || noB ? noA && noB : equal(type.slice(1), a, b);
-  if (type === "q") return compareQuantity(noA ? "0" : a, noB ? "0" : b) === 0;
+  if (type === "q") return compareQuantity(String(a ?? 0), String(b ?? 0)) === 0;
   if (type === "j" || type === "r") return goJson(convert(type, a)) === goJson(convert(type, b));
   if (type.length === 1) return convert(type, a) === convert(type, b);
-  const left = type === "PodSpec" ? internalPodSpec(a ?? {}) : (a ?? {});
-  const right = type === "PodSpec" ? internalPodSpec(b ?? {}) : (b ?? {});
+  const left = internalStruct(type, a);
+  const right = internalStruct(type, b);
   const types = typesOf(type);
   if (types.has("~") && !sameJson(internalMetadata(left.metadata), internalMetadata(right.metadata))) return false;
   // only fields that are set in one of them can differ: a volume has one of thirty sources
@@ -173,7 +188,7 @@ function equal(type: string, a: LooseObject, b: LooseObject): boolean {
   return true;
 }
 
-const differs = (type: string | undefined, a: LooseObject, b: LooseObject): boolean =>
+const differs = (type: string | undefined, a: unknown, b: unknown): boolean =>
   a !== b && type !== undefined && type !== "" && !equal(type, a, b);
 
 /**
@@ -181,10 +196,10 @@ const differs = (type: string | undefined, a: LooseObject, b: LooseObject): bool
  * quantities compare by value, but a set pointer differs from an unset one. `type` is a name in the table or a type in
  * its notation (`[]Container`, `*Affinity`).
  */
-export const internalEqual = (type: string, a: LooseObject, b: LooseObject): boolean => equal(type, a, b);
+export const internalEqual = (type: string, a: unknown, b: unknown): boolean => equal(type, a, b);
 
 /** The generation rule of most kinds: the spec, of the given type, has changed semantically. */
 export const specChanged =
   (type: string) =>
-  (object: KubeObject, old: KubeObject): boolean =>
+  (object: SpecAndStatus, old: SpecAndStatus): boolean =>
     !equal(type, object.spec, old.spec);

@@ -71,8 +71,8 @@ export function podValidationOptions(resourceIsPod: boolean, old?: PodSpec, oldM
     allowInvalidPodDeletionCost: oldMeta !== undefined && !isValidDeletionCost(oldMeta.annotations),
     allowInvalidLabelValueInSelector: terms.some(
       (t) =>
-        validateLabelSelector(t.labelSelector as never, strict, "").length +
-          validateLabelSelector(t.namespaceSelector as never, strict, "").length >
+        validateLabelSelector(t.labelSelector, strict, "").length +
+          validateLabelSelector(t.namespaceSelector, strict, "").length >
         0,
     ),
     allowInvalidLabelValueInRequiredNodeAffinity: (
@@ -81,7 +81,7 @@ export function podValidationOptions(resourceIsPod: boolean, old?: PodSpec, oldM
       (t.matchExpressions ?? []).some((e) => (e.values ?? []).some((v) => isValidLabelValue(v).length > 0)),
     ),
     allowInvalidTopologySpreadConstraintLabelSelector: spread.some(
-      (c) => validateLabelSelector(c.labelSelector as never, strict, "").length > 0,
+      (c) => validateLabelSelector(c.labelSelector, strict, "").length > 0,
     ),
     allowIndivisibleHugePagesValues: old !== undefined && usesIndivisibleHugePages(old),
     allowNonLocalProjectedTokenPath: (old?.volumes ?? []).some((v) =>
@@ -106,7 +106,7 @@ export function podValidationOptions(resourceIsPod: boolean, old?: PodSpec, oldM
       (c) => !isSidecar(c) && (c.resizePolicy ?? []).some((p) => p.restartPolicy === "RestartContainer"),
     ),
     oldPodViolatesMatchLabelKeysValidation: spread.some(
-      (c) => validateMatchLabelKeys("", c.matchLabelKeys, undefined, c.labelSelector as never).length > 0,
+      (c) => validateMatchLabelKeys("", c.matchLabelKeys, undefined, c.labelSelector).length > 0,
     ),
   };
 }

@@ -58,7 +58,7 @@ function overlapping(paths: readonly string[]): OverlapPair[] {
 /** The text "a with b" for each pair. */
 const overlaps = (paths: readonly PathAndSource[]): string[] =>
   overlapping(paths.map(({ path }) => path)).map(
-    ([later, earlier]) => `${show(paths[later] as PathAndSource)} with ${show(paths[earlier] as PathAndSource)}`,
+    ([later, earlier]) => `${show(paths[later])} with ${show(paths[earlier])}`,
   );
 
 const itemPaths = (items: readonly { path?: string }[] | undefined, source: string): PathAndSource[] =>

@@ -1,6 +1,5 @@
 /** `kubectl get pods`. Source: pkg/printers/internalversion printPod. */
 import type { PrintContext, Printer } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, translateTimestampSince } from "../../printing.js";
 import type { ContainerState, Pod, PodStatus } from "../../schema/api/core.v1.js";
 import { isSidecar } from "./visit.js";
@@ -110,10 +109,9 @@ function gates(pod: Pod, status: PodStatus): string {
 
 /** The cells of a pod in the table. Pure: the age of restarts counts from `ctx.now`. */
 export function podSummary(
-  object: KubeObject,
+  pod: Pod,
   ctx: PrintContext,
 ): { readonly ready: string; readonly status: string; readonly restarts: string } {
-  const pod = object as unknown as Pod;
   const status = pod.status ?? {};
   const phase = status.phase ?? "";
   let reason = status.reason || phase;
@@ -129,7 +127,7 @@ export function podSummary(
     restarts = sidecars;
     reason = containersReason(status, reason, restarts, ready);
   }
-  if (object.metadata.deletionTimestamp) {
+  if (pod.metadata.deletionTimestamp) {
     if (status.reason === "NodeLost") reason = "Unknown";
     else if (phase !== "Failed" && phase !== "Succeeded") reason = "Terminating";
   }
@@ -145,20 +143,19 @@ const FINISHED: Readonly<Record<string, readonly object[]>> = {
   Failed: [{ type: "Completed", status: "True", reason: "Failed", message: "The pod failed." }],
 };
 
-export const podPrinter: Printer = {
+export const podPrinter: Printer<Pod> = {
   columns,
-  row(object, ctx) {
-    const pod = object as unknown as Pod;
+  row(pod, ctx) {
     const status = pod.status ?? {};
-    const { ready, status: reason, restarts } = podSummary(object, ctx);
+    const { ready, status: reason, restarts } = podSummary(pod, ctx);
     const conditions = FINISHED[status.phase ?? ""];
     return {
       cells: [
-        object.metadata.name ?? "",
+        pod.metadata.name ?? "",
         ready,
         reason,
         restarts,
-        age(object, ctx),
+        age(pod, ctx),
         status.podIPs?.[0]?.ip || "<none>",
         pod.spec.nodeName || "<none>",
         status.nominatedNodeName || "<none>",

@@ -4,9 +4,8 @@
  */
 
 import { isZeroQuantity } from "../../../machinery/quantity.js";
-import type { KubeObject } from "../../object.js";
 import { addLists, maxLists, type ResourceList, type SomeList } from "../../resource-list.js";
-import type { Container, ContainerStatus, PodSpec, PodStatus } from "../../schema/api/core.v1.js";
+import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../../schema/api/core.v1.js";
 import { isSidecar } from "./visit.js";
 
 type ResourceField = "requests" | "limits";
@@ -71,7 +70,7 @@ const onlyLasting =
  * The pod's requests or limits: pod-level values replace those of containers, and overhead is added. `useStatus`
  * includes resizes that are in progress.
  */
-export function podRequirements(pod: KubeObject, field: ResourceField, useStatus = false): ResourceList {
+export function podRequirements(pod: Pod, field: ResourceField, useStatus = false): ResourceList {
   const spec: PodSpec = pod.spec ?? { containers: [] };
   const of = useStatus ? onlyLasting(spec, field, inFlight(pod.status, field)) : undefined;
   let total: Record<string, string> = { ...aggregateContainers(spec, field, of) };

@@ -309,19 +309,19 @@ export function podQOS(spec: PodSpec): "BestEffort" | "Burstable" | "Guaranteed"
     if (Object.keys(spec.resources.limits ?? {}).length > 0 && Object.keys(limits).length < 2) guaranteed = false;
   } else
     for (const c of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
-      if (c.resources?.requests) requests = addLists(requests, compute(c.resources.requests as ResourceAmounts));
+      if (c.resources?.requests) requests = addLists(requests, compute(c.resources.requests));
       if (!c.resources?.limits) {
         guaranteed = false;
         continue;
       }
-      const own = compute(c.resources.limits as ResourceAmounts);
+      const own = compute(c.resources.limits);
       limits = addLists(limits, own);
       if (Object.keys(own).length < 2) guaranteed = false;
     }
   const names = Object.keys(requests);
   if (names.length === 0 && Object.keys(limits).length === 0) return "BestEffort";
   const matched = names.every(
-    (name) => limits[name] !== undefined && compareQuantity(limits[name], requests[name] as string) === 0,
+    (name) => limits[name] !== undefined && compareQuantity(limits[name], requests[name]) === 0,
   );
   return guaranteed && matched && names.length === Object.keys(limits).length ? "Guaranteed" : "Burstable";
 }

@@ -26,8 +26,9 @@ import type {
   Toleration,
   TopologySpreadConstraint,
 } from "../../schema/api/core.v1.js";
+import type { LabelSelector } from "../../schema/api/meta.v1.js";
 import { validateDNS1123Label, validateDNS1123Subdomain, validateQualifiedName } from "../../validation/core.js";
-import { type LabelSelector, validateLabelName, validateLabelSelector } from "../../validation/metadata.js";
+import { validateLabelName, validateLabelSelector } from "../../validation/metadata.js";
 import type { PodValidationOptions } from "./options.js";
 
 const OUT_OF_RANGE = "must be in the range 1-100";
@@ -338,7 +339,7 @@ export function validateTopologySpreadConstraints(
     for (const field of ["nodeAffinityPolicy", "nodeTaintsPolicy"] as const)
       if (c[field] !== undefined && !NODE_INCLUSION_POLICIES.includes(c[field]))
         out.push(notSupported(`${at}.${field}`, c[field], NODE_INCLUSION_POLICIES));
-    const selector = c.labelSelector as LabelSelector | undefined;
+    const selector = c.labelSelector;
     if (options.oldPodViolatesMatchLabelKeysValidation)
       out.push(...validateMatchLabelKeysInTopologySpread(`${at}.matchLabelKeys`, c.matchLabelKeys, selector));
     else out.push(...validateMatchLabelKeys(at, c.matchLabelKeys, undefined, selector));

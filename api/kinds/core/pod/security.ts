@@ -86,7 +86,7 @@ function windowsUserFindings(name: string): string[] {
   if (/[\x00-\x1f\x7f]/.test(name)) return ["runAsUserName cannot contain control characters"];
   const parts = name.split("\\");
   if (parts.length > 2) return ["runAsUserName cannot contain more than one backslash"];
-  const [domain, user] = parts.length === 2 ? (parts as [string, string]) : [undefined, parts[0] as string];
+  const [domain, user] = parts.length === 2 ? (parts as [string, string]) : [undefined, parts[0]];
   const out: string[] = [];
   if (byteLength(domain ?? "") >= 256) out.push("runAsUserName's Domain length must be under 256 characters");
   if (domain !== undefined && !NETBIOS.test(domain) && !WINDOWS_DNS.test(domain))

@@ -84,11 +84,7 @@ function validateDNSConfig(config: PodDNSConfig | undefined, policy: string | un
       return [required(`${path}.nameservers`, "must provide at least one DNS nameserver when `dnsPolicy` is None")];
   }
   if (!config) return [];
-  const {
-    nameservers = [],
-    searches = [],
-    options = [],
-  } = config as { nameservers?: string[]; searches?: string[]; options?: { name?: string }[] };
+  const { nameservers = [], searches = [], options = [] } = config;
   const out: FieldError[] = [];
   if (nameservers.length > 3)
     out.push(invalid(`${path}.nameservers`, nameservers, "must not have more than 3 nameservers"));
@@ -213,8 +209,8 @@ export function validatePodTemplateSpec(
   path: string,
   options: PodValidationOptions,
 ): FieldError[] {
-  const meta = (template.metadata ?? {}) as ObjectMeta;
-  const spec = template.spec ?? ({ containers: [] } as unknown as PodSpec);
+  const meta = template.metadata ?? {};
+  const spec = template.spec ?? { containers: [] };
   return [
     ...validateLabels(meta.labels, `${path}.labels`),
     ...validateAnnotations(meta.annotations, `${path}.annotations`),

@@ -18,7 +18,6 @@ import {
   isValidUserID,
   nameIsDNSSubdomain,
 } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
 import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
 import {
@@ -46,15 +45,15 @@ function keepObservedGeneration(status: PodStatus, old: PodStatus): void {
   }
 }
 
-function prepareStatusUpdate(object: KubeObject, old: KubeObject): void {
+function prepareStatusUpdate(object: Pod, old: Pod): void {
   // Old kubelets return these fields with wrong values, so a status update cannot change them.
   if (old.metadata.deletionTimestamp) object.metadata.deletionTimestamp = old.metadata.deletionTimestamp;
   else delete object.metadata.deletionTimestamp;
   if (old.metadata.ownerReferences) object.metadata.ownerReferences = old.metadata.ownerReferences;
   else delete object.metadata.ownerReferences;
   object.status ??= {};
-  const status = object.status as PodStatus;
-  const before = (old.status ?? {}) as PodStatus;
+  const status = object.status;
+  const before = old.status ?? {};
   if (!status.qosClass && before.qosClass) status.qosClass = before.qosClass;
   keepObservedGeneration(status, before);
   dropDisabledStatusFields(status, before);
@@ -261,16 +260,15 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
   return out;
 }
 
-function validateStatusUpdate(object: KubeObject, oldObject: KubeObject): FieldError[] {
-  const pod = object as unknown as Pod;
-  const old = oldObject as unknown as Pod;
+function validateStatusUpdate(pod: Pod, oldObject: Pod): FieldError[] {
+  const old = oldObject;
   const status = pod.status ?? {};
   const before = old.status ?? {};
   const options = podValidationOptions(true, old.spec, oldObject.metadata);
   const out = [
-    ...validateKubeObjectMetaUpdate(object.metadata, oldObject.metadata),
+    ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
     ...validatePodAnnotationsUpdate(
-      object.metadata.annotations,
+      pod.metadata.annotations,
       oldObject.metadata.annotations,
       pod.spec,
       "metadata.annotations",
@@ -334,12 +332,12 @@ function validateStatusUpdate(object: KubeObject, oldObject: KubeObject): FieldE
   return out;
 }
 
-export const podStatusView = statusView({
+export const podStatusView = statusView<Pod>({
   resetFields: [["spec"], ["metadata", "deletionTimestamp"], ["metadata", "ownerReferences"]],
   prepareForUpdate: prepareStatusUpdate,
   validateUpdate: validateStatusUpdate,
   warningsOnUpdate: (object) => {
-    const status = (object.status ?? {}) as PodStatus;
+    const status = object.status ?? {};
     return [
       ...(status.podIPs ?? []).flatMap((ip, i) => warningsForIP(`status.podIPs[${i}].ip`, ip.ip ?? "")),
       ...(status.hostIPs ?? []).flatMap((ip, i) => warningsForIP(`status.hostIPs[${i}].ip`, ip.ip ?? "")),

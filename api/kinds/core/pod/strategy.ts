@@ -3,7 +3,6 @@
  * dropDisabledFields.
  */
 import type { GracefulDeletion, PrepareContext } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { lacks, NEWEST } from "../../releases/index.js";
 import type { Container, Pod, PodAffinityTerm, PodSpec, TopologySpreadConstraint } from "../../schema/api/core.v1.js";
 import { formatTime } from "../../time.js";
@@ -17,9 +16,7 @@ const projections = (spec: PodSpec) => (spec.volumes ?? []).flatMap((v) => v.pro
 const projects = (spec: PodSpec | undefined, what: "clusterTrustBundle" | "podCertificate"): boolean =>
   spec?.volumes?.some((v) => v.projected?.sources?.some((source) => source[what])) === true;
 const lifecycles = ({ initContainers, containers, ephemeralContainers }: Partial<PodSpec> = {}): Container[] =>
-  [initContainers, containers, ephemeralContainers as Container[] | undefined].flatMap(
-    (some) => some?.filter((c) => c.lifecycle) ?? [],
-  );
+  [initContainers, containers, ephemeralContainers].flatMap((some) => some?.filter((c) => c.lifecycle) ?? []);
 
 /**
  * Drops fields whose feature gates are off by default in 1.36, unless the stored spec uses them: projected trust
@@ -76,10 +73,9 @@ function applyAppArmorAnnotations(
   }
 }
 
-export function preparePodForCreate(object: KubeObject, ctx: Pick<PrepareContext, "now" | "warn" | "release">): void {
-  const pod = object as unknown as Pod;
+export function preparePodForCreate(pod: Pod, ctx: Pick<PrepareContext, "now" | "warn" | "release">): void {
   const { spec } = pod;
-  object.metadata.generation = 1;
+  pod.metadata.generation = 1;
   // a QoS class from the client is kept (qos.GetPodQOS)
   pod.status = { phase: "Pending", qosClass: pod.status?.qosClass || podQOS(spec) };
   dropDisabledPodFields(spec, undefined);
@@ -96,29 +92,28 @@ export function preparePodForCreate(object: KubeObject, ctx: Pick<PrepareContext
     ] as unknown as NonNullable<typeof pod.status.conditions>;
   for (const affinity of [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity]) {
     for (const t of affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
-      mergeLabelKeys(t.podAffinityTerm ?? {}, object.metadata.labels);
+      mergeLabelKeys(t.podAffinityTerm ?? {}, pod.metadata.labels);
     for (const t of affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
-      mergeLabelKeys(t, object.metadata.labels);
+      mergeLabelKeys(t, pod.metadata.labels);
   }
   if (!lacks(ctx.release ?? NEWEST, "MatchLabelKeysInPodTopologySpreadSelectorMerge"))
-    for (const c of spec.topologySpreadConstraints ?? []) mergeLabelKeys(c, object.metadata.labels);
-  applyAppArmorAnnotations(pod, object.metadata.annotations, ctx.warn);
+    for (const c of spec.topologySpreadConstraints ?? []) mergeLabelKeys(c, pod.metadata.labels);
+  applyAppArmorAnnotations(pod, pod.metadata.annotations, ctx.warn);
 }
 
-export function preparePodForUpdate(object: KubeObject, old: KubeObject): void {
+export function preparePodForUpdate(object: Pod, old: Pod): void {
   object.status = old.status;
   dropDisabledPodFields(object.spec, old.spec);
 }
 
 /** Every change of the spec raises the generation, through any subresource. */
-export const podSpecChanged = (object: KubeObject, old: KubeObject): boolean =>
-  !internalEqual("PodSpec", object.spec, old.spec);
+export const podSpecChanged = (object: Pod, old: Pod): boolean => !internalEqual("PodSpec", object.spec, old.spec);
 
 /**
  * A pod without a node, or one that has ended, is deleted at once: no kubelet has to stop it. Negative periods mean one
  * second.
  */
-export const podDeletion: GracefulDeletion = {
+export const podDeletion: GracefulDeletion<Pod> = {
   gracePeriod(object, requested) {
     if (!object.spec?.nodeName) return 0;
     if (object.status?.phase === "Failed" || object.status?.phase === "Succeeded") return 0;

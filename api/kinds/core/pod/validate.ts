@@ -1,7 +1,6 @@
 /** Validation of creates and updates of pods. Source: pkg/apis/core/validation ValidatePodCreate, ValidatePodUpdate. */
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
 import { inclusiveRange, nameIsDNSSubdomain } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
 import type { Container, NodeAffinity, NodeSelectorTerm, Pod, PodSpec } from "../../schema/api/core.v1.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { onceForAlike } from "./alike.js";
@@ -28,7 +27,7 @@ const MAX_INT32 = 2147483647;
 
 /** Validates everything except metadata, for creates and updates. */
 function validatePodContent(pod: Pod, options: PodValidationOptions): FieldError[] {
-  const meta = pod.metadata as KubeObject["metadata"];
+  const meta = pod.metadata;
   const spec = pod.spec;
   const out = [
     ...validatePodAnnotations(meta.annotations, spec, "metadata.annotations", options),
@@ -50,14 +49,13 @@ function validatePodContent(pod: Pod, options: PodValidationOptions): FieldError
   return out;
 }
 
-export const validatePod = onceForAlike((object): FieldError[] => {
-  const pod = object as unknown as Pod;
+export const validatePod = onceForAlike((pod): FieldError[] => {
   const spec = pod.spec;
   const out = validatePodContent(pod, podValidationOptions(true));
   if (spec.ephemeralContainers?.length) out.push(forbidden("spec.ephemeralContainers", "cannot be set on create"));
   if (spec.nodeName && spec.schedulingGates?.length)
     out.push(forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared"));
-  const annotations = object.metadata.annotations;
+  const annotations = pod.metadata.annotations;
   return [
     ...out,
     ...validateSeccompMatch(annotations, spec, "spec"),
@@ -66,9 +64,9 @@ export const validatePod = onceForAlike((object): FieldError[] => {
 });
 
 /** On updates of pods upstream validates metadata twice, so findings on labels and names repeat. */
-export const validatePodAgain = (object: KubeObject, options: PodValidationOptions): FieldError[] => [
+export const validatePodAgain = (object: Pod, options: PodValidationOptions): FieldError[] => [
   ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain, "metadata"),
-  ...validatePodContent(object as unknown as Pod, options),
+  ...validatePodContent(object, options),
 ];
 
 function validateContainerUpdates(
@@ -151,7 +149,7 @@ function validateGatedChanges(munged: PodSpec, old: PodSpec): FieldError[] {
   return out;
 }
 
-export function validatePodUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validatePodUpdate(object: Pod, old: Pod): FieldError[] {
   if (object.spec !== old.spec || old.metadata.annotations) return validateChange(object, old);
   const found = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
@@ -160,15 +158,14 @@ export function validatePodUpdate(object: KubeObject, old: KubeObject): FieldErr
   return found.length > 0 ? validateChange(object, old) : validateUnchangedSpec(object, old);
 }
 
-function validateChange(object: KubeObject, oldObject: KubeObject): FieldError[] {
-  const pod = object as unknown as Pod;
-  const old = oldObject as unknown as Pod;
+function validateChange(pod: Pod, oldObject: Pod): FieldError[] {
+  const old = oldObject;
   const options = podValidationOptions(true, old.spec, oldObject.metadata);
   const out = [
-    ...validateKubeObjectMetaUpdate(object.metadata, oldObject.metadata),
-    ...validatePodAgain(object, options),
+    ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
+    ...validatePodAgain(pod, options),
     ...validatePodAnnotationsUpdate(
-      object.metadata.annotations,
+      pod.metadata.annotations,
       oldObject.metadata.annotations,
       pod.spec,
       "metadata.annotations",

@@ -5,7 +5,6 @@
  */
 import { EMPTY_PATH, type FieldError, forbidden, invalid, quote } from "../../../machinery/field.js";
 import type { ViewSubresource } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { amountOf } from "../../resource-list.js";
 import type { Container, Pod, PodSpec, ResourceRequirements } from "../../schema/api/core.v1.js";
 import { resetMetadataForStatus, VIEW_VERBS } from "../../status.js";
@@ -18,7 +17,7 @@ import { dropDisabledPodFields } from "./strategy.js";
 import { validatePodAgain } from "./validate.js";
 import { isSidecar } from "./visit.js";
 
-export const ephemeralContainersView: ViewSubresource = {
+export const ephemeralContainersView: ViewSubresource<Pod> = {
   name: "ephemeralcontainers",
   tableless: true,
   verbs: VIEW_VERBS,
@@ -30,17 +29,16 @@ export const ephemeralContainersView: ViewSubresource = {
     resetMetadataForStatus(object, old);
     dropDisabledPodFields(object.spec, old.spec);
   },
-  validateUpdate(object, oldObject) {
-    const pod = object as unknown as Pod;
-    const old = oldObject as unknown as Pod;
+  validateUpdate(pod, oldObject) {
+    const old = oldObject;
     const options = podValidationOptions(true, old.spec, oldObject.metadata);
     if (MIRROR_POD in (oldObject.metadata.annotations ?? {}))
       return [forbidden(EMPTY_PATH, "static pods do not support ephemeral containers")];
     const out = [
-      ...validateKubeObjectMetaUpdate(object.metadata, oldObject.metadata),
-      ...validatePodAgain(object, options),
+      ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
+      ...validatePodAgain(pod, options),
       ...validatePodAnnotationsUpdate(
-        object.metadata.annotations,
+        pod.metadata.annotations,
         oldObject.metadata.annotations,
         pod.spec,
         "metadata.annotations",
@@ -84,9 +82,9 @@ function resizable(
   });
 }
 
-function prepareResize(object: KubeObject, old: KubeObject): void {
-  const spec = object.spec as PodSpec;
-  const stored = old.spec as PodSpec;
+function prepareResize(object: Pod, old: Pod): void {
+  const spec = object.spec;
+  const stored = old.spec;
   const sameCount =
     (spec.containers?.length ?? 0) === (stored.containers?.length ?? 0) &&
     (spec.initContainers?.length ?? 0) === (stored.initContainers?.length ?? 0);
@@ -123,11 +121,10 @@ function withOldCPUAndMemory(next: OptionalAmounts, old: OptionalAmounts): Recor
 const mungedRequirements = (
   next: ResourceRequirements | undefined,
   old: ResourceRequirements | undefined,
-): ResourceRequirements =>
-  ({
-    limits: withOldCPUAndMemory(next?.limits as OptionalAmounts, old?.limits as OptionalAmounts),
-    requests: withOldCPUAndMemory(next?.requests as OptionalAmounts, old?.requests as OptionalAmounts),
-  }) as ResourceRequirements;
+): ResourceRequirements => ({
+  limits: withOldCPUAndMemory(next?.limits, old?.limits),
+  requests: withOldCPUAndMemory(next?.requests, old?.requests),
+});
 
 function validateOrder(pod: Pod, old: Pod): FieldError[] {
   return (["containers", "initContainers"] as const).flatMap((field) => {
@@ -156,15 +153,14 @@ function validatePodLevel(pod: Pod, old: Pod): FieldError[] {
   return out;
 }
 
-function validateResize(object: KubeObject, oldObject: KubeObject): FieldError[] {
-  const pod = object as unknown as Pod;
-  const old = oldObject as unknown as Pod;
+function validateResize(pod: Pod, oldObject: Pod): FieldError[] {
+  const old = oldObject;
   if (MIRROR_POD in (oldObject.metadata.annotations ?? {}))
     return [forbidden(EMPTY_PATH, "static pods cannot be resized")];
   if (old.spec.os?.name === "windows") return [forbidden(EMPTY_PATH, "windows pods cannot be resized")];
   const out = [
-    ...validateKubeObjectMetaUpdate(object.metadata, oldObject.metadata),
-    ...validatePodAgain(object, podValidationOptions(true, old.spec, oldObject.metadata)),
+    ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
+    ...validatePodAgain(pod, podValidationOptions(true, old.spec, oldObject.metadata)),
   ];
   if ((old.status?.qosClass || podQOS(old.spec)) !== podQOS(pod.spec))
     out.push(invalid("spec", pod.status?.qosClass ?? "", "Pod QOS Class may not change as a result of resizing"));
@@ -202,7 +198,7 @@ function validateResize(object: KubeObject, oldObject: KubeObject): FieldError[]
   return out;
 }
 
-export const resizeView: ViewSubresource = {
+export const resizeView: ViewSubresource<Pod> = {
   name: "resize",
   verbs: VIEW_VERBS,
   tableless: true,

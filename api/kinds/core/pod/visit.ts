@@ -14,8 +14,7 @@ export function visitContainers(
   const at = path === "" ? "" : `${path}.`;
   const out: [Container, string][] = [];
   for (const list of LISTS)
-    for (const [i, c] of (spec[list] as readonly Container[] | undefined)?.entries() ?? [])
-      if (!has || has(c)) out.push([c, `${at}${list}[${i}]`]);
+    for (const [i, c] of spec[list]?.entries() ?? []) if (!has || has(c)) out.push([c, `${at}${list}[${i}]`]);
   return out;
 }
 

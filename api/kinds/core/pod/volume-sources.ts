@@ -103,9 +103,7 @@ function validateAzureDisk(disk: AzureDiskVolumeSource, path: string): FieldErro
 function validateFlexOptions(options: Readonly<Record<string, string>> | undefined, path: string): FieldError[] {
   return Object.keys(options ?? {})
     .sort()
-    .filter(
-      (key) => /\.(kubernetes\.io|k8s\.io)$/.test(`.${(key.split("/", 2)[0] as string).toLowerCase()}`) && key !== "",
-    )
+    .filter((key) => /\.(kubernetes\.io|k8s\.io)$/.test(`.${(key.split("/", 2)[0]).toLowerCase()}`) && key !== "")
     .map((key) => invalid(`${path}.options[${key}]`, key, "kubernetes.io and k8s.io namespaces are reserved"));
 }
 

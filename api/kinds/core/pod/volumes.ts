@@ -109,7 +109,7 @@ function validateEphemeral(source: EphemeralVolumeSource, path: string): FieldEr
   const template = source.volumeClaimTemplate;
   const at = `${path}.volumeClaimTemplate`;
   if (!template) return [required(at)];
-  const out = validateTemplateObjectMeta(template.metadata as ObjectMeta | undefined, `${at}.metadata`);
+  const out = validateTemplateObjectMeta(template.metadata, `${at}.metadata`);
   return [...out, ...validateClaimSpec(template.spec ?? {}, `${at}.spec`)];
 }
 
@@ -201,7 +201,7 @@ function sourcesOf(volume: Volume): (typeof SOURCES)[number][] {
     const place = PLACES.get(field);
     if (place !== undefined && (volume[field as keyof Volume] ?? undefined) !== undefined) places.push(place);
   }
-  return places.sort((a, b) => a - b).map((place) => SOURCES[place] as (typeof SOURCES)[number]);
+  return places.sort((a, b) => a - b).map((place) => SOURCES[place]);
 }
 
 function validateSource(volume: Volume, path: string, podName: string, options: PodValidationOptions): FieldError[] {

@@ -3,8 +3,8 @@ import { quote } from "../../../machinery/field.js";
 import { warningsForIP } from "../../../machinery/ip.js";
 import { isDNS1123Label } from "../../../machinery/names.js";
 import { canonicalQuantity } from "../../../machinery/quantity.js";
-import type { KubeObject, ObjectMeta } from "../../object.js";
-import type { Container, EnvVar, PodAffinity, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
+import type { ObjectMeta } from "../../object.js";
+import type { Container, EnvVar, Pod, PodAffinity, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
 import { deprecatedNodeLabel, warningsForNodeSelectorTerm } from "../../validation/node-labels.js";
 import { onceForAlike } from "./alike.js";
 import { APPARMOR_PREFIX, appArmorFromAnnotation, SECCOMP_CONTAINER_PREFIX, SECCOMP_POD } from "./annotations.js";
@@ -219,7 +219,7 @@ function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
 }
 
 /** Only creates of pods get warnings: updates mostly come from controllers. */
-export function podWarnings(object: KubeObject, old?: KubeObject): string[] {
+export function podWarnings(object: Pod, old?: Pod): string[] {
   if (old) return [];
   const texts = isDNS1123Label(object.metadata.name ?? "");
   const name = `metadata.name: this is used in the Pod's hostname, which can result in surprising behavior; a DNS label is recommended: [${texts.join(" ")}]`;
@@ -230,4 +230,4 @@ const podSpecWarnings = onceForAlike(({ metadata, spec }) => specWarnings(spec, 
 
 /** Warnings about the pod template at `path`, such as `spec.template`. */
 export const podTemplateWarnings = (template: PodTemplateSpec | undefined, path: string): string[] =>
-  template ? specWarnings(template.spec ?? ({} as PodSpec), (template.metadata ?? {}) as ObjectMeta, `${path}.`) : [];
+  template ? specWarnings(template.spec ?? ({} as PodSpec), template.metadata ?? {}, `${path}.`) : [];

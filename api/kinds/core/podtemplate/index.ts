@@ -2,18 +2,18 @@
 import type { FieldError } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { column, containerCells, formatLabels, objectPrinter } from "../../printing.js";
+import type { PodTemplate } from "../../schema/api/core.v1.js";
 import { validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { defaultPodTemplate } from "../pod/defaults.js";
 import { validatePodTemplateSpec } from "../pod/spec.js";
 import { podTemplateWarnings } from "../pod/warnings.js";
 import { dropDisabledTemplateFields, templateEqual, templateOptions } from "./workload.js";
 
-const validate = (object: KubeObject, old?: KubeObject): FieldError[] =>
-  validatePodTemplateSpec(object.template, "template", templateOptions(old?.template));
+const validate = (object: PodTemplate, old?: PodTemplate): FieldError[] =>
+  validatePodTemplateSpec(object.template ?? {}, "template", templateOptions(old?.template));
 
-export const podTemplate: Kind = {
+export const podTemplate: Kind<PodTemplate> = {
   ...builtInKind("v1", "PodTemplate"),
   namespaced: true,
   defaults(object) {

@@ -6,12 +6,15 @@ import { type FieldError, forbidden, invalid, notSupported } from "../../../mach
 import { isDNS1123Label } from "../../../machinery/names.js";
 import type { Kind } from "../../kind.js";
 import { labelSelectorAsSelector, type Selector } from "../../labels.js";
-import type { KubeObject, ObjectMeta } from "../../object.js";
+import type { ApiObject } from "../../object.js";
 import { containerCells } from "../../printing.js";
-import type { PodTemplateSpec } from "../../schema/api/core.v1.js";
+import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from "../../schema/api/apps.v1.js";
+import type { Job } from "../../schema/api/batch.v1.js";
+import type { PodTemplateSpec, ReplicationController } from "../../schema/api/core.v1.js";
+import type { LabelSelector } from "../../schema/api/meta.v1.js";
 import { keepStatus } from "../../status.js";
 import { sortedMap } from "../../validation/equality.js";
-import { FIELD_IS_IMMUTABLE, type LabelSelector } from "../../validation/metadata.js";
+import { FIELD_IS_IMMUTABLE } from "../../validation/metadata.js";
 import { internalEqual, showInternal } from "../pod/internal.js";
 import { type PodValidationOptions, podValidationOptions } from "../pod/options.js";
 import { validatePodTemplateSpec } from "../pod/spec.js";
@@ -19,7 +22,7 @@ import { dropDisabledPodFields } from "../pod/strategy.js";
 
 /** Options for a template; `old` is the stored one on updates. Source: GetValidationOptionsFromPodTemplate. */
 export const templateOptions = (old?: PodTemplateSpec): PodValidationOptions =>
-  podValidationOptions(false, old?.spec, old?.metadata as ObjectMeta | undefined);
+  podValidationOptions(false, old?.spec, old?.metadata);
 
 /** Drops fields of disabled feature gates, unless the stored template has them. */
 export function dropDisabledTemplateFields(template: PodTemplateSpec | undefined, old?: PodTemplateSpec): void {
@@ -31,7 +34,9 @@ export const templateEqual = (a: PodTemplateSpec | undefined, b: PodTemplateSpec
   internalEqual("PodTemplateSpec", a, b);
 
 /** How new and changed workloads are prepared. `status` is that of a new one. */
-export const workloadStrategy = (status: object): Pick<Kind, "prepareForCreate" | "prepareForUpdate"> => ({
+export const workloadStrategy = <T extends TemplateOwner>(
+  status: T["status"],
+): Pick<Kind<T>, "prepareForCreate" | "prepareForUpdate"> => ({
   prepareForCreate(object) {
     object.metadata.generation = 1;
     object.status = { ...status };
@@ -56,7 +61,7 @@ export function compileSelector(selector: LabelSelector | undefined): Selector |
 }
 
 /** Selectors cannot change, because they decide which pods belong to a workload. */
-export const validateImmutableSelector = (object: KubeObject, old: KubeObject): FieldError[] =>
+export const validateImmutableSelector = (object: TemplateOwner, old: TemplateOwner): FieldError[] =>
   internalEqual("j", object.spec?.selector, old.spec?.selector)
     ? []
     : [invalid("spec.selector", showInternal("j", object.spec?.selector), FIELD_IS_IMMUTABLE)];
@@ -67,7 +72,7 @@ export function validateTemplateLabels(
   selector: Selector,
   path: string,
 ): FieldError[] {
-  const labels = template?.metadata?.labels as Record<string, string> | undefined;
+  const labels = template?.metadata?.labels;
   if (selector.empty || selector.matches(labels ?? {})) return [];
   return [invalid(`${path}.metadata.labels`, sortedMap(labels), "`selector` does not match template `labels`")];
 }
@@ -100,15 +105,17 @@ export function validateReplicaTemplate(
   ];
 }
 
+type ReplicaCounter = "replicas" | `${"ready" | "available" | "current" | "updated" | "fullyLabeled"}Replicas`;
+
 /**
  * No counter may exceed `status.replicas`, and available may not exceed ready (`readyName` is its name in the error).
  */
 export function validateReplicaCounters(
-  status: Readonly<Record<string, unknown>>,
-  fields: readonly string[],
+  status: Partial<Record<ReplicaCounter, number>>,
+  fields: readonly ReplicaCounter[],
   readyName: string,
 ): FieldError[] {
-  const n = (field: string): number => Number(status[field] ?? 0);
+  const n = (field: ReplicaCounter): number => Number(status[field] ?? 0);
   const out = fields.flatMap((field) =>
     n(field) > n("replicas") ? [invalid(`status.${field}`, n(field), "cannot be greater than status.replicas")] : [],
   );
@@ -132,11 +139,7 @@ export function validateCollisionCount(
  * Warnings about a workload: about its name when it is new, since its pods use the name as theirs, and about its
  * template when that may have changed.
  */
-export function workloadWarnings(
-  object: KubeObject,
-  old: KubeObject | undefined,
-  ofTemplate: () => string[],
-): string[] {
+export function workloadWarnings(object: ApiObject, old: ApiObject | undefined, ofTemplate: () => string[]): string[] {
   if (old) return object.metadata.generation === old.metadata.generation ? [] : ofTemplate();
   const texts = isDNS1123Label(object.metadata.name ?? "");
   const name =
@@ -145,4 +148,7 @@ export function workloadWarnings(
 }
 
 /** Names and images of a template's containers, for the wide table. */
-export const templateCells = (object: KubeObject): [string, string] => containerCells(object.spec?.template?.spec);
+export const templateCells = (object: TemplateOwner): [string, string] => containerCells(object.spec?.template?.spec);
+
+/** The kinds that have a pod template in `spec.template`. */
+export type TemplateOwner = StatefulSet | Deployment | DaemonSet | ReplicaSet | ReplicationController | Job;

@@ -8,7 +8,6 @@ import { workloadScale } from "../../apps/scale.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { selectorFromSet } from "../../labels.js";
-import type { KubeObject } from "../../object.js";
 import {
   AGE_COLUMN,
   CONTAINERS_COLUMN,
@@ -18,6 +17,7 @@ import {
   IMAGES_COLUMN,
   objectPrinter,
 } from "../../printing.js";
+import type { ReplicationController } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
 import { validateCounters } from "../../validation/numbers.js";
@@ -57,15 +57,21 @@ const COLUMNS = [
   ),
 ];
 
-const COUNTERS = ["replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas", "observedGeneration"];
+const COUNTERS = [
+  "replicas",
+  "fullyLabeledReplicas",
+  "readyReplicas",
+  "availableReplicas",
+  "observedGeneration",
+] as const;
 
 /** Missing labels are copied from the template. */
-function defaultLabels({ metadata, spec }: KubeObject): void {
+function defaultLabels({ metadata, spec }: ReplicationController): void {
   const labels: Record<string, string> | undefined = spec.template?.metadata?.labels;
   if (labels && Object.keys(metadata.labels ?? {}).length === 0) metadata.labels = { ...labels };
 }
 
-function defaults(object: KubeObject): void {
+function defaults(object: ReplicationController): void {
   object.spec ??= {};
   const { spec } = object;
   const labels: Record<string, string> | undefined = spec.template?.metadata?.labels;
@@ -75,7 +81,7 @@ function defaults(object: KubeObject): void {
   if (spec.template) defaultPodTemplate(spec.template);
 }
 
-function validate(object: KubeObject, old?: KubeObject): FieldError[] {
+function validate(object: ReplicationController, old?: ReplicationController): FieldError[] {
   const spec = object.spec ?? {};
   const selector = selectorFromSet(spec.selector);
   const out = [
@@ -95,7 +101,7 @@ function validate(object: KubeObject, old?: KubeObject): FieldError[] {
 const NON_CONVERTIBLE = "non-convertible.kubernetes.io";
 
 /** An annotation with fields that could not be converted cannot change. */
-function validateNonConvertible(object: KubeObject, old: KubeObject): FieldError[] {
+function validateNonConvertible(object: ReplicationController, old: ReplicationController): FieldError[] {
   return Object.entries(old.metadata.annotations ?? {})
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([key, value]) => {
@@ -111,7 +117,7 @@ function validateNonConvertible(object: KubeObject, old: KubeObject): FieldError
     });
 }
 
-export const replicationController: Kind = {
+export const replicationController: Kind<ReplicationController> = {
   ...builtInKind("v1", "ReplicationController"),
   shortNames: ["rc"],
   categories: ["all"],

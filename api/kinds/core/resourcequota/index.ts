@@ -3,9 +3,9 @@
 import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import { amountOf, sortedAmounts } from "../../resource-list.js";
+import type { ResourceQuota } from "../../schema/api/core.v1.js";
 import { emptyStatus, statusView } from "../../status.js";
 import { roundAmounts } from "../pod/resources.js";
 import { validateResourceQuota, validateResourceQuotaStatusUpdate, validateResourceQuotaUpdate } from "./validate.js";
@@ -21,7 +21,7 @@ const COLUMNS = [
 ];
 
 /** Warns about requests above limits, on create only. */
-function warnings(object: KubeObject, old?: KubeObject): string[] {
+function warnings(object: ResourceQuota, old?: ResourceQuota): string[] {
   if (old) return [];
   const hard: Record<string, string> = object.spec?.hard ?? {};
   return ["cpu", "memory", "storage", "ephemeral-storage"].flatMap((name) => {
@@ -37,7 +37,7 @@ function warnings(object: KubeObject, old?: KubeObject): string[] {
 }
 
 /** `name: used/hard` for all resources, limits separate from the others. */
-function usage(object: KubeObject): [requests: string, limits: string] {
+function usage(object: ResourceQuota): [requests: string, limits: string] {
   const used: Record<string, string> = object.status?.used ?? {};
   const all = sortedAmounts(object.status?.hard).map(([name, hard]): [string, string] => [
     name,
@@ -52,7 +52,7 @@ function usage(object: KubeObject): [requests: string, limits: string] {
   return [text(false), text(true)];
 }
 
-export const resourceQuota: Kind = {
+export const resourceQuota: Kind<ResourceQuota> = {
   ...builtInKind("v1", "ResourceQuota"),
   shortNames: ["quota"],
   namespaced: true,

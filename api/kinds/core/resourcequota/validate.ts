@@ -2,9 +2,8 @@
 
 import { type FieldError, invalid, PrintedValue, required, showValue, typed } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
-import type { KubeObject } from "../../object.js";
 import { sortedAmounts, type WritableResourceList } from "../../resource-list.js";
-import type { ResourceQuotaSpec, ScopeSelector } from "../../schema/api/core.v1.js";
+import type { ResourceQuota, ResourceQuotaSpec, ScopeSelector } from "../../schema/api/core.v1.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { isCountedResource, validateAmount, validateResourceName } from "../pod/resources.js";
 
@@ -57,10 +56,7 @@ function validateScopes(spec: PartialQuotaSpec): FieldError[] {
   return [
     ...scopes.flatMap((scope) => [
       ...(SCOPES.includes(scope) ? [] : [fail("unsupported scope")]),
-      ...times(
-        uncovered(scope, spec.hard as WritableResourceList | undefined),
-        fail("unsupported scope applied to resource"),
-      ),
+      ...times(uncovered(scope, spec.hard), fail("unsupported scope applied to resource")),
     ]),
     ...times(scopes.length > 0 ? conflicts(scopes) : 0, fail("conflicting scopes")),
   ];
@@ -80,7 +76,7 @@ const shownSelector = (selector: ScopeSelector): PrintedValue =>
   );
 
 function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
-  const selector = spec.scopeSelector as ScopeSelector | undefined;
+  const selector = spec.scopeSelector;
   if (!selector) return [];
   const path = "spec.scopeSelector.matchExpressions";
   const out: FieldError[] = [];
@@ -89,7 +85,7 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
     if (!SCOPES.includes(scopeName)) out.push(invalid(`${path}.scopeName`, typed(scopeName), "unsupported scope"));
     out.push(
       ...times(
-        uncovered(scopeName, spec.hard as WritableResourceList | undefined),
+        uncovered(scopeName, spec.hard),
         invalid(path, shownSelector(selector), "unsupported scope applied to resource"),
       ),
     );
@@ -122,29 +118,29 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
 }
 
 const validateSpec = (spec: PartialQuotaSpec): FieldError[] => [
-  ...validateList(spec.hard as WritableResourceList | undefined, "spec.hard"),
+  ...validateList(spec.hard, "spec.hard"),
   ...validateScopes(spec),
   ...validateScopeSelector(spec),
 ];
-const validateStatus = (object: KubeObject): FieldError[] => [
+const validateStatus = (object: ResourceQuota): FieldError[] => [
   ...validateList(object.status?.hard, "status.hard"),
   ...validateList(object.status?.used, "status.used"),
 ];
 
-export const validateResourceQuota = (object: KubeObject): FieldError[] => [
+export const validateResourceQuota = (object: ResourceQuota): FieldError[] => [
   ...validateSpec(object.spec ?? {}),
   ...validateStatus(object),
 ];
 
-export function validateResourceQuotaUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateResourceQuotaUpdate(object: ResourceQuota, old: ResourceQuota): FieldError[] {
   const out = [...validateKubeObjectMetaUpdate(object.metadata, old.metadata), ...validateSpec(object.spec ?? {})];
-  const set = (o: KubeObject): string => goJson([...new Set<string>(o.spec?.scopes ?? [])].sort());
+  const set = (o: ResourceQuota): string => goJson([...new Set<string>(o.spec?.scopes ?? [])].sort());
   if (set(object) !== set(old))
     out.push(invalid("spec.scopes", new PrintedValue(showValue(object.spec?.scopes ?? null)), FIELD_IS_IMMUTABLE));
   return out;
 }
 
-export function validateResourceQuotaStatusUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateResourceQuotaStatusUpdate(object: ResourceQuota, old: ResourceQuota): FieldError[] {
   const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   if (!object.metadata.resourceVersion) out.push(required("resourceVersion"));
   return [...out, ...validateStatus(object)];

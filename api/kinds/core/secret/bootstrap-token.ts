@@ -1,5 +1,6 @@
 /** Secrets with the bootstrap tokens of new nodes. Sources: k8s.io/cluster-bootstrap token/api, util/secrets. */
-import type { KubeObject } from "../../object.js";
+
+import type { Secret } from "../../schema/api/core.v1.js";
 import { canonicalTime, parseTime } from "../../time.js";
 
 const TYPE = "bootstrap.kubernetes.io/token";
@@ -21,13 +22,13 @@ export function parseBootstrapToken(text: string): BootstrapToken | undefined {
 }
 
 export const bootstrapSecretName = (id: string): string => PREFIX + id;
-export const isBootstrapSecret = ({ type, metadata }: KubeObject): boolean =>
+export const isBootstrapSecret = ({ type, metadata }: Secret): boolean =>
   type === TYPE && metadata.namespace === BOOTSTRAP_NAMESPACE;
 
-const textAt = ({ data }: KubeObject, key: string): string => Buffer.from(data?.[key] ?? "", "base64").toString();
+const textAt = ({ data }: Secret, key: string): string => Buffer.from(data?.[key] ?? "", "base64").toString();
 
 /** When a token expires, in milliseconds since the epoch; undefined: never. An invalid time counts as expired. */
-export function bootstrapExpiry(secret: KubeObject): number | undefined {
+export function bootstrapExpiry(secret: Secret): number | undefined {
   const text = textAt(secret, "expiration");
   if (text === "") return undefined;
   try {
@@ -42,7 +43,7 @@ export function bootstrapExpiry(secret: KubeObject): number | undefined {
  * token/bootstrap AuthenticateToken.
  */
 export function bootstrapLogin(
-  held: KubeObject,
+  held: Secret,
   now: number,
 ): (BootstrapToken & { readonly groups: readonly string[] }) | undefined {
   if (

@@ -2,8 +2,8 @@
 import { define } from "../../../machinery/exact.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { Secret } from "../../schema/api/core.v1.js";
 import { validateSecret, validateSecretUpdate } from "./validate.js";
 import { tlsPairProblem } from "./warnings.js";
 
@@ -22,7 +22,7 @@ const COLUMNS = [
 ];
 
 /** stringData is write-only: its values replace those in data, and it is never stored. */
-function defaults(object: KubeObject): void {
+function defaults(object: Secret): void {
   if (!object.type) object.type = "Opaque";
   const plain: Record<string, string> | undefined = object.stringData;
   if (plain && Object.keys(plain).length > 0) {
@@ -33,7 +33,7 @@ function defaults(object: KubeObject): void {
   delete object.stringData;
 }
 
-export const secret: Kind = {
+export const secret: Kind<Secret> = {
   ...builtInKind("v1", "Secret"),
   namespaced: true,
   defaults,

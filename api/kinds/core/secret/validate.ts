@@ -1,7 +1,7 @@
 /** Source: pkg/apis/core/validation ValidateSecret, ValidateSecretUpdate. */
 import { type FieldError, invalid, required, tooLong } from "../../../machinery/field.js";
 import { isConfigMapKey, nameIsDNSSubdomain } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
+import type { Secret } from "../../schema/api/core.v1.js";
 import { goJSONError } from "../../validation/go-json-text.js";
 import {
   validateImmutableType,
@@ -13,13 +13,13 @@ import { MAX_DATA_BYTES, validateImmutableData } from "../configmap/index.js";
 const SERVICE_ACCOUNT_NAME = "kubernetes.io/service-account.name";
 
 /** Validates the keys that each built-in type requires. */
-function validateType(object: KubeObject): FieldError[] {
+function validateType(object: Secret): FieldError[] {
   const data: Record<string, string> = object.data ?? {};
   const has = (key: string): boolean => Object.hasOwn(data, key);
   const wants = (...keys: string[]): FieldError[] => keys.map((key) => required(`data[${key}]`));
   const json = (key: string): FieldError[] => {
     if (!has(key)) return wants(key);
-    const problem = goJSONError(Buffer.from(data[key] as string, "base64").toString("utf8"));
+    const problem = goJSONError(Buffer.from(data[key], "base64").toString("utf8"));
     return problem ? [invalid(`data[${key}]`, "<secret contents redacted>", problem)] : [];
   };
   switch (object.type) {
@@ -42,7 +42,7 @@ function validateType(object: KubeObject): FieldError[] {
   }
 }
 
-export function validateSecret(object: KubeObject): FieldError[] {
+export function validateSecret(object: Secret): FieldError[] {
   const out: FieldError[] = [];
   let size = 0;
   const data: Readonly<Record<string, string>> = object.data ?? {};
@@ -54,7 +54,7 @@ export function validateSecret(object: KubeObject): FieldError[] {
   return [...out, ...validateType(object)];
 }
 
-export function validateSecretUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateSecretUpdate(object: Secret, old: Secret): FieldError[] {
   return [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateImmutableType(object.type ?? "", old.type ?? "", "type"),

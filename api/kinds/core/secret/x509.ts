@@ -24,8 +24,8 @@ function check(der: Buffer): void {
   const tbs = new DerReader(content);
   if (content[0] === VERSION) {
     const version = take(new DerReader(take(tbs, VERSION, "version")), INTEGER, "version");
-    if (version.length !== 1 || (version[0] as number) > 2)
-      throw new DerError((version[0] as number) > 0x7f ? "x509: malformed version" : "x509: invalid version");
+    if (version.length !== 1 || version[0] > 2)
+      throw new DerError(version[0] > 0x7f ? "x509: malformed version" : "x509: invalid version");
   }
   const serial = take(tbs, INTEGER, "serial number");
   if ((serial[0] ?? 0) > 0x7f) throw new DerError("x509: negative serial number");

@@ -1,11 +1,12 @@
 /** Source: pkg/apis/core/v1 SetDefaults_Service. */
-import type { KubeObject } from "../../object.js";
+
+import type { Service } from "../../schema/api/core.v1.js";
 import { externallyAccessible } from "./types.js";
 
 /** Three hours, in seconds. */
 const CLIENT_IP_TIMEOUT = 10800;
 
-export function serviceDefaults(object: KubeObject): void {
+export function serviceDefaults(object: Service): void {
   object.spec ??= {};
   const spec = object.spec;
   if (!spec.sessionAffinity) spec.sessionAffinity = "None";

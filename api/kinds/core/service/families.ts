@@ -4,7 +4,7 @@
  */
 import { type FieldError, invalid } from "../../../machinery/field.js";
 import { isIPv4String, isIPv6String } from "../../../machinery/ip.js";
-import type { KubeObject } from "../../object.js";
+import type { Service } from "../../schema/api/core.v1.js";
 import { validateClusterIPFields } from "./cluster-ips.js";
 import { type PartialServiceSpec, sameStrings } from "./types.js";
 
@@ -51,8 +51,8 @@ function releaseSecondary(spec: PartialServiceSpec, before: PartialServiceSpec):
  * Its findings end the request with a 422, without further validation.
  */
 export function initIPFamilies(
-  object: KubeObject,
-  old: KubeObject | undefined,
+  object: Service,
+  old: Service | undefined,
   configured: readonly IPFamily[],
 ): FieldError[] {
   const spec: PartialServiceSpec = object.spec ?? {};
@@ -83,8 +83,8 @@ export function initIPFamilies(
   if (headlessWithoutSelector) {
     // A headless Service without a selector may have both families, whatever the cluster has: its endpoints are not
     // managed by the cluster.
-    if (families.length === 0) families.push(configured[0] as IPFamily);
-    if (families.length < 2 && spec.ipFamilyPolicy !== "SingleStack") families.push(other(families[0] as IPFamily));
+    if (families.length === 0) families.push(configured[0]);
+    if (families.length < 2 && spec.ipFamilyPolicy !== "SingleStack") families.push(other(families[0]));
     spec.ipFamilies = families;
     return [];
   }
@@ -94,9 +94,9 @@ export function initIPFamilies(
     if (!configured.includes(family))
       out.push(invalid(`spec.ipFamilies[${i}]`, family, "not configured on this cluster"));
   if (out.length > 0) return out;
-  if (families.length === 0) families.push(configured[0] as IPFamily);
+  if (families.length === 0) families.push(configured[0]);
   if (spec.ipFamilyPolicy !== "SingleStack" && families.length === 1 && configured.length === 2)
-    families.push(other(families[0] as IPFamily));
+    families.push(other(families[0]));
   spec.ipFamilies = families;
   return [];
 }

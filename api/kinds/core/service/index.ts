@@ -4,6 +4,7 @@ import { warningsForIP } from "../../../machinery/ip.js";
 import { nameIsDNSLabel } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
+import type { Service } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
 import { serviceDefaults } from "./defaults.js";
 import { servicePrinter } from "./printer.js";
@@ -15,7 +16,7 @@ export { type IPFamily, initIPFamilies } from "./families.js";
 export { normalizeClusterIPs, patchAllocatedValues } from "./strategy.js";
 export { needsHealthCheckNodePort, needsNodePort } from "./types.js";
 
-export const service: Kind = {
+export const service: Kind<Service> = {
   ...builtInKind("v1", "Service"),
   shortNames: ["svc"],
   categories: ["all"],

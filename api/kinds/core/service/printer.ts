@@ -1,7 +1,6 @@
 /** Source: pkg/printers/internalversion printService. */
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, formatLabels, objectPrinter } from "../../printing.js";
-import type { LoadBalancerIngress, ServicePort } from "../../schema/api/core.v1.js";
+import type { LoadBalancerIngress, Service, ServicePort } from "../../schema/api/core.v1.js";
 
 const COLUMNS = [
   column(
@@ -33,7 +32,7 @@ const COLUMNS = [
   ),
 ];
 
-function externalIP(object: KubeObject): string {
+function externalIP(object: Service): string {
   const externalIPs: string[] = object.spec?.externalIPs ?? [];
   switch (object.spec?.type) {
     case "ClusterIP":
@@ -57,7 +56,7 @@ const ports = (list: readonly ServicePort[]): string =>
     .map((p) => `${p.port ?? 0}${p.nodePort && p.nodePort > 0 ? `:${p.nodePort}` : ""}/${p.protocol ?? ""}`)
     .join(",");
 
-export const servicePrinter = objectPrinter(COLUMNS, (o) => [
+export const servicePrinter = objectPrinter<Service>(COLUMNS, (o) => [
   o.spec?.type ?? "",
   o.spec?.clusterIPs?.[0] ?? "<none>",
   externalIP(o),

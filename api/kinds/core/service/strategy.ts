@@ -4,7 +4,8 @@
  * Sources: pkg/registry/core/service/strategy.go dropTypeDependentFields, storage/storage.go normalizeClusterIPs,
  * patchAllocatedValues.
  */
-import type { KubeObject } from "../../object.js";
+
+import type { Service } from "../../schema/api/core.v1.js";
 import {
   externallyAccessible,
   needsClusterIP,
@@ -16,13 +17,13 @@ import {
   sameStrings,
 } from "./types.js";
 
-const specOf = (object: KubeObject): PartialServiceSpec => object.spec ?? {};
+const specOf = (object: Service): PartialServiceSpec => object.spec ?? {};
 
 /**
  * Synchronizes clusterIP and clusterIPs where the client's intent is clear. First step of a create; after
  * patchAllocatedValues on updates.
  */
-export function normalizeClusterIPs(object: KubeObject, old?: KubeObject): void {
+export function normalizeClusterIPs(object: Service, old?: Service): void {
   const spec = specOf(object);
   if (!old) {
     if (spec.clusterIP && !spec.clusterIPs?.length) spec.clusterIPs = [spec.clusterIP];
@@ -38,7 +39,7 @@ export function normalizeClusterIPs(object: KubeObject, old?: KubeObject): void 
 }
 
 /** Keeps allocated values that an update omits. First step of an update. */
-export function patchAllocatedValues(object: KubeObject, old: KubeObject): void {
+export function patchAllocatedValues(object: Service, old: Service): void {
   const spec = specOf(object);
   const before = specOf(old);
   if (needsClusterIP(before) && needsClusterIP(spec)) {
@@ -69,7 +70,7 @@ const wantsNodePorts = (spec: PartialServiceSpec): boolean => spec.type === "Nod
  * When the type changes, drops fields that the new type does not use. Fields that the client changed as well stay, and
  * validation reports them.
  */
-export function dropTypeDependentFields(object: KubeObject, old: KubeObject): void {
+export function dropTypeDependentFields(object: Service, old: Service): void {
   const spec = specOf(object);
   const before = specOf(old);
   if (needsClusterIP(before) && !needsClusterIP(spec)) {

@@ -14,8 +14,7 @@ import {
 import { goJson } from "../../../machinery/go-json.js";
 import { isValidCIDRForLegacyField, isValidIPForLegacyField, parseIPSloppy } from "../../../machinery/ip.js";
 import { isValidPortNum } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
-import type { LoadBalancerIngress, ServicePort } from "../../schema/api/core.v1.js";
+import type { LoadBalancerIngress, Service, ServicePort } from "../../schema/api/core.v1.js";
 import {
   PROTOCOLS,
   validateDNS1123Label,
@@ -128,7 +127,7 @@ function validatePortSet(spec: PartialServiceSpec): FieldError[] {
 }
 
 /** Source ranges are in the spec or in an old annotation; both may contain spaces. */
-function validateSourceRanges(object: KubeObject, spec: PartialServiceSpec, old: KubeObject | undefined): FieldError[] {
+function validateSourceRanges(object: Service, spec: PartialServiceSpec, old: Service | undefined): FieldError[] {
   const ranges = spec.loadBalancerSourceRanges ?? [];
   const out: FieldError[] = [];
   if (ranges.length > 0) {
@@ -196,7 +195,7 @@ function validateTraffic(spec: PartialServiceSpec): FieldError[] {
 }
 
 /** Validates everything except metadata; runs after allocation. */
-export function validateService(object: KubeObject, old?: KubeObject): FieldError[] {
+export function validateService(object: Service, old?: Service): FieldError[] {
   const spec: PartialServiceSpec = object.spec ?? {};
   const out: FieldError[] = [];
   const { [TOPOLOGY_HINTS]: hints, [TOPOLOGY_MODE]: mode } = object.metadata.annotations ?? {};
@@ -231,7 +230,7 @@ export function validateService(object: KubeObject, old?: KubeObject): FieldErro
   return [...out, ...validateLoadBalancerClass(spec), ...validateTraffic(spec)];
 }
 
-export function validateServiceUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateServiceUpdate(object: Service, old: Service): FieldError[] {
   const spec: PartialServiceSpec = object.spec ?? {};
   const before: PartialServiceSpec = old.spec ?? {};
   const out = [
@@ -249,7 +248,7 @@ export function validateServiceUpdate(object: KubeObject, old: KubeObject): Fiel
   return [...out, ...validateService(object, old)];
 }
 
-export function validateServiceStatusUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateServiceStatusUpdate(object: Service, old: Service): FieldError[] {
   const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   const ingress: LoadBalancerIngress[] = object.status?.loadBalancer?.ingress ?? [];
   const path = "status.loadBalancer.ingress";

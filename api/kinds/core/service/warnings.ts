@@ -1,12 +1,12 @@
 /** Source: pkg/api/service/warnings.go. */
 
 import { warningsForCIDR, warningsForIP } from "../../../machinery/ip.js";
-import type { KubeObject } from "../../object.js";
+import type { Service } from "../../schema/api/core.v1.js";
 import type { PartialServiceSpec } from "./types.js";
 
 const TOPOLOGY_HINTS = "service.kubernetes.io/topology-aware-hints";
 
-export function serviceWarnings(object: KubeObject): string[] {
+export function serviceWarnings(object: Service): string[] {
   const spec: PartialServiceSpec = object.spec ?? {};
   const out: string[] = [];
   if (object.metadata.annotations?.[TOPOLOGY_HINTS] !== undefined)

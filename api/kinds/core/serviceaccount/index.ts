@@ -4,22 +4,21 @@ import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { tokenRequest } from "../../authentication/tokenrequest/index.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, objectPrinter } from "../../printing.js";
+import type { ServiceAccount } from "../../schema/api/core.v1.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
 const ENFORCE_MOUNTABLE = "kubernetes.io/enforce-mountable-secrets";
 
 /** Keeps only the name of each secret reference. */
-function cleanSecretReferences(object: KubeObject): void {
-  if (Array.isArray(object.secrets))
-    object.secrets = object.secrets.map((ref: { name?: string }) => (ref.name ? { name: ref.name } : {}));
+function cleanSecretReferences(object: ServiceAccount): void {
+  if (Array.isArray(object.secrets)) object.secrets = object.secrets.map((ref) => (ref.name ? { name: ref.name } : {}));
 }
 
-const hasEnforce = (object: KubeObject | undefined): boolean =>
+const hasEnforce = (object: ServiceAccount | undefined): boolean =>
   object?.metadata.annotations?.[ENFORCE_MOUNTABLE] !== undefined;
 
-export const serviceAccount: Kind = {
+export const serviceAccount: Kind<ServiceAccount> = {
   ...builtInKind("v1", "ServiceAccount"),
   shortNames: ["sa"],
   namespaced: true,

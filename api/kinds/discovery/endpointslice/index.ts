@@ -5,9 +5,8 @@ import { builtInKind } from "../../builtin.js";
 import { HOSTNAME } from "../../core/node/labels.js";
 import { internalEqual } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import type { Endpoint, EndpointPort } from "../../schema/api/discovery.v1.js";
+import type { Endpoint, EndpointPort, EndpointSlice } from "../../schema/api/discovery.v1.js";
 import { validateEndpointSlice, validateEndpointSliceUpdate } from "./validate.js";
 
 const COLUMNS = [
@@ -31,12 +30,12 @@ const COLUMNS = [
 
 const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 
-const endpointsOf = (object: KubeObject): Endpoint[] => object.endpoints ?? [];
+const endpointsOf = (object: EndpointSlice): Endpoint[] => object.endpoints ?? [];
 
 /**
  * v1 cannot write topology: values from clients are dropped, but a node name in the stored topology moves to its field.
  */
-function dropTopology(object: KubeObject, old?: KubeObject): void {
+function dropTopology(object: EndpointSlice, old?: EndpointSlice): void {
   if (old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return;
   const known = new Set((old ? endpointsOf(old) : []).flatMap((e) => e.deprecatedTopology?.[HOSTNAME] ?? []));
   for (const endpoint of endpointsOf(object)) {
@@ -47,14 +46,14 @@ function dropTopology(object: KubeObject, old?: KubeObject): void {
 }
 
 /** The generation counts changes of all fields except metadata, and changes of labels. */
-const changed = (object: KubeObject, old: KubeObject): boolean =>
+const changed = (object: EndpointSlice, old: EndpointSlice): boolean =>
   !internalEqual(
     "EndpointSlice",
     { ...object, metadata: { labels: object.metadata.labels } },
     { ...old, metadata: { labels: old.metadata.labels } },
   );
 
-function warnings(object: KubeObject, old?: KubeObject): string[] {
+function warnings(object: EndpointSlice, old?: EndpointSlice): string[] {
   const out = !old && object.addressType === "FQDN" ? ["spec.addressType: FQDN endpoints are deprecated"] : [];
   const manager = object.metadata.labels?.[MANAGED_BY];
   if (manager === "endpointslice-controller.k8s.io" || manager === "endpointslicemirroring-controller.k8s.io")
@@ -76,11 +75,11 @@ function list(items: readonly string[]): string {
 const portText = (port: EndpointPort): string =>
   (port.port ?? null) !== null ? String(port.port) : (port.name ?? "*");
 
-export const endpointSlice: Kind = {
+export const endpointSlice: Kind<EndpointSlice> = {
   ...builtInKind("discovery.k8s.io/v1", "EndpointSlice"),
   namespaced: true,
   defaults(object) {
-    for (const port of (object.ports ?? []) as EndpointPort[]) {
+    for (const port of object.ports ?? []) {
       port.name ??= "";
       port.protocol ??= "TCP";
     }

@@ -13,8 +13,7 @@ import { isIPv4String, isIPv6String, isValidIP, isValidIPForLegacyField } from "
 import { isFullyQualifiedDomainName, isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { ZONE } from "../../core/node/labels.js";
 import { internalEqual } from "../../core/pod/internal.js";
-import type { KubeObject } from "../../object.js";
-import type { Endpoint, EndpointHints, EndpointPort } from "../../schema/api/discovery.v1.js";
+import type { Endpoint, EndpointHints, EndpointPort, EndpointSlice } from "../../schema/api/discovery.v1.js";
 import {
   PROTOCOLS,
   validateDNS1123Label,
@@ -124,7 +123,7 @@ function validatePorts(ports: readonly EndpointPort[]): FieldError[] {
   });
 }
 
-export function validateEndpointSlice(object: KubeObject, old?: KubeObject): FieldError[] {
+export function validateEndpointSlice(object: EndpointSlice, old?: EndpointSlice): FieldError[] {
   const type: string = object.addressType ?? "";
   const out: FieldError[] = [];
   out.push(...validateOneOf(type, ADDRESS_TYPES, "addressType"));
@@ -135,7 +134,7 @@ export function validateEndpointSlice(object: KubeObject, old?: KubeObject): Fie
   return [...out, ...found];
 }
 
-export const validateEndpointSliceUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateEndpointSliceUpdate = (object: EndpointSlice, old: EndpointSlice): FieldError[] => [
   ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
   ...validateEndpointSlice(object, old),
   ...validateImmutableType(object.addressType ?? "", old.addressType ?? "", "addressType"),

@@ -10,7 +10,8 @@ import { EVENT_FIELDS, event, eventPrinter } from "../../core/event/index.js";
 import { validateLegacyEvent } from "../../core/event/validate.js";
 import { internal } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
+import type * as coreV1 from "../../schema/api/core.v1.js";
+import type { Event } from "../../schema/api/events.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
 import {
   validateImmutableField,
@@ -19,7 +20,7 @@ import {
 } from "../../validation/metadata.js";
 import { eventFromCore, eventToCore } from "./convert.js";
 
-function validateSeries(core: KubeObject): FieldError[] {
+function validateSeries(core: coreV1.Event): FieldError[] {
   if (!core.series) return [];
   return [
     ...((core.series.count ?? 0) < 2 ? [invalid("series.count", "", "should be at least 2")] : []),
@@ -28,7 +29,7 @@ function validateSeries(core: KubeObject): FieldError[] {
 }
 
 /** Errors use the field names of core: upstream validates the internal object. */
-function validate(object: KubeObject): FieldError[] {
+function validate(object: Event): FieldError[] {
   const core = eventToCore(object);
   const unset = (field: string, given: boolean): FieldError[] =>
     given ? [invalid(field, "", "needs to be unset")] : [];
@@ -65,7 +66,7 @@ const FIXED = [
   "ReportingInstance",
 ];
 
-function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+function validateUpdate(object: Event, old: Event): FieldError[] {
   const core = eventToCore(object);
   const before = eventToCore(old);
   // errors print the internal type
@@ -86,11 +87,11 @@ const selectable = Object.fromEntries(
     .filter(([path]) => path !== "source")
     .map(([path, get]) => [
       path.replace("involvedObject.", "regarding.").replace("reportingComponent", "reportingController"),
-      (o: KubeObject) => get(eventToCore(o)),
+      (o: Event) => get(eventToCore(o)),
     ]),
 );
 
-export const eventsEvent: Kind = {
+export const eventsEvent: Kind<Event> = {
   ...builtInKind("events.k8s.io/v1", "Event"),
   shortNames: ["ev"],
   namespaced: true,

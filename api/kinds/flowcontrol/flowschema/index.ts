@@ -2,16 +2,18 @@
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
+import { emptyStruct } from "../../object.js";
+import type { FlowSchema } from "../../schema/api/flowcontrol.v1.js";
 import { emptyStatus } from "../../status.js";
 import { flowStatus } from "../status.js";
 import { flowSchemaPrinter } from "./printer.js";
 import { validateFlowSchema, validateFlowSchemaUpdate } from "./validate.js";
 
-export const flowSchema: Kind = {
+export const flowSchema: Kind<FlowSchema> = {
   ...builtInKind("flowcontrol.apiserver.k8s.io/v1", "FlowSchema"),
   namespaced: false,
   defaults(object) {
-    object.spec ??= {};
+    object.spec ??= emptyStruct();
     object.spec.matchingPrecedence ||= 1000;
   },
   prepareForCreate: emptyStatus,

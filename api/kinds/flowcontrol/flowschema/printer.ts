@@ -1,12 +1,12 @@
 /** Source: pkg/printers/internalversion printFlowSchema. */
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
+import type { FlowSchema } from "../../schema/api/flowcontrol.v1.js";
 
-const precedence = (o: KubeObject): number => o.spec?.matchingPrecedence ?? 0;
+const precedence = (o: FlowSchema): number => o.spec?.matchingPrecedence ?? 0;
 
 /** A list shows the flow schemas in the order in which they are matched. */
 export const flowSchemaPrinter = {
-  ...printer(
+  ...printer<FlowSchema>(
     [
       NAME_COLUMN,
       column(
@@ -33,9 +33,9 @@ export const flowSchemaPrinter = {
       precedence(o),
       o.spec?.distinguisherMethod ? (o.spec.distinguisherMethod.type ?? "") : "<none>",
       age(o, ctx),
-      o.status?.conditions?.find((c: { type?: string }) => c.type === "Dangling")?.status ?? "?",
+      o.status?.conditions?.find((c) => c.type === "Dangling")?.status ?? "?",
     ],
   ),
-  order: (a: KubeObject, b: KubeObject): number =>
+  order: (a: FlowSchema, b: FlowSchema): number =>
     precedence(a) - precedence(b) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1),
 };

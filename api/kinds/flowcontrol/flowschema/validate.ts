@@ -3,9 +3,8 @@
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
 import { isDNS1123Label, isDNS1123Subdomain, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
-import type { KubeObject } from "../../object.js";
 import type {
-  FlowSchemaSpec,
+  FlowSchema,
   NonResourcePolicyRule,
   PolicyRulesWithSubjects,
   ResourcePolicyRule,
@@ -139,8 +138,8 @@ function validateRules(rule: PolicyRulesWithSubjects, path: string): FieldError[
   ];
 }
 
-function validateSpec(object: KubeObject): FieldError[] {
-  const spec = (object.spec ?? {}) as FlowSchemaSpec;
+function validateSpec(object: FlowSchema): FieldError[] {
+  const spec = object.spec ?? {};
   const precedence = spec.matchingPrecedence ?? 0;
   const at = "spec.matchingPrecedence";
   const out: FieldError[] = [];
@@ -165,7 +164,7 @@ function validateSpec(object: KubeObject): FieldError[] {
 }
 
 /** Findings on a flow schema; on updates this is also the only validation of its metadata, as upstream. */
-export function validateFlowSchema(object: KubeObject): FieldError[] {
+export function validateFlowSchema(object: FlowSchema): FieldError[] {
   const out = validateSpec(object);
   const { name = "" } = object.metadata;
   if (Object.hasOwn(MANDATORY_SCHEMAS, name) && !internalEqual("FlowSchemaSpec", object.spec, MANDATORY_SCHEMAS[name]))
@@ -175,7 +174,7 @@ export function validateFlowSchema(object: KubeObject): FieldError[] {
   return [...out, ...validateFlowConditions(object)];
 }
 
-export const validateFlowSchemaUpdate = (object: KubeObject): FieldError[] => [
+export const validateFlowSchemaUpdate = (object: FlowSchema): FieldError[] => [
   ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
   ...validateFlowSchema(object),
 ];

@@ -5,18 +5,19 @@
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { PriorityLevelConfigurationSpec } from "../../schema/api/flowcontrol.v1.js";
+import { emptyStruct } from "../../object.js";
+import type { PriorityLevelConfiguration } from "../../schema/api/flowcontrol.v1.js";
 import { emptyStatus } from "../../status.js";
 import { flowStatus } from "../status.js";
 import { priorityLevelPrinter } from "./printer.js";
 import { validatePriorityLevel, validatePriorityLevelUpdate } from "./validate.js";
 
-export const priorityLevelConfiguration: Kind = {
+export const priorityLevelConfiguration: Kind<PriorityLevelConfiguration> = {
   ...builtInKind("flowcontrol.apiserver.k8s.io/v1", "PriorityLevelConfiguration"),
   namespaced: false,
   defaults(object) {
-    object.spec ??= {};
-    const { limited, exempt } = object.spec as PriorityLevelConfigurationSpec;
+    object.spec ??= emptyStruct();
+    const { limited, exempt } = object.spec;
     if (exempt) {
       exempt.nominalConcurrencyShares ??= 0;
       exempt.lendablePercent ??= 0;

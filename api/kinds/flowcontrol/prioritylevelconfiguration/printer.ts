@@ -1,7 +1,8 @@
 /** Source: pkg/printers/internalversion printPriorityLevelConfiguration. */
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { PriorityLevelConfiguration, QueuingConfiguration } from "../../schema/api/flowcontrol.v1.js";
 
-export const priorityLevelPrinter = objectPrinter(
+export const priorityLevelPrinter = objectPrinter<PriorityLevelConfiguration>(
   [
     column(
       "Type",
@@ -33,7 +34,7 @@ export const priorityLevelPrinter = objectPrinter(
   (o) => {
     const { type = "", limited } = o.spec ?? {};
     const queuing = limited?.limitResponse?.queuing;
-    const shown = (field: string): number | string => (queuing ? (queuing[field] ?? 0) : "<none>");
+    const shown = (field: keyof QueuingConfiguration): number | string => (queuing ? (queuing[field] ?? 0) : "<none>");
     const shares = limited ? (limited.nominalConcurrencyShares ?? 0) : "<none>";
     return [type, shares, shown("queues"), shown("handSize"), shown("queueLengthLimit")];
   },

@@ -3,11 +3,11 @@
 import { type FieldError, forbidden, invalid, notSupported, required, typed } from "../../../machinery/field.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
-import type { KubeObject } from "../../object.js";
 import type {
   ExemptPriorityLevelConfiguration,
   LimitedPriorityLevelConfiguration,
   LimitResponse,
+  PriorityLevelConfiguration,
   PriorityLevelConfigurationSpec,
   QueuingConfiguration,
 } from "../../schema/api/flowcontrol.v1.js";
@@ -92,7 +92,7 @@ function validateSpec(spec: PriorityLevelConfigurationSpec, name: string): Field
 }
 
 /** The mandatory levels cannot change, except for the seats that the exempt level may lend. */
-function validateMandatory(object: KubeObject, name: string): FieldError[] {
+function validateMandatory(object: PriorityLevelConfiguration, name: string): FieldError[] {
   const fixed = Object.hasOwn(MANDATORY_LEVELS, name) ? MANDATORY_LEVELS[name] : undefined;
   if (!fixed) return [];
   const spec = name === "exempt" ? { ...object.spec, exempt: fixed.exempt } : object.spec;
@@ -103,7 +103,7 @@ function validateMandatory(object: KubeObject, name: string): FieldError[] {
   ];
 }
 
-export function validatePriorityLevel(object: KubeObject): FieldError[] {
+export function validatePriorityLevel(object: PriorityLevelConfiguration): FieldError[] {
   const { name = "", annotations } = object.metadata;
   return [
     ...(annotations?.[ROUND_TRIP] === undefined
@@ -115,7 +115,7 @@ export function validatePriorityLevel(object: KubeObject): FieldError[] {
   ];
 }
 
-export const validatePriorityLevelUpdate = (object: KubeObject): FieldError[] => [
+export const validatePriorityLevelUpdate = (object: PriorityLevelConfiguration): FieldError[] => [
   ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
   ...validatePriorityLevel(object),
 ];

@@ -4,6 +4,7 @@ import { warningsForIP } from "../../../machinery/ip.js";
 import { builtInKind } from "../../builtin.js";
 import { specChanged } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
+import type { Ingress } from "../../schema/api/networking.v1.js";
 import { statusView } from "../../status.js";
 import { ingressPrinter } from "./printer.js";
 import {
@@ -14,7 +15,7 @@ import {
   validateIngressUpdate,
 } from "./validate.js";
 
-export const ingress: Kind = {
+export const ingress: Kind<Ingress> = {
   ...builtInKind("networking.k8s.io/v1", "Ingress"),
   shortNames: ["ing"],
   namespaced: true,

@@ -1,13 +1,13 @@
 /** Source: pkg/printers/internalversion printIngress. */
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { Ingress } from "../../schema/api/networking.v1.js";
 import { pointsOf } from "./validate.js";
 
 const SHOWN_HOSTS = 3;
 
 /** The first three hosts, then the number of further rules. */
-function hosts(object: KubeObject): string {
-  const rules: readonly { host?: string }[] = object.spec?.rules ?? [];
+function hosts(object: Ingress): string {
+  const rules = object.spec?.rules ?? [];
   const shown: string[] = [];
   let more = false;
   for (const rule of rules) {
@@ -19,10 +19,10 @@ function hosts(object: KubeObject): string {
 }
 
 /** Addresses in order, each once. The server always prints the wide form, so none are cut off. */
-const addresses = (object: KubeObject): string =>
+const addresses = (object: Ingress): string =>
   [...new Set(pointsOf(object).flatMap((point) => point.ip || point.hostname || []))].sort().join(",");
 
-export const ingressPrinter = objectPrinter(
+export const ingressPrinter = objectPrinter<Ingress>(
   [
     column("Class", "string", "The name of the IngressClass resource that should be used for additional configuration"),
     column("Hosts", "string", "Hosts that incoming requests are matched against before the ingress rule"),

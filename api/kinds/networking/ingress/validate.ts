@@ -9,10 +9,10 @@ import {
   isWildcardDNS1123Subdomain,
   nameIsDNSSubdomain,
 } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
 import type { TypedLocalObjectReference } from "../../schema/api/core.v1.js";
 import type {
   HTTPIngressPath,
+  Ingress,
   IngressBackend,
   IngressLoadBalancerIngress,
   IngressRule,
@@ -131,7 +131,7 @@ function validateSpec(spec: IngressSpec, lenient: Leniency): FieldError[] {
   ];
 }
 
-export function validateIngress(object: KubeObject): FieldError[] {
+export function validateIngress(object: Ingress): FieldError[] {
   const out = validateSpec(object.spec ?? {}, STRICT);
   const annotation = object.metadata.annotations?.[CLASS_ANNOTATION];
   const className = object.spec?.ingressClassName ?? undefined;
@@ -142,17 +142,17 @@ export function validateIngress(object: KubeObject): FieldError[] {
   return out;
 }
 
-export const validateIngressUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateIngressUpdate = (object: Ingress, old: Ingress): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
   ...validateSpec(object.spec ?? {}, leniencyOf(old.spec)),
 ];
 
 /** The load balancer's addresses in the status of an Ingress. */
-export const pointsOf = (object: KubeObject): readonly IngressLoadBalancerIngress[] =>
+export const pointsOf = (object: Ingress): readonly IngressLoadBalancerIngress[] =>
   object.status?.loadBalancer?.ingress ?? [];
 
-export function validateIngressStatusUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateIngressStatusUpdate(object: Ingress, old: Ingress): FieldError[] {
   const known = pointsOf(old).flatMap((point) => point.ip || []);
   return [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),

@@ -3,15 +3,14 @@
 import { builtInKind } from "../../builtin.js";
 import { specChanged } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
-import type { IngressClassParametersReference } from "../../schema/api/networking.v1.js";
+import type { IngressClass, IngressClassParametersReference } from "../../schema/api/networking.v1.js";
 import { validateIngressClass, validateIngressClassUpdate } from "./validate.js";
 
 const DEFAULT_ANNOTATION = "ingressclass.kubernetes.io/is-default-class";
 
 /** Whether Ingresses without a class get this one. */
-export const isDefaultIngressClass = (object: KubeObject): boolean =>
+export const isDefaultIngressClass = (object: IngressClass): boolean =>
   object.metadata.annotations?.[DEFAULT_ANNOTATION] === "true";
 
 function parametersText(parameters: IngressClassParametersReference | undefined): string {
@@ -20,7 +19,7 @@ function parametersText(parameters: IngressClassParametersReference | undefined)
   return `${parameters.kind ?? ""}${group === undefined ? "" : `.${group}`}/${parameters.name ?? ""}`;
 }
 
-export const ingressClass: Kind = {
+export const ingressClass: Kind<IngressClass> = {
   ...builtInKind("networking.k8s.io/v1", "IngressClass"),
   namespaced: false,
   defaults(object) {

@@ -1,8 +1,7 @@
 /** Source: pkg/apis/networking/validation ValidateIngressClass(Update). */
 import { type FieldError, forbidden, notSupportedText, required, tooLong } from "../../../machinery/field.js";
 import { byteLength, isDomainPrefixedPath, nameIsDNSSubdomain } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
-import type { IngressClassParametersReference } from "../../schema/api/networking.v1.js";
+import type { IngressClass, IngressClassParametersReference } from "../../schema/api/networking.v1.js";
 import { validateDNS1123Label, validateDNS1123Subdomain, validatePathSegment } from "../../validation/core.js";
 import {
   validateImmutableField,
@@ -38,7 +37,7 @@ function validateParameters(parameters: IngressClassParametersReference | undefi
   ];
 }
 
-export function validateIngressClass(object: KubeObject): FieldError[] {
+export function validateIngressClass(object: IngressClass): FieldError[] {
   const controller: string = object.spec?.controller ?? "";
   return [
     ...(byteLength(controller) > MAX_CONTROLLER ? [tooLong("spec.controller", MAX_CONTROLLER)] : []),
@@ -47,7 +46,7 @@ export function validateIngressClass(object: KubeObject): FieldError[] {
   ];
 }
 
-export const validateIngressClassUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateIngressClassUpdate = (object: IngressClass, old: IngressClass): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateImmutableField(object.spec?.controller ?? "", old.spec?.controller ?? "", "spec.controller"),
   ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),

@@ -4,7 +4,8 @@
  */
 
 import { ipText, isIPv6String, parseIPSloppy } from "../../../machinery/ip.js";
-import type { KubeObject } from "../../object.js";
+import type { ApiObject } from "../../object.js";
+import type { IPAddress } from "../../schema/api/networking.v1.js";
 
 export const FAMILY_LABEL = "ipaddress.kubernetes.io/ip-family";
 const MANAGED_BY_LABEL = "ipaddress.kubernetes.io/managed-by";
@@ -13,10 +14,10 @@ const ALLOCATOR = "ipallocator.k8s.io";
 export const familyOf = (address: string): string => (isIPv6String(address) ? "IPv6" : "IPv4");
 
 /** Whether an address belongs to a Service. */
-export const isAllocated = (object: KubeObject): boolean => object.metadata.labels?.[MANAGED_BY_LABEL] === ALLOCATOR;
+export const isAllocated = (object: IPAddress): boolean => object.metadata.labels?.[MANAGED_BY_LABEL] === ALLOCATOR;
 
 /** Whether the labels are those that the allocator writes. */
-export const hasAllocatorLabels = (object: KubeObject, address: string): boolean =>
+export const hasAllocatorLabels = (object: IPAddress, address: string): boolean =>
   isAllocated(object) && object.metadata.labels?.[FAMILY_LABEL] === familyOf(address);
 
 /** The name of an address's IPAddress: its canonical text. */
@@ -26,10 +27,7 @@ export const addressName = (text: string): string => {
 };
 
 /** The IPAddress that assigns an address to a Service. */
-export const addressObject = (
-  address: string,
-  { metadata: { namespace = "", name = "" } }: KubeObject,
-): KubeObject => ({
+export const addressObject = (address: string, { metadata: { namespace = "", name = "" } }: ApiObject): IPAddress => ({
   metadata: {
     name: addressName(address),
     labels: { [FAMILY_LABEL]: familyOf(address), [MANAGED_BY_LABEL]: ALLOCATOR },

@@ -4,9 +4,8 @@ import { canonicalIPTexts } from "../../../machinery/ip.js";
 import type { NameRule } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { age, column, NAME_COLUMN, printer } from "../../printing.js";
-import type { ParentReference } from "../../schema/api/networking.v1.js";
+import type { IPAddress, ParentReference } from "../../schema/api/networking.v1.js";
 import { validateDNS1123Subdomain, validatePathSegment } from "../../validation/core.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
@@ -15,9 +14,9 @@ import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdat
 const nameIsAddress: NameRule = (name) => canonicalIPTexts(name);
 
 const PARENT = "spec.parentRef";
-const parentOf = (object: KubeObject): ParentReference | undefined => object.spec?.parentRef ?? undefined;
+const parentOf = (object: IPAddress): ParentReference | undefined => object.spec?.parentRef ?? undefined;
 
-function validate(object: KubeObject): FieldError[] {
+function validate(object: IPAddress): FieldError[] {
   const parent = parentOf(object);
   if (!parent) return [required(PARENT)];
   const group = parent.group ?? "";
@@ -41,7 +40,7 @@ const internal = (parent: ParentReference | undefined): object | null =>
       }
     : null;
 
-function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+function validateUpdate(object: IPAddress, old: IPAddress): FieldError[] {
   const now = internal(parentOf(object));
   return [
     ...validateKubeObjectMeta(object.metadata, false, nameIsAddress),
@@ -60,7 +59,7 @@ function parentText(parent: ParentReference | undefined): string {
 const PARENT_TEXT =
   "ParentRef references the resource that an IPAddress is attached to. An IPAddress must reference a parent object.";
 
-export const ipAddress: Kind = {
+export const ipAddress: Kind<IPAddress> = {
   ...builtInKind("networking.k8s.io/v1", "IPAddress"),
   shortNames: ["ip"],
   namespaced: false,

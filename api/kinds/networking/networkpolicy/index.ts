@@ -3,13 +3,14 @@ import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { formatLabelSelector } from "../../labels.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { NetworkPolicy } from "../../schema/api/networking.v1.js";
 import { reflectEqual } from "../../validation/equality.js";
 import { networkPolicyWarnings, validateNetworkPolicy, validateNetworkPolicyUpdate } from "./validate.js";
 
 const SELECTOR =
   "podSelector selects the pods to which this NetworkPolicy object applies. The array of rules is applied to any pods selected by this field. An empty selector matches all pods in the policy's namespace. Multiple network policies can select the same set of pods. In this case, the ingress rules for each are combined additively. This field is optional. If it is not specified, it defaults to an empty selector.";
 
-export const networkPolicy: Kind = {
+export const networkPolicy: Kind<NetworkPolicy> = {
   ...builtInKind("networking.k8s.io/v1", "NetworkPolicy"),
   shortNames: ["netpol"],
   namespaced: true,

@@ -2,14 +2,14 @@
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
 import { cidrContains, isValidCIDRForLegacyField, parseCIDRSloppy, warningsForCIDR } from "../../../machinery/ip.js";
 import { isValidPortName, isValidPortNum } from "../../../machinery/names.js";
-import type { KubeObject } from "../../object.js";
 import type {
   IPBlock,
+  NetworkPolicy,
   NetworkPolicyPeer,
   NetworkPolicyPort,
   NetworkPolicySpec,
 } from "../../schema/api/networking.v1.js";
-import { type LabelSelector, validateKubeObjectMetaUpdate, validateLabelSelector } from "../../validation/metadata.js";
+import { validateKubeObjectMetaUpdate, validateLabelSelector } from "../../validation/metadata.js";
 
 const PROTOCOLS = ["TCP", "UDP", "SCTP"];
 const TYPES = ["Ingress", "Egress"];
@@ -65,8 +65,8 @@ function validatePeer(peer: NetworkPolicyPeer, field: string, options: NetworkPo
   const selector = { allowInvalidLabelValueInSelector: options.labelValues };
   const { podSelector, namespaceSelector, ipBlock } = peer;
   const out = [
-    ...validateLabelSelector(podSelector as LabelSelector | undefined, selector, `${field}.podSelector`),
-    ...validateLabelSelector(namespaceSelector as LabelSelector | undefined, selector, `${field}.namespaceSelector`),
+    ...validateLabelSelector(podSelector, selector, `${field}.podSelector`),
+    ...validateLabelSelector(namespaceSelector, selector, `${field}.namespaceSelector`),
     ...(ipBlock ? validateIPBlock(ipBlock, `${field}.ipBlock`, options) : []),
   ];
   if (!podSelector && !namespaceSelector && !ipBlock) return [...out, required(field, "must specify a peer")];
@@ -99,7 +99,7 @@ const rulesOf = (spec: Partial<NetworkPolicySpec> | undefined): NetworkPolicyRul
 ];
 
 function validateSpec(spec: Partial<NetworkPolicySpec>, options: NetworkPolicyValidationOptions): FieldError[] {
-  const selector = (spec.podSelector ?? {}) as LabelSelector;
+  const selector = spec.podSelector ?? {};
   const types: readonly string[] = spec.policyTypes ?? [];
   const out = validateLabelSelector(
     selector,
@@ -118,20 +118,20 @@ function validateSpec(spec: Partial<NetworkPolicySpec>, options: NetworkPolicyVa
   ];
 }
 
-export const validateNetworkPolicy = (object: KubeObject): FieldError[] =>
+export const validateNetworkPolicy = (object: NetworkPolicy): FieldError[] =>
   validateSpec(object.spec ?? {}, { labelValues: false, cidrs: [] });
 
-export function validateNetworkPolicyUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateNetworkPolicyUpdate(object: NetworkPolicy, old: NetworkPolicy): FieldError[] {
   const blocks = rulesOf(old.spec).flatMap(({ peers }) => peers.flatMap((peer) => peer.ipBlock ?? []));
   const options: NetworkPolicyValidationOptions = {
-    labelValues: validateLabelSelector((old.spec?.podSelector ?? {}) as LabelSelector, {}, "").length > 0,
+    labelValues: validateLabelSelector(old.spec?.podSelector ?? {}, {}, "").length > 0,
     cidrs: blocks.flatMap((block) => [block.cidr, ...(block.except ?? [])]),
   };
   return [...validateKubeObjectMetaUpdate(object.metadata, old.metadata), ...validateSpec(object.spec ?? {}, options)];
 }
 
 /** Warns about CIDRs that parsers read differently. */
-export const networkPolicyWarnings = (object: KubeObject): string[] =>
+export const networkPolicyWarnings = (object: NetworkPolicy): string[] =>
   rulesOf(object.spec).flatMap(({ peersField, peers }) =>
     peers.flatMap(({ ipBlock }, i) => {
       const at = `${peersField}[${i}].ipBlock`;

@@ -3,14 +3,14 @@ import { type FieldError, invalid, required } from "../../../machinery/field.js"
 import { isValidCIDR, parseCIDRSloppy } from "../../../machinery/ip.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { ServiceCIDR } from "../../schema/api/networking.v1.js";
 import { FIXED_METADATA, statusView } from "../../status.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
 const PATH = "spec.cidrs";
 const ONE_OF_EACH = "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64";
-const cidrsOf = (object: KubeObject): readonly string[] => object.spec?.cidrs ?? [];
+const cidrsOf = (object: ServiceCIDR): readonly string[] => object.spec?.cidrs ?? [];
 
 function validateCIDRs(cidrs: readonly string[]): FieldError[] {
   if (cidrs.length === 0) return [required(PATH, "at least one CIDR required")];
@@ -22,7 +22,7 @@ function validateCIDRs(cidrs: readonly string[]): FieldError[] {
   return out;
 }
 
-function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+function validateUpdate(object: ServiceCIDR, old: ServiceCIDR): FieldError[] {
   const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   const now = cidrsOf(object);
   const was = cidrsOf(old);
@@ -37,7 +37,7 @@ function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
 const CIDRS_TEXT =
   'CIDRs defines the IP blocks in CIDR notation (e.g. "192.168.0.0/24" or "2001:db8::/64") from which to assign service cluster IPs. Max of two CIDRs is allowed, one of each IP family. This field is immutable.';
 
-export const serviceCIDR: Kind = {
+export const serviceCIDR: Kind<ServiceCIDR> = {
   ...builtInKind("networking.k8s.io/v1", "ServiceCIDR"),
   namespaced: false,
   validate: (object) => validateCIDRs(cidrsOf(object)),

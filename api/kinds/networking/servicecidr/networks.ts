@@ -3,12 +3,12 @@
  */
 
 import { cidrContains, type ParsedCIDR, type ParsedIP, parseCIDRSloppy, parseIPSloppy } from "../../../machinery/ip.js";
-import type { KubeObject } from "../../object.js";
+import type { ServiceCIDR } from "../../schema/api/networking.v1.js";
 
-const nameOf = (object: KubeObject): string => object.metadata.name ?? "";
+const nameOf = (object: ServiceCIDR): string => object.metadata.name ?? "";
 /** The valid networks; validation accepts no others. */
-export const networksOf = (object: KubeObject): ParsedCIDR[] =>
-  ((object.spec?.cidrs ?? []) as string[]).flatMap((text) => parseCIDRSloppy(text) ?? []);
+export const networksOf = (object: ServiceCIDR): ParsedCIDR[] =>
+  (object.spec?.cidrs ?? []).flatMap((text) => parseCIDRSloppy(text) ?? []);
 const networkIP = (network: ParsedCIDR): ParsedIP => ({ ...network.ip, bytes: network.network });
 const sameFamily = (a: ParsedCIDR, b: ParsedCIDR): boolean => a.bits === b.bits;
 
@@ -17,7 +17,7 @@ export const overlap = (a: ParsedCIDR, b: ParsedCIDR): boolean =>
   sameFamily(a, b) && (a.prefix <= b.prefix ? cidrContains(a, networkIP(b)) : cidrContains(b, networkIP(a)));
 
 /** Names of the ServiceCIDRs that overlap with this one. */
-export const overlapping = (object: KubeObject, all: readonly KubeObject[]): string[] =>
+export const overlapping = (object: ServiceCIDR, all: readonly ServiceCIDR[]): string[] =>
   all.filter((other) => networksOf(other).some((a) => networksOf(object).some((b) => overlap(a, b)))).map(nameOf);
 
 /**
@@ -34,7 +34,7 @@ function gives(network: ParsedCIDR, ip: ParsedIP): boolean {
 }
 
 /** Names of the ServiceCIDRs with this address, one for each network that contains it. */
-export function findServiceCIDRsOf(address: string, all: readonly KubeObject[]): string[] {
+export function findServiceCIDRsOf(address: string, all: readonly ServiceCIDR[]): string[] {
   const ip = parseIPSloppy(address);
   return ip
     ? all.flatMap((object) => networksOf(object).flatMap((network) => (gives(network, ip) ? [nameOf(object)] : [])))

@@ -8,9 +8,9 @@ import { showInternal } from "../../core/pod/internal.js";
 import { validateOverhead } from "../../core/pod/resources.js";
 import { tolerationText, validateTolerations } from "../../core/pod/scheduling.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { Toleration } from "../../schema/api/core.v1.js";
+import type { RuntimeClass } from "../../schema/api/node.v1.js";
 import { validateDNS1123Label } from "../../validation/core.js";
 import {
   validateImmutableField,
@@ -29,7 +29,7 @@ function validateSchedulingTolerations(tolerations: readonly Toleration[], path:
   return out;
 }
 
-function validate(object: KubeObject): FieldError[] {
+function validate(object: RuntimeClass): FieldError[] {
   const { handler, overhead, scheduling } = object;
   const out: FieldError[] = handler ? validateDNS1123Label(handler, "handler") : [required("handler")];
   if (overhead) out.push(...validateOverhead(overhead.podFixed, "overhead"));
@@ -38,21 +38,21 @@ function validate(object: KubeObject): FieldError[] {
   return out;
 }
 
-const validateUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+const validateUpdate = (object: RuntimeClass, old: RuntimeClass): FieldError[] => [
   ...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain),
   ...validate(object),
   ...validateObjectMetaUpdate(object.metadata, old.metadata),
   ...validateImmutableField(object.handler ?? "", old.handler ?? "", "handler"),
 ];
 
-function warnings(object: KubeObject): string[] {
+function warnings(object: RuntimeClass): string[] {
   return Object.keys(object.scheduling?.nodeSelector ?? {}).flatMap((key) => {
     const fault = deprecatedNodeLabel(key);
     return fault === undefined ? [] : [`scheduling.nodeSelector: ${fault}`];
   });
 }
 
-export const runtimeClass: Kind = {
+export const runtimeClass: Kind<RuntimeClass> = {
   ...builtInKind("node.k8s.io/v1", "RuntimeClass"),
   namespaced: false,
   metadataRules: "plain",

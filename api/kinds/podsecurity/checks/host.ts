@@ -2,7 +2,7 @@
  * Checks for a pod's access to its node. Sources: pod-security-admission
  * policy/check_host{Namespaces,PathVolumes,Ports,ProbesAndhostLifecycle}.go, check_windowsHostProcess.go.
  */
-import type { Container, HTTPGetAction, TCPSocketAction } from "../../schema/api/core.v1.js";
+import type { Container, LifecycleHandler } from "../../schema/api/core.v1.js";
 import { named, namesOf, type PodSecurityCheck, plural, quoted, sorted, whoOf } from "../pod.js";
 
 export const hostNamespaces: PodSecurityCheck = ({ spec }) => {
@@ -30,15 +30,10 @@ export const hostPorts: PodSecurityCheck = ({ containers }) => {
   return { reason: "hostPort", detail: `${uses(namesOf(bad), "hostPort", ports)} ${ports.join(", ")}` };
 };
 
-interface NetworkHandler {
-  readonly httpGet?: HTTPGetAction;
-  readonly tcpSocket?: TCPSocketAction;
-}
-
 /** The hosts that probes and lifecycle handlers connect to; without one they connect to the pod. */
 function hostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Container): string[] {
   const hosts: string[] = [];
-  const add = (handler: NetworkHandler | undefined): void => {
+  const add = (handler: LifecycleHandler | undefined): void => {
     if (handler?.httpGet?.host) hosts.push(handler.httpGet.host);
     if (handler?.tcpSocket?.host) hosts.push(handler.tcpSocket.host);
   };

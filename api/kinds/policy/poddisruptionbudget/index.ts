@@ -7,16 +7,14 @@ import { type FieldError, invalid, notSupported } from "../../../machinery/field
 import { builtInKind } from "../../builtin.js";
 import { showInternal, specChanged } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import type { PodDisruptionBudgetSpec, PodDisruptionBudgetStatus } from "../../schema/api/policy.v1.js";
+import type {
+  PodDisruptionBudget,
+  PodDisruptionBudgetSpec,
+  PodDisruptionBudgetStatus,
+} from "../../schema/api/policy.v1.js";
 import { statusView } from "../../status.js";
-import {
-  type Condition,
-  type LabelSelector,
-  validateConditions,
-  validateLabelSelector,
-} from "../../validation/metadata.js";
+import { validateConditions, validateLabelSelector } from "../../validation/metadata.js";
 import { validateAtMost100Percent, validateCounters, validatePositiveIntOrPercent } from "../../validation/numbers.js";
 
 const EVICTION_POLICIES = ["AlwaysAllow", "IfHealthyBudget"];
@@ -35,7 +33,7 @@ function validateSpec(spec: PodDisruptionBudgetSpec = {}, old?: PodDisruptionBud
         "minAvailable and maxUnavailable cannot be both set",
       ),
     );
-  const selector = (of: PodDisruptionBudgetSpec | undefined) => of?.selector as LabelSelector | undefined;
+  const selector = (of: PodDisruptionBudgetSpec | undefined) => of?.selector;
   const allowInvalidLabelValueInSelector = validateLabelSelector(selector(old), {}, "").length > 0;
   out.push(
     ...validateAmount(spec.minAvailable, "spec.minAvailable"),
@@ -48,10 +46,10 @@ function validateSpec(spec: PodDisruptionBudgetSpec = {}, old?: PodDisruptionBud
   return out;
 }
 
-function validateStatusUpdate(object: KubeObject): FieldError[] {
+function validateStatusUpdate(object: PodDisruptionBudget): FieldError[] {
   const status: PodDisruptionBudgetStatus = object.status ?? {};
   return [
-    ...validateConditions(status.conditions as Condition[] | undefined, "status.conditions"),
+    ...validateConditions(status.conditions, "status.conditions"),
     ...validateCounters(status as Record<string, unknown>, [
       "disruptionsAllowed",
       "currentHealthy",
@@ -63,7 +61,7 @@ function validateStatusUpdate(object: KubeObject): FieldError[] {
 
 const amount = (value: number | string | undefined): string => (value === undefined ? "N/A" : String(value));
 
-export const podDisruptionBudget: Kind = {
+export const podDisruptionBudget: Kind<PodDisruptionBudget> = {
   ...builtInKind("policy/v1", "PodDisruptionBudget"),
   shortNames: ["pdb"],
   namespaced: true,

@@ -3,10 +3,10 @@ import { type FieldError, invalid, required } from "../../../machinery/field.js"
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { labelSelectorAsSelector } from "../../labels.js";
-import type { KubeObject } from "../../object.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
-import type { AggregationRule } from "../../schema/api/rbac.v1.js";
-import { type LabelSelector, validateLabelSelector } from "../../validation/metadata.js";
+import type { LabelSelector } from "../../schema/api/meta.v1.js";
+import type { AggregationRule, ClusterRole } from "../../schema/api/rbac.v1.js";
+import { validateLabelSelector } from "../../validation/metadata.js";
 import { RBAC_KIND, validateAsUpdate, validateRules } from "../common.js";
 
 const PATH = "aggregationRule.clusterRoleSelectors";
@@ -30,25 +30,23 @@ function validateAggregation(
 
 function isUsable(selector: LabelSelector): boolean {
   try {
-    labelSelectorAsSelector(selector as Parameters<typeof labelSelectorAsSelector>[0]);
+    labelSelectorAsSelector(selector);
     return true;
   } catch {
     return false;
   }
 }
 
-const validate = (object: KubeObject, allowInvalid = false): FieldError[] => [
+const validate = (object: ClusterRole, allowInvalid = false): FieldError[] => [
   ...validateRules(object.rules, false),
   ...validateAggregation(object.aggregationRule, allowInvalid),
 ];
 
 /** A stored role with an invalid selector, which older servers accepted, may keep it. */
-const holdsInvalid = (old: KubeObject): boolean =>
-  ((old.aggregationRule?.clusterRoleSelectors ?? []) as LabelSelector[]).some(
-    (s) => validateLabelSelector(s, {}, "").length > 0,
-  );
+const holdsInvalid = (old: ClusterRole): boolean =>
+  (old.aggregationRule?.clusterRoleSelectors ?? []).some((s) => validateLabelSelector(s, {}, "").length > 0);
 
-export const clusterRole: Kind = {
+export const clusterRole: Kind<ClusterRole> = {
   ...builtInKind("rbac.authorization.k8s.io/v1", "ClusterRole"),
   ...RBAC_KIND,
   namespaced: false,

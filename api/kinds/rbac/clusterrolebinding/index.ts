@@ -5,13 +5,13 @@
 import type { FieldError } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
+import type { ClusterRoleBinding } from "../../schema/api/rbac.v1.js";
 import { bindingPrinter, defaultBinding, validateBinding, validateRoleRefUnchanged } from "../bindings.js";
 import { RBAC_KIND, validateAsUpdate } from "../common.js";
 
-const validate = (object: KubeObject): FieldError[] => validateBinding(object, false, ["ClusterRole"]);
+const validate = (object: ClusterRoleBinding): FieldError[] => validateBinding(object, false, ["ClusterRole"]);
 
-export const clusterRoleBinding: Kind = {
+export const clusterRoleBinding: Kind<ClusterRoleBinding> = {
   ...builtInKind("rbac.authorization.k8s.io/v1", "ClusterRoleBinding"),
   ...RBAC_KIND,
   namespaced: false,

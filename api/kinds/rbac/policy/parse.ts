@@ -9,8 +9,8 @@
  * A binding is a line with its name, `-> role` if the role has another name, and `= subjects`. Every ClusterRole
  * system:controller:x is bound to the service account x in kube-system.
  */
-import type { KubeObject } from "../../object.js";
 import type { PolicyRule, Subject } from "../../schema/api/rbac.v1.js";
+import type { RbacObject } from "../common.js";
 import { RBAC_GROUP } from "../common.js";
 import { BINDINGS, ROLES } from "./table.js";
 
@@ -29,7 +29,7 @@ const GROUPS: Readonly<Record<string, string[]>> = { core: [""], "core,events.k8
 export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 
 /** All roles, then all bindings, each with its kind. Returns new objects at each call. */
-export function bootstrapPolicy(): KubeObject[] {
+export function bootstrapPolicy(): RbacObject[] {
   const roles = rolesOf(ROLES);
   const controllers = roles.filter((r) => r.kind === "ClusterRole" && r.metadata.name?.startsWith(CONTROLLER));
   return [
@@ -45,7 +45,7 @@ function headOf(
   title: string,
   kinds: readonly [cluster: string, namespaced: string],
   labels: Record<string, string> = {},
-): KubeObject {
+): RbacObject {
   const slash = title.indexOf("/");
   return {
     kind: slash < 0 ? kinds[0] : kinds[1],
@@ -59,11 +59,11 @@ function headOf(
   };
 }
 
-function rolesOf(table: string): KubeObject[] {
-  const out: KubeObject[] = [];
+function rolesOf(table: string): RbacObject[] {
+  const out: RbacObject[] = [];
   for (const line of lines(table)) {
     if (line.startsWith(" ")) {
-      ((out.at(-1) as KubeObject).rules as PolicyRule[]).push(ruleOf(line.trim()));
+      out.at(-1)?.rules?.push(ruleOf(line.trim()));
       continue;
     }
     const [title = "", ...marks] = line.split(" ");
@@ -99,22 +99,22 @@ function ruleOf(line: string): PolicyRule {
 const listOf = (words: Readonly<Record<string, string[]>>, text: string, separator: string): string[] =>
   words[text] ?? text.split(separator);
 
-function bindingOf(line: string): KubeObject {
+function bindingOf(line: string): RbacObject {
   const [head = "", subjects] = line.split(" = ");
   const [title = "", role] = head.split(" -> ");
   return binding(title, role, (subjects?.split(", ") ?? []).map(subjectOf));
 }
 
-const controllerBinding = (name: string): KubeObject =>
+const controllerBinding = (name: string): RbacObject =>
   binding(name, undefined, [{ kind: "ServiceAccount", name: name.slice(CONTROLLER.length), namespace: "kube-system" }]);
 
-function binding(title: string, role: string | undefined, subjects: readonly Subject[]): KubeObject {
+function binding(title: string, role: string | undefined, subjects: Subject[]): RbacObject {
   const object = headOf(title, ["ClusterRoleBinding", "RoleBinding"]);
   if (subjects.length) object.subjects = subjects;
   object.roleRef = {
     apiGroup: RBAC_GROUP,
     kind: object.metadata.namespace ? "Role" : "ClusterRole",
-    name: role ?? object.metadata.name,
+    name: role ?? object.metadata.name ?? "",
   };
   return object;
 }

@@ -2,15 +2,15 @@
  * How a role or binding of the bootstrap policy is updated when a server starts again. Source: component-helpers
  * auth/rbac/reconciliation.
  */
-import type { KubeObject } from "../../object.js";
 import type { PolicyRule, Subject } from "../../schema/api/rbac.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
+import type { RbacObject } from "../common.js";
 import { findUncoveredRules } from "../escalation.js";
 import { AUTO_UPDATE } from "./parse.js";
 
 type Reconciliation =
   | { readonly action: "none" }
-  | { readonly action: "update"; readonly object: KubeObject }
+  | { readonly action: "update"; readonly object: RbacObject }
   /** The roleRef differs: it cannot change, so the binding must be created again. */
   | { readonly action: "recreate" };
 
@@ -19,7 +19,7 @@ const NONE: Reconciliation = { action: "none" };
 /**
  * Adds missing rules and subjects, and keeps additional ones; an object whose annotation says "false" stays unchanged.
  */
-export function reconcilePolicy(existing: KubeObject, expected: KubeObject): Reconciliation {
+export function reconcilePolicy(existing: RbacObject, expected: RbacObject): Reconciliation {
   if (existing.metadata.annotations?.[AUTO_UPDATE] === "false") return NONE;
   if (expected.roleRef && !semanticEqual(existing.roleRef, expected.roleRef)) return { action: "recreate" };
   const parts = expected.roleRef ? binding(existing, expected) : role(existing, expected);
@@ -37,8 +37,8 @@ function missing(existing: Texts = {}, expected: Texts = {}): Texts {
   return Object.keys(expected).every((key) => Object.hasOwn(existing, key)) ? undefined : { ...expected, ...existing };
 }
 
-function role(existing: KubeObject, expected: KubeObject): Partial<KubeObject> | undefined {
-  const out: Partial<KubeObject> = {};
+function role(existing: RbacObject, expected: RbacObject): Partial<RbacObject> | undefined {
+  const out: Partial<RbacObject> = {};
   const rules: readonly PolicyRule[] = existing.rules ?? [];
   const lacking = findUncoveredRules(rules, expected.rules ?? []);
   if (lacking.length) out.rules = [...rules, ...lacking];
@@ -50,8 +50,8 @@ function role(existing: KubeObject, expected: KubeObject): Partial<KubeObject> |
   return Object.keys(out).length ? out : undefined;
 }
 
-function binding(existing: KubeObject, expected: KubeObject): Partial<KubeObject> | undefined {
+function binding(existing: RbacObject, expected: RbacObject): Partial<RbacObject> | undefined {
   const subjects: readonly Subject[] = existing.subjects ?? [];
-  const lacking = ((expected.subjects ?? []) as Subject[]).filter((w) => !subjects.some((s) => semanticEqual(s, w)));
+  const lacking = (expected.subjects ?? []).filter((w) => !subjects.some((s) => semanticEqual(s, w)));
   return lacking.length ? { subjects: [...subjects, ...lacking] } : undefined;
 }

@@ -2,13 +2,13 @@
 import type { FieldError } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
+import type { Role } from "../../schema/api/rbac.v1.js";
 import { RBAC_KIND, validateAsUpdate, validateRules } from "../common.js";
 
-const validate = (object: KubeObject): FieldError[] => validateRules(object.rules, true);
+const validate = (object: Role): FieldError[] => validateRules(object.rules, true);
 
-export const role: Kind = {
+export const role: Kind<Role> = {
   ...builtInKind("rbac.authorization.k8s.io/v1", "Role"),
   ...RBAC_KIND,
   namespaced: true,

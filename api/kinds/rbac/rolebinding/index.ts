@@ -2,13 +2,13 @@
 import type { FieldError } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
+import type { RoleBinding } from "../../schema/api/rbac.v1.js";
 import { bindingPrinter, defaultBinding, validateBinding, validateRoleRefUnchanged } from "../bindings.js";
 import { RBAC_KIND, validateAsUpdate } from "../common.js";
 
-const validate = (object: KubeObject): FieldError[] => validateBinding(object, true, ["Role", "ClusterRole"]);
+const validate = (object: RoleBinding): FieldError[] => validateBinding(object, true, ["Role", "ClusterRole"]);
 
-export const roleBinding: Kind = {
+export const roleBinding: Kind<RoleBinding> = {
   ...builtInKind("rbac.authorization.k8s.io/v1", "RoleBinding"),
   ...RBAC_KIND,
   namespaced: true,

@@ -5,9 +5,8 @@ import { isLongName, type NameRule } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import { isExtendedResource } from "../../core/pod/resources.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, objectPrinter } from "../../printing.js";
-import type { DeviceClassSpec } from "../../schema/api/resource.v1.js";
+import type { DeviceClass, DeviceClassSpec } from "../../schema/api/resource.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { MAX_CONFIGURATIONS } from "../claim-spec.js";
@@ -34,10 +33,10 @@ function validateSpec(spec: Partial<DeviceClassSpec>, old: Partial<DeviceClassSp
   return out;
 }
 
-const validate = (object: KubeObject, old?: KubeObject): FieldError[] =>
+const validate = (object: DeviceClass, old?: DeviceClass): FieldError[] =>
   validateSpec(object.spec ?? {}, old && (old.spec ?? {}));
 
-export const deviceClass: Kind = {
+export const deviceClass: Kind<DeviceClass> = {
   ...builtInKind("resource.k8s.io/v1", "DeviceClass"),
   namespaced: false,
   generation: (object, old) => !semanticEqual(object.spec, old.spec),

@@ -5,8 +5,8 @@ import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { ResourceClaim } from "../../schema/api/resource.v1.js";
 import { emptyStatus, resetMetadataForStatus, SPEC_AND_METADATA, statusView } from "../../status.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { defaultClaimSpec, defaultTolerations, validateClaimSpec } from "../claim-spec.js";
@@ -15,7 +15,7 @@ import { dropDeallocatedDevices, validateClaimStatusUpdate } from "./status.js";
 const SPEC = "ResourceClaimSpec";
 
 /** The state as `kubectl get` shows it: "allocated,reserved" and so on. */
-function state(object: KubeObject): string {
+function state(object: ResourceClaim): string {
   const deleted = Boolean(object.metadata.deletionTimestamp);
   const words = deleted ? ["deleted"] : [];
   if (object.status?.allocation) words.push("allocated", ...(object.status.reservedFor?.length ? ["reserved"] : []));
@@ -23,7 +23,7 @@ function state(object: KubeObject): string {
   return words.join(",");
 }
 
-export const resourceClaim: Kind = {
+export const resourceClaim: Kind<ResourceClaim> = {
   ...builtInKind("resource.k8s.io/v1", "ResourceClaim"),
   namespaced: true,
   defaults(object) {

@@ -19,13 +19,13 @@ import { ipText, parseCIDRSloppy } from "../../../machinery/ip.js";
 import { byteLength } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import { validateNodeSelector } from "../../core/pod/scheduling.js";
-import type { KubeObject } from "../../object.js";
 import type {
   AllocatedDeviceStatus,
   AllocationResult,
   DeviceAllocationConfiguration,
   DeviceRequestAllocationResult,
   NetworkDeviceData,
+  ResourceClaim,
   ResourceClaimConsumerReference,
   ResourceClaimStatus,
 } from "../../schema/api/resource.v1.js";
@@ -64,8 +64,8 @@ const allocatedDevices = (allocation: AllocationResult | undefined): Set<string>
   new Set((allocation?.devices?.results ?? []).map(deviceID));
 
 /** Drops the statuses of devices that this update deallocates, so that clients need not know these statuses. */
-export function dropDeallocatedDevices(object: KubeObject, old: KubeObject): void {
-  const status = object.status as ResourceClaimStatus | undefined;
+export function dropDeallocatedDevices(object: ResourceClaim, old: ResourceClaim): void {
+  const status = object.status;
   if (!status?.devices) return;
   const gone = allocatedDevices(old.status?.allocation);
   for (const id of allocatedDevices(status.allocation)) gone.delete(id);
@@ -166,7 +166,7 @@ const consumerKey = (consumer: ResourceClaimConsumerReference): string =>
 /**
  * Validates the consumers of a claim: they need an allocation, and a claim that is being deleted accepts no new ones.
  */
-function validateReservations(object: KubeObject, old: KubeObject): FieldError[] {
+function validateReservations(object: ResourceClaim, old: ResourceClaim): FieldError[] {
   const consumers: ResourceClaimConsumerReference[] = object.status?.reservedFor ?? [];
   if (consumers.length === 0) return [];
   if (!object.status?.allocation)
@@ -182,7 +182,7 @@ function validateReservations(object: KubeObject, old: KubeObject): FieldError[]
   ];
 }
 
-export function validateClaimStatusUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateClaimStatusUpdate(object: ResourceClaim, old: ResourceClaim): FieldError[] {
   const status: ResourceClaimStatus = object.status ?? {};
   const before: ResourceClaimStatus = old.status ?? {};
   const allocated = allocatedDevices(status.allocation);

@@ -5,8 +5,8 @@ import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject, ObjectMeta } from "../../object.js";
 import { AGE_COLUMN, objectPrinter } from "../../printing.js";
+import type { ResourceClaimTemplate } from "../../schema/api/resource.v1.js";
 import {
   FIELD_IS_IMMUTABLE,
   validateKubeObjectMeta,
@@ -17,12 +17,12 @@ import { defaultClaimSpec, validateClaimSpec } from "../claim-spec.js";
 
 const SPEC = "ResourceClaimTemplateSpec";
 
-const validate = (object: KubeObject): FieldError[] => [
-  ...validateTemplateObjectMeta(object.spec?.metadata as ObjectMeta | undefined, "spec.metadata"),
+const validate = (object: ResourceClaimTemplate): FieldError[] => [
+  ...validateTemplateObjectMeta(object.spec?.metadata, "spec.metadata"),
   ...validateClaimSpec(object.spec?.spec, "spec.spec"),
 ];
 
-export const resourceClaimTemplate: Kind = {
+export const resourceClaimTemplate: Kind<ResourceClaimTemplate> = {
   ...builtInKind("resource.k8s.io/v1", "ResourceClaimTemplate"),
   namespaced: true,
   defaults: (object) => defaultClaimSpec(object.spec?.spec),

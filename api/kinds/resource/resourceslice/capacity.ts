@@ -17,8 +17,8 @@ const text = (quantity: string | number): string => formatQuantity(quantity);
 function validateOptions(standard: string, capacity: string, options: readonly string[], path: string): FieldError[] {
   const out: FieldError[] = [];
   for (let i = 1; i < options.length; i++)
-    if (compareQuantity(options[i - 1] as string, options[i] as string) > 0)
-      out.push(invalid(`${path}[${i}]`, text(options[i] as string), "values must be sorted in ascending order"));
+    if (compareQuantity(options[i - 1], options[i]) > 0)
+      out.push(invalid(`${path}[${i}]`, text(options[i]), "values must be sorted in ascending order"));
   const rule = (option: string, at: string): FieldError[] =>
     compareQuantity(option, capacity) > 0
       ? [invalid(at, text(option), `option is larger than capacity value: ${text(capacity)}`)]

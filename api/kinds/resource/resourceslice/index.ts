@@ -3,9 +3,8 @@ import { quote } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
 import { internalEqual } from "../../core/pod/internal.js";
 import type { Kind, PrepareContext, TableColumn } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import type { Device } from "../../schema/api/resource.v1.js";
+import type { Device, ResourceSlice } from "../../schema/api/resource.v1.js";
 import { formatTime } from "../../time.js";
 import { validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateSliceSpec } from "./validate.js";
@@ -31,10 +30,10 @@ const COLUMNS: readonly TableColumn[] = [
   AGE_COLUMN,
 ];
 
-const devicesOf = (object: KubeObject): Device[] => object.spec?.devices ?? [];
+const devicesOf = (object: ResourceSlice): Device[] => object.spec?.devices ?? [];
 
 /** Taints get their time here and not among the defaults, which know no clock. */
-function setTaintTimes(object: KubeObject, ctx: PrepareContext): void {
+function setTaintTimes(object: ResourceSlice, ctx: PrepareContext): void {
   for (const device of devicesOf(object))
     for (const taint of device.taints ?? []) taint.timeAdded ??= formatTime(ctx.now);
 }
@@ -43,14 +42,14 @@ function setTaintTimes(object: KubeObject, ctx: PrepareContext): void {
  * Drops the fields of gates that are off (DRAListTypeAttributes, DRANodeAllocatableResources). None can be stored, so
  * none is in use.
  */
-function dropDisabled(object: KubeObject): void {
+function dropDisabled(object: ResourceSlice): void {
   for (const device of devicesOf(object)) {
     delete device.nodeAllocatableResourceMappings;
     for (const attribute of Object.values(device.attributes ?? {})) for (const list of LISTS) delete attribute[list];
   }
 }
 
-export const resourceSlice: Kind = {
+export const resourceSlice: Kind<ResourceSlice> = {
   ...builtInKind("resource.k8s.io/v1", "ResourceSlice"),
   namespaced: false,
   prepareForCreate(object, ctx) {

@@ -5,8 +5,8 @@
 import { type FieldError, forbidden, invalid, notSupported, required, typed } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { PriorityClass } from "../../schema/api/scheduling.v1.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
 const SYSTEM_PREFIX = "system-";
@@ -37,14 +37,14 @@ function validateSystemPriorityClass({
   metadata: { name = "" },
   value = 0,
   globalDefault = false,
-}: KubeObject): string | undefined {
+}: PriorityClass): string | undefined {
   const known = SYSTEM_PRIORITY_CLASSES.find((c) => c.name === name);
   if (!known) return `${name} is not a known system priority class`;
   if (known.value !== value) return `value of ${name} PriorityClass must be ${known.value}`;
   return globalDefault ? `globalDefault of ${name} PriorityClass must be false` : undefined;
 }
 
-function validate(object: KubeObject): FieldError[] {
+function validate(object: PriorityClass): FieldError[] {
   const out: FieldError[] = [];
   const { value = 0, preemptionPolicy } = object;
   if (object.metadata.name?.startsWith(SYSTEM_PREFIX)) {
@@ -64,7 +64,7 @@ function validate(object: KubeObject): FieldError[] {
   return out;
 }
 
-function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+function validateUpdate(object: PriorityClass, old: PriorityClass): FieldError[] {
   const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   if ((object.value ?? 0) !== (old.value ?? 0)) out.push(forbidden("value", "may not be changed in an update."));
   if (object.preemptionPolicy !== old.preemptionPolicy)
@@ -81,7 +81,7 @@ const TEXTS = {
     "preemptionPolicy is the Policy for preempting pods with lower priority. One of Never, PreemptLowerPriority. Defaults to PreemptLowerPriority if unset.",
 };
 
-export const priorityClass: Kind = {
+export const priorityClass: Kind<PriorityClass> = {
   ...builtInKind("scheduling.k8s.io/v1", "PriorityClass"),
   shortNames: ["pc"],
   namespaced: false,

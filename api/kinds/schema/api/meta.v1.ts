@@ -117,7 +117,7 @@ export interface ListMeta {
 
 export interface ManagedFieldsEntry {
   manager?: string;
-  operation?: string;
+  operation?: "Apply" | "Update";
   apiVersion?: string;
   time?: string;
   fieldsType?: string;
@@ -133,7 +133,7 @@ export interface ObjectMeta {
   uid?: string;
   resourceVersion?: string;
   generation?: number;
-  creationTimestamp?: string;
+  creationTimestamp?: string | null;
   deletionTimestamp?: string;
   deletionGracePeriodSeconds?: number;
   labels?: Record<string, string>;

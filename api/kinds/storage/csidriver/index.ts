@@ -2,9 +2,8 @@
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import type { TokenRequest } from "../../schema/api/storage.v1.js";
+import type { CSIDriver, TokenRequest } from "../../schema/api/storage.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { validateCSIDriver, validateCSIDriverUpdate } from "./validate.js";
 
@@ -45,17 +44,17 @@ const COLUMNS = [
 const RECOMMENDED =
   "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes";
 
-const requestsOf = (object: KubeObject): TokenRequest[] =>
+const requestsOf = (object: CSIDriver): TokenRequest[] =>
   (object.spec?.tokenRequests ?? []).map((r: TokenRequest) => ({ ...r, audience: r.audience ?? "" }));
-const comparable = (object: KubeObject): object => ({ ...object.spec, tokenRequests: requestsOf(object) });
+const comparable = (object: CSIDriver): object => ({ ...object.spec, tokenRequests: requestsOf(object) });
 
 /** VolumeLimitScaling is off, so its field is dropped unless it is stored already. */
-function dropDisabled(object: KubeObject, old?: KubeObject): void {
+function dropDisabled(object: CSIDriver, old?: CSIDriver): void {
   if (object.spec && (old?.spec?.preventPodSchedulingIfMissing ?? null) === null)
     delete object.spec.preventPodSchedulingIfMissing;
 }
 
-export const csiDriver: Kind = {
+export const csiDriver: Kind<CSIDriver> = {
   ...builtInKind("storage.k8s.io/v1", "CSIDriver"),
   namespaced: false,
   defaults(object) {

@@ -1,7 +1,6 @@
 /** Source: pkg/apis/storage/validation ValidateCSIDriver(Update). */
 import { duplicate, type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
-import type { KubeObject } from "../../object.js";
-import type { CSIDriverSpec, TokenRequest } from "../../schema/api/storage.v1.js";
+import type { CSIDriver, CSIDriverSpec, TokenRequest } from "../../schema/api/storage.v1.js";
 import { validateImmutableField, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
 const FS_GROUP_POLICIES = ["File", "None", "ReadWriteOnceWithFSType"];
@@ -30,7 +29,7 @@ function validateTokenRequests(requests: readonly TokenRequest[]): FieldError[] 
   });
 }
 
-export function validateCSIDriver(object: KubeObject): FieldError[] {
+export function validateCSIDriver(object: CSIDriver): FieldError[] {
   const spec: Partial<CSIDriverSpec> = object.spec ?? {};
   const set = (value: unknown, field: string): FieldError[] => ((value ?? null) === null ? [required(field)] : []);
   const policy = spec.fsGroupPolicy ?? undefined;
@@ -64,7 +63,7 @@ export function validateCSIDriver(object: KubeObject): FieldError[] {
   ];
 }
 
-export const validateCSIDriverUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+export const validateCSIDriverUpdate = (object: CSIDriver, old: CSIDriver): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateCSIDriver(object),
   ...validateImmutableField(object.spec?.attachRequired, old.spec?.attachRequired, ATTACH),

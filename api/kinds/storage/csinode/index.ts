@@ -6,16 +6,15 @@ import { byteLength, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import { validateCSIDriverName } from "../../core/pod/volume-sources.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import type { CSINodeDriver } from "../../schema/api/storage.v1.js";
+import type { CSINode, CSINodeDriver } from "../../schema/api/storage.v1.js";
 import { validateQualifiedName } from "../../validation/core.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateNonnegative } from "../../validation/metadata.js";
 
 const MAX_NODE_ID = 256;
 const PATH = "spec.drivers";
-const driversOf = (object: KubeObject): readonly CSINodeDriver[] => object.spec?.drivers ?? [];
+const driversOf = (object: CSINode): readonly CSINodeDriver[] => object.spec?.drivers ?? [];
 
 function validateNodeID(id: string, field: string): FieldError[] {
   if (!id) return [required(field)];
@@ -32,7 +31,7 @@ function validateKeys(keys: readonly string[], field: string): FieldError[] {
   ]);
 }
 
-function validate(object: KubeObject): FieldError[] {
+function validate(object: CSINode): FieldError[] {
   const seen = new Set<string>();
   return driversOf(object).flatMap((driver, i) => {
     const at = `${PATH}[${i}]`;
@@ -58,7 +57,7 @@ const fixedPart = (driver: CSINodeDriver) => ({
   Allocatable: null,
 });
 
-function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+function validateUpdate(object: CSINode, old: CSINode): FieldError[] {
   const changed = driversOf(old).flatMap((was) =>
     driversOf(object)
       .filter((now) => now.name === was.name && !semanticEqual(fixedPart(now), fixedPart(was)))
@@ -67,7 +66,7 @@ function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
   return [...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain), ...validate(object), ...changed];
 }
 
-export const csiNode: Kind = {
+export const csiNode: Kind<CSINode> = {
   ...builtInKind("storage.k8s.io/v1", "CSINode"),
   namespaced: false,
   validate,

@@ -6,11 +6,11 @@ import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.
 import { builtInKind } from "../../builtin.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
+import type { LabelSelector } from "../../schema/api/meta.v1.js";
+import type { CSIStorageCapacity } from "../../schema/api/storage.v1.js";
 import {
   FIELD_IS_IMMUTABLE,
-  type LabelSelector,
   type LabelSelectorOptions,
   validateKubeObjectMeta,
   validateKubeObjectMetaUpdate,
@@ -18,10 +18,10 @@ import {
 } from "../../validation/metadata.js";
 import { deprecatedNodeLabel } from "../../validation/node-labels.js";
 
-const topologyOf = (object: KubeObject): LabelSelector | undefined => object.nodeTopology ?? undefined;
-const classOf = (object: KubeObject): string => object.storageClassName ?? "";
+const topologyOf = (object: CSIStorageCapacity): LabelSelector | undefined => object.nodeTopology ?? undefined;
+const classOf = (object: CSIStorageCapacity): string => object.storageClassName ?? "";
 
-function validateWith(object: KubeObject, options: LabelSelectorOptions): FieldError[] {
+function validateWith(object: CSIStorageCapacity, options: LabelSelectorOptions): FieldError[] {
   const capacity = object.capacity ?? undefined;
   return [
     ...validateLabelSelector(topologyOf(object), options, "nodeTopology"),
@@ -32,7 +32,7 @@ function validateWith(object: KubeObject, options: LabelSelectorOptions): FieldE
   ];
 }
 
-function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+function validateUpdate(object: CSIStorageCapacity, old: CSIStorageCapacity): FieldError[] {
   // if the stored selector has any error, label values are not validated
   const loose = validateLabelSelector(topologyOf(old), {}, "").length > 0;
   return [
@@ -47,7 +47,7 @@ function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
 }
 
 /** Source: pkg/api/node GetWarningsForNodeSelector. */
-function warnings(object: KubeObject): string[] {
+function warnings(object: CSIStorageCapacity): string[] {
   const { matchExpressions = [], matchLabels = {} } = topologyOf(object) ?? {};
   return [
     ...matchExpressions.flatMap(({ key }, i) => {
@@ -63,7 +63,7 @@ function warnings(object: KubeObject): string[] {
   ];
 }
 
-export const csiStorageCapacity: Kind = {
+export const csiStorageCapacity: Kind<CSIStorageCapacity> = {
   ...builtInKind("storage.k8s.io/v1", "CSIStorageCapacity"),
   namespaced: true,
   validate: (object) => validateWith(object, {}),

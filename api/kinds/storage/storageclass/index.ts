@@ -3,8 +3,9 @@
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
+import type { StorageClass } from "../../schema/api/storage.v1.js";
+import { isDefaultClass } from "./default-class.js";
 import { storageClassWarnings, validateStorageClass, validateStorageClassUpdate } from "./validate.js";
 
 const COLUMNS = [
@@ -24,12 +25,7 @@ const COLUMNS = [
   AGE_COLUMN,
 ];
 
-/** Whether a class is marked as the default, by the current annotation or the beta one. */
-export const isDefaultClass = (object: KubeObject): boolean =>
-  object.metadata.annotations?.["storageclass.kubernetes.io/is-default-class"] === "true" ||
-  object.metadata.annotations?.["storageclass.beta.kubernetes.io/is-default-class"] === "true";
-
-export const storageClass: Kind = {
+export const storageClass: Kind<StorageClass> = {
   ...builtInKind("storage.k8s.io/v1", "StorageClass"),
   shortNames: ["sc"],
   namespaced: false,

@@ -3,8 +3,8 @@ import { duplicate, type FieldError, invalid, notSupported, required, tooLong } 
 import { repeats } from "../../../machinery/lists.js";
 import { byteLength, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { internalEqual } from "../../core/pod/internal.js";
-import type { KubeObject } from "../../object.js";
 import type { TopologySelectorTerm } from "../../schema/api/core.v1.js";
+import type { StorageClass } from "../../schema/api/storage.v1.js";
 import { validateQualifiedName } from "../../validation/core.js";
 import { sortedMap } from "../../validation/equality.js";
 import {
@@ -59,7 +59,7 @@ function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[
 export const validateProvisioner = (name: string, field: string): FieldError[] =>
   name ? validateQualifiedName(name.toLowerCase(), field) : [required(field)];
 
-export function validateStorageClass(object: KubeObject): FieldError[] {
+export function validateStorageClass(object: StorageClass): FieldError[] {
   const out = [
     ...validateProvisioner(object.provisioner ?? "", "provisioner"),
     ...validateParameters(object.parameters ?? {}),
@@ -72,7 +72,7 @@ export function validateStorageClass(object: KubeObject): FieldError[] {
   return [...out, ...validateTopologies(object.allowedTopologies ?? [])];
 }
 
-export function validateStorageClassUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateStorageClassUpdate(object: StorageClass, old: StorageClass): FieldError[] {
   return [
     ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
     ...validateStorageClass(object),
@@ -86,7 +86,7 @@ export function validateStorageClassUpdate(object: KubeObject, old: KubeObject):
   ];
 }
 
-export function storageClassWarnings(object: KubeObject): string[] {
+export function storageClassWarnings(object: StorageClass): string[] {
   const terms: TopologySelectorTerm[] = object.allowedTopologies ?? [];
   return terms.flatMap((term, i) =>
     (term.matchLabelExpressions ?? []).flatMap((e, j) => {

@@ -4,6 +4,7 @@ import { builtInKind } from "../../builtin.js";
 import { defaultVolumeSource } from "../../core/persistentvolume/defaults.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { VolumeAttachment } from "../../schema/api/storage.v1.js";
 import { FIXED_METADATA, statusView } from "../../status.js";
 import { validateVolumeAttachment, validateVolumeAttachmentUpdate } from "./validate.js";
 
@@ -26,7 +27,7 @@ const COLUMNS = [
   AGE_COLUMN,
 ];
 
-export const volumeAttachment: Kind = {
+export const volumeAttachment: Kind<VolumeAttachment> = {
   ...builtInKind("storage.k8s.io/v1", "VolumeAttachment"),
   namespaced: false,
   defaults(object) {

@@ -5,8 +5,8 @@ import { byteLength, inclusiveRange, nameIsDNSSubdomain } from "../../../machine
 import { validateInlineVolumeSpec } from "../../core/persistentvolume/validate.js";
 import { internal, internalEqual } from "../../core/pod/internal.js";
 import { validateCSIDriverName } from "../../core/pod/volume-sources.js";
-import type { KubeObject } from "../../object.js";
 import type {
+  VolumeAttachment,
   VolumeAttachmentSource,
   VolumeAttachmentSpec,
   VolumeAttachmentStatus,
@@ -52,7 +52,7 @@ function validateStatus(status: Partial<VolumeAttachmentStatus>): FieldError[] {
   ];
 }
 
-export function validateVolumeAttachment(object: KubeObject): FieldError[] {
+export function validateVolumeAttachment(object: VolumeAttachment): FieldError[] {
   const spec: Partial<VolumeAttachmentSpec> = object.spec ?? {};
   const node = spec.nodeName ?? "";
   const volume = spec.source?.persistentVolumeName ?? undefined;
@@ -78,7 +78,7 @@ const internalSpec = (spec: Partial<VolumeAttachmentSpec>): object => ({
 });
 
 /** For updates of the object and of its status: the status strategy inherits this validation. */
-export function validateVolumeAttachmentUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+export function validateVolumeAttachmentUpdate(object: VolumeAttachment, old: VolumeAttachment): FieldError[] {
   const now: Partial<VolumeAttachmentSpec> = object.spec ?? {};
   const was: Partial<VolumeAttachmentSpec> = old.spec ?? {};
   const same =

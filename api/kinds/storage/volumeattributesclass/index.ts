@@ -5,15 +5,15 @@ import { type FieldError, forbidden, required } from "../../../machinery/field.j
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
-import type { KubeObject } from "../../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { VolumeAttributesClass } from "../../schema/api/storage.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateParameters, validateProvisioner } from "../storageclass/validate.js";
 
-const parametersOf = (object: KubeObject): Record<string, string> => object.parameters ?? {};
+const parametersOf = (object: VolumeAttributesClass): Record<string, string> => object.parameters ?? {};
 
-const validate = (object: KubeObject): FieldError[] => [
+const validate = (object: VolumeAttributesClass): FieldError[] => [
   ...validateProvisioner(object.driverName ?? "", "driverName"),
   ...validateParameters(parametersOf(object)),
   ...(Object.keys(parametersOf(object)).length === 0
@@ -21,7 +21,7 @@ const validate = (object: KubeObject): FieldError[] => [
     : []),
 ];
 
-const validateUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+const validateUpdate = (object: VolumeAttributesClass, old: VolumeAttributesClass): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...((object.driverName ?? "") === (old.driverName ?? "")
     ? []
@@ -33,7 +33,7 @@ const validateUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
   ...validate(object),
 ];
 
-export const volumeAttributesClass: Kind = {
+export const volumeAttributesClass: Kind<VolumeAttributesClass> = {
   ...builtInKind("storage.k8s.io/v1", "VolumeAttributesClass"),
   shortNames: ["vac"],
   namespaced: false,

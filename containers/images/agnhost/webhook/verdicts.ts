@@ -1,5 +1,5 @@
 /** The decisions of agnhost's webhook. Source: the files of test/images/agnhost/webhook. */
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ConfigMap, Pod } from "../../../../api/kinds/schema/api/core.v1.js";
 
 export interface GroupVersionResource {
   readonly group: string;
@@ -7,14 +7,18 @@ export interface GroupVersionResource {
   readonly resource: string;
 }
 
+/** The fields that the webhooks read, of a pod, a ConfigMap or a custom resource. */
+type ReviewedObject = ConfigMap & Partial<Pick<Pod, "spec">>;
+type ContainerList = "containers" | "initContainers";
+
 export interface AdmissionRequest {
   readonly uid: string;
   readonly resource: GroupVersionResource;
   readonly subResource?: string;
   readonly name?: string;
   readonly operation: string;
-  readonly object?: KubeObject | null;
-  readonly oldObject?: KubeObject | null;
+  readonly object?: ReviewedObject | null;
+  readonly oldObject?: ReviewedObject | null;
 }
 
 /** Fields in Go's order. */
@@ -115,10 +119,10 @@ export const definitions: AgnhostRule = ({ resource, object }) => {
 };
 
 const containersOf = (
-  object: KubeObject | null | undefined,
-  list = "containers",
+  object: ReviewedObject | null | undefined,
+  list: ContainerList = "containers",
 ): readonly { readonly name: string }[] => object?.spec?.[list] ?? [];
-const has = (object: KubeObject | null | undefined, list: string, name: string): boolean =>
+const has = (object: ReviewedObject | null | undefined, list: ContainerList, name: string): boolean =>
   containersOf(object, list).some((one) => one.name === name);
 
 /** `forever`: there is never an answer. */

@@ -1,8 +1,8 @@
 import { pod as pods } from "../../../../api/kinds/core/pod/index.js";
 import { storagePrefix } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import { findingsOf, reasonsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
 import { nameOf, type Standard } from "../../../../api/kinds/podsecurity/standards.js";
+import type { Pod } from "../../../../api/kinds/schema/api/core.v1.js";
 import { decodeEntry } from "../../objects.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import type { PodSecurityRules } from "./rules.js";
@@ -24,7 +24,7 @@ export function evaluatePodsInNamespace(
   const named = new Map<string, string[]>();
   let checked = 0;
   const goesOn = (share: number): boolean => checked < MAX_PODS && performance.now() - began < limit * share;
-  const check = ({ metadata, spec }: KubeObject): void => {
+  const check = ({ metadata, spec }: Pod): void => {
     checked++;
     const reasons = reasonsOf(findingsOf(standard, metadata, spec));
     if (!reasons) return;
@@ -37,12 +37,12 @@ export function evaluatePodsInNamespace(
   let total = entries.length;
   const controllers = new Set<string | undefined>();
   // the other pods of a controller are probably like its first, so they are checked last
-  const others: KubeObject[] = [];
+  const others: Pod[] = [];
   for (const [i, entry] of entries.entries()) {
     if (i > 0 && !goesOn(others.length > 0 ? 0.5 : 1)) break;
     const pod = decodeEntry(entry, pods);
     const controller = pod.metadata.ownerReferences?.find((owner) => owner.controller)?.uid;
-    if (rules.runtimeClasses.has(pod.spec?.runtimeClassName)) total--;
+    if (pod.spec.runtimeClassName !== undefined && rules.runtimeClasses.has(pod.spec.runtimeClassName)) total--;
     else if (controller && controllers.has(controller)) others.push(pod);
     else {
       controllers.add(controller);

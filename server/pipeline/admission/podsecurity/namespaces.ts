@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import {
   isEquivalent,
   isFullyPrivileged,
@@ -24,7 +24,7 @@ export function validateNamespace(
   ctx: RequestContext,
   services: DecisionServices,
 ): void {
-  const { metadata } = a.object as KubeObject;
+  const { metadata } = a.object as ApiObject;
   const { name = "", labels = {} } = metadata;
   const { policy, errors } = policyOf(labels, rules.defaults);
   const before = a.old && policyOf(a.old.metadata.labels, rules.defaults);

@@ -1,5 +1,6 @@
-import type { Kind } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { TemplateOwner } from "../../../../api/kinds/core/podtemplate/workload.js";
+import type { Kind, KindHook } from "../../../../api/kinds/kind.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import { detailsOf, findingsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
 import {
   isFullyPrivileged,
@@ -9,28 +10,32 @@ import {
   policyOf,
   type Standard,
 } from "../../../../api/kinds/podsecurity/standards.js";
-import type { Container, PodSpec, PodTemplateSpec } from "../../../../api/kinds/schema/api/core.v1.js";
+import { NAMESPACES, PODS } from "../../../../api/kinds/resources.js";
+import type { CronJob } from "../../../../api/kinds/schema/api/batch.v1.js";
+import type { Container, PodSpec, PodTemplate, PodTemplateSpec } from "../../../../api/kinds/schema/api/core.v1.js";
+import type { ObjectMeta } from "../../../../api/kinds/schema/api/meta.v1.js";
 import { aggregate } from "../../../auth/authorizer.js";
 import { internalError } from "../../../errors.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import { admissionForbidden } from "../errors.js";
-import { lookupObject, NAMESPACES } from "../lookup.js";
+import { lookupObject } from "../lookup.js";
+import { isWriteOf } from "../request.js";
 import type { AdmissionAttributes } from "../types.js";
 import type { PodSecurityRules } from "./rules.js";
 
-type PodTemplateExtractor = (object: KubeObject) => PodTemplateSpec | undefined;
-const inSpec: PodTemplateExtractor = ({ spec }) => spec?.template;
+type PodTemplateExtractor = KindHook<[object: ApiObject], PodTemplateSpec | undefined>;
+const inSpec: PodTemplateExtractor = ({ spec }: TemplateOwner) => spec?.template;
 
 /** Whose pods come of a template. */
 const TEMPLATES: Readonly<Record<string, PodTemplateExtractor>> = {
   "/replicationcontrollers": inSpec,
-  "/podtemplates": ({ template }) => template,
+  "/podtemplates": ({ template }: PodTemplate) => template,
   "apps/replicasets": inSpec,
   "apps/deployments": inSpec,
   "apps/statefulsets": inSpec,
   "apps/daemonsets": inSpec,
   "batch/jobs": inSpec,
-  "batch/cronjobs": ({ spec }) => spec?.jobTemplate?.spec?.template,
+  "batch/cronjobs": ({ spec }: CronJob) => spec?.jobTemplate?.spec?.template,
 };
 
 export const getTemplateExtractor = ({ group, resource }: Kind): PodTemplateExtractor | undefined =>
@@ -49,11 +54,11 @@ export function validatePod(
   ctx: RequestContext,
   services: DecisionServices,
 ): void {
-  if (IGNORED.has(a.subresource) || isExempt(rules, a, ctx)) return;
+  if (IGNORED.has(a.subresource) || !isWriteOf(a, PODS, a.subresource) || isExempt(rules, a, ctx)) return;
   const namespace = lookupObject(services, NAMESPACES, a.namespace);
   if (!namespace) throw internalError(`failed to lookup namespace "${a.namespace}"`);
   const wanted = policyOf(namespace.metadata.labels, rules.defaults);
-  const pod = a.object as KubeObject;
+  const pod = a.object;
   if (wanted.errors.length === 0 && isFullyPrivileged(wanted.policy))
     addAuditAnnotation(ctx, "enforce-policy", "privileged:latest");
   else if (!a.old || isSignificantPodUpdate(pod.spec, a.old.spec)) evaluatePod(rules, a, pod, wanted, ctx);
@@ -105,7 +110,7 @@ function isSignificantPodUpdate(now: PodSpec, old: PodSpec): boolean {
   );
 }
 
-type PodLike = Pick<PodTemplateSpec, "spec"> & { readonly metadata?: Pick<KubeObject["metadata"], "annotations"> };
+type PodLike = Pick<PodTemplateSpec, "spec"> & { readonly metadata?: Pick<ObjectMeta, "annotations"> };
 
 function evaluatePod(
   rules: PodSecurityRules,

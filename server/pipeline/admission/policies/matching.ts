@@ -3,9 +3,10 @@
  * pkg/admission/plugin/policy/{matching/matching.go,generic/plugin.go}.
  */
 import type { Kind } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
+import { NAMESPACES } from "../../../../api/kinds/resources.js";
 import type { DecisionServices } from "../../types.js";
-import { lookupObject, NAMESPACES } from "../lookup.js";
+import { lookupObject } from "../lookup.js";
 import type { AdmissionAttributes } from "../types.js";
 import { matchesSelectors, matchRules, toWebhookRequest, type WebhookRequest } from "../webhooks/matching.js";
 import type { MatchConstraints } from "./policies.js";
@@ -48,7 +49,7 @@ export function matchConstraints(
 export function getRequestNamespace(
   { attributes, subject }: WebhookRequest,
   services: DecisionServices,
-): KubeObject | undefined {
+): ApiObject | undefined {
   const { kind, type = kind } = attributes;
   if (subject.namespace === "" || (type.kind === "Namespace" && type.group === "")) return undefined;
   return lookupObject(services, NAMESPACES, subject.namespace);

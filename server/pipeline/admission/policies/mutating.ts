@@ -3,7 +3,7 @@ import { mutatingAdmissionPolicy } from "../../../../api/kinds/admissionregistra
 import { MutationError, Mutator } from "../../../../api/kinds/admissionregistration/mutatingadmissionpolicy/mutator.js";
 import { mutatingAdmissionPolicyBinding } from "../../../../api/kinds/admissionregistration/mutatingadmissionpolicybinding/index.js";
 import type { Kind } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import type { MutatingAdmissionPolicySpec } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
 import type { Store } from "../../../../storage/store.js";
 import { ApiError } from "../../../errors.js";
@@ -49,7 +49,7 @@ interface Invocation {
   readonly policy: MutatingPolicy;
   readonly binding: PolicyBinding;
   readonly form: Kind;
-  readonly param: KubeObject | undefined;
+  readonly param: ApiObject | undefined;
 }
 
 /** One round of policies for one request. */

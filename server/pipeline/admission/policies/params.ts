@@ -4,7 +4,7 @@
  */
 import type { Kind } from "../../../../api/kinds/kind.js";
 import { labelSelectorAsSelector } from "../../../../api/kinds/labels.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import type { ParamKind, ParamRef } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
 import type { DecisionServices } from "../../types.js";
 import { lookupObject, lookupObjects } from "../lookup.js";
@@ -30,7 +30,7 @@ export function collectParams(
   ref: ParamRef | undefined,
   namespace: string,
   services: DecisionServices,
-): readonly (KubeObject | undefined)[] {
+): readonly (ApiObject | undefined)[] {
   if (!kind || !ref) return [undefined];
   if (!kind.namespaced && ref.namespace)
     throw new PolicyConfigError("paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
@@ -50,7 +50,7 @@ function find(
   { name, selector }: ParamRef,
   namespace: string,
   services: DecisionServices,
-): readonly KubeObject[] {
+): readonly ApiObject[] {
   if (name) {
     const param = lookupObject(services, kind, name, namespace);
     return param ? [param] : [];

@@ -7,7 +7,7 @@ import {
   type PolicyPatch,
 } from "../../../../api/kinds/admissionregistration/mutatingadmissionpolicy/mutator.js";
 import { apiVersionOf } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import { decodeLoosely, decodeValue } from "../../../codec/decode.js";
 import { DecodeError } from "../../../codec/errors.js";
 import { internalError } from "../../../errors.js";
@@ -27,9 +27,9 @@ type Operations = Extract<PolicyPatch, { operations: unknown }>["operations"];
 export function applyPolicyPatch(
   patch: PolicyPatch,
   type: ObjectType,
-  object: KubeObject,
+  object: ApiObject,
   services: DecisionServices,
-): KubeObject {
+): ApiObject {
   const next = canonicalize(
     type,
     "operations" in patch
@@ -43,9 +43,9 @@ export function applyPolicyPatch(
 function applyMutation(
   configuration: Readonly<Record<string, unknown>>,
   type: ObjectType,
-  object: KubeObject,
+  object: ApiObject,
   { kinds }: DecisionServices,
-): KubeObject {
+): ApiObject {
   const { group, version, kind, schema } = type;
   const fault = (why: string): MutationError => new MutationError(`error applying patch: ${why}`);
   // OpenAPI has no types that are only subresources of another group
@@ -62,8 +62,8 @@ function applyMutation(
   }
 }
 
-function applyPatchOperations(operations: Operations, type: ObjectType, object: KubeObject): KubeObject {
-  let next: KubeObject;
+function applyPatchOperations(operations: Operations, type: ObjectType, object: ApiObject): ApiObject {
+  let next: ApiObject;
   try {
     next = applyOperations(object, operations);
   } catch (error) {

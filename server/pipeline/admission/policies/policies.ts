@@ -3,7 +3,13 @@
  * pkg/admission/plugin/policy/generic/policy_source.go.
  */
 import { type Kind, storagePrefix } from "../../../../api/kinds/kind.js";
-import type { MatchResources, ParamKind, ParamRef } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
+import type {
+  MatchResources,
+  ParamKind,
+  ParamRef,
+  ValidatingAdmissionPolicyBindingSpec,
+} from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
 import type { KeyValue, Store } from "../../../../storage/store.js";
 import { decodeEntry } from "../../objects.js";
 import { cacheUntilChange } from "../cache.js";
@@ -60,13 +66,13 @@ const definitions = new WeakMap<KeyValue, unknown>();
 
 function compilePolicy<S extends PolicySpec, E>(
   entry: KeyValue,
-  kind: Kind,
+  kind: Kind<ApiObject & { spec: S }>,
   compile: (spec: S) => E,
 ): PolicyDefinition<S, E> {
   const known = definitions.get(entry) as PolicyDefinition<S, E> | undefined;
   if (known) return known;
   const { metadata, spec } = decodeEntry(entry, kind);
-  const made = new PolicyDefinition(metadata.name ?? "", (spec ?? {}) as S, compile);
+  const made = new PolicyDefinition(metadata.name ?? "", spec, compile);
   definitions.set(entry, made);
   return made;
 }
@@ -74,15 +80,15 @@ function compilePolicy<S extends PolicySpec, E>(
 /** Policies without bindings have no effect. Upstream has no order for policies; here they are sorted by name. */
 export function createPolicySource<S extends PolicySpec, E>(
   store: Store,
-  kind: Kind,
-  bindingKind: Kind,
+  kind: Kind<ApiObject & { spec: S }>,
+  bindingKind: Kind<ApiObject & { spec: Partial<ValidatingAdmissionPolicyBindingSpec> }>,
   compile: (spec: S) => E,
 ): () => readonly AdmissionPolicy<S, E>[] {
   return cacheUntilChange(store, [kind, bindingKind], () => {
     const bindings = new Map<string, PolicyBinding[]>();
     for (const entry of store.list(storagePrefix(bindingKind)).entries) {
       const { metadata, spec = {} } = decodeEntry(entry, bindingKind);
-      const { policyName, matchResources, paramRef, validationActions = [] } = spec;
+      const { policyName = "", matchResources, paramRef, validationActions = [] } = spec;
       const binding = {
         name: metadata.name ?? "",
         constraints: matchResources && new MatchConstraints(matchResources),

@@ -7,7 +7,7 @@ import {
 } from "../../../../api/kinds/admissionregistration/validatingadmissionpolicy/validator.js";
 import { validatingAdmissionPolicyBinding } from "../../../../api/kinds/admissionregistration/validatingadmissionpolicybinding/index.js";
 import type { Kind } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import type { ValidatingAdmissionPolicySpec } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
 import { goJson } from "../../../../api/machinery/go-json.js";
 import type { Store } from "../../../../storage/store.js";
@@ -114,7 +114,7 @@ class ValidatingPolicyDispatch {
     }
   }
 
-  #judge(validator: PolicyValidator, form: Kind, param: KubeObject | undefined): PolicyResult {
+  #judge(validator: PolicyValidator, form: Kind, param: ApiObject | undefined): PolicyResult {
     const told = this.#toldAs(webhookObjectType(this.asked.attributes, form));
     return validator.judge(
       createExpressionScope(told, form, () => getRequestNamespace(this.asked, this.services), param),

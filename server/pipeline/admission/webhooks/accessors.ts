@@ -3,6 +3,7 @@
  * pkg/admission/configuration/{mutating,validating}_webhook_manager.go.
  */
 import { MatchConditions } from "../../../../api/kinds/admissionregistration/conditions.js";
+import type { WebhookConfiguration } from "../../../../api/kinds/admissionregistration/types.js";
 import type { Webhook } from "../../../../api/kinds/admissionregistration/webhooks.js";
 import { type Kind, storagePrefix } from "../../../../api/kinds/kind.js";
 import type { Store } from "../../../../storage/store.js";
@@ -41,7 +42,7 @@ export class WebhookAccessor extends WebhookSelectors {
 }
 
 /** The webhooks in all configurations of a kind. */
-export function createWebhookSource(store: Store, kind: Kind): () => readonly WebhookAccessor[] {
+export function createWebhookSource(store: Store, kind: Kind<WebhookConfiguration>): () => readonly WebhookAccessor[] {
   return cacheUntilChange(store, [kind], () =>
     store.list(storagePrefix(kind)).entries.flatMap((entry) => {
       const { metadata, webhooks } = decodeEntry(entry, kind);

@@ -12,7 +12,7 @@ import {
   verdictOf,
 } from "../../../../api/kinds/admissionregistration/review.js";
 import { apiVersionOf, type Kind } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import { knownReviewVersion, type ReviewVersion, validateReviewType } from "../../../../api/kinds/reviews.js";
 import { builtIn } from "../../../../api/kinds/schema/schema.js";
 import { quote } from "../../../../api/machinery/field.js";
@@ -53,11 +53,11 @@ const REVIEW = builtIn("io.k8s.api.admission.v1.AdmissionReview");
 /** A type and the objects of a request in it. */
 export interface VersionedAttributes {
   readonly type: ObjectType;
-  readonly object: KubeObject | undefined;
-  readonly old: KubeObject | undefined;
+  readonly object: ApiObject | undefined;
+  readonly old: ApiObject | undefined;
 }
 
-const serializeObject = ({ schema }: ObjectType, object: KubeObject | undefined): string | undefined =>
+const serializeObject = ({ schema }: ObjectType, object: ApiObject | undefined): string | undefined =>
   object && storedText(schema.builtIn ? object : withSortedKeys(object));
 
 /** The options of a request, as upstream has them: those of a patch are an update's, or a create's. */
@@ -171,7 +171,7 @@ async function decodeReview(text: string, version: ReviewVersion): Promise<Revie
   const fault = validateReviewType(value, ADMISSION_GROUP, "AdmissionReview", version);
   if (fault !== undefined) throw new WebhookError(fault);
   try {
-    return decodeLoosely(REVIEW, value) as Reviewed;
+    return decodeLoosely(REVIEW, value);
   } catch (error) {
     throw error instanceof DecodeError ? new WebhookError(error.message) : error;
   }

@@ -13,11 +13,11 @@ export function webhookDeniedError(webhook: string, result: Given = {}): ApiErro
   const status: Status = {
     kind: "Status",
     apiVersion: "v1",
-    metadata: (metadata ?? {}) as Status["metadata"],
+    metadata: metadata ?? {},
     status: (outcome && outcome !== "Success" ? outcome : "Failure") as Status["status"],
     message: message || reason ? `${denied}: ${message || reason}` : `${denied} without explanation`,
     ...(reason ? { reason } : {}),
-    ...(details ? { details: details as Status["details"] } : {}),
+    ...(details ? { details: details } : {}),
     code: Math.max(code, 400),
   };
   return new ApiError(status);

@@ -5,7 +5,8 @@
 import { type AdmissionSubject, isExempt, matchesRule } from "../../../../api/kinds/admissionregistration/matching.js";
 import { apiVersionOf, type Kind, storedKind } from "../../../../api/kinds/kind.js";
 import { labelSelectorAsSelector, type Selector, SelectorError } from "../../../../api/kinds/labels.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
+import { NAMESPACES } from "../../../../api/kinds/resources.js";
 import type {
   MatchResources,
   NamedRuleWithOperations as Rule,
@@ -13,7 +14,7 @@ import type {
 import { ApiError, internalError, notFound } from "../../../errors.js";
 import { hasSubresource } from "../../strategy.js";
 import type { DecisionServices } from "../../types.js";
-import { lookupObject, NAMESPACES } from "../lookup.js";
+import { lookupObject } from "../lookup.js";
 import type { AdmissionAttributes } from "../types.js";
 import type { WebhookAccessor } from "./accessors.js";
 
@@ -105,7 +106,7 @@ function matchSelector(
 function matchesNamespaceSelector(
   selectors: WebhookSelectors,
   { attributes, subject }: WebhookRequest,
-  object: KubeObject | undefined,
+  object: ApiObject | undefined,
   services: DecisionServices,
 ): boolean | ApiError {
   const { resource, namespace, operation, subresource } = subject;
@@ -127,8 +128,8 @@ function matchesNamespaceSelector(
 /** Source: predicates/object. Options of a connection have no labels. */
 const matchesObjectSelector = (
   selectors: WebhookSelectors,
-  object: KubeObject | undefined,
-  old: KubeObject | undefined,
+  object: ApiObject | undefined,
+  old: ApiObject | undefined,
 ): boolean | ApiError =>
   matchSelector(
     () => selectors.objects,
@@ -140,7 +141,7 @@ const matchesObjectSelector = (
 export function matchesSelectors(
   selectors: WebhookSelectors,
   webhookRequest: WebhookRequest,
-  object: KubeObject | undefined,
+  object: ApiObject | undefined,
   services: DecisionServices,
 ): boolean {
   const answers = [
@@ -159,7 +160,7 @@ export function matchesSelectors(
 export function matchWebhook(
   hook: WebhookAccessor,
   webhookRequest: WebhookRequest,
-  object: KubeObject | undefined,
+  object: ApiObject | undefined,
   services: DecisionServices,
 ): Kind | undefined {
   const form = matchRules(hook.webhook.rules ?? [], hook.webhook.matchPolicy, webhookRequest, services);

@@ -5,7 +5,7 @@
 import type { AdmissionVerdict } from "../../../../api/kinds/admissionregistration/review.js";
 import { isObject, jsonKind } from "../../../../api/kinds/go-fmt.js";
 import { apiVersionOf } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import { schemaOfKind } from "../../../../api/kinds/schema/index.js";
 import { expectedMessage } from "../../../../api/machinery/engine-errors.js";
 import { quote } from "../../../../api/machinery/field.js";
@@ -23,7 +23,7 @@ import { type VersionedAttributes, WebhookCallError } from "./call.js";
 type JsonPatchOperation = Readonly<Record<string, unknown>>;
 
 interface WebhookPatchResult {
-  readonly object: KubeObject;
+  readonly object: ApiObject;
   readonly operations: readonly (JsonPatchOperation | null)[];
   /** Whether the object differs after the patch. */
   readonly isChanged: boolean;
@@ -49,7 +49,7 @@ function decodePatch(text: string): readonly (JsonPatchOperation | null)[] {
 }
 
 /** Refuses a patch that changes the type of the object. A missing apiVersion or kind keeps its value. */
-export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: KubeObject): void {
+export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiObject): void {
   if (!type.schema.builtIn) {
     if (!kind || !apiVersion)
       throw internalError(`Object 'Kind' is missing in '${goJson(withSortedKeys({ apiVersion, kind, ...rest }))}'`);

@@ -50,9 +50,7 @@ export function validatingWebhooks(store: Store, caller: WebhookCaller): Admissi
       const outcomes = services.callExternal(
         concerned.map(({ hook, question }) => callWebhook(hook, question, ctx, caller)),
       );
-      const refusals = outcomes.map((outcome, i) =>
-        outcomeToError(concerned[i]?.hook as WebhookAccessor, outcome, i, ctx),
-      );
+      const refusals = outcomes.map((outcome, i) => outcomeToError(concerned[i]?.hook, outcome, i, ctx));
       for (const refusal of refusals) if (refusal) throw refusal;
     },
   };

@@ -2,7 +2,8 @@
  * Converts the objects of a request to the versions that webhooks want. Source: apiserver pkg/admission/conversion.go.
  */
 import { apiVersionOf, convert, isConvertedOutside, type Kind } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
+import { overwriteObject } from "../../../../api/kinds/object.js";
 import { ApiError, internalError } from "../../../errors.js";
 import { canonicalize, copyToEdit } from "../../objects.js";
 import { validateManagedFields } from "../../patch/apply/index.js";
@@ -12,7 +13,7 @@ import type { AdmissionAttributes, ObjectType } from "../types.js";
 import { isSameType, type VersionedAttributes } from "./call.js";
 
 /** An object in another version of its kind. A failure is an internal error. */
-function convertForWebhook(services: DecisionServices, object: KubeObject, from: Kind, to: Kind): KubeObject {
+function convertForWebhook(services: DecisionServices, object: ApiObject, from: Kind, to: Kind): ApiObject {
   if (from.schema.builtIn) return canonicalize(to, convert(object, from, to));
   if (!isConvertedOutside(from)) return { ...object, apiVersion: apiVersionOf(to) };
   try {
@@ -34,7 +35,7 @@ export function toVersionedAttributes(
   { kind, type: own = kind, object, old }: AdmissionAttributes,
   type: ObjectType,
 ): VersionedAttributes {
-  const inType = (one: KubeObject | undefined): KubeObject | undefined =>
+  const inType = (one: ApiObject | undefined): ApiObject | undefined =>
     one && (isSameType(own, type) ? canonicalize(type, one) : convertForWebhook(services, one, kind, type as Kind));
   return { type, object: inType(object), old: inType(old) };
 }
@@ -69,7 +70,7 @@ export class VersionedAccessor {
   }
 
   /** The object with all changes so far. */
-  get object(): KubeObject | undefined {
+  get object(): ApiObject | undefined {
     return this.#shown?.object ?? this.attributes.object;
   }
 
@@ -81,7 +82,7 @@ export class VersionedAccessor {
     return this.#shown;
   }
 
-  change(object: KubeObject): void {
+  change(object: ApiObject): void {
     if (this.#shown) this.#shown = { ...this.#shown, object };
     this.#isChanged = true;
     this.hasExactTimes = false;
@@ -96,7 +97,10 @@ export class VersionedAccessor {
     if (!this.#isChanged || !object || !this.#shown?.object) return;
     const { type, object: changed } = this.#shown;
     const { managedFields } = object.metadata;
-    replace(object, isSameType(own, type) ? changed : convertForWebhook(this.services, changed, type as Kind, kind));
+    overwriteObject(
+      object,
+      isSameType(own, type) ? changed : convertForWebhook(this.services, changed, type as Kind, kind),
+    );
     this.#isChanged = false;
     const fault = validateManagedFields(object.metadata.managedFields);
     if (fault === undefined) return;
@@ -105,9 +109,4 @@ export class VersionedAccessor {
       `.metadata.managedFields was in an invalid state after admission; this could be caused by ${CAUSE}; please fix your requests: ${fault}`,
     );
   }
-}
-
-function replace(object: KubeObject, content: KubeObject): void {
-  for (const key of Object.keys(object)) if (!(key in content)) delete object[key];
-  Object.assign(object, content);
 }

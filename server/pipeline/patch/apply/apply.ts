@@ -4,7 +4,7 @@
  */
 
 import { isObject } from "../../../../api/kinds/go-fmt.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import { valueAt, withoutFields } from "../../../../api/kinds/releases/fields.js";
 import { NEWEST, type Release } from "../../../../api/kinds/releases/index.js";
 import { bareName } from "../../../../api/kinds/schema/index.js";
@@ -43,7 +43,7 @@ import { formatTypeErrors, toFieldSet, validate } from "./walks.js";
 
 export interface ApplyContext extends WriteContext {
   /** The applied configuration as decoded, without defaults. */
-  readonly patchObject: KubeObject;
+  readonly patchObject: ApiObject;
   readonly force?: boolean;
   /** The version of Kubernetes, which may not know all fields. Absent: the newest. */
   readonly release?: Release;
@@ -51,7 +51,7 @@ export interface ApplyContext extends WriteContext {
 
 export interface ServerSideApplyResult {
   /** The object that is then defaulted, admitted, validated and stored. */
-  readonly object: KubeObject;
+  readonly object: ApiObject;
   /** Whether it differs from the live object, apart from times in managedFields. */
   readonly changed: boolean;
   /** Whether the configuration changed a field. */
@@ -69,7 +69,7 @@ function gvkText(object: { apiVersion?: unknown; kind?: unknown }): string {
   return `${apiVersion.includes("/") ? apiVersion : `/${apiVersion}`}, Kind=${kind}`;
 }
 
-const describeObject = (object: KubeObject): string =>
+const describeObject = (object: ApiObject): string =>
   `${stringOrEmpty(object.metadata?.namespace)}/${stringOrEmpty(object.metadata?.name)}; ${gvkText(object)}`;
 const stringOrEmpty = (value: unknown): string => (typeof value === "string" ? value : "");
 
@@ -86,7 +86,7 @@ export function apply(context: ApplyContext): ServerSideApplyResult {
   if (gvkText(patchObject) !== gvkText({ apiVersion: context.apiVersion, kind }))
     throw badRequest(`invalid object type: ${gvkText(patchObject)}`);
   const state = start(context, type, kind);
-  let result: KubeObject | undefined;
+  let result: ApiObject | undefined;
   try {
     result = attempt(context, type, state, context.force === true);
   } catch (error) {
@@ -104,13 +104,13 @@ export function apply(context: ApplyContext): ServerSideApplyResult {
 }
 
 interface ApplyState {
-  readonly live: KubeObject;
+  readonly live: ApiObject;
   managed: ManagedFields;
 }
 
 /** The live object in its struct's form, and its managers; an object without managers gets one that owns all fields. */
 function start(context: ApplyContext, type: MergeType, kind: string): ApplyState {
-  const seen = (object: KubeObject): KubeObject => (type.go ? (goView(type, object) as KubeObject) : object);
+  const seen = (object: ApiObject): ApiObject => (type.go ? (goView(type, object) as ApiObject) : object);
   const live = seen(context.live ?? createEmptyObject(context.apiVersion, kind));
   let managed: ManagedFields;
   try {
@@ -140,7 +140,7 @@ function start(context: ApplyContext, type: MergeType, kind: string): ApplyState
  * Whether there is a list of objects; other values are reported later, by the type. Source:
  * Unstructured.GetManagedFields.
  */
-function hasManagedFields({ metadata }: KubeObject): boolean {
+function hasManagedFields({ metadata }: ApiObject): boolean {
   const entries: unknown = metadata?.managedFields;
   return Array.isArray(entries) && entries.every(isObject);
 }
@@ -161,7 +161,7 @@ function unknownFieldPredicate({
  * Merges the configuration and updates ownership once. Returns undefined when the object does not change. If it fails,
  * `state.managed` is unchanged.
  */
-function attempt(context: ApplyContext, type: MergeType, state: ApplyState, force: boolean): KubeObject | undefined {
+function attempt(context: ApplyContext, type: MergeType, state: ApplyState, force: boolean): ApiObject | undefined {
   const { patchObject, apiVersion } = context;
   if (hasManagedFields(patchObject)) throw badRequest("metadata.managedFields must be nil");
   const plain = withoutViews(type);
@@ -186,7 +186,7 @@ function attempt(context: ApplyContext, type: MergeType, state: ApplyState, forc
     type.go || ![...managed.values()].some((each) => each.apiVersion !== apiVersion)
       ? undefined
       : createManagerConverter(context);
-  let next: KubeObject | undefined;
+  let next: ApiObject | undefined;
   try {
     next = applyConfiguration({
       type: plain,
@@ -198,15 +198,10 @@ function attempt(context: ApplyContext, type: MergeType, state: ApplyState, forc
       subresource,
       filter: createFieldFilter(context),
       other: (version, from, to) =>
-        otherVersions(
-          context,
-          from as KubeObject,
-          to as KubeObject,
-          compare(plain, from, to, isManagedFields),
-        )(version),
+        otherVersions(context, from as ApiObject, to as ApiObject, compare(plain, from, to, isManagedFields))(version),
       force,
-      pruneAcross: to && ((merged, now, last) => pruneAcrossVersions(merged as KubeObject, now, last, apiVersion, to)),
-    }) as KubeObject | undefined;
+      pruneAcross: to && ((merged, now, last) => pruneAcrossVersions(merged as ApiObject, now, last, apiVersion, to)),
+    }) as ApiObject | undefined;
   } catch (error) {
     if (error instanceof VersionConversionError) throw bareError(error.message);
     if (error instanceof MergeError) throw bareError(`failed to merge config: ${formatTypeErrors(error.findings)}`);
@@ -228,7 +223,7 @@ function finish(
   context: ApplyContext,
   _type: MergeType,
   state: ApplyState,
-  result: KubeObject | undefined,
+  result: ApiObject | undefined,
 ): ServerSideApplyResult {
   const before = context.live?.metadata?.managedFields;
   let object = result ?? context.live ?? state.live;
@@ -252,12 +247,12 @@ function equalIgnoringTimestamps(a: readonly object[] | undefined, b: readonly o
  * The fields of the last-applied annotation whose values have not changed; undefined when the annotation is missing or
  * unusable.
  */
-function ownedByLastApplied(type: MergeType, live: KubeObject, apiVersion: string): FieldSet | undefined {
+function ownedByLastApplied(type: MergeType, live: ApiObject, apiVersion: string): FieldSet | undefined {
   const text = live.metadata?.annotations?.[LAST_APPLIED];
   if (!text) return undefined;
-  let last: KubeObject;
+  let last: ApiObject;
   try {
-    last = parseJson(text) as KubeObject;
+    last = parseJson(text) as ApiObject;
   } catch {
     return undefined;
   }
@@ -271,7 +266,7 @@ function ownedByLastApplied(type: MergeType, live: KubeObject, apiVersion: strin
 /**
  * Updates kubectl's annotation with the applied configuration, or removes it if the annotations would become too large.
  */
-function withLastApplied(object: KubeObject, applied: KubeObject): KubeObject {
+function withLastApplied(object: ApiObject, applied: ApiObject): ApiObject {
   const config = { ...applied, metadata: { ...applied.metadata } };
   if (config.metadata.annotations) {
     const { [LAST_APPLIED]: _, ...rest } = config.metadata.annotations;

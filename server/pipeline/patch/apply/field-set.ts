@@ -5,7 +5,7 @@
  * structured-merge-diff fieldpath/set.go.
  */
 import { parseJson } from "../../../codec/json.js";
-import type { MapType, MergeType } from "./types.js";
+import type { MergeType } from "./types.js";
 
 export interface FieldSet {
   readonly members: ReadonlySet<string>;
@@ -47,8 +47,8 @@ export class FieldSetBuilder implements MutableFieldSet {
     const last = path.length - 1;
     if (last < 0) return;
     let at: MutableFieldSet = this;
-    for (let i = 0; i < last; i++) at = descend(at, path[i] as string);
-    addMember(at, path[last] as string);
+    for (let i = 0; i < last; i++) at = descend(at, path[i]);
+    addMember(at, path[last]);
   }
 
   /** Adds all of these elements directly below a path. */
@@ -76,10 +76,10 @@ export function isEmpty(set: FieldSet): boolean {
 export function has(set: FieldSet, path: FieldSetPath): boolean {
   let at: FieldSet | undefined = set;
   for (let i = 0; i < path.length - 1; i++) {
-    at = at.children.get(path[i] as string);
+    at = at.children.get(path[i]);
     if (!at) return false;
   }
-  return path.length > 0 && at.members.has(path[path.length - 1] as string);
+  return path.length > 0 && at.members.has(path[path.length - 1]);
 }
 
 /** The part below one path element; EMPTY when there is none. */
@@ -199,7 +199,7 @@ export function ensureNamedFields(set: FieldSet, type: MergeType | undefined): F
     if (pe.startsWith("f:") && type?.map) {
       const field = type.map.fields.get(pe.slice(2));
       if (field) members.add(pe);
-      inner = field?.type ?? (type.map as MapType).of;
+      inner = field?.type ?? type.map.of;
     } else if (pe.startsWith("k:")) {
       inner = type?.list?.of;
     }
@@ -253,7 +253,7 @@ export function keyFields(element: string): KeyFields {
   if (known) return known;
   // most have one key with a simple string
   const simple = /^k:\{"(\w+)":"([^"\\]*)"\}$/.exec(element);
-  if (simple) return [[simple[1] as string, simple[2]]];
+  if (simple) return [[simple[1], simple[2]]];
   const fields = parseJson(element.slice(2));
   if (typeof fields !== "object" || fields === null || Array.isArray(fields))
     throw new Error(`expect { or n in ${element}`);
@@ -271,7 +271,7 @@ interface RankedElement {
 }
 
 function rankElement(element: string): RankedElement {
-  const kind = element[0] as string;
+  const kind = element[0];
   const rest = element.slice(2);
   const value =
     kind === "k" ? keyFields(element) : kind === "v" ? parseJson(rest) : kind === "i" ? Number(rest) : element;
@@ -280,8 +280,8 @@ function rankElement(element: string): RankedElement {
 
 function compareKeys(left: KeyFields, right: KeyFields): number {
   for (let i = 0; i < left.length && i < right.length; i++) {
-    const [ln, lv] = left[i] as readonly [string, unknown];
-    const [rn, rv] = right[i] as readonly [string, unknown];
+    const [ln, lv] = left[i];
+    const [rn, rv] = right[i];
     if (ln !== rn) return ln < rn ? -1 : 1;
     const c = compareValues(lv, rv);
     if (c !== 0) return c;
@@ -309,15 +309,14 @@ const F = 0x66;
 /** Sorts in place; fast for sorted elements, because most are. */
 export function sortElements(elements: string[]): string[] {
   if (elements.every((element) => element.charCodeAt(0) === F)) {
-    for (let i = 1; i < elements.length; i++)
-      if ((elements[i - 1] as string) > (elements[i] as string)) return elements.sort();
+    for (let i = 1; i < elements.length; i++) if (elements[i - 1] > elements[i]) return elements.sort();
     return elements;
   }
   const sorted = elements.map(rankElement);
   for (let i = 1; i < sorted.length; i++) {
-    if (compareRanked(sorted[i - 1] as RankedElement, sorted[i] as RankedElement) <= 0) continue;
+    if (compareRanked(sorted[i - 1], sorted[i]) <= 0) continue;
     sorted.sort(compareRanked);
-    for (let at = 0; at < sorted.length; at++) elements[at] = (sorted[at] as RankedElement).element;
+    for (let at = 0; at < sorted.length; at++) elements[at] = sorted[at].element;
     break;
   }
   return elements;

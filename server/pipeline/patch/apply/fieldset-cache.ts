@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
 import { jsonText, NumberText, RawText } from "../../../../api/machinery/exact.js";
 import { equal, type FieldSet, union } from "./field-set.js";
@@ -49,7 +49,7 @@ function shapeKey(value: unknown): string | undefined {
 export function cachedFieldSet(
   schema: KindSchema,
   subresource: string,
-  object: KubeObject,
+  object: ApiObject,
   make: () => FieldSet,
 ): FieldSet {
   const shape = shapeKey(object);

@@ -27,7 +27,7 @@ export const valueElement = (v: unknown): string => `v:${goJson(v)}`;
 /** `k:{"containerPort":80,"protocol":"TCP"}`; the fields must be sorted by name. */
 export const keyElement = (fields: readonly (readonly [string, unknown])[]): string =>
   fields.length === 1
-    ? `k:{${goJson((fields[0] as readonly [string, unknown])[0])}:${goJson((fields[0] as readonly [string, unknown])[1])}}`
+    ? `k:{${goJson(fields[0][0])}:${goJson(fields[0][1])}}`
     : `k:{${fields.map(([name, v]) => `${goJson(name)}:${goJson(v)}`).join(",")}}`;
 
 // Decoded sets, cached by the identity of the (frozen) fieldsV1 object. The sets are held weakly: fieldsV1 lives as

@@ -4,7 +4,8 @@
  */
 
 import { sameJson } from "../../../../api/kinds/go-fmt.js";
-import type { KubeObject, ManagedFieldsEntry } from "../../../../api/kinds/object.js";
+import type { ApiObject, ManagedFieldsEntry } from "../../../../api/kinds/object.js";
+import type { ObjectMeta } from "../../../../api/kinds/schema/api/meta.v1.js";
 import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
 import { type Comparison, compare } from "./compare.js";
 import { difference, type FieldSet, isEmpty, setOfFields } from "./field-set.js";
@@ -22,7 +23,7 @@ import { checkedConverter, VersionConversionError, type VersionConverter, type V
 export interface WriteContext {
   readonly schema: KindSchema;
   /** The stored object in the request's version; undefined on create. */
-  readonly live: KubeObject | undefined;
+  readonly live: ApiObject | undefined;
   /** The name of the field manager; "" becomes "unknown". */
   readonly manager: string;
   /** "" or absent for the main resource. */
@@ -41,13 +42,13 @@ export interface WriteContext {
    * exist any more, which drops the managers. Without this function, the other versions are those that `isForm` knows,
    * with the same fields.
    */
-  convert?(object: KubeObject, apiVersion: string): VersionedObject | undefined;
+  convert?(object: ApiObject, apiVersion: string): VersionedObject | undefined;
   isForm?(apiVersion: string): boolean;
 }
 
 export interface UpdateContext extends WriteContext {
   /** The object to be stored, decoded and defaulted, before admission and strategy. */
-  readonly next: KubeObject;
+  readonly next: ApiObject;
 }
 
 /** Fields that have no owner. */
@@ -92,8 +93,8 @@ export const wholeSeconds = (iso: string): string => (iso.includes(".") ? iso.re
 /** Comparisons in the versions of other managers, made at the first use. */
 export function otherVersions(
   context: WriteContext,
-  live: KubeObject,
-  next: KubeObject,
+  live: ApiObject,
+  next: ApiObject,
   own: Comparison,
 ): (apiVersion: string) => Comparison | undefined {
   const known = new Map<string, Comparison | undefined>();
@@ -118,8 +119,8 @@ export const createManagerConverter = (context: WriteContext): VersionConverter 
 function compareIn(
   context: WriteContext,
   apiVersion: string,
-  live: KubeObject,
-  next: KubeObject,
+  live: ApiObject,
+  next: ApiObject,
   own: Comparison,
 ): Comparison | undefined {
   const to = createManagerConverter(context);
@@ -134,7 +135,7 @@ export const isManagedFields = (path: readonly string[]): boolean =>
   path.length === 2 && path[1] === "f:managedFields" && path[0] === "f:metadata";
 
 /** Stands for an object that does not exist yet. */
-export const createEmptyObject = (apiVersion: string, kind: string | undefined): KubeObject => ({
+export const createEmptyObject = (apiVersion: string, kind: string | undefined): ApiObject => ({
   apiVersion,
   kind,
   metadata: {},
@@ -169,9 +170,9 @@ function startingManagers(context: UpdateContext): ManagedFields {
 }
 
 /** The object with these managedFields; the object and its metadata are copied. */
-export function withManagedFields(object: KubeObject, entries: ManagedFieldsEntry[] | undefined): KubeObject {
+export function withManagedFields<T extends ApiObject>(object: T, entries: ManagedFieldsEntry[] | undefined): T {
   if (object.metadata && entries === object.metadata.managedFields) return object;
-  const { managedFields: _, ...metadata }: KubeObject["metadata"] = object.metadata ?? {};
+  const { managedFields: _, ...metadata }: ObjectMeta = object.metadata ?? {};
   return { ...object, metadata: entries ? Object.assign(metadata, { managedFields: entries }) : metadata };
 }
 
@@ -183,7 +184,7 @@ export function withManagedFields(object: KubeObject, entries: ManagedFieldsEntr
 export function reconcileManaged(
   context: WriteContext,
   type: MergeType,
-  live: KubeObject,
+  live: ApiObject,
   managed: ManagedFields,
 ): void {
   if (type.go) return;
@@ -202,8 +203,8 @@ export function reconcileManaged(
 export function trackUpdate(
   context: WriteContext,
   type: MergeType,
-  live: KubeObject,
-  next: KubeObject,
+  live: ApiObject,
+  next: ApiObject,
   managed: ManagedFields,
 ): void {
   const filter = createFieldFilter(context);
@@ -246,7 +247,7 @@ export function trackUpdate(
  * managedFields if the fields cannot be determined, as upstream. Call it before mutating admission and the strategy, so
  * that their changes have no owner. Arguments are not modified.
  */
-export function updateManagedFields(context: UpdateContext): KubeObject {
+export function updateManagedFields<T extends ApiObject>(context: UpdateContext & { readonly next: T }): T {
   const { next } = context;
   const managed = startingManagers(context);
   // an object without managers gets none until a client applies to it; a new object always gets one
@@ -282,14 +283,14 @@ export function sameEntries(
  * counts as unchanged. Call it on the final object, directly before the comparison that skips unchanged writes. Source:
  * handlers/fieldmanager/equality.go IgnoreManagedFieldsTimestampsTransformer.
  */
-export function ignoreTimestamps(live: KubeObject, next: KubeObject): KubeObject {
+export function ignoreTimestamps(live: ApiObject, next: ApiObject): ApiObject {
   const before = live.metadata?.managedFields;
   const after = next.metadata?.managedFields;
   if (before === after || !before?.length || before.length !== after?.length) return next;
   let moved = false;
   for (let i = 0; i < after.length; i++) {
-    const { time: was, ...old } = before[i] as ManagedFieldsEntry;
-    const { time: is, ...now } = after[i] as ManagedFieldsEntry;
+    const { time: was, ...old } = before[i];
+    const { time: is, ...now } = after[i];
     if (was !== is) moved = true;
     if (!sameJson(old, now)) return next;
   }

@@ -3,7 +3,7 @@
  * ApplyStructuredMergeDiff.
  */
 import { isObject } from "../../../../api/kinds/go-fmt.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
 import { getMergeType } from "./from-schema.js";
 import { MergeError, merge } from "./merge.js";
@@ -31,9 +31,9 @@ function findAtomicPaths(type: MergeType | undefined, value: unknown, path: stri
 /** Merges a configuration into an object. Throws Unfit. */
 export function mergeConfiguration(
   schema: KindSchema,
-  object: KubeObject,
+  object: ApiObject,
   configuration: Readonly<Record<string, unknown>>,
-): KubeObject {
+): ApiObject {
   const type = getMergeType(schema);
   const plain = withoutViews(type);
   const findings = validate(plain, configuration, false);
@@ -45,7 +45,7 @@ export function mergeConfiguration(
       `invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${whole.join(", ")}`,
     );
   try {
-    return merge(plain, type.go ? goView(type, object) : object, configuration) as KubeObject;
+    return merge(plain, type.go ? goView(type, object) : object, configuration) as ApiObject;
   } catch (error) {
     throw error instanceof MergeError
       ? new ApplyConfigurationError(`failed to merge patch: ${formatTypeErrors(error.findings)}`)

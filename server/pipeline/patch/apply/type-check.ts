@@ -1,7 +1,7 @@
 /** Checks whether stored objects fit their types, before their fields are named. */
 
 import { isObject } from "../../../../api/kinds/go-fmt.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import { getOwnValue } from "../../../codec/specials.js";
 import type { ListType, MapType, MergeScalar, MergeType } from "./types.js";
 import { fieldType, formOf, goView } from "./values.js";
@@ -62,9 +62,7 @@ function matchesType(type: MergeType, v: unknown): boolean {
       const { atomic, keys, of } = type.list as ListType;
       const isTold = (item: unknown): boolean =>
         atomic ||
-        (keys.length > 0
-          ? isObject(item) && getOwnValue(item, keys[0] as string) !== undefined
-          : typeof item !== "object");
+        (keys.length > 0 ? isObject(item) && getOwnValue(item, keys[0]) !== undefined : typeof item !== "object");
       return Array.isArray(v) && v.every((item) => isTold(item) && matchesType(of, item));
     }
     case "map": {
@@ -85,7 +83,7 @@ function matchesType(type: MergeType, v: unknown): boolean {
  * The parts of an object that do not fit its type; duplicates are allowed. The metadata of custom objects is a Go
  * struct, so it always fits.
  */
-export function findTypeMismatches(type: MergeType, object: KubeObject): TypeValidationError[] {
+export function findTypeMismatches(type: MergeType, object: ApiObject): TypeValidationError[] {
   if (!type.go) {
     const judged = { ...object, metadata: undefined };
     return matchesType(type, judged) ? [] : validate(type, judged, true);

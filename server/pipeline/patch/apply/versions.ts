@@ -2,7 +2,7 @@
  * Converts objects to the versions of other managers. Source: managedfields/internal/versionconverter.go,
  * structured-merge-diff merge/update.go prune.
  */
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import { ApiError } from "../../../errors.js";
 import { difference, ensureNamedFields, type FieldSet, intersection, isEmpty, union } from "./field-set.js";
 import type { ManagedFields, Manager } from "./managed.js";
@@ -12,7 +12,7 @@ import { formatTypeErrors, removeItems, toFieldSet, validate } from "./walks.js"
 /** An object in another version of its kind. */
 export interface VersionedObject {
   readonly type: MergeType;
-  readonly object: KubeObject;
+  readonly object: ApiObject;
 }
 
 /** An object cannot be converted to another version: it does not fit, or the conversion webhook fails. */
@@ -22,7 +22,7 @@ export class VersionConversionError extends Error {}
  * Converts an object to another version; undefined if that does not exist any more. `what` is upstream's description in
  * errors.
  */
-export type VersionConverter = (object: KubeObject, apiVersion: string, what: string) => VersionedObject | undefined;
+export type VersionConverter = (object: ApiObject, apiVersion: string, what: string) => VersionedObject | undefined;
 
 /** Adds the current step to the text of an error. */
 export function withErrorContext<T>(what: string, run: () => T): T {
@@ -36,7 +36,7 @@ export function withErrorContext<T>(what: string, run: () => T): T {
 
 /** `convert` with a check of the result: only for custom objects, because built-in ones always fit. */
 export const checkedConverter =
-  (convert: (object: KubeObject, apiVersion: string) => VersionedObject | undefined): VersionConverter =>
+  (convert: (object: ApiObject, apiVersion: string) => VersionedObject | undefined): VersionConverter =>
   (object, apiVersion, what) =>
     withErrorContext(what, () => {
       let found: VersionedObject | undefined;
@@ -58,7 +58,7 @@ interface PruneState {
 const fieldsOf = ({ type, object }: VersionedObject): FieldSet => ensureNamedFields(toFieldSet(type, object), type);
 const without = ({ type, object }: VersionedObject, gone: FieldSet): VersionedObject => ({
   type,
-  object: removeItems(type, object, gone) as KubeObject,
+  object: removeItems(type, object, gone) as ApiObject,
 });
 
 /** Restores the fields that the managers of one version own. Source: addBackOwnedItemsForVersion. */
@@ -76,12 +76,12 @@ function addBack(now: PruneState, apiVersion: string, owned: FieldSet, to: Versi
  * with other owners stay, each checked in the owner's version, and so do fields inside that were never applied.
  */
 export function pruneAcrossVersions(
-  merged: KubeObject,
+  merged: ApiObject,
   managed: ManagedFields,
   last: Manager,
   apiVersion: string,
   to: VersionConverter,
-): KubeObject {
+): ApiObject {
   if (isEmpty(last.set)) return merged;
   const start = to(merged, last.apiVersion, "failed to convert merged object to last applied version");
   if (!start) return merged;

@@ -52,7 +52,7 @@ function collectItems(list: ListType, items: readonly unknown[], path: string[],
   const count = new Map<string, number>();
   for (const pe of names) count.set(pe, (count.get(pe) ?? 0) + 1);
   items.forEach((item, i) => {
-    const pe = names[i] as string;
+    const pe = names[i];
     path.push(pe);
     // duplicates are owned as one item, without their fields
     if (count.get(pe) === 1) collect(list.of, item, path, out);
@@ -72,7 +72,7 @@ export interface TypeValidationError {
  */
 export function formatTypeErrors(findings: readonly TypeValidationError[]): string {
   const texts = findings.map((f) => (f.path ? `${f.path}: ${f.message}` : f.message));
-  return texts.length === 1 ? (texts[0] as string) : ["errors:", ...texts.map((t) => `  ${t}`)].join("\n");
+  return texts.length === 1 ? texts[0] : ["errors:", ...texts.map((t) => `  ${t}`)].join("\n");
 }
 
 interface TypeRules {

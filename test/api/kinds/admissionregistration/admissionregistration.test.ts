@@ -7,6 +7,7 @@ import { validatingAdmissionPolicyBinding } from "../../../../api/kinds/admissio
 import { validatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/validatingwebhookconfiguration/index.js";
 import { jsonPathError } from "../../../../api/kinds/validation/jsonpath.js";
 import { prepareForUpdate } from "../../../../server/pipeline/strategy.js";
+import type { Fixture } from "../../../support/fixture.js";
 import { cells, made, onCreate, onUpdate } from "../support.js";
 
 const RULE = { apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] };
@@ -506,7 +507,7 @@ describe("validating admission policies", () => {
   });
 
   it("warn of names that are not for the API", () => {
-    expect(validatingAdmissionPolicy.warnings?.({ metadata: { name: "a.static.k8s.io" } })).toEqual([
+    expect(validatingAdmissionPolicy.warnings?.({ metadata: { name: "a.static.k8s.io" } } as Fixture)).toEqual([
       'metadata.name: names ending with ".static.k8s.io" are reserved for static manifest-based configurations and cannot be managed via the API',
     ]);
   });
@@ -519,8 +520,8 @@ describe("validating admission policies", () => {
     const judge = (fieldRef: string): string[] =>
       status
         .validateUpdate(
-          { metadata: {}, status: { typeChecking: { expressionWarnings: [{ fieldRef, warning: "w" }] } } },
-          { metadata: {} },
+          { metadata: {}, status: { typeChecking: { expressionWarnings: [{ fieldRef, warning: "w" }] } } } as Fixture,
+          { metadata: {} } as Fixture,
         )
         .map((e) => e.message);
     expect(judge("spec.validations[0].expression")).toEqual([]);

@@ -7,18 +7,18 @@ import {
   markedForDeletion,
 } from "../../../../api/kinds/apiextensions/definition/deletion.js";
 import { planStatus } from "../../../../api/kinds/apiextensions/definition/status.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { CustomResourceDefinitionNames } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
+import type { Fixture } from "../../../support/fixture.js";
 import { created, definition, now } from "./definitions.js";
 
-const named = (plural: string, kind: string, rest: Partial<CustomResourceDefinitionNames> = {}): KubeObject =>
+const named = (plural: string, kind: string, rest: Partial<CustomResourceDefinitionNames> = {}): Fixture =>
   created(definition({ names: { plural, kind, ...rest } }));
 /** With the status that it gets beside others. */
-function settled(object: KubeObject, ...others: KubeObject[]): KubeObject {
+function settled(object: Fixture, ...others: Fixture[]): Fixture {
   const status = planStatus(object, () => [object, ...others], now);
   return status ? { ...object, status } : object;
 }
-const conditions = ({ status }: KubeObject): string[] =>
+const conditions = ({ status }: Fixture): string[] =>
   status.conditions.map(
     ({ type, status: is, reason, message }: Record<string, string>) => `${type}=${is} ${reason}: ${message}`,
   );
@@ -98,9 +98,9 @@ describe("the status of a definition", () => {
 });
 
 describe("the end of a definition", () => {
-  const terminating = (object: KubeObject | undefined): string | undefined => object && conditions(object).at(-1);
+  const terminating = (object: Fixture | undefined): string | undefined => object && conditions(object).at(-1);
   const ball = settled(named("balls", "Ball"));
-  const marked = markedForDeletion(ball, now) as KubeObject;
+  const marked = markedForDeletion(ball, now) as Fixture;
 
   it("waits for its objects", () => {
     expect(marked.metadata).toMatchObject({
@@ -116,7 +116,7 @@ describe("the end of a definition", () => {
       true,
       undefined,
     ]);
-    const begun = markDeletionInProgress(marked, now) as KubeObject;
+    const begun = markDeletionInProgress(marked, now) as Fixture;
     expect(terminating(begun)).toBe(
       "Terminating=True InstanceDeletionInProgress: CustomResource deletion is in progress",
     );
@@ -127,7 +127,7 @@ describe("the end of a definition", () => {
     ["its objects are gone", marked, "InstanceDeletionCompleted: removed all instances"],
     [
       "it never had any",
-      markedForDeletion(named("balls", "Ball"), now) as KubeObject,
+      markedForDeletion(named("balls", "Ball"), now) as Fixture,
       "NeverEstablished: resource was never established",
     ],
   ])("comes when %s", (_, object, text) => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { customResourceDefinition as kind } from "../../../../api/kinds/apiextensions/customresourcedefinition/index.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
+import type { Fixture } from "../../../support/fixture.js";
 import { created, definition, errorsOnCreate, errorsOnUpdate, version, withField } from "./definitions.js";
 
 const LABEL =
@@ -14,9 +14,9 @@ const scale = (specReplicasPath: string, statusReplicasPath: string, labelSelect
     scale: { specReplicasPath, statusReplicasPath, ...(labelSelectorPath ? { labelSelectorPath } : {}) },
   },
 });
-const one = (rest: object, schema?: JSONSchemaProps): KubeObject =>
+const one = (rest: object, schema?: JSONSchemaProps): Fixture =>
   definition({ versions: [version("v1", schema, rest)] });
-const webhook = (clientConfig: object, reviews: string[] = ["v1"]): KubeObject =>
+const webhook = (clientConfig: object, reviews: string[] = ["v1"]): Fixture =>
   definition({ conversion: { strategy: "Webhook", webhook: { clientConfig, conversionReviewVersions: reviews } } });
 
 describe("a new definition", () => {
@@ -36,7 +36,7 @@ describe("a new definition", () => {
     expect(kind.warnings?.(withField({ type: "string", format: "date-time" }))).toEqual([]);
   });
 
-  const cases: readonly (readonly [string, KubeObject, ...string[]])[] = [
+  const cases: readonly (readonly [string, Fixture, ...string[]])[] = [
     ["a plain one", definition()],
     ["a name of its own", definition({}, { name: "other" }), 'metadata.name: must be spec.names.plural+"."+spec.group'],
     [
@@ -321,7 +321,7 @@ describe("a field's schema", () => {
 });
 
 describe("a changed definition", () => {
-  const established = (object: KubeObject): KubeObject => {
+  const established = (object: Fixture): Fixture => {
     const stored = created(object);
     return {
       ...stored,
@@ -329,14 +329,14 @@ describe("a changed definition", () => {
       status: { ...stored.status, conditions: [{ type: "Established", status: "True" }] },
     };
   };
-  const changed = (object: KubeObject, edit: (spec: KubeObject["spec"]) => void): KubeObject => {
+  const changed = (object: Fixture, edit: (spec: Fixture["spec"]) => void): Fixture => {
     const copy = structuredClone(object);
     edit(copy.spec);
     return copy;
   };
   const old = established(definition());
 
-  const updates: readonly (readonly [string, (spec: KubeObject["spec"]) => void, ...string[]])[] = [
+  const updates: readonly (readonly [string, (spec: Fixture["spec"]) => void, ...string[]])[] = [
     [
       "keeps scope and kind",
       (spec) => Object.assign(spec, { scope: "Cluster" }),

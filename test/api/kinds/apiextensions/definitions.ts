@@ -1,10 +1,10 @@
 /** Definitions for tests, and what is said of them. */
 import { customResourceDefinition as kind } from "../../../../api/kinds/apiextensions/customresourcedefinition/index.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import type {
   CustomResourceDefinitionSpec,
   JSONSchemaProps,
 } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const CONTEXT = { now: Date.parse("2026-01-01T00:00:00Z"), user: "tester" };
 export const { now } = CONTEXT;
@@ -23,8 +23,8 @@ export const version = (
 
 export function definition(
   spec: Partial<CustomResourceDefinitionSpec> = {},
-  metadata: KubeObject["metadata"] = {},
-): KubeObject {
+  metadata: Fixture["metadata"] = {},
+): Fixture {
   const group = spec.group ?? "toys.example.com";
   const names = { plural: "balls", kind: "Ball", ...spec.names };
   return {
@@ -34,21 +34,21 @@ export function definition(
 }
 
 /** A definition whose objects have one field. */
-export const withField = (field: JSONSchemaProps): KubeObject =>
+export const withField = (field: JSONSchemaProps): Fixture =>
   definition({ versions: [version("v1", { type: "object", properties: { f: field } })] });
 
 const texts = (errors: readonly { readonly field: string; readonly message: string }[]): string[] =>
   errors.map(({ field, message }) => `${field}: ${message}`);
 
 /** The definition as it is stored. */
-export function created(given: KubeObject): KubeObject {
+export function created(given: Fixture): Fixture {
   const object = structuredClone(given);
   kind.defaults?.(object);
   kind.prepareForCreate?.(object, CONTEXT);
   return object;
 }
 
-export const errorsOnCreate = (given: KubeObject): string[] => {
+export const errorsOnCreate = (given: Fixture): string[] => {
   const object = created(given);
   const name = (kind.validateName?.(object.metadata.name ?? "", false, object) ?? []).map((message) => ({
     field: "metadata.name",
@@ -57,7 +57,7 @@ export const errorsOnCreate = (given: KubeObject): string[] => {
   return texts([...name, ...(kind.validate?.(object) ?? [])]);
 };
 
-export function errorsOnUpdate(given: KubeObject, old: KubeObject): string[] {
+export function errorsOnUpdate(given: Fixture, old: Fixture): string[] {
   const object = structuredClone(given);
   kind.defaults?.(object);
   kind.prepareForUpdate?.(object, old, CONTEXT);

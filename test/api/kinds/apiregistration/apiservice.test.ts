@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { apiService } from "../../../../api/kinds/apiregistration/apiservice/index.js";
 import { builtInPriority } from "../../../../api/kinds/apiregistration/priorities.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
 import { planAvailability } from "../../../../controllers/apiservice/plan.js";
 import { validateCreate } from "../../../../server/pipeline/strategy.js";
+import type { Fixture } from "../../../support/fixture.js";
 import { cells, made, onCreate, texts } from "../support.js";
 
 const NAME = "v1.g.example.com";
@@ -117,12 +117,12 @@ describe("APIService", () => {
 });
 
 describe("availability of APIServices", () => {
-  const remote = (status: object = {}): KubeObject => ({
+  const remote = (status: object = {}): Fixture => ({
     metadata: { name: NAME },
     spec: { ...spec, service: { name: "s", namespace: "n", port: 443 } },
     status,
   });
-  const service = (fields: object = {}): KubeObject => ({
+  const service = (fields: object = {}): Fixture => ({
     metadata: {},
     spec: { type: "ClusterIP", clusterIP: "10.0.0.1", ports: [{ port: 443, name: "https" }], ...fields },
   });

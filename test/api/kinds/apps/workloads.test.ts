@@ -6,7 +6,7 @@ import { replicaSet } from "../../../../api/kinds/apps/replicaset/index.js";
 import { statefulSet } from "../../../../api/kinds/apps/statefulset/index.js";
 import { podTemplate } from "../../../../api/kinds/core/podtemplate/index.js";
 import type { Kind } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const NOW = Date.parse("2026-03-01T12:00:00Z");
 const CTX = { now: NOW, user: "tester" };
@@ -22,11 +22,11 @@ const SPECS = new Map<Kind, object>([
   [daemonSet, { selector: { matchLabels: { app: "web" } }, template: template() }],
 ]);
 
-function raw(kind: Kind, spec: object = {}, metadata: object = {}): KubeObject {
+function raw(kind: Kind, spec: object = {}, metadata: object = {}): Fixture {
   const object = { metadata: { name: "web", namespace: "shop", ...metadata }, spec: { ...SPECS.get(kind), ...spec } };
-  return JSON.parse(JSON.stringify(object)) as KubeObject;
+  return JSON.parse(JSON.stringify(object)) as Fixture;
 }
-function created(kind: Kind, spec: object = {}, metadata: object = {}): KubeObject {
+function created(kind: Kind, spec: object = {}, metadata: object = {}): Fixture {
   const object = raw(kind, spec, { uid: "u", resourceVersion: "1", generation: 1, ...metadata });
   kind.defaults?.(object);
   kind.prepareForCreate?.(object, CTX);
@@ -37,9 +37,9 @@ const texts = (errors: readonly { field: string; message: string }[] = []) =>
 const createErrors = (kind: Kind, spec: object = {}) => texts(kind.validate?.(created(kind, spec)));
 function updated(
   kind: Kind,
-  old: KubeObject,
-  change: (o: KubeObject) => void,
-): { object: KubeObject; errors: string[]; moved: boolean } {
+  old: Fixture,
+  change: (o: Fixture) => void,
+): { object: Fixture; errors: string[]; moved: boolean } {
   const object = structuredClone(old);
   change(object);
   kind.defaults?.(object);
@@ -419,7 +419,7 @@ describe("workload rows", () => {
       },
       revision: 3,
     };
-    expect(controllerRevision.printer?.row(object as KubeObject, CTX).cells.slice(0, 3)).toEqual([
+    expect(controllerRevision.printer?.row(object as Fixture, CTX).cells.slice(0, 3)).toEqual([
       "web-1",
       "statefulset.apps/web",
       3,
@@ -429,7 +429,7 @@ describe("workload rows", () => {
 
 describe("revisions and templates", () => {
   const errors = (data: unknown) =>
-    texts(controllerRevision.validate?.({ metadata: { name: "r" }, revision: 1, data } as KubeObject));
+    texts(controllerRevision.validate?.({ metadata: { name: "r" }, revision: 1, data } as Fixture));
 
   it("revisions carry an object that stays", () => {
     expect(errors({ spec: {} })).toEqual([]);
@@ -439,7 +439,7 @@ describe("revisions and templates", () => {
       metadata: { name: "r", namespace: "n", resourceVersion: "1" },
       revision: 1,
       data: { a: 1 },
-    } as unknown as KubeObject;
+    } as unknown as Fixture;
     expect(texts(controllerRevision.validateUpdate?.({ ...old, data: { a: 2 } }, old))).toEqual([
       'data: Invalid value: {"a":2}: field is immutable',
     ]);
@@ -449,7 +449,7 @@ describe("revisions and templates", () => {
     const object = {
       metadata: { name: "t" },
       template: template({ ephemeralContainers: [{ name: "e", image: "i" }] }),
-    } as unknown as KubeObject;
+    } as unknown as Fixture;
     podTemplate.defaults?.(object);
     expect(texts(podTemplate.validate?.(object))).toEqual([
       "template.spec.ephemeralContainers: Forbidden: ephemeral containers not allowed in pod template",

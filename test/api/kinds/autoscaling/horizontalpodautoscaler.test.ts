@@ -4,6 +4,7 @@ import {
   horizontalPodAutoscaler as v2,
 } from "../../../../api/kinds/autoscaling/horizontalpodautoscaler/index.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { Fixture } from "../../../support/fixture.js";
 import { cells, made, onCreate, onUpdate } from "../support.js";
 
 const ref = { apiVersion: "apps/v1", kind: "Deployment", name: "d" };
@@ -274,7 +275,10 @@ describe("HorizontalPodAutoscaler: v1 and v2", () => {
     const [first, ...others] = object.spec.metrics;
     expect(round(object)).toEqual(clean({ ...object, spec: { ...object.spec, metrics: [...others, first] } }));
     const one = fromStored(object);
-    expect([one.spec.targetCPUUtilizationPercentage, one.status.currentCPUUtilizationPercentage]).toEqual([50, 7]);
+    expect([
+      (one as Fixture).spec.targetCPUUtilizationPercentage,
+      (one as Fixture).status.currentCPUUtilizationPercentage,
+    ]).toEqual([50, 7]);
     // as Go escapes it, with its field names for what v1 has no struct of
     expect(one.metadata.annotations?.["autoscaling.alpha.kubernetes.io/metrics"]).toContain(
       '"selector":{"matchLabels":{"a":"\\u003c\\u0026\\u003e"}},"averageValue":"2"',

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { cronJob } from "../../../../api/kinds/batch/cronjob/index.js";
 import { parseSchedule } from "../../../../api/kinds/batch/cronjob/schedule.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import { loadLocation } from "../../../../api/machinery/time-zone.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const CTX = { now: Date.parse("2026-03-01T12:00:00Z"), user: "tester" };
 const template = { spec: { restartPolicy: "OnFailure", containers: [{ name: "c", image: "i:1" }] } };
 
-function created(spec: object = {}, metadata: object = {}): KubeObject {
-  const object: KubeObject = structuredClone({
+function created(spec: object = {}, metadata: object = {}): Fixture {
+  const object: Fixture = structuredClone({
     metadata: { name: "cj", namespace: "shop", uid: "u1", resourceVersion: "1", ...metadata },
     spec: { schedule: "@daily", jobTemplate: { spec: { template } }, ...spec },
   });
@@ -20,7 +20,7 @@ const texts = (errors: readonly { field: string; message: string }[] = []): stri
   errors.map((e) => `${e.field}: ${e.message}`);
 const createErrors = (spec: object, metadata: object = {}): string[] =>
   texts(cronJob.validate?.(created(spec, metadata)));
-function updated(old: KubeObject, spec: object): { errors: string[]; warnings: string[]; moved: boolean } {
+function updated(old: Fixture, spec: object): { errors: string[]; warnings: string[]; moved: boolean } {
   const object = structuredClone(old);
   Object.assign(object.spec, spec);
   cronJob.defaults?.(object);

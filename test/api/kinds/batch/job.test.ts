@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { job } from "../../../../api/kinds/batch/job/index.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const NOW = Date.parse("2026-03-01T12:00:00Z");
 const CTX = { now: NOW, user: "tester" };
@@ -10,8 +10,8 @@ const template = (pod: object = {}, labels?: Record<string, string>) => ({
   spec: { restartPolicy: "Never", containers: [container], ...pod },
 });
 
-function created(spec: object = {}, metadata: object = {}): KubeObject {
-  const object: KubeObject = structuredClone({
+function created(spec: object = {}, metadata: object = {}): Fixture {
+  const object: Fixture = structuredClone({
     metadata: { name: "j", namespace: "shop", uid: "u1", resourceVersion: "1", ...metadata },
     spec: { template: template(), ...spec },
   });
@@ -25,9 +25,9 @@ const texts = (errors: readonly { field: string; message: string }[] = []): stri
 const createErrors = (spec: object, metadata: object = {}): string[] => texts(job.validate?.(created(spec, metadata)));
 
 function updated(
-  old: KubeObject,
-  change: (object: KubeObject) => unknown,
-): { object: KubeObject; errors: string[]; moved: boolean } {
+  old: Fixture,
+  change: (object: Fixture) => unknown,
+): { object: Fixture; errors: string[]; moved: boolean } {
   const object = structuredClone(old);
   change(object);
   job.defaults?.(object);
@@ -279,7 +279,7 @@ describe("job: updates", () => {
       "spec.completions: Invalid value: 4: can only be modified in tandem with spec.parallelism",
     ]);
   });
-  const changes: [string, (o: KubeObject) => unknown, boolean][] = [
+  const changes: [string, (o: Fixture) => unknown, boolean][] = [
     [
       "node selector",
       (o) => {
@@ -352,7 +352,7 @@ describe("job: updates", () => {
     old.status = { startTime: "2026-01-01T00:00:00Z", conditions: [{ type: "Suspended", status: "True" }] };
     expect(updated(old, (o) => Object.assign(o.spec.template.spec, { nodeSelector: { a: "b" } })).errors).toEqual([]);
   });
-  it.each<[string, (o: KubeObject) => unknown, boolean]>([
+  it.each<[string, (o: Fixture) => unknown, boolean]>([
     ["labels do not move the generation", (o) => Object.assign(o.metadata, { labels: { a: "b" } }), false],
     ["a deadline of zero is one", (o) => Object.assign(o.spec, { activeDeadlineSeconds: 0 }), true],
     ["suspend does", (o) => Object.assign(o.spec, { suspend: true }), true],
@@ -529,7 +529,7 @@ describe("job: columns and selectors", () => {
   it("wide", () =>
     expect(cells({})?.slice(5)).toEqual(["c", "registry.local/app:1", "batch.kubernetes.io/controller-uid=u1"]));
   it("status.successful is a number also when absent", () => {
-    expect(job.selectable?.["status.successful"]?.({ metadata: {} })).toBe("0");
+    expect(job.selectable?.["status.successful"]?.({ metadata: {} } as Fixture)).toBe("0");
     expect(job.unselectable?.("spec.x")).toBe('field label "spec.x" not supported for Job');
   });
   it("warns of names that are no labels, and of what cannot be tracked", () => {

@@ -3,7 +3,7 @@ import { certificateSigningRequest as kind } from "../../../../api/kinds/certifi
 import { pemBlocks } from "../../../../api/kinds/certificates/pem.js";
 import { checkSignature, parseCertificateRequest } from "../../../../api/kinds/certificates/request.js";
 import type { ViewSubresource } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { Fixture } from "../../../support/fixture.js";
 import { cells } from "../support.js";
 import { base64, CERTIFICATE, EC, ED25519, MASTERS, pem, RSA512, SECP256K1, turned } from "./samples.js";
 
@@ -11,7 +11,7 @@ const bytes = (...values: number[]): Buffer => Buffer.from(values);
 const texts = (errors: readonly { field: string; message: string }[]): string[] =>
   errors.map((e) => `${e.field}: ${e.message}`);
 const SPEC = { request: pem(EC), signerName: "example.com/x", usages: ["client auth"] };
-const made = (spec: object, status?: object): KubeObject => ({
+const made = (spec: object, status?: object): Fixture => ({
   apiVersion: "certificates.k8s.io/v1",
   kind: "CertificateSigningRequest",
   metadata: { name: "c", uid: "u", resourceVersion: "1" },

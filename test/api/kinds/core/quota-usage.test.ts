@@ -5,11 +5,11 @@ import {
   evaluatorOf,
   type QuotaFacts,
 } from "../../../../api/kinds/core/resourcequota/usage/index.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const NOW = Date.UTC(2026, 0, 2);
-const object = (spec: object, rest: object = {}): KubeObject =>
-  ({ metadata: { name: "o", namespace: "ns", uid: "u", ...rest }, spec }) as KubeObject;
+const object = (spec: object, rest: object = {}): Fixture =>
+  ({ metadata: { name: "o", namespace: "ns", uid: "u", ...rest }, spec }) as Fixture;
 const facts = (more: Partial<QuotaFacts> = {}): QuotaFacts => ({
   now: NOW,
   deviceClasses: () => [],
@@ -23,17 +23,17 @@ const of = (id: string) => {
   if (!found) throw new Error(`nothing measures ${id}`);
   return found;
 };
-const usage = (id: string, o: KubeObject, f = facts()) => of(id).usage(o, f);
+const usage = (id: string, o: Fixture, f = facts()) => of(id).usage(o, f);
 const container = (requests: object = {}, limits: object = {}, name = "c") => ({
   name,
   image: "i",
   resources: { requests, limits },
 });
-const pod = (containers: object[], spec: object = {}, status: object = {}, metadata: object = {}): KubeObject =>
-  ({ ...object({ containers, ...spec }, metadata), status }) as KubeObject;
+const pod = (containers: object[], spec: object = {}, status: object = {}, metadata: object = {}): Fixture =>
+  ({ ...object({ containers, ...spec }, metadata), status }) as Fixture;
 
 describe("quotas: what a pod costs", () => {
-  it.each<[string, KubeObject, Record<string, string>]>([
+  it.each<[string, Fixture, Record<string, string>]>([
     ["being there", pod([container()]), { pods: "1" }],
     [
       "requests, under both names, and limits",
@@ -115,7 +115,7 @@ describe("quotas: what a pod costs", () => {
     expect(usage("/pods", p)).toEqual({ "count/pods": "1", ...expected });
   });
 
-  it.each<[string, string[], KubeObject, string | undefined]>([
+  it.each<[string, string[], Fixture, string | undefined]>([
     ["all of it said", ["pods", "requests.cpu"], pod([container({ cpu: "1" })]), undefined],
     ["only what upstream demands", ["pods", "requests.ephemeral-storage"], pod([container()]), undefined],
     [
@@ -141,7 +141,7 @@ describe("quotas: what a pod costs", () => {
       podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm: term }] },
     },
   });
-  it.each<[string, string, string[] | undefined, KubeObject, boolean]>([
+  it.each<[string, string, string[] | undefined, Fixture, boolean]>([
     ["Terminating", "Exists", undefined, pod([], { activeDeadlineSeconds: 0 }), true],
     ["NotTerminating", "Exists", undefined, pod([], { activeDeadlineSeconds: 5 }), false],
     ["BestEffort", "Exists", undefined, pod([container()]), true],
@@ -194,7 +194,7 @@ describe("quotas: what others cost", () => {
     const growing = {
       ...object({ resources: { requests: { storage: "1Gi" } } }),
       status: { allocatedResources: { storage: "2Gi" } },
-    } as KubeObject;
+    } as Fixture;
     expect(usage("/persistentvolumeclaims", growing)["requests.storage"]).toBe("2Gi");
     const names = [
       "requests.storage",
@@ -216,14 +216,14 @@ describe("quotas: what others cost", () => {
       of("/persistentvolumeclaims").inScope?.({ scopeName: "VolumeAttributesClass", operator, values }, {
         ...object(spec),
         status,
-      } as KubeObject),
+      } as Fixture),
     ).toBe(expected);
   });
 
   const classes = [
     { metadata: { name: "gpu" }, spec: { extendedResourceName: "example.com/gpu" } },
     { metadata: { name: "plain" }, spec: {} },
-  ] as KubeObject[];
+  ] as Fixture[];
   const devices = "deviceclass.resource.k8s.io/devices";
   const exactly = (deviceClassName: string, more: object = { allocationMode: "ExactCount", count: 2 }) => ({
     exactly: { deviceClassName, ...more },
@@ -278,7 +278,7 @@ describe("quotas: what others cost", () => {
         ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: "o", uid: "u", controller: true }],
       },
     );
-    const paid = (p: KubeObject | undefined) =>
+    const paid = (p: Fixture | undefined) =>
       usage("resource.k8s.io/resourceclaims", claim, facts({ deviceClasses: () => classes, pod: () => p }))[
         "requests.example.com/gpu"
       ];
@@ -286,7 +286,7 @@ describe("quotas: what others cost", () => {
     expect(paid(undefined)).toBe("2");
     expect(paid({ ...owner, metadata: { ...owner.metadata, uid: "another" } })).toBe("2");
     expect(
-      paid({ ...owner, status: { extendedResourceClaimStatus: { resourceClaimName: "another" } } } as KubeObject),
+      paid({ ...owner, status: { extendedResourceClaimStatus: { resourceClaimName: "another" } } } as Fixture),
     ).toBe("2");
   });
 
@@ -322,7 +322,7 @@ describe("quotas: counting a namespace", () => {
     });
   });
 
-  it.each<[string, string, KubeObject, KubeObject, boolean]>([
+  it.each<[string, string, Fixture, Fixture, boolean]>([
     ["a pod ends", "/pods", pod([], {}, { phase: "Failed" }), pod([], {}, { phase: "Running" }), true],
     ["a pod starts", "/pods", pod([], {}, { phase: "Running" }), pod([], {}, { phase: "Pending" }), false],
     ["a pod gets a deadline", "/pods", pod([], { activeDeadlineSeconds: 5 }), pod([]), true],

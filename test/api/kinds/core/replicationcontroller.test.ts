@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { replicationController as kind } from "../../../../api/kinds/core/replicationcontroller/index.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const CTX = { now: Date.parse("2026-03-01T12:00:00Z"), user: "tester" };
 const template = (extra: object = {}) => ({
@@ -8,11 +8,11 @@ const template = (extra: object = {}) => ({
   spec: { containers: [{ name: "c", image: "i" }], ...extra },
 });
 
-function created(spec: object = {}, metadata: object = {}): KubeObject {
+function created(spec: object = {}, metadata: object = {}): Fixture {
   const object = {
     metadata: { name: "web", namespace: "shop", uid: "u", resourceVersion: "1", ...metadata },
     spec: { template: template(), ...spec },
-  } as KubeObject;
+  } as Fixture;
   kind.defaults?.(object);
   kind.prepareForCreate?.(object, CTX);
   return object;
@@ -20,10 +20,7 @@ function created(spec: object = {}, metadata: object = {}): KubeObject {
 const texts = (errors: readonly { field: string; message: string }[] = []) =>
   errors.map((e) => `${e.field}: ${e.message}`);
 const errors = (spec: object) => texts(kind.validate?.(created(spec)));
-function updated(
-  old: KubeObject,
-  change: (o: KubeObject) => void,
-): { object: KubeObject; errors: string[]; moved: unknown } {
+function updated(old: Fixture, change: (o: Fixture) => void): { object: Fixture; errors: string[]; moved: unknown } {
   const object = structuredClone(old);
   change(object);
   kind.defaults?.(object);
@@ -72,7 +69,7 @@ describe("ReplicationController", () => {
   });
 
   it("may change its selector with its template, unless an annotation says it could not be converted", () => {
-    const change = (o: KubeObject): void => {
+    const change = (o: Fixture): void => {
       o.spec.selector = { app: "new" };
       o.spec.template.metadata.labels = { app: "new" };
     };

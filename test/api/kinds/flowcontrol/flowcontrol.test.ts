@@ -9,9 +9,9 @@ import {
 import { danglingCondition } from "../../../../api/kinds/flowcontrol/dangling.js";
 import { flowSchema } from "../../../../api/kinds/flowcontrol/flowschema/index.js";
 import { priorityLevelConfiguration } from "../../../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import { planUpkeep } from "../../../../controllers/flowcontrol/plan.js";
 import { toTable } from "../../../../server/http/table.js";
+import type { Fixture } from "../../../support/fixture.js";
 import { cells, made, onCreate } from "../support.js";
 
 describe("FlowSchema", () => {
@@ -274,9 +274,9 @@ describe("PriorityLevelConfiguration", () => {
 });
 
 describe("flow control: the server's own objects", () => {
-  const own = (specs: object, change: (o: KubeObject) => void = () => {}): KubeObject[] =>
+  const own = (specs: object, change: (o: Fixture) => void = () => {}): Fixture[] =>
     Object.entries(specs).map(([name, spec]) => {
-      const object: KubeObject = {
+      const object: Fixture = {
         metadata: { name, generation: 1, annotations: { [AUTOUPDATE]: "true" } },
         spec: structuredClone(spec),
       };
@@ -284,7 +284,7 @@ describe("flow control: the server's own objects", () => {
       return object;
     });
   const all = { ...SUGGESTED_LEVELS, ...MANDATORY_LEVELS };
-  const steps = (objects: KubeObject[]): string[] =>
+  const steps = (objects: Fixture[]): string[] =>
     planUpkeep("PriorityLevelConfiguration", objects).map(
       (s) => `${s.action} ${s.action === "delete" ? s.name : s.object.metadata.name}`,
     );

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { onceForAlike } from "../../../../api/kinds/core/pod/alike.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { Fixture } from "../../../support/fixture.js";
 
-const podOf = (token: string, spec: object = {}, metadata: object = {}): KubeObject => ({
+const podOf = (token: string, spec: object = {}, metadata: object = {}): Fixture => ({
   metadata: { name: "a", ...metadata },
   spec: {
     containers: [{ name: "a", image: "a", volumeMounts: [{ name: token, mountPath: "/t" }] }],
@@ -12,7 +12,7 @@ const podOf = (token: string, spec: object = {}, metadata: object = {}): KubeObj
 });
 
 /** How often the check runs for these pods. */
-function runs(pods: readonly KubeObject[], findings: readonly string[] = []): number {
+function runs(pods: readonly Fixture[], findings: readonly string[] = []): number {
   let count = 0;
   const check = onceForAlike(() => {
     count++;
@@ -27,7 +27,7 @@ describe("checks of pods that are alike", () => {
     expect(runs([podOf("kube-api-access-abcde"), podOf("kube-api-access-12345", {}, { name: "b" })])).toBe(1);
   });
 
-  it.each<[what: string, pods: readonly KubeObject[]]>([
+  it.each<[what: string, pods: readonly Fixture[]]>([
     ["a field differs", [podOf("kube-api-access-abcde"), podOf("kube-api-access-abcde", { hostname: "a" })]],
     ["only one of them names its volume like that", [podOf("kube-api-access-abcde"), podOf("kube-api-access-")]],
     ["the user has named the volume", [podOf("a"), podOf("b")]],

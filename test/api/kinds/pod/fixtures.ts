@@ -1,21 +1,21 @@
 import { pod } from "../../../../api/kinds/core/pod/index.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { FieldError } from "../../../../api/machinery/field.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 export const NOW = Date.parse("2026-03-01T12:00:00Z");
 
 /** A decoded Pod as the pipeline hands it to the kind. `container` goes into the only container. */
-export function rawPod(spec: object = {}, container: object = {}, metadata: object = {}): KubeObject {
+export function rawPod(spec: object = {}, container: object = {}, metadata: object = {}): Fixture {
   return structuredClone({
     apiVersion: "v1",
     kind: "Pod",
     metadata: { name: "web-0", namespace: "shop", ...metadata },
     spec: { containers: [{ name: "app", image: "registry.local/app:1", ...container }], ...spec },
-  }) as KubeObject;
+  }) as Fixture;
 }
 
 /** A pod as it is stored: defaulted, prepared and valid. */
-export function storedPod(spec: object = {}, container: object = {}, metadata: object = {}): KubeObject {
+export function storedPod(spec: object = {}, container: object = {}, metadata: object = {}): Fixture {
   const object = rawPod(spec, container, {
     uid: "u-1",
     resourceVersion: "7",
@@ -37,7 +37,7 @@ export function createErrors(spec: object = {}, container: object = {}, metadata
 }
 
 /** Findings on an update that `change` makes to a stored pod. */
-export function updateErrors(old: KubeObject, change: (object: KubeObject) => void): string[] {
+export function updateErrors(old: Fixture, change: (object: Fixture) => void): string[] {
   const object = structuredClone(old);
   change(object);
   pod.defaults?.(object);

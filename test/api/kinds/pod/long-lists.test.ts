@@ -1,24 +1,24 @@
 import { describe, expect, it } from "vitest";
 import { pod } from "../../../../api/kinds/core/pod/index.js";
 import { internalEqual } from "../../../../api/kinds/core/pod/internal.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import { takeStartSnapshot } from "../../../../kubelet/inside/recipe/start.js";
 import type { PodEnvironment } from "../../../../kubelet/inside/types.js";
 import { encodeMessage } from "../../../../server/codec/protobuf/members.js";
 import { validateCreate } from "../../../../server/pipeline/strategy.js";
+import type { Fixture } from "../../../support/fixture.js";
 import { growthOf, readsOf } from "../../../support/reads.js";
 import { made } from "../support.js";
 
 const MANY = 1000;
 const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
 const volumes = (count: number) => list(count, (i) => ({ name: `v${i}`, emptyDir: {} }));
-const withVolumes = (count = MANY): KubeObject =>
+const withVolumes = (count = MANY): Fixture =>
   made(pod, { spec: { containers: [{ name: "a", image: "a" }], volumes: volumes(count) } });
 
 describe("pods with long lists", () => {
   it("a volume is asked for the sources that it has", () => {
     const [one, other] = [withVolumes(), withVolumes()];
-    const each = (use: (object: KubeObject) => unknown): number => Math.round(readsOf(one, use) / MANY);
+    const each = (use: (object: Fixture) => unknown): number => Math.round(readsOf(one, use) / MANY);
     expect(each((object) => encodeMessage(pod.schema.name, object))).toBeLessThan(20);
     expect(each((object) => internalEqual("PodSpec", object.spec, other.spec))).toBeLessThan(10);
   });

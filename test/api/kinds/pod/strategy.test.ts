@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { unifiedDiff } from "../../../../api/kinds/core/pod/diff.js";
 import { pod } from "../../../../api/kinds/core/pod/index.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { Fixture } from "../../../support/fixture.js";
 import { NOW, rawPod, storedPod, texts } from "./fixtures.js";
 
 const view = (name: string) => {
@@ -11,11 +11,7 @@ const view = (name: string) => {
 };
 
 /** An update through a subresource: what is stored then, and the findings. */
-function through(
-  name: string,
-  old: KubeObject,
-  change: (o: KubeObject) => void,
-): { object: KubeObject; errors: string[] } {
+function through(name: string, old: Fixture, change: (o: Fixture) => void): { object: Fixture; errors: string[] } {
   const object = structuredClone(old);
   change(object);
   pod.defaults?.(object);
@@ -116,7 +112,7 @@ describe("pod strategy", () => {
   });
 
   it("moves the generation with the spec, however amounts are spelt", () => {
-    const moves = pod.generation as (a: KubeObject, b: KubeObject) => boolean;
+    const moves = pod.generation as (a: Fixture, b: Fixture) => boolean;
     const old = storedPod({}, res({ cpu: "1" }));
     const same = structuredClone(old);
     same.spec.containers[0].resources.requests.cpu = "1000m";

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import { podDisruptionBudget } from "../../../../api/kinds/policy/poddisruptionbudget/index.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const CTX = { now: Date.parse("2026-03-01T12:00:00Z"), user: "tester" };
-function created(spec: object): KubeObject {
-  const object: KubeObject = { metadata: { name: "b", namespace: "shop" }, spec, status: { disruptionsAllowed: 7 } };
+function created(spec: object): Fixture {
+  const object: Fixture = { metadata: { name: "b", namespace: "shop" }, spec, status: { disruptionsAllowed: 7 } };
   podDisruptionBudget.prepareForCreate?.(object, CTX);
   return object;
 }
@@ -57,7 +57,7 @@ describe("poddisruptionbudget", () => {
     expect(created({}).status).toEqual({});
     const view = podDisruptionBudget.status;
     if (!view || view === true) throw new Error("no status view");
-    const object: KubeObject = {
+    const object: Fixture = {
       ...created({ minAvailable: 9 }),
       status: { currentHealthy: -1, conditions: [{ type: "DisruptionAllowed", status: "True", reason: "" }] },
     };

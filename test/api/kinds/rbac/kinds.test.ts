@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import type { Kind } from "../../../../api/kinds/kind.js";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import { clusterRole } from "../../../../api/kinds/rbac/clusterrole/index.js";
 import { clusterRoleBinding } from "../../../../api/kinds/rbac/clusterrolebinding/index.js";
 import { role } from "../../../../api/kinds/rbac/role/index.js";
 import { roleBinding } from "../../../../api/kinds/rbac/rolebinding/index.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const GROUP = "rbac.authorization.k8s.io";
 const findings = (kind: Kind, object: object): string[] => {
-  const given = { metadata: {}, ...object } as KubeObject;
+  const given = { metadata: {}, ...object } as Fixture;
   kind.defaults?.(given);
   return (kind.validate?.(given) ?? []).map((e) => `${e.field}: ${e.message}`);
 };
@@ -62,7 +62,7 @@ describe("RoleBinding and ClusterRoleBinding", () => {
   const REF = { kind: "ClusterRole", name: "view" };
   it("defaults: the group of the role, of users and of groups; accounts have none", () => {
     const subjects = ["User", "Group", "ServiceAccount", "Robot"].map((kind) => ({ kind, name: "x" }));
-    const object = { metadata: {}, roleRef: { ...REF }, subjects } as unknown as KubeObject;
+    const object = { metadata: {}, roleRef: { ...REF }, subjects } as unknown as Fixture;
     roleBinding.defaults?.(object);
     expect(object.roleRef.apiGroup).toBe(GROUP);
     expect(object.subjects.map((s: { apiGroup?: string }) => s.apiGroup)).toEqual([GROUP, GROUP, undefined, undefined]);
@@ -130,8 +130,8 @@ describe("RoleBinding and ClusterRoleBinding", () => {
         resourceVersion: "1",
       },
     };
-    const old = { ...meta, roleRef: { ...REF, apiGroup: GROUP } } as unknown as KubeObject;
-    const now = { ...meta, roleRef: { ...REF, apiGroup: GROUP, name: "edit" } } as unknown as KubeObject;
+    const old = { ...meta, roleRef: { ...REF, apiGroup: GROUP } } as unknown as Fixture;
+    const now = { ...meta, roleRef: { ...REF, apiGroup: GROUP, name: "edit" } } as unknown as Fixture;
     expect(roleBinding.validateUpdate?.(old, old)).toEqual([]);
     expect(roleBinding.validateUpdate?.(now, old).map((e) => `${e.field}: ${e.message}`)).toEqual([
       `roleRef: Invalid value: {"APIGroup":"${GROUP}","Kind":"ClusterRole","Name":"edit"}: cannot change roleRef`,
@@ -143,7 +143,7 @@ describe("RoleBinding and ClusterRoleBinding", () => {
       kind: s.split(" ")[0],
       name: s.split(" ")[1],
     }));
-    const row = roleBinding.printer?.row({ ...at, subjects } as unknown as KubeObject, {
+    const row = roleBinding.printer?.row({ ...at, subjects } as unknown as Fixture, {
       now: Date.parse("2026-01-01T01:00:00Z"),
     });
     expect(row?.cells).toEqual(["b", "ClusterRole/view", "60m", "u, v", "g", "/a"]);

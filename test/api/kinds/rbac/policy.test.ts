@@ -6,6 +6,7 @@ import { bootstrapPolicy } from "../../../../api/kinds/rbac/policy/parse.js";
 import { reconcilePolicy } from "../../../../api/kinds/rbac/policy/reconcile.js";
 import { role } from "../../../../api/kinds/rbac/role/index.js";
 import { roleBinding } from "../../../../api/kinds/rbac/rolebinding/index.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const policy = bootstrapPolicy();
 const find = (kind: string, name: string, namespace?: string): KubeObject =>
@@ -27,9 +28,9 @@ describe("RBAC: what a cluster begins with", () => {
     for (const object of policy) {
       const kind = KINDS[object.kind as keyof typeof KINDS];
       const before = structuredClone(object);
-      kind.defaults?.(object);
+      kind.defaults?.(object as Fixture);
       expect(object).toEqual(before);
-      expect([object.metadata.name, kind.validate?.(object)]).toEqual([object.metadata.name, []]);
+      expect([object.metadata.name, kind.validate?.(object as Fixture)]).toEqual([object.metadata.name, []]);
       if (object.roleRef)
         expect(find(object.roleRef.kind, object.roleRef.name, object.metadata.namespace)).toBeDefined();
     }
@@ -124,7 +125,7 @@ describe("RBAC: reconciliation at a start", () => {
   it("adds what is missing, verb by verb, at the end", () => {
     const less = { ...expected, rules: [{ ...rules[0], verbs: ["get", "watch"] }] };
     const done = reconcilePolicy(less, expected);
-    expect(done.action === "update" && done.object.rules.slice(1)).toEqual([
+    expect(done.action === "update" && done.object.rules?.slice(1)).toEqual([
       ...["events", "namespaces", "nodes", "pods"].map((r) => ({ verbs: ["list"], apiGroups: [""], resources: [r] })),
       ...["get", "list", "watch"].map((v) => ({ verbs: [v], apiGroups: ["extensions"], resources: ["deployments"] })),
     ]);

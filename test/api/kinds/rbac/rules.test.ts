@@ -3,6 +3,7 @@ import { aggregatedRules } from "../../../../api/kinds/rbac/aggregate.js";
 import { findUncoveredRules } from "../../../../api/kinds/rbac/escalation.js";
 import { allowsPath, allowsResource, describeMissing, type ResourceAccess } from "../../../../api/kinds/rbac/rules.js";
 import type { PolicyRule } from "../../../../api/kinds/schema/api/rbac.v1.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const rule = (apiGroups: string[], resources: string[], verbs: string[], resourceNames?: string[]): PolicyRule => ({
   verbs,
@@ -110,12 +111,12 @@ describe("RBAC rules: aggregation", () => {
       metadata: { name: "sum" },
       aggregationRule: { clusterRoleSelectors: [{ matchLabels: { set: "x" } }, { matchLabels: { more: "y" } }] },
     };
-    expect(aggregatedRules(sum, roles)).toEqual([two, one, three]);
+    expect(aggregatedRules(sum as Fixture, roles)).toEqual([two, one, three]);
     const turned = {
       ...sum,
       aggregationRule: { clusterRoleSelectors: [...sum.aggregationRule.clusterRoleSelectors].reverse() },
     };
-    expect(aggregatedRules(turned, roles).map((r) => r.resources)).toEqual([["a"], ["c"], ["b"]]);
+    expect(aggregatedRules(turned as Fixture, roles).map((r) => r.resources)).toEqual([["a"], ["c"], ["b"]]);
   });
   it("nothing selected is no rule", () => {
     expect(

@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import { resourceClaim } from "../../../../api/kinds/resource/resourceclaim/index.js";
 import { resourceClaimTemplate } from "../../../../api/kinds/resource/resourceclaimtemplate/index.js";
 import type { FieldError } from "../../../../api/machinery/field.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const text = (errors: readonly FieldError[] | undefined): string[] =>
   (errors ?? []).map((e) => `${e.field}: ${e.message}`);
 const NAME_OF_REQUEST =
   "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 
-const claim = (devices: object, more: object = {}): KubeObject => {
-  const object: KubeObject = {
+const claim = (devices: object, more: object = {}): Fixture => {
+  const object: Fixture = {
     apiVersion: "resource.k8s.io/v1",
     kind: "ResourceClaim",
     metadata: { name: "c", namespace: "n", resourceVersion: "1" },
@@ -159,7 +159,7 @@ describe("the spec of claims", () => {
 });
 
 describe("templates of claims", () => {
-  const template = (metadata: object, devices: object): KubeObject => ({
+  const template = (metadata: object, devices: object): Fixture => ({
     metadata: { name: "t", namespace: "n", resourceVersion: "1" },
     spec: { metadata, spec: { devices } },
   });
@@ -188,7 +188,7 @@ describe("the status of claims", () => {
   const result = { request: "r", driver: "d.example.com", pool: "p", device: "d1" };
   const allocation = { devices: { results: [result] } };
   const id = '{"Driver":"d.example.com","Pool":"p","Device":"d2","ShareID":""}';
-  const withStatus = (value: object, meta: object = {}): KubeObject => {
+  const withStatus = (value: object, meta: object = {}): Fixture => {
     const object = claim({ requests: [gpu] }, { status: value });
     Object.assign(object.metadata, meta);
     return object;
@@ -201,7 +201,7 @@ describe("the status of claims", () => {
   });
 
   const pod = { resource: "pods", name: "p", uid: "1" };
-  const table: readonly [what: string, next: KubeObject, old: KubeObject, errors: readonly string[]][] = [
+  const table: readonly [what: string, next: Fixture, old: Fixture, errors: readonly string[]][] = [
     ["an allocation and its consumer", withStatus({ allocation, reservedFor: [pod] }), withStatus({}), []],
     [
       "a consumer of nothing",

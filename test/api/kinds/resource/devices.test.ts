@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import { deviceClass } from "../../../../api/kinds/resource/deviceclass/index.js";
 import { resourceSlice } from "../../../../api/kinds/resource/resourceslice/index.js";
 import type { FieldError } from "../../../../api/machinery/field.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const text = (errors: readonly FieldError[] | undefined): string[] =>
   (errors ?? []).map((e) => `${e.field}: ${e.message}`);
 const ctx = { now: Date.parse("2024-05-01T00:00:00.500Z"), user: "u" };
 const ONE_OF = "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
 
-const slice = (spec: object): KubeObject => ({
+const slice = (spec: object): Fixture => ({
   metadata: { name: "s", resourceVersion: "1" },
   spec: { driver: "d.example.com", pool: { name: "p", generation: 1, resourceSliceCount: 1 }, allNodes: true, ...spec },
 });
-const device = (more: object, spec: object = {}): KubeObject => slice({ devices: [{ name: "d1", ...more }], ...spec });
+const device = (more: object, spec: object = {}): Fixture => slice({ devices: [{ name: "d1", ...more }], ...spec });
 
 describe("ResourceSlice", () => {
-  const table: readonly [what: string, object: KubeObject, errors: readonly string[]][] = [
+  const table: readonly [what: string, object: Fixture, errors: readonly string[]][] = [
     ["the least there is", slice({}), []],
     [
       "an empty one",
@@ -237,7 +237,7 @@ describe("ResourceSlice", () => {
 });
 
 describe("DeviceClass", () => {
-  const cls = (spec: object, name = "c"): KubeObject => ({ metadata: { name, resourceVersion: "1" }, spec });
+  const cls = (spec: object, name = "c"): Fixture => ({ metadata: { name, resourceVersion: "1" }, spec });
 
   it.each([
     ["example.com/gpu", []],

@@ -1,12 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { readObjects } from "../../../../cluster/copies/import-export/read.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const yaml = (name: string, style = "|"): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata:\n  k: ${style}\n    one\n    two`;
 const json = (k: string): string =>
   JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { k } });
 const values = async (text: string): Promise<unknown[]> =>
-  (await readObjects(text, "a.yaml")).map(({ object }) => object.data?.k);
+  (await readObjects(text, "a.yaml")).map(({ object }) => (object as Fixture).data?.k);
 const BOTH = ["one\ntwo\n", "one\ntwo\n"];
 
 describe("splitting a file into documents", () => {

@@ -6,6 +6,7 @@ import { CLAIMS, EVENTS, VOLUMES } from "../../../../client/api.js";
 import { type Cluster, type ClusterOptions, type KubeObject, startCluster } from "../../../../cluster/index.js";
 import { SNAPSHOT_CLASSES, SNAPSHOT_CONTENTS, SNAPSHOTS } from "../../../../controllers/volume/snapshots/api.js";
 import { snapshotDefinitions } from "../../../../controllers/volume/snapshots/definitions.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const DRIVER = "pd.csi.storage.gke.io";
 const GROUP = { apiVersion: "snapshot.storage.k8s.io/v1" };
@@ -293,7 +294,7 @@ describe("where the kinds come from", () => {
     const at = new Tried(await start({ environment: "none" }));
     const loose = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
     await at.apply(
-      ...snapshotDefinitions().map(({ spec, ...definition }) => ({
+      ...snapshotDefinitions().map(({ spec, ...definition }: Fixture) => ({
         ...definition,
         spec: { ...spec, versions: [{ name: "v1", served: true, storage: true, schema: loose }] },
       })),

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../../api/kinds/object.js";
 import { generateSigningKey, signingKey } from "../../../../server/auth/serviceaccounts/keys.js";
 import { createSecretClaims, type SecretClaims } from "../../../../server/auth/serviceaccounts/secret-tokens.js";
 import { serviceAccountTokenAuthenticator } from "../../../../server/auth/serviceaccounts/verify.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const key = signingKey(generateSigningKey());
 const encoded = (part: unknown): string => Buffer.from(JSON.stringify(part)).toString("base64url");
-const ACCOUNT: KubeObject = { metadata: { namespace: "shop", name: "robot", uid: "u1" } };
+const ACCOUNT: Fixture = { metadata: { namespace: "shop", name: "robot", uid: "u1" } };
 const IN = "kubernetes.io/serviceaccount/";
 const TODAY = { "kubernetes.io/legacy-token-last-used": "2026-01-02" };
 
@@ -35,7 +35,7 @@ function world(
     issuers,
     audiences: ["api"],
     keys: () => [key],
-    find: (resource, namespace, name) => there[`${resource}/${namespace}/${name}`] as KubeObject | undefined,
+    find: (resource, namespace, name) => there[`${resource}/${namespace}/${name}`] as Fixture | undefined,
     now: () => NOW,
     track: async (_secret, labels) => void tracked.push(labels),
   });

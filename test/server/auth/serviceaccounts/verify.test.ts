@@ -3,6 +3,7 @@ import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { ObjectFinder } from "../../../../server/auth/serviceaccounts/claims.js";
 import { generateSigningKey, type SigningKey, signingKey } from "../../../../server/auth/serviceaccounts/keys.js";
 import { serviceAccountTokenAuthenticator } from "../../../../server/auth/serviceaccounts/verify.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const AT = NOW / 1000;
@@ -34,7 +35,7 @@ function world(objects: Record<string, string | KubeObject["metadata"]> = {}) {
     Object.entries({ "serviceaccounts/shop/robot": "u1", ...objects }),
   );
   const time = { now: NOW };
-  const find: ObjectFinder = (resource, namespace, name) => {
+  const find: ObjectFinder = (resource, namespace, name): Fixture => {
     const found = there.get([resource, namespace, name].filter(Boolean).join("/"));
     return found === undefined ? undefined : { metadata: typeof found === "string" ? { uid: found } : found };
   };

@@ -4,6 +4,7 @@ import type { Kind } from "../../../../api/kinds/kind.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 import { createOpenApiDocuments } from "../../../../server/http/openapi/documents.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: documents are walked as they come
 type Json = any;
@@ -65,7 +66,7 @@ function build(
 }
 
 describe("openapi: custom resources", () => {
-  const { v3, v2, names } = build(schema, { "spec.cron": (o) => o.spec?.cron ?? "" });
+  const { v3, v2, names } = build(schema, { "spec.cron": (o) => (o as Fixture).spec?.cron ?? "" });
   const own = v3.components.schemas["com.example.stable.v1.CronTab"];
 
   it("have a document of their group version, none of their group", () => {

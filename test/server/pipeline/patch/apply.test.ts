@@ -15,6 +15,7 @@ import {
   updateManagedFields,
   validateFieldManager,
 } from "../../../../server/pipeline/patch/apply/index.js";
+import type { Fixture } from "../../../support/fixture.js";
 
 const CONFIG_MAP = builtIn("io.k8s.api.core.v1.ConfigMap");
 const DEPLOYMENT = builtIn("io.k8s.api.apps.v1.Deployment");
@@ -353,7 +354,7 @@ describe("apply: stories", () => {
     const two = writeMenu(one, "waiter", { ...one, data: { ...(one.data as object), wine: "red" } });
     const three = applyMenu(two, "cook", menu({ soup: "tomato" }));
     expect(three.changed).toBe(true);
-    expect(three.object.data).toEqual({ soup: "tomato", wine: "red" });
+    expect((three.object as Fixture).data).toEqual({ soup: "tomato", wine: "red" });
     expect(owned(three.object, "waiter")).toEqual({ "f:data": { "f:wine": {} } });
   });
 
@@ -378,12 +379,12 @@ describe("apply: stories", () => {
     const shared = stored(applyMenu(one, "chef", menu({ salad: "green" })).object);
     expect(entry(shared, "chef")).not.toHaveProperty("time");
     const forced = applyMenu(shared, "chef", menu({ soup: "onion", salad: "green" }), true).object;
-    expect(forced.data).toEqual({ soup: "onion", salad: "green" });
+    expect((forced as Fixture).data).toEqual({ soup: "onion", salad: "green" });
     expect(owned(forced, "cook")).toEqual({ "f:data": { "f:salad": {} } });
     // what two share stays until both let go
     const left = stored(applyMenu(forced, "cook", menu(undefined)).object);
     expect(left.data).toEqual({ soup: "onion", salad: "green" });
-    expect(applyMenu(left, "chef", menu({ soup: "onion" })).object.data).toEqual({ soup: "onion" });
+    expect((applyMenu(left, "chef", menu({ soup: "onion" })).object as Fixture).data).toEqual({ soup: "onion" });
   });
 
   it("names updaters with their version in conflicts, and subresources", () => {
@@ -495,7 +496,7 @@ describe("apply: stories", () => {
       menu({ soup: "tomato", salad: "green" }, { annotations: { [annotation]: `${JSON.stringify(last)}\n` } }),
     );
     const two = applyMenu(one, "kubectl", menu({ soup: "<onion>" })).object;
-    expect(two.data).toEqual({ soup: "<onion>", salad: "green" });
+    expect((two as Fixture).data).toEqual({ soup: "<onion>", salad: "green" });
     expect(two.metadata.annotations?.[annotation]).toBe(
       '{"apiVersion":"v1","data":{"soup":"\\u003conion\\u003e"},"kind":"ConfigMap","metadata":{"name":"menu"}}\n',
     );

@@ -76,9 +76,7 @@ function isDate(text: string): boolean {
 function isDateTime(text: string): boolean {
   const [date, time] = text.toLowerCase().split("t", 2);
   return (
-    time !== undefined &&
-    isDate(date as string) &&
-    /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:.\d+)?(?:z|[+-]\d\d:\d\d)$/.test(time)
+    time !== undefined && isDate(date) && /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:.\d+)?(?:z|[+-]\d\d:\d\d)$/.test(time)
   );
 }
 

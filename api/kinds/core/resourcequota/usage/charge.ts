@@ -4,7 +4,6 @@
  */
 
 import { signQuantity } from "../../../../machinery/quantity.js";
-import type { KubeObject } from "../../../object.js";
 import {
   addLists,
   amountOf,
@@ -16,6 +15,7 @@ import {
   subtractLists,
   withoutZeros,
 } from "../../../resource-list.js";
+import type { ResourceQuota } from "../../../schema/api/core.v1.js";
 import { coveredBy, type QuotaEvaluator, type QuotaFacts, type QuotaRequest } from "./evaluator.js";
 
 /** A refusal; its text follows `is forbidden: `. */
@@ -25,7 +25,7 @@ interface QuotaRefusal {
 
 /** The new status.used of a quota. */
 interface Charge {
-  readonly quota: KubeObject;
+  readonly quota: ResourceQuota;
   readonly used: ResourceList;
 }
 
@@ -40,13 +40,13 @@ const print = (list: ResourceList): string =>
  */
 export function chargeQuotas(
   evaluator: QuotaEvaluator,
-  quotas: readonly KubeObject[],
+  quotas: readonly ResourceQuota[],
   request: QuotaRequest,
   facts: QuotaFacts,
 ): Charge[] | QuotaRefusal {
   if (!evaluator.handles(request)) return [];
   const { object, old } = request;
-  const pertinent: KubeObject[] = [];
+  const pertinent: ResourceQuota[] = [];
   for (const quota of quotas) {
     const hard = listOf(quota.status?.hard);
     const measured = evaluator.matching(Object.keys(hard), facts);
@@ -58,7 +58,7 @@ export function chargeQuotas(
     pertinent.push(quota);
   }
   const usage = evaluator.usage(object, facts);
-  const negative = Object.keys(usage).filter((name) => signQuantity(usage[name] as string) < 0);
+  const negative = Object.keys(usage).filter((name) => signQuantity(usage[name]) < 0);
   if (negative.length > 0) return { refused: `quota usage is negative for resource(s): ${negative.sort().join(",")}` };
   // Usage of the old object is already charged to the quotas that matched it.
   const more = old ? subtractLists(usage, evaluator.usage(old, facts)) : usage;

@@ -1,8 +1,8 @@
 /** Source: pkg/quota/v1/evaluator/core/persistent_volume_claims.go. */
 
 import { compareQuantity } from "../../../../machinery/quantity.js";
-import type { KubeObject } from "../../../object.js";
 import type { ResourceList } from "../../../resource-list.js";
+import type { PersistentVolumeClaim } from "../../../schema/api/core.v1.js";
 import { roundUpAmount } from "../../pod/resources.js";
 import { storageClassOf } from "../../storage.js";
 import { objectCountName, type QuotaEvaluator, type ScopeRequirement, scopeSelects } from "./evaluator.js";
@@ -14,14 +14,14 @@ const STORAGE = "requests.storage";
 const OF_CLASS = ".storageclass.storage.k8s.io/";
 
 /** The requested storage in whole bytes, or the allocated storage during an expansion, if that is more. */
-function storageOf({ spec, status }: KubeObject): string | undefined {
+function storageOf({ spec, status }: PersistentVolumeClaim): string | undefined {
   const wanted: string | undefined = spec?.resources?.requests?.storage;
   if (wanted === undefined) return undefined;
   const promised: string | undefined = status?.allocatedResources?.storage;
   return roundUpAmount(promised !== undefined && compareQuantity(promised, wanted) > 0 ? promised : wanted, 0);
 }
 
-function usage(claim: KubeObject): ResourceList {
+function usage(claim: PersistentVolumeClaim): ResourceList {
   const out: Record<string, string> = { [CLAIMS]: "1", [COUNT]: "1" };
   const storage = storageOf(claim);
   if (storage !== undefined) out[STORAGE] = storage;
@@ -33,20 +33,20 @@ function usage(claim: KubeObject): ResourceList {
 }
 
 /** The current, requested and target volume attributes classes of a claim. */
-const attributesClasses = ({ spec, status }: KubeObject): string[] =>
+const attributesClasses = ({ spec, status }: PersistentVolumeClaim): string[] =>
   [
     spec?.volumeAttributesClassName,
     status?.currentVolumeAttributesClassName,
     status?.modifyVolumeStatus?.targetVolumeAttributesClassName,
-  ].filter(Boolean);
+  ].flatMap((name) => name || []);
 
-function inScope(scope: ScopeRequirement, claim: KubeObject): boolean {
+function inScope(scope: ScopeRequirement, claim: PersistentVolumeClaim): boolean {
   if (scope.scopeName !== "VolumeAttributesClass") return false;
   const classes = attributesClasses(claim);
   return classes.length === 0 ? scopeSelects(scope, undefined) : classes.some((name) => scopeSelects(scope, name));
 }
 
-export const claimEvaluator: QuotaEvaluator = {
+export const claimEvaluator: QuotaEvaluator<PersistentVolumeClaim> = {
   group: "",
   resource: CLAIMS,
   handles: ({ operation, subresource }) => subresource === "" || (subresource === "status" && operation === "UPDATE"),

@@ -1,42 +1,44 @@
 /**
  * How a resource's objects are charged to quotas. Source: apiserver pkg/quota/v1 (interfaces.go, generic/evaluator.go).
  */
-import type { KubeObject } from "../../../object.js";
+
+import type { ApiObject } from "../../../object.js";
 import type { ResourceList } from "../../../resource-list.js";
-import type { ResourceQuotaSpec, ScopedResourceSelectorRequirement } from "../../../schema/api/core.v1.js";
+import type { Pod, ResourceQuotaSpec, ScopedResourceSelectorRequirement } from "../../../schema/api/core.v1.js";
+import type { DeviceClass, ResourceClaim } from "../../../schema/api/resource.v1.js";
 
 export type ScopeRequirement = ScopedResourceSelectorRequirement;
 
 /** The parts of a write that quotas need. */
-export interface QuotaRequest {
+export interface QuotaRequest<T extends ApiObject = ApiObject> {
   readonly operation: "CREATE" | "UPDATE";
   readonly subresource: string;
-  readonly object: KubeObject;
+  readonly object: T;
   /** Undefined on creates. */
-  readonly old: KubeObject | undefined;
+  readonly old: T | undefined;
 }
 
 /** Data of the cluster that evaluators may use. */
 export interface QuotaFacts {
   /** Milliseconds since the epoch. */
   readonly now: number;
-  deviceClasses(): readonly KubeObject[];
-  pod(namespace: string, name: string): KubeObject | undefined;
-  resourceClaims(namespace: string): readonly KubeObject[];
+  deviceClasses(): readonly DeviceClass[];
+  pod(namespace: string, name: string): Pod | undefined;
+  resourceClaims(namespace: string): readonly ResourceClaim[];
 }
 
-export interface QuotaEvaluator {
+export interface QuotaEvaluator<T extends ApiObject = ApiObject> {
   readonly group: string;
   readonly resource: string;
   /** Whether such a write can change the usage. */
-  handles(request: QuotaRequest): boolean;
+  handles(request: QuotaRequest<T>): boolean;
   /** The resources of a quota that this evaluator measures. */
   matching(names: readonly string[], facts: QuotaFacts): string[];
   /** Why an object is refused because it lacks a required value; undefined when nothing is missing. */
-  missing?(required: readonly string[], object: KubeObject): string | undefined;
+  missing?(required: readonly string[], object: T): string | undefined;
   /** Whether a scope matches the object. Without this function no scope matches. */
-  inScope?(scope: ScopeRequirement, object: KubeObject): boolean;
-  usage(object: KubeObject, facts: QuotaFacts): ResourceList;
+  inScope?(scope: ScopeRequirement, object: T): boolean;
+  usage(object: T, facts: QuotaFacts): ResourceList;
 }
 
 /** `count/pods`, `count/deployments.apps`. */
@@ -66,7 +68,7 @@ const scopesOf = (spec: Partial<ResourceQuotaSpec> | undefined): ScopeRequiremen
 export const coveredBy = (
   evaluator: QuotaEvaluator,
   spec: Partial<ResourceQuotaSpec> | undefined,
-  object: KubeObject,
+  object: ApiObject,
 ): boolean => scopesOf(spec).every((scope) => evaluator.inScope?.(scope, object) ?? false);
 
 /**

@@ -4,7 +4,7 @@
  */
 
 import { addQuantity, formatQuantity, parseQuantity, type Quantity } from "../../../../machinery/quantity.js";
-import type { KubeObject } from "../../../object.js";
+import type { ApiObject } from "../../../object.js";
 import type { ResourceList } from "../../../resource-list.js";
 import type { ResourceQuotaSpec } from "../../../schema/api/core.v1.js";
 import { coveredBy, type QuotaEvaluator, type QuotaFacts } from "./evaluator.js";
@@ -14,7 +14,7 @@ const ZERO = parseQuantity("0");
 /** A resource and its objects in the quota's namespace; the objects are read only when the quota needs them. */
 export interface QuotaResource {
   readonly evaluator: QuotaEvaluator;
-  objects(): readonly KubeObject[];
+  objects(): readonly ApiObject[];
 }
 
 /** The usage by name, for the names in `hard` that an evaluator measures. */

@@ -1,8 +1,7 @@
 /** Source: pkg/quota/v1/evaluator/core/pods.go. */
 import { milliseconds } from "../../../../machinery/int64.js";
-import type { KubeObject } from "../../../object.js";
 import { addLists, type ResourceList, type SomeList, sortedAmounts } from "../../../resource-list.js";
-import type { Container, PodAffinityTerm, PodSpec, WeightedPodAffinityTerm } from "../../../schema/api/core.v1.js";
+import type { Container, Pod, PodAffinityTerm, PodSpec, WeightedPodAffinityTerm } from "../../../schema/api/core.v1.js";
 import { hasPodLevelResources, podRequirements } from "../../pod/requirements.js";
 import { isExtendedResource, isHugePageName, isNativeResource, podQOS } from "../../pod/resources.js";
 import { objectCountName, type QuotaEvaluator, type ScopeRequirement, scopeSelects } from "./evaluator.js";
@@ -27,13 +26,13 @@ const DEVICE_CLASS = "deviceclass.resource.kubernetes.io/";
 export const isExtendedQuotaName = (name: string): boolean =>
   name.startsWith("requests.") && (!isNativeResource(name) || name.startsWith(`requests.${DEVICE_CLASS}`));
 
-export const isTerminating = (pod: KubeObject): boolean => (pod.spec?.activeDeadlineSeconds ?? -1) >= 0;
+export const isTerminating = (pod: Pod): boolean => (pod.spec?.activeDeadlineSeconds ?? -1) >= 0;
 
 /**
  * Whether a pod is charged for its resources: it has not ended, and its deletion is not overdue. `now` in milliseconds.
  * Source: QuotaV1Pod.
  */
-export function isCharged(pod: KubeObject, now: number): boolean {
+export function isCharged(pod: Pod, now: number): boolean {
   if (pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded") return false;
   const { deletionTimestamp, deletionGracePeriodSeconds: grace } = pod.metadata;
   if (!deletionTimestamp || grace === undefined || grace === null) return true;
@@ -53,7 +52,7 @@ function computeUsage(requests: SomeList, limits: SomeList): ResourceList {
   return out;
 }
 
-export function podUsage(pod: KubeObject, now: number): ResourceList {
+export function podUsage(pod: Pod, now: number): ResourceList {
   if (!isCharged(pod, now)) return { [COUNT]: "1" };
   return addLists(
     { [COUNT]: "1" },
@@ -61,7 +60,7 @@ export function podUsage(pod: KubeObject, now: number): ResourceList {
   );
 }
 
-function missing(required: readonly string[], pod: KubeObject): string | undefined {
+function missing(required: readonly string[], pod: Pod): string | undefined {
   const spec: PodSpec = pod.spec ?? { containers: [] };
   if (hasPodLevelResources(spec)) return undefined;
   const demanded = required.filter((name) => DEMANDED.includes(name));
@@ -91,7 +90,7 @@ function usesOtherNamespaces({ affinity }: PodSpec): boolean {
   );
 }
 
-function inScope(scope: ScopeRequirement, pod: KubeObject): boolean {
+function inScope(scope: ScopeRequirement, pod: Pod): boolean {
   const spec: PodSpec = pod.spec ?? { containers: [] };
   const bestEffort = (): boolean => (pod.status?.qosClass || podQOS(spec)) === "BestEffort";
   switch (scope.scopeName) {
@@ -112,7 +111,7 @@ function inScope(scope: ScopeRequirement, pod: KubeObject): boolean {
   }
 }
 
-export const podEvaluator: QuotaEvaluator = {
+export const podEvaluator: QuotaEvaluator<Pod> = {
   group: "",
   resource: "pods",
   handles: ({ operation, subresource, object, old }) =>

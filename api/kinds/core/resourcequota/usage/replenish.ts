@@ -1,49 +1,46 @@
 /**
  * Finds changes of objects after which quotas must be computed again. Source: pkg/quota/v1/install/update_filter.go.
  */
-import type { KubeObject } from "../../../object.js";
-import type { ContainerStatus } from "../../../schema/api/core.v1.js";
+
+import type { KindHook } from "../../../kind.js";
+import type { ApiObject } from "../../../object.js";
+import type { PersistentVolumeClaim, Pod, Service } from "../../../schema/api/core.v1.js";
 import { semanticEqual } from "../../../validation/equality.js";
 import { isCharged, isTerminating } from "./pods.js";
 import { chargedType } from "./services.js";
 
-function resized(pod: KubeObject, old: KubeObject): boolean {
-  return ["containerStatuses", "initContainerStatuses"].some((list) =>
-    ((old.status?.[list] ?? []) as ContainerStatus[]).some((was) => {
-      const is = ((pod.status?.[list] ?? []) as ContainerStatus[]).find((s) => s.name === was.name);
+function resized(pod: Pod, old: Pod): boolean {
+  return (["containerStatuses", "initContainerStatuses"] as const).some((list) =>
+    (old.status?.[list] ?? []).some((was) => {
+      const is = (pod.status?.[list] ?? []).find((s) => s.name === was.name);
       return is !== undefined && !semanticEqual(was.resources, is.resources);
     }),
   );
 }
 
 /** Parts of a claim that affect its charge besides the request. */
-const chargedOf = ({ spec, status }: KubeObject): unknown[] => [
+const chargedOf = ({ spec, status }: PersistentVolumeClaim): unknown[] => [
   status?.allocatedResources?.storage,
   spec?.volumeAttributesClassName,
   status?.currentVolumeAttributesClassName,
   status?.modifyVolumeStatus?.targetVolumeAttributesClassName,
 ];
 
+const CHANGES_CHARGE: Readonly<Record<string, KindHook<[object: ApiObject, old: ApiObject, now: number], boolean>>> = {
+  "/pods": (pod: Pod, old: Pod, now) =>
+    resized(pod, old) || isTerminating(pod) !== isTerminating(old) || (isCharged(old, now) && !isCharged(pod, now)),
+  "/services": (service: Service, old: Service) => chargedType(service) !== chargedType(old),
+  "/persistentvolumeclaims": (claim: PersistentVolumeClaim, old: PersistentVolumeClaim) =>
+    !semanticEqual(chargedOf(claim), chargedOf(old)),
+};
+
 /** Whether a change may lower the object's charge, or move it to another quota. `now` in milliseconds. */
 export function changesCharge(
   group: string,
   resource: string,
-  object: KubeObject,
-  old: KubeObject,
+  object: ApiObject,
+  old: ApiObject,
   now: number,
 ): boolean {
-  switch (`${group}/${resource}`) {
-    case "/pods":
-      return (
-        resized(object, old) ||
-        isTerminating(object) !== isTerminating(old) ||
-        (isCharged(old, now) && !isCharged(object, now))
-      );
-    case "/services":
-      return chargedType(object) !== chargedType(old);
-    case "/persistentvolumeclaims":
-      return !semanticEqual(chargedOf(object), chargedOf(old));
-    default:
-      return false;
-  }
+  return CHANGES_CHARGE[`${group}/${resource}`]?.(object, old, now) ?? false;
 }

@@ -10,9 +10,13 @@ import {
   signQuantity,
   subQuantity,
 } from "../../../../machinery/quantity.js";
-import type { KubeObject } from "../../../object.js";
 import type { ResourceList } from "../../../resource-list.js";
-import type { DeviceRequest, DeviceSubRequest, ExactDeviceRequest } from "../../../schema/api/resource.v1.js";
+import type {
+  DeviceRequest,
+  DeviceSubRequest,
+  ExactDeviceRequest,
+  ResourceClaim,
+} from "../../../schema/api/resource.v1.js";
 import { objectCountName, type QuotaEvaluator, type QuotaFacts } from "./evaluator.js";
 import { isExtendedQuotaName, podUsage } from "./pods.js";
 
@@ -26,7 +30,7 @@ const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
 /** The maximum number of devices in a claim (AllocationResultsMaxSize): the charge for "all devices". */
 const MOST_DEVICES = 32;
 
-const created = (o: KubeObject): number => Date.parse(o.metadata.creationTimestamp ?? "") || 0;
+const created = (o: ResourceClaim): number => Date.parse(o.metadata.creationTimestamp ?? "") || 0;
 
 /** The extended resource of a device class; "" for none. */
 const extendedResourceOf = (facts: QuotaFacts, className: string): string =>
@@ -57,7 +61,7 @@ function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string,
  * If a claim was made for an extended resource of a pod, the pod is already charged for these devices: returns this
  * charge, after checking that the claim is really the pod's.
  */
-function paidByPod(claim: KubeObject, facts: QuotaFacts): ResourceList {
+function paidByPod(claim: ResourceClaim, facts: QuotaFacts): ResourceList {
   const { annotations, ownerReferences, namespace = "", name } = claim.metadata;
   const owner = ownerReferences?.find((ref) => ref.controller);
   if (annotations?.[EXTENDED_CLAIM] !== "true" || owner?.kind !== "Pod" || owner.apiVersion !== "v1") return {};
@@ -73,14 +77,14 @@ function paidByPod(claim: KubeObject, facts: QuotaFacts): ResourceList {
         c.metadata.annotations?.[EXTENDED_CLAIM] === "true" &&
         c.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === owner.uid),
     );
-  const earlier = (c: KubeObject): boolean =>
+  const earlier = (c: ResourceClaim): boolean =>
     created(c) < created(claim) || (created(c) === created(claim) && (c.metadata.name ?? "") < (name ?? ""));
   return rivals.some(earlier) ? {} : podUsage(pod, facts.now);
 }
 
-function usage(claim: KubeObject, facts: QuotaFacts): ResourceList {
+function usage(claim: ResourceClaim, facts: QuotaFacts): ResourceList {
   const out: Record<string, string> = { [COUNT]: "1" };
-  for (const request of (claim.spec?.devices?.requests ?? []) as DeviceRequest[])
+  for (const request of claim.spec?.devices?.requests ?? [])
     for (const [className, n] of devicesByClass(request))
       out[className + DEVICES] = formatQuantity(addQuantity(out[className + DEVICES] ?? "0", n));
   const paid = paidByPod(claim, facts);
@@ -97,7 +101,7 @@ function usage(claim: KubeObject, facts: QuotaFacts): ResourceList {
   return out;
 }
 
-export const resourceClaimEvaluator: QuotaEvaluator = {
+export const resourceClaimEvaluator: QuotaEvaluator<ResourceClaim> = {
   group: GROUP,
   resource: "resourceclaims",
   handles: ({ subresource }) => subresource === "",

@@ -1,14 +1,13 @@
 /** Source: pkg/quota/v1/evaluator/core/services.go. */
-import type { KubeObject } from "../../../object.js";
-import type { ServiceSpec } from "../../../schema/api/core.v1.js";
+import type { Service, ServiceSpec } from "../../../schema/api/core.v1.js";
 import { objectCountName, type QuotaEvaluator } from "./evaluator.js";
 
 const COUNT = objectCountName("", "services");
 const RESOURCES = [COUNT, "services", "services.nodeports", "services.loadbalancers"];
 
 /** The service types with an additional charge. Source: GetQuotaServiceType. */
-export const chargedType = (service: KubeObject): string =>
-  ["NodePort", "LoadBalancer"].includes(service.spec?.type) ? service.spec.type : "";
+export const chargedType = ({ spec }: Service): string =>
+  spec?.type === "NodePort" || spec?.type === "LoadBalancer" ? spec.type : "";
 
 /** Node ports count before they are allocated, by the Service's spec. */
 function nodePorts(spec: Partial<ServiceSpec>): number {
@@ -18,7 +17,7 @@ function nodePorts(spec: Partial<ServiceSpec>): number {
   return spec.allocateLoadBalancerNodePorts === false ? ports.filter((p) => p.nodePort).length : ports.length;
 }
 
-export const serviceEvaluator: QuotaEvaluator = {
+export const serviceEvaluator: QuotaEvaluator<Service> = {
   group: "",
   resource: "services",
   handles: ({ subresource }) => subresource === "",

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { removeCollection } from "../../../../../server/pipeline/deletecollection.js";
 import { putScale } from "../../../../../server/pipeline/scale.js";
 import { parseSelection } from "../../../../../server/pipeline/selection.js";
+import type { Fixture } from "../../../../support/fixture.js";
 import { podSpec, refusal, type World, world } from "../../world.js";
 import { connect } from "./connect.js";
 import { EVERYTHING, type Hooks, hooksOf, patchOf, type Request, rule } from "./hooks.js";
@@ -92,7 +93,7 @@ describe("webhooks are asked about what is written", () => {
     await putScale(made.services, made.ctx(), made.target("deployments/d/scale"), {
       metadata: { name: "d" },
       spec: { replicas: 3 },
-    });
+    } as Fixture);
     await connect(made, "pods/a/eviction", {});
     await made.patch("pods/b/status", { status: { phase: "Running" } });
     await made.remove("pods/b", { gracePeriodSeconds: 5 });

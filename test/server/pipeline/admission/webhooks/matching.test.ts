@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { kindsOf } from "../../../../../api/kinds/apiextensions/kind.js";
 import type { CustomResourceDefinition } from "../../../../../api/kinds/schema/api/apiextensions.v1.js";
+import type { Fixture } from "../../../../support/fixture.js";
 import { refusal, type World, world } from "../../world.js";
 import { type Hooks, hooksOf, patchOf, rule } from "./hooks.js";
 
@@ -129,7 +130,8 @@ describe("which webhooks are asked", () => {
       const target = { kind, namespace: "default", name: "", subresource: "" };
       const answer = (await create(made.services, made.ctx(), target, object)).object;
       metrics.push(
-        answer.spec.targetCPUUtilizationPercentage ?? answer.spec.metrics?.[0].resource.target.averageUtilization,
+        (answer as Fixture).spec.targetCPUUtilizationPercentage ??
+          (answer as Fixture).spec.metrics?.[0].resource.target.averageUtilization,
       );
     }
     expect(hooks.asked.slice(before).map(({ request: { object } }) => object?.apiVersion)).toEqual(versions);

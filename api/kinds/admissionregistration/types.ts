@@ -1,0 +1,14 @@
+/** Validating and mutating kinds share most of their rules. */
+
+import type {
+  MutatingAdmissionPolicy,
+  MutatingAdmissionPolicyBinding,
+  MutatingWebhookConfiguration,
+  ValidatingAdmissionPolicy,
+  ValidatingAdmissionPolicyBinding,
+  ValidatingWebhookConfiguration,
+} from "../schema/api/admissionregistration.v1.js";
+
+export type WebhookConfiguration = ValidatingWebhookConfiguration | MutatingWebhookConfiguration;
+export type PolicyObject = ValidatingAdmissionPolicy | MutatingAdmissionPolicy;
+export type PolicyBindingObject = ValidatingAdmissionPolicyBinding | MutatingAdmissionPolicyBinding;
