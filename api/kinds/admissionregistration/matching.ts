@@ -47,7 +47,7 @@ export const matchesRule = (rule: RuleWithOperations, subject: AdmissionSubject)
   has(rule.apiVersions, subject.version) &&
   hasResource(rule.resources, subject);
 
-const EXEMPT = /^(?:(?:Validating|Mutating)(?:WebhookConfiguration|PolicyObject(?:Binding)?))$/;
+const EXEMPT = /^(?:(?:Validating|Mutating)(?:WebhookConfiguration|AdmissionPolicy(?:Binding)?))$/;
 
 /**
  * Webhooks and policies do not judge their own configuration: otherwise a mistake in it could not be corrected. Source:
