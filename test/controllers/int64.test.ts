@@ -8,8 +8,8 @@ import { live } from "./support/live.js";
 
 const MAX = 9223372036854775807n;
 
-describe("integers of 64 bits in controllers", () => {
-  it("counts on where doubles stop", () => {
+describe("int64 values in controllers", () => {
+  it("increments, parses and compares values above 2^53 exactly", () => {
     expect([1, 2 ** 53 - 1, 9007199254740993n, MAX].map(successor)).toEqual([
       2,
       9007199254740992n,
@@ -22,7 +22,7 @@ describe("integers of 64 bits in controllers", () => {
     expect([3, MAX, 1, 9007199254740993n].sort(compareInt64)).toEqual([1, 3, 9007199254740993n, MAX]);
   });
 
-  it("seconds are durations, as in Go: the highest wraps around to a negative one", () => {
+  it("overflows the maximum number of seconds to a negative duration, as Go does", () => {
     expect([30, 9223372036, MAX].map(milliseconds)).toEqual([30_000, 9_223_372_036_000, -1000]);
     const pod = (tolerationSeconds: unknown) => ({
       metadata: {},
@@ -32,7 +32,7 @@ describe("integers of 64 bits in controllers", () => {
     expect([30, 0, -1, MAX].map(stay)).toEqual([30_000, 0, 0, undefined]);
   });
 
-  it("the revision of a Deployment goes on after 3546343826724305832", async () => {
+  it("increments a Deployment revision above 2^53 exactly", async () => {
     const w = await live(deploymentController);
     const REVISION = "deployment.kubernetes.io/revision";
     const template = { metadata: { labels: { app: "d" } }, spec: { containers: [{ name: "c", image: "i:1" }] } };
@@ -47,7 +47,7 @@ describe("integers of 64 bits in controllers", () => {
     w.stop();
   });
 
-  it("a pod with the longest grace runs, and can be deleted", async () => {
+  it("handles pods with the maximum grace period and tolerationSeconds", async () => {
     const w = await wire({ pace: "instant" });
     const pods = w.cluster.client.resource({ group: "", version: "v1", resource: "pods" });
     const spec = {
@@ -63,7 +63,7 @@ describe("integers of 64 bits in controllers", () => {
     await pods.delete("default", "p");
     expect((await pods.get("default", "p")).metadata.deletionGracePeriodSeconds).toBe(MAX);
     await pods.delete("default", "p", { gracePeriodSeconds: 0 });
-    // the scheduler looks whether a waiting pod has become more tolerant
+    // the scheduler compares the old and new tolerations of a Pending pod
     const nodes = w.cluster.client.resource({ group: "", version: "v1", resource: "nodes" });
     const taints = [{ key: "t", effect: "NoSchedule" }];
     for (const { metadata } of (await nodes.list("")).items)

@@ -6,7 +6,7 @@ import { type Live, live } from "../support/live.js";
 const CSR = "certificatesigningrequests";
 const ISSUED = pem(CERTIFICATE, "CERTIFICATE");
 
-describe("certificate requests: story", () => {
+describe("CSR controller", () => {
   let w: Live;
   afterEach(() => w.stop());
   const signed: unknown[] = [];
@@ -37,7 +37,7 @@ describe("certificate requests: story", () => {
   const types = (name: string): string[] =>
     (w.get(`${CSR}/${name}`).status.conditions ?? []).map((c: { type: string }) => c.type);
 
-  it("what is approved is signed, once", async () => {
+  it("signs a CSR once, after it is approved", async () => {
     await start();
     await ask("c", { expirationSeconds: 3600 });
     await w.settle();
@@ -48,7 +48,7 @@ describe("certificate requests: story", () => {
     expect(signed).toEqual([[pem(EC), { usages: ["client auth"], seconds: 3600, now: w.clock.now() }]]);
   });
 
-  it("what cannot be signed fails, and what is somebody else's is left alone", async () => {
+  it("marks an invalid CSR as Failed, and ignores custom signers", async () => {
     await start();
     await ask("c", { usages: ["server auth"] });
     await ask("d", { signerName: "example.com/x" });
@@ -62,7 +62,7 @@ describe("certificate requests: story", () => {
     });
   });
 
-  it("nodes that may are approved and signed without anybody", async () => {
+  it("auto-approves and signs CSRs from authorized nodes", async () => {
     await start();
     const rules = [{ apiGroups: ["certificates.k8s.io"], resources: [`${CSR}/nodeclient`], verbs: ["create"] }];
     await w.create("clusterroles/nodes", { rules });
@@ -92,7 +92,7 @@ describe("certificate requests: story", () => {
     expect(status.certificate).toBe(ISSUED);
   });
 
-  it("what nobody decides on goes after a day", async () => {
+  it("deletes a pending CSR after a day", async () => {
     await start();
     await ask("c", {});
     await w.settle();

@@ -2,7 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
 import { startCluster } from "../../../cluster/index.js";
 
-it("an aggregated role stays deleted, however soon after its part a client deletes it", async () => {
+it("does not recreate an aggregated ClusterRole that is deleted right after its source role", async () => {
   const cluster = await startCluster({ dnsPort: false, nodes: 0 });
   const roles = cluster.client.resource({
     group: "rbac.authorization.k8s.io",

@@ -12,14 +12,22 @@ const sum = (rules: object[] | null, metadata: object = {}) => ({
   rules,
 });
 
-describe("cluster role aggregation: plan", () => {
+describe("planAggregation", () => {
   it.each([
-    ["fills a new one", [part("a", "x"), sum(null)], [{ name: "sum", rules: [rule("x")] }]],
-    ["takes away what is gone", [part("a", "x"), sum([rule("x"), rule("y")])], [{ name: "sum", rules: [rule("x")] }]],
-    ["empties", [sum([rule("x")])], [{ name: "sum", rules: [] }]],
-    ["leaves what is right", [part("a", "x"), sum([rule("x")])], []],
-    ["leaves one without parts", [sum(null)], []],
-    ["leaves one that is going", [part("a", "x"), sum(null, { deletionTimestamp: "2026-01-01T00:00:00Z" })], []],
-    ["leaves the others", [part("a", "x")], []],
+    [
+      "fills in the rules of a new aggregated ClusterRole",
+      [part("a", "x"), sum(null)],
+      [{ name: "sum", rules: [rule("x")] }],
+    ],
+    [
+      "removes the rules of a deleted source role",
+      [part("a", "x"), sum([rule("x"), rule("y")])],
+      [{ name: "sum", rules: [rule("x")] }],
+    ],
+    ["clears the rules when no source role remains", [sum([rule("x")])], [{ name: "sum", rules: [] }]],
+    ["skips an up-to-date role", [part("a", "x"), sum([rule("x")])], []],
+    ["skips an empty role without source roles", [sum(null)], []],
+    ["skips a terminating role", [part("a", "x"), sum(null, { deletionTimestamp: "2026-01-01T00:00:00Z" })], []],
+    ["skips roles without an aggregationRule", [part("a", "x")], []],
   ])("%s", (_name, roles, expected) => expect(planAggregation(roles as never)).toEqual(expected));
 });

@@ -12,13 +12,13 @@ const gathering = (label: string) => ({
   aggregationRule: { clusterRoleSelectors: [{ matchLabels: { [label]: "yes" } }] },
 });
 
-describe("cluster role aggregation: story", () => {
+describe("ClusterRole aggregation controller", () => {
   let w: Live;
   afterEach(() => w.stop());
   const resources = (name: string): string[] | null =>
     w.get(`clusterroles/${name}`).rules?.map((r: { resources: string[] }) => r.resources[0]) ?? null;
 
-  it("parts come, change and go, and what gathers a gathering role follows", async () => {
+  it("propagates created, updated and deleted source roles through nested aggregation", async () => {
     w = await live(clusterRoleAggregationController);
     await w.create("clusterroles/sum", { ...gathering("sum"), metadata: { labels: { total: "yes" } } });
     await w.create("clusterroles/all", gathering("total"));
@@ -37,7 +37,7 @@ describe("cluster role aggregation: story", () => {
     await w.remove("clusterroles/b");
     await w.settle();
     expect(resources("all")).toEqual(["c"]);
-    // what somebody else writes does not stay
+    // manual changes to the rules are reverted
     await w.patch("clusterroles/sum", { rules: [rule("x")] });
     await w.settle();
     expect(resources("sum")).toEqual(["c"]);
@@ -46,7 +46,7 @@ describe("cluster role aggregation: story", () => {
     expect([resources("sum"), resources("all")]).toEqual([null, null]);
   });
 
-  it("finds the policy of a new cluster as it would have made it", async () => {
+  it("does not rewrite the bootstrap roles of a new cluster", async () => {
     w = await live();
     await ensurePolicy(w.services, true);
     const before = w.store.revision;

@@ -23,37 +23,61 @@ const decision = (spec: Partial<CronJob["spec"]>, status: CronJob["status"], min
 const active = (...names: string[]) =>
   names.map((name) => ({ kind: "Job", apiVersion: "batch/v1", namespace: "default", name, uid: `uid-${name}` }));
 
-describe("cronjob: what is due", () => {
+describe("CronJob scheduling", () => {
   it.each<[string, Partial<CronJob["spec"]>, CronJob["status"], number, unknown[]]>([
-    ["not yet", {}, {}, 4, [undefined, "none", false]],
-    ["the first", {}, {}, 5, [5, "start", false]],
-    ["once", {}, { lastScheduleTime: timestamp(T0 + 5 * MINUTE) }, 6, [undefined, "none", false]],
-    ["the last of several", {}, {}, 19, [15, "start", false]],
-    ["many were missed", {}, {}, 5 * 102, [510, "start", true]],
-    ["too late", { startingDeadlineSeconds: 30 }, {}, 6, [undefined, "none", false]],
-    ["just in time", { startingDeadlineSeconds: 60 }, {}, 6, [undefined, "none", false]],
-    ["in time", { startingDeadlineSeconds: 61 }, {}, 6, [5, "start", false]],
-    ["another still runs", { concurrencyPolicy: "Forbid" }, { active: active("cj-1") }, 5, [5, "blocked", false]],
-    ["which may be", { concurrencyPolicy: "Allow" }, { active: active("cj-1") }, 5, [5, "start", false]],
-    ["the one of this start is there", {}, { active: active(`cj-${T0 / MINUTE + 5}`) }, 5, [5, "none", false]],
+    ["starts no Job before the first scheduled time", {}, {}, 4, [undefined, "none", false]],
+    ["starts a Job at the first scheduled time", {}, {}, 5, [5, "start", false]],
+    [
+      "does not start a scheduled run twice",
+      {},
+      { lastScheduleTime: timestamp(T0 + 5 * MINUTE) },
+      6,
+      [undefined, "none", false],
+    ],
+    ["starts only the latest missed run", {}, {}, 19, [15, "start", false]],
+    ["reports more than 100 missed runs", {}, {}, 5 * 102, [510, "start", true]],
+    ["skips a run past startingDeadlineSeconds", { startingDeadlineSeconds: 30 }, {}, 6, [undefined, "none", false]],
+    [
+      "skips a run exactly at startingDeadlineSeconds",
+      { startingDeadlineSeconds: 60 },
+      {},
+      6,
+      [undefined, "none", false],
+    ],
+    ["starts a run within startingDeadlineSeconds", { startingDeadlineSeconds: 61 }, {}, 6, [5, "start", false]],
+    [
+      "blocks a concurrent run with Forbid",
+      { concurrencyPolicy: "Forbid" },
+      { active: active("cj-1") },
+      5,
+      [5, "blocked", false],
+    ],
+    [
+      "starts a concurrent run with Allow",
+      { concurrencyPolicy: "Allow" },
+      { active: active("cj-1") },
+      5,
+      [5, "start", false],
+    ],
+    ["skips a run whose Job is already active", {}, { active: active(`cj-${T0 / MINUTE + 5}`) }, 5, [5, "none", false]],
   ])("%s", (_, spec, status, minutes, want) => expect(decision(spec, status, minutes)).toEqual(want));
-  it("until the next start, and a little more", () => {
+  it("requeues 100 ms after the next scheduled time", () => {
     const wait = (status: CronJob["status"], minutes: number) =>
       untilNext(made(), status ?? {}, every5, T0 + minutes * MINUTE);
     expect([wait({}, 1), wait({}, 6), wait({ lastScheduleTime: timestamp(T0 + 5 * MINUTE) }, 6)]).toEqual(
       [4, 4, 4].map((m) => m * MINUTE + 100),
     );
   });
-  it("a day that never comes is a fault, and nothing to wait for", () => {
+  it("throws for an impossible date, and does not requeue", () => {
     const never = parseSchedule("0 0 31 2 *");
     expect(() => decide(made(), {}, never, T0)).toThrow(UnschedulableError);
     expect(untilNext(made(), {}, never, T0)).toBe(Number.POSITIVE_INFINITY);
   });
-  it("@every counts from the last start", () => {
+  it("counts @every from lastScheduleTime", () => {
     const status = { lastScheduleTime: timestamp(T0 + 7_000) };
     expect(decide(made(), status, parseSchedule("@every 90s"), T0 + 400_000).at).toBe(T0 + 7_000 + 360_000);
   });
-  it("the job of a start", () => {
+  it("builds the Job from the template, with an owner reference and the scheduled timestamp", () => {
     const of = jobOf(made({ timeZone: "Asia/Kolkata" }), T0, loadLocation("Asia/Kolkata"));
     expect(of.metadata).toEqual({
       name: `cj-${T0 / MINUTE}`,
@@ -75,7 +99,7 @@ describe("cronjob: what is due", () => {
       "2024-01-01T00:00:00Z",
     );
   });
-  it("keeps the youngest of the finished", () => {
+  it("deletes the oldest finished Jobs beyond the history limits", () => {
     const ended = (name: string, type: string, start: number): Job => ({
       ...job({}, name),
       status: { startTime: timestamp(T0 + start), conditions: [{ type, status: "True" }] },
@@ -119,8 +143,8 @@ async function end(cluster: FakeCluster, name: string, type: "Complete" | "Faile
   await cluster.settle();
 }
 
-describe("cronjob: stories", () => {
-  it("starts a job each minute, follows it, and keeps a few", async () => {
+describe("CronJob controller", () => {
+  it("creates a Job each minute, tracks it in the status and prunes the history", async () => {
     const cluster = await started({ successfulJobsHistoryLimit: 1 });
     expect([cluster.names("jobs"), status(cluster)]).toEqual([[], undefined]);
     cluster.clock.advance(MINUTE + 100);
@@ -151,7 +175,7 @@ describe("cronjob: stories", () => {
     ["Allow", 3],
     ["Forbid", 1],
     ["Replace", 1],
-  ])("%s: %i at once", async (concurrencyPolicy, running) => {
+  ])("applies concurrencyPolicy %s, leaving %i of 3 Jobs active", async (concurrencyPolicy, running) => {
     const cluster = await started({ concurrencyPolicy });
     cluster.clock.advance(100);
     await pass(cluster, 3);
@@ -161,7 +185,7 @@ describe("cronjob: stories", () => {
     if (concurrencyPolicy === "Forbid")
       expect(cluster.events("cj").some((e) => e.startsWith("Normal JobAlreadyActive"))).toBe(true);
   });
-  it("suspended: nothing, until it is resumed", async () => {
+  it("creates no Jobs while suspended, and catches up when resumed", async () => {
     const cluster = await started({ suspend: true });
     await pass(cluster, 2);
     expect(cluster.names("jobs")).toEqual([]);
@@ -169,7 +193,7 @@ describe("cronjob: stories", () => {
     await cluster.settle();
     expect(cluster.names("jobs")).toEqual([`cj-${T0 / MINUTE + 2}`]);
   });
-  it("a new schedule counts from now on", async () => {
+  it("requeues when the schedule changes", async () => {
     const cluster = await started({ schedule: "0 0 1 1 *" });
     cluster.patch("cronjobs", "cj", { spec: { schedule: "*/2 * * * *" } });
     await cluster.settle();
@@ -178,7 +202,7 @@ describe("cronjob: stories", () => {
     await cluster.settle();
     expect(cluster.names("jobs")).toEqual([`cj-${T0 / MINUTE + 2}`]);
   });
-  it("notices what went missing, and what it did not make", async () => {
+  it("emits MissingJob for a deleted Job and UnexpectedJob for one that it did not create", async () => {
     const cluster = await started();
     cluster.clock.advance(MINUTE + 100);
     await cluster.settle();
@@ -206,29 +230,29 @@ describe("cronjob: stories", () => {
   });
   it.each<[string, Partial<CronJob["spec"]>, string]>([
     [
-      "zone",
+      "an unknown time zone",
       { timeZone: "Gone/Away" },
       'Warning UnknownTimeZone invalid timeZone: "Gone/Away": unknown time zone Gone/Away',
     ],
     [
-      "text",
+      "an unparseable schedule",
       { schedule: "often" },
       'Warning UnparseableSchedule unparseable schedule: "often" : expected exactly 5 fields, found 1: [often]',
     ],
     [
-      "day",
+      "an impossible date",
       { schedule: "0 0 31 2 *" },
       "Warning InvalidSchedule invalid schedule: 0 0 31 2 * : time difference between two schedules is less than 1 second",
     ],
     [
-      "old habit",
+      "TZ= in the schedule",
       { schedule: "TZ=UTC 0 0 1 1 *" },
       'Warning UnsupportedSchedule CRON_TZ or TZ used in schedule "TZ=UTC 0 0 1 1 *" is not officially supported, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details',
     ],
-  ])("says what is wrong: %s", async (_, spec, event) => {
+  ])("emits a warning Event for %s", async (_, spec, event) => {
     expect((await started(spec)).events("cj")).toEqual([event]);
   });
-  it("a job that is there already is taken into the list, once it is its own", async () => {
+  it("does not list an unowned Job with the scheduled name as active", async () => {
     const cluster = new FakeCluster();
     cluster.add("jobs", job({}, `cj-${T0 / MINUTE + 1}`));
     cluster.start(cronJobController);
@@ -237,7 +261,7 @@ describe("cronjob: stories", () => {
     await cluster.settle();
     expect([cluster.names("jobs").length, status(cluster)]).toEqual([1, undefined]);
   });
-  it("tells of a start that fails, and tries again", async () => {
+  it("emits FailedCreate and retries when creating the Job fails", async () => {
     const cluster = await started();
     let refused = 0;
     cluster.fail = (call) =>

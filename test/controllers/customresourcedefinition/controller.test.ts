@@ -21,7 +21,7 @@ const ball = (name: string, metadata: object = {}): Record<string, unknown> => (
   metadata: { name, ...metadata },
 });
 
-describe("the controller of definitions", () => {
+describe("CRD controller", () => {
   const stops: (() => void | Promise<void>)[] = [];
   afterEach(async () => {
     for (const stop of stops.splice(0)) await stop();
@@ -61,7 +61,7 @@ describe("the controller of definitions", () => {
     return { made, idle: () => context.activity.idle(), define, undefine, conditions, exists };
   };
 
-  it("establishes them, and gives a name to the next when the first who has it goes", async () => {
+  it("accepts a conflicting CRD name after its owner is deleted", async () => {
     const { made, define, undefine, conditions, exists } = await begin();
     await define("balls");
     await define("bullets");
@@ -73,7 +73,7 @@ describe("the controller of definitions", () => {
     expect(conditions("bullets")).toEqual(["NamesAccepted=True NoConflicts", "Established=True InitialNamesAccepted"]);
   });
 
-  it("gives a name to one only of those that come together", async () => {
+  it("accepts only one of several conflicting CRDs created concurrently", async () => {
     const { made, idle, conditions } = await begin();
     const plurals = ["balls", "beads", "bullets"];
     await Promise.all(
@@ -87,7 +87,7 @@ describe("the controller of definitions", () => {
     ]);
   });
 
-  it("keeps them until their last object has gone", async () => {
+  it("keeps a terminating CRD until its last custom resource is deleted", async () => {
     const { made, idle, define, undefine, conditions, exists } = await begin();
     await define("balls");
     await made.create("balls/red", ball("red"));
@@ -103,9 +103,9 @@ describe("the controller of definitions", () => {
   });
 
   it.each([
-    ["is not served", { served: false }],
-    ["never was, for want of a name", { served: true }],
-  ])("lets one go whose kind %s", async (_, versions) => {
+    ["has no served version", { served: false }],
+    ["was never established because of a name conflict", { served: true }],
+  ])("finalizes a deleted CRD that %s", async (_, versions) => {
     const { define, undefine, exists } = await begin();
     await define("balls");
     await define("bullets", versions.served ? "Ball" : "Bullet", versions);

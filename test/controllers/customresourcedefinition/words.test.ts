@@ -15,16 +15,21 @@ const car = (name: string, namespace?: string): Fixture => ({ metadata: { name, 
 const says = (statements: ReturnType<typeof explainTerminatingDefinition>) =>
   statements.map(({ about, state, because }) => `${about.name} ${inEnglish(state)}: ${inEnglish(because)}`);
 
-describe("what a definition waits for", () => {
-  it.each<[Fixture[], string[]]>([
-    [[], []],
-    [[car("a", "shop")], ["cars.example.com is not gone: car a in namespace shop still exists"]],
-    [[car("a"), car("b")], ["cars.example.com is not gone: car a, car b still exist"]],
+describe("CRD explanations", () => {
+  it.each<[string, Fixture[], string[]]>([
+    ["no custom resources", [], []],
     [
+      "one namespaced custom resource",
+      [car("a", "shop")],
+      ["cars.example.com is not gone: car a in namespace shop still exists"],
+    ],
+    ["two custom resources", [car("a"), car("b")], ["cars.example.com is not gone: car a, car b still exist"]],
+    [
+      "more custom resources than it lists",
       [car("a"), car("b"), car("c"), car("d")],
       ["cars.example.com is not gone: car a, car b, car c and others still exist"],
     ],
-  ])("objects that are left: %#", (left, expected) =>
+  ])("explains a terminating CRD with %s", (_title, left, expected) =>
     expect(says(explainTerminatingDefinition(definition(), left))).toEqual(expected),
   );
 
@@ -34,13 +39,18 @@ describe("what a definition waits for", () => {
     reason: "ListKindConflict",
     message: '"CarList" is already in use',
   };
-  it.each<[Fixture, string[]]>([
-    [definition(), []],
-    [definition({ type: "NamesAccepted", status: "True" }), []],
-    [definition(taken), ['cars.example.com is not served: "CarList" is already in use']],
+  it.each<[string, Fixture, string[]]>([
+    ["reports nothing without conditions", definition(), []],
+    ["reports nothing when the names are accepted", definition({ type: "NamesAccepted", status: "True" }), []],
     [
+      "reports a name conflict of a new CRD",
+      definition(taken),
+      ['cars.example.com is not served: "CarList" is already in use'],
+    ],
+    [
+      "reports a name conflict of an established CRD",
       definition(taken, { type: "Established", status: "True" }),
       ['cars.example.com is not served under its new names: "CarList" is already in use'],
     ],
-  ])("names: %#", (given, expected) => expect(says(explainUnservedDefinition(given))).toEqual(expected));
+  ])("%s", (_title, given, expected) => expect(says(explainUnservedDefinition(given))).toEqual(expected));
 });

@@ -70,15 +70,21 @@ const world = (nodes: string[], pods: Record<string, Pod[]>, s = set()): DaemonS
 const SURGE = { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } };
 const stale = { hash: "old" };
 
-describe("daemonset: where its pods belong", () => {
+describe("DaemonSet pod placement", () => {
   const taint = (effect: string, key = "k") => ({ key, effect });
   it.each<[string, object, Node, boolean, boolean]>([
-    ["any node", {}, node("n"), true, true],
-    ["another node than it names", { nodeName: "m" }, node("n"), false, false],
-    ["the node it names", { nodeName: "n" }, node("n"), true, true],
-    ["labels that do not fit", { nodeSelector: { disk: "ssd" } }, node("n", [], { disk: "hdd" }), false, false],
+    ["runs on an untainted node", {}, node("n"), true, true],
+    ["skips a node that differs from nodeName", { nodeName: "m" }, node("n"), false, false],
+    ["runs on the node in nodeName", { nodeName: "n" }, node("n"), true, true],
     [
-      "affinity that does not fit",
+      "skips a node that does not match nodeSelector",
+      { nodeSelector: { disk: "ssd" } },
+      node("n", [], { disk: "hdd" }),
+      false,
+      false,
+    ],
+    [
+      "skips a node that does not match the node affinity",
       {
         affinity: {
           nodeAffinity: {
@@ -92,12 +98,18 @@ describe("daemonset: where its pods belong", () => {
       false,
       false,
     ],
-    ["a taint against newcomers", {}, node("n", [taint("NoSchedule")]), false, true],
-    ["a taint against all", {}, node("n", [taint("NoExecute")]), false, false],
-    ["a preference", {}, node("n", [taint("PreferNoSchedule")]), true, true],
-    ["a taint it tolerates", { tolerations: [{ operator: "Exists" }] }, node("n", [taint("NoExecute")]), true, true],
+    ["keeps but does not create pods on a NoSchedule node", {}, node("n", [taint("NoSchedule")]), false, true],
+    ["removes pods from a NoExecute node", {}, node("n", [taint("NoExecute")]), false, false],
+    ["ignores a PreferNoSchedule taint", {}, node("n", [taint("PreferNoSchedule")]), true, true],
     [
-      "a node that is unwell",
+      "runs on a node with a tolerated taint",
+      { tolerations: [{ operator: "Exists" }] },
+      node("n", [taint("NoExecute")]),
+      true,
+      true,
+    ],
+    [
+      "tolerates the not-ready and unschedulable taints",
       {},
       node("n", [
         taint("NoExecute", "node.kubernetes.io/not-ready"),
@@ -106,9 +118,15 @@ describe("daemonset: where its pods belong", () => {
       true,
       true,
     ],
-    ["no network", {}, node("n", [taint("NoSchedule", "node.kubernetes.io/network-unavailable")]), false, true],
     [
-      "no network, which it does not need",
+      "creates no pod on a network-unavailable node",
+      {},
+      node("n", [taint("NoSchedule", "node.kubernetes.io/network-unavailable")]),
+      false,
+      true,
+    ],
+    [
+      "tolerates network-unavailable with hostNetwork",
       { hostNetwork: true },
       node("n", [taint("NoSchedule", "node.kubernetes.io/network-unavailable")]),
       true,
@@ -118,7 +136,7 @@ describe("daemonset: where its pods belong", () => {
     expect(shouldRun(set(spec), on)).toEqual({ run, stay });
   });
 
-  it("makes a pod that the scheduler can place on one node only", () => {
+  it("pins a pod to its node with node affinity, and adds the daemon tolerations", () => {
     const terms = [{ matchExpressions: [{ key: "x", operator: "Exists" }] }];
     const preferred = [{ weight: 1, preference: terms[0] }];
     const affinity = {
@@ -147,7 +165,7 @@ describe("daemonset: where its pods belong", () => {
         },
       },
     });
-    // the one that it had was for five seconds only
+    // replaces the template's toleration, which had tolerationSeconds
     expect(made.spec.tolerations?.[0]).toEqual({
       key: "node.kubernetes.io/not-ready",
       operator: "Exists",
@@ -163,7 +181,7 @@ describe("daemonset: where its pods belong", () => {
     expect(template.spec.template.spec?.tolerations).toHaveLength(1);
   });
 
-  it("knows its pods by revision, or by the number from before there were revisions", () => {
+  it("recognizes updated pods by controller-revision-hash or pod-template-generation", () => {
     const of = (labels: object): Pod => ({ metadata: { labels } }) as Pod;
     expect(
       [
@@ -175,12 +193,12 @@ describe("daemonset: where its pods belong", () => {
   });
 });
 
-describe("daemonset: upkeep", () => {
+describe("DaemonSet pod management", () => {
   it.each<[string, DaemonSetState, string[], string[]]>([
-    ["makes what is missing", world(["a", "b"], { a: [pod("p", "a")] }), ["b"], []],
-    ["waits for one that is going", world(["a"], { a: [pod("p", "a", { going: true })] }), [], []],
+    ["creates a pod on a node without one", world(["a", "b"], { a: [pod("p", "a")] }), ["b"], []],
+    ["waits for a terminating pod before replacing it", world(["a"], { a: [pod("p", "a", { going: true })] }), [], []],
     [
-      "keeps the oldest that is placed",
+      "deletes duplicates, keeping the oldest scheduled pod",
       world(["a"], {
         a: [pod("young", "a", { age: 1 }), pod("unplaced", "a", { placed: false, age: 900 }), pod("old", "a")],
       }),
@@ -188,50 +206,50 @@ describe("daemonset: upkeep", () => {
       ["young", "unplaced"],
     ],
     [
-      "takes away what is not to be there",
+      "deletes pods on ineligible nodes",
       world(["a"], { a: [pod("p", "a"), pod("q", "a", { going: true })] }, set({ nodeName: "b" })),
       [],
       ["p"],
     ],
     [
-      "leaves those that came before a taint",
+      "keeps pods that predate a NoSchedule taint",
       { ...world([], { a: [pod("p", "a")] }), nodes: [node("a", [{ key: "k", effect: "NoSchedule" }])] },
       [],
       [],
     ],
-    ["replaces what has ended", world(["a"], { a: [pod("done", "a", { phase: "Succeeded" })] }), [], ["done"]],
+    ["deletes a Succeeded pod", world(["a"], { a: [pod("done", "a", { phase: "Succeeded" })] }), [], ["done"]],
     [
-      "takes away what was made for a node that has gone",
+      "deletes an unscheduled pod for a deleted node",
       world(["a"], { a: [pod("p", "a")], gone: [pod("q", "gone", { placed: false }), pod("r", "gone")] }),
       [],
       ["q"],
     ],
     [
-      "surging, makes one beside one that is going",
+      "replaces a terminating pod immediately with maxSurge",
       world(["a"], { a: [pod("p", "a", { going: true })] }, set({}, SURGE)),
       ["a"],
       [],
     ],
     [
-      "surging, keeps both while the old one works alone",
+      "keeps the old pod until the surge pod is ready",
       world(["a"], { a: [pod("o", "a", stale), pod("n", "a", { ready: false })] }, set({}, SURGE)),
       [],
       [],
     ],
     [
-      "surging, keeps only the new one when the old one fails",
+      "deletes an unready old pod next to a surge pod",
       world(["a"], { a: [pod("o", "a", { ...stale, ready: false }), pod("n", "a", { ready: false })] }, set({}, SURGE)),
       [],
       ["o"],
     ],
     [
-      "surging, lets go of the old one when the new one works",
+      "deletes the old pod once the surge pod is ready",
       world(["a"], { a: [pod("o", "a", stale), pod("n", "a")] }, set({}, SURGE)),
       [],
       ["o"],
     ],
     [
-      "surging, keeps one of each",
+      "keeps one old and one new pod per node with maxSurge",
       world(
         ["a"],
         {
@@ -252,7 +270,7 @@ describe("daemonset: upkeep", () => {
     expect([plan.create, plan.delete]).toEqual([create, remove]);
   });
 
-  it("replaces failed pods at ever longer intervals", () => {
+  it("replaces failed pods with exponential backoff", () => {
     const failures = new Failures();
     const failed = world(["a"], { a: [pod("p", "a", { phase: "Failed" })] });
     const at = (ms: number) => planDaemonSetUpkeep(failed, () => failures.wait("a", NOW + ms));
@@ -260,13 +278,13 @@ describe("daemonset: upkeep", () => {
     expect(at(500)).toMatchObject({ delete: [], retryMs: 1000, ended: [] });
     expect(at(1000).delete).toEqual(["p"]);
     expect(at(2500)).toMatchObject({ delete: [], retryMs: 2000 });
-    // forgotten after twice the longest wait
+    // the backoff resets after twice its maximum
     expect(at(3_000_000).delete).toEqual(["p"]);
     expect(at(3_000_500).retryMs).toBe(1000);
   });
 });
 
-describe("daemonset: rolling update", () => {
+describe("DaemonSet rolling update", () => {
   const strategy = (maxUnavailable: number | string, maxSurge: number | string = 0) => ({
     type: "RollingUpdate",
     rollingUpdate: { maxUnavailable, maxSurge },
@@ -275,19 +293,24 @@ describe("daemonset: rolling update", () => {
     Object.fromEntries(names.map((name) => [name, [pod(`p-${name}`, name, made)]]));
   const names = ["a", "b", "c", "d"];
   it.each<[string, DaemonSetState, string[], string[]]>([
-    ["nothing is old", world(names, all({})), [], []],
-    ["one at a time", world(names, all(stale)), [], ["p-a"]],
-    ["a share, rounded up", world(names, all(stale), set({}, strategy("30%"))), [], ["p-a", "p-b"]],
-    ["not while another is down", world(names, { ...all(stale), d: [pod("p-d", "d", { ready: false })] }), [], []],
+    ["does nothing when all pods are updated", world(names, all({})), [], []],
+    ["deletes one pod at a time with maxUnavailable 1", world(names, all(stale)), [], ["p-a"]],
+    ["rounds a maxUnavailable percentage up", world(names, all(stale), set({}, strategy("30%"))), [], ["p-a", "p-b"]],
     [
-      "what does not work goes first, and counts",
+      "waits while an updated pod is unavailable",
+      world(names, { ...all(stale), d: [pod("p-d", "d", { ready: false })] }),
+      [],
+      [],
+    ],
+    [
+      "deletes unavailable old pods first, counting them against maxUnavailable",
       world(names, { ...all(stale), d: [pod("p-d", "d", { ...stale, ready: false })] }),
       [],
       ["p-d"],
     ],
-    ["nodes without a pod are down", world([...names, "e"], all(stale)), [], []],
+    ["counts nodes without a pod as unavailable", world([...names, "e"], all(stale)), [], []],
     [
-      "new ones must have been ready for long enough",
+      "waits for minReadySeconds",
       world(
         names,
         { ...all(stale), d: [pod("p-d", "d", { readyAgo: 5 })] },
@@ -296,22 +319,27 @@ describe("daemonset: rolling update", () => {
       [],
       [],
     ],
-    ["neither said: one", world(names, all(stale), set({}, strategy(0))), [], ["p-a"]],
-    ["surge: a new one beside an old one", world(names, all(stale), set({}, SURGE)), ["a"], []],
     [
-      "surge: not while one is not available yet",
+      "deletes one pod when maxUnavailable and maxSurge are both 0",
+      world(names, all(stale), set({}, strategy(0))),
+      [],
+      ["p-a"],
+    ],
+    ["creates a surge pod next to an old pod", world(names, all(stale), set({}, SURGE)), ["a"], []],
+    [
+      "waits for a surge pod to become available",
       world(names, { ...all(stale), b: [pod("o", "b", stale), pod("n", "b", { ready: false })] }, set({}, SURGE)),
       [],
       [],
     ],
     [
-      "surge: the old one goes when the new one is",
+      "deletes the old pod once its surge pod is available",
       world(names, { ...all({}), b: [pod("o", "b", stale), pod("n", "b")] }, set({}, SURGE)),
       [],
       ["o"],
     ],
     [
-      "surge: old ones that do not work are replaced at once",
+      "replaces unavailable old pods regardless of maxSurge",
       world(names, all({ ...stale, ready: false }), set({}, SURGE)),
       names,
       [],
@@ -320,7 +348,7 @@ describe("daemonset: rolling update", () => {
     expect(rollingUpdate(w)).toEqual({ create, delete: remove });
   });
 
-  it("surge: what works on a node it is to leave stays until enough works elsewhere", () => {
+  it("keeps an available pod on an ineligible node until a surge pod is available elsewhere", () => {
     const onlyB = (b: Pod[]) => world(["a", "b"], { a: [pod("o", "a", stale)], b }, set({ nodeName: "b" }, SURGE));
     expect(rollingUpdate(onlyB([pod("n", "b", { ready: false })])).delete).toEqual([]);
     expect(rollingUpdate(onlyB([pod("n", "b")])).delete).toEqual(["o"]);
@@ -332,8 +360,8 @@ describe("daemonset: rolling update", () => {
   });
 });
 
-describe("daemonset: status", () => {
-  it("counts by the oldest pod of each node", () => {
+describe("DaemonSet status", () => {
+  it("counts only the oldest pod on each node", () => {
     const w = world(["a", "b", "c", "d"], {
       a: [pod("n", "a", { age: 1 }), pod("o", "a", { ...stale, ready: false })],
       b: [pod("p", "b")],
@@ -356,7 +384,7 @@ describe("daemonset: status", () => {
       collisionCount: 2,
     });
   });
-  it("counts what is where it should not be, and leaves zeros out", () => {
+  it("counts misscheduled pods, and omits optional fields that are zero", () => {
     expect(calculateStatus(world(["a"], { a: [pod("p", "a")] }, set({ nodeName: "b" })))).toEqual({
       currentNumberScheduled: 0,
       numberMisscheduled: 1,

@@ -26,11 +26,11 @@ const status = (w: Live) => w.get("daemonsets/ds").status;
 async function withNodes(...names: string[]): Promise<Live> {
   const w = await live(daemonSetController);
   for (const name of names) await w.create(`nodes/${name}`, {});
-  // what a kubelet would clear
+  // removes the not-ready taint of a new node
   for (const name of names) await w.patch(`nodes/${name}`, { spec: { taints: null } });
   return w;
 }
-/** Scheduler and kubelet in one: every pod is placed and Ready. */
+/** Stands in for the scheduler and the kubelet: binds every pod and marks it Ready. */
 async function run(w: Live): Promise<void> {
   await w.settle();
   for (const p of pods(w)) {
@@ -65,8 +65,8 @@ async function rollOut(w: Live): Promise<string[]> {
   return [...new Set(steps)];
 }
 
-describe("daemonset: stories", () => {
-  it("one pod on every node, also on those that come later; not on those that go", async () => {
+describe("DaemonSet controller", () => {
+  it("keeps one pod on each eligible node as nodes are added and tainted", async () => {
     const w = await withNodes("a", "b");
     await w.create("daemonsets/ds", body());
     await run(w);
@@ -83,7 +83,7 @@ describe("daemonset: stories", () => {
     expect(events(w)).toEqual(Array(2).fill("daemonset-controller Normal SuccessfulCreate Created pod: POD"));
     await w.create("nodes/c", {});
     await run(w);
-    // its first taint is not one of those that daemons pass over
+    // daemon pods do not tolerate a new node's not-ready:NoSchedule taint
     expect(pods(w).map(nodeOf).sort()).toEqual(["a", "b"]);
     await w.patch("nodes/c", { spec: { taints: null } });
     await run(w);
@@ -96,7 +96,7 @@ describe("daemonset: stories", () => {
     w.stop();
   });
 
-  it("keeps its template as a revision, and goes back to one it has", async () => {
+  it("records each template as a ControllerRevision, and reuses it on rollback", async () => {
     const w = await withNodes("a");
     await w.create("daemonsets/ds", body());
     await run(w);
@@ -131,7 +131,7 @@ describe("daemonset: stories", () => {
     w.stop();
   });
 
-  it("leaves a second revision of the same template to its maker, until something else happens", async () => {
+  it("removes a duplicate ControllerRevision only at the next sync", async () => {
     const w = await withNodes("a");
     await w.create("daemonsets/ds", body());
     await run(w);
@@ -144,7 +144,7 @@ describe("daemonset: stories", () => {
     await w.settle();
     expect(list(w, "controllerrevisions").map((r) => r.metadata.name)).toEqual(["second"]);
   });
-  it("drops old revisions that no pod is of", async () => {
+  it("deletes unused revisions beyond revisionHistoryLimit", async () => {
     const w = await withNodes("a");
     await w.create("daemonsets/ds", body({ revisionHistoryLimit: 1 }));
     for (const image of ["i:2", "i:3", "i:4"]) {
@@ -160,7 +160,7 @@ describe("daemonset: stories", () => {
     w.stop();
   });
 
-  it("rolls node by node, or beside the old pods, or not at all", async () => {
+  it("updates pods according to maxUnavailable, maxSurge and OnDelete", async () => {
     const w = await withNodes("a", "b");
     await w.create("daemonsets/ds", body());
     await run(w);
@@ -184,7 +184,7 @@ describe("daemonset: stories", () => {
     w.stop();
   });
 
-  it("tells of pods that ended, takes in orphans that match, and lets go of those that no longer do", async () => {
+  it("replaces failed pods, adopts matching orphans and releases pods that stop matching", async () => {
     const w = await withNodes("a");
     await w.create("daemonsets/ds", body());
     await run(w);
@@ -210,7 +210,7 @@ describe("daemonset: stories", () => {
     w.stop();
   });
 
-  it("a name that is another template's raises the collision count", async () => {
+  it("increments collisionCount when the revision name is taken", async () => {
     const w = await withNodes("a");
     await w.create("daemonsets/ds", body());
     await run(w);

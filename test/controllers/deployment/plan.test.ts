@@ -27,7 +27,7 @@ const rolling = (surge: number | string, unavailable: number | string) => ({
   strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: surge, maxUnavailable: unavailable } },
 });
 
-/** A set of a size, so many of them available; `age` orders: higher is older. */
+/** Builds a ReplicaSet. `age` is in seconds. */
 function set(
   name: string,
   replicas: number,
@@ -49,7 +49,7 @@ function set(
 }
 const show = (steps: readonly Scale[]): string => steps.map((s) => `${s.set.metadata.name}=${s.to}`).join(" ");
 
-describe("deployment: surge and unavailability", () => {
+describe("Deployment maxSurge and maxUnavailable", () => {
   it.each([
     [10, "25%", "25%", 3, 2],
     [2, 0, "1%", 0, 1],
@@ -59,11 +59,14 @@ describe("deployment: surge and unavailability", () => {
     [3, 5, 9, 5, 3],
     [0, "25%", "25%", 0, 0],
     [4, "30%", "30%", 2, 1],
-  ])("%i replicas, surge %s, unavailable %s: %i and %i", (replicas, surge, unavailable, s, u) => {
-    const d = deployment({ replicas, ...rolling(surge, unavailable) });
-    expect([maxSurge(d), maxUnavailable(d)]).toEqual([s, u]);
-  });
-  it("knows neither under Recreate", () => {
+  ])(
+    "resolves %i replicas with maxSurge %s and maxUnavailable %s to %i and %i",
+    (replicas, surge, unavailable, s, u) => {
+      const d = deployment({ replicas, ...rolling(surge, unavailable) });
+      expect([maxSurge(d), maxUnavailable(d)]).toEqual([s, u]);
+    },
+  );
+  it("resolves both to 0 for the Recreate strategy", () => {
     const d = deployment({ strategy: { type: "Recreate" } });
     expect([maxSurge(d), maxUnavailable(d)]).toEqual([0, 0]);
   });
@@ -73,17 +76,19 @@ describe("deployment: surge and unavailability", () => {
     [3, 5, 3, 0, 3],
     [3, 1, 2, 2, 3],
     [3, 0, 2, 1, 2],
-  ])("%i replicas, surge %i, %i there, %i new: %i", (replicas, surge, total, current, want) =>
-    expect(newSetSize(deployment({ replicas, ...rolling(surge, 1) }), total, current)).toBe(want),
+  ])(
+    "sizes the new ReplicaSet for %i replicas, maxSurge %i, %i pods and %i updated pods at %i",
+    (replicas, surge, total, current, want) =>
+      expect(newSetSize(deployment({ replicas, ...rolling(surge, 1) }), total, current)).toBe(want),
   );
 });
 
-describe("deployment: plan", () => {
+describe("Deployment planning", () => {
   const d = (replicas: number, surge: number | string = 1, unavailable: number | string = 0): Deployment =>
     deployment({ replicas, ...rolling(surge, unavailable) });
   const old = (steps: (newSet: ReplicaSet) => Scale[], newSet: ReplicaSet): string => show(steps(newSet));
 
-  it("grows the new set by the surge", () => {
+  it("scales the new ReplicaSet within maxSurge and spec.replicas", () => {
     const n = set("new", 0);
     expect(show(planNewSet(d(3), n, { newSet: n, oldSets: [set("a", 3)] }))).toBe("new=1");
     expect(show(planNewSet(d(3, 1, 1), n, { newSet: n, oldSets: [set("a", 4)] }))).toBe("");
@@ -92,34 +97,34 @@ describe("deployment: plan", () => {
   });
 
   it.each<[string, Deployment, ReplicaSet, ReplicaSet[], string]>([
-    ["takes nothing before the new pod is available", d(3), set("new", 1, 0), [set("a", 3)], ""],
-    ["takes one for one that is available", d(3), set("new", 1, 1), [set("a", 3)], "a=2"],
-    ["takes what may be unavailable at once", d(4, 0, 2), set("new", 0), [set("a", 4)], "a=2"],
+    ["does not scale down before a new pod is available", d(3), set("new", 1, 0), [set("a", 3)], ""],
+    ["removes one old pod for each available new pod", d(3), set("new", 1, 1), [set("a", 3)], "a=2"],
+    ["scales down by maxUnavailable immediately", d(4, 0, 2), set("new", 0), [set("a", 4)], "a=2"],
     [
-      "unhealthy old pods first, oldest set first",
+      "keeps unhealthy old pods while unavailable new pods use up the budget",
       d(10, 3, 2),
       set("new", 5, 0),
       [set("b", 4, 4, { age: 1 }), set("a", 4, 2, { age: 2 })],
       "",
     ],
     [
-      "cleans up unhealthy ones within what may go",
+      "removes unhealthy old pods first, within the budget",
       d(10, 3, 2),
       set("new", 3, 3),
       [set("b", 5, 5, { age: 1 }), set("a", 5, 2, { age: 2 })],
       "a=2 a=0",
     ],
-    ["ignores sets without pods", d(3), set("new", 3), [set("a", 0)], ""],
-    ["decides nothing on a set that is more available than big", d(3, 1, 1), set("new", 3), [set("a", 1, 3)], ""],
+    ["ignores empty ReplicaSets", d(3), set("new", 3), [set("a", 0)], ""],
+    ["skips a ReplicaSet with more available than desired replicas", d(3, 1, 1), set("new", 3), [set("a", 1, 3)], ""],
   ])("%s", (_, dep, newSet, oldSets, want) =>
     expect(old((n) => planOldSets(dep, n, { newSet: n, oldSets }), newSet)).toBe(want),
   );
 
-  it("recreates: all old ones to nothing", () => {
+  it("scales all old ReplicaSets to zero for Recreate", () => {
     expect(show(planRecreate({ newSet: set("new", 0), oldSets: [set("a", 3), set("b", 0)] }))).toBe("a=0");
   });
 
-  it("finds the new set by template, the oldest of several, hash label aside", () => {
+  it("picks the oldest ReplicaSet with a matching template as the new one, ignoring the hash label", () => {
     const dep = deployment();
     const [young, elder] = [set("young", 0, 0, { image: "img:1" }), set("elder", 0, 0, { age: 9, image: "img:1" })];
     for (const s of [young, elder]) s.spec.template!.metadata!.labels = { app: "d", "pod-template-hash": "x" };
@@ -128,7 +133,7 @@ describe("deployment: plan", () => {
     expect(sets.oldSets.map((s) => s.metadata.name).sort()).toEqual(["other", "young"]);
   });
 
-  it("notices a scaling by what the active sets were told", () => {
+  it("detects a scaling event from the desired-replicas annotation of active ReplicaSets", () => {
     expect(isScalingEvent(d(4), { newSet: set("new", 3, 3, { desired: 3 }), oldSets: [] })).toBe(true);
     expect(
       isScalingEvent(d(3), { newSet: set("new", 3, 3, { desired: 3 }), oldSets: [set("a", 0, 0, { desired: 1 })] }),
@@ -136,35 +141,47 @@ describe("deployment: plan", () => {
   });
 
   it.each<[string, Deployment, ReplicaSet | undefined, ReplicaSet[], string]>([
-    ["the only active set takes all", d(5), set("new", 0), [set("a", 3)], "a=5"],
-    ["the new set when none is active", d(5), set("new", 0), [set("a", 0)], "new=5"],
+    ["the only active ReplicaSet to the full count", d(5), set("new", 0), [set("a", 3)], "a=5"],
+    ["the new ReplicaSet when none is active", d(5), set("new", 0), [set("a", 0)], "new=5"],
     [
-      "the latest when there is no new one",
+      "the latest ReplicaSet when there is no new one",
       d(5),
       undefined,
       [set("b", 0, 0, { age: 1 }), set("a", 0, 0, { age: 9 })],
       "b=5",
     ],
-    ["a saturated new set takes the place of the old", d(3), set("new", 3, 3, { desired: 3 }), [set("a", 2)], "a=0"],
     [
-      "shares by size",
+      "old ReplicaSets to zero when the new one is saturated",
+      d(3),
+      set("new", 3, 3, { desired: 3 }),
+      [set("a", 2)],
+      "a=0",
+    ],
+    [
+      "up proportionally",
       d(8, "25%", "25%"),
       set("new", 2, 0, { max: 5 }),
       [set("a", 3, 3, { age: 9, max: 5 })],
       "a=6 new=4",
     ],
     [
-      "shares a loss as well",
+      "down proportionally",
       d(5, 0, 1),
       set("new", 5, 5, { max: 10 }),
       [set("a", 5, 5, { age: 9, max: 10 })],
       "a=2 new=3",
     ],
-    ["all to nothing", d(0), set("new", 2, 0, { max: 5 }), [set("a", 3, 3, { max: 5 })], "a=0 new=0"],
-    ["keeps sizes that fit", d(4, 1, 0), set("new", 2, 0, { max: 5 }), [set("a", 3, 3, { max: 5 })], "a=3 new=2"],
-  ])("scales: %s", (_, dep, newSet, oldSets, want) => expect(show(planScaling(dep, { newSet, oldSets }))).toBe(want));
+    ["all ReplicaSets to zero", d(0), set("new", 2, 0, { max: 5 }), [set("a", 3, 3, { max: 5 })], "a=0 new=0"],
+    [
+      "nothing when the sizes already add up",
+      d(4, 1, 0),
+      set("new", 2, 0, { max: 5 }),
+      [set("a", 3, 3, { max: 5 })],
+      "a=3 new=2",
+    ],
+  ])("scales %s", (_, dep, newSet, oldSets, want) => expect(show(planScaling(dep, { newSet, oldSets }))).toBe(want));
 
-  it("drops old sets by revision, none that still has work", () => {
+  it("deletes the oldest ReplicaSets beyond revisionHistoryLimit, unless they have pods", () => {
     const revision = (n: number, more: Partial<ReplicaSet["status"]> = {}): ReplicaSet => {
       const s = set(`r${n}`, 0);
       s.metadata.annotations![REVISION] = String(n);
@@ -183,18 +200,18 @@ describe("deployment: plan", () => {
   });
 });
 
-describe("deployment: annotations", () => {
+describe("annotations of a Deployment's new ReplicaSet", () => {
   const annotated = (annotations: Record<string, string>): Deployment => {
     const d = deployment();
     d.metadata.annotations = annotations;
     return d;
   };
-  it("copies the Deployment's own, except bookkeeping", () => {
+  it("copies the Deployment's annotations, except revision and last-applied-configuration", () => {
     const d = annotated({ why: "because", "kubectl.kubernetes.io/last-applied-configuration": "{}", [REVISION]: "9" });
     expect(newSetAnnotations(d, undefined, 1)).toEqual({ why: "because", [REVISION]: "1" });
     expect(newSetAnnotations(d, { why: "because", [REVISION]: "1" }, 1)).toBeUndefined();
   });
-  it("remembers what it was when it is rolled back to", () => {
+  it("appends the previous revision to revision-history on rollback", () => {
     expect(newSetAnnotations(annotated({}), { [REVISION]: "1" }, 3)).toEqual({
       [REVISION]: "3",
       [REVISION_HISTORY]: "1",
@@ -205,7 +222,7 @@ describe("deployment: annotations", () => {
     });
     expect(newSetAnnotations(annotated({}), { [REVISION]: "7" }, 5)).toBeUndefined();
   });
-  it("keeps the history short", () => {
+  it("limits revision-history to 2,000 characters", () => {
     const long = Array.from({ length: 400 }, (_, i) => 1000 + i).join(",");
     const next = newSetAnnotations(annotated({}), { [REVISION]: "1400", [REVISION_HISTORY]: long }, 1401)![
       REVISION_HISTORY
@@ -216,7 +233,7 @@ describe("deployment: annotations", () => {
   });
 });
 
-describe("deployment: progress", () => {
+describe("Deployment Progressing condition", () => {
   const progressing = (reason: string, ago: number, status = "True") => ({
     type: "Progressing",
     status,
@@ -248,7 +265,7 @@ describe("deployment: progress", () => {
     });
     expect(judge("NewReplicaSetAvailable", 11, { replicas: 4 }).progress?.reason).toBe("NewReplicaSetAvailable");
   });
-  it("renews the time of progress and keeps that of the transition", () => {
+  it("updates lastUpdateTime but keeps lastTransitionTime on progress", () => {
     expect(judge("ReplicaSetUpdated", 8, { availableReplicas: 0 }).progress).toMatchObject({
       reason: "ReplicaSetUpdated",
       message: 'ReplicaSet "new" is progressing.',
@@ -256,20 +273,20 @@ describe("deployment: progress", () => {
       lastTransitionTime: timestamp(NOW - 5000_000),
     });
   });
-  it("is done when all are updated and available", () => {
+  it("reports NewReplicaSetAvailable when all replicas are updated and available", () => {
     expect(judge("ReplicaSetUpdated", 1, {}, 3).progress).toMatchObject({
       reason: "NewReplicaSetAvailable",
       message: 'ReplicaSet "new" has successfully progressed.',
     });
   });
-  it("looks again when the deadline will have passed", () => {
+  it("requeues just after the progress deadline", () => {
     const at = (ago: number): number | undefined => {
       const { d, status } = judge("ReplicaSetUpdated", ago);
       return nextProgressCheck(d, status, NOW);
     };
     expect(at(4)).toBe(7000);
     expect(at(10)).toBe(1);
-    // nor after a rollout that was complete, when pods are lost: it cannot time out any more
+    // a rollout that has timed out or completed is not requeued, even if it loses pods
     for (const over of ["ProgressDeadlineExceeded", "NewReplicaSetAvailable"]) {
       const { d, status } = judge(over, 99);
       expect(nextProgressCheck(d, status, NOW)).toBeUndefined();

@@ -22,7 +22,7 @@ const image = (cluster: FakeCluster, value: string): void =>
   void cluster.apply("deployments", "d", (d) => {
     d.spec.template.spec.containers[0].image = value;
   });
-/** Image, size and revision of the sets by revision. */
+/** The revision, image and replica count of each ReplicaSet, sorted by revision. */
 const sets = (cluster: FakeCluster): string[] =>
   cluster
     .list<ReplicaSet>("replicasets")
@@ -36,12 +36,12 @@ const sets = (cluster: FakeCluster): string[] =>
     .sort();
 const conditions = (cluster: FakeCluster): string[] =>
   (get(cluster).status?.conditions ?? []).map((c) => `${c.type} ${c.status} ${c.reason}`);
-/** Events with names of sets folded. */
+/** The Events, with ReplicaSet hashes masked. */
 const events = (cluster: FakeCluster): string[] =>
   cluster.events("d").map((e) => e.replace(/set d-[a-z0-9]+/g, "set d-x"));
 
-describe("deployment: stories", () => {
-  it("rolls the first set out and reports it", async () => {
+describe("Deployment controller", () => {
+  it("creates the first ReplicaSet, and reports the rollout in the status and Events", async () => {
     const cluster = await started();
     const [set] = cluster.list<ReplicaSet>("replicasets");
     const hash = set.metadata.labels?.["pod-template-hash"];
@@ -86,7 +86,7 @@ describe("deployment: stories", () => {
     expect(cluster.list("pods").every((pod) => pod.metadata.labels?.["pod-template-hash"] === hash)).toBe(true);
   });
 
-  it("rolls over within surge and unavailability", async () => {
+  it("performs a rolling update within maxSurge and maxUnavailable", async () => {
     const cluster = await started({ replicas: 2 });
     image(cluster, "img:2");
     await cluster.run();
@@ -101,7 +101,7 @@ describe("deployment: stories", () => {
     expect(get(cluster).status).toMatchObject({ replicas: 2, updatedReplicas: 2, observedGeneration: 2 });
   });
 
-  it("goes back to an old set under a new revision that remembers the old one", async () => {
+  it("reuses the old ReplicaSet with a new revision on rollback", async () => {
     const cluster = await started({ replicas: 1 });
     image(cluster, "img:2");
     await cluster.run();
@@ -113,11 +113,11 @@ describe("deployment: stories", () => {
     expect(get(cluster).metadata.annotations?.["deployment.kubernetes.io/revision"]).toBe("3");
   });
 
-  it("never takes more away than may be unavailable while the new pods are broken", async () => {
+  it("stays within maxUnavailable while the new pods are unready", async () => {
     const cluster = await started({ replicas: 4 });
     image(cluster, "broken");
     await cluster.run((pod) => pod.spec.containers[0].image === "broken");
-    // A quarter of four is gone, a quarter is new on top of it.
+    // 25% of four replicas: one unavailable pod and one surge pod
     const count = (value: string): number =>
       cluster.list("pods").filter((pod) => pod.spec.containers[0].image === value).length;
     expect([count("img:1"), count("broken")]).toEqual([3, 2]);
@@ -127,7 +127,7 @@ describe("deployment: stories", () => {
     ]);
   });
 
-  it("times out, and says so by the clock alone", async () => {
+  it("reports ProgressDeadlineExceeded when the deadline passes, and recovers", async () => {
     const cluster = new FakeCluster();
     cluster.start(deploymentController, replicaSetController);
     cluster.add("deployments", deployment({ replicas: 1, progressDeadlineSeconds: 60 }));
@@ -149,7 +149,7 @@ describe("deployment: stories", () => {
     ]);
   });
 
-  it("pauses: scales, but does not roll; resumes", async () => {
+  it("scales a paused Deployment, but rolls out only after it is resumed", async () => {
     const cluster = await started({ replicas: 2 });
     cluster.patch("deployments", "d", { spec: { paused: true } });
     await cluster.run();
@@ -164,7 +164,7 @@ describe("deployment: stories", () => {
     expect(conditions(cluster)).toContain("Progressing True NewReplicaSetAvailable");
   });
 
-  it("recreates: nothing new before the last old pod is gone", async () => {
+  it("waits for all old pods to terminate with the Recreate strategy", async () => {
     const cluster = await started({ replicas: 2, strategy: { type: "Recreate" } });
     image(cluster, "img:2");
     await cluster.settle();
@@ -191,7 +191,7 @@ describe("deployment: stories", () => {
     ).toBe("7");
   });
 
-  it("keeps as many old sets as asked for", async () => {
+  it("keeps revisionHistoryLimit old ReplicaSets", async () => {
     const cluster = await started({ replicas: 1, revisionHistoryLimit: 1 });
     for (const v of [2, 3, 4]) {
       image(cluster, `img:${v}`);
@@ -200,7 +200,7 @@ describe("deployment: stories", () => {
     expect(sets(cluster)).toEqual(["3 img:3 0", "4 img:4 1"]);
   });
 
-  it("passes annotations and minReadySeconds on without a rollout", async () => {
+  it("propagates annotations and minReadySeconds to the ReplicaSet without a rollout", async () => {
     const cluster = await started({ replicas: 1 });
     cluster.patch("deployments", "d", {
       metadata: { annotations: { "kubernetes.io/change-cause": "test" } },
@@ -213,7 +213,7 @@ describe("deployment: stories", () => {
     expect(cluster.names("replicasets")).toHaveLength(1);
   });
 
-  it("adopts a set it finds again", async () => {
+  it("adopts a matching orphaned ReplicaSet", async () => {
     const cluster = await started({ replicas: 1 });
     cluster.remove("deployments", "d");
     const [name] = cluster.names("replicasets");
@@ -227,7 +227,7 @@ describe("deployment: stories", () => {
     expect(get(cluster).metadata.annotations?.["deployment.kubernetes.io/revision"]).toBe("1");
   });
 
-  it("counts a hash collision and takes another name", async () => {
+  it("increments collisionCount and picks another name on a hash collision", async () => {
     const probe = await started({ replicas: 1 });
     const [taken] = probe.names("replicasets");
     const cluster = await started({ replicas: 1 }, (c) => {
@@ -243,7 +243,7 @@ describe("deployment: stories", () => {
     expect(get(cluster).status?.readyReplicas).toBe(1);
   });
 
-  it("shows why a set cannot be made, or its pods", async () => {
+  it("reports failures to create a ReplicaSet or its pods in conditions", async () => {
     const denied = new ApiError({
       kind: "Status",
       apiVersion: "v1",
@@ -273,7 +273,7 @@ describe("deployment: stories", () => {
     ]);
   });
 
-  it("rolls back by the old annotation", async () => {
+  it("rolls back when the deprecated rollback annotation is set", async () => {
     const cluster = await started({ replicas: 1 });
     image(cluster, "img:2");
     await cluster.run();

@@ -13,22 +13,22 @@ const tolerated = (more: Partial<DeviceToleration> = {}): DeviceToleration => ({
   ...more,
 });
 
-describe("the pods of a claim with tainted devices", () => {
+describe("eviction deadline of a ResourceClaim with tainted devices", () => {
   it.each<[string, DeviceTaint[], DeviceToleration[], number]>([
-    ["go at once", [broken], [], AT],
-    ["stay without a taint", [], [], Number.POSITIVE_INFINITY],
-    ["stay when it only keeps new pods away", [{ ...broken, effect: "NoSchedule" }], [], Number.POSITIVE_INFINITY],
-    ["stay when they tolerate it", [broken], [tolerated()], Number.POSITIVE_INFINITY],
-    ["stay for so long", [broken], [tolerated({ tolerationSeconds: 60 })], AT + 60_000],
+    ["is immediate for a NoExecute taint", [broken], [], AT],
+    ["is infinite without a taint", [], [], Number.POSITIVE_INFINITY],
+    ["is infinite for a NoSchedule taint", [{ ...broken, effect: "NoSchedule" }], [], Number.POSITIVE_INFINITY],
+    ["is infinite for a tolerated taint", [broken], [tolerated()], Number.POSITIVE_INFINITY],
+    ["is delayed by tolerationSeconds", [broken], [tolerated({ tolerationSeconds: 60 })], AT + 60_000],
     [
-      "stay for the shortest of several times",
+      "uses the shortest tolerationSeconds",
       [broken],
       [tolerated({ tolerationSeconds: 60 }), tolerated({ tolerationSeconds: 30 })],
       AT + 30_000,
     ],
-    ["go when a toleration does not name the effect", [broken], [tolerated({ effect: undefined })], AT],
+    ["ignores a toleration without an effect", [broken], [tolerated({ effect: undefined })], AT],
     [
-      "go with the first of several taints",
+      "uses the earliest of several taints",
       [{ ...broken, key: "hot", timeAdded: "2026-01-01T00:01:00Z" }, broken],
       [],
       AT,

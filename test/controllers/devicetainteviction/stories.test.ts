@@ -11,7 +11,7 @@ beforeEach(async () => {
 });
 afterEach(() => w.stop());
 
-/** A pod on a node that uses device `a`, and tolerates its taint for so many seconds. */
+/** Creates a scheduled pod that uses device `a` and tolerates its taints for `seconds`. */
 async function makeUser(seconds?: number) {
   await w.create("resourceslices", slice("pool", ["a"]) as Fixture);
   await w.create("pods", {
@@ -44,8 +44,8 @@ const taint = async (...keys: string[]) => {
 };
 const isLeaving = () => w.get("pods/p").metadata.deletionTimestamp !== undefined;
 
-describe("a pod whose device gets a taint", () => {
-  it("is deleted, and its status says why", async () => {
+describe("device taint eviction controller", () => {
+  it("evicts a pod whose device is tainted, and sets DisruptionTarget", async () => {
     await makeUser();
     expect(isLeaving()).toBe(false);
     await taint("broken");
@@ -55,7 +55,7 @@ describe("a pod whose device gets a taint", () => {
     ]);
   });
 
-  it("stays as long as its claim tolerates that", async () => {
+  it("delays the eviction by the claim's tolerationSeconds", async () => {
     await makeUser(60);
     await taint("broken");
     w.clock.advance(59_000);
@@ -66,7 +66,7 @@ describe("a pod whose device gets a taint", () => {
     expect(isLeaving()).toBe(true);
   });
 
-  it("stays when the taint goes before", async () => {
+  it("cancels the eviction when the taint is removed", async () => {
     await makeUser(60);
     await taint("broken");
     await taint();

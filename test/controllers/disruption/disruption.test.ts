@@ -47,18 +47,18 @@ const pod = (
     },
   }) as Pod;
 
-describe("disruption: how many there should be", () => {
-  it.each<[PodDisruptionBudget["spec"], number, number, number, number]>([
-    [{ minAvailable: 2 }, 3, 9, 3, 2],
-    [{ minAvailable: "50%" }, 3, 5, 5, 3],
-    [{ maxUnavailable: 1 }, 3, 5, 5, 4],
-    [{ maxUnavailable: "25%" }, 3, 5, 5, 3],
-    [{ maxUnavailable: 9 }, 3, 5, 5, 0],
-    [{}, 3, 5, 0, 0],
-  ])("%j with %i pods, controllers want %i", (spec, pods, scale, expected, desired) => {
+describe("PodDisruptionBudget calculation", () => {
+  it.each<[string, PodDisruptionBudget["spec"], number, number, number, number]>([
+    ["an integer minAvailable", { minAvailable: 2 }, 3, 9, 3, 2],
+    ["a minAvailable percentage", { minAvailable: "50%" }, 3, 5, 5, 3],
+    ["an integer maxUnavailable", { maxUnavailable: 1 }, 3, 5, 5, 4],
+    ["a maxUnavailable percentage", { maxUnavailable: "25%" }, 3, 5, 5, 3],
+    ["a maxUnavailable above the replica count", { maxUnavailable: 9 }, 3, 5, 5, 0],
+    ["an empty spec", {}, 3, 5, 0, 0],
+  ])("computes expectedPods and desiredHealthy for %s", (_title, spec, pods, scale, expected, desired) => {
     expect(expectation(spec, pods, scale)).toEqual({ expected, desired });
   });
-  it("asks controllers for shares only", () => {
+  it("needs the controllers' scale only for percentages and maxUnavailable", () => {
     expect([{ minAvailable: 1 }, { minAvailable: "1%" }, { maxUnavailable: 1 }, {}].map(asksControllers)).toEqual([
       false,
       true,
@@ -66,7 +66,7 @@ describe("disruption: how many there should be", () => {
       false,
     ]);
   });
-  it("allows what is to spare, and nothing without pods", () => {
+  it("allows one disruption per surplus healthy pod, and none without expected pods", () => {
     const allowed = (expected: number, desired: number, current: number) =>
       statusOf(budget(), { expected, desired }, current, {}, NOW).disruptionsAllowed;
     expect([allowed(3, 2, 3), allowed(3, 2, 2), allowed(3, 2, 0), allowed(0, 0, 1)]).toEqual([1, 0, 0, 0]);
@@ -89,7 +89,7 @@ describe("disruption: how many there should be", () => {
       ],
     });
   });
-  it("pods whose eviction was approved do not count, for two minutes", () => {
+  it("excludes disruptedPods from the healthy count for two minutes", () => {
     const since = timestamp(NOW);
     const of = budget({}, { disruptedPods: { a: since, b: since, gone: since } });
     const pods = [pod("a"), pod("b", { deleted: true }), pod("c"), pod("d", { ready: false })];
@@ -100,16 +100,30 @@ describe("disruption: how many there should be", () => {
     expect([late.pods, late.overdue.map((p) => p.metadata.name)]).toEqual([{}, ["a"]]);
     expect(healthy(pods, late.pods, NOW + 120_001)).toBe(2);
   });
-  it.each<[object, number | undefined]>([
-    [{}, undefined],
-    [{ status: "False", lastTransitionTime: timestamp(NOW) }, undefined],
-    [{ status: "True", lastTransitionTime: timestamp(NOW) }, 120_000],
-    [{ status: "True", lastTransitionTime: timestamp(NOW - 200_000) }, 0],
-    [{ status: "True", reason: "TerminationByKubelet", lastTransitionTime: timestamp(NOW) }, undefined],
-  ])("a claim to be disrupted: %j", (condition, wait) =>
-    expect(getDisruptionTimeout(pod("a", { condition }), NOW)).toBe(wait),
-  );
-  it("selectors in Events read as Go prints them", () => {
+  it.each<[string, object, number | undefined]>([
+    ["sets no timeout without a DisruptionTarget condition", {}, undefined],
+    [
+      "sets no timeout when DisruptionTarget is False",
+      { status: "False", lastTransitionTime: timestamp(NOW) },
+      undefined,
+    ],
+    [
+      "expires a new DisruptionTarget condition after two minutes",
+      { status: "True", lastTransitionTime: timestamp(NOW) },
+      120_000,
+    ],
+    [
+      "expires a stale DisruptionTarget condition immediately",
+      { status: "True", lastTransitionTime: timestamp(NOW - 200_000) },
+      0,
+    ],
+    [
+      "never expires a DisruptionTarget condition set by the kubelet",
+      { status: "True", reason: "TerminationByKubelet", lastTransitionTime: timestamp(NOW) },
+      undefined,
+    ],
+  ])("%s", (_title, condition, wait) => expect(getDisruptionTimeout(pod("a", { condition }), NOW)).toBe(wait));
+  it("formats selectors in Events as Go does", () => {
     expect(formatLabelSelectorAsGo(undefined)).toBe("nil");
     expect(
       formatLabelSelectorAsGo({
@@ -162,8 +176,8 @@ const numbers = (cluster: FakeCluster) => {
   return [expectedPods, desiredHealthy, currentHealthy, disruptionsAllowed];
 };
 
-describe("disruption: stories", () => {
-  it("follows its pods", async () => {
+describe("disruption controller", () => {
+  it("updates the budget's status as pods are created and become unready", async () => {
     const cluster = await started({ minAvailable: 1 });
     expect(numbers(cluster)).toEqual([0, 1, 0, 0]);
     expect(cluster.events("b")).toEqual(["Normal NoPods No matching pods found x2"]);
@@ -176,7 +190,7 @@ describe("disruption: stories", () => {
     expect(numbers(cluster)).toEqual([2, 1, 1, 0]);
     expect(status(cluster)?.conditions?.[0]).toMatchObject({ status: "False", reason: "InsufficientPods" });
   });
-  it("asks the Deployment above the pods, or the set itself", async () => {
+  it("takes the expected pod count from the Deployment, or from a standalone ReplicaSet", async () => {
     const cluster = await started({ maxUnavailable: "50%" }, (c) => {
       const above = c.add("deployments", deployment({ replicas: 4 }));
       const below = c.add("replicasets", {
@@ -190,7 +204,7 @@ describe("disruption: stories", () => {
     });
     expect(numbers(cluster)).toEqual([6, 3, 3, 0]);
   });
-  it("says which pods nobody manages, and counts none of them", async () => {
+  it("warns about unmanaged pods, and excludes them from expectedPods", async () => {
     const cluster = await started({ minAvailable: "50%" }, (c) =>
       c.add("pods", { metadata: { name: "x", labels: { app: "a" } }, spec: { containers: [] } }),
     );
@@ -199,7 +213,7 @@ describe("disruption: stories", () => {
       /^Warning UnmanagedPods Pods selected by this PodDisruptionBudget \(selector: &LabelSelector\{MatchLabels:map\[string\]string\{app: a,\},.* integer value\./,
     );
   });
-  it("allows nothing when a controller cannot be asked", async () => {
+  it("allows no disruptions when the owner has no scale subresource", async () => {
     const cluster = await started({ maxUnavailable: 1 }, (c) => {
       const job = c.add("jobs", { metadata: { name: "j" }, spec: {} });
       c.add("pods", owned("p", job));
@@ -213,7 +227,7 @@ describe("disruption: stories", () => {
       `Warning CalculateExpectedPodCountFailed Failed to calculate the number of expected pods: ${message}`,
     );
   });
-  it("takes an approved eviction back when the pod stays", async () => {
+  it("removes a pod from disruptedPods if it is not deleted within two minutes", async () => {
     const cluster = await started({ minAvailable: 1 }, (c) => {
       for (const name of ["x", "y"])
         c.add("pods", { metadata: { name, labels: { app: "a" } }, spec: { containers: [] } });
@@ -230,7 +244,7 @@ describe("disruption: stories", () => {
       "Warning NotDeleted Pod was expected by PDB default/default to be deleted but it wasn't",
     ]);
   });
-  it("a pod that only says it is disrupted stops saying so", async () => {
+  it("resets a stale DisruptionTarget condition to False", async () => {
     const cluster = await started({ minAvailable: 1 }, (c) =>
       c.add("pods", { metadata: { name: "x", labels: { app: "a" } }, spec: { containers: [] } }),
     );
@@ -244,7 +258,7 @@ describe("disruption: stories", () => {
     await cluster.settle();
     expect(cluster.get("pods", "x")?.status.conditions[0]).toMatchObject({ type: "DisruptionTarget", status: "False" });
   });
-  it("two budgets on one pod are told of", async () => {
+  it("warns when a pod matches several budgets", async () => {
     const cluster = await started({ minAvailable: 1 });
     cluster.add("poddisruptionbudgets", {
       ...budget({ minAvailable: 1 }),

@@ -23,8 +23,8 @@ const address = (name: string, ip: string) => ({
   targetRef: { kind: "Pod", namespace: "d", name, uid: `uid-${name}` },
 });
 
-describe("endpoints: subsets", () => {
-  it("puts ready and unready pods of the same ports together, by address", () => {
+describe("Endpoints subsets", () => {
+  it("groups ready and unready pods with the same ports in one subset, sorted by IP", () => {
     const pods = [
       pod("b", "10.0.0.9"),
       pod("a", "10.0.0.2"),
@@ -40,13 +40,13 @@ describe("endpoints: subsets", () => {
     ]);
     expect(subsetsFor(service({ publishNotReadyAddresses: true }), pods)[0].addresses?.length).toBe(4);
   });
-  it("has no ports only where the service is headless", () => {
+  it("creates a subset without ports only for a headless Service", () => {
     expect(subsetsFor(service({ ports: [], clusterIP: "None" }), [pod("a", "10.0.0.2")])).toEqual([
       { addresses: [address("a", "10.0.0.2")] },
     ]);
     expect(subsetsFor(service({ ports: [] }), [pod("a", "10.0.0.2")])).toEqual([]);
   });
-  it("lists a set of addresses once with all its ports, and lets not ready win", () => {
+  it("merges subsets with equal addresses, and treats an address listed both ways as not ready", () => {
     const a = { ip: "1.1.1.1" };
     const packed = repackSubsets([
       { addresses: [a], ports: [{ name: "x", port: 1 }] },
@@ -65,7 +65,7 @@ describe("endpoints: subsets", () => {
       ]),
     ).toHaveLength(1);
   });
-  it("cuts to capacity, ready ones first", () => {
+  it("truncates to the capacity, keeping ready addresses first", () => {
     const list = (n: number, from: number) => Array.from({ length: n }, (_, i) => ({ ip: `10.${from}.0.${i}` }));
     const cut = truncate([{ addresses: list(3, 0), notReadyAddresses: list(2, 1) }], 4);
     expect([cut[0].addresses?.length, cut[0].notReadyAddresses?.length]).toEqual([3, 1]);
@@ -75,8 +75,8 @@ describe("endpoints: subsets", () => {
   });
 });
 
-describe("endpoints: plan", () => {
-  it("makes the object with the service's labels and its own, and then leaves it", () => {
+describe("planEndpoints", () => {
+  it("creates Endpoints with the Service's labels, and updates them only on a change", () => {
     const s = service({ clusterIP: "None" }, { team: "a" });
     const first = planEndpoints(s, [pod("a", "10.0.0.2")], undefined, "2025-01-01T00:00:00Z") as Fixture;
     expect(first.metadata).toEqual({
@@ -94,7 +94,7 @@ describe("endpoints: plan", () => {
     expect(none.subsets).toBeUndefined();
     expect(none.metadata.annotations).toBeUndefined();
   });
-  it("takes a hand-made object over", () => {
+  it("takes over manually created Endpoints", () => {
     const made: Fixture = {
       metadata: { name: "s", namespace: "d", resourceVersion: "7", labels: { other: "1" } },
       subsets: [],

@@ -48,14 +48,23 @@ const stored = (slice: EndpointSlice, name: string): EndpointSlice => ({
 const many = (count: number): Fixture[] =>
   Array.from({ length: count }, (_, i) => pod(`p${i}`, { ip: `10.244.0.${i + 2}` }));
 
-describe("endpoint slices: order", () => {
-  // Golden values: what Go's dump and hash make of the structs.
+describe("EndpointSlice port ordering", () => {
+  // Golden values from Go's dump and hash of the same structs.
   it.each([
-    [dumpSlicePort({ name: "web", port: 80, protocol: "TCP" }), "60c608a500f548edbe82f00f685546ab"],
-    [dumpSlicePort({ name: "raw", port: 81, protocol: "UDP", appProtocol: "h2c" }), "476859843ad8bdd2093569f0781ef7b8"],
-    [dumpSubsetPort({ name: "web", port: 80, protocol: "TCP" }), "4e918bd4471a3f422d802f2c182b5001"],
-    [dumpSubsetPort({ name: "web", port: 80, protocol: "TCP", appProtocol: "x" }), "61fc27e03c88aeeb366a1dbe9834567c"],
+    ["a slice port", dumpSlicePort({ name: "web", port: 80, protocol: "TCP" }), "60c608a500f548edbe82f00f685546ab"],
     [
+      "a slice port with appProtocol",
+      dumpSlicePort({ name: "raw", port: 81, protocol: "UDP", appProtocol: "h2c" }),
+      "476859843ad8bdd2093569f0781ef7b8",
+    ],
+    ["a subset port", dumpSubsetPort({ name: "web", port: 80, protocol: "TCP" }), "4e918bd4471a3f422d802f2c182b5001"],
+    [
+      "a subset port with appProtocol",
+      dumpSubsetPort({ name: "web", port: 80, protocol: "TCP", appProtocol: "x" }),
+      "61fc27e03c88aeeb366a1dbe9834567c",
+    ],
+    [
+      "a whole subset",
       dumpSubset({
         addresses: [
           { ip: "10.0.0.1", nodeName: "node-0", targetRef: { kind: "Pod", namespace: "d", name: "web-0", uid: "u1" } },
@@ -67,10 +76,10 @@ describe("endpoint slices: order", () => {
       }),
       "598087afd69cd4fc93302ad07ffab925",
     ],
-  ])("%s", (dump, hash) => {
+  ])("hashes %s as Go does", (_title, dump, hash) => {
     expect(fnv128a(dump)).toBe(hash);
   });
-  it("sorts ports by hash, not as the service has them", () => {
+  it("sorts ports by hash, not in the Service's order", () => {
     const s = service({
       ports: [
         { name: "web", port: 80, targetPort: "http", protocol: "TCP" },
@@ -82,7 +91,7 @@ describe("endpoint slices: order", () => {
       { name: "web", port: 8080, protocol: "TCP" },
     ]);
   });
-  it("resolves names of ports in sidecars, and leaves out what a pod lacks", () => {
+  it("resolves named ports of sidecars, and omits ports that the pod lacks", () => {
     const s = service({
       ports: [
         { name: "a", port: 1, targetPort: "side", protocol: "TCP" },
@@ -100,8 +109,8 @@ describe("endpoint slices: order", () => {
   });
 });
 
-describe("endpoint slices: endpoints", () => {
-  it("says where a pod is and how it does", () => {
+describe("podEndpoint", () => {
+  it("includes the pod's address, conditions, hostname, node and zone", () => {
     const named = pod("web-0", { spec: { hostname: "web-0", subdomain: "s" } });
     expect(podEndpoint(named, node, service(), "IPv4")).toEqual({
       addresses: ["10.244.0.2"],
@@ -116,7 +125,7 @@ describe("endpoint slices: endpoints", () => {
     ["ready", pod("a"), {}, { ready: true, serving: true, terminating: false }],
     ["unready", pod("a", { ready: false }), {}, { ready: false, serving: false, terminating: false }],
     [
-      "unready, published",
+      "unready, with publishNotReadyAddresses",
       pod("a", { ready: false }),
       { publishNotReadyAddresses: true },
       { ready: true, serving: false, terminating: false },
@@ -128,18 +137,18 @@ describe("endpoint slices: endpoints", () => {
       { ready: false, serving: true, terminating: true },
     ],
     [
-      "terminating, published",
+      "terminating, with publishNotReadyAddresses",
       pod("a", { meta: { deletionTimestamp: "x" } }),
       { publishNotReadyAddresses: true },
       { ready: true, serving: true, terminating: true },
     ],
-  ])("conditions of a pod that is %s", (_, p, spec, conditions) => {
+  ])("sets the conditions of a pod that is %s", (_, p, spec, conditions) => {
     expect(podEndpoint(p, node, service(spec), "IPv4").conditions).toEqual(conditions);
   });
 });
 
-describe("endpoint slices: plan", () => {
-  it("makes an empty slice for a service without pods", () => {
+describe("EndpointSlice planning", () => {
+  it("creates a placeholder slice for a Service without pods", () => {
     const {
       create,
       update,
@@ -174,7 +183,7 @@ describe("endpoint slices: plan", () => {
       delete: [],
     });
   });
-  it("turns the empty slice into the first full one, and back", () => {
+  it("reuses the placeholder slice when the first pod is added and the last is removed", () => {
     const empty = stored(plan(service(), []).create[0], "s-1");
     const full = plan(service(), [pod("a")], [empty]);
     expect(full).toMatchObject({
@@ -193,7 +202,7 @@ describe("endpoint slices: plan", () => {
   it("leaves out finished pods and those without an address", () => {
     expect(plan(service(), [pod("a", { phase: "Succeeded" }), pod("b", { ip: "" })]).create[0].endpoints).toBeNull();
   });
-  it("writes nothing when all is as it should be, and only the slice that changed otherwise", () => {
+  it("updates only the slices that changed", () => {
     const pods = many(5);
     const slices = plan(service(), pods, [], 3).create.map((s, i) => stored(s, `s-${i}`));
     expect(slices.map((s) => s.endpoints?.length)).toEqual([3, 2]);
@@ -205,7 +214,7 @@ describe("endpoint slices: plan", () => {
       update: [{ metadata: { name: "s-1" } }],
     });
   });
-  it("fills the slice with room before it makes another", () => {
+  it("fills a slice with free capacity before creating another", () => {
     const slices = plan(service(), many(5), [], 3).create.map((s, i) => stored(s, `s-${i}`));
     const six = plan(service(), many(6), slices, 3);
     expect(six).toMatchObject({ create: [], delete: [], update: [{ metadata: { name: "s-1" } }] });
@@ -216,22 +225,22 @@ describe("endpoint slices: plan", () => {
       update: [],
     });
   });
-  it("holds a hundred in a slice", () => {
+  it("limits a slice to 100 endpoints", () => {
     expect(plan(service(), many(250)).create.map((s) => s.endpoints?.length)).toEqual([100, 100, 50]);
   });
-  it("follows the service's labels", () => {
+  it("copies label changes from the Service", () => {
     const slice = stored(plan(service(), [pod("a")]).create[0], "s-1");
     const next = plan(service({}, { labels: { team: "b" } }), [pod("a")], [slice]);
     expect(next.update).toMatchObject([{ metadata: { name: "s-1", labels: { team: "b" } } }]);
   });
-  it("keeps slices apart whose pods offer different ports", () => {
+  it("uses separate slices for pods with different target ports", () => {
     const s = service({ ports: [{ name: "web", port: 80, targetPort: "http", protocol: "TCP" }] });
     const other = pod("b", {
       spec: { containers: [{ name: "c", ports: [{ name: "http", containerPort: 9090, protocol: "TCP" }] }] },
     });
     expect(plan(s, [pod("a"), other]).create.map((x) => x.ports?.[0]?.port)).toEqual([8080, 9090]);
   });
-  it("skips pods of missing nodes and says so, unless all are published", () => {
+  it("skips pods on missing nodes with an error, unless publishNotReadyAddresses is set", () => {
     const lost = pod("a", { spec: { nodeName: "node-9" } });
     expect(plan(service(), [lost]).errors).toEqual(["skipping Pod a for Service d/s: Node node-9 Not Found"]);
     expect(plan(service({ publishNotReadyAddresses: true }), [lost])).toMatchObject({
@@ -247,7 +256,7 @@ describe("endpoint slices: plan", () => {
       delete: [{ metadata: { name: "s-old" } }],
     });
   });
-  it("gives hints by zone, and by node where asked, and takes them away again", () => {
+  it("adds zone and node hints for PreferSameNode, and removes them when it is unset", () => {
     const s = service({ trafficDistribution: "PreferSameNode" });
     const { create } = plan(s, [pod("a"), pod("b", { ready: false, ip: "10.244.0.9" })]);
     expect(create[0].endpoints?.map((e) => e.hints)).toEqual([
@@ -264,8 +273,8 @@ describe("endpoint slices: plan", () => {
   });
 });
 
-describe("endpoint slices: hints by distribution", () => {
-  it("end with an endpoint that is not ready any more, and do not count beside the annotation for topology", () => {
+describe("EndpointSlice trafficDistribution", () => {
+  it("removes hints from unready endpoints, and when the topology-mode annotation takes precedence", () => {
     const s = service({ trafficDistribution: "PreferSameZone" });
     const slice = stored(plan(s, [pod("a")]).create[0], "s-1");
     expect(slice.endpoints?.[0]?.hints).toEqual({ forZones: [{ name: "zone-0" }] });
@@ -282,8 +291,8 @@ describe("endpoint slices: hints by distribution", () => {
   });
 });
 
-describe("endpoint slices: what set it off", () => {
-  it("is the service at first, then the least of what moved, then nothing", () => {
+describe("TriggerTimeTracker", () => {
+  it("returns the Service's creation time first, then the time of a pod change, then undefined", () => {
     const times = new TriggerTimeTracker();
     expect(times.next("d/s", service(), [pod("a")])).toBe("2025-01-01T00:00:00Z");
     expect(times.next("d/s", service(), [pod("a"), pod("b", { since: "2025-01-01T00:00:09Z" })])).toBe(
@@ -293,7 +302,7 @@ describe("endpoint slices: what set it off", () => {
   });
 });
 
-describe("endpoint slices: mirrored from Endpoints", () => {
+describe("EndpointSlice mirroring", () => {
   const endpoints: Fixture = {
     metadata: {
       name: "ext",
@@ -310,7 +319,7 @@ describe("endpoint slices: mirrored from Endpoints", () => {
       },
     ],
   };
-  it("mirrors, leaves what is right, and goes with its source", () => {
+  it("mirrors Endpoints once, and deletes the slice when they are emptied or deleted", () => {
     const { create } = planMirror(endpoints, []);
     expect(create).toMatchObject([
       {
@@ -336,7 +345,7 @@ describe("endpoint slices: mirrored from Endpoints", () => {
     expect(planMirror({ ...endpoints, subsets: [] }, [slice]).delete).toEqual([slice]);
     expect(planMirror(undefined, [slice]).delete).toEqual([slice]);
   });
-  it("tells of addresses that are none", () => {
+  it("warns about invalid IP addresses", () => {
     const bad = {
       ...endpoints,
       subsets: [{ addresses: [{ ip: "example.com" }], ports: [{ port: 1, protocol: "TCP" }] }],

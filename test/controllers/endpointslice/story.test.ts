@@ -38,8 +38,8 @@ const addresses = (w: World): number[] => [
   w.store(ENDPOINTS).get("d", "s")?.subsets?.[0]?.addresses?.length ?? 0,
 ];
 
-describe("endpoints: stories", () => {
-  it("follows pods as they come, change and go", async () => {
+describe("Endpoints and EndpointSlice controllers", () => {
+  it("tracks pods as they are created, relabelled and deleted", async () => {
     const w = await world();
     await w.add(SERVICES, service({ selector: { app: "x" } }));
     await w.settle();
@@ -65,7 +65,7 @@ describe("endpoints: stories", () => {
     expect(w.store(ENDPOINTS).get("d", "s")).toBeUndefined();
   });
 
-  it("repairs a slice that somebody changed or deleted, and comes to rest", async () => {
+  it("restores a modified or deleted slice, and then stops writing", async () => {
     const w = await world();
     await w.add(SERVICES, service({ selector: { app: "x" } }));
     await w.add(PODS, pod("web-0"));
@@ -86,7 +86,7 @@ describe("endpoints: stories", () => {
   it.each([
     ["with a selector", { selector: { app: "x" } }],
     ["with mirrored Endpoints", {}],
-  ])("leaves a slice alone when only its owner reference is removed: a Service %s", async (_, spec) => {
+  ])("does not rewrite an orphaned slice of a Service %s", async (_, spec) => {
     const w = await world();
     await w.add(SERVICES, service(spec));
     if ("selector" in spec) await w.add(PODS, pod("web-0"));
@@ -131,7 +131,7 @@ describe("endpoints: stories", () => {
     expect(ports().sort()).toEqual([3000, 3001]);
   });
 
-  it("gives hints by topology once each zone can have an endpoint, and says so", async () => {
+  it("enables topology hints once each zone can have an endpoint, and emits Events", async () => {
     const w = await world(3);
     const asked = service({ selector: { app: "x" } });
     const told = (): string[] =>
@@ -177,7 +177,7 @@ describe("endpoints: stories", () => {
     ]);
   });
 
-  it("leaves services without a selector to their owners, and mirrors their Endpoints", async () => {
+  it("mirrors the Endpoints of a Service without a selector", async () => {
     const w = await world();
     await w.add(SERVICES, service({ selector: undefined }));
     await w.settle();

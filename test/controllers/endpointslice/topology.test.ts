@@ -3,7 +3,9 @@ import type { EndpointSlice } from "../../../api/kinds/schema/api/discovery.v1.j
 import { HintState, hintsByTopology, zoneShares } from "../../../controllers/endpointslice/topology.js";
 import type { Fixture } from "../../support/fixture.js";
 
-/** A slice told as its zones: `a` is ready, `A` is not, `ab` is in zone a with a hint for b, `-` has no zone. */
+/**
+ * Builds a slice from zone codes: `a` is ready, `A` is unready, `ab` is in zone a with a hint for b, `-` has no zone.
+ */
 const slice = (...endpoints: string[]): EndpointSlice => ({
   metadata: { name: "s" },
   addressType: "IPv4",
@@ -19,7 +21,7 @@ const hintsOf = (slices: readonly EndpointSlice[]): string[] =>
   slices.map(({ endpoints }) => (endpoints ?? []).map(({ hints }) => hints?.forZones?.[0]?.name ?? ".").join(""));
 const shares = (...parts: number[]) => new Map(parts.map((part, i) => ["abc"[i] as string, part]));
 
-describe("hints by topology", () => {
+describe("topology-aware hints", () => {
   it.each([
     [
       "nodes without zones",
@@ -34,7 +36,7 @@ describe("hints by topology", () => {
       "Insufficient number of endpoints (2 endpoints, 3 zones)",
     ],
     [
-      "zones that would have too much to do",
+      "a zone above the overload threshold",
       [slice("a", "b", "b")],
       shares(0.2, 0.45, 0.35),
       "Unable to allocate minimum required endpoints to each zone without exceeding overload threshold (3 endpoints, 3 zones)",
@@ -45,14 +47,21 @@ describe("hints by topology", () => {
       shares(0.5, 0.5),
       "One or more endpoints do not have a zone specified",
     ],
-  ])("are not given with %s", (_, written, parts, message) => {
+  ])("assigns no hints with %s", (_, written, parts, message) => {
     expect(hintsByTopology(written, [], parts)).toEqual({ message });
   });
 
   it.each([
-    ["each endpoint its own zone", [slice("a", "b", "B")], [], shares(0.45, 0.55), ["ab."], { a: 1, b: 1 }],
     [
-      "a zone with few endpoints those of others",
+      "assigns each ready endpoint to its own zone",
+      [slice("a", "b", "B")],
+      [],
+      shares(0.45, 0.55),
+      ["ab."],
+      { a: 1, b: 1 },
+    ],
+    [
+      "reassigns endpoints to a zone with too few",
       [slice("a", "b"), slice("c", "c", "a"), slice("a", "a"), slice("b", "c", "a")],
       [],
       shares(0.35, 0.35, 0.3),
@@ -60,7 +69,7 @@ describe("hints by topology", () => {
       { a: 4, b: 3, c: 3 },
     ],
     [
-      "nothing new where the hints fit",
+      "keeps slices whose hints are balanced",
       [slice("a")],
       [slice("aa", "bb", "bb")],
       shares(0.5, 0.5),
@@ -68,20 +77,20 @@ describe("hints by topology", () => {
       { a: 2, b: 2 },
     ],
     [
-      "new hints to a slice whose hints do not fit",
+      "rewrites a slice whose hints are unbalanced",
       [slice("a")],
       [slice("bb", "bb", "bb")],
       shares(0.5, 0.5),
       ["a", "abb"],
       { a: 2, b: 2 },
     ],
-  ])("give %s", (_, written, unchanged, parts, hints, perZone) => {
+  ])("%s", (_, written, unchanged, parts, hints, perZone) => {
     const found = hintsByTopology(written, unchanged, parts);
     if ("message" in found) throw new Error(found.message);
     expect([hintsOf(found.slices), Object.fromEntries([...found.perZone].sort())]).toEqual([hints, perZone]);
   });
 
-  it("divide by the processors of the nodes that are ready and run pods", () => {
+  it("weights zones by the allocatable CPU of ready worker nodes", () => {
     const node = (zone: string | undefined, cpu: string, labels: object = {}, status = "True"): Fixture => ({
       metadata: { name: "n", labels: { ...(zone && { "topology.kubernetes.io/zone": zone }), ...labels } },
       status: { allocatable: { cpu }, conditions: [{ type: "Ready", status }] },
@@ -101,7 +110,7 @@ describe("hints by topology", () => {
     ]).toEqual([undefined, undefined, undefined]);
   });
 
-  it("are looked at again when a zone has too few endpoints", () => {
+  it("detects an overloaded zone when the zone weights change", () => {
     const state = new HintState();
     expect([state.isEmpty, state.isOverloaded(undefined)]).toEqual([true, false]);
     state.put(

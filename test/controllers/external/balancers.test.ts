@@ -20,25 +20,46 @@ const aws = (name: string, value: string) => ({
   annotations: { [`service.beta.kubernetes.io/aws-load-balancer-${name}`]: value },
 });
 
-describe("load balancers of clouds", () => {
+describe("cloud load balancer planning", () => {
   const free = { region: "local", isTaken: () => false };
-  it.each<[ClusterEnvironment, Fixture, unknown]>([
-    ["eks", service(), [{ hostname: "a0a1b2c3d4e5f40618273849506a7b8c-1169552957.us-east-1.elb.amazonaws.com" }]],
+  it.each<[string, ClusterEnvironment, Fixture, unknown]>([
     [
+      "assigns a Classic ELB hostname on EKS",
+      "eks",
+      service(),
+      [{ hostname: "a0a1b2c3d4e5f40618273849506a7b8c-1169552957.us-east-1.elb.amazonaws.com" }],
+    ],
+    [
+      "assigns an NLB hostname on EKS",
       "eks",
       service({}, aws("type", "nlb")),
       [{ hostname: "a0a1b2c3d4e5f40618273849506a7b8c-9c8b7a6059483728.elb.us-east-1.amazonaws.com" }],
     ],
-    ["eks", service({}, aws("internal", "true")), [{ hostname: expect.stringMatching(/^internal-a0a1b2c3d4/) }]],
-    ["eks", service({ ports: [{ port: 53, protocol: "UDP" }] }), "Only TCP LoadBalancer is supported for AWS ELB"],
-    ["eks", service({ loadBalancerIP: "192.0.2.7" }), "LoadBalancerIP cannot be specified for AWS ELB"],
-    ["gke", service(), [{ ip: "203.0.113.1" }]],
-    ["aks", service({ loadBalancerIP: "192.0.2.7" }), [{ ip: "192.0.2.7" }]],
-  ])("%s: an address for %o", (environment, asked, expected) =>
+    [
+      "assigns an internal hostname on EKS",
+      "eks",
+      service({}, aws("internal", "true")),
+      [{ hostname: expect.stringMatching(/^internal-a0a1b2c3d4/) }],
+    ],
+    [
+      "rejects UDP on EKS",
+      "eks",
+      service({ ports: [{ port: 53, protocol: "UDP" }] }),
+      "Only TCP LoadBalancer is supported for AWS ELB",
+    ],
+    [
+      "rejects loadBalancerIP on EKS",
+      "eks",
+      service({ loadBalancerIP: "192.0.2.7" }),
+      "LoadBalancerIP cannot be specified for AWS ELB",
+    ],
+    ["assigns an IP on GKE", "gke", service(), [{ ip: "203.0.113.1" }]],
+    ["honours loadBalancerIP on AKS", "aks", service({ loadBalancerIP: "192.0.2.7" }), [{ ip: "192.0.2.7" }]],
+  ])("%s", (_title, environment, asked, expected) =>
     expect(balancerAddresses(environment, asked, free)).toEqual(expected),
   );
 
-  it("have an address each, as long as there are some, and the region of the nodes", () => {
+  it("skips IPs in use, fails when none is left, and puts the region in AWS hostnames", () => {
     expect(balancerAddresses("gke", service(), { ...free, isTaken: (ip) => ip.startsWith("203.") })).toEqual([
       { ip: "198.51.100.1" },
     ]);
@@ -49,15 +70,27 @@ describe("load balancers of clouds", () => {
   });
 
   it.each([
-    [service(), "ensure"],
-    [service({ loadBalancerClass: "example.com/own" }), undefined],
-    [service({ type: "ClusterIP" }), undefined],
-    [service({ type: "ClusterIP" }, { finalizers: [CLEANUP] }), "delete"],
-    [service({}, { finalizers: [CLEANUP], deletionTimestamp: "2026-01-01T00:00:00Z" }), "delete"],
-    [service({}, { finalizers: ["other"], deletionTimestamp: "2026-01-01T00:00:00Z" }), undefined],
-  ])("%o needs %s", (asked, step) => expect(neededStep(asked)).toBe(step));
+    ["ensures a load balancer for a LoadBalancer Service", service(), "ensure"],
+    ["ignores a Service with a loadBalancerClass", service({ loadBalancerClass: "example.com/own" }), undefined],
+    ["ignores a ClusterIP Service", service({ type: "ClusterIP" }), undefined],
+    [
+      "deletes the load balancer when the type changes to ClusterIP",
+      service({ type: "ClusterIP" }, { finalizers: [CLEANUP] }),
+      "delete",
+    ],
+    [
+      "deletes the load balancer of a terminating Service",
+      service({}, { finalizers: [CLEANUP], deletionTimestamp: "2026-01-01T00:00:00Z" }),
+      "delete",
+    ],
+    [
+      "ignores a terminating Service without the cleanup finalizer",
+      service({}, { finalizers: ["other"], deletionTimestamp: "2026-01-01T00:00:00Z" }),
+      undefined,
+    ],
+  ])("%s", (_title, asked, step) => expect(neededStep(asked)).toBe(step));
 
-  it("follow ports and annotations, not labels and status", () => {
+  it("resyncs when ports or annotations change, but not labels or status", () => {
     const old = service();
     expect([
       concernsBalancer(service({ ports: [{ port: 81 }] }), old),
@@ -66,7 +99,7 @@ describe("load balancers of clouds", () => {
     ]).toEqual([true, true, false]);
   });
 
-  it("leave out nodes that say so, or that go", () => {
+  it("excludes nodes with the exclusion label or the autoscaler's deletion taint", () => {
     const label = (value: string) => ({
       metadata: { labels: { "node.kubernetes.io/exclude-from-external-load-balancers": value } },
     });
@@ -81,7 +114,7 @@ describe("load balancers of clouds", () => {
   });
 });
 
-describe("load balancers: stories", () => {
+describe("cloud load balancer controller", () => {
   const SERVICES = { group: "", version: "v1", resource: "services" };
   let running: Live | undefined;
   afterEach(() => running?.stop());
@@ -99,7 +132,7 @@ describe("load balancers: stories", () => {
     return { world, services: client.resource<Fixture>(SERVICES), told };
   };
 
-  it("gives a Service an address, and lets it go after the load balancer", async () => {
+  it("assigns an ingress IP, and cleans up when the Service changes type or is deleted", async () => {
     const { world, services, told } = await open("gke");
     await services.create("default", {
       metadata: { name: "web" },
@@ -126,7 +159,7 @@ describe("load balancers: stories", () => {
     expect((await services.list("default")).items.map(({ metadata }) => metadata.name)).toEqual(["next"]);
   });
 
-  it("says why there is none, and tries again when the Service changes", async () => {
+  it("emits SyncLoadBalancerFailed, and retries when the Service changes", async () => {
     const { world, services, told } = await open("eks");
     const ports = (protocol: string) => [{ port: 53, protocol }];
     await services.create("default", {

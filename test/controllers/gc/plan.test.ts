@@ -15,19 +15,19 @@ const absent: OwnerState = { is: "absent" };
 const foreground = { deletionTimestamp: "2025-01-01T00:00:00Z", finalizers: ["foregroundDeletion"] };
 const me = object("me");
 
-describe("garbage collector: plan", () => {
+describe("garbage collector decisions", () => {
   it.each<[string, KubeObject, [OwnerReference, OwnerState][], KubeObject[], unknown]>([
-    ["no owners", me, [], [], { do: "nothing" }],
-    ["an owner that is there", me, [[ref("a"), there("a")]], [], { do: "nothing" }],
+    ["keeps an object without owners", me, [], [], { do: "nothing" }],
+    ["keeps an object whose owner exists", me, [[ref("a"), there("a")]], [], { do: "nothing" }],
     [
-      "an owner that is on its way, in the background",
+      "keeps an object whose owner is still terminating",
       me,
       [[ref("a"), there("a", { deletionTimestamp: "x", finalizers: ["example.com/x"] })]],
       [],
       { do: "nothing" },
     ],
     [
-      "all owners gone",
+      "deletes an object whose owners are all gone",
       me,
       [
         [ref("a"), absent],
@@ -37,7 +37,7 @@ describe("garbage collector: plan", () => {
       { do: "delete", policy: "Background", unblock: false },
     ],
     [
-      "one of two owners gone",
+      "removes the reference to one of two owners that is gone",
       me,
       [
         [ref("a"), absent],
@@ -47,7 +47,7 @@ describe("garbage collector: plan", () => {
       { do: "drop references", uids: ["a"] },
     ],
     [
-      "an owner of an unknown kind",
+      "keeps an object with an owner of an unknown kind",
       me,
       [
         [ref("a"), { is: "unknown" }],
@@ -57,28 +57,28 @@ describe("garbage collector: plan", () => {
       { do: "nothing" },
     ],
     [
-      "the owner waits in the foreground",
+      "deletes a dependent during foreground deletion",
       me,
       [[ref("a"), there("a", foreground)]],
       [],
       { do: "delete", policy: "Background", unblock: false },
     ],
     [
-      "the owner waits, and so would this one",
+      "propagates foreground deletion to a dependent with dependents",
       me,
       [[ref("a"), there("a", foreground)]],
       [object("d")],
       { do: "delete", policy: "Foreground", unblock: false },
     ],
     [
-      "a circle of waiting ones",
+      "unblocks a cycle of foreground deletions",
       me,
       [[ref("a"), there("a", foreground)]],
       [object("d", foreground)],
       { do: "delete", policy: "Foreground", unblock: true },
     ],
     [
-      "another owner waits",
+      "only removes the reference during foreground deletion if another owner exists",
       me,
       [
         [ref("a"), there("a", foreground)],
@@ -88,35 +88,35 @@ describe("garbage collector: plan", () => {
       { do: "drop references", uids: ["a"] },
     ],
     [
-      "an orphan finalizer of its own",
+      "honours the dependent's orphan finalizer",
       object("me", { finalizers: ["orphan"] }),
       [[ref("a"), absent]],
       [],
       { do: "delete", policy: "Orphan", unblock: false },
     ],
     [
-      "being deleted",
+      "skips an object that is already terminating",
       object("me", { deletionTimestamp: "x", finalizers: ["example.com/x"] }),
       [[ref("a"), absent]],
       [],
       { do: "nothing" },
     ],
     [
-      "being deleted, orphaning",
+      "orphans the dependents of an object with the orphan finalizer",
       object("me", { deletionTimestamp: "x", finalizers: ["orphan"] }),
       [],
       [object("d")],
       { do: "orphan dependents" },
     ],
     [
-      "being deleted, with a dependent that blocks",
+      "waits for a dependent with blockOwnerDeletion",
       object("me", foreground),
       [],
       [object("d", { ownerReferences: [ref("me", { blockOwnerDeletion: true })] })],
       { do: "wait for dependents" },
     ],
     [
-      "being deleted, with one that does not",
+      "removes the foregroundDeletion finalizer when no dependent blocks",
       object("me", foreground),
       [],
       [object("d", { ownerReferences: [ref("me")] })],

@@ -42,8 +42,8 @@ const owner = (o: KubeObject, more: Partial<OwnerReference> = {}): OwnerReferenc
 });
 const cm = (w: World, name: string): KubeObject | undefined => w.store(CM).get("a", name);
 
-describe("garbage collector: stories", () => {
-  it("collects what never had its owner, and keeps what has", async () => {
+describe("garbage collector", () => {
+  it("deletes an object whose owner UID does not exist, but not one with a live or unknown owner", async () => {
     const w = world();
     const o = await make(w, CM, "owner");
     await make(w, CM, "kept", [owner(o)]);
@@ -55,7 +55,7 @@ describe("garbage collector: stories", () => {
     expect(cm(w, "odd")).toBeDefined();
   });
 
-  it("keeps a dependent that names its owner in a version that is not served, until that version is", async () => {
+  it("keeps a dependent until the API version in its owner reference is served", async () => {
     const builtIn = new KindCatalogue().findKind("", "v1", "ConfigMap") as Kind;
     const kinds = new KindCatalogue([builtIn]);
     const w = new World();
@@ -71,7 +71,7 @@ describe("garbage collector: stories", () => {
     expect(w.store(CM).list()).toEqual([]);
   });
 
-  it("deletes a tree from the top", async () => {
+  it("cascades a background deletion through several levels", async () => {
     const w = world();
     const top = await make(w, CM, "top");
     const mid = await make(w, SECRET, "mid", [owner(top)]);
@@ -83,7 +83,7 @@ describe("garbage collector: stories", () => {
     expect(w.writes.filter((x) => x.verb === "delete" && x.user.endsWith(":generic-garbage-collector")).length).toBe(2);
   });
 
-  it("orphans: dependents stay, without the reference", async () => {
+  it("keeps dependents and removes their owner reference with the Orphan policy", async () => {
     const w = world();
     const o = await make(w, CM, "owner");
     await make(w, CM, "kept", [owner(o, { blockOwnerDeletion: true })]);
@@ -93,7 +93,7 @@ describe("garbage collector: stories", () => {
     expect(cm(w, "kept")?.metadata.ownerReferences).toBeUndefined();
   });
 
-  it("foreground: the owner goes last, and waits for finalizers of those that block", async () => {
+  it("deletes the owner only after its blocking dependents with the Foreground policy", async () => {
     const w = world();
     const o = await make(w, CM, "front");
     await make(w, CM, "blocker", [owner(o, { blockOwnerDeletion: true })], { finalizers: ["example.com/hold"] });
@@ -110,7 +110,7 @@ describe("garbage collector: stories", () => {
     expect(cm(w, "front")).toBeUndefined();
   });
 
-  it("lets a foreground owner go when the one that blocked is unblocked", async () => {
+  it("completes a foreground deletion when blockOwnerDeletion is removed", async () => {
     const w = world();
     const o = await make(w, CM, "front");
     await make(w, CM, "blocker", [owner(o, { blockOwnerDeletion: true })], { finalizers: ["example.com/hold"] });
@@ -124,7 +124,7 @@ describe("garbage collector: stories", () => {
     expect(cm(w, "blocker")).toBeDefined();
   });
 
-  it("tells of an owner in another namespace, and collects", async () => {
+  it("deletes a dependent whose owner is in another namespace, with a warning Event", async () => {
     const w = world();
     const o = await w.add(CM, { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "far", namespace: "b" } });
     await make(w, CM, "lost", [owner(o)]);
@@ -142,14 +142,14 @@ describe("garbage collector: stories", () => {
     ]);
   });
 
-  it("lets a cluster-scoped owner own in any namespace, and not the other way round", async () => {
+  it("honours cluster-scoped owners, but never collects a cluster-scoped object with a namespaced owner", async () => {
     const w = world();
     const node = await make(w, NODE, "n");
     const o = await make(w, CM, "owner");
     await make(w, CM, "on-node", [owner(node)]);
     await make(w, NODE, "owned-node", [owner(o)]);
     await w.settle();
-    // it is told of all the same
+    // the invalid reference is still reported
     expect(w.events.map(({ about, reason, message }) => [about, reason, message])).toEqual([
       [
         "Node/owned-node",
@@ -166,7 +166,7 @@ describe("garbage collector: stories", () => {
     expect(cm(w, "on-node")).toBeUndefined();
   });
 
-  it("finds out about owners whatever the order of the resources, and after a start over", async () => {
+  it("resolves the owners of existing objects at startup, regardless of resource order", async () => {
     const w = new World();
     const o = await make(w, CM, "owner");
     await make(w, SECRET, "kept", [owner(o)]);

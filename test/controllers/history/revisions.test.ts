@@ -6,7 +6,7 @@ import { computeHash } from "../../../controllers/runtime/hash.js";
 import { statefulSetController } from "../../../controllers/statefulset/index.js";
 import { type Live, live } from "../support/live.js";
 
-/** What upstream's own code (getPatch, ComputeHash, HashControllerRevision) makes of two templates. */
+/** The output of upstream's getPatch, ComputeHash and HashControllerRevision for two templates. */
 const PLAIN = {
   template: {
     metadata: { labels: { app: "nginx" } },
@@ -53,8 +53,8 @@ const wireData = (w: Live): string[] =>
     return text.slice(text.indexOf('"data":') + 7, text.lastIndexOf(',"revision"'));
   });
 
-describe("revisions", () => {
-  it("a DaemonSet's data and name are what upstream writes, byte for byte", async () => {
+describe("workload revisions", () => {
+  it("writes the same ControllerRevision name and data for a DaemonSet as upstream", async () => {
     const w = await live(daemonSetController);
     await w.create("daemonsets/plain", setOf(PLAIN.template));
     await w.settle();
@@ -63,7 +63,7 @@ describe("revisions", () => {
     w.stop();
   });
 
-  it("so are a StatefulSet's", async () => {
+  it("writes the same ControllerRevision name and data for a StatefulSet as upstream", async () => {
     const w = await live(statefulSetController);
     await w.create("statefulsets/plain", setOf(PLAIN.template));
     await w.create("statefulsets/rich", setOf(RICH.template));
@@ -73,7 +73,7 @@ describe("revisions", () => {
     w.stop();
   });
 
-  it("a Deployment's ReplicaSet is named as on a real cluster", async () => {
+  it("gives a ReplicaSet the same hash suffix as upstream", async () => {
     const w = await live(deploymentController);
     await w.create("deployments/nginx", setOf(PLAIN.template));
     await w.settle();
@@ -85,28 +85,25 @@ describe("revisions", () => {
   it.each([
     ["daemonsets", daemonSetController, "controller-revision-hash"],
     ["statefulsets", statefulSetController, "controller.kubernetes.io/hash"],
-  ])(
-    "%s: a revision of the same content is kept, whatever the order of its keys",
-    async (resource, controller, label) => {
-      const w = await live(controller);
-      const { metadata, spec } = JSON.parse(PLAIN.data).spec.template;
-      const old: KubeObject = {
-        metadata: { labels: { ...metadata.labels, [label]: "old" } },
-        data: { spec: { template: { spec, metadata, $patch: "replace" } } },
-        revision: 3,
-      };
-      await w.create("controllerrevisions/set-old", old);
-      await w.create(`${resource}/set`, setOf(PLAIN.template));
-      await w.settle();
-      expect(names(w, "controllerrevisions")).toEqual(["set-old"]);
-      w.stop();
-    },
-  );
+  ])("reuses an equal revision of %s regardless of key order", async (resource, controller, label) => {
+    const w = await live(controller);
+    const { metadata, spec } = JSON.parse(PLAIN.data).spec.template;
+    const old: KubeObject = {
+      metadata: { labels: { ...metadata.labels, [label]: "old" } },
+      data: { spec: { template: { spec, metadata, $patch: "replace" } } },
+      revision: 3,
+    };
+    await w.create("controllerrevisions/set-old", old);
+    await w.create(`${resource}/set`, setOf(PLAIN.template));
+    await w.settle();
+    expect(names(w, "controllerrevisions")).toEqual(["set-old"]);
+    w.stop();
+  });
 
   it.each([
     ["daemonsets", daemonSetController],
     ["statefulsets", statefulSetController],
-  ])("%s: the number after 3546343826724305832 is one more", async (resource, controller) => {
+  ])("increments a revision number of %s above 2^53 exactly", async (resource, controller) => {
     const w = await live(controller);
     const data = { spec: { template: {} } };
     await w.create("controllerrevisions/set-old", {

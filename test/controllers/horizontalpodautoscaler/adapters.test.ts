@@ -6,16 +6,16 @@ import { type Certificates, generateCertificates } from "../../../server/auth/ca
 
 const [CUSTOM, EXTERNAL] = ["custom.metrics.k8s.io", "external.metrics.k8s.io"];
 const clock = manualClock(Date.UTC(2030, 0, 1));
-/** What the adapter answers, by what is asked behind the version; a text is a failure. */
+/** The adapter's responses by path below the namespace. A string is sent as a 500 error. */
 let answers: Readonly<Record<string, object | string>> = {};
 const asked: string[] = [];
-/** Of the present case. */
+/** The namespace of the current test. */
 let namespace = "";
 let cases = 0;
 let server: Server;
 let cluster: Cluster;
 
-/** An adapter on loopback, as prometheus-adapter is one behind a Service. */
+/** Starts a metrics adapter on loopback, standing in for prometheus-adapter. */
 function adapter({ server: { key, cert } }: Certificates): Promise<Server> {
   const made = createServer({ key, cert }, ({ url = "", headers }, answer) => {
     const [, , group, version, ...rest] = decodeURIComponent(url).split("/");
@@ -25,7 +25,7 @@ function adapter({ server: { key, cert } }: Certificates): Promise<Server> {
       );
     const [, asker, ...words] = rest;
     const question = words.join("/");
-    // autoscalers of earlier cases go on asking
+    // HPAs of earlier tests keep polling
     if (asker === namespace) asked.push(`${headers["x-remote-user"]} ${group}/${version} ${question}`);
     const found = answers[question.replace(/\?.*/, "")] ?? "nothing is known of it";
     if (typeof found === "string") answer.writeHead(500, { "content-type": "text/plain" }).end(found);
@@ -86,7 +86,7 @@ beforeEach(async () => {
   await cluster.wait("deployment/shop", "ready", { namespace });
 });
 
-/** Lets an autoscaler with this metric look once at its two pods. */
+/** Creates an HPA with this metric, and lets it sync once. */
 async function scale(metric: object) {
   const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "shop" };
   const spec = { scaleTargetRef, maxReplicas: 9, metrics: [metric] };
@@ -121,8 +121,8 @@ const value = (text: string, name = "") => ({
   value: text,
 });
 
-describe("autoscalers ask adapters", () => {
-  it("for a metric of their pods", async () => {
+describe("HPA with a metrics adapter", () => {
+  it("scales on a Pods metric", async () => {
     const pods = (await cluster.client.resource({ group: "", version: "v1", resource: "pods" }).list(namespace)).items;
     answers = {
       "pods/*/orders": { ...LIST, items: pods.map(({ metadata }, i) => value(String(10 + 10 * i), metadata.name)) },
@@ -143,7 +143,7 @@ describe("autoscalers ask adapters", () => {
 
   it.each([
     [
-      "an object",
+      "an Object metric with a Value target",
       "Object",
       { describedObject },
       { type: "Value", value: "100m" },
@@ -152,7 +152,7 @@ describe("autoscalers ask adapters", () => {
       "Ingress metric orders",
     ],
     [
-      "an object, shared by pods",
+      "an Object metric with an AverageValue target",
       "Object",
       { describedObject },
       { type: "AverageValue", averageValue: "50m" },
@@ -161,7 +161,7 @@ describe("autoscalers ask adapters", () => {
       `external metric orders(${SELECTOR})`,
     ],
     [
-      "something outside",
+      "an External metric with a Value target",
       "External",
       {},
       { type: "Value", value: "100m" },
@@ -170,7 +170,7 @@ describe("autoscalers ask adapters", () => {
       `external metric orders(${SELECTOR})`,
     ],
     [
-      "something outside, shared by pods",
+      "an External metric with an AverageValue target",
       "External",
       {},
       { type: "AverageValue", averageValue: "50m" },
@@ -178,7 +178,7 @@ describe("autoscalers ask adapters", () => {
       { averageValue: "100m" },
       `external metric orders(${SELECTOR})`,
     ],
-  ])("for a metric of %s", async (_, type, more, target, replicas, current, name) => {
+  ])("scales on %s", async (_, type, more, target, replicas, current, name) => {
     answers = {
       "ingresses.networking.k8s.io/front/orders": { ...LIST, items: [value("200m")] },
       orders: { items: [value("150m"), value("50m")] },
@@ -196,22 +196,22 @@ describe("autoscalers ask adapters", () => {
 
   it.each([
     [
-      "a Status",
+      "a failure Status",
       { code: 404, kind: "Status", apiVersion: "v1", status: "Failure", message: "no such metric" },
       "no such metric",
     ],
     [
-      "a failure",
+      "a plain-text 500 error",
       "oh",
       'an error on the server ("oh") has prevented the request from succeeding (get ingresses.networking.k8s.io.custom.metrics.k8s.io front)',
     ],
-    ["of no kind", { items: [] }, "Object 'Kind' is missing in '{\"items\":[]}'"],
+    ["an object without a kind", { items: [] }, "Object 'Kind' is missing in '{\"items\":[]}'"],
     [
-      "nothing",
+      "an empty list",
       { ...LIST, items: [] },
       "the custom metrics API server returned 0 results when we asked for exactly one",
     ],
-  ])("and tell of an answer that is %s", async (_, answer, text) => {
+  ])("reports FailedGetObjectMetric when the adapter returns %s", async (_, answer, text) => {
     answers = { "ingresses.networking.k8s.io/front/orders": answer };
     const seen = await scale({
       type: "Object",
@@ -225,7 +225,7 @@ describe("autoscalers ask adapters", () => {
     ]);
   });
 
-  it("whose server may be down", async () => {
+  it("reports an unavailable adapter in the ScalingActive condition", async () => {
     await cluster.apply([
       {
         ...api(EXTERNAL, "v1beta1", 100, ""),

@@ -38,8 +38,8 @@ const pass = async (ms: number): Promise<void> => {
   await cluster.settle();
 };
 
-describe("horizontal pod autoscaler in a cluster", () => {
-  it("keeps its target within its bounds, one sync period at a time, and tells what it lacks in between", async () => {
+describe("HPA controller without metrics", () => {
+  it("enforces maxReplicas after one sync period, then reports the missing metrics", async () => {
     await at("apps", "v1", "deployments").create("default", deployment("d", 7));
     await autoscalers().create("default", autoscaler("h", "d"));
     await pass(14_000);
@@ -69,7 +69,7 @@ describe("horizontal pod autoscaler in a cluster", () => {
     });
   });
 
-  it("says when there is nothing to scale", async () => {
+  it("emits FailedGetScale for a missing target or an unknown kind", async () => {
     await autoscalers().create("default", autoscaler("missing", "none"));
     await autoscalers().create("default", autoscaler("unknown", "none", "Gadget"));
     await pass(15_000);
@@ -77,7 +77,7 @@ describe("horizontal pod autoscaler in a cluster", () => {
     expect(await events("unknown")).toEqual(['FailedGetScale no matches for kind "Gadget" in group "apps"']);
   });
 
-  it("notices a rival, and forgets one that is gone", async () => {
+  it("reports AmbiguousSelector until a second HPA for the same pods is deleted", async () => {
     await autoscalers().create("default", autoscaler("rival", "d"));
     await pass(15_000);
     await pass(15_000);

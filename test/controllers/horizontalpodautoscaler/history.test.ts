@@ -8,7 +8,7 @@ import {
 } from "../../../controllers/horizontalpodautoscaler/history.js";
 
 /**
- * What the metrics want at which second, and what comes of it: replicas, and the reasons of AbleToScale and
+ * The time in seconds and the proposed replicas, then the expected replicas and the reasons of AbleToScale and
  * ScalingLimited.
  */
 type Step = readonly [second: number, desired: number, replicas: number, able: string, limit: string];
@@ -43,8 +43,8 @@ const AT_ONCE: HPAScalingRules = {
   policies: [policy("Percent", 100, 15)],
 };
 
-describe("autoscaler: what it may do at once", () => {
-  it("doubles, and waits five minutes before it takes anything away", () =>
+describe("HPA scaling behavior", () => {
+  it("at most doubles per sync and delays scale-down for five minutes by default", () =>
     play(2, [
       [15, 15, 4, READY, "ScaleUpLimit"],
       [30, 15, 8, READY, "ScaleUpLimit"],
@@ -56,7 +56,7 @@ describe("autoscaler: what it may do at once", () => {
       [700, 0, 1, READY, "TooFewReplicas"],
     ]));
 
-  it("has windows for both ways", () =>
+  it("applies stabilization windows in both directions", () =>
     play(
       5,
       [
@@ -72,7 +72,7 @@ describe("autoscaler: what it may do at once", () => {
       },
     ));
 
-  it("adds and removes no more than its policies allow in their time", () =>
+  it("limits the change per period according to the policies", () =>
     play(
       4,
       [
@@ -89,7 +89,7 @@ describe("autoscaler: what it may do at once", () => {
       },
     ));
 
-  it("never goes where a policy forbids it, and does not wait for it either", () => {
+  it("neither scales down nor waits with selectPolicy Disabled", () => {
     const behavior = { scaleUp: AT_ONCE, scaleDown: { ...AT_ONCE, selectPolicy: "Disabled" } };
     const allowed = allow(beginHistory(5, 0), { now: 15_000, current: 5, desired: 1, min: 1, max: 9, behavior });
     expect([allowed.replicas, allowed.limit.reason, allowed.waits]).toEqual([5, "ScaleDownLimit", false]);

@@ -54,8 +54,8 @@ const annotate = (resource: string, name: string, cpu: string): Promise<KubeObje
       metadata: { annotations: { "simulate.mockube.dev/cpu": cpu } },
     });
 
-describe("autoscalers act on what pods use", () => {
-  it("more pods while requests come in, and fewer five minutes after", async () => {
+describe("HPA controller with simulated load", () => {
+  it("scales up under load, and down five minutes after it ends", async () => {
     const service = {
       apiVersion: "v1",
       kind: "Service",
@@ -99,7 +99,7 @@ describe("autoscalers act on what pods use", () => {
     ]);
   });
 
-  it("the metric that asks for most wins, and one that cannot be had does not stop it", async () => {
+  it("follows the metric that proposes the most replicas, even if another is unavailable", async () => {
     const resource = (name: string, averageValue: string) => ({
       type: "Resource",
       resource: { name, target: { type: "AverageValue", averageValue } },
@@ -134,7 +134,7 @@ describe("autoscalers act on what pods use", () => {
     expect((await cluster.events("hpa/many")).map(({ reason }) => reason)).toContain("FailedGetPodsMetric");
   });
 
-  it("says what is wrong with pods that request nothing", async () => {
+  it("reports FailedGetResourceMetric for pods without requests", async () => {
     await cluster.apply([deployment("none", pods()), autoscaler("none")]);
     await pass(30);
     const [pod] = (await cluster.list("pod", { labels: "name=none" })).map(({ metadata }) => metadata?.name);

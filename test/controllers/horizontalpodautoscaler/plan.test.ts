@@ -33,11 +33,11 @@ const target = (replicas: number, more: object = {}) => ({ replicas, selector: "
 const brief = (conditions: readonly { type: string; status: string; reason?: string }[] | undefined) =>
   (conditions ?? []).map((c) => `${c.type}=${c.status} ${c.reason}`);
 
-describe("horizontal pod autoscaler: plan", () => {
+describe("HPA planning", () => {
   it.each([
     [6, 5, "Current number of replicas above Spec.MaxReplicas"],
     [1, 2, "Current number of replicas below Spec.MinReplicas"],
-  ])("brings %d replicas to %d", (now, then, reason) => {
+  ])("clamps %d replicas to %d, and reports the result of the rescale", (now, then, reason) => {
     const made = plan(autoscaler(), target(now), NOW);
     expect(made.rescale).toEqual({ replicas: then, reason });
     const done = planAfterRescale(autoscaler(), made, undefined, NOW);
@@ -66,7 +66,7 @@ describe("horizontal pod autoscaler: plan", () => {
     ]);
   });
 
-  it("leaves a target alone that somebody scaled to zero", () => {
+  it("reports ScalingDisabled for a target scaled to zero", () => {
     const { status, events, rescale } = plan(autoscaler(), target(0), NOW);
     expect([brief(status.conditions), events, rescale]).toEqual([
       ["AbleToScale=True SucceededGetScale", "ScalingActive=False ScalingDisabled"],
@@ -75,7 +75,7 @@ describe("horizontal pod autoscaler: plan", () => {
     ]);
   });
 
-  it("within bounds asks for metrics and says that there are none, the first of them in the condition", () => {
+  it("emits an Event for each unavailable metric, and puts the first in the condition", () => {
     const pods = {
       type: "Pods",
       pods: { metric: { name: "qps" }, target: { type: "AverageValue", averageValue: "10" } },
@@ -107,23 +107,25 @@ describe("horizontal pod autoscaler: plan", () => {
 
   it.each([
     [
+      "an empty selector",
       { selector: "" },
       "InvalidSelector",
       ["SelectorRequired selector is required", "FailedComputeMetricsReplicas selector is required"],
     ],
     [
+      "an ambiguous selector",
       { selectorFault: { reason: "AmbiguousSelector" as const, message: "two" } },
       "AmbiguousSelector",
       ["AmbiguousSelector two", "FailedComputeMetricsReplicas two"],
     ],
-  ])("needs a selector of its own: %j", (more, reason, told) => {
+  ])("sets ScalingActive to False for %s", (_title, more, reason, told) => {
     const { status, events } = plan(autoscaler(), target(3, more), NOW);
     expect([brief(status.conditions)[1], status.currentMetrics, events.map((e) => `${e.reason} ${e.message}`)]).toEqual(
       [`ScalingActive=False ${reason}`, undefined, told],
     );
   });
 
-  it("keeps what it knows when the scale cannot be had, and the time of a condition until it turns", () => {
+  it("keeps the replica counts and lastTransitionTime while the scale cannot be read", () => {
     const before = {
       currentReplicas: 3,
       desiredReplicas: 3,
@@ -152,19 +154,22 @@ const NO_CUSTOM =
   "unable to fetch metrics from custom metrics API: no custom metrics API (custom.metrics.k8s.io) registered";
 const describedObject = { kind: "Ingress", name: "i" };
 
-describe("horizontal pod autoscaler: metrics nobody serves", () => {
-  it.each<[object, string, string]>([
+describe("HPA metric errors", () => {
+  it.each<[string, object, string, string]>([
     [
+      "unavailable CPU utilization",
       CPU,
       "FailedGetResourceMetric",
       `failed to get cpu utilization: unable to get metrics for resource cpu: ${NO_API}`,
     ],
     [
+      "unavailable memory usage",
       { type: "Resource", resource: { name: "memory", target: { type: "AverageValue", averageValue: "1Gi" } } },
       "FailedGetResourceMetric",
       `failed to get memory usage: unable to get metrics for resource memory: ${NO_API}`,
     ],
     [
+      "an unavailable ContainerResource metric",
       {
         type: "ContainerResource",
         containerResource: { name: "cpu", container: "c", target: { type: "Utilization", averageUtilization: 1 } },
@@ -173,11 +178,13 @@ describe("horizontal pod autoscaler: metrics nobody serves", () => {
       `failed to get cpu utilization: unable to get metrics for resource cpu: ${NO_API}`,
     ],
     [
+      "an unavailable Object metric",
       { type: "Object", object: { describedObject, metric: { name: "r" }, target: { type: "Value", value: "1" } } },
       "FailedGetObjectMetric",
       `unable to get metric r: Ingress on ns i/${NO_CUSTOM}`,
     ],
     [
+      "an Object metric without a value target",
       {
         type: "Object",
         object: { describedObject, metric: { name: "r" }, target: { type: "Utilization", averageValue: "1" } },
@@ -186,6 +193,7 @@ describe("horizontal pod autoscaler: metrics nobody serves", () => {
       "invalid object metric source: neither a value target nor an average value target was set",
     ],
     [
+      "an unavailable External metric",
       {
         type: "External",
         external: {
@@ -196,7 +204,7 @@ describe("horizontal pod autoscaler: metrics nobody serves", () => {
       "FailedGetExternalMetric",
       "unable to get external metric ns/q/&LabelSelector{MatchLabels:map[string]string{a: 1,b: 2,},MatchExpressions:[]LabelSelectorRequirement{},}: unable to fetch metrics from external metrics API: the server could not find the requested resource (get q.external.metrics.k8s.io)",
     ],
-  ])("%j", (spec, reason, message) => {
+  ])("reports %s", (_title, spec, reason, message) => {
     const known = { ...UNSERVED, namespace: "ns", replicas: 1, tolerances: { up: 0.1, down: 0.1 }, now: NOW };
     expect(metricProposal(spec as MetricSpec, known)).toMatchObject({ reason, message });
   });

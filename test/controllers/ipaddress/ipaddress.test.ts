@@ -19,31 +19,36 @@ const facts = (addresses: Fixture[], services: Fixture[] = [A], inRange = true):
 });
 const refer = (parentRef: object): Fixture => ({ ...good, spec: { parentRef } });
 
-describe("addresses of Services: plan", () => {
+describe("IPAddress repair planning", () => {
   it.each([
-    ["all well", A, facts([good]), []],
-    ["headless", service("h", "None"), facts([]), []],
-    ["none", A, facts([]), [["create", "ClusterIPNotAllocated"]]],
-    ["out of range", A, facts([], [A], false), [[undefined, "ClusterIPOutOfRange"]]],
+    ["changes nothing for a correctly allocated cluster IP", A, facts([good]), []],
+    ["ignores a headless Service", service("h", "None"), facts([]), []],
+    ["creates a missing IPAddress", A, facts([]), [["create", "ClusterIPNotAllocated"]]],
+    ["reports a cluster IP outside all ServiceCIDRs", A, facts([], [A], false), [[undefined, "ClusterIPOutOfRange"]]],
     [
-      "of another kind",
+      "recreates an IPAddress whose parent is not a Service",
       A,
       facts([refer({ group: "x.y", resource: "things", name: "t" })]),
       [["recreate", "ClusterIPNotAllocated"]],
     ],
     [
-      "of a Service that is gone",
+      "recreates an IPAddress whose parent was deleted",
       A,
       facts([refer({ resource: "services", namespace: "n", name: "gone" })]),
       [["recreate", "ClusterIPNotAllocated"]],
     ],
     [
-      "of two Services",
+      "reports a cluster IP shared by two Services",
       A,
       facts([refer({ resource: "services", namespace: "n", name: "b" })], [A, service("b", "10.0.0.1")]),
       [[undefined, "ClusterIPAlreadyAllocated"]],
     ],
-    ["without labels", A, facts([{ ...good, metadata: { name: "10.0.0.1" } }]), [["recreate", undefined]]],
+    [
+      "recreates an IPAddress without labels",
+      A,
+      facts([{ ...good, metadata: { name: "10.0.0.1" } }]),
+      [["recreate", undefined]],
+    ],
   ])("%s", (_, subject, known, expected) => {
     expect(planService(subject, known).map((fix) => [fix.write, fix.finding?.reason])).toEqual(expected);
   });
@@ -53,29 +58,44 @@ describe("addresses of Services: plan", () => {
     metadata: { ...object.metadata, creationTimestamp: new Date(START - age).toISOString() },
   });
   it.each([
-    ["its Service has it", at(good, 0), [A], undefined],
-    ["not the allocator's", at({ ...good, metadata: { name: "10.0.0.1" } }, 99_000), [], undefined],
+    ["keeps an IPAddress that its Service uses", at(good, 0), [A], undefined],
     [
-      "of another kind",
+      "ignores an IPAddress not managed by the allocator",
+      at({ ...good, metadata: { name: "10.0.0.1" } }, 99_000),
+      [],
+      undefined,
+    ],
+    [
+      "deletes an IPAddress whose parent is not a Service",
       at(refer({ resource: "things", name: "t" }), 0),
       [A],
       { remove: expect.objectContaining({ reason: "IPAddressNotAllocated" }) },
     ],
-    ["its Service may still come", at(good, 59_000), [], { againMs: 1001 }],
-    ["leaked", at(good, 61_000), [], { remove: expect.objectContaining({ reason: "IPAddressNotAllocated" }) }],
+    ["waits a minute for a missing Service", at(good, 59_000), [], { againMs: 1001 }],
     [
-      "its Service has another",
+      "deletes a leaked IPAddress after a minute",
+      at(good, 61_000),
+      [],
+      { remove: expect.objectContaining({ reason: "IPAddressNotAllocated" }) },
+    ],
+    [
+      "deletes an IPAddress whose Service has another IP",
       at(good, 0),
       [service("a", "10.0.0.2")],
       { remove: expect.objectContaining({ reason: "IPAddressWrongReference" }) },
     ],
-    ["its Service may still want one", at(good, 0), [service("a", "", "ExternalName")], { againMs: 60_000 }],
+    [
+      "rechecks an IPAddress of an ExternalName Service later",
+      at(good, 0),
+      [service("a", "", "ExternalName")],
+      { againMs: 60_000 },
+    ],
   ])("%s", (_, object, services, expected) => {
     expect(planAddress(object, facts([], services), START)).toEqual(expected);
   });
 });
 
-describe("addresses of Services: story", () => {
+describe("IPAddress repair controller", () => {
   let cluster: Live;
   beforeEach(async () => {
     cluster = await live(ipAddressRepairController);
@@ -87,7 +107,7 @@ describe("addresses of Services: story", () => {
       .entries.map((entry) => JSON.parse(entry.bytes.toString()))
       .map((e) => `${e.reason}: ${e.message}`);
 
-  it("misses an address after a while, and says so", async () => {
+  it("recreates a deleted IPAddress at the next repair interval, with an Event", async () => {
     await cluster.create("services/a", { spec: { clusterIP: "10.96.0.7", ports: [{ port: 80 }] } });
     await cluster.settle();
     expect(events()).toEqual([]);
@@ -100,7 +120,7 @@ describe("addresses of Services: story", () => {
     expect(events()).toEqual(["ClusterIPNotAllocated: Cluster IP [IPv4]: 10.96.0.7 is not allocated; repairing"]);
   });
 
-  it("takes away what claims to be the allocator's and belongs to nobody", async () => {
+  it("deletes a leaked IPAddress after a minute", async () => {
     await cluster.create(
       "ipaddresses/10.96.0.9",
       addressObject("10.96.0.9", { metadata: { name: "nobody", namespace: "default" } }) as never,

@@ -73,21 +73,21 @@ const indexed = (spec: Partial<Job["spec"]> = {}): Job =>
 const names = (pods: readonly Pod[]): string[] => pods.map((p) => p.metadata.name ?? "");
 const see = (of: Job, pods: Pod[]) => survey(of, pods, NO_FAILURES);
 
-describe("job: sets of indexes", () => {
+describe("Job index sets", () => {
   it.each([
-    [[], ""],
-    [[3], "3"],
-    [[4, 3], "3,4"],
-    [[5, 3, 4, 9, 1], "1,3-5,9"],
-  ])("%j is %s", (list, text) => {
+    ["an empty set", [], ""],
+    ["a single index", [3], "3"],
+    ["two adjacent indexes", [4, 3], "3,4"],
+    ["ranges mixed with single indexes", [5, 3, 4, 9, 1], "1,3-5,9"],
+  ])("formats and parses %s", (_title, list, text) => {
     expect(String(Indexes.of(list).union(Indexes.NONE))).toBe(text);
     expect(String(Indexes.parse(text, 10))).toBe(text);
   });
-  it("cuts off what the job does not have, passes over what it cannot read", () => {
+  it("drops out-of-range and malformed indexes when parsing", () => {
     expect(String(Indexes.parse("0-2,4-9,12", 6))).toBe("0-2,4,5");
     expect(String(Indexes.parse("x,1-y,3", 6))).toBe("3");
   });
-  it("counts, finds, fills up", () => {
+  it("computes size, membership, missing indexes and overlap", () => {
     const set = Indexes.parse("1-3,6", 10);
     expect([set.total, set.has(2), set.has(4), set.has(6)]).toEqual([4, true, false, true]);
     expect(set.missing(4, 8)).toEqual([0, 4, 5, 7]);
@@ -96,64 +96,70 @@ describe("job: sets of indexes", () => {
   });
 });
 
-describe("job: what is made and deleted", () => {
+describe("Job pod planning", () => {
   it.each<[string, Job, Pod[], number, string[]]>([
-    ["as many as may run at once", job({ parallelism: 3, completions: 5 }), [], 3, []],
+    ["creates pods up to parallelism", job({ parallelism: 3, completions: 5 }), [], 3, []],
     [
-      "no more than are still wanted",
+      "creates no more pods than remaining completions",
       job({ parallelism: 3, completions: 5 }),
       [pod("a", { phase: "Succeeded" }), pod("b", { phase: "Succeeded" }), pod("c", { phase: "Succeeded" })],
       2,
       [],
     ],
+    ["fills parallelism when completions is unset", job({ parallelism: 2, completions: undefined }), [pod("a")], 1, []],
     [
-      "without completions: all until the first success",
-      job({ parallelism: 2, completions: undefined }),
-      [pod("a")],
-      1,
-      [],
-    ],
-    [
-      "and none after it",
+      "stops creating pods after one success when completions is unset",
       job({ parallelism: 2, completions: undefined }),
       [pod("a"), pod("b", { phase: "Succeeded" })],
       0,
       [],
     ],
     [
-      "too many: least loss first",
+      "deletes surplus Pending pods before Running ones",
       job({ parallelism: 1, completions: 5 }),
       [pod("run", { ready: true }), pod("wait", { phase: "Pending" })],
       0,
       ["wait"],
     ],
-    ["suspended: all go", job({ suspend: true }), [pod("a"), pod("b", { phase: "Succeeded" })], 0, ["a"]],
-    ["one that is being deleted is replaced", job(), [pod("a", { deleted: true })], 1, []],
-    ["unless only failed ones are", job({ podReplacementPolicy: "Failed" }), [pod("a", { deleted: true })], 0, []],
-    ["indexes that nobody works at", indexed(), [pod("a", { index: 0 })], 1, []],
     [
-      "one pod per index",
+      "deletes active pods when suspended",
+      job({ suspend: true }),
+      [pod("a"), pod("b", { phase: "Succeeded" })],
+      0,
+      ["a"],
+    ],
+    ["replaces a terminating pod", job(), [pod("a", { deleted: true })], 1, []],
+    [
+      "waits for a terminating pod with podReplacementPolicy Failed",
+      job({ podReplacementPolicy: "Failed" }),
+      [pod("a", { deleted: true })],
+      0,
+      [],
+    ],
+    ["creates pods for indexes without one", indexed(), [pod("a", { index: 0 })], 1, []],
+    [
+      "deletes pods with a duplicate or missing index",
       indexed(),
       [pod("a", { index: 0, ready: true }), pod("b", { index: 0 }), pod("c")],
       0,
       ["c", "b"],
     ],
   ])("%s", (_, of, pods, create, condemned) => {
-    // failures that are due anyway
+    // late enough for any backoff to have expired
     const { delete: gone, ...rest } = plan(of, see(of, pods), NOW + 1_000_000);
     expect([rest.create, names(gone)]).toEqual([create, condemned]);
   });
-  it("names the indexes: done, running and given up ones are left out", () => {
+  it("skips completed, active and failed indexes", () => {
     const of = indexed({ completions: 6, parallelism: 3, backoffLimitPerIndex: 0 });
     of.status = { completedIndexes: "0", failedIndexes: "2" };
     expect(plan(of, see(of, [pod("a", { index: 1 })]), NOW).indexes).toEqual([3, 4]);
   });
-  it("failures hold back what replaces them", () => {
+  it("delays the replacement of a failed pod by the backoff", () => {
     const pods = [pod("a", { phase: "Failed", exitCode: 1, ago: 4 })];
     expect(plan(job(), see(job(), pods), NOW)).toMatchObject({ create: 0, waitMs: 6000 });
     expect(plan(job(), see(job(), pods), NOW + 6001)).toMatchObject({ create: 1 });
   });
-  it("per index, each for itself", () => {
+  it("backs off each index separately with backoffLimitPerIndex", () => {
     const of = indexed({ backoffLimitPerIndex: 3 });
     const pods = [pod("a", { index: 0, phase: "Failed", failures: 1, exitCode: 1, ago: 4 })];
     expect(plan(of, see(of, pods), NOW)).toMatchObject({ create: 1, indexes: [1] });
@@ -162,7 +168,7 @@ describe("job: what is made and deleted", () => {
   });
 });
 
-describe("job: back-off", () => {
+describe("Job backoff", () => {
   it.each([
     [0, 0],
     [1, 10_000],
@@ -170,10 +176,10 @@ describe("job: back-off", () => {
     [6, 320_000],
     [7, 600_000],
     [50, 600_000],
-  ])("after %i failures %i ms", (failures, ms) => {
+  ])("delays the next pod after %i failures by %i ms", (failures, ms) => {
     expect(remainingTime({ failures, lastFailure: NOW }, NOW)).toBe(ms);
   });
-  it("a success forgets the failures before it", () => {
+  it("resets the failure count after a success", () => {
     const failed = [
       pod("a", { phase: "Failed", exitCode: 1, ago: 50 }),
       pod("b", { phase: "Failed", exitCode: 1, ago: 5 }),
@@ -192,72 +198,72 @@ describe("job: back-off", () => {
 const failed = (name: string, more: Made = {}): Pod => pod(name, { phase: "Failed", exitCode: 1, ...more });
 const startedAt = (seconds: number) => ({ startTime: timestamp(NOW - seconds * 1000) });
 
-describe("job: what ends it", () => {
+describe("Job completion and failure", () => {
   const policy = (action: string) => ({ rules: [{ action, onExitCodes: { operator: "In", values: [1] } }] });
   it.each<[string, Job, Pod[], string | undefined]>([
-    ["nothing yet", job({ backoffLimit: 1 }), [failed("a")], undefined],
+    ["continues within backoffLimit", job({ backoffLimit: 1 }), [failed("a")], undefined],
     [
-      "too many failures",
+      "fails above backoffLimit",
       job({ backoffLimit: 0 }),
       [failed("a")],
       "FailureTarget BackoffLimitExceeded Job has reached the specified backoff limit",
     ],
     [
-      "a deleted pod is a failure",
+      "counts a deleted pod as a failure",
       job({ backoffLimit: 0 }),
       [pod("a", { deleted: true })],
       "FailureTarget BackoffLimitExceeded Job has reached the specified backoff limit",
     ],
     [
-      "restarts in place",
+      "counts container restarts with restartPolicy OnFailure",
       job({ backoffLimit: 2, template: { spec: { restartPolicy: "OnFailure", containers: [] } } }),
       [pod("a", { restarts: 2 })],
       "FailureTarget BackoffLimitExceeded Job has reached the specified backoff limit",
     ],
     [
-      "time is up",
+      "fails at activeDeadlineSeconds",
       { ...job({ activeDeadlineSeconds: 10 }), status: startedAt(10) },
       [],
       "FailureTarget DeadlineExceeded Job was active longer than specified deadline",
     ],
     [
-      "not while suspended",
+      "ignores activeDeadlineSeconds while suspended",
       { ...job({ activeDeadlineSeconds: 10, suspend: true }), status: startedAt(10) },
       [],
       undefined,
     ],
     [
-      "the failure policy",
+      "fails on a matching FailJob rule",
       job({ podFailurePolicy: policy("FailJob") }),
       [failed("a")],
       "FailureTarget PodFailurePolicy Container c for pod default/a failed with exit code 1 matching FailJob rule at index 0",
     ],
     [
-      "ignored failures do not count",
+      "does not count failures that match an Ignore rule",
       job({ backoffLimit: 0, podFailurePolicy: policy("Ignore") }),
       [failed("a")],
       undefined,
     ],
     [
-      "indexes: too many",
+      "fails above maxFailedIndexes",
       indexed({ backoffLimitPerIndex: 0, maxFailedIndexes: 0 }),
       [failed("a", { index: 0 })],
       "FailureTarget MaxFailedIndexesExceeded Job has exceeded the specified maximal number of failed indexes",
     ],
     [
-      "indexes: all are through, some failed",
+      "fails when all indexes have finished and some failed",
       indexed({ completions: 2, backoffLimitPerIndex: 0, backoffLimit: 9 }),
       [failed("a", { index: 0 }), pod("b", { index: 1, phase: "Succeeded" })],
       "FailureTarget FailedIndexes Job has failed indexes",
     ],
     [
-      "success policy",
+      "succeeds on a matching successPolicy rule",
       indexed({ successPolicy: { rules: [{ succeededIndexes: "3" }, { succeededCount: 1 }] } }),
       [pod("b", { index: 1, phase: "Succeeded" })],
       "SuccessCriteriaMet SuccessPolicy Matched rules at index 1",
     ],
     [
-      "what was decided before",
+      "turns an existing FailureTarget into Failed",
       { ...job(), status: { conditions: [{ type: "FailureTarget", status: "True", reason: "R", message: "m" }] } },
       [],
       "Failed R m",
@@ -266,15 +272,15 @@ describe("job: what ends it", () => {
     const c = verdict(of, see(of, pods), NOW);
     expect(c && `${c.type} ${c.reason} ${c.message}`).toBe(want);
   });
-  it.each<[Job, number, number, boolean]>([
-    [job({ completions: 2 }), 2, 0, true],
-    [job({ completions: 2 }), 2, 1, false],
-    [job({ completions: 2 }), 1, 0, false],
-    [job({ completions: 0 }), 0, 0, true],
-    [job({ completions: undefined }), 1, 0, true],
-    [job({ completions: undefined }), 0, 0, false],
-  ])("completions %#", (of, succeeded, active, want) => expect(isComplete(of, succeeded, active)).toBe(want));
-  it("rules are tried in order, and name pods' conditions too", () => {
+  it.each<[string, Job, number, number, boolean]>([
+    ["is complete when completions is reached", job({ completions: 2 }), 2, 0, true],
+    ["is incomplete while a pod is active", job({ completions: 2 }), 2, 1, false],
+    ["is incomplete below completions", job({ completions: 2 }), 1, 0, false],
+    ["is complete immediately with zero completions", job({ completions: 0 }), 0, 0, true],
+    ["is complete after one success when completions is unset", job({ completions: undefined }), 1, 0, true],
+    ["is incomplete without a success when completions is unset", job({ completions: undefined }), 0, 0, false],
+  ])("%s", (_title, of, succeeded, active, want) => expect(isComplete(of, succeeded, active)).toBe(want));
+  it("evaluates podFailurePolicy rules in order, on exit codes and pod conditions", () => {
     const rules = [
       { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] },
       { action: "FailIndex", onExitCodes: { operator: "NotIn", values: [1], containerName: "c" } },
@@ -287,7 +293,7 @@ describe("job: what ends it", () => {
     );
     expect(judgeFailure({ rules: rules.slice(0, 3) }, failed("a"))).toEqual({ counts: true, failsIndex: false });
   });
-  it("success rules by indexes, by count of them", () => {
+  it("matches successPolicy rules by succeededIndexes and succeededCount", () => {
     const done = Indexes.of([0, 2]);
     expect(successOf({ rules: [{ succeededIndexes: "0-2" }] }, 4, done)).toBeUndefined();
     expect(successOf({ rules: [{ succeededIndexes: "0-2", succeededCount: 2 }] }, 4, done)).toBe(
@@ -297,8 +303,8 @@ describe("job: what ends it", () => {
   });
 });
 
-describe("job: counting", () => {
-  it("a pod is in one list until its finalizer is gone, then in the counter", () => {
+describe("Job pod tracking", () => {
+  it("lists a pod in uncountedTerminatedPods until its finalizer is removed, then counts it", () => {
     const pods = [
       pod("a", { phase: "Succeeded" }),
       failed("b"),
@@ -315,7 +321,7 @@ describe("job: counting", () => {
     });
     expect(count(status, new Set(["a", "b"]))).toBe(status);
   });
-  it("a failed pod of an index waits for the one that replaces it", () => {
+  it("keeps the finalizer of a failed indexed pod until its replacement exists", () => {
     const of = indexed({ backoffLimitPerIndex: 1 });
     const pods = [failed("a", { index: 0 })];
     expect(names(track(of, {}, see(of, pods), undefined, NOW).release)).toEqual([]);
@@ -323,7 +329,7 @@ describe("job: counting", () => {
       names(track(of, {}, see(of, [...pods, pod("b", { index: 0, failures: 1 })]), undefined, NOW).release),
     ).toEqual(["a"]);
   });
-  it("indexes instead of uids", () => {
+  it("records completedIndexes instead of UIDs for an Indexed Job", () => {
     const of = indexed();
     const pods = [
       pod("b", { index: 2, phase: "Succeeded" }),
@@ -340,7 +346,7 @@ describe("job: counting", () => {
     expect(status).toEqual({ succeeded: 3, completedIndexes: "0-2", uncountedTerminatedPods: {} });
     expect(names(release)).toEqual(["a", "b", "x"]);
   });
-  it("no more than 500 at a time", () => {
+  it("removes at most 500 finalizers per sync", () => {
     const pods = Array.from({ length: 600 }, (_, i) => pod(`p${i}`, { phase: "Succeeded" }));
     const { release, more } = track(job({ completions: 600 }), {}, see(job(), pods), undefined, NOW);
     expect([release.length, more]).toEqual([500, true]);

@@ -20,7 +20,7 @@ const status = (cluster: FakeCluster): Job["status"] => cluster.get<Job>("jobs",
 const pods = (cluster: FakeCluster): readonly Pod[] => cluster.list<Pod>("pods");
 const conditions = (cluster: FakeCluster): string[] =>
   (status(cluster)?.conditions ?? []).map((c) => `${c.type}=${c.status} ${c.reason}`);
-/** As its kubelet, or a client in its place, would. */
+/** Sets a pod's terminal phase, as its kubelet would. */
 async function end(cluster: FakeCluster, name: string, phase: "Succeeded" | "Failed"): Promise<void> {
   cluster.patch("pods", name, {
     status: {
@@ -41,7 +41,7 @@ const open = (cluster: FakeCluster): string[] =>
     .filter((p) => p.status?.phase === "Running")
     .map((p) => p.metadata.name ?? "");
 
-describe("job: stories", () => {
+describe("Job controller", () => {
   it("runs one pod after the other to completion", async () => {
     const cluster = await started({ completions: 2 });
     expect(status(cluster)).toEqual({
@@ -83,7 +83,7 @@ describe("job: stories", () => {
     ]);
   });
 
-  it("fails once its limit is passed, and takes the others along", async () => {
+  it("fails the Job and deletes its active pods when backoffLimit is exceeded", async () => {
     const cluster = await started({ completions: 2, parallelism: 2, backoffLimit: 0 });
     const [first] = open(cluster);
     await end(cluster, first as string, "Failed");
@@ -96,7 +96,7 @@ describe("job: stories", () => {
     expect(cluster.events("j").at(-1)).toBe("Warning BackoffLimitExceeded Job has reached the specified backoff limit");
   });
 
-  it("waits before it tries again", async () => {
+  it("waits ten seconds before replacing a failed pod", async () => {
     const cluster = await started();
     await end(cluster, open(cluster)[0] as string, "Failed");
     expect([status(cluster)?.failed, open(cluster)]).toEqual([1, []]);
@@ -108,7 +108,7 @@ describe("job: stories", () => {
     expect(open(cluster)).toHaveLength(1);
   });
 
-  it("ends when its time is up, counted from resuming", async () => {
+  it("counts activeDeadlineSeconds from when the Job is resumed", async () => {
     const cluster = await started({ activeDeadlineSeconds: 60, suspend: true });
     expect([conditions(cluster), pods(cluster), status(cluster)?.startTime]).toEqual([
       ["Suspended=True JobSuspended"],
@@ -136,7 +136,7 @@ describe("job: stories", () => {
     ]);
   });
 
-  it("suspending deletes what runs, uncounted", async () => {
+  it("deletes active pods on suspension without counting them as failed", async () => {
     const cluster = await started({ parallelism: 2, completions: 2 });
     cluster.patch("jobs", "j", { spec: { suspend: true } });
     await cluster.run();
@@ -145,7 +145,7 @@ describe("job: stories", () => {
     expect([status(cluster)?.failed, status(cluster)?.startTime]).toEqual([undefined, undefined]);
   });
 
-  it("a pod per index, each told which it is", async () => {
+  it("runs one pod per index, with its index and failure count in the metadata", async () => {
     const cluster = await started({
       completionMode: "Indexed",
       completions: 3,
@@ -168,7 +168,7 @@ describe("job: stories", () => {
       },
     ]);
     await end(cluster, one.metadata.name as string, "Failed");
-    // held until the pod that replaces it carries the count on
+    // the finalizer stays until a replacement pod inherits the failure count
     expect(cluster.get("pods", one.metadata.name as string)?.metadata.finalizers).toEqual([FINALIZER]);
     await end(cluster, zero.metadata.name as string, "Succeeded");
     expect(open(cluster).map((name) => cluster.get("pods", name)?.spec.hostname)).toEqual(["j-2"]);
@@ -183,19 +183,19 @@ describe("job: stories", () => {
     expect(conditions(cluster)).toEqual(["FailureTarget=True FailedIndexes", "Failed=True FailedIndexes"]);
   });
 
-  it("elsewhere managed: hands off", async () => {
+  it("ignores a Job with a custom managedBy", async () => {
     const cluster = await started({ managedBy: "example.com/other" });
     expect([pods(cluster), status(cluster)]).toEqual([[], undefined]);
   });
 
-  it("lets go of the pods of a job that has gone", async () => {
+  it("removes the finalizer from the pods of a deleted Job", async () => {
     const cluster = await started();
     cluster.remove("jobs", "j");
     await cluster.settle();
     expect(pods(cluster)[0]?.metadata.finalizers).toBeUndefined();
   });
 
-  it("adopts with its finalizer, releases without", async () => {
+  it("adds its finalizer when it adopts a pod, and removes it on release", async () => {
     const cluster = new FakeCluster();
     cluster.start(jobController);
     cluster.add("pods", {
@@ -215,7 +215,7 @@ describe("job: stories", () => {
     expect([finalizers, ownerReferences, pods(cluster).length]).toEqual([undefined, undefined, 2]);
   });
 
-  it("a status that somebody else wrote meanwhile is read before it is written over", async () => {
+  it("keeps the pod counts correct when the Job is modified during a sync", async () => {
     const cluster = await started({ completions: 3 });
     let meddled = false;
     cluster.fail = (call) => {
@@ -236,14 +236,17 @@ describe("job: stories", () => {
     { ttlSecondsAfterFinished: 5, shortestStayMs: 0, stays: 5000 },
     { ttlSecondsAfterFinished: 5, shortestStayMs: 250, stays: 5000 },
     { ttlSecondsAfterFinished: 0, shortestStayMs: 250, stays: 250 },
-  ])("goes some time after it has finished: %o", async ({ ttlSecondsAfterFinished, shortestStayMs, stays }) => {
-    const cluster = await started({ ttlSecondsAfterFinished }, shortestStayMs);
-    await end(cluster, open(cluster)[0] as string, "Succeeded");
-    cluster.clock.advance(stays - 1);
-    await cluster.settle();
-    expect(cluster.names("jobs")).toEqual(["j"]);
-    cluster.clock.advance(1);
-    await cluster.settle();
-    expect(cluster.names("jobs")).toEqual([]);
-  });
+  ])(
+    "deletes a finished Job after $stays ms with a TTL of $ttlSecondsAfterFinished s and a minimum of $shortestStayMs ms",
+    async ({ ttlSecondsAfterFinished, shortestStayMs, stays }) => {
+      const cluster = await started({ ttlSecondsAfterFinished }, shortestStayMs);
+      await end(cluster, open(cluster)[0] as string, "Succeeded");
+      cluster.clock.advance(stays - 1);
+      await cluster.settle();
+      expect(cluster.names("jobs")).toEqual(["j"]);
+      cluster.clock.advance(1);
+      await cluster.settle();
+      expect(cluster.names("jobs")).toEqual([]);
+    },
+  );
 });

@@ -35,8 +35,8 @@ async function world(): Promise<World> {
 }
 const namespace = (w: World): Fixture | undefined => w.store(NS).get("", "x");
 
-describe("namespaces: what is in each", () => {
-  it("has a default ServiceAccount and the CA, again when deleted, corrected when changed", async () => {
+describe("default objects in a namespace", () => {
+  it("creates and restores the default ServiceAccount and kube-root-ca.crt", async () => {
     const w = await world();
     expect(w.store(SA).get("x", "default")).toBeDefined();
     expect(w.store(CM).get("x", "kube-root-ca.crt")).toMatchObject({
@@ -54,8 +54,8 @@ describe("namespaces: what is in each", () => {
   });
 });
 
-describe("namespaces: deletion", () => {
-  it("empties the namespace, lifts the finalizer and makes nothing new", async () => {
+describe("namespace deletion", () => {
+  it("deletes all content and finalizes the namespace without recreating the default objects", async () => {
     const w = await world();
     await w.add(CM, { metadata: { name: "c", namespace: "x" } });
     await w.ctx.client.resource(NS).delete("", "x");
@@ -67,7 +67,7 @@ describe("namespaces: deletion", () => {
     });
   });
 
-  it("leaves the content alone for a moment", async () => {
+  it("waits briefly before deleting the content", async () => {
     const w = await world();
     await w.ctx.client.resource(NS).delete("", "x");
     await w.pass(400);
@@ -75,7 +75,7 @@ describe("namespaces: deletion", () => {
     expect(namespace(w)?.status.conditions).toBeUndefined();
   });
 
-  it("says what holds it up, and goes on as soon as that is gone", async () => {
+  it("reports remaining content and finalizers in conditions, and finishes once they are gone", async () => {
     const w = await world();
     await w.add(CM, { metadata: { name: "held", namespace: "x", finalizers: ["example.com/hold"] } });
     await w.ctx.client.resource(NS).delete("", "x");
@@ -120,7 +120,7 @@ describe("namespaces: deletion", () => {
     expect(namespace(w)).toBeUndefined();
   });
 
-  it("lets pods go first", async () => {
+  it("deletes pods before other resources", async () => {
     const w = await world();
     await w.add(CM, { metadata: { name: "c", namespace: "x" } });
     await w.add(POD, {
@@ -136,7 +136,7 @@ describe("namespaces: deletion", () => {
     expect(namespace(w)).toBeUndefined();
   });
 
-  it("leaves finalizers of others on the namespace", async () => {
+  it("keeps third-party finalizers on the namespace", async () => {
     const w = await world();
     await w.ctx.client
       .resource(NS)
@@ -147,8 +147,8 @@ describe("namespaces: deletion", () => {
   });
 });
 
-describe("namespaces: plan", () => {
-  it("keeps transition times while a status stays, and writes nothing when nothing changed", () => {
+describe("namespace deletion planning", () => {
+  it("keeps lastTransitionTime while a condition's status is unchanged, and skips no-op updates", () => {
     const held = {
       errors: [],
       remaining: new Map([
@@ -174,7 +174,7 @@ describe("namespaces: plan", () => {
       lastTransitionTime: "t4",
     });
   });
-  it("guesses by the longest grace, until it is over", () => {
+  it("estimates the wait from the longest grace period of running pods", () => {
     const pod = (grace: number, phase = "Running"): Fixture => ({
       metadata: {},
       spec: { terminationGracePeriodSeconds: grace },

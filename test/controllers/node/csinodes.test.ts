@@ -6,9 +6,10 @@ import { csiNodeOf } from "../../../controllers/node/csinodes.js";
 import type { ClusterEnvironment } from "../../../controllers/runtime/environment.js";
 import { csiDriversFor } from "../../../controllers/volume/index.js";
 
-describe("how many volumes a machine takes", () => {
+describe("volume attachment limits", () => {
   it.each([
     [
+      "EC2 instance types",
       ebsLimit,
       {
         "m5.large": 26,
@@ -21,8 +22,9 @@ describe("how many volumes a machine takes", () => {
         "d3.8xlarge": 2,
       },
     ],
-    [ebsLimit, { unheard: 26 }],
+    ["an unknown EC2 instance type", ebsLimit, { unheard: 26 }],
     [
+      "GCE machine types",
       persistentDiskLimit,
       {
         "e2-medium": 15,
@@ -34,6 +36,7 @@ describe("how many volumes a machine takes", () => {
       },
     ],
     [
+      "Azure VM sizes",
       azureDiskLimit,
       {
         Standard_D2s_v5: 4,
@@ -45,17 +48,17 @@ describe("how many volumes a machine takes", () => {
         Standard_X9: 16,
       },
     ],
-  ])("%o: %o", (limitOf, limits) => {
+  ])("looks up the limit of %s", (_title, limitOf, limits) => {
     expect(Object.fromEntries(Object.keys(limits).map((type) => [type, limitOf(type)]))).toEqual(limits);
   });
 });
 
-describe("CSINodes", () => {
+describe("CSINode", () => {
   const labels = { "node.kubernetes.io/instance-type": "m5.large", "topology.kubernetes.io/zone": "us-east-1a" };
   const node = { metadata: { name: "n", uid: "0a1b2c3d-4e5f-4061-8273-849506a7b8c9", labels }, spec: {} } as Node;
 
   it.each<ClusterEnvironment>(["eks", "gke", "aks", "kind", "minikube", "k3s", "none"])(
-    "%s: have the drivers of the environment",
+    "lists the CSI drivers of the %s environment",
     (environment) => {
       const drivers = csiNodeOf(node, environment).spec.drivers ?? [];
       expect(drivers.map(({ name }) => name)).toEqual(csiDriversFor(environment).map(({ metadata }) => metadata.name));
@@ -66,14 +69,14 @@ describe("CSINodes", () => {
     },
   );
 
-  it("have no limit where the node names no machine of a cloud", () => {
+  it("has no volume limit without a cloud instance type", () => {
     for (const type of ["mockube.large", ""]) {
       const own = { ...node, metadata: { ...node.metadata, labels: { "node.kubernetes.io/instance-type": type } } };
       expect(csiNodeOf(own, "aks").spec.drivers?.map(({ allocatable }) => allocatable)).toEqual([undefined, undefined]);
     }
   });
 
-  it("know the machine by the name that its cloud gave", () => {
+  it("derives nodeID from providerID, or else from the node's UID", () => {
     const idOf = (one: Node) => csiNodeOf(one, "eks").spec.drivers?.[0]?.nodeID;
     expect([idOf(node), idOf({ ...node, spec: { providerID: "aws:///us-east-1a/i-0123" } })]).toEqual([
       "i-0a1b2c3d4e5f40618",
@@ -91,7 +94,7 @@ describe("CSINodes", () => {
     });
     afterAll(() => cluster.stop());
 
-    it("come with their nodes, and limit the volumes of the pods there", async () => {
+    it("is created for each node, and limits the volumes scheduled there", async () => {
       const csiNodes = cluster.client.resource(CSI_NODES);
       const [found] = (await csiNodes.list("")).items;
       expect([found?.metadata.name, found?.spec?.drivers?.[0]?.allocatable]).toEqual(["node-0", undefined]);
@@ -121,7 +124,7 @@ describe("CSINodes", () => {
       );
     });
 
-    it("come again when they are deleted, and go with their node", async () => {
+    it("is recreated when deleted, and deleted with its node", async () => {
       const csiNodes = cluster.client.resource(CSI_NODES);
       await csiNodes.delete("", "node-0");
       await cluster.settle();

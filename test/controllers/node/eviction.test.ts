@@ -17,16 +17,21 @@ const pod = (name: string, ...tolerations: Toleration[]): Fixture => ({
 
 describe("taint eviction", () => {
   it.each<[string, Toleration[], Taint[], number | undefined]>([
-    ["no taints", [], [], undefined],
-    ["a taint that only keeps new ones away", [], [{ ...taint, effect: "NoSchedule" }], undefined],
-    ["not tolerated", [], [taint], 0],
-    ["tolerated for another effect", [{ key: "own", operator: "Exists", effect: "NoSchedule" }], [taint], 0],
-    ["tolerated by value", [{ key: "own", value: "x" }], [taint], undefined],
-    ["another value", [{ key: "own", operator: "Equal", value: "y" }], [taint], 0],
-    ["tolerated whatever it is", [{ operator: "Exists" }], [taint], undefined],
-    ["tolerated for a time", [{ key: "own", operator: "Exists", tolerationSeconds: 300 }], [taint], 300_000],
+    ["does not evict without taints", [], [], undefined],
+    ["does not evict for a NoSchedule taint", [], [{ ...taint, effect: "NoSchedule" }], undefined],
+    ["evicts immediately for an untolerated taint", [], [taint], 0],
     [
-      "the shorter of two times",
+      "evicts if the toleration has another effect",
+      [{ key: "own", operator: "Exists", effect: "NoSchedule" }],
+      [taint],
+      0,
+    ],
+    ["does not evict if key and value are tolerated", [{ key: "own", value: "x" }], [taint], undefined],
+    ["evicts if the toleration has another value", [{ key: "own", operator: "Equal", value: "y" }], [taint], 0],
+    ["does not evict with a wildcard toleration", [{ operator: "Exists" }], [taint], undefined],
+    ["evicts after tolerationSeconds", [{ key: "own", operator: "Exists", tolerationSeconds: 300 }], [taint], 300_000],
+    [
+      "uses the shortest tolerationSeconds",
       [
         { key: "own", operator: "Exists", tolerationSeconds: 300 },
         { key: "b", operator: "Exists", tolerationSeconds: 5 },
@@ -34,12 +39,17 @@ describe("taint eviction", () => {
       [taint, { key: "b", effect: "NoExecute" }],
       5_000,
     ],
-    ["no time at all", [{ key: "own", operator: "Exists", tolerationSeconds: -1 }], [taint], 0],
+    [
+      "evicts immediately for negative tolerationSeconds",
+      [{ key: "own", operator: "Exists", tolerationSeconds: -1 }],
+      [taint],
+      0,
+    ],
   ])("%s", (_, tolerations, taints, ms) => {
     expect(getTolerationTime(pod("p", ...tolerations), taints)).toBe(ms);
   });
 
-  it("deletes at once, after a time, or not when the taint goes first; and says so", async () => {
+  it("deletes pods when their toleration expires, cancels when the taint is removed, and emits Events", async () => {
     const w = new World();
     taintEvictionController.start(w.ctx);
     await w.add(NODES, { metadata: { name: "n" }, spec: {} });
@@ -77,7 +87,7 @@ describe("taint eviction", () => {
     expect(w.events.map((e) => e.message)).toEqual([
       "Marking for deletion Pod d/now",
       "Cancelling deletion of Pod d/later",
-      // it is still there, and the taint is new
+      // the pod is still terminating when the taint is added again
       "Marking for deletion Pod d/now",
       "Marking for deletion Pod d/later",
     ]);

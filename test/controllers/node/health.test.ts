@@ -21,7 +21,7 @@ const node = (conditions: object[] | undefined, labels: Record<string, string> =
   }) as unknown as Node;
 const lease = (renewTime: string) => ({ metadata: {}, spec: { renewTime } });
 
-describe("node health: when there was news", () => {
+describe("node heartbeat tracking", () => {
   const now = T0 + 30_000;
   const saved: NodeHealth = {
     probe: T0 + 10_000,
@@ -30,35 +30,47 @@ describe("node health: when there was news", () => {
     renewTime: "2025-01-01T00:00:10.000000Z",
   };
   it.each<[string, Node, object | true | undefined, NodeHealth | undefined, number]>([
-    ["a node that never reported counts from when it was made", node(undefined), undefined, undefined, T0],
-    ["one that has, from when it is first seen", node(ready("True")), undefined, undefined, now],
-    ["nothing new", node(ready("True")), lease("2025-01-01T00:00:10.000000Z"), saved, saved.probe],
-    ["an older renewal is not news", node(ready("True")), lease("2025-01-01T00:00:00.000000Z"), saved, saved.probe],
-    ["a renewal", node(ready("True")), lease("2025-01-01T00:00:20.000000Z"), saved, now],
-    ["a kubelet that need not renew", node(ready("True")), true, saved, now],
+    ["starts at the creation time for a node that never reported", node(undefined), undefined, undefined, T0],
+    ["starts at the first observation for a node that has reported", node(ready("True")), undefined, undefined, now],
     [
-      "such a kubelet, with a lease from the future",
+      "ignores an unchanged Lease and status",
+      node(ready("True")),
+      lease("2025-01-01T00:00:10.000000Z"),
+      saved,
+      saved.probe,
+    ],
+    ["ignores an older Lease renewal", node(ready("True")), lease("2025-01-01T00:00:00.000000Z"), saved, saved.probe],
+    ["counts a Lease renewal", node(ready("True")), lease("2025-01-01T00:00:20.000000Z"), saved, now],
+    ["counts a live kubelet that skips Lease renewals", node(ready("True")), true, saved, now],
+    [
+      "counts a live kubelet even if its Lease is in the future",
       node(ready("True")),
       true,
       { ...saved, renewTime: "2025-01-01T01:00:00.000000Z" },
       now,
     ],
-    ["a heartbeat", node(ready("True", "2025-01-01T00:00:20Z")), undefined, saved, now],
-    ["a first report", node(ready("True")), undefined, { probe: T0, reported: false }, now],
-    ["a lease of one that never reported", node(undefined), lease("2025-01-01T00:00:10.000000Z"), undefined, now],
-    ["a status that lost its condition", node(undefined), undefined, saved, saved.probe],
+    ["counts a new lastHeartbeatTime", node(ready("True", "2025-01-01T00:00:20Z")), undefined, saved, now],
+    ["counts the first status report", node(ready("True")), undefined, { probe: T0, reported: false }, now],
+    [
+      "counts the Lease of a node that never reported",
+      node(undefined),
+      lease("2025-01-01T00:00:10.000000Z"),
+      undefined,
+      now,
+    ],
+    ["ignores a removed Ready condition", node(undefined), undefined, saved, saved.probe],
   ])("%s", (_, n, l, before, probe) => {
     expect(observe(n, l as never, before, now).probe).toBe(probe);
   });
 
-  it("is patient for as long as it says, longer with one that has not reported yet", () => {
+  it("applies the grace period, or the startup grace period before the first report", () => {
     expect(isSilent({ probe: T0, reported: true }, T0 + GRACE_MS)).toBe(false);
     expect(isSilent({ probe: T0, reported: true }, T0 + GRACE_MS + 1)).toBe(true);
     expect(isSilent({ probe: T0, reported: false }, T0 + STARTUP_GRACE_MS)).toBe(false);
     expect(isSilent({ probe: T0, reported: false }, T0 + STARTUP_GRACE_MS + 1)).toBe(true);
   });
 
-  it("says of each condition whether it stopped or never was; the network's is not the node's to say", () => {
+  it("sets all conditions except NetworkUnavailable to Unknown for an unresponsive node", () => {
     const at = "2025-01-01T00:01:00Z";
     const stopped = {
       status: "Unknown",
@@ -83,7 +95,7 @@ describe("node health: when there was news", () => {
   });
 });
 
-describe("node health: zones", () => {
+describe("per-zone eviction rate limiting", () => {
   const zone = (z: string) => ({ "topology.kubernetes.io/region": "r", "topology.kubernetes.io/zone": z });
   const nodes = (z: string, good: number, bad: number, labels: Record<string, string> = {}): Node[] =>
     Array.from({ length: good + bad }, (_, i) =>
@@ -91,22 +103,22 @@ describe("node health: zones", () => {
     );
 
   it.each([
-    [3, 0, "normal"],
-    [0, 1, "whole"],
-    [1, 2, "normal"],
-    [2, 3, "part"],
-    [3, 3, "normal"],
-  ])("%d ready and %d not: %s", (good, bad, state) => {
+    ["only ready nodes as normal", 3, 0, "normal"],
+    ["no ready node as fully disrupted", 0, 1, "whole"],
+    ["only two unready nodes as normal", 1, 2, "normal"],
+    ["three of five nodes unready as partially disrupted", 2, 3, "part"],
+    ["half of its nodes unready as normal", 3, 3, "normal"],
+  ])("classifies a zone with %s", (_title, good, bad, state) => {
     expect(zoneState(good, bad)).toBe(state);
   });
 
-  it("knows a zone by its old labels and its new ones", () => {
+  it("identifies a zone by the topology labels, preferring the beta label", () => {
     expect(zoneOf(node([]))).toBe("");
     expect(zoneOf(node([], zone("a")))).toBe("r:\u0000:a");
     expect(zoneOf(node([], { ...zone("a"), "failure-domain.beta.kubernetes.io/zone": "b" }))).toBe("r:\u0000:b");
   });
 
-  it("empties a node every ten seconds in each zone", () => {
+  it("evicts from one node every ten seconds per zone", () => {
     const zones = new Zones();
     const all = [...nodes("a", 2, 2), ...nodes("b", 2, 2)];
     expect(zones.look(all, T0)).toBeUndefined();
@@ -117,18 +129,18 @@ describe("node health: zones", () => {
     expect(zones.leave(a2, T0 + 10_000)).toBe(0);
   });
 
-  it("empties none in a zone that is mostly down, unless it is a large one", () => {
+  it("stops evictions in a small partially disrupted zone, and slows them in a large one", () => {
     const zones = new Zones();
     const all = [...nodes("a", 1, 4), ...nodes("b", 20, 40), ...nodes("c", 0, 3)];
     zones.look(all, T0);
     expect(zones.leave(all[1], T0)).toBe(Number.POSITIVE_INFINITY);
     expect(zones.leave(all[30], T0)).toBe(0);
     expect(zones.leave(all[31], T0)).toBe(100_000);
-    // a whole zone that is gone is emptied as fast as any while another is there
+    // a fully disrupted zone keeps the normal rate while another zone has ready nodes
     expect(zones.leave(all[66], T0)).toBe(0);
   });
 
-  it("stops when nothing is ready any more, and begins afresh when something is", () => {
+  it("stops evictions when no node is ready, and resumes when one recovers", () => {
     const zones = new Zones();
     zones.look(nodes("a", 3, 0), T0);
     expect(zones.look(nodes("a", 0, 3), T0)).toBe("stop");
@@ -140,7 +152,7 @@ describe("node health: zones", () => {
     expect(zones.look([], T0 + 60_000)).toBeUndefined();
   });
 
-  it("does not count nodes that are to be left out", () => {
+  it("ignores nodes with the exclude-disruption label", () => {
     const zones = new Zones();
     const out = { "node.kubernetes.io/exclude-disruption": "" };
     expect(zones.look([...nodes("a", 1, 0), ...nodes("b", 0, 3, out)], T0)).toBeUndefined();

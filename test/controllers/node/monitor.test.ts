@@ -56,8 +56,8 @@ const tolerations = ["not-ready", "unreachable"].map((r) => ({
   tolerationSeconds: 300,
 }));
 
-describe("a node that is stopped", () => {
-  it("is given up after its grace, its pods are not ready, and go when their time is over", async () => {
+describe("a stopped node", () => {
+  it("becomes Unknown after the grace period, and has its pods evicted after their tolerationSeconds", async () => {
     const w = await world();
     await add(w, "p", { tolerations });
     await w.settle();
@@ -93,14 +93,14 @@ describe("a node that is stopped", () => {
     expect(texts(w, "taint-eviction-controller")).toEqual([
       "Pod/p TaintManagerEviction Marking for deletion Pod default/p",
     ]);
-    // nobody is there to end it
+    // no kubelet finishes the deletion
     await w.pass(3600_000);
     expect(pod(w)).toBeDefined();
     expect(conditionsOf(pod(w))).toMatchObject({ DisruptionTarget: "True" });
     expect([1, 2].map((i) => conditionsOf(node(w, `node-${i}`)).Ready)).toEqual(["True", "True"]);
   });
 
-  it("comes back: reports, loses its taints, and ends what was deleted meanwhile", async () => {
+  it("becomes Ready, loses its taints and finishes pending pod deletions when restarted", async () => {
     const w = await world();
     for (const name of ["kept", "deleted", "forced"]) await add(w, name, { tolerations });
     await w.settle();
@@ -140,7 +140,7 @@ describe("a node that is stopped", () => {
     expect(pod(w, "kept")).toBeDefined();
   });
 
-  it("is not missed when it is back within its grace, and nobody hears of it but its events", async () => {
+  it("stays Ready if it restarts within the grace period", async () => {
     const w = await world();
     await add(w);
     await w.settle();
@@ -159,7 +159,7 @@ describe("a node that is stopped", () => {
     ]);
   });
 
-  it("starts nothing: pods that are bound to it wait until it is back, also over a restart", async () => {
+  it("leaves its pods Pending until it is started, even across a kubelet restart", async () => {
     const w = await world();
     await set(w, "true");
     await add(w, "p", { tolerations: [{ operator: "Exists" }] });
@@ -175,7 +175,7 @@ describe("a node that is stopped", () => {
     running.stop();
   });
 
-  it("that was never started says so after a minute", async () => {
+  it("gets NodeStatusNeverUpdated after a minute if it never reported", async () => {
     const w = await world();
     await w.add(NODES, { kind: "Node", metadata: { name: "late", annotations: { [STOPPED]: "true" } } });
     await w.pass(60_000);
@@ -191,7 +191,7 @@ describe("a node that is stopped", () => {
     expect(taintsOf(w, "late")).toEqual([]);
   });
 
-  it("and every other with it: then the fault is likely not theirs, and no pod is driven off", async () => {
+  it("keeps its pods while all other nodes are down too", async () => {
     const w = await world();
     await add(w, "p", { tolerations });
     await w.settle();
@@ -205,7 +205,7 @@ describe("a node that is stopped", () => {
     expect(taintsOf(w, "node-0")).toEqual(["unreachable:NoSchedule", "unreachable:NoExecute"]);
   });
 
-  it("marks the pods that a controller which was killed had not come to", async () => {
+  it("has its remaining pods marked unready by a restarted controller, which retries on errors", async () => {
     const w = new World();
     await w.add(NODES, {
       kind: "Node",
@@ -225,8 +225,8 @@ describe("a node that is stopped", () => {
   });
 });
 
-describe("nodes that are well", () => {
-  it("are not given up when the clock jumps: nobody could report meanwhile", async () => {
+describe("a healthy node", () => {
+  it("stays Ready when the clock jumps forward", async () => {
     const w = await world();
     w.clock.advance(3600_000);
     await w.pass(60_000);
@@ -234,7 +234,7 @@ describe("nodes that are well", () => {
     for (const n of w.store(NODES).list()) expect(conditionsOf(n).Ready).toBe("True");
   });
 
-  it("report again when they were given up for a Lease that could not be written", async () => {
+  it("reports Ready again after being marked Unknown", async () => {
     const w = await world();
     const unknown = (o: KubeObject) =>
       o.status.conditions.map((c: object) => ({ ...c, status: "Unknown", reason: "NodeStatusUnknown" }));
@@ -247,7 +247,7 @@ describe("nodes that are well", () => {
     expect(conditionsOf(node(w)).Ready).toBe("True");
   });
 
-  it("cost no write while no client looks at their Leases", async () => {
+  it("causes no writes while no client reads its Lease", async () => {
     const w = await world();
     w.writes.length = 0;
     await w.pass(60_000);
@@ -270,7 +270,7 @@ describe("nodes that are well", () => {
     ["MemoryPressure", "True", "memory-pressure:NoSchedule", "NodeHasSufficientMemory"],
     ["DiskPressure", "True", "disk-pressure:NoSchedule", "NodeHasNoDiskPressure"],
     ["PIDPressure", "True", "pid-pressure:NoSchedule", "NodeHasSufficientPID"],
-  ])("restore %s ten seconds after a client has set it to %s", async (type, status, taint, event) => {
+  ])("restores %s ten seconds after a client sets it to %s", async (type, status, taint, event) => {
     const w = await world();
     await add(w, "p", { tolerations: [{ operator: "Exists", effect: "NoExecute", tolerationSeconds: 300 }] });
     await w.settle();
@@ -288,7 +288,7 @@ describe("nodes that are well", () => {
     expect([taintsOf(w), pod(w)?.status.phase]).toEqual([[], "Running"]);
   });
 
-  it("keep conditions of other types", async () => {
+  it("keeps custom conditions", async () => {
     const w = await world();
     await overwrite(w, "KernelDeadlock", "True");
     await overwrite(w, "Ready", "False");
@@ -296,7 +296,7 @@ describe("nodes that are well", () => {
     expect(conditionsOf(node(w))).toMatchObject({ KernelDeadlock: "True", Ready: "True" });
   });
 
-  it("restore nothing once their kubelet is stopped", async () => {
+  it("does not restore conditions after its kubelet is stopped", async () => {
     const w = await world();
     await overwrite(w, "Ready", "False");
     await w.ctx.client

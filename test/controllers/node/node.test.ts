@@ -15,27 +15,31 @@ const node = (ready: string | undefined, taints: Taint[] = [], spec: object = {}
 const notReady: Taint = { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" };
 const own: Taint = { key: "own", value: "x", effect: "NoSchedule" };
 
-describe("node life: taints", () => {
+describe("node lifecycle taints", () => {
   it.each([
-    ["ready, untainted", node("True"), undefined],
-    ["ready loses not-ready and keeps the user's", node("True", [own, notReady]), [own]],
-    ["silent keeps what admission gave", node(undefined, [notReady]), undefined],
+    ["leaves a ready, untainted node unchanged", node("True"), undefined],
+    ["removes only the not-ready taint from a ready node", node("True", [own, notReady]), [own]],
+    ["keeps the not-ready taint until the node reports", node(undefined, [notReady]), undefined],
     [
-      "not ready",
+      "adds both not-ready taints to an unready node",
       node("False", [own]),
       [own, { ...notReady, timeAdded: NOW }, { ...notReady, effect: "NoExecute", timeAdded: NOW }],
     ],
     [
-      "cordoned",
+      "adds the unschedulable taint to a cordoned node",
       node("True", [], { unschedulable: true }),
       [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule", timeAdded: NOW }],
     ],
-    ["uncordoned", node("True", [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }]), []],
+    [
+      "removes the unschedulable taint from an uncordoned node",
+      node("True", [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }]),
+      [],
+    ],
   ])("%s", (_, n, taints) => {
     expect(taintsFor(n, NOW, true)).toEqual(taints);
   });
 
-  it("takes the not-ready taint off once the kubelet reports, and tells of the node", async () => {
+  it("removes the not-ready taint once the kubelet reports, and emits RegisteredNode", async () => {
     const w = new World();
     createKubelet({ pace: "instant" }).start(w.ctx);
     nodeLifecycleController.start(w.ctx);

@@ -16,7 +16,7 @@ async function start(): Promise<Cluster> {
   return cluster;
 }
 
-/** Lets time pass, timer by timer, each with all that follows from it. */
+/** Advances the clock, letting the cluster settle after each timer. */
 async function pass(cluster: Cluster, seconds: number): Promise<void> {
   await cluster.time?.advance(seconds * 1000);
 }
@@ -40,8 +40,8 @@ const stop = (cluster: Cluster, node: string, stopped: "true" | null): Promise<K
   });
 const readyOf = (o: KubeObject): string => o.status.conditions.find((c: { type: string }) => c.type === "Ready").status;
 
-describe("workloads on a node that is not reached", () => {
-  it("a Deployment's pod is replaced after five minutes; the old one goes when the node is back", async () => {
+describe("workloads on an unreachable node", () => {
+  it("replaces a Deployment's pod after five minutes, and removes the old pod when the node returns", async () => {
     const cluster = await start();
     await cluster.client.resource(ref("apps", "deployments")).create("default", set("Deployment", 3));
     await pass(cluster, 30);
@@ -64,7 +64,7 @@ describe("workloads on a node that is not reached", () => {
     expect((await cluster.client.resource(NODES).get("", node)).spec.taints).toBeUndefined();
   });
 
-  it("a StatefulSet's pod stays until the node is back, or it is deleted by force: there is never a second of its name", async () => {
+  it("does not replace a StatefulSet's pod until the node returns or the pod is force-deleted", async () => {
     const cluster = await start();
     await cluster.client.resource(ref("apps", "statefulsets")).create("default", set("StatefulSet", 3));
     await pass(cluster, 30);
@@ -90,7 +90,7 @@ describe("workloads on a node that is not reached", () => {
     expect(after[1].metadata.uid).not.toBe(before[1].metadata.uid);
   });
 
-  it("a StatefulSet goes on when its node is taken out of service, or is deleted", async () => {
+  it("replaces a StatefulSet's pod when the node is tainted out-of-service or deleted", async () => {
     const cluster = await start();
     await cluster.client.resource(ref("apps", "statefulsets")).create("default", set("StatefulSet", 3));
     await pass(cluster, 30);

@@ -30,24 +30,34 @@ const plan = (look: Partial<PodGCInput>): string[] =>
     ({ pod: { metadata }, orphan }) => `${metadata.name}${orphan ? " orphan" : ""}`,
   );
 
-describe("pod garbage: what is collected", () => {
+describe("pod garbage collection planning", () => {
   it.each<[string, Node | undefined, Pod, string[]]>([
-    ["a terminating pod without a node", undefined, pod("p", undefined, "Pending", GOING), ["p"]],
-    ["one that is not terminating", undefined, pod("p", undefined, "Pending"), []],
+    ["deletes an unscheduled terminating pod", undefined, pod("p", undefined, "Pending", GOING), ["p"]],
+    ["keeps an unscheduled pod that is not terminating", undefined, pod("p", undefined, "Pending"), []],
     [
-      "a terminating pod on a node out of service",
+      "deletes a terminating pod on an out-of-service node",
       node("Unknown", "out-of-service"),
       pod("p", "n", "Running", GOING),
       ["p"],
     ],
-    ["one that is ready all the same", node("True", "out-of-service"), pod("p", "n", "Running", GOING), []],
-    ["one that is only not reached", node("Unknown", "unreachable"), pod("p", "n", "Running", GOING), []],
-    ["a pod that is to stay there", node("Unknown", "out-of-service"), pod("p", "n", "Running"), []],
+    [
+      "keeps a terminating pod if the out-of-service node is Ready",
+      node("True", "out-of-service"),
+      pod("p", "n", "Running", GOING),
+      [],
+    ],
+    [
+      "keeps a terminating pod on a node that is only unreachable",
+      node("Unknown", "unreachable"),
+      pod("p", "n", "Running", GOING),
+      [],
+    ],
+    ["keeps a running pod on an out-of-service node", node("Unknown", "out-of-service"), pod("p", "n", "Running"), []],
   ])("%s", (_, n, p, names) => {
     expect(plan({ pods: [p], nodeOf: () => n })).toEqual(names);
   });
 
-  it("pods of a node that is missing for as long as a node may be late, and no others", () => {
+  it("deletes pods whose node is still missing after the 40-second quarantine", () => {
     const quarantine = new Map<string, number>();
     const pods = [pod("a", "gone", "Running"), pod("b", "late", "Running"), pod("c", "gone", "Succeeded")];
     let late = false;
@@ -58,7 +68,7 @@ describe("pod garbage: what is collected", () => {
     expect(look(20_000)).toEqual([]);
     expect(look(40_000)).toEqual(["a orphan", "c orphan"]);
     late = false;
-    // and those that come to such a node later wait their own time
+    // a new quarantine starts for pods that are found later
     expect(look(60_000)).toEqual([]);
     expect([...quarantine]).toEqual([
       ["gone", 100_000],
@@ -66,7 +76,7 @@ describe("pod garbage: what is collected", () => {
     ]);
   });
 
-  it("pods that are over when they are too many: evicted ones, then the oldest", () => {
+  it("deletes terminated pods above the threshold, evicted ones first and then the oldest", () => {
     const at = (name: string, hour: number, status: object = {}): Pod =>
       pod(name, "n", "Failed", { creationTimestamp: `2025-01-01T0${hour}:00:00Z` }, status);
     const pods = [
@@ -81,8 +91,8 @@ describe("pod garbage: what is collected", () => {
   });
 });
 
-describe("pod garbage: how", () => {
-  it("makes an orphan a failure, says why, and deletes it whatever its grace, within a minute", async () => {
+describe("pod garbage collector", () => {
+  it("marks a deleted node's pods as Failed and force-deletes them within a minute", async () => {
     const w = new World();
     await w.add(NODES, { kind: "Node", metadata: { name: "n" } });
     const spec = { nodeName: "n", containers: [] };
@@ -124,7 +134,7 @@ describe("pod garbage: how", () => {
     );
   });
 
-  it("goes on with the others when one cannot be deleted, and comes back to it", async () => {
+  it("continues after a failed deletion, and retries it", async () => {
     const w = new World();
     for (const name of ["a", "b"])
       await w.add(PODS, {

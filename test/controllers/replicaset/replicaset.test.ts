@@ -42,29 +42,29 @@ function pod(
   } as Pod;
 }
 
-describe("replicaset: which pods go first", () => {
+describe("ReplicaSet scale-down order", () => {
   it.each<[string, Made, Made]>([
-    ["unassigned before assigned", { node: "", phase: "Running" }, { phase: "Pending", ready: false }],
-    ["pending before running", { phase: "Pending", ready: false, age: 9999 }, { ready: false }],
-    ["not ready before ready", { ready: false, cost: "100" }, { cost: "-5" }],
-    ["cheap before dear", { cost: "-5", readyAgo: 9999 }, { readyAgo: 1 }],
-    ["a malformed cost is none", { cost: "007", readyAgo: 1 }, { readyAgo: 100_000 }],
-    ["newly ready before long ready", { readyAgo: 10, restarts: 0 }, { readyAgo: 10_000, restarts: 9 }],
-    ["often restarted before seldom", { restarts: 2, age: 9999 }, { restarts: 1, age: 1 }],
-    ["young before old", { age: 10 }, { age: 100_000 }],
+    ["deletes unscheduled pods first", { node: "", phase: "Running" }, { phase: "Pending", ready: false }],
+    ["deletes Pending pods before Running ones", { phase: "Pending", ready: false, age: 9999 }, { ready: false }],
+    ["deletes unready pods first", { ready: false, cost: "100" }, { cost: "-5" }],
+    ["deletes pods with a lower pod-deletion-cost first", { cost: "-5", readyAgo: 9999 }, { readyAgo: 1 }],
+    ["ignores a malformed pod-deletion-cost", { cost: "007", readyAgo: 1 }, { readyAgo: 100_000 }],
+    ["deletes recently ready pods first", { readyAgo: 10, restarts: 0 }, { readyAgo: 10_000, restarts: 9 }],
+    ["deletes pods with more restarts first", { restarts: 2, age: 9999 }, { restarts: 1, age: 1 }],
+    ["deletes newer pods first", { age: 10 }, { age: 100_000 }],
   ])("%s", (_, first, second) => {
     const pods = [pod("b", second), pod("a", first)];
     expect(rankForDeletion(pods, [], NOW).map((p) => p.metadata.name)).toEqual(["a", "b"]);
     expect(rankForDeletion(pods.reverse(), [], NOW).map((p) => p.metadata.name)).toEqual(["a", "b"]);
   });
-  it("doubled up on a node before alone, counting the siblings' pods", () => {
+  it("deletes pods that share a node with related pods first", () => {
     const alone = pod("alone", { node: "n1", readyAgo: 1 });
     const crowded = pod("crowded", { node: "n2", readyAgo: 9999 });
     expect(
       rankForDeletion([alone, crowded], [alone, crowded, pod("sibling", { node: "n2" })], NOW)[0].metadata.name,
     ).toBe("crowded");
   });
-  it("of about one age by uid", () => {
+  it("orders pods of similar age by UID", () => {
     expect(
       rankForDeletion([pod("b", { readyAgo: 1000 }), pod("a", { readyAgo: 1001 })], [], NOW).map(
         (p) => p.metadata.name,
@@ -73,7 +73,7 @@ describe("replicaset: which pods go first", () => {
   });
 });
 
-describe("replicaset: plan", () => {
+describe("ReplicaSet planning", () => {
   it.each([
     [3, 0, 3, 0],
     [3, 3, 0, 0],
@@ -81,7 +81,7 @@ describe("replicaset: plan", () => {
     [0, 2, 0, 2],
     [2000, 0, 500, 0],
     [0, 600, 0, 500],
-  ])("%i wanted, %i there: create %i, delete %i", (replicas, there, create, remove) => {
+  ])("reconciles %i desired and %i existing pods by creating %i and deleting %i", (replicas, there, create, remove) => {
     const pods = Array.from({ length: there }, (_, i) => pod(`p${i}`));
     const p = plan(replicaSet({ replicas }), pods, () => [], NOW);
     expect([p.create, p.delete.length]).toEqual([create, remove]);
@@ -102,8 +102,8 @@ async function started(spec: Partial<ReplicaSet["spec"]> = {}): Promise<FakeClus
 }
 const status = (cluster: FakeCluster): ReplicaSet["status"] => cluster.get<ReplicaSet>("replicasets", "rs")?.status;
 
-describe("replicaset: stories", () => {
-  it("makes its pods and reports them", async () => {
+describe("ReplicaSet controller", () => {
+  it("creates pods, and reports them in the status and Events", async () => {
     const cluster = await started();
     expect(status(cluster)).toEqual({
       replicas: 3,
@@ -124,7 +124,7 @@ describe("replicaset: stories", () => {
       ownerReferences: [{ kind: "ReplicaSet", name: "rs" }],
     });
   });
-  it("replaces what is deleted or finished, and counts what terminates", async () => {
+  it("replaces deleted and failed pods, and reports terminatingReplicas", async () => {
     const cluster = await started({ replicas: 2 });
     const [first, second] = cluster.names("pods");
     await cluster.context.client.resource({ group: "", version: "v1", resource: "pods" }).delete("default", first);
@@ -133,10 +133,10 @@ describe("replicaset: stories", () => {
     expect(status(cluster)).toMatchObject({ replicas: 2, terminatingReplicas: 1 });
     await cluster.run();
     expect(status(cluster)).toMatchObject({ replicas: 2, readyReplicas: 2, terminatingReplicas: 0 });
-    // A finished pod stays for the collector of the dead.
+    // A failed pod is left for the pod garbage collector.
     expect(cluster.get("pods", second)?.status.phase).toBe("Failed");
   });
-  it("scales in and says so", async () => {
+  it("scales down and emits SuccessfulDelete", async () => {
     const cluster = await started();
     cluster.patch("replicasets", "rs", { spec: { replicas: 1 } });
     await cluster.run();
@@ -152,7 +152,7 @@ describe("replicaset: stories", () => {
       2,
     );
   });
-  it("adopts what matches, and makes only what is missing then; releases what is relabelled", async () => {
+  it("adopts matching pods, and releases and replaces relabelled ones", async () => {
     const cluster = new FakeCluster();
     cluster.add("pods", { metadata: { name: "mine", labels: { app: "a" } }, spec: { containers: [] } });
     cluster.start(replicaSetController);
@@ -165,7 +165,7 @@ describe("replicaset: stories", () => {
     expect(cluster.get("pods", "mine")?.metadata.ownerReferences).toBeUndefined();
     expect(cluster.names("pods")).toHaveLength(3);
   });
-  it("reports why pods cannot be made, once, until they can", async () => {
+  it("sets ReplicaFailure until pods can be created again", async () => {
     const cluster = new FakeCluster();
     const denied = new ApiError({
       kind: "Status",
@@ -201,7 +201,7 @@ describe("replicaset: stories", () => {
     expect(status(cluster)?.conditions).toBeUndefined();
     expect(status(cluster)?.readyReplicas).toBe(10);
   });
-  it("turns available by the clock", async () => {
+  it("counts pods as available after minReadySeconds", async () => {
     const cluster = await started({ minReadySeconds: 30 });
     expect(status(cluster)).toMatchObject({ readyReplicas: 3 });
     expect(status(cluster)?.availableReplicas).toBeUndefined();
@@ -211,14 +211,14 @@ describe("replicaset: stories", () => {
   });
 });
 
-describe("replication controller: the same with other names", () => {
+describe("ReplicationController controller", () => {
   const rc = {
     spec: {
       replicas: 2,
       template: { metadata: { labels: { app: "a" } }, spec: { containers: [{ name: "c", image: "i" }] } },
     },
   };
-  it("makes its pods, tells how many are there and nothing of those that go, adopts and releases by its plain selector", async () => {
+  it("creates, adopts and releases pods by its equality selector, and reports them in the status", async () => {
     const w = await live(replicationControllerController);
     await w.create("pods/mine", { metadata: { labels: { app: "a", extra: "x" } }, spec: rc.spec.template.spec });
     await w.create("replicationcontrollers/rc", rc);

@@ -24,23 +24,28 @@ const owned = (uid = "u1") => ({
 });
 const DELETED = { deletionTimestamp: "2026-01-01T00:00:00Z" };
 
-describe("resource claims: which claim a pod means", () => {
+describe("resolving a pod's ResourceClaims", () => {
   const status = (resourceClaimStatuses: object[]) => pod({ status: { resourceClaimStatuses } });
   it.each([
-    ["by name", pod(), { name: "gpu", resourceClaimName: "mine" }, { name: "mine", own: false }],
-    ["not made yet", pod(), { name: "gpu", resourceClaimTemplateName: "t" }, "missing"],
+    ["resolves resourceClaimName", pod(), { name: "gpu", resourceClaimName: "mine" }, { name: "mine", own: false }],
+    ["reports a claim not yet generated as missing", pod(), { name: "gpu", resourceClaimTemplateName: "t" }, "missing"],
     [
-      "made",
+      "finds a generated claim in the pod's status",
       status([{ name: "gpu", resourceClaimName: "p-gpu-x" }]),
       { name: "gpu", resourceClaimTemplateName: "t" },
       { name: "p-gpu-x", own: true },
     ],
-    ["found needless", status([{ name: "gpu" }]), { name: "gpu", resourceClaimTemplateName: "t" }, "unneeded"],
+    [
+      "reports a status entry without a claim name as unneeded",
+      status([{ name: "gpu" }]),
+      { name: "gpu", resourceClaimTemplateName: "t" },
+      "unneeded",
+    ],
   ])("%s", (_, of, entry, reference) => {
     expect(resolvePodClaim(of, entry)).toEqual(reference);
   });
 
-  it("all that are known", () => {
+  it("lists only the claim names that are already resolved", () => {
     const spec = {
       containers: [],
       resourceClaims: [
@@ -52,11 +57,11 @@ describe("resource claims: which claim a pod means", () => {
   });
 });
 
-describe("resource claims: made from a template", () => {
+describe("a ResourceClaim generated from a template", () => {
   const template = {
     spec: { metadata: { labels: { a: "b" }, annotations: { c: "d" } }, spec: { devices: { requests: [] } } },
   } as unknown as ResourceClaimTemplate;
-  it("carries what the template says, and whose it is", () => {
+  it("has the template's metadata and spec, and the pod as its owner", () => {
     expect(claimFrom(template, pod(), { name: "gpu" })).toEqual({
       apiVersion: "resource.k8s.io/v1",
       kind: "ResourceClaim",
@@ -70,20 +75,20 @@ describe("resource claims: made from a template", () => {
       spec: { devices: { requests: [] } },
     });
   });
-  it("has something of both names when they are long", () => {
+  it("truncates long pod and claim names proportionally in generateName", () => {
     const { metadata } = claimFrom(template, pod({}, { name: "p".repeat(60) }), { name: "g".repeat(30) });
     expect(metadata.generateName).toBe(`${"p".repeat(37)}-${"g".repeat(18)}`);
   });
 });
 
-describe("resource claims: reservations", () => {
+describe("ResourceClaim reservations", () => {
   it.each([
-    ["an allocated claim, a pod on a node", pod(NODE), { allocation }, me],
-    ["no allocation", pod(NODE), {}, undefined],
-    ["no node yet: the scheduler does that", pod(), { allocation }, undefined],
-    ["one it has", pod(NODE), { allocation, reservedFor: [me] }, undefined],
+    ["reserves an allocated claim for a scheduled pod", pod(NODE), { allocation }, me],
+    ["skips an unallocated claim", pod(NODE), {}, undefined],
+    ["skips an unscheduled pod", pod(), { allocation }, undefined],
+    ["skips an existing reservation", pod(NODE), { allocation, reservedFor: [me] }, undefined],
     [
-      "a claim that is full",
+      "skips a claim with 256 reservations",
       pod(NODE),
       { allocation, reservedFor: Array.from({ length: 256 }, (_, i) => ({ ...me, uid: `x${i}` })) },
       undefined,
@@ -93,60 +98,70 @@ describe("resource claims: reservations", () => {
   });
 
   it.each([
-    [pod(), false],
-    [pod({ status: { phase: "Succeeded" } }), true],
-    [pod({ status: { phase: "Failed" } }), true],
-    [pod({}, DELETED), true],
-    [pod(NODE, DELETED), false],
-  ])("%# is done or not", (of, done) => {
+    ["a new pod as not done", pod(), false],
+    ["a Succeeded pod as done", pod({ status: { phase: "Succeeded" } }), true],
+    ["a Failed pod as done", pod({ status: { phase: "Failed" } }), true],
+    ["an unscheduled terminating pod as done", pod({}, DELETED), true],
+    ["a scheduled terminating pod as not done", pod(NODE, DELETED), false],
+  ])("treats %s", (_title, of, done) => {
     expect(isDone(of)).toBe(done);
   });
 });
 
-describe("resource claims: what a claim needs", () => {
+describe("ResourceClaim cleanup", () => {
   const other = { apiGroup: "example.com", resource: "jobs", name: "j", uid: "u9" };
   const guarded = { finalizers: [FINALIZER, "example.com/x"] };
   const running = pod(NODE);
   const done = pod({ status: { phase: "Succeeded" } });
   it.each<[string, ResourceClaim, Pod | undefined, object]>([
-    ["nothing while its pod runs", claim({ allocation, reservedFor: [me] }, guarded), running, {}],
-    ["nothing when nobody has used it yet", claim({ allocation }, guarded), undefined, {}],
-    ["its last pod is done", claim({ allocation, reservedFor: [me] }, guarded), done, { status: {}, unprotect: true }],
+    ["keeps a claim reserved for a running pod", claim({ allocation, reservedFor: [me] }, guarded), running, {}],
+    ["keeps an allocated claim that was never reserved", claim({ allocation }, guarded), undefined, {}],
     [
-      "its last pod is gone",
+      "deallocates when the last pod has finished",
+      claim({ allocation, reservedFor: [me] }, guarded),
+      done,
+      { status: {}, unprotect: true },
+    ],
+    [
+      "deallocates when the last pod is deleted",
       claim({ allocation, reservedFor: [me] }, guarded),
       undefined,
       { status: {}, unprotect: true },
     ],
     [
-      "its pod is another by now",
+      "deallocates when the pod was recreated with another UID",
       claim({ allocation, reservedFor: [{ ...me, uid: "u0" }] }, guarded),
       running,
       { status: {}, unprotect: true },
     ],
     [
-      "somebody unknown stays",
+      "keeps the reservation of an unknown consumer",
       claim({ allocation, reservedFor: [me, other] }, guarded),
       undefined,
       { status: { allocation, reservedFor: [other] } },
     ],
     [
-      "who allocated it without the finalizer takes it back",
+      "keeps an allocation made without the finalizer",
       claim({ allocation, reservedFor: [me] }),
       undefined,
       { status: { allocation } },
     ],
     [
-      "deleted and unused",
+      "deallocates an unused terminating claim",
       claim({ allocation }, { ...guarded, ...DELETED }),
       undefined,
       { status: {}, unprotect: true },
     ],
-    ["deleted and in use", claim({ allocation, reservedFor: [me] }, { ...guarded, ...DELETED }), running, {}],
-    ["made for a pod that is done", claim({}, owned()), done, { remove: true }],
-    ["made for a pod that was replaced", claim({}, owned("u0")), running, { remove: true }],
-    ["made for a pod that is gone: garbage", claim({}, owned()), undefined, {}],
-    ["made for a pod that runs", claim({}, owned()), running, {}],
+    [
+      "keeps a terminating claim that is in use",
+      claim({ allocation, reservedFor: [me] }, { ...guarded, ...DELETED }),
+      running,
+      {},
+    ],
+    ["deletes the generated claim of a finished pod", claim({}, owned()), done, { remove: true }],
+    ["deletes the generated claim of a replaced pod", claim({}, owned("u0")), running, { remove: true }],
+    ["leaves a deleted pod's claim to the garbage collector", claim({}, owned()), undefined, {}],
+    ["keeps the generated claim of a running pod", claim({}, owned()), running, {}],
   ])("%s", (_, of, user, plan) => {
     expect(planClaim(of, (name) => (name === "p" ? user : undefined))).toEqual(plan);
   });

@@ -26,8 +26,8 @@ const setStatus = (path: string, status: object) => w.put(`${path}/status`, { ..
 const claimName = (): string => w.get("pods/p").status.resourceClaimStatuses[0].resourceClaimName;
 const allocation = { devices: { results: [{ request: "r", driver: "d.example.com", pool: "p", device: "d1" }] } };
 
-describe("resource claims in a cluster", () => {
-  it("are made from templates, told in the pod's status by an apply, and made again when lost", async () => {
+describe("ResourceClaim controller", () => {
+  it("generates a claim from a template, records it in the pod's status, and recreates it when deleted", async () => {
     await makeTemplate();
     await makePod();
     await w.settle();
@@ -53,7 +53,7 @@ describe("resource claims in a cluster", () => {
     expect(w.has(`resourceclaims/${claimName()}`)).toBe(true);
   });
 
-  it("wait for their template, and say so", async () => {
+  it("emits an Event and retries while the template is missing", async () => {
     await makePod();
     await w.settle();
     const events = w.store.list("/registry/events/default/").entries.map((e) => JSON.parse(e.bytes.toString()));
@@ -70,7 +70,7 @@ describe("resource claims in a cluster", () => {
     expect(w.has(`resourceclaims/${claimName()}`)).toBe(true);
   });
 
-  it("are reserved for a pod that has its node already, given back and removed when it is done", async () => {
+  it("reserves a generated claim for a scheduled pod, and deletes it when the pod finishes", async () => {
     await makeTemplate();
     await makePod({ nodeName: "node-0" });
     await w.settle();
@@ -86,7 +86,7 @@ describe("resource claims in a cluster", () => {
     expect(w.has(path)).toBe(false);
   });
 
-  it("of somebody else are freed and kept", async () => {
+  it("deallocates but keeps a user's claim when its pod is deleted", async () => {
     await w.create("resourceclaims", { metadata: { name: "shared", finalizers: [FINALIZER] }, spec: { devices } });
     await makePod({ nodeName: "node-0" }, [{ name: "gpu", resourceClaimName: "shared" }]);
     await setStatus("resourceclaims/shared", { allocation });
@@ -99,8 +99,8 @@ describe("resource claims in a cluster", () => {
   });
 });
 
-describe("pods that claim devices", () => {
-  it("wait in silence for the claim, aloud for its allocation, and go where it is", async () => {
+describe("a pod with a ResourceClaim", () => {
+  it("waits for the claim and its allocation, and is then scheduled to the allocated node", async () => {
     w.stop();
     w = await live(resourceClaimController, schedulerController);
     for (const name of ["node-0", "node-1"]) {

@@ -14,8 +14,8 @@ const status = (w: Live, name = "q") => w.get(`resourcequotas/${name}`).status;
 const quota = (spec: object, status: object = {}): ResourceQuota =>
   ({ metadata: { name: "q", namespace: "ns" }, spec, status }) as ResourceQuota;
 
-describe("resource quota controller: plan", () => {
-  it("takes over the limits and what was measured, keeps what could not be, drops what is limited no more", () => {
+describe("ResourceQuota status planning", () => {
+  it("copies spec.hard, updates measured usage, keeps unmeasured usage and drops removed resources", () => {
     const now = quota(
       { hard: { pods: "2", "example.com/x": "1" } },
       { hard: { secrets: "1" }, used: { secrets: "1", "example.com/x": "7" } },
@@ -26,7 +26,7 @@ describe("resource quota controller: plan", () => {
     });
   });
 
-  it("has nothing to say when amounts are the same, however they are written", () => {
+  it("skips the update when quantities are equal but formatted differently", () => {
     expect(
       plan(
         quota(
@@ -41,15 +41,15 @@ describe("resource quota controller: plan", () => {
     expect(plan(quota({}), {})).toBeUndefined();
   });
 
-  it("knows a quota that tells all from one that does not", () => {
+  it("treats a status as complete only if it has current limits and all usage", () => {
     expect(isComplete(quota({ hard: { pods: "1" } }, { hard: { pods: "1" }, used: { pods: "0" } }))).toBe(true);
     expect(isComplete(quota({ hard: { pods: "1" } }, { hard: { pods: "1" } }))).toBe(false);
     expect(isComplete(quota({ hard: { pods: "2" } }, { hard: { pods: "1" }, used: { pods: "0" } }))).toBe(false);
   });
 });
 
-describe("resource quota controller: stories", () => {
-  it("counts what is there, and what of it a quota has names for", async () => {
+describe("ResourceQuota controller", () => {
+  it("counts the usage of existing objects for a new quota", async () => {
     const w = await live(controller);
     await w.create("pods/a", pod());
     await w.create("secrets/s", {});
@@ -64,7 +64,7 @@ describe("resource quota controller: stories", () => {
     w.stop();
   });
 
-  it("gives back what goes, what ends and what costs less", async () => {
+  it("releases usage when objects are deleted, finish or need less", async () => {
     const w = await live(controller);
     await w.create("resourcequotas/q", { spec: { hard: { pods: "4", configmaps: "2", "services.nodeports": "1" } } });
     await w.settle();
@@ -81,7 +81,7 @@ describe("resource quota controller: stories", () => {
     w.stop();
   });
 
-  it("follows new limits, loses no charge that comes meanwhile, and writes nothing without a reason", async () => {
+  it("applies new limits without losing concurrent usage, and skips no-op writes", async () => {
     const w = await live(controller);
     const made = await w.create("resourcequotas/q", { spec: { hard: { pods: "9" } } });
     await w.settle();
@@ -100,7 +100,7 @@ describe("resource quota controller: stories", () => {
     w.stop();
   });
 
-  it("counts anew every five minutes: pods that are stuck on their way out cost nothing any more", async () => {
+  it("releases pods stuck past their grace period at the five-minute resync", async () => {
     const w = await live(controller);
     await w.create("resourcequotas/q", { spec: { hard: { pods: "1" } } });
     await w.settle();
@@ -117,7 +117,7 @@ describe("resource quota controller: stories", () => {
   });
 });
 
-describe("resource quota controller: while the cluster is busy", () => {
+describe("ResourceQuota controller in a busy cluster", () => {
   /** Two pods end together, and batched counts never get their turn. Returns the number of pods in the status. */
   async function usedAfterRelease(hard: object): Promise<string> {
     let isBusy = false;
@@ -150,7 +150,7 @@ describe("resource quota controller: while the cluster is busy", () => {
     expect(await usedAfterRelease(hard)).toBe("0");
   });
 
-  it("batches the count if the replacements fit anyway", async () => {
+  it("defers the recalculation if the replacement pods fit anyway", async () => {
     expect(await usedAfterRelease({ pods: "4", secrets: "0" })).toBe("2");
   });
 });

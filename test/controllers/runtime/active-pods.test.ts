@@ -23,15 +23,15 @@ const pod = (
     },
   }) as unknown as Pod;
 
-describe("controllers: pods that are the least loss", () => {
+describe("sortPodsForDeletion", () => {
   it.each<[string, Made, Made]>([
-    ["unassigned", { node: "" }, { phase: "Pending" }],
-    ["pending", { phase: "Pending" }, { restarts: 3 }],
-    ["not ready", {}, { ready: "2024-01-01T00:00:00Z" }],
-    ["newly ready", { ready: "2024-01-02T00:00:00Z" }, { ready: "2024-01-01T00:00:00Z", restarts: 3 }],
-    ["often restarted", { restarts: 2 }, { restarts: 1, created: "2024-01-05T00:00:00Z" }],
-    ["young", { created: "2024-01-02T00:00:00Z" }, {}],
-  ])("%s first", (_, first, second) => {
+    ["unscheduled", { node: "" }, { phase: "Pending" }],
+    ["Pending", { phase: "Pending" }, { restarts: 3 }],
+    ["unready", {}, { ready: "2024-01-01T00:00:00Z" }],
+    ["recently ready", { ready: "2024-01-02T00:00:00Z" }, { ready: "2024-01-01T00:00:00Z", restarts: 3 }],
+    ["frequently restarted", { restarts: 2 }, { restarts: 1, created: "2024-01-05T00:00:00Z" }],
+    ["newer", { created: "2024-01-02T00:00:00Z" }, {}],
+  ])("puts %s pods first", (_, first, second) => {
     const pods = [pod("b", second), pod("a", first)];
     expect(sortPodsForDeletion(pods).map((p) => p.metadata.name)).toEqual(["a", "b"]);
     expect(sortPodsForDeletion(pods.reverse()).map((p) => p.metadata.name)).toEqual(["a", "b"]);

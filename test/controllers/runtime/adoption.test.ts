@@ -40,7 +40,7 @@ describe("controller runtime: adoption", () => {
     expect(cluster.get("pods", "strayed")?.metadata.ownerReferences).toBeUndefined();
     expect(cluster.calls.map((c) => `${c.verb} ${c.name}`).sort()).toEqual(["patch orphan", "patch strayed"]);
   });
-  it("does neither while the owner is being deleted", async () => {
+  it("neither adopts nor releases while the owner is terminating", async () => {
     const leaving = { ...owner, metadata: { ...owner.metadata, deletionTimestamp: "2024-01-01T00:00:00Z" } };
     const { cluster, names } = await run({ owner: leaving });
     expect(names).toEqual(["mine"]);

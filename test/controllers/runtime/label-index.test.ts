@@ -20,8 +20,8 @@ async function labelled(all: Record<string, Labels>) {
   };
 }
 
-describe("objects by their labels", () => {
-  it("are found among those with the rarest label, sorted by name, also after a change", async () => {
+describe("label index", () => {
+  it("scans only objects with the rarest label, sorts by name and tracks label changes", async () => {
     const { made, maps } = await labelled({
       c: { app: "web", tier: "a" },
       b: { app: "db", tier: "a" },
@@ -38,7 +38,7 @@ describe("objects by their labels", () => {
     expect(listByLabels(maps, "kube-system", wanted, matches)).toEqual([]);
   });
 
-  it("are found without labels, and by more keys than there can be indexes", async () => {
+  it("finds objects without a selector, and beyond the limit of 16 indexes", async () => {
     const keys = Array.from({ length: 20 }, (_, i) => `key-${i}`);
     const { maps } = await labelled(Object.fromEntries(keys.map((key) => [key, { [key]: "" }])));
     const addIndex = vi.spyOn(maps, "addIndex");
@@ -49,7 +49,7 @@ describe("objects by their labels", () => {
     expect(listByLabels(maps, "default", undefined, () => true)).toHaveLength(20);
   });
 
-  it("are the other way to the selectors that may match them", async () => {
+  it("finds the candidate selectors for an object's labels", async () => {
     const { maps } = await labelled({
       web: { app: "web", tier: "a" },
       db: { app: "db" },

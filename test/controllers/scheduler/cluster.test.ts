@@ -1,4 +1,4 @@
-/** The scheduler in a whole cluster whose time stands still: with admission, kubelets and the other controllers. */
+/** The scheduler in a full cluster with a manual clock, including admission, kubelets and other controllers. */
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Cluster, type KubeObject, manualClock, startCluster } from "../../../cluster/index.js";
 
@@ -71,7 +71,7 @@ const DEFAULT = { "storageclass.kubernetes.io/is-default-class": "true" };
 const size = async (): Promise<number> => Number((await get("Node", "node-0")).status.allocatable.cpu);
 
 describe("scheduler: preemption", () => {
-  it("ends less important pods, says why on them and in Events, and takes their place when they are gone", async () => {
+  it("evicts a lower-priority pod with a condition and an Event, and binds once it is gone", async () => {
     const half = String((await size()) / 2);
     await make(
       priority("high", 1000),
@@ -117,7 +117,7 @@ describe("scheduler: preemption", () => {
     expect((await of("Pod").list("default")).items).toHaveLength(2);
   });
 
-  it("leaves the room to whom it was made for, and does nothing for preemptionPolicy Never", async () => {
+  it("reserves the freed node for the preemptor, and does not preempt with preemptionPolicy Never", async () => {
     const all = String(await size());
     await make(
       priority("high", 1000),
@@ -141,9 +141,9 @@ describe("scheduler: preemption", () => {
   });
 });
 
-describe("scheduler: a pod that waits", () => {
+describe("scheduler: an unschedulable pod", () => {
   it.each(["Immediate", "WaitForFirstConsumer"])(
-    "is scheduled when there is a default class at last (%s)",
+    "is scheduled once a default StorageClass with %s binding exists",
     async (volumeBindingMode) => {
       await make({
         kind: "StatefulSet",
@@ -172,7 +172,7 @@ describe("scheduler: a pod that waits", () => {
     },
   );
 
-  it("keeps what was said of it when its claim is gone, or something else happens that is none of its business", async () => {
+  it("keeps its PodScheduled message after unrelated changes and after its PVC is removed", async () => {
     await make(
       claim("data"),
       pod("user", mounting("data")),
@@ -194,7 +194,7 @@ describe("scheduler: a pod that waits", () => {
     await expect(get("PersistentVolumeClaim", "data")).rejects.toThrow("not found");
   });
 
-  it("finds the pod it wants to be near to when that one is placed after it", async () => {
+  it("is scheduled once a pod that matches its affinity is bound", async () => {
     const near = { labelSelector: { matchLabels: { app: "b" } }, topologyKey: "kubernetes.io/hostname" };
     await make(pod("a", { affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [near] } } }));
     expect((await get("Pod", "a")).spec.nodeName).toBeUndefined();
@@ -202,7 +202,7 @@ describe("scheduler: a pod that waits", () => {
     expect((await get("Pod", "a")).spec.nodeName).toBe("node-0");
   });
 
-  it("gets the room that a resize gives back", async () => {
+  it("is scheduled once another pod's resize frees resources", async () => {
     const all = await size();
     const resize = (cpu: number) =>
       patch(

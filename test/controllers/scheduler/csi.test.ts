@@ -21,7 +21,7 @@ const attached = (name: string, persistentVolumeName: string, nodeName: string) 
   spec: { attacher: DRIVER, nodeName, source: { persistentVolumeName } },
 });
 
-describe("scheduler: storage that a driver tells of", () => {
+describe("scheduler: CSIStorageCapacity", () => {
   const world = (capacities: object[], extra: World = {}): World => ({
     claims: [claim("c", "5Gi", { storageClassName: "wait" })],
     classes: [waits()],
@@ -31,43 +31,43 @@ describe("scheduler: storage that a driver tells of", () => {
   });
   const FULL = `0/2 nodes are available: 2 node(s) did not have enough free storage. ${UNRESOLVABLE}`;
   it.each<[string, World, string]>([
-    ["none told", world([]), FULL],
-    ["too little everywhere", world([room("a", { capacity: "4Gi", nodeTopology: {} })]), FULL],
+    ["rejects nodes when no capacity is published", world([]), FULL],
+    ["rejects nodes with too little capacity", world([room("a", { capacity: "4Gi", nodeTopology: {} })]), FULL],
     [
-      "a maximum below what is left",
+      "rejects a claim above maximumVolumeSize",
       world([room("a", { capacity: "100Gi", maximumVolumeSize: "1Gi", nodeTopology: {} })]),
       FULL,
     ],
-    ["nothing said of how much", world([room("a", { nodeTopology: {} })]), FULL],
-    ["out of every node's reach", world([room("a", { capacity: "100Gi" })]), FULL],
+    ["ignores an object without a capacity", world([room("a", { nodeTopology: {} })]), FULL],
+    ["ignores an object without nodeTopology", world([room("a", { capacity: "100Gi" })]), FULL],
     [
-      "another class's",
+      "ignores the capacity of another StorageClass",
       world([{ ...room("a", { capacity: "100Gi", nodeTopology: {} }), storageClassName: "other" }]),
       FULL,
     ],
     [
-      "enough on one node",
+      "picks the node with enough capacity",
       world([room("a", { capacity: "5Gi", ...on("node-1") }), room("b", { capacity: "1Gi", ...on("node-0") })]),
       "on node-1",
     ],
-    ["a driver that does not ask for it", world([], { drivers: [asks(false)] }), "on node-0"],
-    ["a driver without an object", world([], { drivers: [] }), "on node-0"],
+    ["skips the check if the driver disables storageCapacity", world([], { drivers: [asks(false)] }), "on node-0"],
+    ["skips the check without a CSIDriver", world([], { drivers: [] }), "on node-0"],
     [
-      "a topology first",
+      "checks allowedTopologies before capacity",
       world([], {
         classes: [waits({ allowedTopologies: [{ matchLabelExpressions: [{ key: "zone", values: ["z"] }] }] })],
       }),
       `0/2 nodes are available: 2 node(s) didn't find available persistent volumes to bind. ${UNRESOLVABLE}`,
     ],
     [
-      "a volume that is there already needs none",
+      "skips the check when an existing PV matches",
       world([], { volumes: [{ ...volume("v", "9Gi", { storageClassName: "wait" }), status: { phase: "Available" } }] }),
       "on node-0",
     ],
   ])("%s", (_, facts, expected) => expect(message(pod("p", withClaim("c")), facts)).toBe(expected));
 });
 
-describe("scheduler: how many volumes a node takes", () => {
+describe("scheduler: node volume limits", () => {
   const both = (count: number | undefined, driver?: string) => [
     csiNode("node-0", count, driver),
     csiNode("node-1", count, driver),
@@ -84,32 +84,32 @@ describe("scheduler: how many volumes a node takes", () => {
     [pod("b", withClaim(claimName)), "node-1"],
   ];
   it.each<[string, ReturnType<typeof pod>, World, string]>([
-    ["as many as there is room for", pod("p", two), world({ csiNodes: both(2) }), "on node-0"],
-    ["one too many", pod("p", two), world({ csiNodes: both(1) }), EXCEEDED],
-    ["none at all", pod("p", withClaim("c")), world({ csiNodes: both(0) }), EXCEEDED],
-    ["no limit told", pod("p", two), world({ csiNodes: both(undefined) }), "on node-0"],
-    ["a node without an object", pod("p", two), world({ csiNodes: [csiNode("node-0", 1)] }), "on node-1"],
-    ["another driver's limit", pod("p", two), world({ csiNodes: both(1, "other.example.com") }), "on node-0"],
+    ["accepts volumes up to the limit", pod("p", two), world({ csiNodes: both(2) }), "on node-0"],
+    ["rejects one volume above the limit", pod("p", two), world({ csiNodes: both(1) }), EXCEEDED],
+    ["rejects any volume with a limit of zero", pod("p", withClaim("c")), world({ csiNodes: both(0) }), EXCEEDED],
+    ["accepts volumes without a limit", pod("p", two), world({ csiNodes: both(undefined) }), "on node-0"],
+    ["applies no limit without a CSINode", pod("p", two), world({ csiNodes: [csiNode("node-0", 1)] }), "on node-1"],
+    ["ignores another driver's limit", pod("p", two), world({ csiNodes: both(1, "other.example.com") }), "on node-0"],
     [
-      "those of pods that are there",
+      "counts the volumes of existing pods",
       pod("p", withClaim("c")),
       world({ csiNodes: both(1), placed: everywhere("d") }),
       EXCEEDED,
     ],
     [
-      "a volume counts once, whoever uses it",
+      "counts a shared volume once",
       pod("p", withClaim("c")),
       world({ csiNodes: both(1), placed: everywhere("same") }),
       "on node-0",
     ],
     [
-      "what is attached still, though no pod is there",
+      "counts a VolumeAttachment without a pod",
       pod("p", withClaim("c")),
       world({ csiNodes: both(1), attachments: [attached("x", "w", "node-0")] }),
       "on node-1",
     ],
     [
-      "attached for a pod that is counted",
+      "does not count a pod's attached volume twice",
       pod("p", withClaim("c")),
       world({
         csiNodes: both(2),
@@ -119,7 +119,7 @@ describe("scheduler: how many volumes a node takes", () => {
       "on node-0",
     ],
     [
-      "volumes that are still to be made",
+      "counts volumes not yet provisioned",
       pod("p", two),
       {
         claims: ["c", "d"].map((name) => claim(name, "1Gi", { storageClassName: "wait" })),
@@ -129,13 +129,13 @@ describe("scheduler: how many volumes a node takes", () => {
       EXCEEDED,
     ],
     [
-      "an in-tree volume whose driver took over",
+      "counts a migrated in-tree volume",
       pod("p", { volumes: [{ name: "e", awsElasticBlockStore: { volumeID: "aws://z/vol-1" } }] }),
       { csiNodes: both(0, "ebs.csi.aws.com") },
       EXCEEDED,
     ],
     [
-      "a plugin that is not counted",
+      "does not count in-tree azureFile volumes",
       pod("p", { volumes: [{ name: "f", azureFile: { shareName: "s" } }] }),
       { csiNodes: both(0, "file.csi.azure.com") },
       "on node-0",
@@ -143,7 +143,7 @@ describe("scheduler: how many volumes a node takes", () => {
   ])("%s", (_, p, facts, expected) => expect(message(p, facts)).toBe(expected));
 });
 
-describe("scheduler: pods that wait for storage are tried again", () => {
+describe("scheduler: a pod that waits for storage", () => {
   let cluster: Cluster;
   beforeEach(async () => {
     cluster = new Cluster();
@@ -157,7 +157,7 @@ describe("scheduler: pods that wait for storage are tried again", () => {
   const why = (): string | undefined =>
     cluster.get("pods", "p").status.conditions?.find((c: { type: string }) => c.type === "PodScheduled")?.message;
 
-  it("when a driver tells of more", async () => {
+  it("is retried when the CSIStorageCapacity grows", async () => {
     cluster.create("csidrivers", asks());
     cluster.create("csistoragecapacities", room("a", { capacity: "1Gi", nodeTopology: {} }), "kube-system");
     cluster.create("pods", pod("p", withClaim("c")));
@@ -169,7 +169,7 @@ describe("scheduler: pods that wait for storage are tried again", () => {
     expect(cluster.get("persistentvolumeclaims", "c").status.phase).toBe("Bound");
   });
 
-  it("when a node takes more, and when another pod is gone", async () => {
+  it("is retried when the volume limit rises or another pod is deleted", async () => {
     cluster.create("csinodes", csiNode("node-0", 0));
     cluster.create("persistentvolumeclaims", claim("d", "1Gi", { storageClassName: "wait" }));
     cluster.create("pods", pod("p", withClaim("c")));

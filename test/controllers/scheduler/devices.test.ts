@@ -52,8 +52,8 @@ const later = async () => {
   await w.settle();
 };
 
-describe("pods that claim devices", () => {
-  it("get a node that has them, and the claim says which", async () => {
+describe("scheduler: dynamic resource allocation", () => {
+  it("binds the pod to the node with the devices, and records the allocation", async () => {
     await makeSlice("a", "b");
     await makePod("p", template, template);
     await w.settle();
@@ -78,7 +78,7 @@ describe("pods that claim devices", () => {
     });
   });
 
-  it("wait for a device until the pod that has it is gone", async () => {
+  it("retries a pod when the device's user is deleted", async () => {
     await makeSlice("a");
     await makePod("first", template);
     await w.settle();
@@ -94,7 +94,7 @@ describe("pods that claim devices", () => {
     expect(nodeOf("second")).toBe("node-1");
   });
 
-  it("wait for a slice", async () => {
+  it("retries a pod when a ResourceSlice is created", async () => {
     await makePod("p", template);
     await w.settle();
     expect(nodeOf("p")).toBeUndefined();
@@ -104,7 +104,7 @@ describe("pods that claim devices", () => {
     expect(nodeOf("p")).toBe("node-1");
   });
 
-  it("prefer the node with the earlier alternative", async () => {
+  it("prefers the node that satisfies an earlier firstAvailable subrequest", async () => {
     const memory = (size: number) => ({ memory: { int: size } });
     await w.create(
       "resourceslices",
@@ -126,7 +126,7 @@ describe("pods that claim devices", () => {
     expect(w.get("resourceclaims/q").status.allocation.devices.results[0].request).toBe("gpu/small");
   });
 
-  it("share a claim", async () => {
+  it("reserves a shared claim for several pods", async () => {
     await makeSlice("a");
     await makeClaim("shared");
     for (const name of ["p", "q"]) await makePod(name, { resourceClaimName: "shared" });
@@ -139,7 +139,7 @@ describe("pods that claim devices", () => {
     ]);
   });
 
-  it("are told when a selector fails, and tried again", async () => {
+  it("reports a failing CEL selector as SchedulerError, and retries", async () => {
     await makeSlice("a");
     await makeClaim("wrong", { selectors: [cel(`device.attributes["${DRIVER}"].memory > 1`)] });
     await makePod("p", { resourceClaimName: "wrong" });
@@ -158,7 +158,7 @@ describe("pods that claim devices", () => {
     expect(nodeOf("p")).toBe("node-1");
   });
 
-  describe("that a driver must make ready first", () => {
+  describe("with binding conditions", () => {
     const report = async (type: string) => {
       const [name] = w
         .get("pods/p")
@@ -179,12 +179,12 @@ describe("pods that claim devices", () => {
       await makePod("p", template);
       await w.settle();
     });
-    it("wait for that", async () => {
+    it("binds the pod only after the condition is True", async () => {
       expect(nodeOf("p")).toBeUndefined();
       await report("attached");
       expect(nodeOf("p")).toBe("node-1");
     });
-    it("give them back when it fails", async () => {
+    it("allocates another device after a binding failure", async () => {
       await report("lost");
       expect(condition("p")).toMatchObject({
         reason: "SchedulerError",
@@ -197,7 +197,7 @@ describe("pods that claim devices", () => {
       await later();
       expect(nodeOf("p")).toBe("node-1");
     });
-    it("give them back when it takes too long", async () => {
+    it("allocates another device after the binding timeout", async () => {
       w.clock.advance(601_000);
       await w.settle();
       expect(condition("p").message).toContain("device binding timeout");
@@ -208,7 +208,7 @@ describe("pods that claim devices", () => {
     });
   });
 
-  it("can ask for an extended resource instead, which a class provides", async () => {
+  it("creates a claim for an extended resource backed by a DeviceClass", async () => {
     await makeSlice("a", "b", "c");
     await w.patch("deviceclasses/gpu", { spec: { extendedResourceName: "example.com/gpu" } });
     const container = (name: string, count: string) => ({
@@ -255,7 +255,7 @@ describe("pods that claim devices", () => {
     expect(nodeOf("q")).toBe("node-1");
   });
 
-  it("leave nothing behind when their binding is refused, and are tried again later", async () => {
+  it("rolls back reservations and generated claims when the binding is denied, and retries", async () => {
     await makeSlice("a", "b");
     await w.patch("deviceclasses/gpu", { spec: { extendedResourceName: "example.com/gpu" } });
     const rule = { apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods/binding"] };
@@ -286,7 +286,7 @@ describe("pods that claim devices", () => {
     expect(claims()).toBe(2);
   });
 
-  it("lose a claim for extended resources that an earlier attempt has left", async () => {
+  it("deletes an extended resource claim left by an earlier attempt", async () => {
     await makeSlice("a");
     await w.patch("deviceclasses/gpu", { spec: { extendedResourceName: "example.com/gpu" } });
     const resources = { limits: { "example.com/gpu": "1" } };
@@ -306,7 +306,7 @@ describe("pods that claim devices", () => {
     expect(nodeOf("p")).toBe("node-1");
   });
 
-  it("get other devices when those of their claim are on no node that fits", async () => {
+  it("reallocates a claim whose devices are on no feasible node", async () => {
     await makeSlice("a");
     await makeClaim("mine");
     const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["gone"] }] }];

@@ -33,9 +33,12 @@ const going = { ...claim("c"), metadata: { name: "c", deletionTimestamp: "2026-0
 /** What changed: `now`, then `old`. */
 type Change = readonly [what: keyof HintResources, now: object | undefined, old?: object];
 
-describe("scheduler: what a pod that waits is tried again for", () => {
-  it.each<[rejectedBy: SchedulerPlugin, waiting: Of, helps: readonly Change[], doesNot: readonly Change[]]>([
+describe("scheduler queueing hints", () => {
+  it.each<
+    [title: string, rejectedBy: SchedulerPlugin, waiting: Of, helps: readonly Change[], doesNot: readonly Change[]]
+  >([
     [
+      "insufficient resources",
       "NodeResourcesFit",
       pod("p", containers("2")),
       [
@@ -56,6 +59,7 @@ describe("scheduler: what a pod that waits is tried again for", () => {
       ],
     ],
     [
+      "its node selector",
       "NodeAffinity",
       pod("p", { nodeSelector: a }),
       [
@@ -69,13 +73,21 @@ describe("scheduler: what a pod that waits is tried again for", () => {
       ],
     ],
     [
+      "a cordoned node",
       "NodeUnschedulable",
       pod("p"),
       [["Node", node("n"), node("n", { spec: { unschedulable: true } })]],
       [["Node", node("n", { spec: { unschedulable: true } })]],
     ],
-    ["TaintToleration", pod("p"), [["Node", node("n"), node("n", tainted)]], [["Node", node("n", tainted), node("n")]]],
     [
+      "a taint",
+      "TaintToleration",
+      pod("p"),
+      [["Node", node("n"), node("n", tainted)]],
+      [["Node", node("n", tainted), node("n")]],
+    ],
+    [
+      "a host port conflict",
       "NodePorts",
       pod("p", containers("1", 80)),
       [["Pod", undefined, pod("x", containers("1", 80))]],
@@ -85,6 +97,7 @@ describe("scheduler: what a pod that waits is tried again for", () => {
       ],
     ],
     [
+      "a missing or unbound PVC",
       "Claims",
       pod("p", withClaim("c")),
       [
@@ -103,6 +116,7 @@ describe("scheduler: what a pod that waits is tried again for", () => {
       ],
     ],
     [
+      "missing node features",
       "NodeDeclaredFeatures",
       pod("p"),
       [
@@ -112,6 +126,7 @@ describe("scheduler: what a pod that waits is tried again for", () => {
       [["Node", node("n", { labels: a }), node("n")]],
     ],
     [
+      "volume binding",
       "VolumeBinding",
       pod("p", withClaim("c")),
       [
@@ -124,6 +139,7 @@ describe("scheduler: what a pod that waits is tried again for", () => {
       ],
     ],
     [
+      "a volume conflict",
       "VolumeRestrictions",
       pod("p", withClaim("c")),
       [["Pod", undefined, pod("x", withClaim("c"))]],
@@ -133,6 +149,7 @@ describe("scheduler: what a pod that waits is tried again for", () => {
       ],
     ],
     [
+      "its pod affinity",
       "InterPodAffinity",
       pod("p", affinity("podAffinity")),
       [
@@ -147,18 +164,21 @@ describe("scheduler: what a pod that waits is tried again for", () => {
       ],
     ],
     [
+      "its pod anti-affinity",
       "InterPodAffinity",
       pod("p", affinity("podAntiAffinity")),
       [["Pod", undefined, pod("x", {}, b)]],
       [["Pod", pod("x", {}, b)]],
     ],
     [
+      "another pod's anti-affinity",
       "InterPodAffinity",
       pod("p", {}, b),
       [["Pod", undefined, pod("x", affinity("podAntiAffinity"))]],
       [["Pod", undefined, pod("x")]],
     ],
     [
+      "topology spread",
       "PodTopologySpread",
       pod("p", spread, b),
       [
@@ -172,7 +192,7 @@ describe("scheduler: what a pod that waits is tried again for", () => {
         ["Node", node("n")],
       ],
     ],
-  ])("%s: %#", (plugin, waiting, helps, doesNot) => {
+  ])("requeues a pod only on relevant changes after rejection for %s", (_title, plugin, waiting, helps, doesNot) => {
     const verdict = ([what, now, old]: Change): boolean =>
       shouldRequeuePod(what, new Set([plugin]), {
         now: now && inDefault(now as { metadata: object }),
@@ -183,7 +203,7 @@ describe("scheduler: what a pod that waits is tried again for", () => {
     expect([helps.map(verdict), doesNot.map(verdict)]).toEqual([helps.map(() => true), doesNot.map(() => false)]);
   });
 
-  it("one of several plugins is enough; where there was no node, only a node helps", () => {
+  it("requeues if any rejecting plugin agrees, and only on Node changes if there were no nodes", () => {
     const news = {
       now: node("n", { labels: a }),
       waiting: podInfo(inDefault(pod("p", { nodeSelector: a })) as unknown as Pod),

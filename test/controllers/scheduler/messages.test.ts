@@ -9,32 +9,32 @@ const affinity = (kind: string, term: object) => ({
 });
 const near = { labelSelector: { matchLabels: { app: "a" } }, topologyKey: "kubernetes.io/hostname" };
 
-describe("scheduler: what it says when nothing fits", () => {
+describe("scheduler: Unschedulable messages", () => {
   const first = pod("first", {
     containers: [{ name: "c", image: "x", ports: [{ containerPort: 80, hostPort: 8080 }] }],
   });
   it.each<[string, ReturnType<typeof pod>, World, string]>([
-    ["no nodes", pod("p"), { nodes: [] }, "no nodes available to schedule pods"],
+    ["reports a cluster without nodes", pod("p"), { nodes: [] }, "no nodes available to schedule pods"],
     [
-      "more than any node has",
+      "reports a request above every node's capacity",
       pod("p", wants({ cpu: "100" })),
       {},
       `0/2 nodes are available: 2 Insufficient cpu. ${UNRESOLVABLE}`,
     ],
     [
-      "two resources",
+      "reports each insufficient resource",
       pod("p", wants({ cpu: "100", memory: "1Ti" })),
       {},
       `0/2 nodes are available: 2 Insufficient cpu, 2 Insufficient memory. ${UNRESOLVABLE}`,
     ],
     [
-      "an extended resource",
+      "reports a missing extended resource",
       pod("p", wants({ "example.com/gpu": 1 })),
       {},
       `0/2 nodes are available: 2 Insufficient example.com/gpu. ${UNRESOLVABLE}`,
     ],
     [
-      "what others use, none of them lesser",
+      "reports full nodes without preemption victims",
       pod("p", wants({ cpu: "3" })),
       {
         placed: [
@@ -45,19 +45,19 @@ describe("scheduler: what it says when nothing fits", () => {
       `0/2 nodes are available: 2 Insufficient cpu. ${NO_VICTIMS}`,
     ],
     [
-      "full of pods",
+      "reports the pod limit",
       pod("p"),
       { nodes: [node("node-0", { pods: "0" }), node("node-1", { pods: "0" })] },
       `0/2 nodes are available: 2 Too many pods. ${NO_VICTIMS}`,
     ],
     [
-      "a selector",
+      "reports an unmatched nodeSelector",
       pod("p", { nodeSelector: { disk: "ssd" } }),
       {},
       `0/2 nodes are available: 2 node(s) didn't match Pod's node affinity/selector. ${UNRESOLVABLE}`,
     ],
     [
-      "node affinity",
+      "reports unmatched node affinity",
       pod(
         "p",
         affinity("nodeAffinity", {
@@ -70,7 +70,7 @@ describe("scheduler: what it says when nothing fits", () => {
       `0/2 nodes are available: 2 node(s) didn't match Pod's node affinity/selector. ${UNRESOLVABLE}`,
     ],
     [
-      "cordoned and tainted",
+      "reports cordoned and tainted nodes",
       pod("p"),
       {
         nodes: [
@@ -81,13 +81,13 @@ describe("scheduler: what it says when nothing fits", () => {
       `0/2 nodes are available: 1 node(s) had untolerated taint(s), 1 node(s) were unschedulable. ${UNRESOLVABLE}`,
     ],
     [
-      "a port taken here, a selector there",
+      "reports a port conflict and a selector mismatch on different nodes",
       pod("p", { ...first.spec, nodeSelector: { "kubernetes.io/hostname": "node-0" } }),
       { placed: [[first, "node-0"]] },
       "0/2 nodes are available: 1 node(s) didn't have free ports for the requested pod ports, 1 node(s) didn't match Pod's node affinity/selector. no new claims to deallocate, preemption: 0/2 nodes are available: 1 No preemption victims found for incoming pod, 1 Preemption is not helpful for scheduling.",
     ],
     [
-      "a kubelet that cannot restart all containers",
+      "reports missing node features",
       pod("p", {
         containers: [
           {
@@ -101,13 +101,13 @@ describe("scheduler: what it says when nothing fits", () => {
       `0/2 nodes are available: 2 node(s) didn't match Pod's required features. ${UNRESOLVABLE}`,
     ],
     [
-      "affinity to nobody",
+      "reports unmatched pod affinity",
       pod("p", affinity("podAffinity", [near])),
       {},
       `0/2 nodes are available: 2 node(s) didn't match pod affinity rules. ${UNRESOLVABLE}`,
     ],
     [
-      "anti-affinity",
+      "reports the pod's anti-affinity",
       pod("p", affinity("podAntiAffinity", [near])),
       {
         placed: [
@@ -118,7 +118,7 @@ describe("scheduler: what it says when nothing fits", () => {
       `0/2 nodes are available: 2 node(s) didn't match pod anti-affinity rules. ${NO_VICTIMS}`,
     ],
     [
-      "kept away by those who are there",
+      "reports the anti-affinity of existing pods",
       pod("p", {}, { app: "a" }),
       {
         placed: [
@@ -129,7 +129,7 @@ describe("scheduler: what it says when nothing fits", () => {
       `0/2 nodes are available: 2 node(s) didn't satisfy existing pods anti-affinity rules. ${NO_VICTIMS}`,
     ],
     [
-      "a spread that allows one node only",
+      "reports nothing if one node satisfies the topology spread",
       pod(
         "p",
         {
@@ -151,7 +151,7 @@ describe("scheduler: what it says when nothing fits", () => {
       "on node-0",
     ],
     [
-      "spread without the label",
+      "reports a missing topology label",
       pod("p", {
         topologySpreadConstraints: [
           { maxSkew: 1, topologyKey: "rack", whenUnsatisfiable: "DoNotSchedule", labelSelector: {} },
@@ -161,13 +161,13 @@ describe("scheduler: what it says when nothing fits", () => {
       `0/2 nodes are available: 2 node(s) didn't match pod topology spread constraints (missing required label). ${UNRESOLVABLE}`,
     ],
     [
-      "preemption it may not use",
+      "reports preemptionPolicy Never",
       pod("p", { ...wants({ cpu: "100" }), preemptionPolicy: "Never" }),
       {},
       "0/2 nodes are available: 2 Insufficient cpu. no new claims to deallocate, preemption: not eligible due to preemptionPolicy=Never.",
     ],
     [
-      "a node by name that is not there",
+      "reports affinity to a nonexistent node name",
       pod(
         "p",
         affinity("nodeAffinity", {
@@ -178,37 +178,37 @@ describe("scheduler: what it says when nothing fits", () => {
       `0/2 nodes are available: 2 node(s) didn't satisfy plugin(s) [NodeAffinity]. ${UNRESOLVABLE}`,
     ],
     [
-      "a claim that is missing",
+      "reports a missing PVC",
       pod("p", withClaim("c")),
       {},
       '0/2 nodes are available: persistentvolumeclaim "c" not found. not found',
     ],
     [
-      "an unbound claim",
+      "reports an unbound immediate PVC",
       pod("p", withClaim("c")),
       { claims: [claim("c")] },
       "0/2 nodes are available: pod has unbound immediate PersistentVolumeClaims. not found",
     ],
     [
-      "a claim being deleted",
+      "reports a terminating PVC",
       pod("p", withClaim("c")),
       { claims: [{ ...claim("c"), metadata: { name: "c", deletionTimestamp: "2024-01-01T00:00:00Z" } }] },
       '0/2 nodes are available: persistentvolumeclaim "c" is being deleted. not found',
     ],
     [
-      "a lost claim",
+      "reports a Lost PVC",
       pod("p", withClaim("c")),
       { claims: [{ ...bound("c", "l"), status: { phase: "Lost" } }] },
       '0/2 nodes are available: persistentvolumeclaim "c" bound to non-existent persistentvolume "l". not found',
     ],
     [
-      "a volume elsewhere",
+      "reports a PV node affinity conflict",
       pod("p", withClaim("c", { nodeSelector: { "kubernetes.io/hostname": "node-0" } })),
       { claims: [bound("c", "v")], volumes: [volume("v", "1Gi", only("node-1"))] },
       `0/2 nodes are available: 1 node(s) didn't match PersistentVolume's node affinity, 1 node(s) didn't match Pod's node affinity/selector. ${UNRESOLVABLE}`,
     ],
     [
-      "nothing to bind",
+      "reports that no PV is available to bind",
       pod("p", withClaim("c")),
       {
         claims: [claim("c", "1Gi", { storageClassName: "wait" })],
@@ -217,7 +217,7 @@ describe("scheduler: what it says when nothing fits", () => {
       `0/2 nodes are available: 2 node(s) didn't find available persistent volumes to bind. ${UNRESOLVABLE}`,
     ],
     [
-      "ReadWriteOncePod in use",
+      "reports a ReadWriteOncePod PVC in use",
       pod("p", withClaim("c")),
       {
         claims: [bound("c", "v", { accessModes: ["ReadWriteOncePod"] })],
@@ -229,10 +229,10 @@ describe("scheduler: what it says when nothing fits", () => {
   ])("%s", (_, p, world, expected) => expect(message(p, world)).toBe(expected));
 });
 
-describe("scheduler: what fits", () => {
+describe("scheduler: node selection", () => {
   it.each<[string, ReturnType<typeof pod>, World, string]>([
     [
-      "a taint that is tolerated",
+      "accepts a node with a tolerated taint",
       pod("p", { tolerations: [{ operator: "Exists" }] }),
       {
         nodes: [
@@ -244,26 +244,26 @@ describe("scheduler: what fits", () => {
       "on node-0",
     ],
     [
-      "the first of a group that likes itself",
+      "accepts the first pod that matches its own affinity",
       pod("p", affinity("podAffinity", [near]), { app: "a" }),
       {},
       "on node-0",
     ],
     [
-      "the node where its friend is",
+      "picks the node that satisfies pod affinity",
       pod("p", affinity("podAffinity", [near])),
       { placed: [[pod("a", {}, { app: "a" }), "node-1"]] },
       "on node-1",
     ],
     [
-      "the node its volume is on",
+      "picks the node that matches the PV's affinity",
       pod("p", withClaim("c")),
       { claims: [bound("c", "v")], volumes: [volume("v", "1Gi", only("node-1"))] },
       "on node-1",
     ],
-    ["the emptier node", pod("p"), { placed: [[pod("a"), "node-0"]] }, "on node-1"],
+    ["prefers the less loaded node", pod("p"), { placed: [[pod("a"), "node-0"]] }, "on node-1"],
     [
-      "a preferred node before an emptier one",
+      "ranks preferred node affinity above load",
       pod("p", {
         affinity: {
           nodeAffinity: {
@@ -282,7 +282,7 @@ describe("scheduler: what fits", () => {
       "on node-0",
     ],
     [
-      "a node with room for a sidecar's port only elsewhere",
+      "avoids a node with a host port conflict",
       pod("p", { containers: [{ name: "c", ports: [{ containerPort: 1, hostPort: 80 }] }] }),
       {
         placed: [
@@ -296,7 +296,7 @@ describe("scheduler: what fits", () => {
     ],
   ])("%s", (_, p, world, expected) => expect(message(p, world)).toBe(expected));
 
-  it("chooses with the node a volume for the claim that waited, the smallest that the node may use", () => {
+  it("picks the smallest PV usable on the node for a WaitForFirstConsumer claim", () => {
     const result = plan(pod("p", withClaim("c")), {
       claims: [claim("c", "1Gi", { storageClassName: "wait" })],
       classes: [storageClass("wait", "kubernetes.io/no-provisioner", { volumeBindingMode: "WaitForFirstConsumer" })],
@@ -311,7 +311,7 @@ describe("scheduler: what fits", () => {
     });
   });
 
-  it("pods of one owner spread over nodes and zones", () => {
+  it("spreads a StatefulSet's pods over nodes and zones", () => {
     const zones = ["a", "a", "b"].map((zone, i) =>
       node(`node-${i}`, { labels: { "topology.kubernetes.io/zone": zone } }),
     );
@@ -362,34 +362,34 @@ describe("scheduler: pods that claim devices", () => {
   ];
   it.each<[string, World, string]>([
     [
-      "nothing is allocated",
+      "reports a claim that cannot be allocated",
       { devices: devices({}), deviceClasses: ["gpu"] },
       `0/2 nodes are available: 2 cannot allocate all claims. still not schedulable, ${HELPLESS}`,
     ],
     [
-      "a class is not there",
+      "reports a missing DeviceClass",
       { devices: devices({}) },
       `0/2 nodes are available: request r: device class gpu does not exist. ${UNRESOLVABLE}`,
     ],
     [
-      "one of two is not",
+      "reports a subrequest's missing DeviceClass",
       { devices: devices({}, either), deviceClasses: ["gpu"] },
       `0/2 nodes are available: request f/b: device class fpga does not exist. ${UNRESOLVABLE}`,
     ],
     [
-      "a node has the device",
+      "picks the node with the device",
       { devices: devices({}), deviceClasses: ["gpu"], slices: [slice("s", ["a"])] },
       "on node-1",
     ],
-    ["it is allocated anywhere", { devices: devices({ allocation: {} }) }, "on node-"],
-    ["it is allocated on one node", { devices: devices(on("node-1")) }, "on node-1"],
+    ["accepts any node for an allocation without a nodeSelector", { devices: devices({ allocation: {} }) }, "on node-"],
+    ["picks the node of an existing allocation", { devices: devices(on("node-1")) }, "on node-1"],
     [
-      "it is allocated where no node is",
+      "reports a reserved claim that is available on no node",
       { devices: devices({ ...on("node-9"), reservedFor: [{ resource: "pods", name: "other", uid: "other" }] }) },
       `0/2 nodes are available: 2 resourceclaim not available on the node. still not schedulable, ${HELPLESS}`,
     ],
     [
-      "the same, and no other pod uses it",
+      "deallocates an unreserved claim that is available on no node",
       { devices: devices(on("node-9")) },
       `0/2 nodes are available: 2 resourceclaim not available on the node. deallocation of ResourceClaim completed, ${HELPLESS}`,
     ],

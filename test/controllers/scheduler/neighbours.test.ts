@@ -8,13 +8,13 @@ const podOf = (spec: object = {}, status: object = {}): Pod =>
   ({ metadata: { name: "a" }, spec: { containers: [{ ...container }], ...spec }, status }) as Pod;
 const resized = { name: "a", resources: { requests: { cpu: "500m" } } };
 
-describe("the requests of a pod after its neighbour", () => {
+describe("podInfo with a similar pod's cached requests", () => {
   it.each([
     ["the same template", podOf(), podOf(), 1000],
     ["other requests", podOf(), podOf({ containers: [{ name: "a", resources: { requests: more } }] }), 2000],
     ["one more container", podOf(), podOf({ containers: [container, { ...container, name: "b" }] }), 2000],
     ["overhead", podOf(), podOf({ overhead: more }), 3000],
-    ["requests of the pod", podOf(), podOf({ resources: { requests: more } }), 2000],
+    ["pod-level requests", podOf(), podOf({ resources: { requests: more } }), 2000],
     [
       "a sidecar",
       podOf({ initContainers: [container] }),
@@ -28,12 +28,12 @@ describe("the requests of a pod after its neighbour", () => {
       2000,
     ],
     [
-      "a resize that cannot be done",
+      "an infeasible resize",
       podOf({}, { containerStatuses: [resized] }),
       podOf({}, { containerStatuses: [resized], conditions: [{ type: "PodResizePending", reason: "Infeasible" }] }),
       500,
     ],
-  ])("are its own with %s", (_, neighbour, pod, cpu) => {
+  ])("computes the correct CPU request for %s", (_, neighbour, pod, cpu) => {
     expect(podInfo(pod, "a", podInfo(neighbour)).requests.cpu).toBe(cpu);
   });
 });

@@ -17,20 +17,20 @@ const pod = (name: string, owner: string, rest: object = {}): Pod =>
     spec: { containers: [{ name: "main" }] },
   }) as Pod;
 
-describe("what the scheduler remembers of pods", () => {
-  it("is nothing when they are gone", () => {
+describe("scheduler cache", () => {
+  it("clears owner counts and node usage when pods are removed", () => {
     const cluster = new ClusterInfo();
     cluster.setNode({ kind: "Node", apiVersion: "v1", metadata: { name: "n" }, spec: {} });
     for (let i = 0; i < 10; i++) cluster.setPod(podInfo(pod(`a-${i}`, `set-${i % 3}`)), "n");
     const node = cluster.node("n");
     const owned = (): number[] => ["set-0", "set-1", "set-2"].flatMap((owner) => [...cluster.podsOf(owner).values()]);
     expect(owned()).toEqual([4, 3, 3]);
-    // one is deleted as others are: it goes in two steps
+    // a graceful deletion: first terminating, then removed
     cluster.setPod(podInfo(pod("a-0", "set-0", { deletionTimestamp: "2026-01-01T00:00:00Z" })), "n");
     for (let i = 0; i < 10; i++) cluster.removePod(`default/a-${i}`);
     expect([owned(), node?.pods.size, node?.requested.cpu]).toEqual([[], 0, 0]);
   });
-  it("is how many a selector matches on each node, as long as they are there", () => {
+  it("keeps per-node selector counts and affinity terms current as pods are removed", () => {
     const cluster = new ClusterInfo();
     const likes = { podAffinityTerm: { topologyKey: "zone", labelSelector: {} }, weight: 1 };
     const affinity = { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [likes] } };
@@ -48,7 +48,7 @@ describe("what the scheduler remembers of pods", () => {
     for (let i = 0; i < 10; i++) cluster.removePod(`default/a-${i}`);
     expect([selected(), [...cluster.preferences.all()]]).toEqual([[], []]);
   });
-  it("is their latest object, not each that there was", () => {
+  it("references only the latest version of a pod", () => {
     const cluster = new ClusterInfo();
     const info = podInfo(pod("a", "set"));
     cluster.setPod(info, "n");

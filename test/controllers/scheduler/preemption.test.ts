@@ -3,7 +3,7 @@ import { node, pod } from "../volume/support.js";
 import { message, type Placed, plan, type World } from "./support.js";
 
 type Extra = { labels?: Record<string, string>; started?: string; spec?: object; status?: object; deleted?: true };
-/** A pod of a priority that asks for so many cpus; nodes have 4. */
+/** Builds a pod with a priority and a CPU request. Nodes have 4 CPUs. */
 const of = (name: string, priority: number, cpu: string, { labels, started, spec, status, deleted }: Extra = {}) => {
   const made = pod(
     name,
@@ -19,7 +19,7 @@ const of = (name: string, priority: number, cpu: string, { labels, started, spec
 };
 const one = { nodes: [node("node-0")] };
 const on = (where: string, ...pods: ReturnType<typeof pod>[]): Placed[] => pods.map((p) => [p, where]);
-/** `node: victims`, or what is said when there are none. */
+/** Returns `node: victims`, or the scheduler's message if there are no victims. */
 const preempted = (p: ReturnType<typeof pod>, world: World): string => {
   const result = plan(p, world);
   if (!("message" in result)) return `on ${result.node.name}`;
@@ -34,7 +34,7 @@ const budget = (allowed: number, labels: object, disruptedPods: object = {}) => 
 });
 const NOBODY = "0/1 nodes are available: 1 Insufficient cpu. no new claims to deallocate, preemption: ";
 
-describe("preemption: whom a pod pushes out", () => {
+describe("scheduler preemption", () => {
   const a = { labels: { app: "a" } };
   const terminating = {
     deleted: true as const,
@@ -42,19 +42,19 @@ describe("preemption: whom a pod pushes out", () => {
   };
   it.each<[string, ReturnType<typeof pod>, World, string]>([
     [
-      "as few as make room",
+      "evicts as few pods as necessary",
       of("p", 10, "2"),
       { ...one, placed: on("node-0", of("x", 1, "2"), of("y", 1, "2")) },
       "node-0: y",
     ],
     [
-      "the least important",
+      "evicts the lowest priority first",
       of("p", 10, "2"),
       { ...one, placed: on("node-0", of("low", 1, "2"), of("high", 2, "2")) },
       "node-0: low",
     ],
     [
-      "the youngest of equals",
+      "evicts the newest pod of equal priority",
       of("p", 10, "2"),
       {
         ...one,
@@ -67,31 +67,31 @@ describe("preemption: whom a pod pushes out", () => {
       "node-0: young",
     ],
     [
-      "all that are less important, if need be",
+      "evicts all lower-priority pods if necessary",
       of("p", 10, "4"),
       { ...one, placed: on("node-0", of("x", 1, "1"), of("y", 2, "1")) },
       "node-0: y, x",
     ],
     [
-      "nobody as important as itself",
+      "does not evict pods of equal priority",
       of("p", 1, "2"),
       { ...one, placed: on("node-0", of("x", 1, "3")) },
       `${NOBODY}0/1 nodes are available: 1 No preemption victims found for incoming pod.`,
     ],
     [
-      "nobody where even that would not do",
+      "evicts nothing if the pod still would not fit",
       of("p", 10, "3"),
       { ...one, placed: on("node-0", of("x", 1, "1"), of("y", 20, "3")) },
       `${NOBODY}0/1 nodes are available: 1 Insufficient cpu.`,
     ],
     [
-      "nobody with preemptionPolicy Never",
+      "evicts nothing with preemptionPolicy Never",
       of("p", 10, "2", { spec: { preemptionPolicy: "Never" } }),
       { ...one, placed: on("node-0", of("x", 1, "4")) },
       `${NOBODY}not eligible due to preemptionPolicy=Never.`,
     ],
     [
-      "nobody while those it pushed out are ending",
+      "evicts nothing while earlier victims are terminating",
       of("p", 10, "4"),
       {
         ...one,
@@ -101,7 +101,7 @@ describe("preemption: whom a pod pushes out", () => {
       `${NOBODY}not eligible due to a terminating pod on the nominated node.`,
     ],
     [
-      "one whose port it wants",
+      "evicts the pod with the conflicting host port",
       of("p", 10, "1", { spec: { containers: [{ name: "c", ports: [{ containerPort: 1, hostPort: 80 }] }] } }),
       {
         ...one,
@@ -117,17 +117,17 @@ describe("preemption: whom a pod pushes out", () => {
 
   it.each<[string, World, string]>([
     [
-      "those whose budget allows it",
+      "victims that violate no PDB",
       { ...one, placed: on("node-0", of("kept", 1, "2", a), of("free", 2, "2")), budgets: [budget(0, a.labels)] },
       "node-0: free",
     ],
     [
-      "those whose budget does not, if nobody else is left",
+      "a victim that violates a PDB as a last resort",
       { ...one, placed: on("node-0", of("kept", 1, "4", a)), budgets: [budget(0, a.labels)] },
       "node-0: kept",
     ],
     [
-      "the node where no budget is broken",
+      "the node without PDB violations",
       {
         placed: [...on("node-0", of("kept", 1, "4", a)), ...on("node-1", of("dear", 5, "4"))],
         budgets: [budget(0, a.labels)],
@@ -135,7 +135,7 @@ describe("preemption: whom a pod pushes out", () => {
       "node-1: dear",
     ],
     [
-      "who is counted as disrupted already breaks none",
+      "a victim already listed in its PDB's disruptedPods",
       {
         placed: [...on("node-0", of("kept", 1, "4", a)), ...on("node-1", of("dear", 5, "4"))],
         budgets: [budget(0, a.labels, { kept: "2026-01-01T00:00:00Z" })],
@@ -143,12 +143,12 @@ describe("preemption: whom a pod pushes out", () => {
       "node-0: kept",
     ],
     [
-      "the node whose dearest pod is cheapest",
+      "the node whose highest-priority victim is lowest",
       { placed: [...on("node-0", of("x", 3, "4")), ...on("node-1", of("y", 2, "2"), of("z", 2, "2"))] },
       "node-1: z",
     ],
     [
-      "then the one that started last",
+      "the node whose victims started last on a tie",
       {
         placed: [
           ...on("node-0", of("x", 1, "4", { started: "2026-01-01T01:00:00Z" })),
@@ -159,18 +159,18 @@ describe("preemption: whom a pod pushes out", () => {
     ],
   ])("chooses %s", (_, world, expected) => expect(preempted(of("p", 10, "2"), world)).toBe(expected));
 
-  it("chooses the node with fewer of them", () => {
+  it("chooses the node with fewer victims", () => {
     const world = { placed: [...on("node-0", of("x", 1, "1"), of("y", 1, "3")), ...on("node-1", of("z", 1, "4"))] };
     expect(preempted(of("p", 10, "4"), world)).toBe("node-1: z");
   });
 
-  it("says only why it does not fit when it preempts", () => {
+  it("omits preemption from the message when it succeeds", () => {
     expect(message(of("p", 10, "2"), { ...one, placed: on("node-0", of("x", 1, "4")) })).toBe(
       "0/1 nodes are available: 1 Insufficient cpu.",
     );
   });
 
-  it("keeps the room for whom it was made, but not from more important ones", () => {
+  it("reserves resources for a nominated pod, except against higher priorities", () => {
     const world = { ...one, nominated: on("node-0", of("first", 10, "3")) };
     expect(preempted(of("p", 5, "2"), world)).toBe(
       `${NOBODY}0/1 nodes are available: 1 No preemption victims found for incoming pod.`,
@@ -179,7 +179,7 @@ describe("preemption: whom a pod pushes out", () => {
     expect(preempted(of("p", 11, "2"), world)).toBe("on node-0");
   });
 
-  it("takes the node it is nominated for before a better one", () => {
+  it("prefers the nominated node to one with a higher score", () => {
     expect(
       preempted(of("p", 10, "1"), { placed: on("node-0", of("x", 1, "1")), nominated: on("node-0", of("p", 10, "1")) }),
     ).toBe("on node-0");

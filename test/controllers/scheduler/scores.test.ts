@@ -10,7 +10,7 @@ import { message } from "./support.js";
 const asking = (name: string, requests: object) => pod(name, { containers: [{ name: "c", resources: { requests } }] });
 const infoOf = (one: ReturnType<typeof pod>, more: object = {}) =>
   podInfo({ ...one, metadata: { ...one.metadata, namespace: "default", ...more } } as unknown as Pod);
-/** `app=web` on so many pods of each node. */
+/** Builds a cluster with the given number of `app=web` pods on each node. */
 function clusterWith(
   pods: readonly number[],
   zones: readonly (string | undefined)[] = [],
@@ -34,12 +34,15 @@ describe("NodeResourcesBalancedAllocation", () => {
     { size: ["3", "5k"], used: {}, asked: { memory: "5k" }, score: 50 },
     { size: ["6", "10k"], used: { cpu: "3", memory: "5k" }, asked: { cpu: "3" }, score: 62 },
     { size: ["6", "10k"], used: { cpu: "3" }, asked: {}, score: 0 },
-  ])("gives $score for $asked on a node of $size with $used", ({ size: [cpu, memory], used, asked, score }) => {
-    const cluster = new ClusterInfo();
-    cluster.setNode(node("n", { cpu, memory }) as unknown as Node);
-    cluster.setPod(infoOf(asking("used", used)), "n");
-    expect(balanceScore(infoOf(asking("new", asked)), cluster.node("n") as NodeInfo)).toBe(score);
-  });
+  ])(
+    "scores $score for a request of $asked on a node of size $size with $used in use",
+    ({ size: [cpu, memory], used, asked, score }) => {
+      const cluster = new ClusterInfo();
+      cluster.setNode(node("n", { cpu, memory }) as unknown as Node);
+      cluster.setPod(infoOf(asking("used", used)), "n");
+      expect(balanceScore(infoOf(asking("new", asked)), cluster.node("n") as NodeInfo)).toBe(score);
+    },
+  );
 });
 
 describe("PodTopologySpread", () => {
@@ -57,7 +60,7 @@ describe("PodTopologySpread", () => {
     expect(scoreSpread(infoOf(spread("kubernetes.io/hostname", 2)), nodes, cluster, web)).toEqual([33, 66, 100, 16]);
   });
 
-  it("gives nothing to a node without the label of a constraint", () => {
+  it("scores 0 for a node without the topology label", () => {
     const { cluster, nodes } = clusterWith([1, 0, 0], ["a", "b", undefined]);
     expect(scoreSpread(infoOf(spread("topology.kubernetes.io/zone")), nodes, cluster, web)).toEqual([0, 100, 0]);
   });
@@ -90,7 +93,7 @@ describe("PodTopologySpread", () => {
     expect(c).toBeLessThan(a);
   });
 
-  it("takes the pods of a ReplicaSet as one group, and of other owners those of their Services", () => {
+  it("groups pods by ReplicaSet or by Service for the default constraints", () => {
     const owned = (name: string, kind: string, labels: Record<string, string>) => {
       const one = pod(name, {}, labels);
       return {
@@ -124,16 +127,22 @@ describe("InterPodAffinity", () => {
   const web = pod("new", {}, { app: "web" });
 
   it.each([
-    ["leaves alone what a placed pod prefers to avoid", { podAntiAffinity: preferred }, "node-0", web, "on node-1"],
-    ["goes to a placed pod that likes it", { podAffinity: preferred }, "node-1", web, "on node-1"],
+    ["avoids a pod whose preferred anti-affinity matches", { podAntiAffinity: preferred }, "node-0", web, "on node-1"],
+    ["favours a pod whose preferred affinity matches", { podAffinity: preferred }, "node-1", web, "on node-1"],
     [
-      "goes to a placed pod that requires its kind",
+      "favours a pod whose required affinity matches",
       { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } },
       "node-1",
       web,
       "on node-1",
     ],
-    ["does not care about preferences for other pods", { podAffinity: preferred }, "node-1", pod("new"), "on node-0"],
+    [
+      "ignores affinity terms that do not match the incoming pod",
+      { podAffinity: preferred },
+      "node-1",
+      pod("new"),
+      "on node-0",
+    ],
   ])("%s", (_, affinity, at, incoming, expected) => {
     expect(message(incoming, { placed: [[pod("old", { affinity }), at]] })).toBe(expected);
   });

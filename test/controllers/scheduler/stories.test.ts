@@ -24,8 +24,8 @@ interface KubeCondition {
   observedGeneration?: number;
 }
 
-describe("scheduler: told as stories", () => {
-  it("binds a pod and says so in an Event of the newer kind", async () => {
+describe("scheduler", () => {
+  it("binds a pod and emits an events.k8s.io Scheduled Event", async () => {
     await add("nodes", node("node-0"));
     await add("pods", pod("p"));
     expect(where("p")).toBe("node-0");
@@ -58,7 +58,7 @@ describe("scheduler: told as stories", () => {
     expect(where("gated")).toBe("node-0");
   });
 
-  it("keeps the pods of a Service apart, as long as the Service selects them", async () => {
+  it("spreads pods across nodes only while a Service selects them", async () => {
     await add("nodes", node("node-0"), node("node-1"));
     await add("services", { metadata: { name: "web" }, spec: { selector: { app: "web" } } });
     const web = { app: "web" };
@@ -76,7 +76,7 @@ describe("scheduler: told as stories", () => {
     expect(where("free")).toBe("node-0");
   });
 
-  it("says why on the pod, and tries again when a node comes", async () => {
+  it("marks a pod Unschedulable, and retries when a node is added", async () => {
     await add("pods", pod("p"));
     expect(scheduled("p")).toMatchObject({
       status: "False",
@@ -89,7 +89,7 @@ describe("scheduler: told as stories", () => {
     expect(where("p")).toBe("node-0");
   });
 
-  it("tries again when a pod leaves, and by priority", async () => {
+  it("retries in priority order when a pod is deleted or finishes", async () => {
     const half = { containers: [{ name: "c", resources: { requests: { cpu: "3" } } }] };
     await add("nodes", node("node-0"));
     await add("pods", pod("first", { ...half, priority: 2 }));
@@ -106,7 +106,7 @@ describe("scheduler: told as stories", () => {
     expect(where("low")).toBe("node-0");
   });
 
-  it("a node's heartbeat moves nobody; lifting a taint does", async () => {
+  it("retries when a taint is removed, but not on a node heartbeat", async () => {
     await add("nodes", node("node-0", { spec: { taints: [{ key: "k", effect: "NoSchedule" }] } }));
     await add("pods", pod("p"));
     const writes = cluster.writes.length;
@@ -122,7 +122,7 @@ describe("scheduler: told as stories", () => {
     expect(where("p")).toBe("node-0");
   });
 
-  it("a pod waits for a claim that is missing, then for its binding", async () => {
+  it("schedules a pod once its missing PVC is created and bound", async () => {
     await add("nodes", node("node-0"));
     await add("storageclasses", storageClass("gp2"));
     await add("pods", pod("p", withClaim("c")));
@@ -131,7 +131,7 @@ describe("scheduler: told as stories", () => {
     expect(where("p")).toBe("node-0");
   });
 
-  it("a claim that is served while its pod already waits costs the pod no back-off", async () => {
+  it("schedules a waiting pod without backoff once its PVC is bound", async () => {
     await add("nodes", node("node-0", { labels: { "topology.kubernetes.io/zone": "z" } }));
     await add("storageclasses", storageClass("standard", "kubernetes.io/gce-pd"));
     cluster.create("persistentvolumeclaims", claim("c", "1Gi", { storageClassName: "standard" }));
@@ -140,7 +140,7 @@ describe("scheduler: told as stories", () => {
     expect(cluster.events("p").filter((e) => e.startsWith("FailedScheduling")).length).toBeLessThanOrEqual(1);
   });
 
-  it("a local volume decides the node for the claim that waits for its first consumer", async () => {
+  it("binds a WaitForFirstConsumer claim to a local PV, and picks that PV's node", async () => {
     await add("nodes", node("node-0"), node("node-1"));
     await add(
       "storageclasses",
@@ -175,7 +175,7 @@ describe("scheduler: told as stories", () => {
     ]);
   });
 
-  it("with a provisioner that does not answer the pod is nominated and nothing more, at rest, until the volume is there", async () => {
+  it("only nominates a node until the external provisioner creates the volume", async () => {
     await add("nodes", node("node-0"), node("node-1"));
     await add("storageclasses", storageClass("csi", "csi.example.com", { volumeBindingMode: "WaitForFirstConsumer" }));
     await add("persistentvolumeclaims", claim("c", "1Gi", { storageClassName: "csi" }));
@@ -198,7 +198,7 @@ describe("scheduler: told as stories", () => {
     expect(where("user")).toBe("node-1");
   });
 
-  it("takes a choice back whose volume could not be made, and chooses again", async () => {
+  it("clears the nomination when the provisioner rejects the selected node", async () => {
     await add("nodes", node("node-0"));
     await add("storageclasses", storageClass("csi", "csi.example.com", { volumeBindingMode: "WaitForFirstConsumer" }));
     await add("persistentvolumeclaims", claim("c", "1Gi", { storageClassName: "csi" }));
@@ -214,7 +214,7 @@ describe("scheduler: told as stories", () => {
     expect(cluster.get("pods", "user").status.nominatedNodeName).toBeUndefined();
   });
 
-  it("a pod that is preempted while its volume is awaited is not deleted: it waits for a node again", async () => {
+  it("requeues instead of deleting a pod that is preempted while waiting for its volume", async () => {
     const full = (priority: number) => ({
       priority,
       containers: [{ name: "c", resources: { requests: { cpu: "4" } } }],
@@ -239,7 +239,7 @@ describe("scheduler: told as stories", () => {
     expect(cluster.get("pods", "low").status.nominatedNodeName).toBe("node-0");
   });
 
-  it("a pod deleted while its volume is awaited leaves its place", async () => {
+  it("frees the resources of a pod that is deleted while waiting for its volume", async () => {
     const full = { containers: [{ name: "c", resources: { requests: { cpu: "4" } } }] };
     await add("nodes", node("node-0"));
     await add("storageclasses", storageClass("csi", "csi.example.com", { volumeBindingMode: "WaitForFirstConsumer" }));
@@ -252,7 +252,7 @@ describe("scheduler: told as stories", () => {
     expect(where("next")).toBe("node-0");
   });
 
-  it("a thousand pods on ten nodes, evenly", async () => {
+  it("spreads 1,000 pods evenly over ten nodes", async () => {
     await add(
       "nodes",
       ...Array.from({ length: 10 }, (_, i) => node(`node-${i}`, { cpu: "64", memory: "256Gi", pods: "110" })),

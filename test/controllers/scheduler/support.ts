@@ -1,4 +1,4 @@
-/** A cluster as the scheduler sees it, told in a few words, and what it decides about a pod there. */
+/** Builds the scheduler's view of a cluster from a short description, and schedules a pod in it. */
 
 import { selectorFromSet } from "../../../api/kinds/labels.js";
 import type { CSIDriver, PodDisruptionBudget, VolumeAttachment } from "../../../client/api.js";
@@ -38,7 +38,7 @@ export interface World {
   capacities?: object[];
   csiNodes?: object[];
   attachments?: object[];
-  /** Pods without a node that room is being made for. */
+  /** Unscheduled pods with a nominated node. */
   nominated?: Placed[];
   budgets?: object[];
   /** The joined selectors of the Services that select the pod. */

@@ -14,12 +14,12 @@ const controller = createTokenController({
   token: (account, { metadata }) => `${account.metadata.name} ${metadata.name}`,
 });
 
-describe("Secrets with the token of a service account", () => {
+describe("ServiceAccount token controller", () => {
   let w: Live;
   afterEach(() => w.stop());
   const left = (...names: string[]): string[] => names.filter((name) => w.has(`secrets/${name}`));
 
-  it("are filled, and mended where something is missing", async () => {
+  it("populates token Secrets, keeping an existing token and extra keys", async () => {
     w = await live(controller);
     const { metadata } = await w.create("serviceaccounts/robot", {});
     await w.create("secrets/key", secretFor("robot"));
@@ -37,7 +37,7 @@ describe("Secrets with the token of a service account", () => {
     await w.settle();
     expect(w.get("secrets/own").data).toEqual({ ...data, token: encoded("mine"), more: encoded("x") });
   });
-  it("go with their account, and others stay", async () => {
+  it("deletes only the token Secrets of a missing or deleted ServiceAccount", async () => {
     w = await live(controller);
     await w.create("serviceaccounts/robot", {});
     await w.create("serviceaccounts/other", {});
@@ -51,7 +51,7 @@ describe("Secrets with the token of a service account", () => {
     await w.settle();
     expect(left("a", "b", "c")).toEqual(["b", "c"]);
   });
-  it("are named by their account no more when they have gone", async () => {
+  it("removes a deleted Secret from its ServiceAccount's secrets", async () => {
     w = await live(controller);
     await w.create("serviceaccounts/robot", { secrets: [{ name: "key" }, { name: "more" }] });
     await w.create("secrets/key", secretFor("robot"));

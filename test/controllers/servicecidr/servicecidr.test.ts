@@ -22,7 +22,7 @@ const address = (name: string, managedBy = "ipallocator.k8s.io", family = "IPv4"
   },
 });
 
-describe("ServiceCIDRs: what they share", () => {
+describe("ServiceCIDR lookup", () => {
   const all = [
     cidr("big", ["10.0.0.0/8"]),
     cidr("small", ["10.1.0.0/24", "2001:db8::/64"]),
@@ -37,22 +37,22 @@ describe("ServiceCIDRs: what they share", () => {
     ["2001:db8::1", ["small"]],
     ["2001:db8::ffff:ffff:ffff:ffff", ["small"]],
     ["::a01:7", []],
-  ])("who gives %s", (ip, expected) => {
+  ])("finds the ServiceCIDRs that can allocate %s", (ip, expected) => {
     expect(findServiceCIDRsOf(ip, all)).toEqual(expected);
   });
 
-  it("overlap either way", () => {
+  it("finds overlaps with both larger and smaller ranges", () => {
     expect(overlapping(cidr("x", ["10.1.0.0/16"]), all)).toEqual(["big", "small"]);
     expect(overlapping(cidr("x", ["2001:db8::/32"]), all)).toEqual(["small"]);
   });
 });
 
-describe("ServiceCIDRs: plan", () => {
+describe("ServiceCIDR planning", () => {
   const plan = (object: Fixture, others: Fixture[] = [], addresses: Fixture[] = []) =>
     planServiceCIDR(object, [object, ...others], () => addresses);
   const blocked = { ready: expect.objectContaining({ status: "False", reason: "Terminating" }) };
 
-  it("a new one gets its finalizer and is ready", () => {
+  it("adds the finalizer and the Ready condition to a new ServiceCIDR", () => {
     expect(plan({ metadata: { name: "a" }, spec: { cidrs: [RANGE] } })).toEqual({
       finalizer: "add",
       ready: { status: "True", reason: "", message: "Kubernetes Service CIDR is ready" },
@@ -60,30 +60,35 @@ describe("ServiceCIDRs: plan", () => {
   });
 
   it.each([
-    ["nothing in it", [], [], { finalizer: "remove" }],
-    ["an address that only it gives", [], [address("10.96.0.1")], blocked],
-    ["an address of somebody else's", [], [address("10.96.0.1", "me")], { finalizer: "remove" }],
-    ["an address beyond", [], [address("10.97.0.1")], { finalizer: "remove" }],
-    ["a ServiceCIDR around it", [cidr("b", ["10.0.0.0/8"])], [address("10.96.0.1")], { finalizer: "remove" }],
-    ["the same network twice", [cidr("b", [RANGE])], [address("10.96.0.1")], { finalizer: "remove" }],
+    ["finalizes a range without IPAddresses", [], [], { finalizer: "remove" }],
+    ["blocks deletion while an IPAddress depends on the range", [], [address("10.96.0.1")], blocked],
+    ["ignores an IPAddress not managed by the allocator", [], [address("10.96.0.1", "me")], { finalizer: "remove" }],
+    ["ignores an IPAddress outside the range", [], [address("10.97.0.1")], { finalizer: "remove" }],
     [
-      "a smaller one that gives the address",
+      "finalizes a range contained in another",
+      [cidr("b", ["10.0.0.0/8"])],
+      [address("10.96.0.1")],
+      { finalizer: "remove" },
+    ],
+    ["finalizes a range equal to another", [cidr("b", [RANGE])], [address("10.96.0.1")], { finalizer: "remove" }],
+    [
+      "finalizes a range whose IPAddresses a smaller one covers",
       [cidr("b", ["10.96.0.0/24"])],
       [address("10.96.0.1")],
       { finalizer: "remove" },
     ],
     [
-      "a smaller one that gives one of them",
+      "blocks deletion if a smaller range covers only some IPAddresses",
       [cidr("b", ["10.96.0.0/24"])],
       [address("10.96.0.1"), address("10.96.9.1")],
       blocked,
     ],
-  ])("one that is going, with %s", (_, others, addresses, expected) => {
+  ])("%s", (_, others, addresses, expected) => {
     expect(plan(cidr("a", [RANGE], true), others, addresses)).toEqual(expected);
   });
 });
 
-describe("ServiceCIDRs: story", () => {
+describe("ServiceCIDR controller", () => {
   let cluster: Live;
   beforeEach(async () => {
     cluster = await live(serviceCIDRController, createDefaultServiceCIDRController({ cidrs: [RANGE] }));
@@ -92,7 +97,7 @@ describe("ServiceCIDRs: story", () => {
   afterEach(() => cluster.stop());
   const ready = (name: string) => cluster.get(`servicecidrs/${name}`).status?.conditions?.[0];
 
-  it("writes as upstream's managers", async () => {
+  it("uses the same field managers as upstream", async () => {
     const { metadata, status } = cluster.get("servicecidrs/kubernetes");
     expect(metadata.finalizers).toEqual([FINALIZER]);
     expect(status.conditions).toMatchObject([
@@ -105,7 +110,7 @@ describe("ServiceCIDRs: story", () => {
     ]);
   });
 
-  it("keeps one whose address is in use, until the Service goes", async () => {
+  it("keeps a terminating ServiceCIDR until the Service that uses it is deleted", async () => {
     await cluster.create("servicecidrs/more", { spec: { cidrs: ["10.1.0.0/28"] } });
     await cluster.settle();
     await cluster.create("services/a", { spec: { clusterIP: "10.1.0.3", ports: [{ port: 80 }] } });
@@ -117,7 +122,7 @@ describe("ServiceCIDRs: story", () => {
     expect(cluster.has("servicecidrs/more")).toBe(false);
   });
 
-  it("lets one go when another takes its place", async () => {
+  it("finalizes the default ServiceCIDR once another covers it, and then recreates it", async () => {
     await cluster.create("services/a", { spec: { clusterIP: "10.96.0.3", ports: [{ port: 80 }] } });
     await cluster.remove("servicecidrs/kubernetes");
     await cluster.settle();
@@ -125,13 +130,13 @@ describe("ServiceCIDRs: story", () => {
     await cluster.create("servicecidrs/wider", { spec: { cidrs: ["10.0.0.0/8"] } });
     await cluster.settle();
     expect(cluster.has("servicecidrs/kubernetes")).toBe(false);
-    // the API server wants its own back
+    // the API server recreates the default ServiceCIDR
     cluster.clock.advance(10_000);
     await cluster.settle();
     expect(ready("kubernetes")).toMatchObject({ status: "True" });
   });
 
-  it("is begun with, and told ready by the API server until somebody else does", async () => {
+  it("creates the default ServiceCIDR as Ready, idempotently", async () => {
     cluster.stop();
     await cluster.patch("servicecidrs/kubernetes", { metadata: { finalizers: null } });
     await cluster.remove("servicecidrs/kubernetes");

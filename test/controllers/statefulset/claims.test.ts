@@ -16,7 +16,7 @@ function clusterWith(spec: Partial<StatefulSet["spec"]> = {}): FakeCluster {
 const owners = (cluster: FakeCluster) =>
   cluster.get(CLAIMS, "data-web-0")?.metadata.ownerReferences?.map(({ kind, uid }) => `${kind} ${uid}`);
 
-describe("statefulset: claims", () => {
+describe("StatefulSet claims", () => {
   it("recreates the missing claim of a Pending pod", async () => {
     const cluster = clusterWith();
     await cluster.settle();
@@ -50,7 +50,7 @@ describe("statefulset: claims", () => {
     ]);
   });
 
-  it("gives up a claim that another controller manages, with a warning", async () => {
+  it("releases a claim that another controller manages, with a warning", async () => {
     const cluster = clusterWith(DELETE);
     await cluster.run();
     cluster.apply(CLAIMS, "data-web-0", ({ metadata }) => {

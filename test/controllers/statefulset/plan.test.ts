@@ -38,7 +38,7 @@ function podOf(set: StatefulSet, text: string): Pod {
   return pod;
 }
 
-/** A plan in words, phases apart: `create 0 | delete 2 for update`. */
+/** Formats a plan, with `|` between phases: `create 0 | delete 2 for update`. */
 function words(p: StatefulSetPlan): string {
   const one = (step: StatefulSetPlan["phases"][number]["work"][number][number]): string => {
     if (step.do === "create") return `create ${step.ordinal}@${step.revision.name.slice(4)}`;
@@ -79,89 +79,94 @@ const parallel = { podManagementPolicy: "Parallel" };
 const partition = (n: number) => ({ updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: n } } });
 
 const CASES: readonly Case[] = [
-  { name: "makes the first pod alone", want: "create 0@new" },
+  { name: "creates only the first pod", want: "create 0@new" },
   { name: "waits for a pod that is not Ready", pods: ["0:unready"], want: "" },
   { name: "waits for a pod that is pending", pods: ["0:pending"], want: "" },
-  { name: "goes on to the next when all before are Ready", pods: ["0:ready", "1:ready"], want: "create 2@new" },
-  { name: "fills a gap before anything else", pods: ["0:ready", "2:ready@old"], want: "create 1@new" },
-  { name: "waits for a terminating pod to go", pods: ["0:ready", "1:terminating"], want: "" },
+  { name: "creates the next pod when all lower ones are Ready", pods: ["0:ready", "1:ready"], want: "create 2@new" },
+  { name: "creates a missing pod before updating", pods: ["0:ready", "2:ready@old"], want: "create 1@new" },
+  { name: "waits for a terminating pod", pods: ["0:ready", "1:terminating"], want: "" },
   { name: "deletes a failed pod and waits", pods: ["0:failed", "1:failed"], want: "delete 0 (finished)" },
-  { name: "deletes a succeeded pod just so", pods: ["0:succeeded"], want: "delete 0 (finished)" },
-  { name: "has nothing to do when all is well", pods: ["0:ready", "1:ready", "2:ready"], want: "" },
-  { name: "does not look at order of the pods given", pods: ["2:ready", "0:ready", "1:ready"], want: "" },
+  { name: "deletes a succeeded pod", pods: ["0:succeeded"], want: "delete 0 (finished)" },
+  { name: "does nothing when all pods are Ready and updated", pods: ["0:ready", "1:ready", "2:ready"], want: "" },
+  { name: "ignores the order of the pod list", pods: ["2:ready", "0:ready", "1:ready"], want: "" },
 
   {
-    name: "scales in from the highest, one at a time",
+    name: "scales down from the highest ordinal, one pod at a time",
     spec: { replicas: 1 },
     pods: ["0:ready", "1:ready", "2:ready"],
     want: "delete 2 (scale-in)",
   },
   {
-    name: "waits for the one that goes",
+    name: "waits for a terminating pod during scale-down",
     spec: { replicas: 1 },
     pods: ["0:ready", "1:ready", "2:terminating"],
     want: "",
   },
   {
-    name: "does not scale in past a living pod that is not well",
+    name: "does not scale down while a remaining pod is unready",
     spec: { replicas: 1 },
     pods: ["0:unready", "1:ready", "2:ready"],
     want: "",
   },
   {
-    name: "lets a well condemned pod go though one below it is not well",
+    name: "deletes a healthy condemned pod above an unready one",
     spec: { replicas: 1 },
     pods: ["0:ready", "1:unready", "2:ready"],
     want: "delete 2 (scale-in)",
   },
   {
-    name: "lets the first unwell pod go when it is on turn",
+    name: "deletes a condemned pod that is the lowest unready one",
     spec: { replicas: 1 },
     pods: ["0:ready", "1:unready"],
     want: "delete 1 (scale-in)",
   },
   {
-    name: "blocks on an unwell pod that is not the first unwell",
+    name: "keeps an unready condemned pod above another unready one",
     spec: { replicas: 1 },
     pods: ["0:ready", "1:unready", "2:unready"],
     want: "",
   },
   { name: "scales to zero", spec: { replicas: 0 }, pods: ["0:ready"], want: "delete 0 (scale-in)" },
   {
-    name: "scaling in comes before updating",
+    name: "scales down before updating",
     spec: { replicas: 2 },
     pods: ["0:ready@old", "1:ready@old", "2:ready@old"],
     want: "delete 2 (scale-in)",
   },
 
-  { name: "makes all at once under Parallel", spec: parallel, want: "create 0@new, create 1@new, create 2@new" },
-  { name: "Parallel does not wait", spec: parallel, pods: ["0:unready", "1:terminating"], want: "create 2@new" },
+  { name: "creates all pods at once with Parallel", spec: parallel, want: "create 0@new, create 1@new, create 2@new" },
   {
-    name: "Parallel deletes all condemned at once",
+    name: "does not wait for unready pods with Parallel",
+    spec: parallel,
+    pods: ["0:unready", "1:terminating"],
+    want: "create 2@new",
+  },
+  {
+    name: "deletes all condemned pods at once with Parallel",
     spec: { ...parallel, replicas: 1 },
     pods: ["0:unready", "1:ready", "2:pending"],
     want: "delete 2 (scale-in), delete 1 (scale-in)",
   },
   {
-    name: "Parallel updates one at a time all the same",
+    name: "updates one pod at a time with Parallel",
     spec: parallel,
     pods: ["0:ready@old", "1:ready@old", "2:ready@old"],
     want: "delete 2 (update)",
   },
   {
-    name: "Parallel waits with the next update for the last",
+    name: "waits for the last updated pod with Parallel",
     spec: parallel,
     pods: ["0:ready@old", "1:ready@old", "2:unready"],
     want: "",
   },
   {
-    name: "Parallel updates past unwell lower pods",
+    name: "updates despite unready lower pods with Parallel",
     spec: parallel,
     pods: ["0:unready@old", "1:ready@old", "2:ready"],
     want: "delete 1 (update)",
   },
   {
-    name: "Parallel replaces a finished pod and still updates",
+    name: "replaces a failed pod during an update with Parallel",
     spec: parallel,
     pods: ["0:failed", "1:ready", "2:ready@old"],
     want: "delete 0 (finished) | delete 2 (update)",
@@ -172,9 +177,13 @@ const CASES: readonly Case[] = [
     pods: ["0:ready@old", "1:ready@old", "2:ready@old"],
     want: "delete 2 (update)",
   },
-  { name: "goes down as pods are updated", pods: ["0:ready@old", "1:ready@old", "2:ready"], want: "delete 1 (update)" },
   {
-    name: "the trap: a broken pod of any revision holds the update up",
+    name: "updates pods in descending order",
+    pods: ["0:ready@old", "1:ready@old", "2:ready"],
+    want: "delete 1 (update)",
+  },
+  {
+    name: "blocks the update on an unready pod of any revision",
     pods: ["0:ready@old", "1:ready@old", "2:pending@old"],
     want: "",
   },
@@ -197,19 +206,19 @@ const CASES: readonly Case[] = [
     want: "",
   },
   {
-    name: "a partition beyond the replicas updates none",
+    name: "updates nothing if the partition exceeds replicas",
     spec: partition(99),
     pods: ["0:ready@old", "1:ready@old", "2:ready@old"],
     want: "",
   },
   {
-    name: "OnDelete updates none",
+    name: "updates nothing with OnDelete",
     spec: { updateStrategy: { type: "OnDelete" } },
     pods: ["0:ready@old", "1:ready@old", "2:ready@old"],
     want: "",
   },
   {
-    name: "OnDelete makes new pods at the new revision",
+    name: "creates pods at the new revision with OnDelete",
     spec: { updateStrategy: { type: "OnDelete" } },
     pods: ["0:ready@old", "2:ready@old"],
     want: "create 1@new",
@@ -221,7 +230,7 @@ const CASES: readonly Case[] = [
     want: "delete 2 (update)",
   },
   {
-    name: "without a rollingUpdate, as many as were current are made at the current revision",
+    name: "uses currentReplicas as the partition without rollingUpdate",
     spec: { updateStrategy: { type: "RollingUpdate" } },
     currentReplicas: 1,
     want: "create 0@old",
@@ -229,25 +238,25 @@ const CASES: readonly Case[] = [
 
   { name: "starts at ordinals.start", spec: { ordinals: { start: 5 } }, want: "create 5@new" },
   {
-    name: "moves over when the start moves: new ones first",
+    name: "creates new ordinals first when ordinals.start changes",
     spec: { replicas: 2, ordinals: { start: 6 } },
     pods: ["5:ready", "6:ready"],
     want: "create 7@new",
   },
   {
-    name: "then drops what is out of range",
+    name: "deletes pods below ordinals.start",
     spec: { replicas: 2, ordinals: { start: 6 } },
     pods: ["5:ready", "6:ready", "7:ready"],
     want: "delete 5 (scale-in)",
   },
   {
-    name: "the partition counts indexes",
+    name: "counts the partition from ordinals.start",
     spec: { ordinals: { start: 10 }, ...partition(1) },
     pods: ["10:ready@old", "11:ready@old", "12:ready"],
     want: "delete 11 (update)",
   },
   {
-    name: "and stops there",
+    name: "stops at the partition offset by ordinals.start",
     spec: { ordinals: { start: 10 }, ...partition(1) },
     pods: ["10:ready@old", "11:ready", "12:ready"],
     want: "",
@@ -261,14 +270,14 @@ const CASES: readonly Case[] = [
     want: "",
   },
   {
-    name: "and goes on then",
+    name: "creates the next pod after minReadySeconds",
     spec: { minReadySeconds: 60 },
     pods: ["0:ready"],
     now: Date.parse(READY_SINCE) + 60_000,
     want: "create 1@new",
   },
   {
-    name: "minReadySeconds holds scale-in as well",
+    name: "waits for minReadySeconds before scaling down",
     spec: { replicas: 1, minReadySeconds: 60 },
     pods: ["0:ready", "1:ready"],
     now: Date.parse(READY_SINCE),
@@ -276,10 +285,10 @@ const CASES: readonly Case[] = [
   },
 ];
 
-describe("statefulset: plan", () => {
+describe("StatefulSet planning", () => {
   it.each(CASES)("$name", (c) => expect(words(run(c))).toBe(c.want));
 
-  it("does nothing but report while the set is being deleted", () => {
+  it("only updates the status of a terminating set", () => {
     const set = statefulSet();
     set.metadata.deletionTimestamp = READY_SINCE;
     const p = plan({
@@ -294,7 +303,7 @@ describe("statefulset: plan", () => {
     expect(p).toMatchObject({ phases: [], status: { replicas: 1, readyReplicas: 1 } });
   });
 
-  it("corrects labels of a pod that is well, and of any under Parallel", () => {
+  it("repairs the identity labels of Ready pods, and of unready ones only with Parallel", () => {
     const stripped = (spec: object, state: string): string => {
       const set = statefulSet({ replicas: 1, ...spec });
       const pod = podOf(set, `0:${state}`);
@@ -308,12 +317,12 @@ describe("statefulset: plan", () => {
     expect(stripped(parallel, "unready")).toBe("correct 0");
   });
 
-  it("keeps empty entries of a parallel phase, which count in the batches", () => {
+  it("keeps no-op entries in a parallel phase, because they count towards slow-start batches", () => {
     expect(run({ spec: parallel, pods: ["0:ready"] }).phases[0].work.map((steps) => steps.length)).toEqual([0, 1, 1]);
   });
 });
 
-describe("statefulset: plan, claims", () => {
+describe("StatefulSet claim planning", () => {
   const spec = { replicas: 1, volumeClaimTemplates: [claimTemplate()] };
   const claim = (name: string, owners: object[] = []): PersistentVolumeClaim =>
     ({ metadata: { name, ownerReferences: owners }, spec: {} }) as unknown as PersistentVolumeClaim;
@@ -332,29 +341,42 @@ describe("statefulset: plan, claims", () => {
   const planned = (more: Partial<StatefulSet["spec"]>, pods: string[], owners: object[]): string =>
     words(run({ spec: { ...spec, ...more }, pods }, { claim: (name) => claim(name, owners) }));
 
-  it("makes claims a pending pod lacks", () => {
+  it("creates missing claims only for a Pending pod", () => {
     expect(words(run({ spec, pods: ["0:pending"] }))).toBe("claims 0");
     expect(planned({}, ["0:pending"], [])).toBe("");
     expect(words(run({ spec, pods: ["0:ready"] }))).toBe("");
   });
 
   it.each([
-    ["Retain/Retain, none", policy("Retain", "Retain"), [], ""],
-    ["Retain/Retain, owned by the set", policy("Retain", "Retain"), [bySet], "correct 0"],
-    ["Delete/Retain, none", policy("Delete", "Retain"), [], "correct 0"],
-    ["Delete/Retain, owned", policy("Delete", "Retain"), [bySet], ""],
-    ["Delete/Delete, owned", policy("Delete", "Delete"), [bySet], ""],
-    ["Retain/Delete, owned by the set", policy("Retain", "Delete"), [bySet], "correct 0"],
-    ["Retain/Delete, none", policy("Retain", "Delete"), [], ""],
-    ["an owner that is not the controller", policy("Delete", "Retain"), [{ ...bySet, controller: false }], "correct 0"],
-    ["a namesake's", policy("Delete", "Retain"), [ref("StatefulSet", "web", "gone")], ""],
-    ["another controller's", policy("Delete", "Retain"), [ref("Other", "x", "x")], ""],
-    ["another controller's and ours", policy("Delete", "Retain"), [ref("Other", "x", "x"), bySet], "correct 0"],
-  ] as const)("owners of a living pod's claims: %s", (_, p, owners, want) =>
-    expect(planned(p, ["0:ready"], [...owners])).toBe(want),
-  );
+    ["leaves an unowned claim with Retain/Retain", policy("Retain", "Retain"), [], ""],
+    ["removes the set as owner with Retain/Retain", policy("Retain", "Retain"), [bySet], "correct 0"],
+    ["adds the set as owner with whenDeleted Delete", policy("Delete", "Retain"), [], "correct 0"],
+    ["keeps the set as owner with whenDeleted Delete", policy("Delete", "Retain"), [bySet], ""],
+    ["keeps the set as owner with Delete/Delete", policy("Delete", "Delete"), [bySet], ""],
+    ["removes the set as owner with only whenScaled Delete", policy("Retain", "Delete"), [bySet], "correct 0"],
+    ["leaves an unowned claim with only whenScaled Delete", policy("Retain", "Delete"), [], ""],
+    [
+      "repairs an owner reference without the controller flag",
+      policy("Delete", "Retain"),
+      [{ ...bySet, controller: false }],
+      "correct 0",
+    ],
+    [
+      "ignores a claim of an earlier set with the same name",
+      policy("Delete", "Retain"),
+      [ref("StatefulSet", "web", "gone")],
+      "",
+    ],
+    ["ignores a claim of another controller", policy("Delete", "Retain"), [ref("Other", "x", "x")], ""],
+    [
+      "releases a claim that also has another controller",
+      policy("Delete", "Retain"),
+      [ref("Other", "x", "x"), bySet],
+      "correct 0",
+    ],
+  ] as const)("%s", (_, p, owners, want) => expect(planned(p, ["0:ready"], [...owners])).toBe(want));
 
-  it("gives a condemned pod's claims to the pod before it goes", () => {
+  it("makes a condemned pod the owner of its claims before deleting it, with whenScaled Delete", () => {
     expect(planned({ replicas: 0, ...policy("Delete", "Delete") }, ["0:ready"], [bySet])).toBe(
       "retain 0 | delete 0 (scale-in)",
     );
@@ -367,7 +389,7 @@ describe("statefulset: plan, claims", () => {
     expect(planned({ replicas: 0, ...policy("Delete", "Retain") }, ["0:ready"], [bySet])).toBe("delete 0 (scale-in)");
   });
 
-  it("makes no pod upon a claim that goes with the ordinal's last pod", () => {
+  it("does not create a pod while its claim is owned by the previous pod, with whenScaled Delete", () => {
     expect(planned(policy("Retain", "Delete"), [], [ref("Pod", "web-0", "earlier")])).toBe("");
     expect(planned(policy("Retain", "Retain"), [], [ref("Pod", "web-0", "earlier")])).toBe("create 0@new");
   });

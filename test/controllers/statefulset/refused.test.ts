@@ -1,4 +1,4 @@
-/** A set whose pods name their node, in a whole cluster: the node may refuse them. */
+/** A StatefulSet whose pods set nodeName, in a full cluster, so that the kubelet can reject them. */
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Cluster, type KubeObject, manualClock, startCluster } from "../../../cluster/index.js";
 
@@ -29,8 +29,8 @@ const set = {
   },
 };
 
-describe("statefulset: a pod that its node refuses", () => {
-  it("is replaced, once a second, until the node takes it", async () => {
+describe("a StatefulSet pod rejected by the kubelet", () => {
+  it("is recreated once a second until it is admitted", async () => {
     const pods = resource("", "pods");
     await pods.create("default", { metadata: { name: "first" }, spec } as unknown as KubeObject);
     await cluster.settle();

@@ -28,8 +28,8 @@ const created = (cluster: FakeCluster, resource: string): string[] =>
 const deleted = (cluster: FakeCluster): string[] =>
   cluster.calls.filter((c) => c.verb === "delete" && c.resource === "pods").map((c) => c.name);
 
-describe("statefulset: life", () => {
-  it("creates claims and pods in order and reports it", async () => {
+describe("StatefulSet lifecycle", () => {
+  it("creates claims and pods in ordinal order, and reports them in the status and Events", async () => {
     const cluster = await started({ volumeClaimTemplates: [claimTemplate("data", { tier: "db" })] });
     const order = cluster.calls.filter((c) => c.verb === "create" && c.resource !== "events").map((c) => c.name);
     expect(order.slice(1)).toEqual(["data-web-0", "web-0", "data-web-1", "web-1", "data-web-2", "web-2"]);
@@ -83,7 +83,7 @@ describe("statefulset: life", () => {
     });
   });
 
-  it("keeps one pod until it is Ready, and lies about nothing meanwhile", async () => {
+  it("creates no second pod and reports none as ready until the first is Ready", async () => {
     const cluster = new FakeCluster();
     cluster.start(statefulSetController);
     cluster.add("statefulsets", statefulSet());
@@ -102,14 +102,14 @@ describe("statefulset: life", () => {
     });
   });
 
-  it("puts a status that someone wrote right again", async () => {
+  it("corrects a status that a client has overwritten", async () => {
     const cluster = await started();
     cluster.apply("statefulsets", "web", (set) => Object.assign(set.status, { readyReplicas: 9, replicas: 9 }));
     await cluster.settle();
     expect(status(cluster)).toMatchObject({ replicas: 3, readyReplicas: 3 });
   });
 
-  it("scales in from the top, keeps the claims, takes them again", async () => {
+  it("scales down from the highest ordinal, and reuses the retained claims on scale-up", async () => {
     const cluster = await started({ volumeClaimTemplates: [claimTemplate()] });
     const claim = cluster.get("persistentvolumeclaims", "data-web-2");
     cluster.patch("statefulsets", "web", { spec: { replicas: 1 } });
@@ -134,7 +134,7 @@ describe("statefulset: life", () => {
     expect(status(cluster)).toMatchObject({ replicas: 2, readyReplicas: 2 });
   });
 
-  it("makes all under Parallel, ready or not", async () => {
+  it("creates all pods without waiting for readiness with Parallel", async () => {
     const cluster = new FakeCluster();
     cluster.start(statefulSetController);
     cluster.add("statefulsets", statefulSet({ replicas: 5, podManagementPolicy: "Parallel" }));
@@ -143,7 +143,7 @@ describe("statefulset: life", () => {
     expect(status(cluster)).toMatchObject({ replicas: 5, availableReplicas: 0 });
   });
 
-  it("waits out minReadySeconds by the clock alone", async () => {
+  it("creates the next pod when minReadySeconds has elapsed", async () => {
     const cluster = await started({ replicas: 2, minReadySeconds: 30 });
     expect(cluster.names("pods")).toEqual(["web-0"]);
     expect(status(cluster)).toMatchObject({ readyReplicas: 1, availableReplicas: 0 });
@@ -156,8 +156,8 @@ describe("statefulset: life", () => {
   });
 });
 
-describe("statefulset: updates", () => {
-  it("rolls from the top and makes the update revision current", async () => {
+describe("StatefulSet updates", () => {
+  it("updates from the highest ordinal down, and then sets currentRevision to updateRevision", async () => {
     const cluster = await started();
     image(cluster, "nginx:2");
     await cluster.run();
@@ -170,7 +170,7 @@ describe("statefulset: updates", () => {
     ]);
   });
 
-  it("reuses a revision on the way back under a higher number", async () => {
+  it("reuses and renumbers a revision on rollback", async () => {
     const cluster = await started({ replicas: 1 });
     const first = status(cluster)?.updateRevision;
     image(cluster, "nginx:2");
@@ -184,7 +184,7 @@ describe("statefulset: updates", () => {
     ]);
   });
 
-  it("makes no revision of anything but the template", async () => {
+  it("creates no revision for changes outside the template", async () => {
     const cluster = await started();
     cluster.patch("statefulsets", "web", { metadata: { annotations: { a: "b" } } });
     cluster.patch("statefulsets", "web", { spec: { minReadySeconds: 1 } });
@@ -192,7 +192,7 @@ describe("statefulset: updates", () => {
     expect(revisions(cluster)).toHaveLength(1);
   });
 
-  it("brings a pod below the partition back at the old revision", async () => {
+  it("recreates a pod below the partition at the old revision", async () => {
     const cluster = await started({ updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 2 } } });
     image(cluster, "nginx:2");
     await cluster.run();
@@ -203,7 +203,7 @@ describe("statefulset: updates", () => {
     expect(images(cluster)).toEqual(["nginx:1", "nginx:1", "nginx:2"]);
   });
 
-  it("stays in the trap until the broken pod is deleted by hand", async () => {
+  it("stays stuck after a rollback until the broken pod is deleted manually", async () => {
     const cluster = await started({ replicas: 2 });
     image(cluster, "nginx:broken");
     await cluster.run(["web-1"]);
@@ -216,7 +216,7 @@ describe("statefulset: updates", () => {
     expect(images(cluster)).toEqual(["nginx:1", "nginx:1"]);
   });
 
-  it("keeps no more history than asked for, besides what is in use", async () => {
+  it("keeps revisionHistoryLimit revisions besides those in use", async () => {
     const cluster = await started({ replicas: 1, revisionHistoryLimit: 1 });
     for (const v of [2, 3, 4]) {
       image(cluster, `nginx:${v}`);
@@ -228,7 +228,7 @@ describe("statefulset: updates", () => {
     expect(revisions(cluster).map((r) => r[1])).toEqual(["nginx:4"]);
   });
 
-  it("counts a collision of revision names and takes the next", async () => {
+  it("increments collisionCount and picks another revision name on a collision", async () => {
     const probe = await started({ replicas: 0 });
     const name = probe.names("controllerrevisions")[0];
     const cluster = new FakeCluster();
@@ -250,8 +250,8 @@ describe("statefulset: updates", () => {
   });
 });
 
-describe("statefulset: owners", () => {
-  it("takes orphans and their revisions in again", async () => {
+describe("StatefulSet ownership", () => {
+  it("adopts orphaned pods and revisions when it is recreated", async () => {
     const cluster = await started({ replicas: 2 });
     const revision = status(cluster)?.updateRevision;
     const uid = cluster.get("pods", "web-0")?.metadata.uid;
@@ -290,7 +290,7 @@ describe("statefulset: owners", () => {
     ]);
   });
 
-  it("says nothing about a name that a stranger holds, but tries again", async () => {
+  it("retries without an Event while an unrelated pod has the name", async () => {
     const cluster = new FakeCluster();
     cluster.add("pods", { metadata: { name: "web-0", labels: { app: "other" } }, spec: { containers: [] } });
     cluster.start(statefulSetController);
@@ -304,7 +304,7 @@ describe("statefulset: owners", () => {
     expect(status(cluster)).toMatchObject({ readyReplicas: 1 });
   });
 
-  it("hands claims over by policy, and back", async () => {
+  it("updates the claims' owner references to match the retention policy", async () => {
     const policy = { whenDeleted: "Delete", whenScaled: "Delete" };
     const cluster = await started({
       replicas: 2,
@@ -319,7 +319,7 @@ describe("statefulset: owners", () => {
     cluster.patch("statefulsets", "web", { spec: { replicas: 1 } });
     await cluster.settle();
     expect([owners("data-web-0"), owners("data-web-1")]).toEqual([["StatefulSet web true"], ["Pod web-1 true"]]);
-    // The pod is wanted again before its claim has gone with it: the new one waits for a new claim.
+    // Scaled up again before the claim is garbage-collected: the new pod waits for a new claim.
     cluster.patch("statefulsets", "web", { spec: { replicas: 2 } });
     await cluster.run();
     expect(cluster.names("pods")).toEqual(["web-0"]);
@@ -335,7 +335,7 @@ describe("statefulset: owners", () => {
   });
 });
 
-describe("statefulset: failures", () => {
+describe("StatefulSet error handling", () => {
   const quota = (message: string): ApiError =>
     new ApiError({
       kind: "Status",
@@ -347,14 +347,14 @@ describe("statefulset: failures", () => {
       message,
     });
 
-  it("tells the whole error of a pod that cannot be made, and retries", async () => {
+  it("emits FailedCreate with the error when creating a pod fails, and retries", async () => {
     const cluster = new FakeCluster();
     cluster.fail = (call) =>
       call.resource === "pods" && call.verb === "create" ? quota("exceeded quota: q") : undefined;
     cluster.start(statefulSetController);
     cluster.add("statefulsets", statefulSet({ replicas: 1 }));
     await cluster.settle();
-    // the write of the status wakes the set before its back-off is over
+    // the status update requeues the set before its backoff expires
     expect(cluster.events("web")[0]).toMatch(
       /^Warning FailedCreate Create Pod web-0 in StatefulSet web failed error: exceeded quota: q/,
     );
@@ -365,7 +365,7 @@ describe("statefulset: failures", () => {
     expect(status(cluster)).toMatchObject({ readyReplicas: 1 });
   });
 
-  it("tells which claim cannot be made", async () => {
+  it("emits FailedCreate and creates no pod when creating its claim fails", async () => {
     const cluster = new FakeCluster();
     cluster.fail = (call) => (call.resource === "persistentvolumeclaims" ? quota("no") : undefined);
     cluster.start(statefulSetController);
@@ -388,7 +388,7 @@ describe("statefulset: failures", () => {
     expect(new Set(created(cluster, "pods"))).toEqual(new Set(["web-0", "web-1", "web-2"]));
   });
 
-  it("survives a restart at any point: another controller takes over from what is there", async () => {
+  it("converges when the controller restarts after any write", async () => {
     for (let stopAfter = 1; stopAfter < 16; stopAfter++) {
       const cluster = new FakeCluster();
       let count = 0;
@@ -406,7 +406,7 @@ describe("statefulset: failures", () => {
   });
 });
 
-describe("statefulset: size", () => {
+describe("a large StatefulSet", () => {
   it("brings 1,000 pods up in parallel with few reconciles", async () => {
     const cluster = new FakeCluster();
     cluster.start(statefulSetController);
@@ -421,8 +421,8 @@ describe("statefulset: size", () => {
   });
 });
 
-describe("statefulset: a pod that goes before its deletion", () => {
-  it("is a deletion that failed, as upstream's, and tried again", async () => {
+describe("StatefulSet pod deletion", () => {
+  it("reports NotFound as FailedDelete, as upstream does, and retries", async () => {
     const cluster = await started({ replicas: 2 });
     let once = true;
     cluster.fail = (call) => {

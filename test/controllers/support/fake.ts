@@ -110,8 +110,8 @@ function freeze<T>(value: T): T {
 }
 
 /**
- * JSON merge with the strategic rules controllers lean on: ownerReferences merge by uid, items go out of primitive
- * lists.
+ * A JSON merge with the strategic merge rules that controllers need: ownerReferences merge by UID, and items can be
+ * deleted from primitive lists.
  */
 function merge(target: Record<string, unknown>, patch: Record<string, unknown>): void {
   const lists = "$deleteFromPrimitiveList/";
@@ -175,7 +175,7 @@ export class FakeCluster {
     for (const controller of controllers) controller.start(this.context);
   }
 
-  /** Until nothing is queued or running. */
+  /** Waits until nothing is queued or running. */
   settle(): Promise<void> {
     return this.activity.idle();
   }
@@ -195,7 +195,7 @@ export class FakeCluster {
       .map((e) => `${e.type} ${e.reason} ${e.message}${e.count > 1 ? ` x${e.count}` : ""}`);
   }
 
-  /** A write past the client, as a user's. Bumps generation when the spec changed. */
+  /** A user's write, which bypasses the client. Increments the generation if the spec changed. */
   apply(resource: string, name: string, change: (object: KubeObject) => void): KubeObject {
     const before = this.mustGet(resource, "default", name);
     const object = clone(before);
@@ -211,7 +211,7 @@ export class FakeCluster {
   add(resource: string, object: KubeObject): KubeObject {
     return this.insert(resource, object.metadata.namespace ?? "default", object);
   }
-  /** Takes an object away for good, as the kubelet's last delete does. */
+  /** Removes an object, as the kubelet's final delete does. */
   remove(resource: string, name: string): void {
     this.table(resource).put(`default/${name}`, undefined);
   }
@@ -228,8 +228,8 @@ export class FakeCluster {
     });
   }
   /**
-   * Plays the kubelet until everything is at rest: pods turn Ready at once, terminating ones go. `except` (names, or a
-   * judgement) are left as they are.
+   * Plays the kubelet until the cluster settles: marks pods Ready and removes terminating ones. Skips the pods in
+   * `except` (names or a predicate).
    */
   async run(except: readonly string[] | ((pod: KubeObject) => boolean) = []): Promise<void> {
     const left =
@@ -311,7 +311,8 @@ export class FakeCluster {
   }
 
   private resource(resource: string): ResourceClient<KubeObject> {
-    // A view takes over status only, the main resource everything but status; generation moves with the spec.
+    // The subresource writes only the status, the main resource everything else. A spec change increments the
+    // generation.
     const replace = (namespace: string, name: string, next: KubeObject, subresource: string): KubeObject => {
       const current = this.mustGet(resource, namespace, name);
       const version = next.metadata.resourceVersion;

@@ -1,6 +1,4 @@
-/**
- * Controllers over the real pipeline: what a story writes passes admission, strategy and validation, as in a cluster.
- */
+/** Runs controllers on the real pipeline, so that writes pass admission, strategy and validation. */
 
 import { createControllerContext, silentLog } from "../../../client/component/context.js";
 import type { Controller } from "../../../client/component/types.js";
@@ -8,7 +6,7 @@ import { createClient, createInformers } from "../../../client/index.js";
 import { type World, world } from "../../server/pipeline/world.js";
 
 export interface Live extends World {
-  /** Until nothing is queued or running. */
+  /** Waits until nothing is queued or running. */
   settle(): Promise<void>;
   stop(): void;
 }

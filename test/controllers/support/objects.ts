@@ -1,4 +1,4 @@
-/** Objects as the API would hold them, defaults in. */
+/** Builders for objects with their API defaults applied. */
 import type { CronJob, Deployment, Job, Pod, ReplicaSet, StatefulSet } from "../../../client/api.js";
 
 const podSpec = (image: string): Pod["spec"] => ({ containers: [{ name: "nginx", image }] });
@@ -61,7 +61,7 @@ export function deployment(spec: Partial<Deployment["spec"]> = {}, name = "d"): 
   };
 }
 
-/** A job as the API server hands it to its controller: selector generated, defaults in. */
+/** A Job with its generated selector and defaults. */
 export function job(spec: Partial<Job["spec"]> = {}, name = "j"): Job {
   return {
     apiVersion: "batch/v1",

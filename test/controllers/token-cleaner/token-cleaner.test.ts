@@ -4,10 +4,10 @@ import { type Live, live } from "../support/live.js";
 
 const until = (expiration: string, type = "bootstrap.kubernetes.io/token") => ({ type, stringData: { expiration } });
 
-describe("bootstrap tokens that have expired", () => {
+describe("bootstrap token cleaner", () => {
   let w: Live;
   afterEach(() => w.stop());
-  it("are deleted, and others stay", async () => {
+  it("deletes only bootstrap tokens in kube-system with a past or invalid expiration", async () => {
     w = await live(tokenCleanerController);
     await w.create("kube-system:secrets/past", until("2026-01-02T03:04:05Z"));
     await w.create("kube-system:secrets/none", until("soon"));

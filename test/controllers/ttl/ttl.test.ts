@@ -16,7 +16,7 @@ describe("the TTL annotation of nodes", () => {
     [89, "15", "0"],
     [1000, "soon", "30"],
     [5000, undefined, "300"],
-  ])("with %i nodes, %s becomes %s", (count, current, expected) => {
+  ])("is recomputed for %i nodes from %s to %s", (count, current, expected) => {
     expect(nodeTtl(count, current)).toBe(expected);
   });
 
@@ -34,7 +34,7 @@ describe("the TTL annotation of nodes", () => {
     expect(world.store(NODES).get("", "n")?.metadata.annotations).toEqual({ other: "kept", [TTL_ANNOTATION]: "0" });
   });
 
-  it("costs no write for the nodes of a new cluster", async () => {
+  it("needs no extra write for the nodes of a new cluster", async () => {
     const world = new World();
     for (const node of defaultNodes(120)) await world.add(NODES, node);
     world.writes.length = 0;

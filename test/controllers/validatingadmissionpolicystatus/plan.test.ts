@@ -3,19 +3,19 @@ import { KindCatalogue } from "../../../api/kinds/catalogue.js";
 import { planStatus } from "../../../controllers/validatingadmissionpolicystatus/plan.js";
 import type { Fixture } from "../../support/fixture.js";
 
-describe("the status of validating admission policies", () => {
+describe("ValidatingAdmissionPolicy status", () => {
   it.each([
-    [1, undefined, { observedGeneration: 1, typeChecking: {} }],
-    [2, 1, { observedGeneration: 2, typeChecking: {} }],
-    [2, 2, undefined],
-    [1, 2, undefined],
-  ])("generation %d, observed %s", (generation, observedGeneration, status) => {
+    ["is set for a new policy", 1, undefined, { observedGeneration: 1, typeChecking: {} }],
+    ["is updated for a new generation", 2, 1, { observedGeneration: 2, typeChecking: {} }],
+    ["is kept for an observed generation", 2, 2, undefined],
+    ["is kept if observedGeneration is ahead", 1, 2, undefined],
+  ])("%s", (_title, generation, observedGeneration, status) => {
     expect(
       planStatus({ metadata: { generation }, status: { observedGeneration } } as Fixture, new KindCatalogue()),
     ).toEqual(status);
   });
 
-  it("says what does not fit the objects that a policy is about", () => {
+  it("has a type-checking warning for an undefined field", () => {
     const resourceRules = [
       { apiGroups: ["apps"], apiVersions: ["v1"], resources: ["deployments"], operations: ["CREATE"] },
     ];

@@ -13,41 +13,85 @@ function request(provisioner: string, accessModes: string[], spec: object, param
   return { claim: made, storageClass: storageClass("s", provisioner, { parameters }), name: "pvc-u", node: undefined };
 }
 
-describe("access modes of disks", () => {
-  it.each<[string, string[], object, object, string | undefined]>([
-    [EBS, ["ReadWriteOnce"], {}, {}, undefined],
-    [EBS, ["ReadWriteOncePod"], {}, {}, undefined],
-    [EBS, ["ReadWriteMany"], device, {}, undefined],
-    [EBS, ["ReadWriteOnce", "ReadWriteMany"], {}, {}, "Volume capabilities not supported"],
-    [EBS, ["ReadOnlyMany"], device, {}, "Volume capabilities not supported"],
-    [AZURE, ["ReadWriteMany"], {}, {}, "mountVolume is not supported for access mode: MULTI_NODE_MULTI_WRITER"],
+describe("CSI driver access modes", () => {
+  it.each<[string, string, string[], object, object, string | undefined]>([
+    ["accepts ReadWriteOnce on EBS", EBS, ["ReadWriteOnce"], {}, {}, undefined],
+    ["accepts ReadWriteOncePod on EBS", EBS, ["ReadWriteOncePod"], {}, {}, undefined],
+    ["accepts a ReadWriteMany block volume on EBS", EBS, ["ReadWriteMany"], device, {}, undefined],
     [
+      "rejects a ReadWriteMany filesystem on EBS",
+      EBS,
+      ["ReadWriteOnce", "ReadWriteMany"],
+      {},
+      {},
+      "Volume capabilities not supported",
+    ],
+    ["rejects ReadOnlyMany on EBS", EBS, ["ReadOnlyMany"], device, {}, "Volume capabilities not supported"],
+    [
+      "rejects a ReadWriteMany filesystem on Azure Disk",
+      AZURE,
+      ["ReadWriteMany"],
+      {},
+      {},
+      "mountVolume is not supported for access mode: MULTI_NODE_MULTI_WRITER",
+    ],
+    [
+      "rejects a ReadOnlyMany filesystem on Azure Disk",
       AZURE,
       ["ReadOnlyMany"],
       {},
       { maxShares: "2" },
       "mountVolume is not supported for access mode: MULTI_NODE_READER_ONLY",
     ],
-    [AZURE, ["ReadWriteMany"], device, {}, "access mode: MULTI_NODE_MULTI_WRITER is not supported for non-shared disk"],
-    [AZURE, ["ReadWriteMany"], device, { maxShares: "2" }, undefined],
-    [GCE, ["ReadOnlyMany"], {}, {}, "VolumeContentSource must be provided when AccessMode is set to read only"],
-    [GCE, ["ReadWriteMany"], device, {}, undefined],
-    ["csi.hetzner.cloud", ["ReadWriteOnce", "ReadWriteMany"], {}, {}, "capability at index 1 is not supported"],
     [
+      "rejects a shared Azure block volume without maxShares",
+      AZURE,
+      ["ReadWriteMany"],
+      device,
+      {},
+      "access mode: MULTI_NODE_MULTI_WRITER is not supported for non-shared disk",
+    ],
+    [
+      "accepts a shared Azure block volume with maxShares",
+      AZURE,
+      ["ReadWriteMany"],
+      device,
+      { maxShares: "2" },
+      undefined,
+    ],
+    [
+      "rejects ReadOnlyMany without a data source on GCE PD",
+      GCE,
+      ["ReadOnlyMany"],
+      {},
+      {},
+      "VolumeContentSource must be provided when AccessMode is set to read only",
+    ],
+    ["accepts a ReadWriteMany block volume on GCE PD", GCE, ["ReadWriteMany"], device, {}, undefined],
+    [
+      "rejects ReadWriteMany on Hetzner",
+      "csi.hetzner.cloud",
+      ["ReadWriteOnce", "ReadWriteMany"],
+      {},
+      {},
+      "capability at index 1 is not supported",
+    ],
+    [
+      "rejects ReadWriteMany on DigitalOcean",
       "dobs.csi.digitalocean.com",
       ["ReadWriteMany"],
       {},
       {},
       "volume capabilities cannot be satisified: unsupported access mode MULTI_NODE_MULTI_WRITER",
     ],
-    ["nfs.csi.k8s.io", ["ReadWriteMany"], {}, {}, undefined],
-  ])("%s, %j, %j, %j: %s", (name, modes, spec, parameters, refusal) => {
+    ["accepts ReadWriteMany on NFS", "nfs.csi.k8s.io", ["ReadWriteMany"], {}, {}, undefined],
+  ])("%s", (_title, name, modes, spec, parameters, refusal) => {
     const provision = (): unknown => modelOf(name)?.provision(request(name, modes, spec, parameters));
     if (refusal === undefined) expect(provision()).toHaveProperty("capacity");
     else expect(provision).toThrow(`rpc error: code = InvalidArgument desc = ${refusal}`);
   });
 
-  it("a copy for many readers is fine on Google's disks", () => {
+  it("accepts a ReadOnlyMany clone on GCE PD", () => {
     const copied = { ...request(GCE, ["ReadOnlyMany"], {}, {}), source: { volume: volume("v") } };
     expect(modelOf(GCE)?.provision(copied)).toHaveProperty("capacity");
   });

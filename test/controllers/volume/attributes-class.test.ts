@@ -8,7 +8,7 @@ import { type Live, live } from "../support/live.js";
 
 const FINALIZER = "kubernetes.io/vac-protection";
 
-describe("VolumeAttributesClasses in use", () => {
+describe("VolumeAttributesClass protection", () => {
   let cluster: Live;
   beforeEach(async () => {
     cluster = await live(attributesClassProtectionController);
@@ -20,7 +20,7 @@ describe("VolumeAttributesClasses in use", () => {
   });
   const gold = { driverName: "d.example.com", parameters: { iops: "1" } };
 
-  it("have a finalizer from the start and go at once where nothing names them", async () => {
+  it("adds a finalizer on creation, and removes it when an unused class is deleted", async () => {
     const made = await cluster.create("volumeattributesclasses/gold", gold);
     expect(made.metadata.finalizers).toEqual([FINALIZER]);
     await cluster.remove("volumeattributesclasses/gold");
@@ -28,7 +28,7 @@ describe("VolumeAttributesClasses in use", () => {
     expect(cluster.has("volumeattributesclasses/gold")).toBe(false);
   });
 
-  it("wait for the last claim", async () => {
+  it("keeps a terminating class until its last PVC is deleted", async () => {
     await cluster.create("volumeattributesclasses/gold", gold);
     const { metadata } = await cluster.create("persistentvolumeclaims/c", claim("gold"));
     await cluster.remove("volumeattributesclasses/gold");
@@ -43,14 +43,14 @@ describe("VolumeAttributesClasses in use", () => {
     expect(cluster.has("volumeattributesclasses/gold")).toBe(false);
   });
 
-  it("get the finalizer back", async () => {
+  it("restores a removed finalizer", async () => {
     await cluster.create("volumeattributesclasses/gold", gold);
     await cluster.patch("volumeattributesclasses/gold", { metadata: { finalizers: null } });
     await cluster.settle();
     expect(cluster.get("volumeattributesclasses/gold").metadata.finalizers).toEqual([FINALIZER]);
   });
 
-  it("are those a claim has, had or shall have", () => {
+  it("treats a PVC's requested, current and target classes as in use", () => {
     const status = {
       currentVolumeAttributesClassName: "a",
       modifyVolumeStatus: { status: "Pending", targetVolumeAttributesClassName: "b" },

@@ -83,7 +83,7 @@ describe("the Recycle policy", () => {
   });
 });
 
-describe("a claim that cannot be provisioned stays Pending, and gets an Event", () => {
+describe("a claim that cannot be provisioned in-tree", () => {
   const onNode = (name: string, spec: object = {}) => annotated(claim("c", "1Gi", spec), { [SELECTED_NODE]: name });
   it.each([
     [
@@ -111,7 +111,7 @@ describe("a claim that cannot be provisioned stays Pending, and gets an Event", 
       claim("c", "1Gi", { volumeMode: "Block" }),
       'Failed to provision volume with StorageClass "manual": kubernetes.io/host-path does not support block volume provisioning',
     ],
-  ])("%s", async (_, classFields, object, message) => {
+  ])("stays Pending with a ProvisioningFailed Event for %s", async (_, classFields, object, message) => {
     await add("storageclasses", { ...storageClass("manual"), ...classFields });
     await add("persistentvolumeclaims", object);
     expect(cluster.events("c")).toEqual([`ProvisioningFailed: ${message}`]);
@@ -119,7 +119,7 @@ describe("a claim that cannot be provisioned stays Pending, and gets an Event", 
     expect(await readdir(dir)).toEqual([]);
   });
 
-  it("and goes back to the scheduler if it had a node", async () => {
+  it("loses its selected-node annotation, so that the pod is rescheduled", async () => {
     await add("nodes", node("n"));
     await add("storageclasses", storageClass("manual", undefined, { volumeBindingMode: "WaitForFirstConsumer" }));
     await add("persistentvolumeclaims", onNode("n", { volumeMode: "Block" }));

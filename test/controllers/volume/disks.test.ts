@@ -32,7 +32,7 @@ async function retainDisk(at: VolumeScenario, provisioner: string): Promise<{ na
   return { name, spec: { ...spec, claimRef: undefined } };
 }
 
-it("the handles of provisioned disks are those that the releases gave them", () => {
+it("provisions disks with the same volume handles as earlier releases", () => {
   expect(provisionedHandle(EBS, "pvc-67c781a4-76db-4673-bd0f-f12f176b45db")).toBe("vol-070f9514cc415b3ee");
 });
 
@@ -65,7 +65,7 @@ describe("a retained disk", () => {
     "rancher.io/local-path",
     "k8s.io/minikube-hostpath",
     "kubernetes.io/host-path",
-  ])("of %s is imported by a volume with another name, and stays in its folder", async (provisioner) => {
+  ])("keeps its data when a PV with another name imports it (%s)", async (provisioner) => {
     const at = await VolumeScenario.start();
     const { name, spec } = await retainDisk(at, provisioner);
     await at.apply(...staticPair("new", spec), podOf("new"));
@@ -109,8 +109,8 @@ describe("a retained disk", () => {
   });
 });
 
-describe("volumes that were made by hand", () => {
-  it("share a disk in a fork and after a restore, but not across clusters", async () => {
+describe("a statically provisioned PV", () => {
+  it("finds its disk in a fork and after a restore, isolated from the other cluster", async () => {
     const at = await VolumeScenario.start();
     await at.apply(...staticPair("a", ebs("vol-1")), podOf("a"));
     await at.sh("a", "echo first > /data/file");
@@ -128,7 +128,7 @@ describe("volumes that were made by hand", () => {
     expect(await at.sh("d", "cat /data/file")).toBe("first");
   });
 
-  it("share an NFS export, however it is named", async () => {
+  it("shares files with other volumes for the same NFS export", async () => {
     const at = await VolumeScenario.start();
     const volumeAttributes = { server: "files.example", share: "/srv" };
     await at.apply(...staticPair("a", nfs("/srv")), podOf("a"));
@@ -154,7 +154,7 @@ describe("volumes that were made by hand", () => {
     expect(await read("inline")).toBe("outer");
   });
 
-  it("keep the separate folders that an earlier release gave them", async () => {
+  it("keeps the separate folder that an earlier release gave it", async () => {
     const state = temporaryState();
     const before = await VolumeScenario.start({ state });
     await before.apply(...staticPair("a", nfs("/srv")), ...staticPair("b", nfs("/srv")));
@@ -169,7 +169,7 @@ describe("volumes that were made by hand", () => {
     expect([await at.sh("b", "cat /data/file"), await at.sh("c", "cat /data/file")]).toEqual(["b", "a"]);
   });
 
-  it("stay inside the volumes folder, whatever their handle or path says", async () => {
+  it("stays inside the volumes folder, whatever its handle or path", async () => {
     const state = temporaryState();
     const at = await VolumeScenario.start({ state });
     await at.apply(...staticPair("root", nfs("/")), podOf("root"));
@@ -186,7 +186,7 @@ describe("volumes that were made by hand", () => {
     expect(folders.sort()).toEqual(["root", "v0", "v1", "v3"]);
   });
 
-  it("attach a shared disk to one node at a time", async () => {
+  it("cannot attach a disk that another PV has attached to another node", async () => {
     const at = await VolumeScenario.start();
     await at.apply(...staticPair("a", ebs("vol-1")), podOf("a", { nodeName: "node-0" }));
     await at.sh("a", "echo moved > /data/file");

@@ -10,7 +10,7 @@ import { createDirectories } from "../../../controllers/volume/provisioner/direc
 import { type Live, live } from "../support/live.js";
 import { volume } from "./support.js";
 
-describe("one interface for all a driver does", () => {
+describe("a VolumeDriver", () => {
   let cluster: Live;
   const calls: string[] = [];
   let refuses = false;
@@ -44,7 +44,7 @@ describe("one interface for all a driver does", () => {
     await cluster.settle();
   };
 
-  it("a driver that somebody brings along makes, grows and deletes the volumes of its class", async () => {
+  it("provisions, expands and deletes the volumes of its StorageClass", async () => {
     await make();
     const claim = cluster.get("persistentvolumeclaims/c");
     expect(claim.status).toMatchObject({ phase: "Bound", capacity: { storage: "2Gi" } });
@@ -58,7 +58,7 @@ describe("one interface for all a driver does", () => {
     expect(cluster.has(`persistentvolumes/${gone}`)).toBe(false);
   });
 
-  it("what it refuses is told on the claim, and tried again", async () => {
+  it("is retried after a provisioning error, while the claim stays Pending", async () => {
     refuses = true;
     await make();
     expect(cluster.get("persistentvolumeclaims/c").status).toEqual({ phase: "Pending" });
@@ -68,7 +68,7 @@ describe("one interface for all a driver does", () => {
     expect(cluster.get("persistentvolumeclaims/c").status.phase).toBe("Bound");
   });
 
-  it("EBS refuses an unknown volume type, for new and existing volumes", async () => {
+  it("rejects an unknown volume type on simulated EBS, for new and existing volumes", async () => {
     const dir = await mkdtemp(join(tmpdir(), "mockube-drivers-"));
     onTestFinished(() => rm(dir, { recursive: true }));
     const ebs = createSimulatedDrivers(createDirectories(dir))("ebs.csi.aws.com");
@@ -85,7 +85,7 @@ describe("one interface for all a driver does", () => {
     await expect(ebs?.provision(request)).rejects.toThrow("Unsupported volume type 'gp9'");
   });
 
-  it("those that are played keep a directory for each volume; only what is made on a device is attached", async () => {
+  it("keeps a directory per volume when simulated, and attaches only block storage", async () => {
     const dir = await mkdtemp(join(tmpdir(), "mockube-drivers-"));
     const drivers = createSimulatedDrivers(createDirectories(dir));
     const disk = drivers("ebs.csi.aws.com");

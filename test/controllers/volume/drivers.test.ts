@@ -21,7 +21,7 @@ describe("a provisioner", () => {
     ["the driver's own label", EBS, allowing("topology.ebs.csi.aws.com/zone", "local-c"), ["local-c"]],
     ["a zone without nodes", "pd.csi.storage.gke.io", allowing("topology.gke.io/zone", "far-a"), ["far-a"]],
     ["in-tree zones", "kubernetes.io/aws-ebs", { parameters: { zones: "local-a, local-b" } }, ["local-a", "local-b"]],
-  ])("with immediate binding honours %s", async (_, provisioner, more, zones) => {
+  ])("honours %s with immediate binding", async (_, provisioner, more, zones) => {
     const at = await VolumeScenario.start();
     await at.apply(classOf("s", provisioner, more), ...[0, 1, 2, 3].map((i) => claimOf(`data-${i}`, "s")));
     const used = (await at.cluster.list("pv")).map(
@@ -81,7 +81,7 @@ describe("a provisioner", () => {
   });
 });
 
-it("each step waits for the Secret that the StorageClass names for it", async () => {
+it("provisioning, attaching, mounting and expanding each wait for the Secret named in the StorageClass", async () => {
   const at = await VolumeScenario.start();
   const parameters = {
     ...secret("provisioner-", `${token("pvc.name")}-create`, token("pvc.namespace")),
@@ -140,7 +140,7 @@ describe("the kubelet", () => {
     expect(await at.sh("a", "cat /data/file")).toBe("prepared");
   });
 
-  it("gives a ReadWriteOncePod claim to one pod at a time, even past the scheduler", async () => {
+  it("mounts a ReadWriteOncePod claim for one pod at a time, even if the scheduler is bypassed", async () => {
     const at = await VolumeScenario.start();
     const names = ["a", "b"];
     await at.apply(
@@ -198,8 +198,8 @@ describe.each([
   });
 });
 
-describe("a fault for a claim", () => {
-  it("makes attaching fail, and nothing else", async () => {
+describe("a fault injected for a claim", () => {
+  it("fails only the attachment of that claim's volume", async () => {
     const at = await VolumeScenario.start();
     const fault = at.cluster.fault({ claim: "a", operation: "attach", message: "the disk is busy" });
     await at.apply(claimOf("a", "gp2"), podOf("a"), claimOf("b", "gp2"), podOf("b"));
@@ -229,7 +229,7 @@ describe("a fault for a claim", () => {
     expect(await why("pvc/c")).toContain("the pool is full");
   });
 
-  it("makes resizing fail as often as it is told", async () => {
+  it("fails resizing the configured number of times", async () => {
     const at = await VolumeScenario.start();
     const fault = at.cluster.fault({ claim: "c", operation: "resize", times: 2 });
     await at.apply(classOf("s", EBS, EXPANDABLE), claimOf("c", "s"), podOf("c"));

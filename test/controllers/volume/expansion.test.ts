@@ -46,63 +46,83 @@ const asVolume = (holds: string): PersistentVolume =>
     }),
   }) as PersistentVolume;
 
-describe("growing: what the resizer does next", () => {
+describe("volume expansion planning", () => {
   const grown = { asks: "3Gi", has: "1Gi", holds: "3Gi" };
   const small = { asks: "3Gi", has: "1Gi", holds: "1Gi" };
   const half = { asks: "3Gi", has: "1Gi", holds: "2Gi" };
   const resize = (size: string, fresh: boolean) => ({ do: "resize", size, fresh });
   it.each<[string, State, { finalError?: boolean; slow?: boolean }, object]>([
-    ["a first wish", small, {}, resize("3Gi", true)],
-    ["a wish after one that was fulfilled", { ...small, allocated: "1Gi" }, {}, resize("3Gi", true)],
+    ["starts the first expansion", small, {}, resize("3Gi", true)],
+    ["starts another expansion after a completed one", { ...small, allocated: "1Gi" }, {}, resize("3Gi", true)],
     [
-      "a try whose end is not known goes on, whatever is wished by now",
+      "retries the allocated size while the outcome is uncertain",
       { ...small, allocated: "2Gi", state: "ControllerResizeInProgress" },
       {},
       resize("2Gi", false),
     ],
     [
-      "one that has failed gives way",
+      "switches to the requested size after a final error",
       { ...small, allocated: "2Gi", state: "ControllerResizeInProgress" },
       { finalError: true },
       resize("3Gi", true),
     ],
     [
-      "a request taken back",
+      "recovers when an infeasible request is lowered",
       { ...small, allocated: "9Ti", state: "ControllerResizeInfeasible" },
       { slow: true, finalError: true },
       resize("3Gi", true),
     ],
     [
-      "an infeasible one is tried once more",
+      "retries an infeasible expansion once",
       { ...small, allocated: "3Gi", state: "ControllerResizeInfeasible" },
       {},
       resize("3Gi", false),
     ],
     [
-      "and then left alone",
+      "backs off from a repeatedly infeasible expansion",
       { ...small, allocated: "3Gi", state: "ControllerResizeInfeasible" },
       { slow: true },
       { do: "wait" },
     ],
-    ["a node's turn", { ...half, allocated: "2Gi", state: "NodeResizePending" }, {}, { do: "nothing" }],
-    ["a node at work", { ...half, allocated: "2Gi", state: "NodeResizeInProgress" }, {}, { do: "nothing" }],
-    ["a node that cannot", { ...half, allocated: "2Gi", state: "NodeResizeInfeasible" }, {}, resize("2Gi", false)],
-    ["done, but for the node", { ...grown, allocated: "3Gi", state: "NodeResizePending" }, {}, { do: "nothing" }],
     [
-      "done, and not written down",
+      "waits during NodeResizePending",
+      { ...half, allocated: "2Gi", state: "NodeResizePending" },
+      {},
+      { do: "nothing" },
+    ],
+    [
+      "waits during NodeResizeInProgress",
+      { ...half, allocated: "2Gi", state: "NodeResizeInProgress" },
+      {},
+      { do: "nothing" },
+    ],
+    [
+      "retries the allocated size after NodeResizeInfeasible",
+      { ...half, allocated: "2Gi", state: "NodeResizeInfeasible" },
+      {},
+      resize("2Gi", false),
+    ],
+    [
+      "does nothing when only node expansion remains",
+      { ...grown, allocated: "3Gi", state: "NodeResizePending" },
+      {},
+      { do: "nothing" },
+    ],
+    [
+      "repeats a finished expansion missing from the status",
       { ...grown, allocated: "3Gi", state: "ControllerResizeInProgress" },
       {},
       resize("3Gi", false),
     ],
-    ["a resizer of old had done it", { ...grown, pending: true }, {}, { do: "nothing" }],
-    ["a volume that is larger than asked for", { ...grown, holds: "4Gi" }, {}, resize("3Gi", true)],
+    ["does nothing with only a FileSystemResizePending condition", { ...grown, pending: true }, {}, { do: "nothing" }],
+    ["resizes a claim whose PV already exceeds the request", { ...grown, holds: "4Gi" }, {}, resize("3Gi", true)],
   ])("%s", (_, state, memory, expected) =>
     expect(planResize(asClaim(state), asVolume(state.holds), { finalError: false, slow: false, ...memory })).toEqual(
       expected,
     ),
   );
 
-  it("a new size drops the conditions of the last one, the same size keeps them; those of others stay", () => {
+  it("clears the resize error only for a new size, and keeps unrelated conditions", () => {
     const conditions = ["Other", "ControllerResizeError", "Resizing"].map((type) => ({ type, status: "True" }));
     const before = asClaim(small);
     const types = (fresh: boolean) =>
@@ -116,25 +136,27 @@ describe("growing: what the resizer does next", () => {
   });
 
   it.each<[string, State, string | undefined]>([
-    ["its turn", { asks: "3Gi", has: "1Gi", holds: "4Gi", allocated: "3Gi", state: "NodeResizePending" }, "3Gi"],
     [
-      "the driver's turn",
+      "expands on the node to the allocated size",
+      { asks: "3Gi", has: "1Gi", holds: "4Gi", allocated: "3Gi", state: "NodeResizePending" },
+      "3Gi",
+    ],
+    [
+      "skips node expansion during controller expansion",
       { asks: "3Gi", has: "1Gi", holds: "4Gi", allocated: "3Gi", state: "ControllerResizeInProgress" },
       undefined,
     ],
-    ["nothing to grow", { asks: "3Gi", has: "4Gi", holds: "4Gi" }, undefined],
-    ["a resizer that tells nothing", { asks: "3Gi", has: "1Gi", holds: "4Gi" }, "4Gi"],
+    ["skips node expansion when the capacity is current", { asks: "3Gi", has: "4Gi", holds: "4Gi" }, undefined],
+    ["expands on the node to the PV's size without a resize status", { asks: "3Gi", has: "1Gi", holds: "4Gi" }, "4Gi"],
     [
-      "what cannot be",
+      "skips node expansion after NodeResizeInfeasible",
       { asks: "3Gi", has: "1Gi", holds: "4Gi", allocated: "3Gi", state: "NodeResizeInfeasible" },
       undefined,
     ],
-  ])("the node, %s", (_, state, expected) =>
-    expect(nodeExpansion(asClaim(state), asVolume(state.holds))).toBe(expected),
-  );
+  ])("%s", (_, state, expected) => expect(nodeExpansion(asClaim(state), asVolume(state.holds))).toBe(expected));
 });
 
-describe("growing: a driver that will not", () => {
+describe("volume expansion with driver errors", () => {
   let cluster: Cluster;
   let resizer: Resizer;
   let answer: GrpcCode | undefined;
@@ -191,7 +213,7 @@ describe("growing: a driver that will not", () => {
     cluster.change("persistentvolumeclaims", "c", (c) => Object.assign(c.spec.resources.requests, { storage }));
   const said = (): string[] => cluster.events("c").filter((e) => e.startsWith("VolumeResizeFailed"));
 
-  it("what is uncertain is gone on with, although less is asked for by now", async () => {
+  it("retries the original size after a timeout, even if the request is lowered", async () => {
     answer = "DeadlineExceeded";
     ask("5Gi");
     expect(await sync()).toEqual({ requeueAfterMs: RETRY_START_MS });
@@ -206,7 +228,7 @@ describe("growing: a driver that will not", () => {
     ]);
   });
 
-  it("what is final and may yet be is told in a condition, and tried with what is asked for", async () => {
+  it("sets ControllerResizeError after a final error, and retries with the current request", async () => {
     answer = "Internal";
     ask("5Gi");
     await sync();
@@ -225,7 +247,7 @@ describe("growing: a driver that will not", () => {
     expect(status()).toEqual({ phase: "Bound", capacity: { storage: "2Gi" }, allocatedResources: { storage: "2Gi" } });
   });
 
-  it("what can never be is tried twice, then every five minutes", async () => {
+  it("tries an infeasible size twice, then every five minutes", async () => {
     answer = "OutOfRange";
     await sync();
     expect(status().allocatedResourceStatuses).toEqual({ storage: "ControllerResizeInfeasible" });
@@ -237,7 +259,7 @@ describe("growing: a driver that will not", () => {
     expect(asked).toHaveLength(3);
   });
 
-  it("a volume in use waits for its pod, where the driver wants that", async () => {
+  it("waits for the pod's deletion if the driver only supports offline expansion", async () => {
     answer = "FailedPrecondition";
     cluster.create("pods", pod("p", withClaim("c")));
     await sync();
@@ -254,7 +276,7 @@ describe("growing: a driver that will not", () => {
   });
 });
 
-describe("growing, from the request to the file system", () => {
+describe("volume expansion end to end", () => {
   let cluster: Live;
   let dir: string;
   beforeEach(async () => {
@@ -265,7 +287,7 @@ describe("growing, from the request to the file system", () => {
       createKubelet({ pace: "instant" }),
     );
     await cluster.create("nodes/node-0", { metadata: { labels: { "kubernetes.io/hostname": "node-0" } } });
-    // Nobody is there to see that it is ready.
+    // No node lifecycle controller runs here to remove the not-ready taint.
     await cluster.patch("nodes/node-0", { spec: { taints: null } });
     await cluster.patch("nodes/node-0/status", { status: { allocatable: { cpu: "4", memory: "8Gi", pods: "110" } } });
     for (const [name, provisioner] of [
@@ -312,7 +334,7 @@ describe("growing, from the request to the file system", () => {
       .map((e) => `${e.source.component}: ${e.reason}: ${e.message}`);
   };
 
-  it("offline: the volume grows at once, the claim when a pod mounts it", async () => {
+  it("expands an unused PV immediately, and the PVC when a pod mounts it", async () => {
     await make("c", "device");
     await grow("c", "3Gi");
     expect(claimOf("c").status).toEqual({
@@ -353,13 +375,13 @@ describe("growing, from the request to the file system", () => {
     expect(volumeOf("c").metadata.annotations).not.toHaveProperty(["volume.alpha.kubernetes.io/pre-resize-capacity"]);
     const told = `kubelet: FileSystemResizeSuccessful: MountVolume.NodeExpandVolume succeeded for volume "${name}" node-0`;
     expect((await events("c")).at(-1)).toBe(told);
-    // After it is scheduled, before anything of the pod is started.
+    // After scheduling, and before any container starts.
     expect((await events("p")).indexOf(told)).toBe(1);
-    // And nothing of it comes twice.
+    // The Event is not repeated.
     expect((await events("c")).filter((e) => e.includes("ExternalExpanding"))).toHaveLength(1);
   });
 
-  it("online: the pod that runs has more at once, and again", async () => {
+  it("expands a mounted volume repeatedly", async () => {
     await make("c", "device");
     await run("p", "c");
     await grow("c", "2Gi");
@@ -369,7 +391,7 @@ describe("growing, from the request to the file system", () => {
     expect(claimOf("c").status).not.toHaveProperty("conditions");
   });
 
-  it("a driver that rounds up: the volume has what it made, the claim what was asked for", async () => {
+  it("reports the driver's rounded size on the PV and the requested size on the PVC", async () => {
     await make("c", "disk");
     await run("p", "c");
     await grow("c", "1500Mi");
@@ -378,9 +400,9 @@ describe("growing, from the request to the file system", () => {
   });
 
   it.each([
-    ["a file system of the network", "share", {}],
-    ["a raw device", "device", { volumeMode: "Block" }],
-  ])("%s needs no node", async (_, storageClassName, spec) => {
+    ["a network filesystem", "share", {}],
+    ["a raw block volume", "device", { volumeMode: "Block" }],
+  ])("skips node expansion for %s", async (_, storageClassName, spec) => {
     await make("c", storageClassName, "1Gi", spec);
     await grow("c", "2Gi");
     expect(claimOf("c").status).toMatchObject({ capacity: { storage: "2Gi" }, allocatedResources: { storage: "2Gi" } });
@@ -393,7 +415,7 @@ describe("growing, from the request to the file system", () => {
     );
   });
 
-  it("a volume of a plugin that has migrated is its driver's, once the expand controller has said so", async () => {
+  it("hands a migrated in-tree volume to its CSI resizer", async () => {
     await make("c", "in-tree");
     await grow("c", "2Gi");
     expect(claimOf("c").metadata.annotations).toMatchObject({
@@ -406,7 +428,7 @@ describe("growing, from the request to the file system", () => {
     expect(claimOf("c").status.capacity).toEqual({ storage: "2Gi" });
   });
 
-  it("too much: told, and taken back by asking for less", async () => {
+  it("reports an infeasible size, and recovers when the request is lowered", async () => {
     await make("c", "device");
     await run("p", "c");
     await grow("c", "2Ti");
@@ -434,7 +456,7 @@ describe("growing, from the request to the file system", () => {
     });
   });
 
-  it("a class that does not allow it is refused; a provisioner that cannot only says that it waits", async () => {
+  it("rejects a class without allowVolumeExpansion, and only emits ExternalExpanding without a resizer", async () => {
     await make("f", "fixed");
     await expect(grow("f", "2Gi")).rejects.toThrow("the storageclass that provisions the pvc must support resize");
     await make("l", "local");

@@ -28,42 +28,47 @@ const asClaim = ({ wants, has, status, target, modifying, phase = "Bound" }: Sta
   },
 });
 
-describe("volume attributes: what is done about a claim", () => {
+describe("VolumeAttributesClass modification planning", () => {
   it.each<[string, State, { uncertain?: boolean; slow?: boolean }, object]>([
-    ["it has what it names", { wants: "gold", has: "gold" }, {}, { do: "nothing" }],
-    ["it names none", {}, {}, { do: "nothing" }],
-    ["it is not bound", { wants: "gold", phase: "Pending" }, {}, { do: "nothing" }],
-    ["it names another", { wants: "gold", has: "silver" }, {}, { do: "begin", target: "gold" }],
-    ["it names its first", { wants: "gold" }, {}, { do: "begin", target: "gold" }],
-    ["its class was not there", { wants: "gold", status: "Pending" }, {}, { do: "begin", target: "gold" }],
+    ["does nothing when the requested class is current", { wants: "gold", has: "gold" }, {}, { do: "nothing" }],
+    ["does nothing without a class", {}, {}, { do: "nothing" }],
+    ["does nothing for an unbound claim", { wants: "gold", phase: "Pending" }, {}, { do: "nothing" }],
+    ["starts when the class changes", { wants: "gold", has: "silver" }, {}, { do: "begin", target: "gold" }],
+    ["starts when a class is first set", { wants: "gold" }, {}, { do: "begin", target: "gold" }],
+    ["retries a Pending modification", { wants: "gold", status: "Pending" }, {}, { do: "begin", target: "gold" }],
     [
-      "what was begun may go on still",
+      "continues with the old target while its outcome is uncertain",
       { wants: "gold", status: "InProgress", target: "silver" },
       { uncertain: true },
       { do: "go-on", target: "silver" },
     ],
     [
-      "what was begun has failed",
+      "switches to the new target after a final error",
       { wants: "gold", status: "InProgress", target: "silver" },
       {},
       { do: "begin", target: "gold" },
     ],
     [
-      "the same has just failed for good",
+      "backs off from an infeasible target",
       { wants: "gold", status: "Infeasible", target: "gold" },
       { slow: true },
       { do: "wait" },
     ],
     [
-      "another has",
+      "starts a new target after an infeasible one",
       { wants: "gold", status: "Infeasible", target: "silver" },
       { slow: true },
       { do: "begin", target: "gold" },
     ],
-    ["the wish is taken back", { status: "Infeasible", target: "gold", modifying: true }, {}, { do: "roll-back" }],
-    ["and that is seen", { status: "Infeasible", target: "gold" }, {}, { do: "nothing" }],
     [
-      "taken back, and under way",
+      "rolls back when an infeasible class is unset",
+      { status: "Infeasible", target: "gold", modifying: true },
+      {},
+      { do: "roll-back" },
+    ],
+    ["does nothing after the rollback", { status: "Infeasible", target: "gold" }, {}, { do: "nothing" }],
+    [
+      "continues a running modification when the class is unset",
       { status: "InProgress", target: "gold", modifying: true },
       {},
       { do: "go-on", target: "gold" },
@@ -73,7 +78,7 @@ describe("volume attributes: what is done about a claim", () => {
   );
 });
 
-describe("volume attributes, from the claim to the driver", () => {
+describe("VolumeAttributesClass modification", () => {
   let cluster: Live;
   let answer: GrpcCode | undefined;
   const asked: object[] = [];
@@ -138,7 +143,7 @@ describe("volume attributes, from the claim to the driver", () => {
       .map((e) => `${e.type} ${e.source.component}: ${e.reason}: ${e.message}`);
   };
 
-  it("made with a class, then moved to another", async () => {
+  it("provisions a volume with one class and modifies it to another", async () => {
     await make("silver");
     expect(status()).toMatchObject({ phase: "Bound", currentVolumeAttributesClassName: "silver" });
     expect(await events()).toEqual([]);
@@ -154,7 +159,7 @@ describe("volume attributes, from the claim to the driver", () => {
     ]);
   });
 
-  it("a class that is not there is waited for", async () => {
+  it("stays Pending until the class exists", async () => {
     await make();
     await name("late");
     expect(status().modifyVolumeStatus).toEqual({ status: "Pending" });
@@ -166,7 +171,7 @@ describe("volume attributes, from the claim to the driver", () => {
     expect(status().currentVolumeAttributesClassName).toBe("late");
   });
 
-  it("what the driver cannot do is told, left alone for five minutes, and taken back", async () => {
+  it("reports an infeasible change, retries after five minutes, and cancels when the class is unset", async () => {
     await make();
     answer = "InvalidArgument";
     await name("gold");
@@ -196,7 +201,7 @@ describe("volume attributes, from the claim to the driver", () => {
     );
   });
 
-  it("what may still be under way is finished before another class is looked at", async () => {
+  it("finishes a timed-out modification before starting the next", async () => {
     await make();
     answer = "DeadlineExceeded";
     await name("silver");
@@ -213,17 +218,19 @@ describe("volume attributes, from the claim to the driver", () => {
 
   it.each([
     [
+      "a driver that cannot modify volumes",
       "plain",
       "gold",
       "CSI driver does not support VolumeAttributesClass: controller MODIFY_VOLUME capability is not reported",
     ],
-    ["s", "none", 'volumeattributesclasses.storage.k8s.io "none" not found'],
+    ["a missing class", "s", "none", 'volumeattributesclasses.storage.k8s.io "none" not found'],
     [
+      "a class for another driver",
       "s",
       "foreign",
       "VAC foreign referenced in PVC is for driver x.example.com which does not match driver name d.example.com",
     ],
-  ])("no volume of class %s is made with %s", async (storageClass, named, why) => {
+  ])("fails provisioning with %s", async (_title, storageClass, named, why) => {
     await attributes("foreign", { iops: "1" }, "x.example.com");
     await make(named, storageClass);
     expect(status()).toEqual({ phase: "Pending" });

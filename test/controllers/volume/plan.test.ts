@@ -44,66 +44,66 @@ const S = (name: string, extra: object = {}, annotations?: Record<string, string
   storageClass(name, "kubernetes.io/host-path", extra, annotations) as StorageClass;
 const COMPLETED = { annotations: { "pv.kubernetes.io/bind-completed": "yes" } };
 
-describe("volumes: which volume a claim gets", () => {
+describe("matching PVs to a PVC", () => {
   it.each<[string, PersistentVolumeClaim, PersistentVolume[], string | undefined]>([
-    ["the smallest that is large enough", C(), [V("five", "5Gi"), V("one"), V("half", "512Mi")], "one"],
+    ["picks the smallest PV that is large enough", C(), [V("five", "5Gi"), V("one"), V("half", "512Mi")], "one"],
     [
-      "sizes by value, not by text",
+      "compares sizes numerically across units",
       C({ resources: { requests: { storage: "1500Mi" } } }),
       [V("a", "1Gi"), V("b", "2000000k"), V("c", "1536Mi")],
       "c",
     ],
-    ["nothing of another class", C(), [V("a", "1Gi", { storageClassName: "other" })], undefined],
-    ["no class matches no class", C({ storageClassName: "" }), [V("a", "1Gi", { storageClassName: undefined })], "a"],
-    ["nothing of another mode", C({ volumeMode: "Block" }), [V("a")], undefined],
+    ["skips another StorageClass", C(), [V("a", "1Gi", { storageClassName: "other" })], undefined],
     [
-      "nothing that has not become Available",
+      "matches an empty class with an unset one",
+      C({ storageClassName: "" }),
+      [V("a", "1Gi", { storageClassName: undefined })],
+      "a",
+    ],
+    ["skips another volumeMode", C({ volumeMode: "Block" }), [V("a")], undefined],
+    [
+      "skips PVs that are not Available",
       C(),
       [V("a", "1Gi", {}, {}, "Pending"), V("b", "1Gi", {}, {}, "Released")],
       undefined,
     ],
+    ["skips terminating PVs", C(), [V("a", "1Gi", {}, { deletionTimestamp: "2024-01-01T00:00:00Z" })], undefined],
     [
-      "nothing that is being deleted",
-      C(),
-      [V("a", "1Gi", {}, { deletionTimestamp: "2024-01-01T00:00:00Z" })],
-      undefined,
-    ],
-    [
-      "by label",
+      "applies matchLabels",
       C({ selector: { matchLabels: { tier: "fast" } } }),
       [V("a"), V("b", "9Gi", {}, { labels: { tier: "fast" } })],
       "b",
     ],
     [
-      "by expression",
+      "applies matchExpressions",
       C({ selector: { matchExpressions: [{ key: "tier", operator: "NotIn", values: ["slow"] }] } }),
       [V("a", "1Gi", {}, { labels: { tier: "slow" } })],
       undefined,
     ],
+    ["prefers a pre-bound PV in any phase", C(), [V("a"), V("mine", "9Gi", { claimRef: REF }, {}, "Pending")], "mine"],
     [
-      "pre-bound to it before any other, whatever its phase",
+      "skips a PV pre-bound to another claim UID",
       C(),
-      [V("a"), V("mine", "9Gi", { claimRef: REF }, {}, "Pending")],
-      "mine",
+      [V("a", "1Gi", { claimRef: { ...REF, uid: "old" } })],
+      undefined,
     ],
-    ["pre-bound to another life of it: never", C(), [V("a", "1Gi", { claimRef: { ...REF, uid: "old" } })], undefined],
-    ["pre-bound but too small: not even then", C(), [V("a", "1Mi", { claimRef: REF })], undefined],
+    ["skips a pre-bound PV that is too small", C(), [V("a", "1Mi", { claimRef: REF })], undefined],
     [
-      "modes it has not: never",
+      "skips a PV without the requested access mode",
       C({ accessModes: ["ReadOnlyMany"] }),
       [V("a", "1Gi", { accessModes: ["ReadWriteOnce", "ReadWriteMany"] })],
       undefined,
     ],
     [
-      "fewest modes first, even if larger",
+      "prefers fewer access modes to a smaller size",
       C(),
       [V("rich", "1Gi", { accessModes: ["ReadWriteOnce", "ReadOnlyMany"] }), V("plain", "5Gi")],
       "plain",
     ],
-    ["no other attributes class", C({ volumeAttributesClassName: "gold" }), [V("a")], undefined],
+    ["skips another VolumeAttributesClass", C({ volumeAttributesClassName: "gold" }), [V("a")], undefined],
   ])("%s", (_, c, volumes, expected) => expect(findBestMatch(c, volumes, false)?.metadata.name).toBe(expected));
 
-  it("while a claim waits for its consumer the binder takes only what is pre-bound to it; the scheduler asks for a node", () => {
+  it("matches only pre-bound PVs with delayed binding, unless the scheduler passes a node", () => {
     const there = V("there", "1Gi", {
       nodeAffinity: {
         required: {
@@ -130,7 +130,7 @@ describe("volumes: which volume a claim gets", () => {
     ["Exists", undefined, true],
     ["DoesNotExist", undefined, false],
     ["Gt", ["3"], false],
-  ])("node selector operator %s", (operator, values, expected) =>
+  ])("evaluates the node selector operator %s", (operator, values, expected) =>
     expect(
       nodeSelectorMatches(
         { nodeSelectorTerms: [{}, { matchExpressions: [{ key: "k", operator, values }] }] },
@@ -140,14 +140,12 @@ describe("volumes: which volume a claim gets", () => {
   );
 
   it.each<[string, Partial<Record<string, unknown>>, object, string | undefined]>([
-    ["fits", {}, {}, undefined],
-    ["small", {}, { capacity: { storage: "1Mi" } }, "requested PV is too small"],
-    ["class", { storageClassName: "x" }, {}, "storageClassName does not match"],
-    ["mode", { volumeMode: "Block" }, {}, "incompatible volumeMode"],
-    ["access", { accessModes: ["ReadWriteMany"] }, {}, "incompatible accessMode"],
-  ])("a volume asked for by name: %s", (_, c, v, expected) =>
-    expect(volumeMismatch(V("v", "1Gi", v), C(c))).toBe(expected),
-  );
+    ["accepts a compatible PV in volumeName", {}, {}, undefined],
+    ["rejects a named PV that is too small", {}, { capacity: { storage: "1Mi" } }, "requested PV is too small"],
+    ["rejects a named PV of another class", { storageClassName: "x" }, {}, "storageClassName does not match"],
+    ["rejects a named PV with another volumeMode", { volumeMode: "Block" }, {}, "incompatible volumeMode"],
+    ["rejects a named PV without the access mode", { accessModes: ["ReadWriteMany"] }, {}, "incompatible accessMode"],
+  ])("%s", (_, c, v, expected) => expect(volumeMismatch(V("v", "1Gi", v), C(c))).toBe(expected));
 
   it.each([
     ["1Gi", 2 ** 30],
@@ -156,7 +154,7 @@ describe("volumes: which volume a claim gets", () => {
     ["1e3", 1000],
     ["2E", 2e18],
     ["", 0],
-  ])("%s is %d", (text, value) => expect(amount(text)).toBe(value));
+  ])("parses the quantity '%s' as %d", (text, value) => expect(amount(text)).toBe(value));
 });
 
 const facts = (over: Partial<ClaimFacts> & { all?: PersistentVolume[]; made?: StorageClass[] } = {}): ClaimFacts => ({
@@ -169,68 +167,68 @@ const facts = (over: Partial<ClaimFacts> & { all?: PersistentVolume[]; made?: St
 });
 const WAIT = S("manual", { volumeBindingMode: "WaitForFirstConsumer" });
 
-describe("volumes: what is done about a claim", () => {
+describe("binder planning for a PVC", () => {
   it.each<[string, PersistentVolumeClaim, ClaimFacts, object]>([
-    ["a match: bind", C(), facts({ all: [V("a")] }), { do: "bind" }],
-    ["no match, a class: provision", C(), facts({ made: [S("manual")] }), { do: "provision", className: "manual" }],
+    ["binds a matching PV", C(), facts({ all: [V("a")] }), { do: "bind" }],
+    ["provisions when no PV matches", C(), facts({ made: [S("manual")] }), { do: "provision", className: "manual" }],
+    ["attempts provisioning even if the class is missing", C(), facts(), { do: "provision", storageClass: undefined }],
     [
-      "no match, no such class: provision, which will say so",
-      C(),
-      facts(),
-      { do: "provision", storageClass: undefined },
-    ],
-    [
-      "no class said, a default there: take it",
+      "assigns the default class when none is set",
       C({ storageClassName: undefined }),
       facts({ made: [S("d", {}, { "storageclass.kubernetes.io/is-default-class": "true" })] }),
       { do: "assign-class", storageClass: "d" },
     ],
     [
-      'class "" is a word',
+      "does not default an empty storageClassName",
       C({ storageClassName: "" }),
       facts({ made: [S("d", {}, { "storageclass.kubernetes.io/is-default-class": "true" })] }),
       { do: "pending", note: { reason: "FailedBinding" } },
     ],
-    ["waits for a consumer", C(), facts({ made: [WAIT] }), { do: "pending", note: { reason: "WaitForFirstConsumer" } }],
     [
-      "waits for a pod",
+      "waits for the first consumer",
+      C(),
+      facts({ made: [WAIT] }),
+      { do: "pending", note: { reason: "WaitForFirstConsumer" } },
+    ],
+    [
+      "waits for its pod to be scheduled",
       C(),
       facts({ made: [WAIT], waitingPods: () => ["p"] }),
       { do: "pending", note: { reason: "WaitForPodScheduled", message: "waiting for pod p to be scheduled" } },
     ],
     [
-      "waits for pods",
+      "lists all pods that wait to be scheduled",
       C(),
       facts({ made: [WAIT], waitingPods: () => ["p", "q"] }),
       { do: "pending", note: { message: "waiting for pods p,q to be scheduled" } },
     ],
     [
-      "a node is chosen: provision",
+      "provisions once a node is selected",
       C({}, { annotations: { "volume.kubernetes.io/selected-node": "n" } }),
       facts({ made: [WAIT] }),
       { do: "provision" },
     ],
-    ["a named volume that is not there: wait quietly", C({ volumeName: "x" }), facts(), { do: "pending" }],
+    ["stays Pending while the named PV is missing", C({ volumeName: "x" }), facts(), { do: "pending" }],
     [
-      "a named volume reserved for it: bind",
+      "binds a named PV that is pre-bound to it",
       C({ volumeName: "x" }),
       facts({ all: [V("x", "1Gi", { claimRef: REF })] }),
       { do: "bind" },
     ],
     [
-      "bound, its volume forgot it: bind again",
+      "rebinds a PV that lost its claimRef",
       C({ volumeName: "x" }, COMPLETED),
       facts({ all: [V("x")] }),
       { do: "bind" },
     ],
     [
-      "bound, its volume is gone: lost",
+      "marks the claim Lost when its PV is deleted",
       C({ volumeName: "x" }, COMPLETED),
       facts(),
       { do: "lost", note: { reason: "ClaimLost" } },
     ],
     [
-      "bound to nothing: lost",
+      "marks a bound claim without volumeName Lost",
       C({}, COMPLETED),
       facts(),
       {
@@ -239,14 +237,14 @@ describe("volumes: what is done about a claim", () => {
       },
     ],
     [
-      "bound, the volume is another's: lost",
+      "marks the claim Lost when its PV is bound to another UID",
       C({ volumeName: "x" }, COMPLETED),
       facts({ all: [V("x", "1Gi", { claimRef: { ...REF, uid: "other" } })] }),
       { do: "lost", note: { reason: "ClaimMisbound" } },
     ],
   ])("%s", (_, c, f, expected) => expect(planClaim(c, f)).toMatchObject(expected));
 
-  it("the newest default class wins, by name among equals", () => {
+  it("picks the newest default class, breaking ties by name", () => {
     const mark = { "storageclass.kubernetes.io/is-default-class": "true" };
     const at = (name: string, time: string): StorageClass => ({
       ...S(name, {}, mark),
@@ -264,7 +262,7 @@ describe("volumes: what is done about a claim", () => {
     expect(defaultClass([S("x")])).toBeUndefined();
   });
 
-  it("waits under its class, its volume, or for any default", () => {
+  it("indexes unbound claims by class, by volume name, or as needing a default class", () => {
     expect(waitingKeys(C())).toEqual(["class:manual"]);
     expect(waitingKeys(C({ volumeName: "v" }))).toEqual(["volume:v"]);
     expect(waitingKeys(C({ storageClassName: undefined }))).toEqual(["class:", "no-class"]);
@@ -272,17 +270,22 @@ describe("volumes: what is done about a claim", () => {
   });
 });
 
-describe("volumes: what is done about a volume", () => {
+describe("binder planning for a PV", () => {
   const bound = { claimRef: { ...REF, uid: "u" } };
   const provisioned = { annotations: { "pv.kubernetes.io/provisioned-by": "kubernetes.io/host-path" } };
   it.each<[string, PersistentVolume, PersistentVolumeClaim | undefined, object]>([
-    ["nobody's: Available", V("v"), undefined, { do: "phase", phase: "Available" }],
-    ["reserved by name: Available", V("v", "1Gi", { claimRef: REF }), C(), { do: "phase", phase: "Available" }],
-    ["its claim is gone: reclaim", V("v", "1Gi", bound), undefined, { do: "reclaim" }],
-    ["its claim is another of that name: reclaim", V("v", "1Gi", bound), C({}, { uid: "new" }), { do: "reclaim" }],
-    ["its claim does not know yet", V("v", "1Gi", bound), C(), { do: "sync-claim" }],
+    ["marks an unclaimed PV Available", V("v"), undefined, { do: "phase", phase: "Available" }],
     [
-      "its claim cannot have it",
+      "marks a PV pre-bound by name Available",
+      V("v", "1Gi", { claimRef: REF }),
+      C(),
+      { do: "phase", phase: "Available" },
+    ],
+    ["reclaims a PV whose claim is deleted", V("v", "1Gi", bound), undefined, { do: "reclaim" }],
+    ["reclaims a PV whose claim was recreated", V("v", "1Gi", bound), C({}, { uid: "new" }), { do: "reclaim" }],
+    ["syncs a claim that has no volumeName yet", V("v", "1Gi", bound), C(), { do: "sync-claim" }],
+    [
+      "reports a volumeMode mismatch",
       V("v", "1Gi", bound),
       C({ volumeMode: "Block" }),
       {
@@ -293,17 +296,22 @@ describe("volumes: what is done about a volume", () => {
         },
       },
     ],
-    ["both agree: Bound", V("v", "1Gi", bound), C({ volumeName: "v" }), { do: "phase", phase: "Bound" }],
-    ["its claim chose another: let go", V("v", "1Gi", bound), C({ volumeName: "w" }), { do: "unbind" }],
     [
-      "made for a claim that chose another: reclaim",
+      "marks the PV Bound when the claim refers back to it",
+      V("v", "1Gi", bound),
+      C({ volumeName: "v" }),
+      { do: "phase", phase: "Bound" },
+    ],
+    ["unbinds a PV whose claim is bound elsewhere", V("v", "1Gi", bound), C({ volumeName: "w" }), { do: "unbind" }],
+    [
+      "reclaims a provisioned PV whose claim is bound elsewhere",
       V("v", "1Gi", { ...bound, persistentVolumeReclaimPolicy: "Delete" }, provisioned),
       C({ volumeName: "w" }),
       { do: "reclaim" },
     ],
   ])("%s", (_, v, c, expected) => expect(planVolume(v, c)).toMatchObject(expected));
 
-  it("is released when its claim is gone or has another volume", () => {
+  it("treats a PV as released when its claim is deleted or bound elsewhere", () => {
     expect(
       [undefined, C({}, { uid: "x" }), C({ volumeName: "w" }), C({ volumeName: "v" }), C()].map((c) =>
         isVolumeReleased(V("v", "1Gi", bound), c),
@@ -313,18 +321,42 @@ describe("volumes: what is done about a volume", () => {
   });
 
   it.each<[string, string | undefined, string, string[], string[] | undefined]>([
-    ["in-tree and Delete: held", "kubernetes.io/host-path", "Delete", [], ["kubernetes.io/pv-controller"]],
-    ["in-tree and Retain: not held", "kubernetes.io/host-path", "Retain", ["kubernetes.io/pv-controller", "x"], ["x"]],
-    ["held already", "kubernetes.io/host-path", "Delete", ["kubernetes.io/pv-controller"], undefined],
-    ["migrated: its driver holds it", "kubernetes.io/aws-ebs", "Delete", ["kubernetes.io/pv-controller"], []],
-    ["made by hand", undefined, "Delete", [], undefined],
-    ["external", "csi.example.com", "Delete", [], undefined],
-  ])("finalizers, %s", (_, by, policy, now, next) => {
+    [
+      "adds the deletion finalizer to an in-tree PV with Delete",
+      "kubernetes.io/host-path",
+      "Delete",
+      [],
+      ["kubernetes.io/pv-controller"],
+    ],
+    [
+      "removes the deletion finalizer with Retain",
+      "kubernetes.io/host-path",
+      "Retain",
+      ["kubernetes.io/pv-controller", "x"],
+      ["x"],
+    ],
+    [
+      "keeps an existing deletion finalizer",
+      "kubernetes.io/host-path",
+      "Delete",
+      ["kubernetes.io/pv-controller"],
+      undefined,
+    ],
+    [
+      "removes the in-tree finalizer from a migrated PV",
+      "kubernetes.io/aws-ebs",
+      "Delete",
+      ["kubernetes.io/pv-controller"],
+      [],
+    ],
+    ["adds no finalizer to a static PV", undefined, "Delete", [], undefined],
+    ["adds no finalizer to an externally provisioned PV", "csi.example.com", "Delete", [], undefined],
+  ])("%s", (_, by, policy, now, next) => {
     const metadata = { finalizers: now, ...(by && { annotations: { "pv.kubernetes.io/provisioned-by": by } }) };
     expect(deletionFinalizers(V("v", "1Gi", { persistentVolumeReclaimPolicy: policy }, metadata))).toEqual(next);
   });
 
-  it("says to whom it has migrated", () => {
+  it("keeps the migrated-to annotation in line with the provisioner", () => {
     const of = (annotations: Record<string, string>) => migrationAnnotations({ metadata: { annotations } }, "volume");
     expect(of({ "pv.kubernetes.io/provisioned-by": "kubernetes.io/aws-ebs" })).toHaveProperty(
       ["pv.kubernetes.io/migrated-to"],
@@ -342,7 +374,7 @@ describe("volumes: what is done about a volume", () => {
   });
 });
 
-describe("volumes: protection", () => {
+describe("PVC and PV protection", () => {
   const deleted = { deletionTimestamp: "2024-01-01T00:00:00Z", finalizers: ["kubernetes.io/pvc-protection"] };
   const user = (spec: object, metadata: object = {}, status: object = {}) =>
     ({
@@ -357,32 +389,37 @@ describe("volumes: protection", () => {
     ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: "p", uid: "p", controller: true }],
   };
   it.each<[string, object, Pod[], string]>([
-    ["new, without it", {}, [], "add"],
-    ["not deleted", { finalizers: ["kubernetes.io/pvc-protection"] }, [], "leave"],
-    ["deleted, unused", deleted, [], "remove"],
-    ["deleted, a pod without a node", deleted, [user(withClaim("c"))], "remove"],
-    ["deleted, a pod with a node", deleted, [user(withClaim("c", { nodeName: "n" }))], "leave"],
+    ["adds the finalizer to a new PVC", {}, [], "add"],
+    ["keeps the finalizer of a live PVC", { finalizers: ["kubernetes.io/pvc-protection"] }, [], "leave"],
+    ["releases an unused terminating PVC", deleted, [], "remove"],
+    ["releases a PVC used only by an unscheduled pod", deleted, [user(withClaim("c"))], "remove"],
+    ["protects a PVC used by a scheduled pod", deleted, [user(withClaim("c", { nodeName: "n" }))], "leave"],
     [
-      "deleted, a finished pod",
+      "protects a PVC used by a finished pod",
       deleted,
       [user(withClaim("c", { nodeName: "n" }), {}, { phase: "Succeeded" })],
       "leave",
     ],
-    ["ephemeral, its pod runs", owned, [user(ephemeral)], "leave"],
+    ["protects the ephemeral PVC of a running pod", owned, [user(ephemeral)], "leave"],
     [
-      "ephemeral, its pod is shut down",
+      "releases the ephemeral PVC of a shut-down pod",
       owned,
       [user(ephemeral, { deletionTimestamp: "2024-01-01T00:00:00Z", deletionGracePeriodSeconds: 0 })],
       "remove",
     ],
-    ["of that name, but not made for the pod", { ...owned, ownerReferences: [] }, [user(ephemeral)], "remove"],
-  ])("claim: %s", (_, metadata, pods, expected) => expect(planClaimProtection(C({}, metadata), pods)).toBe(expected));
+    [
+      "releases a PVC that only has an ephemeral volume's name",
+      { ...owned, ownerReferences: [] },
+      [user(ephemeral)],
+      "remove",
+    ],
+  ])("%s", (_, metadata, pods, expected) => expect(planClaimProtection(C({}, metadata), pods)).toBe(expected));
 
   it.each([
     ["Bound", "leave"],
     ["Released", "remove"],
     ["Available", "remove"],
-  ])("a deleted volume that is %s: %s", (phase, expected) =>
+  ])("decides for a terminating %s PV to %s the finalizer", (phase, expected) =>
     expect(
       planVolumeProtection(
         V(
@@ -397,7 +434,7 @@ describe("volumes: protection", () => {
   );
 });
 
-describe("volumes: drivers and environments", () => {
+describe("simulated storage drivers", () => {
   const zoned = node("n1", { labels: { "topology.kubernetes.io/zone": "z1", "topology.gke.io/zone": "z1" } });
   const request = (provisioner: string, size = "1500M") => ({
     claim: C(
@@ -408,7 +445,7 @@ describe("volumes: drivers and environments", () => {
     name: "pvc-u",
     node: zoned as never,
   });
-  it("each writes its own source, rounds as it does, and ties the volume to where it lies", () => {
+  it("provisions with each driver's volume source, size rounding and topology", () => {
     expect(modelOf("ebs.csi.aws.com")?.provision(request("ebs.csi.aws.com"))).toMatchObject({
       capacity: "2Gi",
       source: { csi: { driver: "ebs.csi.aws.com", fsType: "ext4" } },
@@ -439,7 +476,7 @@ describe("volumes: drivers and environments", () => {
       "pd.csi.storage.gke.io",
       "rpc error: code = InvalidArgument desc = VolumeCapabilities is invalid: specified multi writer with mount access type",
     ],
-  ])("%s has no file systems for many nodes", (name, message) => {
+  ])("rejects a ReadWriteMany filesystem on %s", (name, message) => {
     const model = modelOf(name);
     const { claim, ...others } = request(name);
     const shared = { ...claim, spec: { ...claim.spec, accessModes: ["ReadWriteMany"] } };
@@ -447,7 +484,7 @@ describe("volumes: drivers and environments", () => {
   });
 
   const drivers = createSimulatedDrivers(createDirectories("/nowhere"));
-  it("a driver's turn comes when it is asked, and for waiting classes when a node is chosen", () => {
+  it("provisions only annotated unbound claims, and with WaitForFirstConsumer only after node selection", () => {
     const asked = { "volume.kubernetes.io/storage-provisioner": "ebs.csi.aws.com" };
     const wait = storageClass("s", "ebs.csi.aws.com", { volumeBindingMode: "WaitForFirstConsumer" }) as StorageClass;
     expect(driverForClaim(drivers, C(), S("s"))).toBeUndefined();
@@ -468,7 +505,7 @@ describe("volumes: drivers and environments", () => {
     ["minikube", "standard"],
     ["k3s", "local-path"],
     ["none", undefined],
-  ] as const)("%s: the default class is %s, and every class has somebody to serve it", (environment, expected) => {
+  ] as const)("has a driver for every class of %s, whose default class is %s", (environment, expected) => {
     const classes = storageClassesFor(environment);
     expect(defaultClass(classes)?.metadata.name).toBe(expected);
     const migrated: Record<string, string> = {
@@ -478,7 +515,7 @@ describe("volumes: drivers and environments", () => {
     for (const c of classes) expect(modelOf(migrated[c.provisioner] ?? c.provisioner), c.provisioner).toBeDefined();
   });
 
-  it("EKS's gp2 is as `aws eks` makes it", () => {
+  it("defines the gp2 class as EKS does", () => {
     const [gp2] = storageClassesFor("eks");
     expect(gp2).toMatchObject({
       provisioner: "kubernetes.io/aws-ebs",

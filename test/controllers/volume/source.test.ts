@@ -15,7 +15,7 @@ const CLASSES = {
 const SNAPSHOT = { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name: "snap" };
 const copyOf = (name: string): object => ({ dataSource: { kind: "PersistentVolumeClaim", name } });
 
-describe("a claim with a source", () => {
+describe("a PVC with a data source", () => {
   let cluster: Cluster;
   let dir: string;
   beforeEach(async () => {
@@ -39,7 +39,7 @@ describe("a claim with a source", () => {
       .find((event) => event.startsWith("ProvisioningFailed: "))
       ?.replace(/^ProvisioningFailed: failed to provision volume with StorageClass "\w+": /, "");
 
-  it("gets the files of the claim that it copies, with their owners, and does not follow later changes", async () => {
+  it("gets an independent copy of the source PVC's files and their ownership", async () => {
     await ask("src", "disk");
     await writeFile(join(folderOf("src"), "file"), "precious");
     await chmod(join(folderOf("src"), "file"), 0o640);
@@ -76,7 +76,7 @@ describe("a claim with a source", () => {
     ],
     ["a claim of another driver", "ebs", copyOf("src"), `${getting("src")}claim in dataSource not bound or invalid`],
     [
-      "a driver that does not copy",
+      "a driver without cloning",
       "efs",
       copyOf("src"),
       "CSI driver does not support clone operations: controller CLONE_VOLUME capability is not reported",
@@ -88,7 +88,7 @@ describe("a claim with a source", () => {
       'plugin "rancher.io/local-path" is not a CSI plugin. Only CSI plugin can provision a claim with a datasource',
     ],
     [
-      "a device from a file system",
+      "a block clone of a filesystem",
       "disk",
       { ...copyOf("src"), volumeMode: "Block" },
       `${getting("src")}the source PVC and destination PVCs must have the same volume mode for cloning.  Source is Filesystem, but new PVC requested Block`,
@@ -107,19 +107,19 @@ describe("a claim with a source", () => {
       "claim.Spec.Selector is not supported",
     ],
     [
-      "many writers on EBS",
+      "ReadWriteMany on EBS",
       "ebs",
       { accessModes: ["ReadWriteMany"] },
       "rpc error: code = InvalidArgument desc = Volume capabilities not supported",
     ],
-  ])("%s: Pending, and an Event says why", async (_, storageClassName, spec, message) => {
+  ])("stays Pending with an Event for %s", async (_, storageClassName, spec, message) => {
     await ask("src", "disk");
     await ask("c", storageClassName, spec);
     expect(phase("c")).toBe("Pending");
     expect(refusal("c")).toBe(message);
   });
 
-  it("may not be smaller than what it copies, and gets it as soon as that is there", async () => {
+  it("waits for its source to exist, and must be at least as large", async () => {
     await ask("copy", "disk", copyOf("src"), "1Gi");
     expect(phase("copy")).toBe("Pending");
     await ask("src", "disk", {}, "1Gi");
@@ -137,7 +137,7 @@ describe("a claim with a source", () => {
     expect(refusal("copy")).toBe(`${getting("src")}claim in dataSource not bound or invalid`);
   });
 
-  it("lies in the zone of what it copies, and the pod has to go there", async () => {
+  it("is provisioned in its source's zone, where its pod is then scheduled", async () => {
     cluster.start(schedulerController);
     const zone = (name: string): object => ({ "topology.gke.io/zone": name });
     cluster.create("nodes", node("near", { labels: { ...zone("a"), at: "near" } }));
@@ -147,7 +147,7 @@ describe("a claim with a source", () => {
     cluster.create("pods", pod("writer", withClaim("src", { nodeSelector: { at: "near" } })));
     await cluster.settle();
     await ask("copy", "late", copyOf("src"));
-    // the last pod on the near node makes the other one the better choice
+    // the writer pod makes the scheduler try the far node first
     cluster.create("pods", pod("reader", withClaim("copy")));
     await cluster.settle();
     await cluster.clock.advance(60_000);
@@ -160,7 +160,7 @@ describe("a claim with a source", () => {
     expect(cluster.events("reader").join("\n")).toContain(`node affinity doesn't match node "far"`);
   });
 
-  it("waits for the populator of a kind that no provisioner knows", async () => {
+  it("waits for an external populator if the source kind is unknown", async () => {
     await ask("c", "disk", { dataSourceRef: { apiGroup: "example.com", kind: "Backup", name: "b" } });
     expect(phase("c")).toBe("Pending");
     expect(cluster.events("c")).toContain("Provisioning: Assuming an external populator will provision the volume");

@@ -19,8 +19,8 @@ const add = async (resource: string, object: Parameters<Cluster["create"]>[1]): 
 };
 const phase = (resource: string, name: string): string => cluster.get(resource, name).status.phase;
 
-describe("volumes: binding, told as stories", () => {
-  it("a volume without a claim becomes Available, and the smallest that fits is bound, both sides saying so", async () => {
+describe("volume binder", () => {
+  it("binds the smallest Available PV that fits, and records the binding on both objects", async () => {
     for (const [name, size] of [
       ["a", "1Gi"],
       ["b", "2Gi"],
@@ -48,7 +48,7 @@ describe("volumes: binding, told as stories", () => {
     expect(b.status.phase).toBe("Bound");
   });
 
-  it("takes the steps in upstream's order: volume, its phase, claim, its status", async () => {
+  it("writes in upstream's order: PV, PV status, PVC, PVC status", async () => {
     await add("persistentvolumes", volume("a"));
     cluster.writes.length = 0;
     await add("persistentvolumeclaims", claim("c"));
@@ -60,7 +60,7 @@ describe("volumes: binding, told as stories", () => {
     ]);
   });
 
-  it("a claim that names its volume has no bound-by-controller; one pre-bound from the volume's side has it on the claim only", async () => {
+  it("sets bound-by-controller only on the side that the user did not pre-bind", async () => {
     await add("persistentvolumes", volume("named"));
     await add("persistentvolumeclaims", claim("c1", "1Gi", { volumeName: "named" }));
     expect(cluster.get("persistentvolumeclaims", "c1").metadata.annotations).toEqual({
@@ -80,7 +80,7 @@ describe("volumes: binding, told as stories", () => {
     );
   });
 
-  it("two claims at once never get one volume", async () => {
+  it("never binds one PV to two concurrent claims", async () => {
     cluster.create("persistentvolumes", volume("one"));
     cluster.create("persistentvolumes", volume("two"));
     await cluster.settle();
@@ -100,21 +100,21 @@ describe("volumes: binding, told as stories", () => {
     ],
     ["a class that is missing", {}, 'ProvisioningFailed: storageclass.storage.k8s.io "manual" not found'],
     [
-      "a named volume too small",
+      "a volumeName that is too small",
       { volumeName: "v", resources: { requests: { storage: "4Gi" } } },
       'VolumeMismatch: Cannot bind to requested volume "v": requested PV is too small',
     ],
     [
-      "a named volume of another class",
+      "a volumeName of another class",
       { volumeName: "v", storageClassName: "other" },
       'VolumeMismatch: Cannot bind to requested volume "v": storageClassName does not match',
     ],
     [
-      "a named volume of another",
+      "a volumeName reserved for another claim",
       { volumeName: "taken" },
       'FailedBinding: volume "taken" already bound to a different claim.',
     ],
-  ])("%s: Pending, with the reason as an Event", async (_, spec, event) => {
+  ])("leaves a claim Pending with an Event if it has %s", async (_, spec, event) => {
     await add(
       "persistentvolumes",
       volume("v", "1Gi", {
@@ -130,7 +130,7 @@ describe("volumes: binding, told as stories", () => {
     expect(cluster.events("c")).toEqual([event]);
   });
 
-  it("a volume whose claim is gone is Released and kept; without its claimRef it serves again", async () => {
+  it("keeps a retained PV Released until its claimRef is removed", async () => {
     await add("persistentvolumes", volume("s"));
     await add("persistentvolumeclaims", claim("one"));
     cluster.delete("persistentvolumeclaims", "one");
@@ -144,7 +144,7 @@ describe("volumes: binding, told as stories", () => {
     expect(cluster.get("persistentvolumeclaims", "two").spec.volumeName).toBe("s");
   });
 
-  it("a claimRef with a stale uid makes the volume Released at once", async () => {
+  it("marks a PV with a stale claimRef UID as Released", async () => {
     await add("persistentvolumeclaims", claim("c", "1Gi", { volumeName: "stale" }));
     await add(
       "persistentvolumes",
@@ -156,7 +156,7 @@ describe("volumes: binding, told as stories", () => {
     expect(phase("persistentvolumeclaims", "c")).toBe("Bound");
   });
 
-  it("a claim whose volume is gone is Lost, and its status keeps the phase only", async () => {
+  it("marks a claim as Lost and clears its capacity when its PV is deleted", async () => {
     await add("persistentvolumes", volume("l"));
     await add("persistentvolumeclaims", claim("c"));
     cluster.change("persistentvolumes", "l", (v) => {
@@ -170,7 +170,7 @@ describe("volumes: binding, told as stories", () => {
     ]);
   });
 
-  it("a reclaim that cannot be done leaves the volume Failed with the deleter's words", async () => {
+  it("marks a PV as Failed with the deleter's error when reclaiming fails", async () => {
     await add("persistentvolumes", volume("p", "1Gi", { persistentVolumeReclaimPolicy: "Delete" }));
     await add(
       "persistentvolumes",
@@ -198,7 +198,7 @@ describe("volumes: binding, told as stories", () => {
     );
   });
 
-  it("a claim without a class gets the default one later, one that says no class never", async () => {
+  it("assigns a new default class retroactively, unless storageClassName is empty", async () => {
     await add("persistentvolumeclaims", claim("before", "1Gi", { storageClassName: undefined }));
     await add("persistentvolumeclaims", claim("opted-out", "1Gi", { storageClassName: "" }));
     await add(
@@ -211,8 +211,8 @@ describe("volumes: binding, told as stories", () => {
   });
 });
 
-describe("volumes: provisioning and protection, told as stories", () => {
-  it("the host-path provisioner makes a volume with a directory, and takes both away with the claim", async () => {
+describe("volume provisioning and protection", () => {
+  it("provisions a host-path PV with a directory, and deletes both with the claim", async () => {
     await add("storageclasses", storageClass("gp2"));
     await add("persistentvolumeclaims", claim("dyn", "1500M", { storageClassName: "gp2" }));
     const dyn = cluster.get("persistentvolumeclaims", "dyn");
@@ -242,7 +242,7 @@ describe("volumes: provisioning and protection, told as stories", () => {
     expect(await readdir(dir)).toEqual([]);
   });
 
-  it("with Retain the volume and its data stay, Released, without the controller's finalizer", async () => {
+  it("keeps the Released PV and its data with Retain", async () => {
     await add("storageclasses", storageClass("keep", undefined, { reclaimPolicy: "Retain" }));
     await add("persistentvolumeclaims", claim("r", "1Gi", { storageClassName: "keep" }));
     const name = cluster.get("persistentvolumeclaims", "r").spec.volumeName;
@@ -269,7 +269,7 @@ describe("volumes: provisioning and protection, told as stories", () => {
     await rm(outside);
   });
 
-  it("nobody answers for an unknown provisioner: the claim waits", async () => {
+  it("leaves the claim Pending for an unknown external provisioner", async () => {
     await add("storageclasses", storageClass("csi", "csi.example.com"));
     await add("persistentvolumeclaims", claim("c", "1Gi", { storageClassName: "csi" }));
     expect(phase("persistentvolumeclaims", "c")).toBe("Pending");
@@ -282,7 +282,7 @@ describe("volumes: provisioning and protection, told as stories", () => {
     );
   });
 
-  it("EKS's gp2: waits for its consumer, is served by the migrated driver in the pod's zone, and goes with the claim", async () => {
+  it("provisions EKS's gp2 through the CSI driver in the first pod's zone, and deletes it with the claim", async () => {
     cluster.start(schedulerController);
     await add(
       "nodes",
@@ -344,7 +344,7 @@ describe("volumes: provisioning and protection, told as stories", () => {
     expect(await readdir(dir)).toEqual([]);
   });
 
-  it("a deleted claim stays while a pod with a node uses it, finished or not; an unscheduled pod does not hold it", async () => {
+  it("keeps a terminating claim while a scheduled pod uses it, even a finished one", async () => {
     await add("storageclasses", storageClass("gp2"));
     for (const name of ["held", "free"])
       await add("persistentvolumeclaims", claim(name, "1Gi", { storageClassName: "gp2" }));
@@ -363,7 +363,7 @@ describe("volumes: provisioning and protection, told as stories", () => {
     expect(cluster.find("persistentvolumeclaims", "held")).toBeUndefined();
   });
 
-  it("a deleted volume stays while it is Bound", async () => {
+  it("keeps a terminating PV while it is Bound", async () => {
     await add("persistentvolumes", volume("p"));
     await add("persistentvolumeclaims", claim("c"));
     cluster.delete("persistentvolumes", "p");
@@ -374,7 +374,7 @@ describe("volumes: provisioning and protection, told as stories", () => {
     expect(cluster.find("persistentvolumes", "p")).toBeUndefined();
   });
 
-  it("a claim to be made from a snapshot waits: there are none", async () => {
+  it("leaves a claim Pending if its source snapshot cannot be read", async () => {
     await add("storageclasses", storageClass("ebs", "ebs.csi.aws.com"));
     await add(
       "persistentvolumeclaims",
@@ -390,7 +390,7 @@ describe("volumes: provisioning and protection, told as stories", () => {
     );
   });
 
-  it("growing: host-path only says it waits", async () => {
+  it("only emits ExternalExpanding when a host-path claim is expanded", async () => {
     await add("storageclasses", storageClass("grow", undefined, { allowVolumeExpansion: true }));
     await add("persistentvolumeclaims", claim("h", "1Gi", { storageClassName: "grow" }));
     cluster.change("persistentvolumeclaims", "h", (c) => {
@@ -401,7 +401,7 @@ describe("volumes: provisioning and protection, told as stories", () => {
     expect(cluster.events("h")).toContain("ExternalExpanding: waiting for an external controller to expand this PVC");
   });
 
-  it("a generic ephemeral volume gets its claim, owned by the pod", async () => {
+  it("creates a pod-owned claim for a generic ephemeral volume", async () => {
     await add("storageclasses", storageClass("gp2"));
     const template = {
       metadata: { labels: { made: "for-pod" } },

@@ -1,4 +1,4 @@
-/** What `why` says ends in something that the reader can act on. */
+/** Each explanation of `why` ends in a cause that the user can act on. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { inEnglish } from "../../../client/component/phrase.js";
 import type { Cluster } from "../../../cluster/index.js";
@@ -26,7 +26,7 @@ const autoscaler = (name: string) => ({
   },
 });
 
-describe("why: every chain ends in a cause", () => {
+describe("mockube why: root causes", () => {
   let cluster: Cluster;
   let stage: Stage;
   let count = 0;
@@ -38,7 +38,7 @@ describe("why: every chain ends in a cause", () => {
     stage = await Stage.open(cluster, `causes-${++count}`);
     await stage.make(...objects);
   };
-  /** All that is printed, but for who says it and since when. */
+  /** The printed lines, without the reporting component and the duration. */
   const told = async (object: string): Promise<string[]> => {
     const { text } = await cluster.why(object, { namespace: stage.namespace });
     return text
@@ -80,7 +80,7 @@ describe("why: every chain ends in a cause", () => {
     );
   });
 
-  it("a pod and its claim that wait for each other come to what neither of them has", async () => {
+  it("names the missing PV when a pod and its claim wait for each other", async () => {
     await open(
       storageClass("by-hand", "kubernetes.io/no-provisioner", { volumeBindingMode: "WaitForFirstConsumer" }),
       claim("data", { storageClassName: "by-hand" }),
@@ -99,7 +99,7 @@ describe("why: every chain ends in a cause", () => {
     expect(await told("pvc/data")).toContain(way);
   });
 
-  it("a claim that waits for a pod which the scheduler never sees", async () => {
+  it("explains a WaitForFirstConsumer claim whose pod bypasses the scheduler", async () => {
     await open(
       storageClass("later", "example.com/x", { volumeBindingMode: "WaitForFirstConsumer" }),
       claim("data", { storageClassName: "later" }),
@@ -113,7 +113,7 @@ describe("why: every chain ends in a cause", () => {
     );
   });
 
-  it("says that time stands still, and by how much to move it", async () => {
+  it("suggests how far to advance a manual clock", async () => {
     await open(
       pod("slow", { annotations: { "simulate.mockube.dev/ready": "30s" } }),
       storageClass("none", "example.com/x"),
@@ -130,7 +130,7 @@ describe("why: every chain ends in a cause", () => {
     expect(await told("pod/slow")).toEqual(["slow waits for nothing (Running, Ready)"]);
   });
 
-  it("addresses that nobody here gives, and backends that do not exist", async () => {
+  it("explains missing external addresses and Ingress backends", async () => {
     const ports = [{ port: 80 }];
     const backend = { service: { name: "shop", port: { number: 80 } } };
     await open(
@@ -154,7 +154,7 @@ describe("why: every chain ends in a cause", () => {
     expect(await told("svc/web")).toEqual(["service web waits for nothing"]);
   });
 
-  it("an autoscaler without metrics, or without its target", async () => {
+  it("explains an HPA without metrics or without a target", async () => {
     await open(set("Deployment", "web"), autoscaler("web"), autoscaler("gone"));
     expect((await told("hpa/web"))[0]).toBe(
       "horizontalpodautoscaler web does not scale: its controller has not looked at it yet (it does so every 15 s)",
@@ -168,7 +168,7 @@ describe("why: every chain ends in a cause", () => {
     expect((await told("hpa/gone"))[0]).toContain('deployments.apps "gone" not found (FailedGetScale)');
   });
 
-  it("DaemonSets, budgets and CronJobs", async () => {
+  it("explains idle or blocked DaemonSets, PodDisruptionBudgets and CronJobs", async () => {
     const template = {
       metadata: { labels: { app: "ds" } },
       spec: { nodeSelector: { disk: "ssd" }, containers: [{ name: "c", image: "nginx" }] },
@@ -203,7 +203,7 @@ describe("why: every chain ends in a cause", () => {
     );
   });
 
-  it("a namespace that stays says which finalizer holds it, and how to remove that", async () => {
+  it("names the finalizer that blocks a namespace's deletion, and how to remove it", async () => {
     await open({ ...pod("held"), metadata: { name: "held", finalizers: ["example.com/x"] } });
     await stage.remove("Namespace", stage.namespace);
     await stage.pass(2);
@@ -212,7 +212,7 @@ describe("why: every chain ends in a cause", () => {
     );
   });
 
-  it("what the API refuses names what is missing, or the quota", async () => {
+  it("explains a pod creation rejected for a missing ServiceAccount or a quota", async () => {
     await open(set("Deployment", "web", { spec: { serviceAccountName: "ghost" } }));
     expect((await told("deploy/web")).at(-2)).toBe(
       "  continues when the missing object is created; it is retried with backoff",
@@ -224,7 +224,7 @@ describe("why: every chain ends in a cause", () => {
     expect((await told("sts/web"))[1]).toBe("  continues when quota few has room for it; it is retried with backoff");
   });
 
-  it("a resize that its node has no room for", async () => {
+  it("explains a deferred pod resize", async () => {
     const taking = (name: string, cpu: string) =>
       pod(name, {
         spec: { nodeName: "node-0", containers: [{ name: "c", image: "nginx", resources: { requests: { cpu } } }] },
@@ -238,10 +238,14 @@ describe("why: every chain ends in a cause", () => {
   });
 
   it.each([
-    ["nobody has approved it yet (approval)", {}],
-    ["no (Denied)", { conditions: [{ type: "Denied", message: "no" }] }],
-    ["signer example.com/x has not signed it (spec.signerName)", { conditions: [{ type: "Approved" }] }],
-  ])("a certificate request: %s", (says, status) => {
+    ["pending", "nobody has approved it yet (approval)", {}],
+    ["denied", "no (Denied)", { conditions: [{ type: "Denied", message: "no" }] }],
+    [
+      "approved but unsigned",
+      "signer example.com/x has not signed it (spec.signerName)",
+      { conditions: [{ type: "Approved" }] },
+    ],
+  ])("explains a CSR that is %s", (_title, says, status) => {
     const [{ about, state, because, rule }] = aboutRequest({
       metadata: { name: "me" },
       spec: { signerName: "example.com/x" },

@@ -41,28 +41,36 @@ const said = new Set(
 );
 const placesIn = (text: string): string[] => [...new Set(text.match(/\{\d\}/g))].sort();
 
-describe("reasons in Korean", () => {
-  it("have a translation of each phrase in the code", () => {
+describe("Korean translation of mockube why", () => {
+  it("covers every phrase in the source code", () => {
     expect(said.size).toBeGreaterThan(200);
     const hasWords = (template: string): boolean => /\p{L}/u.test(template.replace(/\{\d\}/g, ""));
     expect([...said].filter((template) => hasWords(template) && !(template in KOREAN))).toEqual([]);
   });
-  it("have no translation of what is not said any more, apart from the names of kinds", () => {
+  it("has no unused entries, apart from kind names", () => {
     expect(Object.keys(KOREAN).filter((template) => !said.has(template) && !/^[a-z]+$/.test(template))).toEqual([]);
   });
-  it("use only values that the phrase has", () => {
+  it("uses only placeholders that the English phrase has", () => {
     for (const [english, korean] of Object.entries(KOREAN))
       expect(placesIn(english)).toEqual(expect.arrayContaining(placesIn(korean)));
   });
-  it.each<[Phrase, string]>([
-    [say`${"web-0"} is not Ready`, "web-0이 준비되지 않았습니다"],
-    [say`${"web-2"} is not Ready`, "web-2가 준비되지 않았습니다"],
-    [say`${"db"} is not Ready`, "db가 준비되지 않았습니다"],
-    [say`${say`container`} is in ${"CrashLoopBackOff"}`, "컨테이너가 CrashLoopBackOff 상태입니다"],
-    [verbatim('pods "a" not found'), 'pods "a" not found'],
-  ])("%#: %s", (phrase, korean) => expect(inKorean(phrase)).toBe(korean));
+  it.each<[string, Phrase, string]>([
+    [
+      "a name that ends in a digit read with a final consonant",
+      say`${"web-0"} is not Ready`,
+      "web-0이 준비되지 않았습니다",
+    ],
+    [
+      "a name that ends in a digit read with a final vowel",
+      say`${"web-2"} is not Ready`,
+      "web-2가 준비되지 않았습니다",
+    ],
+    ["a name that ends in a letter", say`${"db"} is not Ready`, "db가 준비되지 않았습니다"],
+    ["a nested phrase", say`${say`container`} is in ${"CrashLoopBackOff"}`, "컨테이너가 CrashLoopBackOff 상태입니다"],
+    ["a verbatim message unchanged", verbatim('pods "a" not found'), 'pods "a" not found'],
+  ])("renders %s", (_title, phrase, korean) => expect(inKorean(phrase)).toBe(korean));
 
-  it("follow the same chain as in English", () => {
+  it("renders the same chain of causes as in English", () => {
     const journal = createJournal(manualClock(0));
     const pod = (name: string) => ({ kind: "Pod", namespace: "default", name });
     const held = {

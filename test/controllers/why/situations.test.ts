@@ -4,9 +4,9 @@ import { claim, mounting, pod, Stage, set, still, storageClass, tell, volume } f
 
 interface Situation {
   readonly name: string;
-  /** Brings it about. */
+  /** Sets up the situation. */
   play(stage: Stage): Promise<void>;
-  /** Sentences by object. */
+  /** The expected explanation of each object. */
   readonly says: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -32,7 +32,7 @@ const job = (name: string, spec: object, annotations?: object) => ({
 
 const SETS: readonly Situation[] = [
   {
-    name: "an ordered set waits for a pod that crashes",
+    name: "a StatefulSet blocked by a crashing pod",
     async play(stage) {
       await stage.make(set("StatefulSet", "web", crashing));
       await stage.pass(5);
@@ -51,7 +51,7 @@ const SETS: readonly Situation[] = [
     },
   },
   {
-    name: "the trap: a bad image that was put right",
+    name: "a StatefulSet stuck after a rollback",
     async play(stage) {
       await stage.make(set("StatefulSet", "web", { image: "nginx:does-not-exist" }));
       await stage.patch("StatefulSet", "web", { spec: image("nginx:1.27") });
@@ -64,7 +64,7 @@ const SETS: readonly Situation[] = [
     },
   },
   {
-    name: "an update stops at the first pod that is not well",
+    name: "an update blocked by an unready pod",
     async play(stage) {
       await stage.make(set("StatefulSet", "web"));
       await stage.patch("StatefulSet", "web", { spec: image("nginx:no-such") });
@@ -81,7 +81,7 @@ const SETS: readonly Situation[] = [
     },
   },
   {
-    name: "a partition keeps pods at their revision",
+    name: "an update held by a partition",
     async play(stage) {
       await stage.make(set("StatefulSet", "web"));
       await stage.patch("StatefulSet", "web", {
@@ -97,7 +97,7 @@ const SETS: readonly Situation[] = [
     },
   },
   {
-    name: "OnDelete updates nothing by itself",
+    name: "an update held by OnDelete",
     async play(stage) {
       await stage.make(set("StatefulSet", "web", {}, { updateStrategy: { type: "OnDelete" } }));
       await stage.patch("StatefulSet", "web", { spec: image("nginx:1.28") });
@@ -108,7 +108,7 @@ const SETS: readonly Situation[] = [
     },
   },
   {
-    name: "minReadySeconds",
+    name: "a wait for minReadySeconds",
     async play(stage) {
       await stage.make(set("StatefulSet", "web", {}, { minReadySeconds: 60 }));
       await stage.pass(1);
@@ -120,7 +120,7 @@ const SETS: readonly Situation[] = [
     },
   },
   {
-    name: "scaling in waits for a replica that is not well",
+    name: "a scale-down blocked by an unready pod",
     async play(stage) {
       await stage.make(set("StatefulSet", "web"));
       await stage.patch("Pod", "web-0", { status: { conditions: [{ type: "Ready", status: "False" }] } }, "status");
@@ -133,7 +133,7 @@ const SETS: readonly Situation[] = [
     },
   },
   {
-    name: "Parallel does not wait, and is not complete",
+    name: "an incomplete Parallel StatefulSet",
     async play(stage) {
       await stage.make(set("StatefulSet", "web", never, { podManagementPolicy: "Parallel", replicas: 2 }));
     },
@@ -144,7 +144,7 @@ const SETS: readonly Situation[] = [
     },
   },
   {
-    name: "a quota refuses a pod",
+    name: "a pod rejected by a quota",
     async play(stage) {
       await stage.make(
         { kind: "ResourceQuota", metadata: { name: "few" }, spec: { hard: { pods: "1" } } },
@@ -158,7 +158,7 @@ const SETS: readonly Situation[] = [
     },
   },
   {
-    name: "all is well",
+    name: "a healthy StatefulSet",
     play: (stage) => stage.make(set("StatefulSet", "web")),
     says: {
       "sts/web": ["statefulset web waits for nothing (3 of 3 pods ready)"],
@@ -200,7 +200,7 @@ const VOLUMES: readonly Situation[] = [
     },
   },
   {
-    name: "a set's claim holds its pod up",
+    name: "a StatefulSet pod blocked by its PVC",
     async play(stage) {
       const data = { metadata: { name: "data" }, spec: claim("data").spec };
       await stage.make(set("StatefulSet", "web", {}, { volumeClaimTemplates: [data] }));
@@ -212,7 +212,7 @@ const VOLUMES: readonly Situation[] = [
     },
   },
   {
-    name: "what is in use is not deleted",
+    name: "terminating volumes that are in use",
     async play(stage) {
       await stage.make(
         volume("used", { storageClassName: "used" }),
@@ -230,7 +230,7 @@ const VOLUMES: readonly Situation[] = [
     },
   },
   {
-    name: "Retain keeps a volume Released; a claim without its volume is Lost; volumes nobody wants",
+    name: "Released and unused PVs, and Lost PVCs",
     async play(stage) {
       await stage.make(volume("kept", { storageClassName: "kept" }), claim("kept", { storageClassName: "kept" }));
       await stage.remove("PersistentVolumeClaim", "kept");
@@ -257,7 +257,7 @@ const VOLUMES: readonly Situation[] = [
 
 const OTHERS: readonly Situation[] = [
   {
-    name: "pods that no node takes",
+    name: "unschedulable pods",
     async play(stage) {
       const big = [{ name: "c", image: "nginx", resources: { requests: { cpu: "100" } } }];
       await stage.make(
@@ -273,7 +273,7 @@ const OTHERS: readonly Situation[] = [
     },
   },
   {
-    name: "pods on their nodes",
+    name: "scheduled pods that are not Ready",
     async play(stage) {
       await stage.make(
         pod("init", { spec: { initContainers: [{ name: "setup", image: "busybox:not-found" }] } }),
@@ -316,7 +316,7 @@ const OTHERS: readonly Situation[] = [
     },
   },
   {
-    name: "a rollout that does not come on",
+    name: "a stalled rollout",
     async play(stage) {
       await stage.make(set("Deployment", "web"));
       await stage.patch("Deployment", "web", { spec: image("nginx:does-not-exist") });
@@ -329,7 +329,7 @@ const OTHERS: readonly Situation[] = [
     },
   },
   {
-    name: "and one whose deadline has passed",
+    name: "a rollout past its progress deadline",
     async play(stage) {
       await stage.make(set("Deployment", "web", never, { replicas: 1, progressDeadlineSeconds: 30 }));
       await stage.pass(60);
@@ -349,7 +349,7 @@ const OTHERS: readonly Situation[] = [
     says: { "deploy/web": ["deployment web is not rolled out: it is paused with 0 of 3 pods updated (spec.paused)"] },
   },
   {
-    name: "jobs",
+    name: "unfinished Jobs",
     async play(stage) {
       await stage.make(
         job("idle", { suspend: true }),
@@ -365,7 +365,7 @@ const OTHERS: readonly Situation[] = [
     },
   },
   {
-    name: "what is deleted and not gone",
+    name: "objects stuck in Terminating",
     async play(stage) {
       await stage.make(set("StatefulSet", "web", {}, { replicas: 1 }));
       await stage.patch("Pod", "web-0", { metadata: { finalizers: ["example.com/x"] } });
@@ -398,7 +398,7 @@ const OTHERS: readonly Situation[] = [
   },
 ];
 
-describe("why: what an object waits for", () => {
+describe("mockube why", () => {
   let cluster: Cluster;
   beforeAll(async () => {
     cluster = await still();
@@ -406,7 +406,7 @@ describe("why: what an object waits for", () => {
   afterAll(() => cluster.stop());
 
   let count = 0;
-  it.each([...SETS, ...VOLUMES, ...OTHERS])("$name", async ({ play, says }) => {
+  it.each([...SETS, ...VOLUMES, ...OTHERS])("explains $name", async ({ play, says }) => {
     const stage = await Stage.open(cluster, `situation-${++count}`);
     await play(stage);
     const told: Record<string, readonly string[]> = {};

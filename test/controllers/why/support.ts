@@ -1,4 +1,4 @@
-/** A cluster in memory whose time stands still, and objects in short, to ask what they wait for. */
+/** An in-memory cluster with a manual clock, and object builders, for the tests of `why`. */
 import { type Cluster, type KubeObject, manualClock, startCluster } from "../../../cluster/index.js";
 
 const REFS: Readonly<Record<string, readonly [group: string, resource: string]>> = {
@@ -68,7 +68,7 @@ export class Stage {
   async pass(seconds: number): Promise<void> {
     await this.cluster.time?.advance(seconds * 1000);
   }
-  /** The sentences about an object; what it says of itself when it waits for nothing. */
+  /** The explanation of an object, or its state if it waits for nothing. */
   async why(object: string): Promise<string[]> {
     const { text } = await this.cluster.why(object, { namespace: this.namespace });
     return text.split("\n").filter((line) => !line.startsWith(" "));

@@ -7,47 +7,47 @@ const small = device("small", { memory: 16, model: "T4" });
 const memory = (least: number) => ({ selectors: [cel(`device.attributes["${DRIVER}"].memory >= ${least}`)] });
 const taint = { key: "broken", effect: "NoSchedule" };
 
-describe("devices for claims", () => {
+describe("device allocator", () => {
   it.each<[string, Parameters<typeof tell>[0], string]>([
-    ["one of one", { slices: [slice("p", ["a"])], claims: [claim("c", [request("r")])] }, "r=p/a"],
-    ["none without slices", { slices: [], claims: [claim("c", [request("r")])] }, NONE],
+    ["allocates the only device", { slices: [slice("p", ["a"])], claims: [claim("c", [request("r")])] }, "r=p/a"],
+    ["fails without ResourceSlices", { slices: [], claims: [claim("c", [request("r")])] }, NONE],
     [
-      "none of another node",
+      "ignores devices on another node",
       { slices: [slice("p", ["a"], { nodeName: "node-2" })], claims: [claim("c", [request("r")])] },
       NONE,
     ],
     [
-      "no device that another claim has",
+      "skips a device allocated to another claim",
       { slices: [slice("p", ["a", "b"])], claims: [claim("c", [request("r")])], held: [holds("p", "a")] },
       "r=p/b",
     ],
     [
-      "several for one request",
+      "allocates the requested count",
       { slices: [slice("p", ["a", "b", "c"])], claims: [claim("c", [request("r", { count: 2 })])] },
       "r=p/a r=p/b",
     ],
     [
-      "none when one is missing",
+      "fails with too few devices",
       { slices: [slice("p", ["a"])], claims: [claim("c", [request("r", { count: 2 })])] },
       NONE,
     ],
     [
-      "those that match",
+      "applies the request's selectors",
       { slices: [slice("p", [small, big])], claims: [claim("c", [request("r", memory(40))])] },
       "r=p/big",
     ],
     [
-      "those that match the class, too",
+      "applies the DeviceClass's selectors",
       { slices: [slice("p", [small, big])], claims: [claim("c", [request("r")])], classes: [gpuClass(memory(40))] },
       "r=p/big",
     ],
     [
-      "others for an earlier request, when a later one needs its device",
+      "backtracks when a later request needs a device",
       { slices: [slice("p", [big, small])], claims: [claim("c", [request("any"), request("large", memory(40))])] },
       "any=p/small large=p/big",
     ],
     [
-      "the same across claims",
+      "backtracks across claims",
       {
         slices: [slice("p", [big, small])],
         claims: [claim("c", [request("any")]), claim("d", [request("large", memory(40))])],
@@ -55,17 +55,17 @@ describe("devices for claims", () => {
       "any=p/small; large=p/big",
     ],
     [
-      "all",
+      "allocates every device in mode All",
       { slices: [slice("p", ["a", "b"])], claims: [claim("c", [request("r", { allocationMode: "All" })])] },
       "r=p/a r=p/b",
     ],
     [
-      "not all when there are none",
+      "fails in mode All without devices",
       { slices: [], claims: [claim("c", [request("r", { allocationMode: "All" })])] },
       NONE,
     ],
     [
-      "not all when one is in use",
+      "fails in mode All if a device is in use",
       {
         slices: [slice("p", ["a", "b"])],
         claims: [claim("c", [request("r", { allocationMode: "All" })])],
@@ -74,12 +74,12 @@ describe("devices for claims", () => {
       NONE,
     ],
     [
-      "the first alternative that there is",
+      "picks the first satisfiable subrequest",
       { slices: [slice("p", [small])], claims: [claim("c", [either("r", ["large", memory(40)], ["any", {}])])] },
       "r/any=p/small",
     ],
     [
-      "another alternative, when the first makes too many devices of a claim",
+      "skips a subrequest that exceeds the claim's device limit",
       {
         slices: [
           slice(
@@ -92,7 +92,7 @@ describe("devices for claims", () => {
       "r/one=p/d0 s=p/d1",
     ],
     [
-      "another alternative, when a later request needs the device",
+      "picks another subrequest when a later request needs the device",
       {
         slices: [slice("p", [small, big])],
         claims: [claim("c", [either("r", ["large", memory(40)], ["any", {}]), request("s", memory(40))])],
@@ -100,7 +100,7 @@ describe("devices for claims", () => {
       "r/any=p/small s=p/big",
     ],
     [
-      "devices in use for admin access",
+      "allocates a device in use for adminAccess",
       {
         slices: [slice("p", ["a"])],
         claims: [claim("c", [request("r", { adminAccess: true })])],
@@ -109,7 +109,7 @@ describe("devices for claims", () => {
       "r=p/a",
     ],
     [
-      "devices that only an administrator looks at",
+      "allocates a device held only with adminAccess",
       {
         slices: [slice("p", ["a"])],
         claims: [claim("c", [request("r")])],
@@ -118,12 +118,12 @@ describe("devices for claims", () => {
       "r=p/a",
     ],
     [
-      "no tainted device",
+      "skips a tainted device",
       { slices: [slice("p", [device("a", {}, { taints: [taint] }), "b"])], claims: [claim("c", [request("r")])] },
       "r=p/b",
     ],
     [
-      "a tainted device for a request that tolerates it",
+      "allocates a device whose taint is tolerated",
       {
         slices: [slice("p", [device("a", {}, { taints: [taint] }), "b"])],
         claims: [claim("c", [request("r", { tolerations: [{ key: "broken", operator: "Exists" }] })])],
@@ -139,7 +139,7 @@ describe("devices for claims", () => {
       "claim default/c: selector #0: CEL runtime error: no such key: memory",
     ],
     [
-      "a selector of the class that fails",
+      "a DeviceClass selector that fails",
       { slices: [slice("p", ["a"])], claims: [claim("c", [request("r")])], classes: [gpuClass(memory(1))] },
       "class gpu: selector #0: CEL runtime error: no such key: memory",
     ],
@@ -149,7 +149,7 @@ describe("devices for claims", () => {
       "claim default/c: number of requested devices 33 exceeds the claim limit of 32",
     ],
     [
-      "all devices of a pool that is not complete",
+      "mode All with an incomplete pool",
       {
         slices: [slice("p", ["a"], { pool: { name: "p", generation: 1, resourceSliceCount: 2 } })],
         claims: [claim("c", [request("r", { allocationMode: "All" })])],
@@ -157,7 +157,7 @@ describe("devices for claims", () => {
       `claim default/c, request r: asks for all devices, but resource pool ${DRIVER}/p is currently being updated`,
     ],
     [
-      "a search without end",
+      "a search that times out",
       {
         slices: [
           slice(
@@ -175,23 +175,31 @@ describe("devices for claims", () => {
       },
       "node node-1: timed out trying to allocate devices",
     ],
-  ])("ends with an error for %s", (_, world, message) => expect(tell(world)).toBe(`error: ${message}`));
+  ])("returns an error for %s", (_, world, message) => expect(tell(world)).toBe(`error: ${message}`));
 });
 
-describe("constraints", () => {
+describe("device allocator constraints", () => {
   const pair = [request("r", { count: 2 })];
   const numa = (name: string, node: number) => device(name, { numa: node });
   const match = { constraints: [{ matchAttribute: `${DRIVER}/numa` }] };
   it.each<[string, Parameters<typeof tell>[0], string]>([
     [
-      "match",
+      "picks devices that satisfy matchAttribute",
       { slices: [slice("p", [numa("a", 0), numa("b", 1), numa("c", 1)])], claims: [claim("c", pair, match)] },
       "r=p/b r=p/c",
     ],
-    ["do not match", { slices: [slice("p", [numa("a", 0), numa("b", 1)])], claims: [claim("c", pair, match)] }, NONE],
-    ["need the attribute", { slices: [slice("p", ["a", "b"])], claims: [claim("c", pair, match)] }, NONE],
     [
-      "are about the named requests only",
+      "fails if no devices satisfy matchAttribute",
+      { slices: [slice("p", [numa("a", 0), numa("b", 1)])], claims: [claim("c", pair, match)] },
+      NONE,
+    ],
+    [
+      "fails if devices lack the attribute",
+      { slices: [slice("p", ["a", "b"])], claims: [claim("c", pair, match)] },
+      NONE,
+    ],
+    [
+      "applies a constraint only to the requests it names",
       {
         slices: [slice("p", [numa("a", 0), numa("b", 1)])],
         claims: [
@@ -201,7 +209,7 @@ describe("constraints", () => {
       "r=p/a s=p/b",
     ],
     [
-      "want different values",
+      "picks devices that satisfy distinctAttribute",
       {
         slices: [slice("p", [numa("a", 0), numa("b", 0), numa("c", 1)])],
         claims: [claim("c", pair, { constraints: [{ distinctAttribute: `${DRIVER}/numa` }] })],
@@ -211,7 +219,7 @@ describe("constraints", () => {
   ])("%s", (_, world, told) => expect(tell(world)).toBe(told));
 });
 
-describe("parts of devices", () => {
+describe("allocation of partitionable and shared devices", () => {
   const counters = slice("counters", [], {
     sharedCounters: [{ name: "gpu", counters: { memory: { value: "40Gi" } } }],
     pool: { name: "p", generation: 1, resourceSliceCount: 2 },
@@ -221,7 +229,7 @@ describe("parts of devices", () => {
   const parts = slice("parts", [part("whole", "40Gi"), part("half-0", "20Gi"), part("half-1", "20Gi")], {
     pool: { name: "p", generation: 1, resourceSliceCount: 2 },
   });
-  it("share the counters of their pool", () => {
+  it("stays within the pool's shared counters", () => {
     const two = [claim("c", [request("r", { count: 2 })])];
     expect(tell({ slices: [counters, parts], claims: two })).toBe("r=p/half-0 r=p/half-1");
     expect(
@@ -248,9 +256,9 @@ describe("parts of devices", () => {
     claim("c", [request("r", bandwidth ? { capacity: { requests: { bandwidth } } } : {})]),
   ];
   it.each([
-    ["the default", undefined, "1Gi"],
-    ["the next step", "2500Mi", "3Gi"],
-  ])("have capacity for several claims: %s", (_, wanted, got) => {
+    ["the default capacity without a request", undefined, "1Gi"],
+    ["the requested capacity rounded up to the next step", "2500Mi", "3Gi"],
+  ])("consumes %s", (_, wanted, got) => {
     const found = allocate({
       slices: [shared],
       claims: wants(wanted),
@@ -260,7 +268,7 @@ describe("parts of devices", () => {
       { devices: { results: [{ device: "nic", shareID: "share", consumedCapacity: { bandwidth: got } }] } },
     ]);
   });
-  it("are refused when too little is left, or the capacity does not exist", () => {
+  it("fails if the requested capacity is exhausted or undefined", () => {
     const held = [holds("p", "nic", { shareID: "x", consumedCapacity: { bandwidth: "7Gi" } })];
     expect(tell({ slices: [shared], claims: wants("4Gi"), held })).toBe(NONE);
     expect(tell({ slices: [slice("p", ["a"])], claims: wants("1Gi") })).toBe(NONE);

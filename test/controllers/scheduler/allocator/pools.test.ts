@@ -7,34 +7,34 @@ const zone = (value: string) => ({
   nodeSelectorTerms: [{ matchExpressions: [{ key: "zone", operator: "In", values: [value] }] }],
 });
 
-describe("pools of devices", () => {
+describe("device allocator pools", () => {
   it.each<[string, ReturnType<typeof slice>[], string]>([
     [
-      "the newest generation counts",
+      "uses only the newest generation",
       [slice("old", ["a"], { pool: pool(1) }), slice("new", ["b"], { pool: pool(2) })],
       "r=p/b",
     ],
     [
-      "a newer generation for other nodes ends the old one",
+      "ignores an old generation superseded on another node",
       [slice("old", ["a"], { pool: pool(1, 2) }), slice("new", ["b"], { pool: pool(2), nodeName: "node-2" })],
       "cannot allocate all claims",
     ],
-    ["an incomplete pool is not used", [slice("s", ["a"], { pool: pool(1, 2) })], "cannot allocate all claims"],
+    ["ignores an incomplete pool", [slice("s", ["a"], { pool: pool(1, 2) })], "cannot allocate all claims"],
     [
-      "slices for other nodes make it complete",
+      "counts other nodes' slices towards completeness",
       [slice("s", ["a"], { pool: pool(1, 2) }), slice("t", ["b"], { pool: pool(1, 2), nodeName: "node-2" })],
       "r=p/a",
     ],
-    ["a name that occurs twice spoils it", [slice("s", ["a", "a"])], "invalid resource pools were encountered"],
-    ["another pool can still be used", [slice("s", ["a", "a"]), slice("t", ["b"])], "r=t/b"],
-    ["all nodes", [slice("s", ["a"], { allNodes: true })], "r=s/a"],
+    ["rejects a pool with duplicate device names", [slice("s", ["a", "a"])], "invalid resource pools were encountered"],
+    ["uses a valid pool next to an invalid one", [slice("s", ["a", "a"]), slice("t", ["b"])], "r=t/b"],
+    ["uses a slice with allNodes", [slice("s", ["a"], { allNodes: true })], "r=s/a"],
     [
-      "nodes with a label",
+      "honours a slice's nodeSelector",
       [slice("s", ["a"], { nodeSelector: zone("b") }), slice("t", ["b"], { nodeSelector: zone("a") })],
       "r=t/b",
     ],
     [
-      "nodes of each device",
+      "honours perDeviceNodeSelection",
       [
         slice("s", [device("a", {}, { nodeName: "node-2" }), device("b", {}, { nodeName: "node-1" })], {
           perDeviceNodeSelection: true,
@@ -42,25 +42,25 @@ describe("pools of devices", () => {
       ],
       "r=s/b",
     ],
-    ["names decide the order", [slice("z", ["a"]), slice("b", ["a"])], "r=b/a"],
+    ["tries pools in name order", [slice("z", ["a"]), slice("b", ["a"])], "r=b/a"],
     [
-      "devices that must be made ready come last",
+      "tries devices with binding conditions last",
       [slice("a", [device("x", {}, { bindingConditions: ["ready"] })]), slice("b", ["y"])],
       "r=b/y",
     ],
   ])("%s", (_, slices, told) => expect(tell({ slices, claims: one })).toBe(told));
 });
 
-describe("the allocation in the status of a claim", () => {
+describe("a ResourceClaim's allocation result", () => {
   it.each([
     [
-      "the node of its slice",
+      "a nodeSelector for the slice's nodeName",
       {},
       { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: ["node-1"] }] }] },
     ],
-    ["the selector of its slice", { nodeSelector: zone("a") }, zone("a")],
-    ["no node", { allNodes: true }, undefined],
-  ])("names %s", (_, spec, nodeSelector) => {
+    ["the slice's nodeSelector", { nodeSelector: zone("a") }, zone("a")],
+    ["no nodeSelector for allNodes", { allNodes: true }, undefined],
+  ])("has %s", (_, spec, nodeSelector) => {
     const results = [{ request: "r", driver: "gpu.example.com", pool: "s", device: "a" }];
     expect(allocate({ slices: [slice("s", ["a"], spec)], claims: one })).toEqual([
       { devices: { results }, ...(nodeSelector ? { nodeSelector } : {}) },

@@ -1,4 +1,4 @@
-/** Slices, classes and claims in a few words, and what the allocator makes of them. */
+/** Builders for ResourceSlices, DeviceClasses and ResourceClaims, and helpers that run the allocator. */
 
 import { SelectorPrograms } from "../../../../api/kinds/resource/matching.js";
 import type {
@@ -125,7 +125,7 @@ export const allocate = ({ slices, claims, classes = [gpuClass()], held }: Devic
     createSearchBudget(),
   );
 
-/** `request=pool/device` for each result, claims apart; or why there is none. */
+/** Formats each claim's results as `request=pool/device`, or returns why allocation failed. */
 export function tell(world: DeviceWorld): string {
   try {
     const found = allocate(world);
@@ -138,7 +138,7 @@ export function tell(world: DeviceWorld): string {
   }
 }
 
-/** Another claim has this device, or a part of it. */
+/** Another claim's allocation of this device, or of a share of it. */
 export const holds = (pool: string, name: string, extra: object = {}): AllocationResult => ({
   devices: { results: [{ request: "r", driver: DRIVER, pool, device: name, ...extra }] },
 });

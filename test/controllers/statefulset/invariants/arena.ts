@@ -1,6 +1,6 @@
 /**
- * One StatefulSet over the real pipeline and store, its pods' kubelet and the garbage collector in the test's hands,
- * and the rules asked after every step.
+ * Runs one StatefulSet on the real pipeline and store. The test plays the kubelet and the garbage collector, and
+ * checks the invariants after every step.
  */
 
 import { storagePrefix } from "../../../../api/kinds/kind.js";
@@ -19,8 +19,8 @@ import { complete, isReady, judge, standing, type View } from "./rules.js";
 export const BROKEN = "broken";
 type Resource = "pods" | "persistentvolumeclaims" | "controllerrevisions" | "statefulsets";
 /**
- * Retries in a row that change nothing, after which the set is at rest for good: a name that a stranger holds is tried
- * for ever.
+ * The set counts as settled after this many retries without a change. The controller retries forever if an unrelated
+ * pod has the name.
  */
 const PATIENCE = 8;
 
@@ -39,10 +39,7 @@ interface Task {
 interface ArenaOptions {
   /** Default: a store in memory. */
   readonly file?: string;
-  /**
-   * Each write is decided once, as in a real cluster, and not twice as in other worlds. For runs whose writes another
-   * one makes, too.
-   */
+  /** Evaluates each write once, as in production, instead of twice. For runs that repeat the writes of another run. */
   readonly decidesOnce?: boolean;
 }
 
@@ -52,10 +49,7 @@ const worldOptions = ({ file, decidesOnce }: ArenaOptions): WorldOptions => ({
 });
 
 export class Arena {
-  /**
-   * Things that happened, after each of which the rules were asked: what users, kubelet, collector and clock did, and
-   * each write of the controller.
-   */
+  /** The number of invariant checks so far: one for each action of the test and each write of the controller. */
   steps = 0;
   /** Writes of the controller so far, failed ones too. */
   writes = 0;
@@ -63,7 +57,7 @@ export class Arena {
   fault: (write: Write, index: number) => Fault | undefined = () => undefined;
   private readonly history: string[] = [];
   private readonly complaints: string[] = [];
-  /** Claims by name, as they were first seen; the collector strikes out what it takes. */
+  /** The first observed UID of each claim, by name. Garbage-collected claims are removed. */
   private readonly ledger = new Map<string, string | undefined>();
   private lives = 0;
   /** Time stands still during a restart, so a new sequence would begin with names that are taken. */
@@ -99,7 +93,7 @@ export class Arena {
     return this.list("pods").find((pod) => pod.metadata.name === name);
   }
 
-  /** Does something, lets the controller come to rest, and asks the rules. */
+  /** Runs an action, lets the controller settle, and checks the invariants. */
   async step(what: string, run: (world: World) => unknown): Promise<void> {
     this.history.push(what);
     if (this.steps > 5_000) throw this.failure("no end");
@@ -130,7 +124,7 @@ export class Arena {
     }
   }
 
-  /** Time goes on. */
+  /** Advances the clock. */
   async pass(ms: number): Promise<void> {
     await this.step(`${ms} ms pass`, (world) => world.clock.advance(ms));
   }
@@ -169,14 +163,14 @@ export class Arena {
     return tasks;
   }
 
-  /** A kubelet's news of a pod. */
+  /** Updates a pod's status, as its kubelet would. */
   async report(name: string, phase: string, ready: boolean): Promise<void> {
     const pod = this.at.get(`pods/${name}`);
     const conditions = [{ type: "Ready", status: ready ? "True" : "False", lastTransitionTime: timestamp(this.now) }];
     await this.at.put(`pods/${name}/status`, { ...pod, status: { ...pod.status, phase, conditions } });
   }
 
-  /** Another controller takes over from what the store holds. At rest it has nothing to write. */
+  /** Replaces the controller. If the set had settled, the new one must not write. */
   async restart(): Promise<void> {
     const before = this.at.store.revision;
     const quiet = this.at.clock.next() === undefined;
@@ -187,7 +181,7 @@ export class Arena {
     if (quiet && this.at.store.revision !== before) throw this.failure("writes after nothing changed");
   }
 
-  /** Store and controller are gone, others go on from a file as it was left. */
+  /** Replaces the store and the controller, recovering from `file`. */
   async reopen(file: string): Promise<void> {
     this.running.stop();
     await this.running.idle();
@@ -203,14 +197,14 @@ export class Arena {
     await this.at.store.close();
   }
 
-  /** Throws unless the set is as its spec wants it and nothing is left to write. */
+  /** Throws unless the set has converged to its spec and the controller has stopped writing. */
   async expectComplete(): Promise<void> {
     this.ask(complete(this.view()));
     await this.step("at the end", () => {});
     await this.restart();
   }
 
-  /** What the end of two runs is compared by: all but uids and times. */
+  /** The final state without UIDs and timestamps, for comparing runs. */
   outcome(): unknown {
     const refs = (o: KubeObject) => (o.metadata.ownerReferences ?? []).map((r) => `${r.kind}/${r.name}`);
     const { set, pods, claims } = this.view();
@@ -302,7 +296,7 @@ export class Arena {
     this.complaints.push(...said);
   }
 
-  /** Claims are never others than they were, unless the collector took them as their owners bade it. */
+  /** Checks that no claim was deleted or replaced, except by garbage collection. */
   private remember(): void {
     const there = new Map(this.list("persistentvolumeclaims").map((c) => [c.metadata.name ?? "", c.metadata.uid]));
     for (const [name, uid] of this.ledger)

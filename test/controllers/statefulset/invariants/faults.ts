@@ -1,7 +1,4 @@
-/**
- * A client that can fail: as an API server that refuses, that does what it is asked and does not say so, or whose
- * caller dies.
- */
+/** A client with fault injection: a write is rejected, is applied but times out, or crashes its caller. */
 
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { bindResource } from "../../../../client/bind.js";
@@ -11,7 +8,7 @@ import { conflict, internalError, OPTIMISTIC_LOCK, timeout } from "../../../../s
 export const FAULTS = ["conflict", "timeout", "error", "restart before", "restart after"] as const;
 export type Fault = (typeof FAULTS)[number];
 
-/** One write of the controller, Events aside; `object` is what it would leave. */
+/** A controller write other than an Event. `object` is its intended result. */
 export interface Write {
   readonly verb: "create" | "update" | "delete" | "patch";
   readonly resource: string;
@@ -21,16 +18,16 @@ export interface Write {
 }
 
 export interface Watchman {
-  /** Called before each write; says how it is to fail, if it is. */
+  /** Called before each write. Returns the fault to inject, if any. */
   before(write: Write): Fault | undefined;
-  /** The controller dies where it stands. */
+  /** Stops the controller immediately. */
   crash(): void;
   readonly dead: boolean;
 }
 
 class Dead extends Error {}
 
-/** `client` under a watchman's eyes. */
+/** Wraps `client` so that every write is observed and can be made to fail. */
 export function watched(client: Client, man: Watchman): Client {
   return {
     as: (user, manager) => watched(client.as(user, manager), man),

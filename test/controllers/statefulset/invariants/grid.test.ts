@@ -6,7 +6,9 @@ import { type Deed, perform, SCENARIOS, SETTINGS } from "./scenarios.js";
 
 const LONG = longRun(1) > 0;
 
-/** Without a fault it also shows that each decision would be the same again; with faults the same writes follow. */
+/**
+ * Plays a scenario. Only the run without faults checks that writes are deterministic, because the others repeat them.
+ */
 async function play(
   deeds: readonly Deed[],
   fault?: (index: number) => Fault | undefined,
@@ -22,7 +24,7 @@ async function play(
   }
 }
 
-/** Scenarios and settings share the faults, one for each pair: with MOCKUBE_LONG each has all of them. */
+/** One fault for each pair of scenario and setting, or all faults with MOCKUBE_LONG. */
 const faultsOf = (name: string, setting: (typeof SETTINGS)[number]): readonly (readonly [number, Fault])[] => {
   const turn = Object.keys(SCENARIOS).indexOf(name) + SETTINGS.indexOf(setting);
   return [...FAULTS.entries()].filter(([n]) => LONG || (n + turn) % FAULTS.length === 0);
@@ -30,7 +32,7 @@ const faultsOf = (name: string, setting: (typeof SETTINGS)[number]): readonly (r
 
 describe.each(SETTINGS)("statefulset invariants: $management, $strategy", (setting) => {
   it.each(Object.keys(SCENARIOS))(
-    "%s ends the same although every third write conflicts, fails, times out or is the controller's last",
+    "reaches the same state in scenario '%s' when every third write fails",
     async (name) => {
       const deeds = SCENARIOS[name](setting);
       const clean = await play(deeds);
@@ -43,11 +45,11 @@ describe.each(SETTINGS)("statefulset invariants: $management, $strategy", (setti
   );
 });
 
-// a test that is not run would count as skipped: these are there for those who ask for them
+// an empty table instead of skipIf, because CI treats skipped tests as failures
 describe.each(LONG ? SETTINGS : [])(
   "statefulset invariants, each write failing alone: $management, $strategy",
   (setting) => {
-    it.each(Object.keys(SCENARIOS))("%s", { timeout: 600_000 }, async (name) => {
+    it.each(Object.keys(SCENARIOS))("reaches the same state in scenario '%s'", { timeout: 600_000 }, async (name) => {
       const deeds = SCENARIOS[name](setting);
       const clean = await play(deeds);
       for (const fault of FAULTS) {

@@ -7,18 +7,17 @@ import { change, create, type Deed, image, retention, SETTINGS, scale, template 
 
 /** Steps over all settings. */
 const STEPS = Math.max(longRun(500_000), 6_000);
-/** Steps after which a run is brought to rest and another seed begins. */
+/** The number of steps for each seed. */
 const RUN = 300;
 /**
- * Each run of so many also shows that every decision would be the same again. Coprime to the number of settings: each
- * has its turn.
+ * Every nth run also checks that writes are deterministic. Coprime to the number of settings, so that all are covered.
  */
 const DECIDES_TWICE = 5;
 
 type Random = () => number;
 const pick = <T>(random: Random, list: readonly T[]): T => list[Math.floor(random() * list.length)];
 
-/** Something a user or a failing container may do to whatever is there now. */
+/** Picks a random user action or container failure. */
 function deed(random: Random, arena: Arena): Deed {
   const pods = arena.list("pods").filter((pod) => !pod.metadata.deletionTimestamp);
   const pod = pods.length > 0 ? pick(random, pods) : undefined;
@@ -52,8 +51,8 @@ function deed(random: Random, arena: Arena): Deed {
 }
 
 /**
- * Users, kubelet, collector, clock and failures in no order; then no more failures, a good image, and pods that will
- * never be well deleted by hand.
+ * Runs random actions and faults. Then stops the faults, sets a working image, deletes stuck pods and expects
+ * convergence.
  */
 async function run(seed: number): Promise<number> {
   const random = seededRandom(seed);
@@ -82,8 +81,8 @@ async function run(seed: number): Promise<number> {
       w.patch("statefulsets/web", { spec: { updateStrategy, template: template("nginx:9") } }),
     );
     await arena.converge();
-    // As upstream, an ordered set does not scale past two condemned pods that have ended: only the lowest unwell one
-    // may go as it is.
+    // As upstream, an OrderedReady set cannot scale down past two terminated condemned pods: it deletes an unhealthy
+    // pod only if that is the lowest one.
     const ended = (phase: string): boolean => phase === "Failed" || phase === "Succeeded";
     const broken = arena
       .list("pods")
@@ -105,7 +104,7 @@ async function run(seed: number): Promise<number> {
 }
 
 describe("statefulset invariants: random runs", () => {
-  it(`hold over ${STEPS} steps`, { timeout: STEPS * 30 }, async () => {
+  it(`violates no invariant in ${STEPS} steps`, { timeout: STEPS * 30 }, async () => {
     let steps = 0;
     for (let seed = 0; steps < STEPS; seed++) steps += await run(seed);
     expect(steps).toBeGreaterThanOrEqual(STEPS);

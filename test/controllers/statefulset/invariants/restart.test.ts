@@ -10,37 +10,34 @@ const LONG = longRun(1) > 0;
 /** Rolling updates alone, and all strategies with MOCKUBE_LONG. */
 const settings = LONG ? SETTINGS : SETTINGS.filter((setting) => setting.strategy === "RollingUpdate");
 
-describe.each(settings)(
-  "statefulset invariants, all killed between any two steps: $management, $strategy",
-  (setting) => {
-    // they share the scenarios
-    const names = Object.keys(SCENARIOS).filter(
-      (_, i) => LONG || (i + settings.indexOf(setting)) % settings.length === 0,
-    );
-    it.each(names)("%s ends the same", async (name) => {
-      const deeds = SCENARIOS[name](setting);
-      // grid.test.ts has the same run, and decides each write twice
-      const undisturbed = await Arena.open({ decidesOnce: true });
-      const folder = mkdtempSync(join(tmpdir(), "mockube-restart-"));
-      let kills = 0;
-      const at = (n: number): string => join(folder, String(n));
-      const killed = await Arena.open({ file: join(at(0), "store.db"), decidesOnce: true });
-      // What another process would find after kill -9: the files as they lie there, nothing closed.
-      const kill = async (): Promise<void> => {
-        cpSync(at(kills), at(kills + 1), { recursive: true });
-        await killed.reopen(join(at(++kills), "store.db"));
-        rmSync(at(kills - 1), { recursive: true });
-      };
-      try {
-        await perform(undisturbed, deeds);
-        await perform(killed, deeds, kill);
-        expect(kills).toBeGreaterThan(15);
-        expect(killed.outcome()).toEqual(undisturbed.outcome());
-      } finally {
-        await undisturbed.close();
-        await killed.close();
-        rmSync(folder, { recursive: true });
-      }
-    });
-  },
-);
+describe.each(settings)("statefulset invariants with a crash after every step: $management, $strategy", (setting) => {
+  // the scenarios are divided among the settings
+  const names = Object.keys(SCENARIOS).filter(
+    (_, i) => LONG || (i + settings.indexOf(setting)) % settings.length === 0,
+  );
+  it.each(names)("reaches the same state in scenario '%s' as without crashes", async (name) => {
+    const deeds = SCENARIOS[name](setting);
+    // grid.test.ts already checks this run for determinism
+    const undisturbed = await Arena.open({ decidesOnce: true });
+    const folder = mkdtempSync(join(tmpdir(), "mockube-restart-"));
+    let kills = 0;
+    const at = (n: number): string => join(folder, String(n));
+    const killed = await Arena.open({ file: join(at(0), "store.db"), decidesOnce: true });
+    // Copies the open files, which is what a new process would find after kill -9.
+    const kill = async (): Promise<void> => {
+      cpSync(at(kills), at(kills + 1), { recursive: true });
+      await killed.reopen(join(at(++kills), "store.db"));
+      rmSync(at(kills - 1), { recursive: true });
+    };
+    try {
+      await perform(undisturbed, deeds);
+      await perform(killed, deeds, kill);
+      expect(kills).toBeGreaterThan(15);
+      expect(killed.outcome()).toEqual(undisturbed.outcome());
+    } finally {
+      await undisturbed.close();
+      await killed.close();
+      rmSync(folder, { recursive: true });
+    }
+  });
+});

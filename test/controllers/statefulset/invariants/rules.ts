@@ -1,7 +1,4 @@
-/**
- * What must hold of a StatefulSet whenever one looks, and of each write at the moment it is made. Pure: what there is
- * in, complaints out.
- */
+/** Invariants of a StatefulSet's state and of each controller write, as pure functions that return violations. */
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { Write } from "./faults.js";
 
@@ -34,7 +31,7 @@ export function isReady(pod: KubeObject | undefined): boolean {
   const ready = pod?.status.conditions?.find((c: { type: string }) => c.type === "Ready");
   return pod?.status.phase === "Running" && ready?.status === "True";
 }
-/** Ready for minReadySeconds, and to stay. */
+/** Whether the pod has been Ready for minReadySeconds and is not terminating. */
 export function isWell(pod: KubeObject | undefined, set: KubeObject, now: number): boolean {
   if (!pod || pod.metadata.deletionTimestamp || !isReady(pod)) return false;
   const { lastTransitionTime } = pod.status.conditions.find((c: { type: string }) => c.type === "Ready");
@@ -44,7 +41,7 @@ export function isWell(pod: KubeObject | undefined, set: KubeObject, now: number
 const claimNames = (set: KubeObject, ordinal: number): string[] =>
   (set.spec.volumeClaimTemplates ?? []).map((t: KubeObject) => `${t.metadata.name}-${SET}-${ordinal}`);
 
-/** Complaints about a write that is about to happen. */
+/** Returns the invariants that a pending write would violate. */
 export function judge(write: Write, view: View): string[] {
   const { set } = view;
   if (!set) return [];
@@ -77,7 +74,7 @@ function judgeCreate({ name, object }: Write, { pods, claims, now }: View, set: 
 
 function judgeDelete(name: string, { pods, claims, now }: View, set: KubeObject): string[] {
   const pod = pods.find((p) => p.metadata.name === name);
-  // Gone already: the API says so.
+  // Already deleted: the API returns NotFound.
   if (!pod) return [];
   if (!owned(pod, set)) return [`deletes ${name}, which is not its own`];
   if (pod.metadata.deletionTimestamp) return [`deletes ${name} twice`];
@@ -104,7 +101,7 @@ function judgeDelete(name: string, { pods, claims, now }: View, set: KubeObject)
   if (ordinal - startOf(set) < partitionOf(set)) return [`deletes ${name} below the partition`];
   if (revisionOf(pod) === set.status.updateRevision && set.status.observedGeneration === set.metadata.generation)
     return [`deletes ${name}, which is up to date`];
-  // upstream takes the highest that is outdated, well or not, once all above it are well
+  // upstream deletes the highest outdated pod, healthy or not, once all pods above it are healthy
   const above = rangeOf(set).filter((n) => n > ordinal && !isWell(at(n), set, now));
   return above.length > 0 ? [`updates ${name} although ${above} above it are not well`] : [];
 }
@@ -117,8 +114,8 @@ function judgeClaim({ verb, name, object }: Write, { claims, pods }: View, set: 
 }
 
 /**
- * Whether a claim's owners are those of the policy: persistentVolumeClaimRetentionPolicy's four combinations. What
- * belongs to a predecessor is let be, as upstream.
+ * Checks a claim's owners against persistentVolumeClaimRetentionPolicy. As upstream, claims of an earlier owner with
+ * the same name are ignored.
  */
 export function owners(claim: KubeObject, set: KubeObject, pod: KubeObject | undefined): string[] {
   const stale = (owner: KubeObject, kind: string): boolean =>
@@ -140,7 +137,7 @@ export function owners(claim: KubeObject, set: KubeObject, pod: KubeObject | und
   return `${have}` === `${want}` ? [] : [`${claim.metadata.name} is owned by [${have}], not [${want}]`];
 }
 
-/** Complaints about how a pod introduces itself. */
+/** Returns violations of a pod's stable identity. */
 export function identity(pod: KubeObject, set: KubeObject): string[] {
   const name = pod.metadata.name ?? "";
   const ordinal = ordinalOf(name);
@@ -161,7 +158,7 @@ export function identity(pod: KubeObject, set: KubeObject): string[] {
   return said.every(Boolean) ? [] : [`${name} is not who it should be: ${said}`];
 }
 
-/** Complaints about what is there, whatever happened. */
+/** Returns violations of the invariants that hold at all times. */
 export function standing({ set, pods }: View): string[] {
   if (!set) return [];
   const mine = pods.filter((pod) => owned(pod, set));
@@ -170,7 +167,7 @@ export function standing({ set, pods }: View): string[] {
   return [...twice, ...mine.flatMap((pod) => identity(pod, set))];
 }
 
-/** Complaints about a set at rest whose every pod can become Ready. */
+/** Returns violations in a settled set whose pods can all become Ready. */
 export function complete({ set, pods, claims, now }: View): string[] {
   if (!set) return [];
   const mine = pods

@@ -1,4 +1,4 @@
-/** What users do to a set, one thing at a time; between two of them all comes to rest. */
+/** Sequences of user actions on a StatefulSet. The cluster settles after each action. */
 import type { World } from "../../../server/pipeline/world.js";
 import { type Arena, BROKEN } from "./arena.js";
 
@@ -21,7 +21,7 @@ export type Deed = readonly [what: string, run: (world: World, arena: Arena) => 
 
 export const template = (image: string) => ({
   metadata: { labels: { app: "web" } },
-  // bound from birth, so that a deletion is graceful
+  // bound at creation, so that deletion is graceful
   spec: { nodeName: "node", containers: [{ name: "c", image }] },
 });
 
@@ -75,7 +75,7 @@ type Scenario = (setting: Setting) => readonly Deed[];
 
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "scaling out and in": (s) => [create(s), scale(5), scale(1), scale(3), scale(0), scale(2)],
-  "an update and the way back": (s) => [create(s), image("nginx:2"), image("nginx:1"), scale(4)],
+  "update and rollback": (s) => [create(s), image("nginx:2"), image("nginx:1"), scale(4)],
   "pods deleted by hand while a partition holds an update back": (s) => [
     create(s),
     image("nginx:2"),
@@ -83,14 +83,14 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     drop("web-1"),
     drop("web-2"),
   ],
-  "a partition that goes down": (s) => [
+  "a decreasing partition": (s) => [
     create(s),
     image("nginx:2"),
     change("partition 1", { updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 1 } } }),
     drop("web-0"),
     change("partition 0", { updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 0 } } }),
   ],
-  "a bad image, taken back": (s) => [
+  "rollback of a broken image": (s) => [
     create(s),
     image(BROKEN),
     scale(4),
@@ -100,7 +100,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     drop("web-0"),
     drop("web-3"),
   ],
-  "pods that end": (s) => [
+  "terminated pods": (s) => [
     create(s),
     ends("web-1", "Failed"),
     ends("web-0", "Succeeded"),
@@ -114,24 +114,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     image("nginx:2"),
     scale(2),
   ],
-  "claims kept": (s) => [create(s), scale(1), scale(3), remove(), create(s)],
-  "claims that go when scaled": (s) => [
-    create(s),
-    retention("Retain", "Delete"),
-    scale(1),
-    scale(3),
-    remove(),
-    create(s),
-  ],
-  "claims that go with the set": (s) => [
-    create(s),
-    retention("Delete", "Retain"),
-    scale(1),
-    scale(3),
-    remove(),
-    create(s),
-  ],
-  "claims that always go": (s) => [
+  "retained claims": (s) => [create(s), scale(1), scale(3), remove(), create(s)],
+  "whenScaled Delete": (s) => [create(s), retention("Retain", "Delete"), scale(1), scale(3), remove(), create(s)],
+  "whenDeleted Delete": (s) => [create(s), retention("Delete", "Retain"), scale(1), scale(3), remove(), create(s)],
+  "whenScaled and whenDeleted Delete": (s) => [
     create(s),
     retention("Delete", "Delete"),
     scale(1),
@@ -141,7 +127,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     remove(),
     create(s),
   ],
-  "letting go and taking in": (s) => [
+  "release and adoption": (s) => [
     create(s),
     label("web-1", "other"),
     label("web-1", "web"),
@@ -159,7 +145,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   ],
 };
 
-/** Does the deeds, with rest after each; `between` comes before each step. */
+/** Performs the actions, settling after each. `between` runs before each step. */
 export async function perform(arena: Arena, deeds: readonly Deed[], between?: () => Promise<void>): Promise<void> {
   for (const [what, run] of deeds) {
     await arena.step(what, (world) => run(world, arena));

@@ -16,7 +16,7 @@ afterEach(async () => {
   for (const cluster of clusters.splice(0)) await cluster.stop();
 });
 
-/** Node 0 and 3, 1 and 4, 2 and 5 are of one zone. */
+/** The other node in the same zone. The pairs are 0 and 3, 1 and 4, 2 and 5. */
 const neighbour = (node: string): string => `node-${(Number(node.slice("node-".length)) + 3) % 6}`;
 
 async function start(environment: "eks" | "aks" | "none" = "eks", nodes = 3): Promise<Cluster> {
@@ -76,8 +76,8 @@ async function running(cluster: Cluster): Promise<{ node: string; volume: KubeOb
   return { node, volume };
 }
 
-describe("attaching and detaching", () => {
-  it("a node also reports a volume in use that was attached before its kubelet waited for it", async () => {
+describe("attach/detach controller", () => {
+  it("lists a volume in volumesInUse even if it was attached before the kubelet waited for it", async () => {
     const cluster = await start();
     const { node } = await running(cluster);
     await cluster.client.resource(PODS).delete("default", "web");
@@ -95,12 +95,12 @@ describe("attaching and detaching", () => {
     expect((await nodeOf(cluster, node)).status.volumesInUse ?? []).toHaveLength(1);
   });
 
-  it("a volume is attached before its pod starts, and detached when nobody uses it any more", async () => {
+  it("attaches a volume before its pod starts, and detaches it after the pod is deleted", async () => {
     const cluster = await start();
     const { node, volume } = await running(cluster);
     expect(await phase(cluster, "web")).toBe("Running");
     const name = volume.metadata.name as string;
-    // an in-tree class: what has migrated is attached by its CSI driver
+    // a migrated in-tree volume is attached by its CSI driver
     const handle = volume.spec.awsElasticBlockStore.volumeID as string;
     const [attachment, ...more] = await listOf(cluster, ATTACHMENTS);
     expect(more).toEqual([]);
@@ -135,7 +135,7 @@ describe("attaching and detaching", () => {
     expect(await listOf(cluster, VOLUMES)).toEqual([]);
   });
 
-  it("claim and pod deleted together: the volume goes once it is detached", async () => {
+  it("detaches and deletes the volume when claim and pod are deleted together", async () => {
     const cluster = await start();
     await running(cluster);
     await cluster.client.resource(CLAIMS).delete("default", "data");
@@ -145,7 +145,7 @@ describe("attaching and detaching", () => {
     expect(await listOf(cluster, VOLUMES)).toEqual([]);
   });
 
-  it("a pod on another node waits for a ReadWriteOnce volume, is told once who has it, and starts when that has gone", async () => {
+  it("emits one Multi-Attach error for a ReadWriteOnce volume, and moves it once its pod is deleted", async () => {
     const cluster = await start("eks", 6);
     const { node, volume } = await running(cluster);
     const other = neighbour(node);
@@ -163,7 +163,7 @@ describe("attaching and detaching", () => {
   it.each([
     ["six minutes after its pod was deleted by force", false],
     ["at once when the node is out of service", true],
-  ])("a volume on a node that does not answer is free %s", async (_, outOfService) => {
+  ])("force-detaches a volume from an unreachable node %s", async (_, outOfService) => {
     const cluster = await start("eks", 6);
     const { node, volume } = await running(cluster);
     const other = neighbour(node);
@@ -185,7 +185,7 @@ describe("attaching and detaching", () => {
     expect(await phase(cluster, "late")).toBe("Running");
   });
 
-  it("a driver that nobody plays attaches nothing: the pod waits, and is told so after two minutes", async () => {
+  it("emits FailedAttachVolume after two minutes without an external attacher", async () => {
     const cluster = await start("none");
     const csi = { driver: "csi.example.com", volumeHandle: "h" };
     const spec = { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], storageClassName: "own", csi };
@@ -199,7 +199,7 @@ describe("attaching and detaching", () => {
     const text =
       'AttachVolume.Attach failed for volume "own" : timed out waiting for external-attacher of csi.example.com CSI driver to attach volume h';
     expect(await eventsOf(cluster, "web")).toContain(`attachdetach-controller Warning FailedAttachVolume: ${text}`);
-    // somebody's own attacher
+    // act as the user's external attacher
     const [{ metadata }] = await listOf(cluster, ATTACHMENTS);
     await cluster.client
       .resource(ATTACHMENTS)
@@ -214,7 +214,7 @@ describe("attaching and detaching", () => {
     expect(await phase(cluster, "web")).toBe("Running");
   });
 
-  it("what needs no attaching is not attached: shares, and directories of a node", async () => {
+  it("creates no VolumeAttachment for file shares and hostPath volumes", async () => {
     const cluster = await start("aks");
     await create(cluster, CLAIMS, claim("data", { storageClassName: "azurefile-csi", accessModes: ["ReadWriteMany"] }));
     await create(cluster, PODS, pod("web", "data"));
@@ -232,7 +232,7 @@ describe("attaching and detaching", () => {
     expect(await listOf(cluster, ATTACHMENTS)).toEqual([]);
   });
 
-  it("an attachment somebody made under a name of its own is left alone", async () => {
+  it("keeps a manually created VolumeAttachment", async () => {
     const cluster = await start();
     const spec = { attacher: "csi.example.com", nodeName: "node-0", source: { persistentVolumeName: "none" } };
     await create(cluster, ATTACHMENTS, {
@@ -245,7 +245,7 @@ describe("attaching and detaching", () => {
     expect((await listOf(cluster, ATTACHMENTS)).map((a) => a.metadata.name)).toEqual(["own"]);
   });
 
-  it("a node's limit counts what is still attached", async () => {
+  it("counts a deleted pod's attached volume towards the node's limit", async () => {
     const cluster = await start("none");
     const driver = { name: "driver.longhorn.io", nodeID: "node-0", topologyKeys: [], allocatable: { count: 1 } };
     await cluster.client
@@ -272,7 +272,7 @@ describe("attaching and detaching", () => {
     const { spec, status } = await cluster.client.resource(PODS).get("default", "b");
     expect(spec.nodeName).toBeUndefined();
     expect(status.conditions[0].message).toContain("node(s) exceed max volume count");
-    // the node comes back, finds the pod gone, and lets go
+    // the restarted node unmounts the deleted pod's volume
     await patchNode(cluster, "node-0", { metadata: { annotations: { "simulate.mockube.dev/stopped": null } } });
     await pass(cluster, 60);
     expect(await phase(cluster, "b")).toBe("Running");

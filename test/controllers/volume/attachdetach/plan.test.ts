@@ -49,8 +49,8 @@ const plan = (facts: Partial<AttachFacts>): AttachPlan =>
 const texts = (p: AttachPlan): string[] =>
   p.refuse.flatMap((r) => r.texts.map(([of, text]) => `${r.node} ${of.metadata.name}: ${text}`));
 
-describe("which volume is attached where", () => {
-  it("an attachment is named by volume, driver and node", () => {
+describe("attach/detach planning", () => {
+  it("derives a per-node VolumeAttachment name and a sanitized finalizer", () => {
     // sha256 of "vol-1ebs.csi.aws.comnode-0"
     expect(attachmentName(attachable, "node-0")).toMatch(/^csi-[0-9a-f]{64}$/);
     expect(attachmentName(attachable, "node-0")).not.toBe(attachmentName(attachable, "node-1"));
@@ -58,21 +58,34 @@ describe("which volume is attached where", () => {
     expect(attacherFinalizer("a.")).toBe("external-attacher/a-X");
   });
   it.each([
-    [{ csi: { driver: "x.y", volumeHandle: "h" } }, "kubernetes.io/csi/x.y^h"],
-    [{ awsElasticBlockStore: { volumeID: "aws://eu-1a/vol-9" } }, "kubernetes.io/csi/ebs.csi.aws.com^vol-9"],
     [
+      "derives the unique name of a CSI volume",
+      { csi: { driver: "x.y", volumeHandle: "h" } },
+      "kubernetes.io/csi/x.y^h",
+    ],
+    [
+      "translates an in-tree EBS volume to CSI",
+      { awsElasticBlockStore: { volumeID: "aws://eu-1a/vol-9" } },
+      "kubernetes.io/csi/ebs.csi.aws.com^vol-9",
+    ],
+    [
+      "translates an in-tree GCE PD volume to CSI",
       { gcePersistentDisk: { pdName: "d" } },
       "kubernetes.io/csi/pd.csi.storage.gke.io^projects/UNSPECIFIED/zones/z1/disks/d",
     ],
-    [{ azureDisk: { diskURI: "/sub/d" } }, "kubernetes.io/csi/disk.csi.azure.com^/sub/d"],
-    [{ hostPath: { path: "/d" } }, undefined],
-    [{ local: { path: "/d" } }, undefined],
-    [{ nfs: { server: "s", path: "/d" } }, undefined],
-  ])("%j is %s", (spec, name) => {
+    [
+      "translates an in-tree Azure disk to CSI",
+      { azureDisk: { diskURI: "/sub/d" } },
+      "kubernetes.io/csi/disk.csi.azure.com^/sub/d",
+    ],
+    ["does not attach hostPath volumes", { hostPath: { path: "/d" } }, undefined],
+    ["does not attach local volumes", { local: { path: "/d" } }, undefined],
+    ["does not attach NFS volumes", { nfs: { server: "s", path: "/d" } }, undefined],
+  ])("%s", (_title, spec, name) => {
     const labels = { "topology.kubernetes.io/zone": "z1" };
     expect(translateToCsi({ metadata: { name: "v", labels }, spec } as Part)?.uniqueName).toBe(name);
   });
-  it("only a pod that has a node and is not over needs its volumes there", () => {
+  it("attaches volumes only for scheduled pods that have not terminated", () => {
     const running = { containerStatuses: [{ state: { running: {} } }] };
     expect(needsVolumes(pod("a", ""))).toBe(false);
     expect(needsVolumes(pod("a", "n"))).toBe(true);
@@ -81,7 +94,7 @@ describe("which volume is attached where", () => {
     expect(needsVolumes({ ...going, status: running })).toBe(true);
     expect(needsVolumes({ ...going, status: { containerStatuses: [{ state: { terminated: {} } }] } })).toBe(false);
   });
-  it("one node may have a ReadWriteOnce volume, several one of many", () => {
+  it("attaches a ReadWriteOnce volume to one node, and a ReadWriteMany volume to several", () => {
     expect(allowsMultiAttach(volume("ReadWriteOnce"))).toBe(false);
     expect(allowsMultiAttach(volume("ReadWriteOncePod"))).toBe(false);
     expect(allowsMultiAttach(volume("ReadWriteOnce", "ReadOnlyMany"))).toBe(true);
@@ -89,7 +102,7 @@ describe("which volume is attached where", () => {
     expect(plan({ pods }).attach).toEqual(["n1"]);
     expect(plan({ pods, volume: volume("ReadWriteMany") }).attach).toEqual(["n1", "n2"]);
   });
-  it("who cannot have it is told who has; pods of other namespaces are not named", () => {
+  it("names only pods of the same namespace in a Multi-Attach error", () => {
     const refused = (...pods: Part[]) =>
       texts(plan({ pods: [...pods, pod("late", "n2")], attachments: [attachment("n1")], node: () => node(true) }));
     const text = 'n2 late: Multi-Attach error for volume "pvc-1" ';
@@ -104,7 +117,7 @@ describe("which volume is attached where", () => {
       `${text}Volume is already exclusively attached to one node and can't be attached to another`,
     ]);
   });
-  it("nothing is told while something is under way", () => {
+  it("reports no Multi-Attach error while an attach or detach is in progress", () => {
     const pods = [pod("a", "n1"), pod("late", "n2")];
     expect(plan({ pods, attachments: [attachment("n1", false)] })).toEqual({ attach: [], detach: [], refuse: [] });
     const going = attachment("n1", true, { deletionTimestamp: "2025-01-01T00:00:00Z" });
@@ -116,7 +129,7 @@ describe("which volume is attached where", () => {
       refuse: [],
     });
   });
-  it("a volume in use stays, for six minutes where its node is not healthy; out of service it goes at once", () => {
+  it("detaches a mounted volume only after six minutes on an unhealthy node, or at once if out of service", () => {
     const attachments = [attachment("n1")];
     const left = (n: Part, now = 0) => {
       const { detach, again } = plan({ attachments, node: () => n, now });
@@ -131,11 +144,11 @@ describe("which volume is attached where", () => {
       "detached",
     );
   });
-  it("an attempt waits two minutes, then again after a back-off", () => {
+  it("times out each attempt after two minutes, with backoff in between", () => {
     expect([0, 1, 2].map((n) => givesUpAt(0, n))).toEqual([120_000, 240_500, 361_500]);
     expect(givesUpAt(0, 30) - givesUpAt(0, 29)).toBe(242_000);
   });
-  it("a node's list keeps its order", () => {
+  it("preserves the order of volumesAttached", () => {
     const listed = ["a", "b"].map((name) => ({ name, devicePath: "" }));
     expect(volumesAttached(listed, ["b", "a"])).toBeUndefined();
     expect(volumesAttached(undefined, [])).toBeUndefined();

@@ -43,7 +43,7 @@ describe("a database on a StatefulSet", () => {
   const redis = async (...command: string[]): Promise<string> =>
     (await cluster.exec("pod/db-0", ["redis-cli", ...command])).stdout.trim();
 
-  it("comes back from a snapshot of its volume as it was at that moment", async () => {
+  it("is restored from a VolumeSnapshot with the data of that moment", async () => {
     await cluster.apply([
       {
         apiVersion: "snapshot.storage.k8s.io/v1",

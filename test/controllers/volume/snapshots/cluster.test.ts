@@ -92,7 +92,7 @@ describe("volume snapshots", () => {
   });
   afterAll(() => at.cluster.stop());
 
-  it("a snapshot gets a content and the volume's size, and tells when it is ready", async () => {
+  it("creates a VolumeSnapshotContent, and reports restoreSize and readyToUse", async () => {
     await at.apply(snapshot("told", "src", "pd"));
     const { metadata, status } = await at.get(SNAPSHOTS, "told");
     const name = `snapcontent-${metadata.uid}`;
@@ -133,7 +133,7 @@ describe("volume snapshots", () => {
     );
   });
 
-  it("a claim gets the files of that moment, and may not be smaller than the snapshot", async () => {
+  it("restores the snapshot's files, but not into a smaller claim", async () => {
     await at.apply(snapshot("then", "src", "pd"));
     await writeFile(await at.file("src"), "tuesday");
     await at.apply(claim("restored", "3Gi", from("then")), claim("small", "1Gi", from("then")));
@@ -142,7 +142,7 @@ describe("volume snapshots", () => {
     expect((await at.events("small")).at(-1)).toContain(
       'failed to provision volume with StorageClass "disk": error getting handle for DataSource Type VolumeSnapshot by Name then: requested volume size 1073741824 is less than the size 2147483648 for the source snapshot then',
     );
-    // the claim that waits holds the snapshot
+    // the Pending claim blocks the snapshot's deletion
     await at.remove(SNAPSHOTS, "then");
     expect(await at.events("then")).toContain(
       "snapshot-controller SnapshotDeletePending: Snapshot is being used to restore a PVC",
@@ -151,7 +151,7 @@ describe("volume snapshots", () => {
     expect(await at.names(SNAPSHOTS)).not.toContain("then");
   });
 
-  it("with the policy Delete, content and files go with the snapshot; with Retain they stay, and can be used by hand", async () => {
+  it("deletes content and files with Delete, and keeps them importable with Retain", async () => {
     const before = await at.stored();
     await at.apply(snapshot("gone", "src", "pd"), snapshot("stays", "src", "kept"));
     expect(await at.stored()).toHaveLength(before.length + 2);
@@ -221,7 +221,7 @@ describe("volume snapshots", () => {
       },
       "VolumeSnapshotContent is missing",
     ],
-  ])("%s: the status says so", async (_, object, message) => {
+  ])("sets status.error for a snapshot with %s", async (_, object, message) => {
     await at.apply(object);
     const { status } = await at.get(SNAPSHOTS, "s");
     expect(status.error).toEqual({ message, time: expect.any(String) });
@@ -231,7 +231,7 @@ describe("volume snapshots", () => {
     expect(await at.names(SNAPSHOTS)).not.toContain("s");
   });
 
-  it("the driver says what it does not know", async () => {
+  it("reports an unknown snapshotHandle on the content", async () => {
     const spec = {
       deletionPolicy: "Retain",
       driver: DRIVER,
@@ -252,7 +252,7 @@ describe("volume snapshots", () => {
     expect(await at.names(SNAPSHOT_CONTENTS)).not.toContain("unknown");
   });
 
-  it("the default class of the volume's driver is written into the snapshot", async () => {
+  it("assigns the default VolumeSnapshotClass of the volume's driver", async () => {
     const annotations = { "snapshot.storage.kubernetes.io/is-default-class": "true" };
     await at.apply(
       snapshotClass("default", { metadata: { name: "default", annotations } }),
@@ -266,8 +266,8 @@ describe("volume snapshots", () => {
   });
 });
 
-describe("where the kinds come from", () => {
-  it("users of other environments apply the definitions; when they go, so do the snapshots", async () => {
+describe("volume snapshots in other cluster setups", () => {
+  it("starts when a user installs the CRDs, and deletes snapshots with the CRDs", async () => {
     const at = new Tried(await start({ environment: "eks" }));
     await at.apply(storage("disk", "ebs.csi.aws.com"), claim("src", "1Gi"), claim("early", "1Gi", from("s")));
     expect((await at.events("early")).at(-1)).toContain(
@@ -290,7 +290,7 @@ describe("where the kinds come from", () => {
     await at.cluster.stop();
   });
 
-  it("a definition without rules does no harm", async () => {
+  it("tolerates empty objects from CRDs without validation", async () => {
     const at = new Tried(await start({ environment: "none" }));
     const loose = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
     await at.apply(
@@ -309,7 +309,7 @@ describe("where the kinds come from", () => {
     await at.cluster.stop();
   });
 
-  it("a snapshot of a volume with an in-tree source is refused, such as those of EKS's gp2", async () => {
+  it("rejects a snapshot of an in-tree volume, such as EKS's gp2", async () => {
     const at = new Tried(await start({ environment: "eks" }));
     await at.apply(...snapshotDefinitions(), storage("disk", "kubernetes.io/aws-ebs"), claim("src", "1Gi"));
     await at.apply(snapshotClass("ebs", { driver: "ebs.csi.aws.com" }), snapshot("s", "src", "ebs"));
@@ -320,7 +320,7 @@ describe("where the kinds come from", () => {
     await at.cluster.stop();
   });
 
-  it("snapshots are still there after a restart", async () => {
+  it("keeps snapshots across a restart", async () => {
     const state = await mkdtemp(join(tmpdir(), "mockube-snapshots-"));
     let at = new Tried(await start({ state }));
     await at.apply(storage("disk"), snapshotClass("pd"), claim("src", "1Gi"));

@@ -69,7 +69,7 @@ const factsOf = (world: World): SnapshotFacts => ({
   isBeingRestored: () => world.isBeingRestored ?? false,
 });
 
-describe("the next step for a snapshot", () => {
+describe("VolumeSnapshot planning", () => {
   const classless = { volumeSnapshotClassName: undefined };
   const byHand = { ...classless, source: { volumeSnapshotContentName: "hand" } };
   const hand = (spec: object): VolumeSnapshotContent => content(spec, { name: "hand" });
@@ -82,21 +82,21 @@ describe("the next step for a snapshot", () => {
       "Failed to set default snapshot class with error 2 default snapshot classes were found",
     ],
     [
-      "no class for a volume without CSI",
+      "a non-CSI volume without a class",
       snapshot(classless),
       { volume: volume({}) },
       "SetDefaultSnapshotClassFailed",
       "Failed to set default snapshot class with error snapshotting non-CSI volumes is not supported, snapshot:default/s",
     ],
     [
-      "no class, no claim",
+      "a missing claim without a class",
       snapshot(classless),
       { claim: undefined },
       "SetDefaultSnapshotClassFailed",
       'Failed to set default snapshot class with error failed to retrieve PVC c from the lister: "persistentvolumeclaim \\"c\\" not found"',
     ],
     [
-      "a claim without a volume",
+      "an unbound claim",
       snapshot(),
       { claim: claim({}, "Pending") },
       "SnapshotContentCreationFailed",
@@ -117,27 +117,27 @@ describe("the next step for a snapshot", () => {
       "VolumeSnapshotContent [snapcontent-u] is bound to a different snapshot",
     ],
     [
-      "by hand, a content that was not",
+      "dynamic content used as pre-provisioned",
       snapshot(byHand),
       { contents: [hand({})] },
       "SnapshotContentMismatch",
       "VolumeSnapshotContent is dynamically provisioned while expecting a pre-provisioned one",
     ],
     [
-      "by hand, of another snapshot",
+      "pre-provisioned content of another snapshot",
       snapshot(byHand),
       { contents: [hand({ source: { snapshotHandle: "x" }, volumeSnapshotRef: { name: "s", namespace: "other" } })] },
       "SnapshotContentMisbound",
       "VolumeSnapshotContent [hand] is bound to a different snapshot",
     ],
     [
-      "ready, and the content is gone",
+      "a ready snapshot whose content is deleted",
       snapshot({}, {}, { readyToUse: true, boundVolumeSnapshotContentName: "x" }),
       {},
       "SnapshotContentMissing",
       "VolumeSnapshotContent is missing",
     ],
-  ])("%s: an error", (_, object, world, reason, message) => {
+  ])("fails for %s", (_, object, world, reason, message) => {
     expect(planSnapshot(object, factsOf(world))).toMatchObject({
       do: "fail",
       event: { type: "Warning", reason, message },
@@ -145,10 +145,15 @@ describe("the next step for a snapshot", () => {
   });
 
   it.each<[string, VolumeSnapshot, World, object]>([
-    ["new: protected", snapshot({}, { finalizers: undefined }), {}, { do: "set-finalizers", finalizers: [AS_SOURCE] }],
-    ["then its claim is", snapshot(), { claim: claim({ finalizers: [] }) }, { do: "protect-claim" }],
     [
-      "then the content is made",
+      "adds a finalizer to a new snapshot",
+      snapshot({}, { finalizers: undefined }),
+      {},
+      { do: "set-finalizers", finalizers: [AS_SOURCE] },
+    ],
+    ["protects the source claim", snapshot(), { claim: claim({ finalizers: [] }) }, { do: "protect-claim" }],
+    [
+      "creates the content once the claim is protected",
       snapshot(),
       {},
       {
@@ -157,39 +162,49 @@ describe("the next step for a snapshot", () => {
       },
     ],
     [
-      "the content has an error",
+      "copies the content's error into the status",
       snapshot(),
       { contents: [content({}, {}, { error: { message: "no" } })] },
       { do: "set-status", status: { readyToUse: false, error: { message: "no" } } },
     ],
     [
-      "by hand: bound first",
+      "binds pre-provisioned content",
       snapshot(byHand),
       { contents: [hand({ source: { snapshotHandle: "x" }, volumeSnapshotRef: { name: "s", namespace: "default" } })] },
       { do: "bind-content" },
     ],
     [
-      "deleted while a claim is restored",
+      "delays deletion while a claim is being restored",
       snapshot({}, DELETED),
       { contents: [content()], isBeingRestored: true },
       { do: "wait", event: { reason: "SnapshotDeletePending" } },
     ],
-    ["deleted: the content is marked", snapshot({}, DELETED), { contents: [content()] }, { do: "mark-content" }],
     [
-      "then deleted",
+      "annotates the content of a terminating snapshot",
+      snapshot({}, DELETED),
+      { contents: [content()] },
+      { do: "mark-content" },
+    ],
+    [
+      "deletes the content once it is annotated",
       snapshot({}, DELETED),
       { contents: [content({}, { annotations: { [BEING_DELETED]: "yes" } })] },
       { do: "delete-content" },
     ],
     [
-      "while it goes, the snapshot stays",
+      "keeps the bound finalizer while the content is terminating",
       snapshot({}, { ...DELETED, finalizers: [AS_SOURCE, BOUND] }),
       { contents: [content({}, { ...DELETED, annotations: { [BEING_DELETED]: "yes" } })] },
       { do: "set-finalizers", finalizers: [BOUND] },
     ],
-    ["it has gone", snapshot({}, { ...DELETED, finalizers: [BOUND] }), {}, { do: "set-finalizers", finalizers: [] }],
     [
-      "Retain: the snapshot goes alone",
+      "removes the finalizers once the content is gone",
+      snapshot({}, { ...DELETED, finalizers: [BOUND] }),
+      {},
+      { do: "set-finalizers", finalizers: [] },
+    ],
+    [
+      "removes the finalizers without deleting retained content",
       snapshot({}, DELETED),
       { contents: [content({ deletionPolicy: "Retain" }, { annotations: { [BEING_DELETED]: "yes" } })] },
       { do: "set-finalizers", finalizers: [] },
@@ -197,13 +212,13 @@ describe("the next step for a snapshot", () => {
   ])("%s", (_, object, world, expected) => expect(planSnapshot(object, factsOf(world))).toMatchObject(expected));
 });
 
-describe("the next step for a content", () => {
+describe("VolumeSnapshotContent planning", () => {
   const going = { ...DELETED, annotations: { [BEING_DELETED]: "yes" } };
   const taken = { snapshotHandle: "snap-1", readyToUse: true };
   it.each<[string, VolumeSnapshotContent, object, object]>([
-    ["new: protected", content({}, { finalizers: [] }), {}, { do: "protect" }],
+    ["adds a finalizer to new content", content({}, { finalizers: [] }), {}, { do: "protect" }],
     [
-      "then taken, without the parameters for Secrets",
+      "takes the snapshot without the Secret parameters",
       content(),
       {
         snapshotClass: volumeClass("k", { parameters: { a: "b", "csi.storage.k8s.io/snapshotter-secret-name": "x" } }),
@@ -211,7 +226,7 @@ describe("the next step for a content", () => {
       { do: "take", volumeHandle: "vol-1", parameters: { a: "b" } },
     ],
     [
-      "a reserved parameter",
+      "fails for an unknown reserved parameter",
       content(),
       { snapshotClass: volumeClass("k", { parameters: { "csi.storage.k8s.io/x": "y" } }) },
       {
@@ -221,7 +236,7 @@ describe("the next step for a content", () => {
       },
     ],
     [
-      "without the class",
+      "fails for a missing class",
       content(),
       { snapshotClass: undefined },
       {
@@ -230,17 +245,32 @@ describe("the next step for a content", () => {
           'failed to get input parameters to create snapshot for content snapcontent-u: "volumesnapshotclass.snapshot.storage.k8s.io \\"k\\" not found"',
       },
     ],
-    ["not taken without a driver", content(), { hasDriver: false }, { do: "nothing" }],
+    ["does nothing without a driver", content(), { hasDriver: false }, { do: "nothing" }],
     [
-      "nor with the class of another driver",
+      "does nothing for another driver's class",
       content(),
       { snapshotClass: volumeClass("k", { driver: "other" }) },
       { do: "nothing" },
     ],
-    ["deleted by a user, and not by its snapshot", content({}, DELETED, taken), {}, { do: "nothing" }],
-    ["deleted with its snapshot", content({}, going, taken), {}, { do: "delete", snapshotHandle: "snap-1" }],
-    ["once the driver has deleted it", content({}, going, {}), {}, { do: "release" }],
-    ["Retain", content({ deletionPolicy: "Retain" }, going, taken), {}, { do: "release" }],
+    [
+      "keeps terminating content whose VolumeSnapshot is not being deleted",
+      content({}, DELETED, taken),
+      {},
+      { do: "nothing" },
+    ],
+    [
+      "deletes the stored snapshot with its VolumeSnapshot",
+      content({}, going, taken),
+      {},
+      { do: "delete", snapshotHandle: "snap-1" },
+    ],
+    ["removes the finalizer after the driver's deletion", content({}, going, {}), {}, { do: "release" }],
+    [
+      "removes the finalizer without deleting with Retain",
+      content({ deletionPolicy: "Retain" }, going, taken),
+      {},
+      { do: "release" },
+    ],
   ])("%s", (_, object, facts, expected) =>
     expect(planContentStep(object, { hasDriver: true, snapshotClass: volumeClass("k"), ...facts })).toEqual(expected),
   );
@@ -261,7 +291,7 @@ describe("the next step for a content", () => {
       { "storage-locations": "eu" },
       'InvalidArgument desc = Invalid snapshot parameters: parameters contains invalid option "x"',
     ],
-  ])("%s refuses parameters that it does not know", (name, known, message) => {
+  ])("rejects unknown snapshot parameters on %s", (name, known, message) => {
     const model = modelOf(name);
     expect(model?.snapshotHandle?.("snapshot-u", known)).toMatch(/snap/);
     expect(() => model?.snapshotHandle?.("snapshot-u", { ...known, x: "y" })).toThrow(`rpc error: code = ${message}`);

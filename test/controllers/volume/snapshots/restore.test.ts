@@ -59,7 +59,7 @@ describe("restoring a snapshot into a claim", () => {
     ["snapshot snap is not Ready", ({ snapshot }) => Object.assign(snapshot.status, { readyToUse: false })],
     ["snapshot handle snap is not available", ({ content }) => Object.assign(content, { status: {} })],
     ["size 1024 is less than the size 2048", ({ snapshot }) => Object.assign(snapshot.status, { restoreSize: "2Ki" })],
-  ])("is refused: %s", (message, change) => {
+  ])("fails with: %s", (message, change) => {
     expect(() => restore(change)).toThrow(message);
   });
 
