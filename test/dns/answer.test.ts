@@ -61,10 +61,12 @@ function cluster(): ClusterZone {
 
 function table(title: string, rows: readonly (readonly [string, readonly string[]])[]): void {
   const zone = cluster();
-  it.each(rows)(`${title}: %s`, (text, expected) => expect(ask(zone, text)).toEqual([...expected].sort()));
+  it.each(rows)(`answers the query %s (${title})`, (text, expected) =>
+    expect(ask(zone, text)).toEqual([...expected].sort()),
+  );
 }
 
-describe("DNS: answers", () => {
+describe("DNS kubernetes plugin", () => {
   table("headless", [
     [`nginx.${D}`, [`nginx.${D}. 5 A 10.244.0.5`, `nginx.${D}. 5 A 10.244.0.6`, `nginx.${D}. 5 A 10.244.0.8`]],
     [`web-0.nginx.${D}`, [`web-0.nginx.${D}. 5 A 10.244.0.5`]],
@@ -149,7 +151,7 @@ describe("DNS: answers", () => {
     [`gone.${D} PTR`, NX],
   ]);
 
-  table("endpoints that are other names", [
+  table("FQDN endpoints", [
     [
       `named.${D}`,
       [`named.${D}. 5 CNAME host.example.com.`, `named.${D}. 5 CNAME api.${D}.`, `api.${D}. 5 A 10.96.0.10`],
@@ -179,7 +181,7 @@ describe("DNS: answers", () => {
     [`_http._tcp.out.${D} SRV`, NX],
   ]);
 
-  table("levels and what is not there", [
+  table("intermediate and nonexistent names", [
     ["cluster.local", NODATA],
     ["svc.cluster.local", NODATA],
     [D, NODATA],
@@ -217,7 +219,7 @@ describe("DNS: answers", () => {
     [`nginx.${D} IXFR`, ["REFUSED not authoritative"]],
   ]);
 
-  table("the case of the question", [
+  table("mixed case", [
     ["WEB-0.Nginx.DEFAULT.svc.Cluster.LOCAL", ["WEB-0.Nginx.DEFAULT.svc.Cluster.LOCAL. 5 A 10.244.0.5"]],
     ["GONE.default.svc.Cluster.Local", ["NXDOMAIN Cluster.Local"]],
     [
@@ -230,7 +232,7 @@ describe("DNS: answers", () => {
   ]);
 });
 
-describe("DNS: pod names", () => {
+describe("DNS pod records", () => {
   const zone = put(cluster(), {
     apiVersion: "v1",
     kind: "Pod",
@@ -256,5 +258,7 @@ describe("DNS: pod names", () => {
     [P, "insecure", NODATA],
     [P, "disabled", NX],
     ["pod.cluster.local", "disabled", NODATA],
-  ] as const)("%s, pods %s", (text, pods, expected) => expect(ask(zone, text, { pods })).toEqual([...expected].sort()));
+  ] as const)("answers the query %s with 'pods %s'", (text, pods, expected) =>
+    expect(ask(zone, text, { pods })).toEqual([...expected].sort()),
+  );
 });

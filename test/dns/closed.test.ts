@@ -14,7 +14,7 @@ afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end();
 });
 
-/** The addresses of names, by a Corefile in the ConfigMap. */
+/** Resolves names with a Corefile from the ConfigMap. */
 async function addresses(corefile: string, outside: boolean, names: readonly string[]): Promise<unknown[]> {
   const informers = new FakeInformers();
   informers.put("configmaps", {
@@ -33,9 +33,13 @@ async function addresses(corefile: string, outside: boolean, names: readonly str
 
 describe("a Corefile in the ConfigMap", () => {
   it.each([
-    [true, ["10.0.0.1", "10.0.0.2", "10.0.0.3"]],
-    [false, [undefined, undefined, "10.0.0.3"]],
-  ])("may use files and variables of this machine: %s", async (outside, found) => {
+    [
+      "can read host files and environment variables when host access is allowed",
+      true,
+      ["10.0.0.1", "10.0.0.2", "10.0.0.3"],
+    ],
+    ["cannot read host files or environment variables without host access", false, [undefined, undefined, "10.0.0.3"]],
+  ])("%s", async (_title, outside, found) => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-closed-"));
     ends.push(() => rmSync(folder, { recursive: true }));
     const file = path.join(folder, "hosts");
@@ -44,7 +48,7 @@ describe("a Corefile in the ConfigMap", () => {
     const corefile = `example {\nhosts ${file} {\n10.0.0.2 {$MOCKUBE_TEST_NAME}.example\n10.0.0.3 own.example\n}\n}`;
     expect(await addresses(corefile, outside, ["file.example", "variable.example", "own.example"])).toEqual(found);
   });
-  it("asks no other server then", async () => {
+  it("cannot forward to other servers without host access", async () => {
     const server = createSocket("udp4").bind(0, "127.0.0.1");
     ends.push(() => server.close());
     await once(server, "listening");

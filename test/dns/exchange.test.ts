@@ -26,7 +26,7 @@ const cluster = (addresses: readonly string[]): ClusterZone =>
     slice("a", "web", addresses, ["p:80/TCP"]),
   );
 
-/** Counts what comes through to it, and answers as the zone does. */
+/** Plugins that answer from the zone and count the queries that reach them. */
 function counted(zone: ClusterZone, shuffle = false): { readonly plugins: readonly DnsPlugin[]; asked: number } {
   const plain = plainly(zone);
   const seen = {
@@ -52,8 +52,8 @@ function octets(reply: Buffer): number[] {
   return Array.from({ length: count }, (_, i) => reply[12 + name + 4 + (i + 1) * size - 1]);
 }
 
-describe("DNS: answers that are kept", () => {
-  it("the same question is looked up once, and each answer has the id of its query", () => {
+describe("DNS response cache", () => {
+  it("resolves a repeated query once, and gives each response its query's ID", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
     const seen = counted(zone);
     const exchange = exchangeOf(zone, seen.plugins);
@@ -63,7 +63,7 @@ describe("DNS: answers that are kept", () => {
     for (const reply of replies) expect(reply.subarray(2)).toEqual(replies[0].subarray(2));
   });
 
-  it("another case, transport or EDNS is another question", () => {
+  it("caches separately by letter case, transport and EDNS", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
     const seen = counted(zone);
     const exchange = exchangeOf(zone, seen.plugins);
@@ -75,7 +75,7 @@ describe("DNS: answers that are kept", () => {
     expect(upper.toString("latin1", 13, 18)).toBe("WEB-0");
   });
 
-  it("a change shows in the next answer", () => {
+  it("is invalidated by a zone change", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
     const exchange = exchangeOf(zone, counted(zone).plugins);
     const ask = (): number[] => octets(exchange(query(`web.${D}`, 1), "udp4", PEER) as Buffer);
@@ -86,7 +86,7 @@ describe("DNS: answers that are kept", () => {
     expect(ask()).toEqual([]);
   });
 
-  it("what is asked with a cookie is answered, but not kept; nor is what is not fixed", () => {
+  it("skips queries with a cookie and uncacheable answers", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
     const seen = counted(zone);
     const exchange = exchangeOf(zone, seen.plugins);
@@ -108,7 +108,7 @@ describe("DNS: answers that are kept", () => {
     expect(asked).toBe(2);
   });
 
-  it("an answer that a change overtook is not kept", async () => {
+  it("skips an answer if the zone changed while it was computed", async () => {
     const zone = cluster(["10.0.0.1 web-0"]);
     const plain = plainly(zone);
     let asked = 0;
@@ -132,7 +132,7 @@ describe("DNS: answers that are kept", () => {
 
 describe("DNS: round robin", () => {
   const addresses = Array.from({ length: 5 }, (_, i) => `10.0.0.${i + 1} web-${i}`);
-  it("addresses come in another order each time, all of them, kept or not", () => {
+  it("shuffles the addresses of every response, even a cached one", () => {
     const zone = cluster(addresses);
     let n = 0;
     const exchange = exchangeOf(zone, counted(zone, true).plugins, () => (n = (n + 0.37) % 1));
@@ -143,7 +143,7 @@ describe("DNS: round robin", () => {
     expect(new Set(orders.map((o) => o.join())).size).toBeGreaterThan(5);
   });
 
-  it("an answer that was cut is made anew, so that each address has its turn", () => {
+  it("rebuilds a truncated response each time, so that the addresses rotate", () => {
     const zone = cluster(Array.from({ length: 100 }, (_, i) => `10.0.0.${i + 1} web-${i}`));
     const seen = counted(zone, true);
     let n = 0;
@@ -156,7 +156,7 @@ describe("DNS: round robin", () => {
 });
 
 describe("DNS: before the first sync", () => {
-  it("what is there is answered, nothing is denied", () => {
+  it("answers known names, and returns SERVFAIL instead of NXDOMAIN", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
     const blocked = exchangeOf(zone, [
       kubernetes({ ...PLAIN }, { cluster: zone, resolve: () => expect.fail("nothing to look up") }),
@@ -169,7 +169,7 @@ describe("DNS: before the first sync", () => {
   });
 });
 
-it("DNS: the support of these tests reads what it wrote", () => {
+it("the query builder of these tests produces a parseable DNS message", () => {
   const bytes = query("a.b", 7);
   const header = readHeader(bytes);
   expect(header && readBody(bytes, header).question?.labels).toEqual(["a", "b"]);

@@ -56,7 +56,7 @@ const ENCODED = NAMES.map((name) =>
 const TYPES = [1, 28, 33, 12, 16, 5, 6, 2, 15, 43, 255, 252, 251, 41, 0, 65535];
 const TRANSPORTS: readonly Transport[] = ["udp4", "udp6", "tcp"];
 
-/** Queries, whole and broken, out of one seed. */
+/** Generates valid and malformed queries. */
 function packets(random: () => number): () => Buffer {
   const below = (n: number): number => Math.floor(random() * n);
   const pick = <T>(list: readonly T[]): T => list[below(list.length)];
@@ -127,20 +127,17 @@ function packets(random: () => number): () => Buffer {
   };
 }
 
-/**
- * What a client asked for at most, read from its own packet by rule: 512, or what the EDNS record of its additional
- * section says.
- */
+/** The largest response that the packet can allow: 512 bytes, or its EDNS buffer size. */
 const asked = (packet: Buffer): number => {
   const sizes = [512];
-  // every place an EDNS record could begin: which of them is one is the server's to find out
+  // consider every offset at which an OPT record could start
   for (let i = 12; i + 5 <= packet.length; i++)
     if (packet.readUInt16BE(i) === 41) sizes.push(packet.readUInt16BE(i + 2));
   return Math.max(...sizes);
 };
 
-describe("DNS: packets from anywhere", () => {
-  it(`${PACKETS} of them: each is answered in the size that was asked for, or passed over; none breaks anything`, {
+describe("DNS fuzzing", () => {
+  it(`drops or answers ${PACKETS} random packets within their size limit`, {
     timeout: 600_000,
   }, () => {
     const random = seededRandom(6);
@@ -173,16 +170,16 @@ describe("DNS: packets from anywhere", () => {
         expect.fail(
           `packet ${i} over ${transport}: ${before.toString("hex")} was answered with ${reply.toString("hex")}`,
         );
-      // a decoder that is not ours reads it
+      // an independent decoder can parse it
       if (i % 10 === 0) dns2.Packet.parse(reply);
       rcodes.set(reply[3] & 15, (rcodes.get(reply[3] & 15) ?? 0) + 1);
     }
-    // all the ways to answer were taken, so the packets were no monotony
+    // the packets were varied enough to produce every rcode
     expect([...rcodes.keys()].sort((a, b) => a - b)).toEqual([0, 1, 2, 3, 4, 5]);
     expect(silent).toBeGreaterThan(0);
   });
 
-  it(`${PACKETS} of them through rewrite, template, cache and hosts: nothing breaks there either, and what is kept has an end`, {
+  it(`handles ${PACKETS} random packets in rewrite, template, cache and hosts with a bounded cache`, {
     timeout: 600_000,
   }, async () => {
     const random = seededRandom(7);
@@ -216,10 +213,10 @@ describe("DNS: packets from anywhere", () => {
       if (reply.length > (transport === "tcp" ? 65_535 : asked(packet)))
         expect.fail(`packet ${i} over ${transport}: ${packet.toString("hex")}`);
       rcodes.add(reply[3] & 15);
-      // read back as the answer of another server, whole and broken
+      // parse it as an upstream response, first intact and then corrupted
       if (readMessage(reply)?.malformed !== false)
         expect.fail(`${packet.toString("hex")} was answered with ${reply.toString("hex")}, which cannot be read`);
-      // a copy: what was sent is kept
+      // a copy, because the response is cached
       const other = Buffer.from(reply);
       for (let bit = 0; bit < 3; bit++) other[Math.floor(random() * other.length)] ^= 1 << Math.floor(random() * 8);
       readMessage(other);

@@ -13,8 +13,7 @@ const NAME = "web.default.svc.cluster.local";
 const ADDRESSES = Array.from({ length: COUNT }, (_, i) => `10.0.0.${i + 1} web-${i}`);
 
 /**
- * A responder of these lines before `kubernetes`, time that is moved by hand, and how often it came down to the last
- * plugin.
+ * A responder with these lines before `kubernetes`, a manual clock, and a count of queries that reach the last plugin.
  */
 async function responder(lines: string) {
   const zone = put(
@@ -60,39 +59,36 @@ async function responder(lines: string) {
   return { world, zone, ask };
 }
 
-describe("DNS: answers that grow old are kept by the bytes of their question, too", () => {
+describe("DNS response cache with the cache plugin", () => {
   it.each([
-    ["addresses", NAME, TYPE.A, COUNT],
-    ["services with their addresses", `_p._tcp.${NAME}`, TYPE.SRV, COUNT * 2],
-    ["a name that is not there", `no.${NAME}`, TYPE.A, 1],
-    ["a type that is not there", `web-0.${NAME}`, TYPE.AAAA, 1],
-  ])(
-    "%s: the TTL goes down with the seconds, in whatever order, until it is asked anew",
-    async (_, name, type, count) => {
-      const { world, ask } = await responder("loadbalance\ncache 30");
-      const all = (ttl: number) => Array.from({ length: count }, () => ttl);
-      expect(ask(name, type).ttls).toEqual(all(5));
-      for (const [now, ttl] of [
-        [0, 5],
-        [999, 5],
-        [1000, 4],
-        [4000, 1],
-        [1500, 4],
-        [4999, 1],
-      ]) {
-        world.now = now;
-        for (let times = 0; times < 3; times++) expect(ask(name, type).ttls).toEqual(all(ttl));
-      }
-      expect(world.reached).toBe(1);
-      world.now = 5000;
-      expect(ask(name, type).ttls).toEqual(all(5));
-      expect(world.reached).toBe(2);
-      expect(world.metrics.text()).toMatch(/coredns_cache_hits_total\{.*\} 18\n/);
-      expect(world.metrics.text()).toMatch(/coredns_cache_requests_total\{.*\} 20\n/);
-    },
-  );
+    ["A records", NAME, TYPE.A, COUNT],
+    ["SRV records and their additionals", `_p._tcp.${NAME}`, TYPE.SRV, COUNT * 2],
+    ["an NXDOMAIN response", `no.${NAME}`, TYPE.A, 1],
+    ["a NODATA response", `web-0.${NAME}`, TYPE.AAAA, 1],
+  ])("counts down the TTL of %s until it expires", async (_, name, type, count) => {
+    const { world, ask } = await responder("loadbalance\ncache 30");
+    const all = (ttl: number) => Array.from({ length: count }, () => ttl);
+    expect(ask(name, type).ttls).toEqual(all(5));
+    for (const [now, ttl] of [
+      [0, 5],
+      [999, 5],
+      [1000, 4],
+      [4000, 1],
+      [1500, 4],
+      [4999, 1],
+    ]) {
+      world.now = now;
+      for (let times = 0; times < 3; times++) expect(ask(name, type).ttls).toEqual(all(ttl));
+    }
+    expect(world.reached).toBe(1);
+    world.now = 5000;
+    expect(ask(name, type).ttls).toEqual(all(5));
+    expect(world.reached).toBe(2);
+    expect(world.metrics.text()).toMatch(/coredns_cache_hits_total\{.*\} 18\n/);
+    expect(world.metrics.text()).toMatch(/coredns_cache_requests_total\{.*\} 20\n/);
+  });
 
-  it("a TTL that `rewrite` has bounds for keeps to them, and names that it turns back grow old", async () => {
+  it("keeps TTLs within `rewrite ttl` bounds, and counts them down for rewritten names", async () => {
     const bounded = await responder(`rewrite ttl exact ${NAME} 30-60\ncache 30`);
     for (const now of [0, 0, 1000, 4000]) {
       bounded.world.now = now;
@@ -112,7 +108,7 @@ describe("DNS: answers that grow old are kept by the bytes of their question, to
     expect(renamed.world.reached).toBe(1);
   });
 
-  it("what a change of the cluster makes of a name shows when its time is over, as in a cluster", async () => {
+  it("shows a zone change only after the TTL expires", async () => {
     const { world, zone, ask } = await responder("cache 30");
     for (let times = 0; times < 3; times++) ask();
     put(zone, slice("a", "web", ["10.0.0.9 web-0"], ["p:80/TCP"]));
@@ -121,14 +117,14 @@ describe("DNS: answers that grow old are kept by the bytes of their question, to
     expect(ask().reading.answers).toHaveLength(1);
   });
 
-  it("`log` sees each question all the same", async () => {
+  it("still logs every query", async () => {
     const { world, ask } = await responder("log\ncache 30");
     for (let times = 0; times < 4; times++) ask();
     expect(world.lined).toHaveLength(4);
     expect(world.reached).toBe(1);
   });
 
-  it("`keepttl` keeps it, and `prefetch` counts each question", async () => {
+  it("honours `keepttl`, and counts cached queries for `prefetch`", async () => {
     const keeping = await responder("cache 30 {\nkeepttl\n}");
     keeping.ask();
     keeping.world.now = 3000;

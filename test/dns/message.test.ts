@@ -74,8 +74,8 @@ function ask(name: string, o: QueryOptions = {}) {
   };
 }
 
-describe("DNS: messages", () => {
-  it("an answer, byte for byte: nothing is compressed that need not be", () => {
+describe("DNS message handling", () => {
+  it("encodes a small response without compression", () => {
     const name = wireName(`s.${D}`).toString("hex");
     expect(send(query(`s.${D}`))?.toString("hex")).toBe(
       `1234850000010001000000${"00"}${name}00010001${name}0001000100000005${"0004"}0a60000a`,
@@ -83,28 +83,28 @@ describe("DNS: messages", () => {
   });
 
   it.each([
-    ["rd is given back", 0x0100, "aa rd"],
-    ["and not invented", 0, "aa"],
-    ["cd too", 0x0110, "aa rd cd"],
-    ["ad is not", 0x0120, "aa rd"],
-    ["nor is tc, ra, z or a rcode", 0x03cf, "aa rd"],
-  ])("flags: %s", (_, flags, expected) => {
+    ["echoes the RD flag", 0x0100, "aa rd"],
+    ["does not set RD unless requested", 0, "aa"],
+    ["echoes the CD flag", 0x0110, "aa rd cd"],
+    ["does not echo the AD flag", 0x0120, "aa rd"],
+    ["does not echo TC, RA, Z or the rcode", 0x03cf, "aa rd"],
+  ])("%s", (_, flags, expected) => {
     expect(ask(`s.${D}`, { flags })).toMatchObject({ flags: expected, rcode: 0, opcode: 0 });
   });
 
   it.each([
     ["a response", query(`s.${D}`, { flags: 0x8100 })],
-    ["less than a header", Buffer.from("12340100000100", "hex")],
-    ["nothing", Buffer.alloc(0)],
-  ])("no answer to %s", (_, bytes) => expect(send(bytes)).toBeUndefined());
+    ["a partial header", Buffer.from("12340100000100", "hex")],
+    ["an empty packet", Buffer.alloc(0)],
+  ])("does not answer %s", (_, bytes) => expect(send(bytes)).toBeUndefined());
 
-  it.each([1, 2, 3, 5, 6, 15])("opcode %d is not implemented, and stays", (opcode) => {
+  it.each([1, 2, 3, 5, 6, 15])("returns NOTIMP for opcode %d, and echoes the opcode", (opcode) => {
     expect(send(query(`s.${D}`, { flags: (opcode << 11) | 0x0100 }))?.toString("hex")).toBe(
       `1234${((0x8100 | (opcode << 11) | 4) >>> 0).toString(16)}0000000000000000`,
     );
   });
 
-  it("a NOTIFY is answered like a query, without rd", () => {
+  it("answers NOTIFY like a query, without RD", () => {
     expect(ask("cluster.local", { flags: (4 << 11) | 0x0110, type: 6 })).toMatchObject({
       opcode: 4,
       flags: "aa",
@@ -113,7 +113,7 @@ describe("DNS: messages", () => {
     });
   });
 
-  it.each([3, 4, 17, 254, 255, 0])("class %d is refused", (cls) => {
+  it.each([3, 4, 17, 254, 255, 0])("returns REFUSED for class %d", (cls) => {
     expect(ask(`s.${D}`, { class: cls })).toMatchObject({ rcode: 5, flags: "rd", answers: [], authorities: 0 });
   });
 
@@ -122,12 +122,12 @@ describe("DNS: messages", () => {
   it.each([
     ["no question", "123401000000000000000000", FORMERR],
     ["two questions", `123401000002000000000000${question}${question}`, FORMERR],
-    ["a name that ends early", "1234010000010000000000000373", FORMERR],
-    ["a pointer to itself", "123401000001000000000000c00c00010001", FORMERR],
+    ["a truncated name", "1234010000010000000000000373", FORMERR],
+    ["a compression pointer loop", "123401000001000000000000c00c00010001", FORMERR],
     ["a label of an unknown kind", `123401000001000000000000${"41"}${"61".repeat(65)}0000010001`, FORMERR],
-    ["half a class", `123401000001000000000000${question.slice(0, -2)}`, FORMERR],
+    ["a truncated class", `123401000001000000000000${question.slice(0, -2)}`, FORMERR],
     ["three additional records", `123401000001000000000003${question}`, FORMERR],
-    ["half a record", `123401000001000100000000${question}000001`, `123481010001000000000000${question}`],
+    ["a truncated record", `123401000001000100000000${question}000001`, `123481010001000000000000${question}`],
     [
       "an address of three bytes",
       `123401000001000000000001${question}000001000100000005${"0003010203"}`,
@@ -144,7 +144,7 @@ describe("DNS: messages", () => {
       `123481010001000000000000${question}`,
     ],
     [
-      "an EDNS option that is none of its kind",
+      "a malformed EDNS option",
       `123401000001000000000001${question}${opt(4096, "00000000", "000b000100")}`,
       `123481010001000000000000${question}`,
     ],
@@ -154,33 +154,35 @@ describe("DNS: messages", () => {
       `123481010001000000000000${question}`,
     ],
     [
-      "an empty window of types",
+      "an empty NSEC type bitmap",
       `123401000001000000000001${question}00002f0001000000050003000000`,
       `123481010001000000000000${question}`,
     ],
-    ["nothing but a header that promises a question", "123401000001000000000000", "123481020000000000000000"],
-  ])("%s", (_, bytes, expected) => expect(send(Buffer.from(bytes, "hex"))?.toString("hex")).toBe(expected));
+    ["only a header and QDCOUNT 1", "123401000001000000000000", "123481020000000000000000"],
+  ])("returns an error for a query with %s", (_, bytes, expected) =>
+    expect(send(Buffer.from(bytes, "hex"))?.toString("hex")).toBe(expected),
+  );
 
-  it("a question without class, or without type, is of another class", () => {
+  it("returns REFUSED for a question that ends before its class or type", () => {
     for (const cut of [2, 4]) expect(send(query(`s.${D}`).subarray(0, -cut))?.[3]).toBe(5);
   });
 
   it.each([
-    ["bytes after the end", { tail: "ffff" }],
-    ["a record that is promised and not there", { counts: [1, 1, 0, 0] }],
+    ["trailing bytes", { tail: "ffff" }],
+    ["a record count that is too high", { counts: [1, 1, 0, 0] }],
     ["a record without data", { tail: "0000010001000000050000", counts: [1, 0, 0, 1] }],
     ["two EDNS records", { tail: opt(4096) + opt(4096), counts: [1, 0, 0, 2] }],
-  ])("%s: answered all the same", (_, o) =>
+  ])("tolerates %s", (_, o) =>
     expect(ask(`s.${D}`, o)).toMatchObject({ rcode: 0, answers: [{ address: "10.96.0.10" }] }),
   );
 
-  it("a name of too many bytes is malformed, the longest is not", () => {
+  it("accepts a name of the maximum length, and returns FORMERR for a longer one", () => {
     const label = "a".repeat(63);
     expect(ask(`${label}.${label}.${label}.${"b".repeat(47)}.cluster.local`)).toMatchObject({ rcode: 3 });
     expect(send(query(`${label}.${label}.${label}.${"b".repeat(48)}.cluster.local`))?.[3]).toBe(1);
   });
 
-  it("a dot and a backslash inside a label come back as they were", () => {
+  it("preserves dots and backslashes inside a label", () => {
     const labels = Buffer.concat([Buffer.from([4]), Buffer.from("a.\\b"), wireName("cluster.local")]);
     const bytes = send(Buffer.concat([words(1, 0, 1, 0, 0, 0), labels, words(1, 1)]));
     expect(bytes?.subarray(12, 12 + labels.length)).toEqual(labels);
@@ -190,7 +192,7 @@ describe("DNS: messages", () => {
     expect(send(Buffer.concat([words(1, 0, 1, 0, 0, 0), fake, words(1, 1)]))?.[3]).toBe(5);
   });
 
-  it("a question that breaks the zone is answered with SERVFAIL", () => {
+  it("returns SERVFAIL when a plugin throws", () => {
     const breaks = exchangeOf(zone, [
       {
         name: "kubernetes",
@@ -205,11 +207,11 @@ describe("DNS: messages", () => {
 });
 
 describe("DNS: EDNS", () => {
-  it.each([0, 100, 512, 1232, 65535])("the size %d is given back as it came", (size) => {
+  it.each([0, 100, 512, 1232, 65535])("echoes the buffer size %d", (size) => {
     expect(ask(`s.${D}`, { tail: opt(size) })).toMatchObject({ rcode: 0, edns: { size, ttl: 0 } });
   });
 
-  it("DO is given back, options are not; without EDNS there is none", () => {
+  it("echoes the DO bit but no options, and omits OPT if the query has none", () => {
     expect(ask(`s.${D}`, { tail: opt(4096, "00008000") }).edns).toEqual({ size: 4096, ttl: 0x8000 });
     expect(ask(`s.${D}`, { tail: opt(4096, "00000000", "000a00080102030405060708") }).edns).toEqual({
       size: 4096,
@@ -219,7 +221,7 @@ describe("DNS: EDNS", () => {
     expect(ask(`s.${D}`).edns).toBeUndefined();
   });
 
-  it("another version than 0 is BADVERS", () => {
+  it("returns BADVERS for a version other than 0", () => {
     expect(ask(`s.${D}`, { tail: opt(4096, "00010000") })).toMatchObject({
       rcode: 0,
       flags: "rd",
@@ -230,7 +232,7 @@ describe("DNS: EDNS", () => {
 });
 
 describe("DNS: truncation", () => {
-  it("512 bytes of UDP without EDNS, as many records as fit, compressed", () => {
+  it("fits as many compressed records as possible into 512 bytes without EDNS", () => {
     const a = ask(`big.${D}`);
     expect(a).toMatchObject({ flags: "aa tc rd" });
     const [head, each] = [12 + wireName(`big.${D}`).length + 4, 16];
@@ -238,26 +240,26 @@ describe("DNS: truncation", () => {
     expect(a.size).toBe(head + each * a.answers.length);
   });
 
-  it("EDNS below 512 counts as 512, and its own record is kept", () => {
+  it("treats a buffer size below 512 as 512, and keeps the OPT record", () => {
     const a = ask(`big.${D}`, { tail: opt(100) });
     expect(a).toMatchObject({ flags: "aa tc rd", edns: { size: 100 } });
     expect(a.size).toBeLessThanOrEqual(512);
     expect(a.size).toBeGreaterThan(512 - 16);
   });
 
-  it("what fits compressed is whole", () => {
+  it("does not truncate a response that fits when compressed", () => {
     expect(ask(`big.${D}`, { tail: opt(1232) })).toMatchObject({ flags: "aa rd", answers: { length: 60 } });
     expect(ask(`big.${D}`, { transport: "tcp" })).toMatchObject({ flags: "aa rd", answers: { length: 60 } });
   });
 
-  it("over UDP names are compressed above 1480 bytes (1220 on IPv6), over TCP not", () => {
+  it("compresses UDP responses above 1480 bytes (1220 on IPv6), but not TCP responses", () => {
     const plain = 12 + wireName(`big.${D}`).length + 4 + 60 * (wireName(`big.${D}`).length + 14) + 11;
     expect(ask(`big.${D}`, { tail: opt(4096), transport: "tcp" }).size).toBe(plain);
     expect(ask(`big.${D}`, { tail: opt(4096), transport: "udp4" }).size).toBeLessThan(1480);
     expect(ask(`big.${D}`, { tail: opt(4096), transport: "udp6" }).size).toBeLessThan(1220);
   });
 
-  it("SRV targets are never compressed, the addresses of them are; left out addresses set tc, too", () => {
+  it("never compresses SRV targets, and sets TC when additional records are dropped", () => {
     const a = ask(`big.${D}`, { type: 33, tail: opt(4096) });
     expect(a).toMatchObject({ flags: "aa tc rd", answers: { length: 60 } });
     expect(a.additionals.length).toBeGreaterThan(0);

@@ -14,7 +14,7 @@ const labels: SeriesLabels = {
 };
 
 describe("DNS: metrics", () => {
-  it("have CoreDNS's names, labels and buckets", () => {
+  it("uses CoreDNS's names, labels and buckets", () => {
     const metrics = createMetrics();
     metrics.series(labels).observe(60, 120, 0.0003);
     metrics.series(labels).observe(60, 70_000, 9);
@@ -43,7 +43,7 @@ describe("DNS: metrics", () => {
     }
   });
 
-  it("types that nobody watches are one series, and the same labels are the same series", () => {
+  it("groups uncommon query types as 'other', and reuses series with equal labels", () => {
     const metrics = createMetrics();
     expect(metrics.series({ ...labels, type: 1234 })).toBe(metrics.series({ ...labels, type: 4321 }));
     expect(metrics.series(labels)).toBe(metrics.series({ ...labels }));
@@ -53,7 +53,7 @@ describe("DNS: metrics", () => {
     );
   });
 
-  it("names, and what there is of each, are in order, as Prometheus' own library has them", () => {
+  it("sorts metrics, labels and series as the Prometheus client does", () => {
     const metrics = createMetrics();
     metrics.gauge("coredns_b", "B.", { z: "2", a: "1" }).value = 1;
     metrics.gauge("coredns_b", "B.", { z: "1", a: "1" }).value = 2;
@@ -68,7 +68,7 @@ describe("DNS: metrics", () => {
     expect(metrics.text()).not.toContain("coredns_b");
   });
 
-  it("plugins count on their own, and what stands in a label is quoted", () => {
+  it("exports plugin counters, and escapes label values", () => {
     const metrics = createMetrics();
     metrics.counter("coredns_cache_hits_total", "The count of cache hits.", { type: 'a"b\\c\nd' }).value += 2;
     expect(metrics.text()).toContain('coredns_cache_hits_total{type="a\\"b\\\\c\\nd"} 2\n');

@@ -31,7 +31,7 @@ function address({ below, odds }: Dice): string {
   return odds(0.7) ? `10.${below(3)}.0.${below(200) + 1}` : `2001:db8::${(below(60_000) + 1).toString(16)}`;
 }
 
-/** A cluster of services of all kinds with what stands behind them. */
+/** A random zone with Services of all types and their endpoints. */
 function cluster(d: Dice): ClusterZone {
   const zone = put(new ClusterZone(() => 1_700_000_000_000), ...SPACES.map(namespace));
   zone.synced = true;
@@ -82,7 +82,7 @@ function nameFor(d: Dice): string {
 
 const TYPES = ["A", "AAAA", "SRV", "PTR", "TXT", "CNAME", "SOA", "NS", "MX"] as const;
 
-/** A record in one line, from ours. */
+/** Formats one of our records as a line. */
 function ours({ name, ttl, data }: ResourceRecord): string {
   const head = `${name} ${ttl}`;
   if (data.type === TYPE.A || data.type === TYPE.AAAA) return `${head} ${formatAddress(data.address)}`;
@@ -93,7 +93,7 @@ function ours({ name, ttl, data }: ResourceRecord): string {
   return `${head} ${(data as { readonly target: string }).target}`;
 }
 
-/** The same, from the other library's reading. */
+/** Formats a record that the other library decoded in the same way. */
 function theirs(record: other.Answer): string {
   if (record.type === "OPT" || !("data" in record)) throw new Error(`unexpected ${record.type}`);
   const head = `${record.name} ${"ttl" in record ? record.ttl : ""}`;
@@ -125,8 +125,10 @@ const OPT: other.OptAnswer = {
 const plain = (records: readonly other.Answer[] | undefined): other.Answer[] =>
   (records ?? []).filter((r) => r.type !== "OPT");
 
-describe("DNS: any zone, any question", () => {
-  it(`what is sent is what was found, as another library reads it (${ZONES} zones)`, { timeout: 600_000 }, () => {
+describe("DNS with random zones and queries", () => {
+  it(`encodes responses that an independent library decodes to the same records (${ZONES} zones)`, {
+    timeout: 600_000,
+  }, () => {
     for (let seed = 1; seed <= ZONES; seed++) {
       const d = dice(seededRandom(seed));
       const zone = cluster(d);
@@ -162,7 +164,7 @@ describe("DNS: any zone, any question", () => {
         ] as const;
         for (const [got, want] of sections) {
           const lines = want.map(ours);
-          // one that was cut has the beginning of what there is
+          // a truncated response has a prefix of the records
           expectSame(plain(got).map(theirs), read.flag_tc ? lines.slice(0, plain(got).length) : lines, at);
         }
         if (read.flag_tc && transport === "tcp") expect.fail(`${at}: cut`);

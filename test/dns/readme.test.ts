@@ -24,7 +24,9 @@ const zone = put(
   service("out", { type: "ExternalName", externalName: "www.example.com" }),
 );
 
-describe("DNS: the README", () => {
-  it("has cases", () => expect(cases.length).toBeGreaterThan(10));
-  it.each(cases)("%s", (question, lines) => expect(ask(zone, question)).toEqual([...lines].sort()));
+describe("dns/README.md", () => {
+  it("contains example queries", () => expect(cases.length).toBeGreaterThan(10));
+  it.each(cases)("shows the actual answer for %s", (question, lines) =>
+    expect(ask(zone, question)).toEqual([...lines].sort()),
+  );
 });

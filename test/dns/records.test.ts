@@ -8,7 +8,7 @@ import { typeNumber } from "../../dns/wire/types.js";
 
 const bytes = (hex: string): Buffer => Buffer.from(hex.replaceAll(" ", ""), "hex");
 
-describe("the data of a record", () => {
+describe("DNS record data", () => {
   function isValid(type: string, hex: string): boolean {
     const data = bytes(hex);
     // the padding stands for the next record, which a field must not reach into
@@ -23,31 +23,31 @@ describe("the data of a record", () => {
   }
 
   it.each([
-    ["HINFO", "01 61 02 6262", true],
-    ["HINFO", "01 61", true],
-    ["HINFO", "01 61 03 6262", false],
-    ["HINFO", "01 61 01 62 01 63", false],
-    ["TXT", "01 61 00 02 6262", true],
-    ["TXT", "01 61 05 62", false],
-    ["NSEC", "00 00 01 40 01 01 40", true],
-    ["NSEC", "00 01 01 40 00 01 40", false],
-    ["NSEC", "00 00 00", false],
-    ["NSEC3", "01 00 0000 02 abcd 01 ef 00 01 40", true],
-    ["NSEC3", "01 00 0000 09 abcd", false],
-    ["TYPE65280", "c0ffee", true],
-  ])("%s %s is valid: %s", (type, hex, expected) => {
+    ["accepts HINFO with two strings", "HINFO", "01 61 02 6262", true],
+    ["accepts HINFO with one string", "HINFO", "01 61", true],
+    ["rejects HINFO with an overlong string", "HINFO", "01 61 03 6262", false],
+    ["rejects HINFO with three strings", "HINFO", "01 61 01 62 01 63", false],
+    ["accepts TXT with several strings", "TXT", "01 61 00 02 6262", true],
+    ["rejects TXT with an overlong string", "TXT", "01 61 05 62", false],
+    ["accepts ordered NSEC windows", "NSEC", "00 00 01 40 01 01 40", true],
+    ["rejects unordered NSEC windows", "NSEC", "00 01 01 40 00 01 40", false],
+    ["rejects an empty NSEC window", "NSEC", "00 00 00", false],
+    ["accepts a valid NSEC3", "NSEC3", "01 00 0000 02 abcd 01 ef 00 01 40", true],
+    ["rejects NSEC3 with an overlong salt", "NSEC3", "01 00 0000 09 abcd", false],
+    ["accepts any data for an unknown type", "TYPE65280", "c0ffee", true],
+  ])("%s", (_title, type, hex, expected) => {
     expect(isValid(type, hex)).toBe(expected);
   });
 
-  it.each<[RecordData, string]>([
-    [{ type: TYPE.MX, preference: 10, target: "mail.example.org" }, "MX 10 mail.example.org."],
+  it.each<[string, RecordData]>([
+    ["MX 10 mail.example.org.", { type: TYPE.MX, preference: 10, target: "mail.example.org" }],
     [
-      { type: TYPE.SRV, priority: 0, weight: 100, port: 80, target: "web-0.example.org" },
       "SRV 0 100 80 web-0.example.org.",
+      { type: TYPE.SRV, priority: 0, weight: 100, port: 80, target: "web-0.example.org" },
     ],
-    [{ type: OPAQUE, of: 65280, bytes: bytes("c0ffee") }, "TYPE65280 \\# 3 c0ffee"],
-    [{ type: OPAQUE, of: 65280, bytes: bytes("") }, "TYPE65280 \\# 0"],
-  ])("is printed as in a zone file: %#", (data, text) => {
+    ["TYPE65280 \\# 3 c0ffee", { type: OPAQUE, of: 65280, bytes: bytes("c0ffee") }],
+    ["TYPE65280 \\# 0", { type: OPAQUE, of: 65280, bytes: bytes("") }],
+  ])("is printed in zone file format as %s", (text, data) => {
     expect(recordText({ name: "example.org", ttl: 5, data })).toBe(`example.org. 5 IN ${text}`);
   });
 });
@@ -58,6 +58,6 @@ it.each([
   ["expire", 9, "", "0001"],
   ["report channel", 18, "01 61 03 6f7267 00", "01 61 c00c"],
   ["zone version", 19, "02 00 00000001", "02"],
-])("the EDNS option %s is checked", (_, code, valid, invalid) => {
+])("validates the EDNS option '%s'", (_, code, valid, invalid) => {
   expect([isOption(code, bytes(valid)), isOption(code, bytes(invalid))]).toEqual([true, false]);
 });

@@ -14,8 +14,8 @@ afterEach(async () => {
 
 const hosts = (address: string, more = ""): string => `. {\nhosts /dev/null {\n${address} a.example.org\n}\n${more}\n}`;
 
-describe("DNS: a Corefile that is read again", () => {
-  it("counts from the next look at it on; one that is wrong changes nothing and is told of", async () => {
+describe("DNS reload plugin", () => {
+  it("applies a changed Corefile at the next interval, and logs and ignores an invalid one", async () => {
     const folder = await mkdtemp(path.join(os.tmpdir(), "mockube-reload-"));
     ends.push(() => rm(folder, { recursive: true }));
     const file = path.join(folder, "Corefile");
@@ -32,7 +32,7 @@ describe("DNS: a Corefile that is read again", () => {
     });
     ends.push(() => dns.stop());
     const address = async (): Promise<unknown> => (await dns.ask(request("a.example.org A"))).answers[0].data;
-    /** Lets the time of a look pass, and waits until it is told of. */
+    /** Advances by one reload interval, and returns the resulting log line. */
     const look = async (): Promise<string | undefined> => {
       const before = told.length;
       await vi.advanceTimersByTimeAsync(10_000);

@@ -69,7 +69,7 @@ async function answers(socket: Socket, count: number): Promise<number[]> {
 }
 
 describe("DNS: responder", () => {
-  it("a stock resolver finds A, SRV and PTR, and is told what is not there", async () => {
+  it("serves records and negative answers to Node's resolver", async () => {
     const dns = resolver(await start());
     expect(await dns.resolve4(`web-0.nginx.${D}`, { ttl: true })).toEqual([{ address: "10.244.0.5", ttl: 5 }]);
     // Node 24 adds a `type` field to each record
@@ -86,7 +86,7 @@ describe("DNS: responder", () => {
     await expect(dns.resolve4("example.com")).rejects.toMatchObject({ code: "EREFUSED" });
   });
 
-  it("a change shows in the next answer", async () => {
+  it("reflects an EndpointSlice change in the next answer", async () => {
     const informers = fed();
     const dns = resolver(await start(informers));
     informers.put("endpointslices", slice("nginx-a", "nginx", ["10.244.0.6 web-0"], ["web:80/TCP"]));
@@ -95,14 +95,14 @@ describe("DNS: responder", () => {
     await expect(dns.resolve4(`nginx.${D}`)).rejects.toMatchObject({ code: "ENOTFOUND" });
   });
 
-  it("a truncated answer is fetched whole over TCP on the same port", async () => {
+  it("serves a truncated answer in full over TCP on the same port", async () => {
     const informers = fed();
     const addresses = Array.from({ length: 200 }, (_, i) => `10.244.1.${i + 1}`);
     informers.put("endpointslices", slice("nginx-a", "nginx", addresses));
     expect((await resolver(await start(informers)).resolve4(`nginx.${D}`)).sort()).toEqual([...addresses].sort());
   });
 
-  it("TCP: queries one after the other, in pieces, after one that gets no answer, and with the writing end closed", async () => {
+  it("handles pipelined, fragmented and invalid queries on a half-closed TCP connection", async () => {
     const { port } = await start();
     const socket = connect(port, HOST);
     const mute = Buffer.from([0, 3, 1, 2, 3]);
@@ -113,7 +113,7 @@ describe("DNS: responder", () => {
     expect(await answers(socket, 99)).toEqual([1, 2, 3]);
   });
 
-  it("UDP: what is no query is passed over in silence, and the next is answered", async () => {
+  it("ignores a junk UDP packet, and answers the next query", async () => {
     const { port } = await start();
     const socket = createSocket("udp4");
     socket.send(Buffer.from("junk"), port, HOST);
@@ -124,7 +124,7 @@ describe("DNS: responder", () => {
   });
 
   const ipv6 = Object.values(networkInterfaces()).some((list) => list?.some((i) => i.address === "::1"));
-  it.skipIf(!ipv6)("IPv6 loopback", async () => {
+  it.skipIf(!ipv6)("listens on IPv6 loopback", async () => {
     const { port } = await start(fed(), 0, "::1");
     const socket = connect(port, "::1");
     socket.write(framed(9));
@@ -133,7 +133,7 @@ describe("DNS: responder", () => {
 });
 
 describe("DNS: ports", () => {
-  it("a port in use by TCP is an error, and nothing stays behind", async () => {
+  it("fails and removes its informer handlers if the TCP port is in use", async () => {
     const informers = fed();
     const other = createServer().listen(0, HOST);
     await once(other, "listening");
@@ -145,7 +145,7 @@ describe("DNS: ports", () => {
     expect((await start(informers, port)).port).toBe(port);
   });
 
-  it("a port in use by UDP alone is an error, and TCP is let go", async () => {
+  it("fails and releases the TCP port if the UDP port is in use", async () => {
     const other = createSocket("udp4").bind(0, HOST);
     await once(other, "listening");
     const { port } = other.address();
@@ -156,12 +156,12 @@ describe("DNS: ports", () => {
     other.close();
   });
 
-  it("many responders at once each find a port that is free for both", async () => {
+  it("finds a free TCP and UDP port for each of several concurrent responders", async () => {
     const all = await Promise.all(Array.from({ length: 8 }, () => start()));
     expect(new Set(all.map((r) => r.port)).size).toBe(8);
   });
 
-  it("stops with connections open, follows no more, and frees the port", async () => {
+  it("closes connections, removes its handlers and frees the port on stop", async () => {
     const informers = fed();
     const responder = await start(informers);
     running = [];

@@ -118,7 +118,7 @@ export function ask(zone: ClusterZone, text: string, options: Partial<AnswerOpti
   ];
 }
 
-/** A server of one block for everything, made of plugins. */
+/** A server with one root zone block of these plugins. */
 export function exchangeOf(
   zone: ClusterZone,
   plugins: readonly DnsPlugin[],

@@ -56,7 +56,7 @@ function cluster(): ClusterZone {
 const show = ({ data }: ResourceRecord): string =>
   "address" in data ? formatAddress(data.address) : "target" in data ? `${data.target}` : "?";
 
-/** Asks "name TYPE": what the records say, "NODATA", "NXDOMAIN" or "next" for what is left to the next plugin. */
+/** Queries "name TYPE". Returns the record data, NODATA, NXDOMAIN, or "next" on fallthrough. */
 function ask(text: string, options: Partial<KubernetesOptions>): string {
   const zone = cluster();
   const all = { ...PLAIN, zones: ["cluster.local", "in-addr.arpa"], ...options };
@@ -80,58 +80,123 @@ function ask(text: string, options: Partial<KubernetesOptions>): string {
 
 const yes = (labels: Readonly<Record<string, string>>): boolean => labels.dns === "yes";
 
-describe("DNS: what a kubernetes directive shows", () => {
-  it.each<[string, Partial<KubernetesOptions>, string]>([
-    [`web.${D}`, {}, "10.0.0.1 10.0.0.2"],
-    [`10-0-0-1.web.${D}`, {}, "10.0.0.1"],
-    [`pod-0.web.${D}`, {}, "NXDOMAIN"],
-    // endpoint_pod_names: a hostname goes before the pod's name
-    [`pod-0.web.${D}`, { podNames: true }, "10.0.0.1"],
-    [`10-0-0-1.web.${D}`, { podNames: true }, "NXDOMAIN"],
-    [`named.web.${D}`, { podNames: true }, "10.0.0.2"],
-    [`pod-1.web.${D}`, { podNames: true }, "NXDOMAIN"],
-    ["1.0.0.10.in-addr.arpa PTR", { podNames: true }, `pod-0.web.${D}`],
-    ["1.0.0.10.in-addr.arpa PTR", {}, `10-0-0-1.web.${D}`],
+describe("DNS kubernetes plugin options", () => {
+  it.each<[string, string, Partial<KubernetesOptions>, string]>([
+    ["resolves a headless Service by default", `web.${D}`, {}, "10.0.0.1 10.0.0.2"],
+    ["resolves an endpoint's dashed IP by default", `10-0-0-1.web.${D}`, {}, "10.0.0.1"],
+    ["does not resolve pod names by default", `pod-0.web.${D}`, {}, "NXDOMAIN"],
+    // endpoint_pod_names: a hostname takes precedence over the pod's name
+    ["resolves a pod name with endpoint_pod_names", `pod-0.web.${D}`, { podNames: true }, "10.0.0.1"],
+    ["hides the dashed IP with endpoint_pod_names", `10-0-0-1.web.${D}`, { podNames: true }, "NXDOMAIN"],
+    ["resolves a hostname with endpoint_pod_names", `named.web.${D}`, { podNames: true }, "10.0.0.2"],
+    ["hides the name of a pod that has a hostname", `pod-1.web.${D}`, { podNames: true }, "NXDOMAIN"],
+    [
+      "returns the pod name in PTR with endpoint_pod_names",
+      "1.0.0.10.in-addr.arpa PTR",
+      { podNames: true },
+      `pod-0.web.${D}`,
+    ],
+    ["returns the dashed IP in PTR by default", "1.0.0.10.in-addr.arpa PTR", {}, `10-0-0-1.web.${D}`],
     // namespaces
-    ["api.other.svc.cluster.local", {}, "10.96.0.11"],
-    ["api.other.svc.cluster.local", { namespaces: new Set(["default"]) }, "NXDOMAIN"],
-    ["other.svc.cluster.local", { namespaces: new Set(["default"]) }, "NXDOMAIN"],
-    ["11.0.96.10.in-addr.arpa PTR", { namespaces: new Set(["default"]) }, "NXDOMAIN"],
-    ["11.0.96.10.in-addr.arpa PTR", { namespaces: new Set(["other"]) }, "api.other.svc.cluster.local"],
+    ["exposes all namespaces by default", "api.other.svc.cluster.local", {}, "10.96.0.11"],
+    [
+      "hides Services of unlisted namespaces",
+      "api.other.svc.cluster.local",
+      { namespaces: new Set(["default"]) },
+      "NXDOMAIN",
+    ],
+    ["hides an unlisted namespace itself", "other.svc.cluster.local", { namespaces: new Set(["default"]) }, "NXDOMAIN"],
+    [
+      "hides PTR records of unlisted namespaces",
+      "11.0.96.10.in-addr.arpa PTR",
+      { namespaces: new Set(["default"]) },
+      "NXDOMAIN",
+    ],
+    [
+      "serves PTR records of listed namespaces",
+      "11.0.96.10.in-addr.arpa PTR",
+      { namespaces: new Set(["other"]) },
+      "api.other.svc.cluster.local",
+    ],
     // namespace_labels
-    [`api.${D}`, { namespaceLabels: (l) => l.team === "a" }, "10.96.0.10"],
-    ["api.other.svc.cluster.local", { namespaceLabels: (l) => l.team === "a" }, "NXDOMAIN"],
+    [
+      "exposes a namespace that matches namespace_labels",
+      `api.${D}`,
+      { namespaceLabels: (l) => l.team === "a" },
+      "10.96.0.10",
+    ],
+    [
+      "hides a namespace that does not match namespace_labels",
+      "api.other.svc.cluster.local",
+      { namespaceLabels: (l) => l.team === "a" },
+      "NXDOMAIN",
+    ],
     // labels: of services, slices and pods
-    [`api.${D}`, { labels: yes }, "NXDOMAIN"],
-    [`web.${D}`, { labels: yes }, "10.0.0.1 10.0.0.2"],
-    ["10.0.96.10.in-addr.arpa PTR", { labels: yes }, "NXDOMAIN"],
-    ["10-0-0-1.default.pod.cluster.local", { labels: yes, pods: "verified" }, "10.0.0.1"],
-    ["10-0-0-2.default.pod.cluster.local", { labels: yes, pods: "verified" }, "NXDOMAIN"],
-    ["10-0-0-2.default.pod.cluster.local", { pods: "verified" }, "10.0.0.2"],
+    ["hides a Service that does not match labels", `api.${D}`, { labels: yes }, "NXDOMAIN"],
+    ["exposes a Service that matches labels", `web.${D}`, { labels: yes }, "10.0.0.1 10.0.0.2"],
+    [
+      "hides the PTR record of a Service that does not match labels",
+      "10.0.96.10.in-addr.arpa PTR",
+      { labels: yes },
+      "NXDOMAIN",
+    ],
+    [
+      "exposes a verified pod that matches labels",
+      "10-0-0-1.default.pod.cluster.local",
+      { labels: yes, pods: "verified" },
+      "10.0.0.1",
+    ],
+    [
+      "hides a verified pod that does not match labels",
+      "10-0-0-2.default.pod.cluster.local",
+      { labels: yes, pods: "verified" },
+      "NXDOMAIN",
+    ],
+    ["exposes any verified pod without labels", "10-0-0-2.default.pod.cluster.local", { pods: "verified" }, "10.0.0.2"],
     // ignore empty_service: only of services with an address
-    [`api.${D}`, { ignoreEmpty: true }, "NXDOMAIN"],
-    [`web.${D}`, { ignoreEmpty: true }, "10.0.0.1 10.0.0.2"],
+    ["hides a Service without endpoints with ignore empty_service", `api.${D}`, { ignoreEmpty: true }, "NXDOMAIN"],
+    [
+      "exposes a Service with endpoints with ignore empty_service",
+      `web.${D}`,
+      { ignoreEmpty: true },
+      "10.0.0.1 10.0.0.2",
+    ],
     // noendpoints
-    [`web.${D}`, { noEndpoints: true }, "NXDOMAIN"],
-    ["1.0.0.10.in-addr.arpa PTR", { noEndpoints: true }, "NXDOMAIN"],
-    [`api.${D}`, { noEndpoints: true }, "10.96.0.10"],
-    // fallthrough: of what is not there, below the zones it names
-    [`gone.${D}`, { fallthrough: [""] }, "next"],
-    [`gone.${D}`, { fallthrough: ["in-addr.arpa"] }, "NXDOMAIN"],
-    ["9.9.9.9.in-addr.arpa PTR", { fallthrough: ["in-addr.arpa"] }, "next"],
-    [`web.${D} AAAA`, { fallthrough: [""] }, "NODATA"],
+    ["hides a headless Service with noendpoints", `web.${D}`, { noEndpoints: true }, "NXDOMAIN"],
+    ["hides endpoint PTR records with noendpoints", "1.0.0.10.in-addr.arpa PTR", { noEndpoints: true }, "NXDOMAIN"],
+    ["resolves a cluster IP with noendpoints", `api.${D}`, { noEndpoints: true }, "10.96.0.10"],
+    // fallthrough: only for NXDOMAIN in the listed zones
+    ["falls through on NXDOMAIN", `gone.${D}`, { fallthrough: [""] }, "next"],
+    ["does not fall through outside the listed zones", `gone.${D}`, { fallthrough: ["in-addr.arpa"] }, "NXDOMAIN"],
+    ["falls through in a listed reverse zone", "9.9.9.9.in-addr.arpa PTR", { fallthrough: ["in-addr.arpa"] }, "next"],
+    ["does not fall through on NODATA", `web.${D} AAAA`, { fallthrough: [""] }, "NODATA"],
     // outside the zones
-    ["example.com", {}, "next"],
-    // the zones' own depth, and a zone below one of them
-    ["1.0.0.10.in-addr.arpa PTR", { zones: ["cluster.local", "0.10.in-addr.arpa"] }, `10-0-0-1.web.${D}`],
-    ["10.0.96.10.in-addr.arpa PTR", { zones: ["cluster.local", "0.10.in-addr.arpa"] }, "next"],
-    ["web.default.svc.example.org", { zones: ["example.org"] }, "10.0.0.1 10.0.0.2"],
-    ["1.0.0.10.in-addr.arpa PTR", { zones: ["in-addr.arpa", "example.org"] }, "10-0-0-1.web.default.svc.example.org"],
-  ])("%s with %j is %s", (text, options, expected) => {
+    ["passes on names outside its zones", "example.com", {}, "next"],
+    // custom zones
+    [
+      "serves a narrower reverse zone",
+      "1.0.0.10.in-addr.arpa PTR",
+      { zones: ["cluster.local", "0.10.in-addr.arpa"] },
+      `10-0-0-1.web.${D}`,
+    ],
+    [
+      "passes on addresses outside the reverse zone",
+      "10.0.96.10.in-addr.arpa PTR",
+      { zones: ["cluster.local", "0.10.in-addr.arpa"] },
+      "next",
+    ],
+    ["serves a custom cluster domain", "web.default.svc.example.org", { zones: ["example.org"] }, "10.0.0.1 10.0.0.2"],
+    [
+      "uses the first non-reverse zone in PTR targets",
+      "1.0.0.10.in-addr.arpa PTR",
+      { zones: ["in-addr.arpa", "example.org"] },
+      "10-0-0-1.web.default.svc.example.org",
+    ],
+  ])("%s", (_title, text, options, expected) => {
     expect(ask(text, options)).toBe(expected);
   });
 
-  it("asks about types", () => {
+  it("returns NODATA for a TXT query on a Service", () => {
     expect(ask(`web.${D} ${TYPE.TXT}`, {})).toBe("NODATA");
   });
 });

@@ -78,8 +78,8 @@ function generator(random: () => number) {
   });
 }
 
-describe("DNS: messages of other servers", () => {
-  it(`what is read and written again says the same, whoever reads it (${MESSAGES} messages)`, {
+describe("DNS message parser", () => {
+  it(`round-trips ${MESSAGES} random messages from an independent library`, {
     timeout: 600_000,
   }, () => {
     const next = generator(seededRandom(7));
@@ -98,7 +98,7 @@ describe("DNS: messages of other servers", () => {
     }
   });
 
-  it("names that are pointers into the message are written out where nobody looks into the record", () => {
+  it("expands compression pointers inside opaque record data", () => {
     // RP of a.org, whose two names point at the question's
     const question = "01610 36f7267 00 0001 0001".replaceAll(" ", "");
     const bytes = Buffer.from(
@@ -110,7 +110,7 @@ describe("DNS: messages of other servers", () => {
     ]);
   });
 
-  it("whatever is cut off, it is read as malformed or with fewer records, and nothing breaks", () => {
+  it("does not throw on a message truncated at any byte", () => {
     const whole = other.encode(generator(seededRandom(3))());
     for (let end = 0; end < whole.length; end++) {
       const reading = readMessage(Buffer.from(whole.subarray(0, end)));

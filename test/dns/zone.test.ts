@@ -6,8 +6,8 @@ import { ask, namespace, put, service, slice } from "./support.js";
 const D = "default.svc.cluster.local";
 const headless = (ports: object[] = []) => service("web", { clusterIP: "None", clusterIPs: ["None"], ports });
 
-describe("DNS: the zone follows its objects", () => {
-  it("a slice that changes moves its names at once, and its pointers with them", () => {
+describe("ClusterZone", () => {
+  it("updates A and PTR records when an EndpointSlice changes", () => {
     const zone = put(
       new ClusterZone(() => 0),
       namespace("default"),
@@ -22,7 +22,7 @@ describe("DNS: the zone follows its objects", () => {
     expect(ask(zone, `web-1.web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
   });
 
-  it("several slices make one service; one removed takes only its own", () => {
+  it("merges a Service's slices, and removes only a deleted slice's endpoints", () => {
     const b = slice("b", "web", ["10.0.0.2 web-1"]);
     const zone = put(
       new ClusterZone(() => 0),
@@ -36,7 +36,7 @@ describe("DNS: the zone follows its objects", () => {
     expect(ask(zone, `web.${D}`)).toEqual([`web.${D}. 5 A 10.0.0.1`]);
   });
 
-  it("a slice given to another service leaves the first", () => {
+  it("moves endpoints when a slice is relabelled to another Service", () => {
     const zone = put(
       new ClusterZone(() => 0),
       namespace("default"),
@@ -49,7 +49,7 @@ describe("DNS: the zone follows its objects", () => {
     expect(ask(zone, `h.two.${D}`)).toEqual([`h.two.${D}. 5 A 10.0.0.1`]);
   });
 
-  it("slices before their service, and services and namespaces that go", () => {
+  it("serves endpoints only while their Service and namespace exist", () => {
     const zone = put(new ClusterZone(() => 0), slice("a", "web", ["10.0.0.1 web-0"]), namespace("default"));
     expect(ask(zone, `web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
     put(zone, headless());
@@ -61,7 +61,7 @@ describe("DNS: the zone follows its objects", () => {
     expect(ask(zone, `web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
   });
 
-  it("a service that turns headless has no address of its own any more, nor a pointer", () => {
+  it("removes the PTR record when a Service becomes headless", () => {
     const zone = put(
       new ClusterZone(() => 0),
       namespace("default"),
@@ -72,7 +72,7 @@ describe("DNS: the zone follows its objects", () => {
     expect(ask(zone, "9.0.96.10.in-addr.arpa PTR")).toEqual(["NXDOMAIN in-addr.arpa"]);
   });
 
-  it("a pod that ended is no verified pod", () => {
+  it("does not verify a pod that has terminated", () => {
     const pod = (phase: string) => ({
       apiVersion: "v1",
       kind: "Pod",
@@ -86,8 +86,8 @@ describe("DNS: the zone follows its objects", () => {
   });
 });
 
-describe("DNS: the serial", () => {
-  it("moves with what shows in an answer, and with nothing else", () => {
+describe("the SOA serial", () => {
+  it("changes only when Service or endpoint records change", () => {
     let now = 0;
     const zone = new ClusterZone(() => now);
     const moves = (...objects: Parameters<typeof put>[1][]): boolean => {
@@ -110,9 +110,9 @@ describe("DNS: the serial", () => {
   });
 });
 
-describe("DNS: addresses", () => {
+describe("IP address parsing", () => {
   it.each(["10.0.0.1", "::", "::1", "2001:db8::1", "1:0:2::", "1:0:0:2::3", "2001:db8:1:2:3:4:5:6"])(
-    "%s is read and written again",
+    "round-trips %s",
     (text) => {
       const address = parseAddress(text);
       expect(address && formatAddress(address)).toBe(text);
@@ -124,7 +124,7 @@ describe("DNS: addresses", () => {
     ["2001:DB8::0:1", "2001:db8::1"],
     ["::ffff:10.0.0.1", "10.0.0.1"],
     ["1:0:2:3:4:5:6:7", "1:0:2:3:4:5:6:7"],
-  ])("%s is %s", (text, canonical) => {
+  ])("normalizes %s to %s", (text, canonical) => {
     const address = parseAddress(text);
     expect(address && formatAddress(address)).toBe(canonical);
   });
@@ -142,11 +142,11 @@ describe("DNS: addresses", () => {
     "::1%lo",
     "1:2:3:4:5:6:7::8",
     "1.2.3.4::",
-  ])("%j is none", (text) => {
+  ])("rejects '%s'", (text) => {
     expect(parseAddress(text)).toBeUndefined();
   });
 
-  it("reverse names must be whole", () => {
+  it("rejects incomplete reverse names", () => {
     expect(reverseAddress("1.0.0.10.in-addr.arpa".split("."))).toBe("10.0.0.1");
     expect(reverseAddress("0.0.10.in-addr.arpa".split("."))).toBeUndefined();
     expect(reverseAddress("1.0.0.0.ip6.arpa".split("."))).toBeUndefined();

@@ -36,8 +36,8 @@ class StillClock implements CompactionClock {
   }
 }
 
-describe("storage: compaction by time", () => {
-  it("keeps five to ten minutes, as the API server's compactor does", async () => {
+describe("periodic compaction", () => {
+  it("keeps five to ten minutes of history, as kube-apiserver does", async () => {
     const store = openStore({ file: ":memory:" });
     const clock = new StillClock();
     const compaction = startCompaction(store, { clock });
@@ -61,7 +61,7 @@ describe("storage: compaction by time", () => {
     await store.close();
   });
 
-  it("takes another interval, and none at 0", async () => {
+  it("honours a custom interval, and is disabled by 0", async () => {
     const store = openStore({ file: ":memory:" });
     const clock = new StillClock();
     startCompaction(store, { clock, everyMs: 0 }).stop();
@@ -76,7 +76,7 @@ describe("storage: compaction by time", () => {
     await store.close();
   });
 
-  it("tells of a failure and tries again", async () => {
+  it("reports a failure and retries at the next interval", async () => {
     const clock = new StillClock();
     const asked: number[] = [];
     const store = {

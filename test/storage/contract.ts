@@ -11,7 +11,7 @@ export function storeContract(name: string, open: () => Store): void {
     });
     afterEach(() => store.close());
 
-    describe("writes", () => {
+    describe("write", () => {
       it("starts empty at revision 1", () => {
         expect([
           store.revision,
@@ -22,7 +22,7 @@ export function storeContract(name: string, open: () => Store): void {
         ]).toEqual([1, 0, 0, 0, undefined]);
       });
 
-      it("gives each change the next revision, tells the encoder, and keeps the revision of creation", async () => {
+      it("assigns consecutive revisions, passes them to the encoder, and keeps the create revision", async () => {
         const created = await put(store, "/a", "one");
         const updated = await put(store, "/a", "two");
         expect(created).toMatchObject({
@@ -37,7 +37,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(store.get("/a")).toBe(updated.entry);
       });
 
-      it("deletes with final content, and a key made again is new", async () => {
+      it("stores a final value on delete, and gives a recreated key a new create revision", async () => {
         await put(store, "/a");
         const deleted = await remove(store, "/a");
         expect(deleted).toMatchObject({
@@ -51,7 +51,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect((await put(store, "/a")).entry).toMatchObject({ revision: 4, created: 4 });
       });
 
-      it("takes no revision for a decision to change nothing, nor for deleting what is not there", async () => {
+      it("uses no revision for a no-op write or for deleting a missing key", async () => {
         const { entry } = await put(store, "/a");
         expect(await store.write("/a", () => ({ action: "none" }))).toEqual({
           changed: false,
@@ -63,7 +63,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(store.revision).toBe(2);
       });
 
-      it("lets go of memos that are of no more use: of what was replaced, and of what nobody watches", async () => {
+      it("drops the cached parsed value of replaced and unwatched entries", async () => {
         store.watch({ prefix: "/watched/", after: store.revision, onEvents: () => {} });
         const put = (key: string) =>
           store.write(key, () => ({ action: "put", encode: () => ({ bytes: Buffer.from("{}"), memo: {} }) }));
@@ -72,13 +72,13 @@ export function storeContract(name: string, open: () => Store): void {
         await put("/watched/c");
         expect(entries.map((entry) => entry?.memo !== undefined)).toEqual([false, true, false]);
       });
-      it("keeps a memo that came with the write", async () => {
+      it("caches the parsed value passed with the write", async () => {
         const memo = { parsed: true };
         await store.write("/a", () => ({ action: "put", encode: () => ({ bytes: Buffer.from("{}"), memo }) }));
         expect(store.get("/a")?.memo).toBe(memo);
       });
 
-      it("keeps bytes as they are, also none and also binary ones", async () => {
+      it("preserves empty and binary values", async () => {
         const all = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
         await store.write("/all", () => ({ action: "put", encode: () => ({ bytes: all }) }));
         await store.write("/none", () => ({ action: "put", encode: () => ({ bytes: Buffer.alloc(0) }) }));
@@ -91,8 +91,8 @@ export function storeContract(name: string, open: () => Store): void {
       });
     });
 
-    describe("writes that arrive together", () => {
-      it("see those before them, in order, while readers see nothing until the commit", async () => {
+    describe("write batching", () => {
+      it("shows earlier writes of a batch to later ones, but not to readers before the commit", async () => {
         const seen: unknown[] = [];
         const first = put(store, "/a", "one");
         const second = store.write("/a", (current) => {
@@ -111,7 +111,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(text(outcomes[2].previous)).toBe("two@3");
       });
 
-      it("reach watchers as one run, before anyone has his answer", async () => {
+      it("notifies watchers once per batch, before the writes resolve", async () => {
         const order: string[] = [];
         store.watch({
           prefix: "/",
@@ -123,7 +123,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(order).toEqual(["watch 2,3,4 at 4", "answer 2", "answer 3", "answer 4"]);
       });
 
-      it("fail one by one when a decision or an encoder throws: the others go on without a gap", async () => {
+      it("rejects only the write whose callback throws, without a gap in revisions", async () => {
         const watch = record(store, "/");
         const results = await Promise.allSettled([
           put(store, "/a"),
@@ -145,7 +145,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(store.revision).toBe(3);
       });
 
-      it("are never lost to one another, whoever reads and writes back", async () => {
+      it("loses no update among concurrent read-modify-writes", async () => {
         const increment = () =>
           store.write("/n", (current) => ({
             action: "put",
@@ -157,7 +157,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(text(store.get("/n"))).toBe("1520");
       });
 
-      it("may bring others along, which come before them in the same commit and see the batch so far", async () => {
+      it("commits alsoWrite changes just before their main write, in the same batch", async () => {
         await put(store, "/n", "zero");
         const watch = record(store, "/");
         const seen: unknown[] = [];
@@ -182,7 +182,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(watch.runs).toHaveLength(1);
       });
 
-      it("write down what their decisions read", async () => {
+      it("records the keys and prefixes that a write reads", async () => {
         await store.write("/a", (_, draft) => {
           draft.get("/b");
           draft.list("/p/");
@@ -193,7 +193,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect.assertions(1);
       });
 
-      it("may list what the batch has done so far, in key order", async () => {
+      it("includes the batch's uncommitted changes in draft.list, in key order", async () => {
         await put(store, "/p/b", "old");
         await put(store, "/p/d", "old");
         const seen: string[][] = [];
@@ -211,7 +211,7 @@ export function storeContract(name: string, open: () => Store): void {
         ]);
       });
 
-      it("take what they brought along with them when they fail or change nothing, and so does what they brought", async () => {
+      it("discards a write and its alsoWrite changes if either throws or the write is a no-op", async () => {
         const along = { action: "put", encode: () => ({ bytes: Buffer.from("along") }) } as const;
         const results = await Promise.allSettled([
           store.write("/a", (_, draft) => {
@@ -239,7 +239,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect([store.get("/n"), text(store.get("/d")), store.revision]).toEqual([undefined, "along", 2]);
       });
 
-      it("may be started by watchers, and come after", async () => {
+      it("commits a write started by a watcher in the next batch", async () => {
         let again: Promise<unknown> | undefined;
         store.watch({
           prefix: "/a",
@@ -256,10 +256,10 @@ export function storeContract(name: string, open: () => Store): void {
       });
     });
 
-    describe("lists", () => {
+    describe("list", () => {
       const keys = ["/r/pods/x-b/p", "/r/pods/x/p", "/r/pods/x/q", "/r/podsets/x/p", "/r/pod"];
 
-      it("hold a prefix in byte order, and nothing beside it", async () => {
+      it("returns only the keys with the prefix, in byte order", async () => {
         for (const key of keys) await put(store, key);
         expect(store.list("/r/pods/").entries.map((entry) => entry.key)).toEqual([
           "/r/pods/x-b/p",
@@ -275,7 +275,7 @@ export function storeContract(name: string, open: () => Store): void {
         ]).toEqual([3, 4, 5, 0, 2]);
       });
 
-      it("sort keys beyond ASCII as UTF-8 does, now and in the past", async () => {
+      it("sorts non-ASCII keys by UTF-8 bytes, at current and past revisions", async () => {
         const names = ["/\u{1F600}", "/\uFFFD", "/\uE000", "/é", "/z", "/\uD7FF", "/\u{10FFFF}x"];
         for (const name of names) await put(store, name);
         const byBytes = [...names].sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
@@ -288,7 +288,7 @@ export function storeContract(name: string, open: () => Store): void {
         }
       });
 
-      it("go page by page, saying how much is left, and stay the state of their revision while the store moves on", async () => {
+      it("paginates a consistent snapshot with a remaining count during concurrent writes", async () => {
         await Promise.all(Array.from({ length: 25 }, (_, i) => put(store, `/p/${String(i).padStart(2, "0")}`)));
         await put(store, "/q/0");
         const before = contents(store.list("/p/").entries);
@@ -311,7 +311,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(left).toEqual([15, 5, 0]);
       });
 
-      it("begin at a key that need not be there, wherever it lies", async () => {
+      it("starts from a key that does not exist or is outside the prefix", async () => {
         for (const key of keys) await put(store, key);
         const at = store.revision;
         await put(store, "/r/later");
@@ -327,7 +327,7 @@ export function storeContract(name: string, open: () => Store): void {
         }
       });
 
-      it("agree with a plain sorted map under random writes, now and at every revision", async () => {
+      it("matches a reference map after random writes, at current and past revisions", async () => {
         const model = new Map<string, string>();
         const history: { revision: number; state: string[] }[] = [];
         let seed = 42;
@@ -367,13 +367,13 @@ export function storeContract(name: string, open: () => Store): void {
         }
       });
 
-      it("at a revision to come are refused", () => {
+      it("rejects a future revision", () => {
         expect(() => store.list("/", { at: 2 })).toThrow(FutureRevisionError);
       });
     });
 
-    describe("watches", () => {
-      it("tell what is under their prefix, with what was before, until they are stopped", async () => {
+    describe("watch", () => {
+      it("delivers the events under its prefix with previous values, until stopped", async () => {
         const pods = record(store, "/pods/");
         const one = record(store, "/pods/a");
         const all = record(store, "");
@@ -394,7 +394,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(all.lines()).toHaveLength(5);
       });
 
-      it("begin with the past, in order, before they return", async () => {
+      it("replays past events synchronously and in order", async () => {
         for (let i = 0; i < 5; i++) await put(store, `/a/${i % 2}`);
         await remove(store, "/a/1");
         await put(store, "/b/1");
@@ -409,7 +409,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(late.lines().slice(4)).toEqual(["9 put /a/1 v@9<"]);
       });
 
-      it("from a revision to come are silent until it is passed, also in the middle of a run", async () => {
+      it("delivers only events after a future start revision, even within a batch", async () => {
         const future = record(store, "/", 4);
         await put(store, "/a");
         await Promise.all(["/b", "/c", "/d", "/e"].map((key) => put(store, key)));
@@ -417,7 +417,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(future.lines()).toEqual(["5 put /d v@5<", "6 put /e v@6<", "7 put /f v@7<"]);
       });
 
-      it("that begin or end inside a callback neither miss nor repeat anything", async () => {
+      it("neither misses nor repeats events when started or stopped inside a callback", async () => {
         const inner: StoreEvent[] = [];
         const doomed: StoreEvent[] = [];
         let victim: { stop(): void } | undefined;
@@ -439,7 +439,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(doomed).toEqual([]);
       });
 
-      it("share events, so that an encoding made by one serves all", async () => {
+      it("shares event objects and their cached encodings between watchers", async () => {
         const first = record(store, "/");
         const second = record(store, "/a");
         await put(store, "/a");
@@ -447,7 +447,7 @@ export function storeContract(name: string, open: () => Store): void {
         event.encoded.set("json", Buffer.from("{}"));
         expect(second.runs[0][0].encoded.get("json")?.toString()).toBe("{}");
         expect(event.entry).toBe(store.get("/a"));
-        // From memory or from the log: the live entry is not there twice.
+        // A replayed event also reuses the live entry.
         expect(record(store, "/", 1).runs[0][0].entry).toBe(event.entry);
       });
     });
@@ -463,7 +463,7 @@ export function storeContract(name: string, open: () => Store): void {
         await put(store, "/b", "two"); // 8
       }
 
-      it("moves the floor at once: reads and watches from below it fail, from it on they are whole", async () => {
+      it("rejects reads and watches below the compacted revision, and serves those at or above it", async () => {
         await history();
         const watch = record(store, "/", 5);
         const done = store.compact(5);
@@ -479,7 +479,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(watch.lines()).toEqual(expected);
       });
 
-      it("up to now leaves the live state and goes on", async () => {
+      it("keeps the current state and accepts writes after compacting to the latest revision", async () => {
         await history();
         await store.compact(8);
         expect(contents(store.list("/", { at: 8 }).entries)).toEqual(["/a=three@7", "/b=two@8", "/c=one@6"]);
@@ -489,7 +489,7 @@ export function storeContract(name: string, open: () => Store): void {
         expect(contents(store.list("/", { at: 8 }).entries)).toEqual(["/a=three@7", "/b=two@8", "/c=one@6"]);
       });
 
-      it("does nothing below the floor and refuses the future", async () => {
+      it("ignores an already compacted revision, and rejects a future one", async () => {
         await history();
         await store.compact(5);
         await store.compact(3);
@@ -497,7 +497,7 @@ export function storeContract(name: string, open: () => Store): void {
         await expect(store.compact(9)).rejects.toThrow(FutureRevisionError);
       });
 
-      it("lets writes through while it removes", async () => {
+      it("does not block writes while it deletes history", async () => {
         for (let i = 0; i < 20; i++) await Promise.all(Array.from({ length: 100 }, (_, k) => put(store, `/k/${k}`)));
         let finished = false;
         const done = store.compact(store.revision).then(() => {
@@ -511,7 +511,7 @@ export function storeContract(name: string, open: () => Store): void {
     });
 
     describe("close", () => {
-      it("commits what was accepted, refuses what comes after, and can be repeated", async () => {
+      it("commits pending writes, rejects later ones, and is idempotent", async () => {
         const pending = put(store, "/a");
         const closed = store.close();
         await expect(put(store, "/b")).rejects.toMatchObject({ code: "closed" });
@@ -521,7 +521,7 @@ export function storeContract(name: string, open: () => Store): void {
         await expect(store.compact(1)).rejects.toMatchObject({ code: "closed" });
       });
 
-      it("from inside a watcher waits for the commit in hand", async () => {
+      it("finishes delivering the current batch when called from a watcher", async () => {
         const second = record(store, "/a");
         let closed: Promise<void> | undefined;
         store.watch({

@@ -18,7 +18,7 @@ const NUMBERS: Readonly<Record<string, number>> = {
   SQLITE_NOTADB: 26,
 };
 
-/** As node:sqlite tells errors. */
+/** Rethrows errors in the form that node:sqlite uses. */
 function numbered<T>(work: () => T): T {
   try {
     return work();
@@ -29,9 +29,7 @@ function numbered<T>(work: () => T): T {
   }
 }
 
-/**
- * With the manners of node:sqlite in Node 22.13, for a Node that has none: rows are objects, and bytes are no Buffer.
- */
+/** Imitates node:sqlite of Node 22.13 where it is missing: rows are objects, and blobs are not Buffers. */
 const imitated: NodeSqlite = {
   DatabaseSync: class {
     readonly #db: Database;

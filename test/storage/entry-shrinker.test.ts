@@ -9,7 +9,7 @@ const FORM = { text: (memo: unknown) => JSON.stringify(memo), share: shareParts 
 const labelsOf = (entry: StoredEntry): unknown => (entry.memo as { labels: unknown }).labels;
 
 /**
- * Open entries just above their limit, which wait for a pause. `searches` counts their searches for entries to close.
+ * An EntryShrinker just above its limit that waits for idle time. `searches` counts its scans for entries to shrink.
  */
 function waitingForPause(): { readonly open: EntryShrinker; searches: number } {
   const waiting = { open: new EntryShrinker(100), searches: 0 };
@@ -22,15 +22,15 @@ function waitingForPause(): { readonly open: EntryShrinker; searches: number } {
   return waiting;
 }
 
-describe("storage: open entries", () => {
-  it("are searched in a pause, and not after their store is closed", async () => {
+describe("EntryShrinker", () => {
+  it("scans for entries to shrink when idle, but not after it is stopped", async () => {
     const [stopped, going] = [waitingForPause(), waitingForPause()];
     stopped.open.stop();
     await vi.waitFor(() => expect(going.searches).toBeGreaterThan(0), { timeout: 60_000 });
     expect(stopped.searches).toBe(0);
   });
 
-  it("stay parsed although no client watches them, unlike entries that cannot be closed", async () => {
+  it("keeps the parsed value of an unwatched entry only if the entry is shrinkable", async () => {
     const store = openStore({ file: ":memory:" });
     const forms = { open: FORM, other: undefined, next: undefined };
     for (const [name, form] of Object.entries(forms))
@@ -42,7 +42,7 @@ describe("storage: open entries", () => {
     await store.close();
   });
 
-  it("are closed one commit after their own once many have been closed, and keep their bytes", async () => {
+  it("shrinks entries one commit after their write once the store is large, preserving their bytes", async () => {
     const open = new EntryShrinker(100, 3);
     const live: StoredEntry[] = [];
     const commit = (): StoredEntry => {

@@ -9,8 +9,7 @@ const KILOBYTE = "x".repeat(1024);
 const TOGETHER = 50;
 
 /**
- * A store with so many entries of a kilobyte, whose bytes can be made of their parsed form; `made` counts how often
- * that was done.
+ * A store with `count` 1 KB entries whose bytes can be regenerated from the parsed value. `made` counts regenerations.
  */
 async function filled(
   count: number,
@@ -31,25 +30,25 @@ async function filled(
         return { bytes: text, memo: text, form };
       },
     }));
-  // somebody has to watch: parsed forms of what nobody looks at are let go
+  // the parsed values of unwatched entries would be dropped
   record(store, "/");
   for (let i = 0; i < count; i += TOGETHER)
     await Promise.all(Array.from({ length: TOGETHER }, (_, n) => write(`/${10_000 + i + n}`, "first")));
   return { store, made: () => made, write };
 }
 
-describe("storage: bytes and parsed form of one entry", () => {
-  it("a small store has both", async () => {
+describe("StoredEntry", () => {
+  it("keeps both its bytes and its parsed value in a small store", async () => {
     const { store, made } = await filled(1000);
     expect(contents(store.list("/").entries)[0]).toBe(`/10000=first@2${KILOBYTE}`);
     expect(made()).toBe(0);
     await store.close();
   });
 
-  it("of many entries, those that rest have their parsed form only; all read as they were written", async () => {
+  it("drops its bytes when cold in a large store, and regenerates them unchanged", async () => {
     const { store, made, write } = await filled(10_000);
     const { entries } = store.list("/");
-    // those who write are not kept waiting by it
+    // shrinking is deferred, so that it does not delay writers
     expect(entries.every((entry) => (entry as StoredEntry).isShrinkable)).toBe(true);
     await waitFor(() => expect((entries[1500] as StoredEntry).isShrinkable).toBe(false));
     expect(contents(entries)).toEqual(entries.map(({ key }, i) => `${key}=first@${i + 2}${KILOBYTE}`));
@@ -59,7 +58,7 @@ describe("storage: bytes and parsed form of one entry", () => {
     await write("/10001", "second");
     await nextTurn();
     expect(store.get("/10000")?.bytes.toString()).toBe(`second@10002${KILOBYTE}`);
-    // what was replaced has its bytes in the past, and in the fork
+    // a replaced entry is still readable at its old revision and in the fork
     expect(store.list("/10000", { at: 10_001 }).entries[0]?.bytes.toString()).toBe(`first@2${KILOBYTE}`);
     expect(fork.get("/10000")?.bytes.toString()).toBe(`first@2${KILOBYTE}`);
     await Promise.all([store.close(), fork.close()]);

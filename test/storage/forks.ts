@@ -11,7 +11,7 @@ export function forkContract(name: string, open: () => Store): void {
     });
     afterEach(() => store.close());
 
-    it("have the state and the revision of now, with the very same entries", async () => {
+    it("starts a fork at the current revision, sharing the entry objects", async () => {
       await Promise.all(["/a", "/b", "/c"].map((key) => put(store, key)));
       await remove(store, "/b");
       const fork = store.fork();
@@ -20,7 +20,7 @@ export function forkContract(name: string, open: () => Store): void {
       await fork.close();
     });
 
-    it("and their origin do not see what is written into the other", async () => {
+    it("isolates the writes of a fork and its parent", async () => {
       await Promise.all(["/a", "/b", "/c"].map((key) => put(store, key)));
       const fork = store.fork();
       const [here, there] = [record(store, "/"), record(fork, "/")];
@@ -39,7 +39,7 @@ export function forkContract(name: string, open: () => Store): void {
       expect((await put(store, "/a")).revision).toBe(7);
     });
 
-    it("do not have what is not committed", async () => {
+    it("excludes uncommitted writes from a fork", async () => {
       const writing = put(store, "/a");
       const fork = store.fork();
       await writing;
@@ -47,7 +47,7 @@ export function forkContract(name: string, open: () => Store): void {
       await fork.close();
     });
 
-    it("outlive their origin, and can be forked", async () => {
+    it("keeps a fork of a fork usable after its ancestors are closed", async () => {
       await put(store, "/a");
       const fork = store.fork();
       await put(fork, "/b");
@@ -59,7 +59,7 @@ export function forkContract(name: string, open: () => Store): void {
       await second.close();
     });
 
-    it("keep the parsed forms that others use, too", async () => {
+    it("keeps the parent's cached parsed value when a fork overwrites the key", async () => {
       const memo = {};
       await store.write("/a", () => ({ action: "put", encode: () => ({ bytes: Buffer.from("{}"), memo }) }));
       const fork = store.fork();
@@ -68,7 +68,7 @@ export function forkContract(name: string, open: () => Store): void {
       await fork.close();
     });
 
-    it("agree with plain maps, whoever writes and forks", async () => {
+    it("matches reference maps after random writes and forks", async () => {
       let seed = 7;
       const random = (below: number): number => {
         seed = (seed * 1103515245 + 12345) % 2147483648;

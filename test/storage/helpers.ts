@@ -40,7 +40,7 @@ export function lines(events: readonly StoreEvent[]): string[] {
   );
 }
 
-/** A watch that remembers; `runs` keeps the calls apart. */
+/** Records a watch's events. `runs` has one array for each callback. */
 export function record(store: Store, prefix: string, after = store.revision) {
   const runs: StoreEvent[][] = [];
   const watcher = store.watch({ prefix, after, onEvents: (events) => runs.push([...events]) });

@@ -13,7 +13,7 @@ function filed(key: string, revision: number): StoredEntry {
   return new StoredEntry(key, revision, 0, { pack, place: pack.add(revision), seldomRead: true });
 }
 
-/** Every second key, in three pieces. Each piece ends with a key that was deleted. */
+/** An index of every second key, in three unloaded chunks. Each chunk ends with a deleted key. */
 function unreadIndex(firstRevision: number): { index: KeyIndex; revisions: Map<string, number>; reads: number[] } {
   const revisions = new Map<string, number>();
   const reads: number[] = [];
@@ -31,23 +31,23 @@ function unreadIndex(firstRevision: number): { index: KeyIndex; revisions: Map<s
 }
 
 describe.each([
-  ["that can rest", 1],
-  ["whose revisions are too large to rest", 2 ** 32],
-])("storage: unread keys %s", (_, firstRevision) => {
-  it("are found by the first get, which reads only their piece", () => {
+  ["32-bit revisions", 1],
+  ["revisions too large to pack", 2 ** 32],
+])("KeyIndex with lazily loaded keys and %s", (_, firstRevision) => {
+  it("loads only the key's chunk on the first get", () => {
     const { index, revisions, reads } = unreadIndex(firstRevision);
     expect(index.get(keyAt(1500))?.revision).toBe(revisions.get(keyAt(1500)));
     expect(index.get(keyAt(1501))).toBeUndefined();
     expect(reads).toEqual([1]);
   });
 
-  it("are removed by the first delete", () => {
+  it("deletes a key that is not loaded yet", () => {
     const { index } = unreadIndex(firstRevision);
     index.delete(keyAt(1500));
     expect([index.get(keyAt(1500)), index.count(EVENTS)]).toEqual([undefined, 1499]);
   });
 
-  it("agree with a plain sorted map, whichever use comes first", () => {
+  it("matches a reference map for any order of operations", () => {
     const random = seededRandom(7);
     const below = (limit: number): number => Math.floor(random() * limit);
     for (let round = 0; round < 40; round++) {

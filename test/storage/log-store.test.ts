@@ -27,7 +27,7 @@ function fragileLog(): { log: RevisionLog; state: { fail: boolean; commits: numb
 
 const ring = { events: 8, bytes: 1_000_000 };
 
-describe("storage: one commit for writes that arrive together", () => {
+describe("LogStore group commit", () => {
   let fragile: ReturnType<typeof fragileLog>;
   let store: LogStore;
   let strayed: unknown[];
@@ -38,7 +38,7 @@ describe("storage: one commit for writes that arrive together", () => {
   });
   afterEach(() => store.close());
 
-  it("commits once per turn, and bounds a commit", async () => {
+  it("commits once per event loop turn, and limits the batch size", async () => {
     await Promise.all(Array.from({ length: 100 }, (_, i) => put(store, `/${i}`)));
     expect(fragile.state.commits).toBe(1);
     await put(store, "/a");
@@ -53,7 +53,7 @@ describe("storage: one commit for writes that arrive together", () => {
     expect(fragile.state.commits).toBe(0);
   });
 
-  it("takes all of them back when the commit fails, tells nobody, and goes on from where it was", async () => {
+  it("rejects the whole batch without notifying watchers when the commit fails, and recovers", async () => {
     await put(store, "/a");
     const watch = record(store, "/");
     fragile.state.fail = true;
@@ -105,8 +105,8 @@ describe("storage: one commit for writes that arrive together", () => {
   });
 });
 
-describe("storage: recent history", () => {
-  it("is served from memory, older from the log, with the same answers", async () => {
+describe("LogStore history", () => {
+  it("serves recent events from memory and older ones from the log, with the same results", async () => {
     const { log, state } = fragileLog();
     const store = new LogStore(log, { name: "a.db", ring, onWatcherError() {} });
     for (let i = 0; i < 30; i++) await (i % 5 === 4 ? remove(store, `/k/${(i - 1) % 3}`) : put(store, `/k/${i % 3}`));
@@ -121,7 +121,7 @@ describe("storage: recent history", () => {
     await store.close();
   });
 
-  it("of any length comes in bounded runs", async () => {
+  it("replays a long history in batches of at most 512 events", async () => {
     const store = openStore({ file: ":memory:", recent: { events: 100 } });
     for (let i = 0; i < 4; i++)
       await Promise.all(Array.from({ length: 400 }, (_, k) => put(store, `/${k % 2 ? "odd" : "even"}/${k}`)));
@@ -133,7 +133,7 @@ describe("storage: recent history", () => {
     await store.close();
   });
 
-  it("is bounded in bytes, however large one entry is", async () => {
+  it("limits the in-memory history by bytes", async () => {
     const { log, state } = fragileLog();
     const store = new LogStore(log, { name: "a.db", ring: { events: 100, bytes: 1000 }, onWatcherError() {} });
     await put(store, "/a", "x".repeat(2000));

@@ -4,8 +4,8 @@ import { contents, lines, nextTurn, put, record, remove } from "./helpers.js";
 
 const filler = "what all of them say ".repeat(50);
 
-describe("storage: what is seldom read", () => {
-  it("is compressed in the background, and reads as it was written", async () => {
+describe("a rarely read entry", () => {
+  it("is compressed in the background, and reads back unchanged", async () => {
     const store = openStore({ file: ":memory:" });
     const watch = record(store, "/");
     const write = async (key: string): Promise<KeyValue> => {
@@ -21,11 +21,11 @@ describe("storage: what is seldom read", () => {
     const written = first.bytes;
     for (const key of keys.slice(1)) await write(key);
     expect([first.memo, store.get(keys[299])?.memo]).toEqual([undefined, {}]);
-    // the bytes that it was written with are let go
+    // wait until the original buffer is released
     while (first.bytes === written) await nextTurn();
     const expected = keys.map((key, i) => `${filler}${key}@${i + 2}`);
     expect(contents(store.list("/").entries)).toEqual(keys.map((key, i) => `${key}=${expected[i]}`));
-    // neighbours are unpacked once
+    // adjacent entries share one decompressed buffer
     expect(store.get(keys[1])?.bytes.buffer).toBe(first.bytes.buffer);
     const fork = store.fork();
     await put(store, keys[0], "new");

@@ -12,7 +12,7 @@ const write = async (store: Store, key: string): Promise<string> => {
 const remove = (store: Store, key: string): Promise<unknown> =>
   store.write(key, () => ({ action: "delete", encode: () => ({ bytes: "gone" }) }));
 
-/** Whether an entry is made for each who asks: what rests has none. */
+/** Whether the key is in a packed leaf, which creates a new entry object for each read. */
 function rests(store: Store, key: string): boolean {
   const entry = store.get(key);
   return store.get(key) !== entry;
@@ -23,12 +23,12 @@ const random = (seed: number) => (below: number) => {
   return Math.floor((seed / 2147483648) * below);
 };
 
-/** Names as Events have them, others that only begin alike, and some that are not Latin. */
+/** Event-like keys, including similar prefixes and non-Latin names. */
 const nameOf = (i: number): string =>
   `/registry/events/${["a", "ab", "b"][i % 3]}/web-${(i * 7919) % 4001}${["", ".1", ".12", "-é", "-\u{1f600}", "-\ufffd"][i % 6]}`;
 
-describe("storage: thousands that are seldom read", () => {
-  it("rest, and are found, listed, replaced and deleted as others are; forks have their own", async () => {
+describe("a store with thousands of packed entries", () => {
+  it("gets, lists, updates and deletes them correctly, independently in each fork", async () => {
     const draw = random(11);
     const family = [{ store: openStore({ file: ":memory:" }) as Store, state: new Map<string, string>() }];
     const [origin] = family;
@@ -46,7 +46,7 @@ describe("storage: thousands that are seldom read", () => {
             }
           }),
         );
-        // what is written together is answered together, so the last word counts
+        // a key can be written twice in one batch, so take its final value from the store
         for (const key of keys) {
           const entry = store.get(key);
           if (entry) state.set(key, `${key}=${entry.bytes}`);
@@ -83,7 +83,7 @@ describe("storage: thousands that are seldom read", () => {
     await Promise.all(family.map(({ store }) => store.close()));
   });
 
-  it("are in the past what they were", async () => {
+  it("keeps their previous values for past revisions and watch events", async () => {
     const store = openStore({ file: ":memory:" });
     const keys = Array.from({ length: 6000 }, (_, i) => `/events/${10_000 + i}`);
     const written = await Promise.all(keys.map((key) => write(store, key)));

@@ -14,14 +14,14 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-describe("errors of SQLite", () => {
+describe("toStorageError", () => {
   it.each([
     ["SQLITE_BUSY_RECOVERY", "locked"],
     ["SQLITE_NOTADB", "not-ours"],
     ["SQLITE_CORRUPT_INDEX", "corrupt"],
     ["SQLITE_READONLY_DBMOVED", "unwritable"],
     ["SQLITE_IOERR_WRITE", "unwritable"],
-  ])("%s becomes %s, and names the file", (code, expected) => {
+  ])("maps %s to '%s', and names the file", (code, expected) => {
     const cause = Object.assign(new Error("no"), { code });
     expect(toStorageError(file, cause)).toMatchObject({
       code: expected,
@@ -30,13 +30,13 @@ describe("errors of SQLite", () => {
     });
   });
 
-  it("that say nothing about the file are passed on", () => {
+  it("passes through errors unrelated to the file", () => {
     const error = Object.assign(new Error("no"), { code: "SQLITE_MISUSE" });
     expect(toStorageError(file, error)).toBe(error);
   });
 });
 
-describe("the log in SQLite", () => {
+describe("SqliteLog", () => {
   it("rolls back a sweep that fails halfway, and can repeat it", () => {
     const opened = openDatabase(":memory:", schema);
     const { db } = opened;
@@ -64,7 +64,7 @@ describe("the log in SQLite", () => {
   });
 });
 
-it("the disk reserve completes a file that a crash cut short, and can be spent once", async () => {
+it("the disk reserve is refilled after a crash truncated it, and can be released once", async () => {
   writeFileSync(`${file}-reserve`, "short");
   const { reserve, close } = openDatabase(file, schema);
   try {

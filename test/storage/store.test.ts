@@ -13,7 +13,7 @@ let files = 0;
 
 describe("storage: contract", () => {
   storeContract("in memory", () => openStore({ file: ":memory:" }));
-  // With next to no ring, watches of the past read the log: the answers must not differ.
+  // With almost no ring buffer, watches replay from the log. The results must be the same.
   storeContract("in memory, without recent history", () =>
     openStore({ file: ":memory:", recent: { events: 1, bytes: 0 } }),
   );

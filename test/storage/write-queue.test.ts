@@ -7,8 +7,8 @@ const putLater = (store: Store, key: string) =>
 const keysOf = (runs: readonly (readonly { readonly key: string }[])[]): string[][] =>
   runs.map((run) => run.map(({ key }) => key));
 
-describe("storage: writes that can wait", () => {
-  it("keep their place among the others while they are few", async () => {
+describe("write queue", () => {
+  it("keeps a few low-priority writes in arrival order", async () => {
     const store = openStore({ file: ":memory:" });
     const { runs } = record(store, "/");
     await Promise.all([putLater(store, "/a"), put(store, "/b"), putLater(store, "/c")]);
@@ -16,7 +16,7 @@ describe("storage: writes that can wait", () => {
     await store.close();
   });
 
-  it("let a later write pass when they are many, and keep their own order", async () => {
+  it("lets a normal write overtake a backlog of low-priority writes, which stay in order", async () => {
     const store = openStore({ file: ":memory:" });
     const { runs } = record(store, "/");
     const keys = Array.from({ length: 100 }, (_, i) => `/${i}`);
@@ -25,7 +25,7 @@ describe("storage: writes that can wait", () => {
     await store.close();
   });
 
-  it("get into each commit, however many others there are", async () => {
+  it("does not starve low-priority writes", async () => {
     const store = openStore({ file: ":memory:" });
     const { runs } = record(store, "/");
     const others = Array.from({ length: 1100 }, (_, i) => put(store, `/${i}`));

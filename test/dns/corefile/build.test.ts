@@ -33,8 +33,8 @@ const failure = (text: string): Promise<string> =>
     (error: CorefileError) => error.message,
   );
 
-describe("Corefile: plugins of its blocks", () => {
-  it("stand in the order of the chain, not of the file", async () => {
+describe("building plugins from a Corefile", () => {
+  it("orders plugins by the plugin chain, not by the file", async () => {
     const built = await build(
       "a.org b.org {\n forward . 1\n debug\n errors\n rewrite x\n rewrite y\n}\nc.org {\n errors\n}",
     );
@@ -48,41 +48,56 @@ describe("Corefile: plugins of its blocks", () => {
   });
 
   it.each([
-    [". {\n errors\n podz\n}", "Corefile:3: Unknown directive 'podz'; understood are debug, errors, forward, rewrite"],
     [
+      "an unknown directive",
+      ". {\n errors\n podz\n}",
+      "Corefile:3: Unknown directive 'podz'; understood are debug, errors, forward, rewrite",
+    ],
+    [
+      "an unsupported plugin",
       ". {\n dnssec\n}",
       "Corefile:2: plugin 'dnssec' is not supported here; understood are debug, errors, forward, rewrite",
     ],
     // `constructor` is no directive, either
     [
+      "'constructor' as an unknown directive",
       ". {\n constructor\n}",
       "Corefile:2: Unknown directive 'constructor'; understood are debug, errors, forward, rewrite",
     ],
-    [". {\n errors\n errors\n}", "Corefile:3: plugin/errors: this plugin can only be used once per Server Block"],
-    [". {\n rewrite {\n  x\n }\n}", "Corefile:3: plugin/rewrite: unknown property 'x'"],
-    // of two mistakes that of the plugin that comes first
-    [". {\n rewrite {\n  x\n }\n errors {\n  y\n }\n}", "Corefile:6: plugin/errors: unknown property 'y'"],
     [
+      "a repeated plugin",
+      ". {\n errors\n errors\n}",
+      "Corefile:3: plugin/errors: this plugin can only be used once per Server Block",
+    ],
+    ["an unknown property", ". {\n rewrite {\n  x\n }\n}", "Corefile:3: plugin/rewrite: unknown property 'x'"],
+    // the error of the earlier plugin in the chain wins
+    [
+      "the earlier plugin's error within a block",
+      ". {\n rewrite {\n  x\n }\n errors {\n  y\n }\n}",
+      "Corefile:6: plugin/errors: unknown property 'y'",
+    ],
+    [
+      "the earlier plugin's error across blocks",
       "a.org {\n rewrite {\n  x\n }\n}\nb.org {\n errors {\n  y\n }\n}",
       "Corefile:8: plugin/errors: unknown property 'y'",
     ],
-  ])("%j", async (text, message) => expect(await failure(text)).toBe(message));
+  ])("reports %s", async (_title, text, message) => expect(await failure(text)).toBe(message));
 
-  it("names the file", async () => {
+  it("includes the file name in errors", async () => {
     await expect(
       buildBlocks(parseCorefile(". {\n x\n}"), parts, { registry, file: "the coredns ConfigMap" }),
     ).rejects.toThrow("the coredns ConfigMap:2: ");
   });
 
-  it("registers plugins in the order of plugin.cfg, by names it has", async () => {
+  it("registers plugins with the names and order of CoreDNS's plugin.cfg", async () => {
     const names = Object.keys(PLUGINS);
     expect(names).toEqual(ORDER.filter((name) => names.includes(name)));
     for (const load of Object.values(PLUGINS)) expect(typeof (await load())).toBe("function");
   });
 });
 
-describe("Corefile: those that clusters come with are made into plugins", () => {
-  it.each(Object.entries(DEFAULTS))("%s", async (_, { text }) => {
+describe("default Corefiles", () => {
+  it.each(Object.entries(DEFAULTS))("builds the plugin chain of %s", async (_, { text }) => {
     const [block] = await buildBlocks(parseCorefile(text.replace("/etc/resolv.conf", "127.0.0.1")), contextOf());
     const wanted = [
       "ready",

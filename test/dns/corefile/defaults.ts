@@ -1,4 +1,4 @@
-/** The Corefiles that well-known distributions begin with, and what stands in their blocks. */
+/** The default Corefiles of well-known distributions, and the directives of their blocks. */
 export const DEFAULTS: Readonly<Record<string, { readonly text: string; readonly blocks: readonly string[] }>> = {
   kubeadm: {
     text: `.:53 {

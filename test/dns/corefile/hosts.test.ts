@@ -40,7 +40,7 @@ async function ask(text: string, lines?: string, args?: string): Promise<string[
   return next.asked.length > 0 ? ["next"] : shown(answer);
 }
 
-describe("Corefile: hosts", () => {
+describe("DNS hosts plugin", () => {
   it.each<[string, string[]]>([
     ["localhost A", ["localhost. 3600 A 127.0.0.1"]],
     ["LOCALHOST AAAA", ["localhost. 3600 AAAA ::1"]],
@@ -52,7 +52,7 @@ describe("Corefile: hosts", () => {
     ["deep.any.wild.example.org A", ["SERVFAIL"]],
     ["wild.example.org A", ["SERVFAIL"]],
     ["own.wild.example.org A", ["own.wild.example.org. 3600 A 10.0.0.4"]],
-    // a family it has none of is its wildcard's
+    // a missing address family falls back to the wildcard
     ["own6.wild.example.org A", ["own6.wild.example.org. 3600 A 10.0.0.3"]],
     ["a.example.org AAAA", ["NODATA"]],
     ["a.example.org TXT", ["NODATA"]],
@@ -65,49 +65,54 @@ describe("Corefile: hosts", () => {
     ],
     ["9.0.0.10.in-addr.arpa PTR", ["9.0.0.10.in-addr.arpa. 3600 PTR mapped.example.org."]],
     [`${"1.".padEnd(64, "0.")}ip6.arpa PTR`, [`${"1.".padEnd(64, "0.")}ip6.arpa. 3600 PTR localhost.`]],
-    // pointers to wildcards there are none
+    // wildcards have no PTR records
     ["3.0.0.10.in-addr.arpa PTR", ["next"]],
     ["7.0.0.10.in-addr.arpa PTR", ["next"]],
     ["1.0.0.127.in-addr.arpa A", ["SERVFAIL"]],
     ["localhost PTR", ["next"]],
-  ])("%s", async (text, expected) => expect(await ask(text)).toEqual(expected));
+  ])("answers the query %s", async (text, expected) => expect(await ask(text)).toEqual(expected));
 
   it.each<[string, string, string, string[]]>([
     [
-      "lines in the Corefile come after those of the file",
+      "lists inline entries after those of the file",
       "10.1.0.1 a.example.org",
       "a.example.org A",
       ["10.0.0.1", "10.0.0.2", "10.1.0.1"],
     ],
-    ["a name of a line alone", "10.1.0.1 x.org y.org", "y.org A", ["10.1.0.1"]],
-    ["ttl", "ttl 7", "a2.example.org A", ["7 A"]],
-    ["no_reverse", "no_reverse", "1.0.0.127.in-addr.arpa PTR", ["next"]],
-    ["fallthrough", "fallthrough", "x.org A", ["next"]],
-    ["fallthrough only where nothing is", "fallthrough", "a.example.org AAAA", ["NODATA"]],
-    ["fallthrough of a zone", "fallthrough example.org", "x.example.org A", ["next"]],
-    ["fallthrough of another zone", "fallthrough example.org", "x.org A", ["SERVFAIL"]],
-    ["types that are none of its own", "fallthrough", "a.example.org TXT", ["NODATA"]],
+    ["resolves an inline entry", "10.1.0.1 x.org y.org", "y.org A", ["10.1.0.1"]],
+    ["applies the ttl option", "ttl 7", "a2.example.org A", ["7 A"]],
+    ["serves no PTR records with no_reverse", "no_reverse", "1.0.0.127.in-addr.arpa PTR", ["next"]],
+    ["passes on unknown names with fallthrough", "fallthrough", "x.org A", ["next"]],
+    ["returns NODATA for a known name despite fallthrough", "fallthrough", "a.example.org AAAA", ["NODATA"]],
+    ["falls through inside the listed zone", "fallthrough example.org", "x.example.org A", ["next"]],
+    ["does not fall through outside the listed zone", "fallthrough example.org", "x.org A", ["SERVFAIL"]],
+    ["returns NODATA for an unsupported type", "fallthrough", "a.example.org TXT", ["NODATA"]],
     [
-      "types that are none of its own, handed on",
+      "passes on an unsupported type with fallthrough_unsupported",
       "fallthrough\nfallthrough_unsupported",
       "a.example.org TXT",
       ["next"],
     ],
-    ["addresses with those handed on", "fallthrough\nfallthrough_unsupported", "a.example.org AAAA", ["NODATA"]],
+    [
+      "returns NODATA for AAAA despite fallthrough_unsupported",
+      "fallthrough\nfallthrough_unsupported",
+      "a.example.org AAAA",
+      ["NODATA"],
+    ],
   ])("%s", async (_, lines, text, expected) => {
     const got = await ask(text, lines);
     expect(got).toHaveLength(expected.length);
     for (const [i, part] of expected.entries()) expect(got[i]).toContain(part);
   });
 
-  it("knows only names of its zones, but pointers anywhere", async () => {
+  it("serves only names in its zones, and their PTR records", async () => {
     expect(await ask("a.example.org A", "", "/etc/hosts example.org")).toHaveLength(2);
     expect(await ask("localhost A", "", "/etc/hosts example.org")).toEqual(["next"]);
     expect(await ask("1.0.0.10.in-addr.arpa PTR", "", "/etc/hosts example.org")).toHaveLength(2);
     expect(await ask("1.0.0.127.in-addr.arpa PTR", "", "/etc/hosts example.org")).toEqual(["next"]);
   });
 
-  it("looks at its file again, and says so", async () => {
+  it("reloads the file periodically, and signals changes", async () => {
     const texts: (string | undefined)[] = ["10.0.0.1 a.org", undefined, "10.0.0.2 a.org"];
     let [period, changes, ended, run] = [0, 0, 0, () => {}];
     const plugin = await started("reload 2s", "/etc/hosts", {
@@ -130,7 +135,7 @@ describe("Corefile: hosts", () => {
     expect(ended).toBe(1);
   });
 
-  it("never looks again with 'reload 0s'", async () => {
+  it("does not reload with 'reload 0s'", async () => {
     const plugin = await started("reload 0s", "/etc/hosts", {
       every: () => {
         throw new Error("a timer");
@@ -144,7 +149,7 @@ describe("Corefile: hosts", () => {
     for (const folder of folders.splice(0)) await rm(folder, { recursive: true });
   });
 
-  it("reads a file beside the Corefile, also one that comes later", async () => {
+  it("resolves the path relative to the Corefile, and picks up a file created later", async () => {
     const folder = await mkdtemp(path.join(tmpdir(), "hosts-"));
     folders.push(folder);
     const lines: string[] = [];
@@ -166,19 +171,19 @@ describe("Corefile: hosts", () => {
   });
 
   it.each([
-    ["hosts\nhosts", "2: plugin/hosts: this plugin can only be used once per Server Block"],
-    ["hosts {\n ttl\n}", "2: plugin/hosts: ttl needs a time in second"],
-    ["hosts {\n ttl x\n}", "2: plugin/hosts: ttl needs a number of second"],
-    ["hosts {\n ttl 0\n}", "2: plugin/hosts: ttl provided is invalid"],
-    ["hosts {\n ttl 65536\n}", "2: plugin/hosts: ttl provided is invalid"],
-    ["hosts {\n reload\n}", "2: plugin/hosts: reload needs a duration (zero seconds to disable)"],
-    ["hosts {\n reload x\n}", "2: plugin/hosts: invalid duration for reload 'x'"],
-    ["hosts {\n reload -5s\n}", "2: plugin/hosts: invalid negative duration for reload '-5s'"],
-    ["hosts {\n fallthrough\n 10.0.0.1 a.org\n}", "3: plugin/hosts: unknown property '10.0.0.1'"],
-    ["hosts {\n fallthrough_unsupported\n}", "1: plugin/hosts: fallthrough_unsupported requires fallthrough"],
+    ["2: plugin/hosts: this plugin can only be used once per Server Block", "hosts\nhosts"],
+    ["2: plugin/hosts: ttl needs a time in second", "hosts {\n ttl\n}"],
+    ["2: plugin/hosts: ttl needs a number of second", "hosts {\n ttl x\n}"],
+    ["2: plugin/hosts: ttl provided is invalid", "hosts {\n ttl 0\n}"],
+    ["2: plugin/hosts: ttl provided is invalid", "hosts {\n ttl 65536\n}"],
+    ["2: plugin/hosts: reload needs a duration (zero seconds to disable)", "hosts {\n reload\n}"],
+    ["2: plugin/hosts: invalid duration for reload 'x'", "hosts {\n reload x\n}"],
+    ["2: plugin/hosts: invalid negative duration for reload '-5s'", "hosts {\n reload -5s\n}"],
+    ["3: plugin/hosts: unknown property '10.0.0.1'", "hosts {\n fallthrough\n 10.0.0.1 a.org\n}"],
+    ["1: plugin/hosts: fallthrough_unsupported requires fallthrough", "hosts {\n fallthrough_unsupported\n}"],
     [
-      "hosts {\n fallthrough_unsupported x\n}",
       "2: plugin/hosts: Wrong argument count or unexpected line ending after 'x'",
+      "hosts {\n fallthrough_unsupported x\n}",
     ],
-  ])("%j", async (text, message) => expect(await faultOf(text)).toBe(message));
+  ])("reports the error at line %s", async (message, text) => expect(await faultOf(text)).toBe(message));
 });

@@ -7,25 +7,35 @@ import { directiveOf, faultOf, pluginOf } from "./support.js";
 const read = (text: string) => kubernetesOptions(directiveOf(`. {\n${text}\n}`), ["block.org"]);
 const withLines = (...lines: string[]): string => `kubernetes cluster.local {\n${lines.join("\n")}\n}`;
 
-describe("Corefile: kubernetes", () => {
-  it.each<[string, object]>([
-    ["kubernetes", { zones: ["block.org"] }],
-    ["kubernetes Cluster.Local. 10.0.0.0/8", { zones: ["cluster.local", "10.in-addr.arpa"] }],
-    [withLines("pods insecure", "ttl 30"), { pods: "insecure", ttl: 30 }],
-    [withLines("pods verified"), { pods: "verified" }],
-    [withLines("pods verified", "pods disabled"), { pods: "disabled" }],
-    [withLines("ttl 0"), { ttl: 0 }],
-    [withLines("endpoint_pod_names"), { podNames: true }],
-    [withLines("namespaces a b", "namespaces c"), { namespaces: new Set(["a", "b", "c"]) }],
-    [withLines("noendpoints"), { noEndpoints: true }],
-    [withLines("ignore empty_service"), { ignoreEmpty: true }],
-    [withLines("ignore"), {}],
-    [withLines("fallthrough"), { fallthrough: [""] }],
-    [withLines("fallthrough in-addr.arpa IP6.arpa."), { fallthrough: ["in-addr.arpa", "ip6.arpa"] }],
-    [withLines("startup_timeout 10s"), {}],
-  ])("%j", (text, expected) => expect(read(text)).toEqual({ ...PLAIN, zones: ["cluster.local"], ...expected }));
+describe("DNS kubernetes directive", () => {
+  it.each<[string, string, object]>([
+    ["no zones as the block's zone", "kubernetes", { zones: ["block.org"] }],
+    ["a zone name and a CIDR", "kubernetes Cluster.Local. 10.0.0.0/8", { zones: ["cluster.local", "10.in-addr.arpa"] }],
+    ["pods insecure and ttl", withLines("pods insecure", "ttl 30"), { pods: "insecure", ttl: 30 }],
+    ["pods verified", withLines("pods verified"), { pods: "verified" }],
+    ["a repeated pods option", withLines("pods verified", "pods disabled"), { pods: "disabled" }],
+    ["ttl 0", withLines("ttl 0"), { ttl: 0 }],
+    ["endpoint_pod_names", withLines("endpoint_pod_names"), { podNames: true }],
+    [
+      "repeated namespaces options",
+      withLines("namespaces a b", "namespaces c"),
+      { namespaces: new Set(["a", "b", "c"]) },
+    ],
+    ["noendpoints", withLines("noendpoints"), { noEndpoints: true }],
+    ["ignore empty_service", withLines("ignore empty_service"), { ignoreEmpty: true }],
+    ["ignore without a value", withLines("ignore"), {}],
+    ["fallthrough without zones", withLines("fallthrough"), { fallthrough: [""] }],
+    [
+      "fallthrough with zones",
+      withLines("fallthrough in-addr.arpa IP6.arpa."),
+      { fallthrough: ["in-addr.arpa", "ip6.arpa"] },
+    ],
+    ["startup_timeout", withLines("startup_timeout 10s"), {}],
+  ])("parses %s", (_title, text, expected) =>
+    expect(read(text)).toEqual({ ...PLAIN, zones: ["cluster.local"], ...expected }),
+  );
 
-  it("selects by labels", () => {
+  it("parses the labels and namespace_labels selectors", () => {
     const { labels, namespaceLabels } = read(withLines("labels app in (a, b),!legacy", "namespace_labels team=x"));
     const some: Record<string, string>[] = [{ app: "a" }, { app: "c" }, { app: "b", legacy: "" }, {}];
     expect(some.map((l) => labels?.(l))).toEqual([true, false, false, false]);
@@ -33,67 +43,67 @@ describe("Corefile: kubernetes", () => {
   });
 
   it.each([
-    [withLines("podz insecure"), "2: plugin/kubernetes: unknown property 'podz'"],
-    [withLines("pods"), "2: plugin/kubernetes: Wrong argument count or unexpected line ending after 'pods'"],
-    [withLines("pods a b"), "2: plugin/kubernetes: Wrong argument count or unexpected line ending after 'b'"],
+    ["2: plugin/kubernetes: unknown property 'podz'", withLines("podz insecure")],
+    ["2: plugin/kubernetes: Wrong argument count or unexpected line ending after 'pods'", withLines("pods")],
+    ["2: plugin/kubernetes: Wrong argument count or unexpected line ending after 'b'", withLines("pods a b")],
     [
-      withLines("pods some"),
       "2: plugin/kubernetes: wrong value for pods: some,  must be one of: disabled, verified, insecure",
+      withLines("pods some"),
     ],
-    [withLines("", "ttl"), "3: plugin/kubernetes: Wrong argument count or unexpected line ending after 'ttl'"],
-    [withLines("ttl x"), '2: plugin/kubernetes: strconv.Atoi: parsing "x": invalid syntax'],
-    [withLines("ttl 3601"), "2: plugin/kubernetes: ttl must be in range [0, 3600]: 3601"],
-    [withLines("ttl -1"), "2: plugin/kubernetes: ttl must be in range [0, 3600]: -1"],
+    ["3: plugin/kubernetes: Wrong argument count or unexpected line ending after 'ttl'", withLines("", "ttl")],
+    ['2: plugin/kubernetes: strconv.Atoi: parsing "x": invalid syntax', withLines("ttl x")],
+    ["2: plugin/kubernetes: ttl must be in range [0, 3600]: 3601", withLines("ttl 3601")],
+    ["2: plugin/kubernetes: ttl must be in range [0, 3600]: -1", withLines("ttl -1")],
     [
-      withLines("namespaces"),
       "2: plugin/kubernetes: Wrong argument count or unexpected line ending after 'namespaces'",
+      withLines("namespaces"),
     ],
     [
-      withLines("endpoint_pod_names x"),
       "2: plugin/kubernetes: Wrong argument count or unexpected line ending after 'x'",
+      withLines("endpoint_pod_names x"),
     ],
-    [withLines("noendpoints x"), "2: plugin/kubernetes: Wrong argument count or unexpected line ending after 'x'"],
-    [withLines("ignore empty"), "2: plugin/kubernetes: unable to parse ignore value: 'empty'"],
+    ["2: plugin/kubernetes: Wrong argument count or unexpected line ending after 'x'", withLines("noendpoints x")],
+    ["2: plugin/kubernetes: unable to parse ignore value: 'empty'", withLines("ignore empty")],
     [
-      withLines("startup_timeout x"),
       '2: plugin/kubernetes: failed to parse startup_timeout: x, time: invalid duration "x"',
+      withLines("startup_timeout x"),
     ],
     [
-      withLines("labels a!=b"),
       `2: plugin/kubernetes: unable to parse label selector value: 'a!=b': "!=" is not a valid label selector operator`,
+      withLines("labels a!=b"),
     ],
     [
-      withLines("labels a>1"),
       `2: plugin/kubernetes: unable to parse label selector value: 'a>1': "gt" isn't supported in label selectors`,
+      withLines("labels a>1"),
     ],
     [
-      withLines("namespaces a", "namespace_labels b"),
       "1: plugin/kubernetes: namespaces and namespace_labels cannot both be set",
+      withLines("namespaces a", "namespace_labels b"),
     ],
     [
-      withLines("endpoint http://localhost:8080"),
       "2: plugin/kubernetes: property 'endpoint' is not supported: this server stands inside of its cluster",
+      withLines("endpoint http://localhost:8080"),
     ],
     [
-      withLines("kubeconfig a b"),
       "2: plugin/kubernetes: property 'kubeconfig' is not supported: this server stands inside of its cluster",
+      withLines("kubeconfig a b"),
     ],
     [
-      withLines("apiserver_qps 5"),
       "2: plugin/kubernetes: property 'apiserver_qps' is not supported: this server stands inside of its cluster",
+      withLines("apiserver_qps 5"),
     ],
-    [withLines("multicluster clusterset.local"), "2: plugin/kubernetes: property 'multicluster' is not supported"],
-    [withLines("zonal"), "2: plugin/kubernetes: property 'zonal' is not supported"],
+    ["2: plugin/kubernetes: property 'multicluster' is not supported", withLines("multicluster clusterset.local")],
+    ["2: plugin/kubernetes: property 'zonal' is not supported", withLines("zonal")],
     // as CoreDNS: the brace at the end of a line is an argument of it
     [
-      "kubernetes cluster.local { pods insecure }",
       "1: plugin/kubernetes: Wrong argument count or unexpected line ending after '}'",
+      "kubernetes cluster.local { pods insecure }",
     ],
-    ["kubernetes 10.0.0.0/8 ip6.arpa", "1: plugin/kubernetes: non-reverse zone name must be used"],
-    ["kubernetes\nkubernetes", "2: plugin/kubernetes: this plugin can only be used once per Server Block"],
-  ])("%j", async (text, message) => expect(await faultOf(text)).toBe(message));
+    ["1: plugin/kubernetes: non-reverse zone name must be used", "kubernetes 10.0.0.0/8 ip6.arpa"],
+    ["2: plugin/kubernetes: this plugin can only be used once per Server Block", "kubernetes\nkubernetes"],
+  ])("reports the error at line %s", async (message, text) => expect(await faultOf(text)).toBe(message));
 
-  it("says what it could not read of a selector", () => {
+  it("reports a malformed label selector", () => {
     const fault = (): CorefileError => {
       try {
         read(withLines("namespace_labels a in"));
@@ -107,7 +117,7 @@ describe("Corefile: kubernetes", () => {
     );
   });
 
-  it("has pods followed when their names are verified", async () => {
+  it("watches pods only in the verified mode", async () => {
     const followed = async (lines: string, pods?: "verified" | "insecure"): Promise<number> => {
       let calls = 0;
       await pluginOf(lines, { followPods: () => calls++, pods });
@@ -115,7 +125,7 @@ describe("Corefile: kubernetes", () => {
     };
     expect(await followed(withLines("pods verified"))).toBe(1);
     expect(await followed(withLines("pods insecure"))).toBe(0);
-    // a flag has the last word
+    // the command-line flag takes precedence
     expect(await followed(withLines("pods insecure"), "verified")).toBe(1);
     expect(await followed(withLines("pods verified"), "insecure")).toBe(0);
   });

@@ -1,21 +1,21 @@
 import { describe, expect, it } from "vitest";
 import { regexpOf } from "../../../dns/corefile/regexp.js";
 
-describe("DNS: regular expressions of Go", () => {
+describe("Go regular expressions in a Corefile", () => {
   it.each([
-    ["(?i)^WEB-\\d+$", "web-12", true],
-    ["(?P<name>[a-z]+)\\.(?<rest>.*)", "web.nginx", true],
-    ["\\Aweb\\z", "web\n", false],
-    ["^[[:alpha:]]+[[:digit:]]$", "web1", true],
-    ["(?s)a.b", "a\nb", true],
-    ["a.b", "a\nb", false],
-    ["\\\\1", "\\1", true],
-  ])("%s of %j: %s", (text, subject, matches) => {
+    ["the (?i) flag", "(?i)^WEB-\\d+$", "web-12", true],
+    ["named groups", "(?P<name>[a-z]+)\\.(?<rest>.*)", "web.nginx", true],
+    ["the \\A and \\z anchors", "\\Aweb\\z", "web\n", false],
+    ["POSIX character classes", "^[[:alpha:]]+[[:digit:]]$", "web1", true],
+    ["the (?s) flag", "(?s)a.b", "a\nb", true],
+    ["a dot that excludes newlines", "a.b", "a\nb", false],
+    ["an escaped backslash before a digit", "\\\\1", "\\1", true],
+  ])("supports %s", (_title, text, subject, matches) => {
     expect(regexpOf(text, 1).test(subject)).toBe(matches);
   });
 
   it.each(["a(?=b)", "(?<!a)b", "(a)\\1", "\\pL", "\\Qa\\E", "(?i:a)b", "a(?i)b", "[[:^alpha:]]", "("])(
-    "%s is an error with its line",
+    "rejects %s with the line number",
     (text) => {
       expect(() => regexpOf(text, 3)).toThrow(/^Corefile:3: error parsing regexp: /);
     },

@@ -20,7 +20,7 @@ export function logOf(lines: string[]): SetupContext["log"] {
   return { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") };
 }
 
-/** What plugins are made from, with time standing still. */
+/** A plugin setup context with a frozen clock. */
 export function contextOf(more: Partial<SetupContext> = {}): Omit<SetupContext, "block"> {
   return {
     cluster: new ClusterZone(() => 0),
@@ -42,11 +42,11 @@ export function contextOf(more: Partial<SetupContext> = {}): Omit<SetupContext, 
 export const pluginsOf = async (text: string, more: Partial<SetupContext> = {}): Promise<readonly DnsPlugin[]> =>
   (await buildBlocks(parseCorefile(text, { env: {} }), contextOf(more)))[0].plugins;
 
-/** The only plugin of a block for all names, from its lines. */
+/** Builds the only plugin of a root zone block from its lines. */
 export const pluginOf = async (lines: string, more: Partial<SetupContext> = {}): Promise<DnsPlugin> =>
   (await pluginsOf(`. {\n${lines}\n}`, more))[0];
 
-/** What is wrong with the lines in a block for all names: the message behind `Corefile:`; lines count from 1. */
+/** The error for these lines in a root zone block, without the `Corefile:` prefix. Lines count from 1. */
 export const faultOf = (lines: string): Promise<string> =>
   pluginsOf(`. {\n${lines}\n}`).then(
     () => "no error",
@@ -80,7 +80,7 @@ export function request(text: string, more: Partial<DnsRequest> = {}): DnsReques
   };
 }
 
-/** The next plugin: keeps what it is asked, and gives this answer. */
+/** A stub for the next plugin, which records queries and returns `answer`. */
 export function nextOf(answer: DnsAnswer = failed): DnsHandler & { readonly asked: string[] } {
   const asked: string[] = [];
   const next = (r: DnsRequest): DnsAnswer => {
@@ -96,7 +96,7 @@ export const addressRecord = (name: string, bytes: readonly number[]): ResourceR
   data: { type: TYPE.A, address: { family: 4, bytes: Uint8Array.from(bytes), text: bytes.join(".") } },
 });
 
-/** The records of an answer as a zone file has them, or what it says without any. */
+/** The answer's records in zone file format, or its rcode if it has none. */
 export function shown({ rcode, answers }: DnsAnswer): string[] {
   if (answers.length > 0) return answers.map(line);
   return [

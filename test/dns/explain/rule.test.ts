@@ -28,7 +28,7 @@ function why(text: string, more: Partial<DnsAnswer> = {}): string {
   return `${rule}${place ? ` [${place.namespace}/${place.service}${place.endpoint ? ` ${place.endpoint}` : ""}]` : ""}`;
 }
 
-describe("DNS: why an answer is this one", () => {
+describe("DNS answer explanations", () => {
   it.each([
     ["nginx.default.svc.cluster.local", "a headless service: one record per endpoint [default/nginx]"],
     [
@@ -73,11 +73,11 @@ describe("DNS: why an answer is this one", () => {
     ["5.0.244.10.in-addr.arpa PTR", "the address of an endpoint [default/nginx web-0]"],
     ["9.0.96.10.in-addr.arpa PTR", "the address of a service [default/api]"],
     ["1.0.0.10.in-addr.arpa PTR", "no service and no endpoint has this address"],
-  ])("%s: %s", (text, expected) => {
+  ])("explains the query %s as: %s", (text, expected) => {
     expect(why(text)).toBe(expected);
   });
 
-  it("other plugins, and nobody", () => {
+  it("explains answers from other plugins and unanswered queries", () => {
     const asked = (found: DnsAnswer): string => explain("example.org", 1, found, zone, "cluster.local").rule;
     expect(asked(answerOf({ rcode: RCODE.REFUSED }))).toBe("no server block in the Corefile matches this name");
     expect(asked(answerOf({ rcode: RCODE.SERVFAIL, error: "no next plugin found" }))).toBe("no next plugin found");

@@ -89,7 +89,7 @@ describe("DNS over gRPC", () => {
     expect(response).toMatchObject({ grpcPort: cluster.grpcPort });
   });
 
-  it("what is no question is an error of the call", async () => {
+  it("fails the call for a message that is not a valid query", async () => {
     const { client } = await start(true);
     const rejected = { code: status.UNKNOWN, details: "dns request rejected" };
     const query = queryFor(KUBERNETES, "A");
@@ -105,7 +105,7 @@ describe("DNS over gRPC", () => {
     expect(await ask(client, KUBERNETES, "A")).toMatchObject({ rcode: "NOERROR" });
   });
 
-  it("its health can be asked for, once or for as long as one likes", async () => {
+  it("serves the health Check and Watch methods", async () => {
     const { client } = await start(true);
     const check = (service: string) => call(client, "/grpc.health.v1.Health/Check", ...HEALTH, { service });
     expect(await check("")).toMatchObject({ status: 1 });
@@ -131,7 +131,7 @@ describe("DNS over gRPC", () => {
     expect(await first("nobody")).toMatchObject({ status: 3 });
   });
 
-  it.each(["v1", "v1alpha"])("shows its services and their files by reflection %s", async (version) => {
+  it.each(["v1", "v1alpha"])("serves reflection %s", async (version) => {
     const { client } = await start(true);
     const name = `grpc.reflection.${version}.ServerReflection`;
     const stream = client.makeBidiStreamRequest(
@@ -177,7 +177,7 @@ describe("DNS over gRPC", () => {
     });
   });
 
-  it("a port that is taken keeps the cluster from starting, and nothing is left of it", async () => {
+  it("fails the cluster's start if the port is in use", async () => {
     const { cluster } = await start(true);
     await expect(
       startCluster({ nodes: 0, environment: "none", dns: { grpc: { port: cluster.grpcPort ?? 0, plaintext: true } } }),

@@ -25,7 +25,7 @@ const found = (ttl: number, more: Partial<DnsAnswer> = {}): DnsAnswer =>
 const denied = (ttl: number): DnsAnswer => answerOf({ rcode: RCODE.NXDOMAIN, authorities: [soa(ttl)] });
 const failed = answerOf({ rcode: RCODE.SERVFAIL, error: "no route to host" });
 
-/** A cache of these lines, time that is moved by hand, and what stands behind it. */
+/** A cache plugin with a manual clock and a stub as the next plugin. */
 async function cacheOf(lines: string, first: DnsAnswer) {
   const world = { now: 0, next: first, asked: [] as DnsRequest[], metrics: createMetrics() };
   const plugin = await pluginOf(lines, {
@@ -43,8 +43,8 @@ async function cacheOf(lines: string, first: DnsAnswer) {
 
 const edns = { size: 1232, ttl: 0x8000 };
 
-describe("DNS: cache", () => {
-  it("gives an answer again with what is left of its TTL, and asks anew when nothing is", async () => {
+describe("DNS cache plugin", () => {
+  it("serves a cached answer with its remaining TTL until it expires", async () => {
     const { world, ask } = await cacheOf("cache", found(30));
     expect(shown(await ask())).toEqual(["a.example.org. 30 A 10.0.0.1"]);
     world.now = 29_999;
@@ -57,15 +57,25 @@ describe("DNS: cache", () => {
   });
 
   it.each([
-    ["cache 10", found(30), 10],
-    ["cache", found(7200), 3600],
-    ["cache", found(1), 5],
-    ["cache {\nsuccess 100 60 20\n}", found(1), 20],
-    ["cache {\ndenial 100 600 20\n}", denied(3600), 600],
-    ["cache", denied(3600), 1800],
-    ["cache {\nservfail 7s\n}", answerOf({ rcode: RCODE.SERVFAIL, received: true, authorities: [soa(90)] }), 7],
-    ["cache {\nservfail 7s\n}", answerOf({ rcode: RCODE.SERVFAIL, received: true }), 7],
-  ])("%s keeps for no longer, and no shorter, than it says", async (lines, answer, seconds) => {
+    ["caps the TTL at the configured maximum", "cache 10", found(30), 10],
+    ["caps the TTL at one hour by default", "cache", found(7200), 3600],
+    ["raises the TTL to five seconds by default", "cache", found(1), 5],
+    ["raises the TTL to the configured minimum", "cache {\nsuccess 100 60 20\n}", found(1), 20],
+    ["caps a negative TTL at the configured maximum", "cache {\ndenial 100 600 20\n}", denied(3600), 600],
+    ["caps a negative TTL at 30 minutes by default", "cache", denied(3600), 1800],
+    [
+      "caches SERVFAIL with a SOA for the servfail duration",
+      "cache {\nservfail 7s\n}",
+      answerOf({ rcode: RCODE.SERVFAIL, received: true, authorities: [soa(90)] }),
+      7,
+    ],
+    [
+      "caches SERVFAIL without a SOA for the servfail duration",
+      "cache {\nservfail 7s\n}",
+      answerOf({ rcode: RCODE.SERVFAIL, received: true }),
+      7,
+    ],
+  ])("%s", async (_title, lines, answer, seconds) => {
     const { world, ask } = await cacheOf(lines, answer);
     const { answers, authorities } = await ask();
     for (const { ttl } of [...answers, ...authorities]) expect(ttl).toBe(seconds);
@@ -77,7 +87,7 @@ describe("DNS: cache", () => {
     expect(world.asked).toHaveLength(2);
   });
 
-  it("a failure of the plugins behind it is not asked for again at once, and does not shadow what is known", async () => {
+  it("caches SERVFAIL briefly, without hiding a later successful answer", async () => {
     const { world, ask } = await cacheOf("cache", failed);
     expect(await ask()).toMatchObject({ rcode: RCODE.SERVFAIL, error: "no route to host" });
     expect(await ask()).toMatchObject({ rcode: RCODE.SERVFAIL, by: "cache" });
@@ -90,27 +100,27 @@ describe("DNS: cache", () => {
   });
 
   it.each([
-    ["what was cut short", found(60, { tc: true })],
-    ["a refusal", answerOf({ rcode: RCODE.REFUSED, received: true })],
-    ["a name that is not there, without a SOA", answerOf({ rcode: RCODE.NXDOMAIN })],
+    ["a truncated response", found(60, { tc: true })],
+    ["REFUSED", answerOf({ rcode: RCODE.REFUSED, received: true })],
+    ["NXDOMAIN without a SOA", answerOf({ rcode: RCODE.NXDOMAIN })],
     [
-      "an alias that leads nowhere, without a SOA",
+      "a dangling CNAME without a SOA",
       answerOf({ answers: [{ name: "a.example.org", ttl: 60, data: { type: TYPE.CNAME, target: "b.example.org" } }] }),
     ],
     [
-      "two aliases for one name",
+      "two CNAMEs for one name",
       answerOf({
         answers: ["b", "c"].map((target) => ({ name: "a.example.org", ttl: 60, data: { type: TYPE.CNAME, target } })),
       }),
     ],
-  ])("does not keep %s", async (_, answer) => {
+  ])("does not cache %s", async (_, answer) => {
     const { world, ask } = await cacheOf("cache", answer);
     await ask();
     await ask();
     expect(world.asked).toHaveLength(2);
   });
 
-  it("keeps apart who wants signatures, who checks them itself, and other types; names in any case are one", async () => {
+  it("keys entries by DO bit, CD bit and type, ignoring letter case", async () => {
     const { world, ask } = await cacheOf("cache", found(60));
     await ask();
     await ask("a.example.org A", { edns });
@@ -121,7 +131,7 @@ describe("DNS: cache", () => {
     expect(world.asked).toHaveLength(4);
   });
 
-  it("says that data is verified only to those who asked for it", async () => {
+  it("sets AD only for queries that request it", async () => {
     const { world, ask } = await cacheOf("cache", found(60, { ad: true }));
     expect((await ask()).ad).toBe(false);
     expect(world.asked[0].flags & 0x20).toBe(0x20);
@@ -129,7 +139,7 @@ describe("DNS: cache", () => {
     expect((await ask()).ad).toBe(false);
   });
 
-  it("leaves other zones and what is disabled alone", async () => {
+  it("skips other zones and disabled response types", async () => {
     const { world, ask } = await cacheOf("cache 30 example.org {\ndisable denial\n}", denied(60));
     await ask();
     await ask();
@@ -139,7 +149,7 @@ describe("DNS: cache", () => {
     expect(world.asked).toHaveLength(4);
   });
 
-  it("asks anew before an answer is gone when it is asked for often", async () => {
+  it("prefetches a popular answer before it expires", async () => {
     const { world, ask } = await cacheOf("cache {\nprefetch 2 1m 20%\n}", found(100));
     await ask();
     world.now = 70_000;
@@ -154,7 +164,7 @@ describe("DNS: cache", () => {
     expect(shown(await ask())).toEqual(["a.example.org. 100 A 10.0.0.1"]);
   });
 
-  it("gives old answers while it asks anew, or when asking fails", async () => {
+  it("serves stale answers during a refresh or upstream failure with serve_stale", async () => {
     const { world, ask } = await cacheOf("cache {\nserve_stale 1h\n}", found(60));
     await ask();
     world.now = 100_000;
@@ -174,7 +184,7 @@ describe("DNS: cache", () => {
     expect(shown(await verifying.ask())).toEqual(["a.example.org. 0 A 10.0.0.1"]);
   });
 
-  it("forgets the oldest when it is full, of 1024 answers at least, and counts under CoreDNS's names", async () => {
+  it("evicts the oldest of at least 1024 entries, and exports CoreDNS's metrics", async () => {
     const { world, ask } = await cacheOf("cache example.org {\nsuccess 1\n}", found(60));
     await ask();
     for (let i = 0; i < 1024; i++) {
@@ -201,7 +211,7 @@ describe("DNS: cache", () => {
     );
   });
 
-  it("a signature whose time is over makes an answer nobody's", () => {
+  it("treats a DNSSEC answer outside its signature's validity as uncacheable", () => {
     const bytes = Buffer.alloc(40);
     bytes.writeUInt32BE(2000, 8);
     bytes.writeUInt32BE(1000, 12);
@@ -219,18 +229,18 @@ describe("DNS: cache", () => {
   });
 
   it.each([
-    ["cache 0", "1: plugin/cache: cache TTL can not be zero or negative: 0"],
-    ["cache {\nsuccess\n}", "2: plugin/cache: Wrong argument count or unexpected line ending after 'success'"],
-    ["cache {\nsuccess a\n}", '2: plugin/cache: strconv.Atoi: parsing "a": invalid syntax'],
-    ["cache {\nprefetch 1 1m 5%\n}", "2: plugin/cache: percentage should fall in range [10, 90]: 5"],
-    ["cache {\nprefetch 1 1m 50\n}", "2: plugin/cache: last character of percentage should be `%`, but is: '0'"],
-    ["cache {\nservfail 6m\n}", "2: plugin/cache: caching SERVFAIL responses over 5 minutes is not permitted"],
-    ["cache {\nserve_stale 1h later\n}", "2: plugin/cache: invalid value for serve_stale refresh mode: later"],
-    ["cache {\nserve_stale_policy prefer_positive\n}", "2: plugin/cache: serve_stale_policy is not supported"],
-    ["cache {\ndisable all\n}", '2: plugin/cache: cache type for disable must be "success" or "denial"'],
-    ["cache {\nkeep\n}", "2: plugin/cache: Wrong argument count or unexpected line ending after 'keep'"],
-    ["cache\ncache", "2: plugin/cache: this plugin can only be used once per Server Block"],
-  ])("%j: %s", async (lines, message) => {
+    ["1: plugin/cache: cache TTL can not be zero or negative: 0", "cache 0"],
+    ["2: plugin/cache: Wrong argument count or unexpected line ending after 'success'", "cache {\nsuccess\n}"],
+    ['2: plugin/cache: strconv.Atoi: parsing "a": invalid syntax', "cache {\nsuccess a\n}"],
+    ["2: plugin/cache: percentage should fall in range [10, 90]: 5", "cache {\nprefetch 1 1m 5%\n}"],
+    ["2: plugin/cache: last character of percentage should be `%`, but is: '0'", "cache {\nprefetch 1 1m 50\n}"],
+    ["2: plugin/cache: caching SERVFAIL responses over 5 minutes is not permitted", "cache {\nservfail 6m\n}"],
+    ["2: plugin/cache: invalid value for serve_stale refresh mode: later", "cache {\nserve_stale 1h later\n}"],
+    ["2: plugin/cache: serve_stale_policy is not supported", "cache {\nserve_stale_policy prefer_positive\n}"],
+    ['2: plugin/cache: cache type for disable must be "success" or "denial"', "cache {\ndisable all\n}"],
+    ["2: plugin/cache: Wrong argument count or unexpected line ending after 'keep'", "cache {\nkeep\n}"],
+    ["2: plugin/cache: this plugin can only be used once per Server Block", "cache\ncache"],
+  ])("reports the error at line %s", async (message, lines) => {
     expect(await faultOf(lines)).toBe(message);
   });
 });

@@ -5,8 +5,8 @@ import { answerOf, faultOf, pluginOf, request } from "../corefile/support.js";
 
 const failed = (error: string) => answerOf({ rcode: RCODE.SERVFAIL, error, fixed: true });
 
-describe("DNS: errors", () => {
-  it("says which question failed and why, each time; other answers it leaves alone", async () => {
+describe("DNS errors plugin", () => {
+  it("logs each failed query with its error, and passes other answers through", async () => {
     const printed: string[] = [];
     const plugin = await pluginOf("errors", { print: (level, line) => printed.push(`${level} ${line}`) });
     expect(await plugin.serve(request("A.example.org SRV"), () => failed("i/o timeout"))).toMatchObject({
@@ -26,7 +26,7 @@ describe("DNS: errors", () => {
         "warning plugin/errors: 3 errors like 'timeout$' occurred in last 5m",
       ],
     ],
-  ])("counts those that are alike (the first is shown: %s)", async (showFirst, expected) => {
+  ])("consolidates matching errors (show_first: %s)", async (showFirst, expected) => {
     const printed: string[] = [];
     const waiting: (() => void)[] = [];
     const plugin = errors(
@@ -53,22 +53,48 @@ describe("DNS: errors", () => {
   });
 
   it.each([
-    ["errors file", "1: plugin/errors: invalid log file: file"],
-    ["errors {\nconsolidate 5m\n}", "2: plugin/errors: Wrong argument count or unexpected line ending after '5m'"],
-    ["errors {\nconsolidate 5m ( \n}", "2: plugin/errors: error parsing regexp: /(/: Unterminated group: `(`"],
+    ["rejects a log file", "errors file", "1: plugin/errors: invalid log file: file"],
     [
+      "rejects consolidate without a pattern",
+      "errors {\nconsolidate 5m\n}",
+      "2: plugin/errors: Wrong argument count or unexpected line ending after '5m'",
+    ],
+    [
+      "rejects a malformed pattern",
+      "errors {\nconsolidate 5m ( \n}",
+      "2: plugin/errors: error parsing regexp: /(/: Unterminated group: `(`",
+    ],
+    [
+      "rejects a pattern with lookahead",
       "errors {\nconsolidate 5m a(?=b) \n}",
       "2: plugin/errors: error parsing regexp: invalid or unsupported Perl syntax: `a(?=b)`",
     ],
-    ["errors {\nconsolidate 5m a loud\n}", "2: plugin/errors: unknown option in consolidate: loud"],
-    ["errors {\nconsolidate 5m a info debug\n}", "2: plugin/errors: multiple log levels specified in consolidate"],
     [
+      "rejects an unknown consolidate option",
+      "errors {\nconsolidate 5m a loud\n}",
+      "2: plugin/errors: unknown option in consolidate: loud",
+    ],
+    [
+      "rejects two log levels",
+      "errors {\nconsolidate 5m a info debug\n}",
+      "2: plugin/errors: multiple log levels specified in consolidate",
+    ],
+    [
+      "rejects a log level after show_first",
       "errors {\nconsolidate 5m a show_first info\n}",
       "2: plugin/errors: log level must come before show_first in consolidate",
     ],
-    ["errors {\nquiet\n}", "2: plugin/errors: Syntax error: Unexpected token 'quiet', expecting 'Unknown field quiet'"],
-    ["errors {\nstacktrace\nconsolidate 5m ^a$ info show_first\n}", "no error"],
-  ])("%j: %s", async (lines, message) => {
+    [
+      "rejects an unknown property",
+      "errors {\nquiet\n}",
+      "2: plugin/errors: Syntax error: Unexpected token 'quiet', expecting 'Unknown field quiet'",
+    ],
+    [
+      "accepts stacktrace and a full consolidate line",
+      "errors {\nstacktrace\nconsolidate 5m ^a$ info show_first\n}",
+      "no error",
+    ],
+  ])("%s", async (_title, lines, message) => {
     expect(await faultOf(lines)).toBe(message);
   });
 });

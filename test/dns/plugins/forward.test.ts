@@ -28,7 +28,7 @@ interface Asked {
   readonly peer: DnsPeer;
 }
 
-/** Another server: answers with what `reply` gives, or says nothing. */
+/** Starts an upstream server that responds with the result of `reply`, if any. */
 async function server(reply: (asked: Asked) => Partial<other.Packet> | Buffer | undefined) {
   const asked: Asked[] = [];
   const exchange: DnsExchange = (bytes, transport, peer) => {
@@ -63,8 +63,8 @@ const address = (data: string): Partial<other.Packet> => ({
 });
 const rcode = (code: number): Partial<other.Packet> => ({ flags: code });
 
-describe("DNS: forward", () => {
-  it("passes on what another server says: flags, all sections, records it knows nothing of, options", async () => {
+describe("DNS forward plugin", () => {
+  it("relays the upstream's flags, sections, unknown record types and EDNS options", async () => {
     const { at, asked } = await server(() => ({
       flags: other.AUTHORITATIVE_ANSWER | other.RECURSION_AVAILABLE | other.AUTHENTIC_DATA,
       answers: [
@@ -115,7 +115,7 @@ describe("DNS: forward", () => {
     ]);
   });
 
-  it("asks as it was asked, over UDP or TCP, and as told", async () => {
+  it("uses the client's transport, unless force_tcp or prefer_udp is set", async () => {
     const { at, asked } = await server(({ transport }) =>
       transport === "tcp" ? address("10.0.0.2") : { ...address("10.0.0.1"), flags: other.TRUNCATED_RESPONSE },
     );
@@ -131,7 +131,7 @@ describe("DNS: forward", () => {
     expect(asked.map(({ transport }) => transport)).toEqual(["udp4", "tcp", "tcp", "udp4", "tcp"]);
   });
 
-  it("uses a socket again, and another one for a question at the same time", async () => {
+  it("reuses an idle socket, and opens another for a concurrent query", async () => {
     const { at, asked } = await server(() => address("10.0.0.1"));
     const { ask, metrics } = await forwardOf(`forward . ${at}`);
     await ask();
@@ -145,7 +145,7 @@ describe("DNS: forward", () => {
     expect(metrics.text()).toContain(`coredns_proxy_conn_cache_misses_total{${labels}} 2`);
   });
 
-  it("a kept connection that was closed in the meantime is no failure", async () => {
+  it("reconnects when the upstream has closed a pooled connection", async () => {
     const first = await server(() => address("10.0.0.1"));
     const { ask } = await forwardOf(`forward . ${first.at} {\nforce_tcp\nmax_fails 0\n}`);
     await ask();
@@ -160,14 +160,14 @@ describe("DNS: forward", () => {
     expect(shown(await ask())).toEqual(["a.example.org. 60 A 10.0.0.9"]);
   });
 
-  it("a server that says nothing in time is asked twice, then it is SERVFAIL", async () => {
+  it("returns SERVFAIL after two timeouts", async () => {
     const { at, asked } = await server(() => undefined);
     const { ask } = await forwardOf(`forward . ${at} {\nread_timeout 10ms\nmax_fails 0\n}`);
     expect(await ask()).toMatchObject({ rcode: RCODE.SERVFAIL, error: `read udp ${at}: i/o timeout` });
     expect(asked).toHaveLength(2);
   });
 
-  it("the next server is asked where one cannot be reached, and one that is down is passed over until it answers", async () => {
+  it("fails over from an unreachable upstream, and skips it until it is healthy", async () => {
     const gone = await server(() => undefined);
     await gone.stop();
     const { at, asked } = await server(() => address("10.0.0.1"));
@@ -187,7 +187,7 @@ describe("DNS: forward", () => {
     );
   });
 
-  it("an answer to another question is none; one over UDP that ends too early is passed on as cut, any other that cannot be read is an error", async () => {
+  it("rejects mismatched and malformed responses, but relays a short UDP response as truncated", async () => {
     const wrong = await server(() => ({ questions: [{ type: "A", name: "b.example.org" }] }));
     expect((await (await forwardOf(`forward . ${wrong.at}`)).ask()).rcode).toBe(RCODE.FORMERR);
     const half = await server(({ query }) => {
@@ -205,7 +205,7 @@ describe("DNS: forward", () => {
     const preferring = await forwardOf(`forward . ${half.at} {\nprefer_udp\n}`);
     half.asked.length = 0;
     expect(await preferring.ask()).toMatchObject(error);
-    // beside the questions whether it is well
+    // ignore health checks
     const questions = half.asked.filter(({ query }) => query.questions?.[0]?.name === "a.example.org");
     expect(questions.slice(0, 2).map(({ transport }) => transport)).toEqual(["udp4", "tcp"]);
     const odd = await server(({ query }) => {
@@ -222,7 +222,7 @@ describe("DNS: forward", () => {
     expect(await (await forwardOf(`forward . ${odd.at}`)).ask()).toMatchObject(error);
   });
 
-  it("other classes are let in where a block forwards, and their records passed on", async () => {
+  it("forwards queries of classes other than IN", async () => {
     const { at, asked } = await server(() => ({
       answers: [{ type: "TXT", class: "CH", name: "version.bind", ttl: 0, data: "other" }],
     }));
@@ -242,7 +242,7 @@ describe("DNS: forward", () => {
     expect(readHeader((await refusing(query(2), "udp4", PEER)) as Buffer)?.flags).toBe(0x8105);
   });
 
-  it("failover asks the next server, next the next forward", async () => {
+  it("tries the next upstream with `failover`, and the next directive with `next`", async () => {
     const refusing = await server(() => rcode(5));
     const knowing = await server(() => address("10.0.0.1"));
     const over = await forwardOf(`forward . ${refusing.at} ${knowing.at} {\npolicy sequential\nfailover REFUSED\n}`);
@@ -256,7 +256,7 @@ describe("DNS: forward", () => {
     expect(shown(await nodata.ask())).toEqual(["a.example.org. 60 A 10.0.0.1"]);
   });
 
-  it("other names go on to the next plugin, and no more questions than allowed at once", async () => {
+  it("passes on excluded names, and enforces max_concurrent", async () => {
     const { at, asked } = await server(() => address("10.0.0.1"));
     const { ask, next, metrics } = await forwardOf(
       `forward example.org ${at} {\nexcept in.example.org\nmax_concurrent 1\n}`,
@@ -271,7 +271,7 @@ describe("DNS: forward", () => {
     expect(metrics.text()).toContain("coredns_forward_max_concurrent_rejects_total 1");
   });
 
-  it("policies: in turn, one after the other, in any order", () => {
+  it("orders upstreams by the round_robin, sequential and random policies", () => {
     const all = ["a", "b", "c"].map((name) => ({ upstream: { address: name }, health: {} })) as never as Parameters<
       typeof policyOf
     >[1];
@@ -297,44 +297,44 @@ describe("DNS: forward", () => {
   });
 
   it.each([
-    ["forward .", "1: plugin/forward: Wrong argument count or unexpected line ending after '.'"],
+    ["1: plugin/forward: Wrong argument count or unexpected line ending after '.'", "forward ."],
     [
-      "forward . dns.example.org",
       `1: plugin/forward: names of servers are not supported: write the address of "dns.example.org"`,
+      "forward . dns.example.org",
     ],
     [
-      "forward . tls://127.0.0.1",
       "1: plugin/forward: 'tls' is not supported as a destination protocol in forward: tls://127.0.0.1",
+      "forward . tls://127.0.0.1",
     ],
     [
-      "forward . /nowhere/resolv.conf",
       '1: plugin/forward: not an IP address or file "/nowhere/resolv.conf": failed to open file "/nowhere/resolv.conf": "open /nowhere/resolv.conf: no such file or directory"',
+      "forward . /nowhere/resolv.conf",
     ],
     [
-      `forward . ${Array.from({ length: 16 }, (_, i) => `127.0.0.${i + 1}`).join(" ")}`,
       "1: plugin/forward: more than 15 TOs configured: 16",
+      `forward . ${Array.from({ length: 16 }, (_, i) => `127.0.0.${i + 1}`).join(" ")}`,
     ],
     [
-      "forward . 127.0.0.1 {\nexcept\n}",
       "2: plugin/forward: Wrong argument count or unexpected line ending after 'except'",
+      "forward . 127.0.0.1 {\nexcept\n}",
     ],
-    ["forward . 127.0.0.1 {\npolicy best\n}", "2: plugin/forward: unknown policy 'best'"],
-    ["forward . 127.0.0.1 {\nmax_fails -1\n}", '2: plugin/forward: strconv.ParseUint: parsing "-1": invalid syntax'],
-    ["forward . 127.0.0.1 {\nexpire -1s\n}", "2: plugin/forward: expire can't be negative: -1s"],
-    ["forward . 127.0.0.1 {\nread_timeout 0s\n}", "2: plugin/forward: read_timeout must be positive: 0s"],
-    ["forward . 127.0.0.1 {\nhealth_check 1s often\n}", "2: plugin/forward: health_check: unknown option often"],
-    ["forward . 127.0.0.1 {\nnext NOPE\n}", "2: plugin/forward: NOPE is not a valid rcode"],
-    ["forward . 127.0.0.1 {\nfailover NOERROR\n}", "2: plugin/forward: NoError cannot be used in failover"],
+    ["2: plugin/forward: unknown policy 'best'", "forward . 127.0.0.1 {\npolicy best\n}"],
+    ['2: plugin/forward: strconv.ParseUint: parsing "-1": invalid syntax', "forward . 127.0.0.1 {\nmax_fails -1\n}"],
+    ["2: plugin/forward: expire can't be negative: -1s", "forward . 127.0.0.1 {\nexpire -1s\n}"],
+    ["2: plugin/forward: read_timeout must be positive: 0s", "forward . 127.0.0.1 {\nread_timeout 0s\n}"],
+    ["2: plugin/forward: health_check: unknown option often", "forward . 127.0.0.1 {\nhealth_check 1s often\n}"],
+    ["2: plugin/forward: NOPE is not a valid rcode", "forward . 127.0.0.1 {\nnext NOPE\n}"],
+    ["2: plugin/forward: NoError cannot be used in failover", "forward . 127.0.0.1 {\nfailover NOERROR\n}"],
     [
-      "forward . 127.0.0.1 {\nforce_tcp now\n}",
       "2: plugin/forward: Wrong argument count or unexpected line ending after 'now'",
+      "forward . 127.0.0.1 {\nforce_tcp now\n}",
     ],
     [
-      "forward . 127.0.0.1 {\ntls\n}",
       "2: plugin/forward: tls is not supported; other servers are asked over UDP and TCP",
+      "forward . 127.0.0.1 {\ntls\n}",
     ],
-    ["forward . 127.0.0.1 {\nfast\n}", "2: plugin/forward: unknown property 'fast'"],
-  ])("%j: %s", async (lines, message) => {
+    ["2: plugin/forward: unknown property 'fast'", "forward . 127.0.0.1 {\nfast\n}"],
+  ])("reports the error at line %s", async (message, lines) => {
     expect(await faultOf(lines)).toBe(message);
   });
 });

@@ -25,7 +25,7 @@ const elsewhere: DnsHandler = ({ name }) => {
   return answerOf({ answers: address ? [addressRecord(name, address)] : [], fixed: name !== "b.example.com" });
 };
 
-describe("DNS: kubernetes looks aliases up wherever they are", () => {
+describe("DNS kubernetes plugin with external CNAME targets", () => {
   const expected = [
     `named.${D}. 5 CNAME a.example.com.`,
     "a.example.com. 5 A 192.0.2.1",
@@ -34,20 +34,20 @@ describe("DNS: kubernetes looks aliases up wherever they are", () => {
     "b.example.com. 5 A 192.0.2.2",
   ];
   it.each<readonly [string, DnsHandler]>([
-    ["at once", elsewhere],
-    ["in a while", async (asked) => elsewhere(asked)],
+    ["synchronously", elsewhere],
+    ["asynchronously", async (asked) => elsewhere(asked)],
     [
-      "some of them at once",
+      "partly asynchronously",
       (asked) => (asked.name === "gone.example.com" ? Promise.resolve(elsewhere(asked)) : elsewhere(asked)),
     ],
-  ])("each behind its name, answered %s", async (_, resolve) => {
+  ])("puts each address after its CNAME when targets resolve %s", async (_, resolve) => {
     const answer = await kubernetes({ ...PLAIN }, { cluster: zone, resolve }).serve(request(`named.${D} A`), elsewhere);
     expect(shown(answer)).toEqual(expected);
-    // as long as one of them may change without notice, the whole may
+    // one uncacheable part makes the whole answer uncacheable
     expect(answer.fixed).toBe(false);
   });
 
-  it("a question for the name itself looks nothing up", () => {
+  it("does not resolve targets for CNAME, SRV and MX queries", () => {
     const plugin = kubernetes({ ...PLAIN }, { cluster: zone, resolve: () => expect.fail("nothing to look up") });
     for (const type of ["CNAME", "SRV", "MX"])
       expect(plugin.serve(request(`named.${D} ${type}`), elsewhere)).toMatchObject({ rcode: 0, fixed: true });

@@ -12,14 +12,14 @@ const a = (text: string): ResourceRecord => ({
 const cname = (target: string): ResourceRecord => ({ name: "x", ttl: 5, data: { type: TYPE.CNAME, target } });
 const txt: ResourceRecord = { name: "x", ttl: 5, data: { type: TYPE.TXT, texts: ["t"] } };
 
-describe("DNS: loadbalance", () => {
-  it("aliases first, then the rest, then addresses in any order", () => {
+describe("DNS loadbalance plugin", () => {
+  it("puts CNAMEs first, then other records, then the shuffled addresses", () => {
     const records = [a("10.0.0.1"), txt, a("10.0.0.2"), cname("y"), a("10.0.0.3")];
     expect(shuffled(records, () => 0)).toEqual([cname("y"), txt, a("10.0.0.1"), a("10.0.0.2"), a("10.0.0.3")]);
     expect(shuffled(records, () => 0.99)).toEqual([cname("y"), txt, a("10.0.0.3"), a("10.0.0.1"), a("10.0.0.2")]);
   });
 
-  it("each order is as likely as any other", () => {
+  it("produces every permutation with equal probability", () => {
     const seen = new Set<string>();
     for (let i = 0; i < 6; i++) {
       const draws = [Math.floor(i / 2) / 3, (i % 2) / 2];
@@ -28,7 +28,7 @@ describe("DNS: loadbalance", () => {
     expect(seen.size).toBe(6);
   });
 
-  it("marks what is found, and leaves what is denied", () => {
+  it("marks only successful answers for shuffling", () => {
     const plugin = loadbalance();
     const request = { question: { labels: ["x"], type: TYPE.A, class: 1 } } as never;
     const answer: DnsAnswer = { rcode: 0, aa: true, answers: [], authorities: [], additionals: [] };
@@ -37,10 +37,10 @@ describe("DNS: loadbalance", () => {
   });
 
   it.each([
-    [["least"], "unknown policy: least"],
-    [["round_robin", "x"], "unknown property for round_robin"],
-    [["weighted", "f"], "the policy weighted is not supported; round_robin is"],
-  ])("refuses %j", (args, message) => {
+    ["an unknown policy", ["least"], "unknown policy: least"],
+    ["an extra argument", ["round_robin", "x"], "unknown property for round_robin"],
+    ["the weighted policy", ["weighted", "f"], "the policy weighted is not supported; round_robin is"],
+  ])("rejects %s", (_title, args, message) => {
     const directive = { name: "loadbalance", args, line: 7, block: undefined };
     expect(() => setup(directive, {} as never, [directive])).toThrow(`Corefile:7: ${message}`);
   });

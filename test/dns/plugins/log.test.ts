@@ -9,7 +9,7 @@ const found = answerOf({ aa: true, fixed: true, answers: [addressRecord("a.examp
 const denied = answerOf({ rcode: RCODE.NXDOMAIN, aa: true });
 const refused = answerOf({ rcode: RCODE.REFUSED });
 
-/** The lines that a `log` writes for a question that is answered so. */
+/** The lines that the plugin logs for a query with this answer. */
 async function linesOf(lines: string, answer: DnsAnswer, text = "a.example.org A"): Promise<string[]> {
   const printed: string[] = [];
   const plugin = await pluginOf(lines, { print: (level, line) => printed.push(`${level} ${line}`) });
@@ -17,8 +17,8 @@ async function linesOf(lines: string, answer: DnsAnswer, text = "a.example.org A
   return printed;
 }
 
-describe("DNS: log", () => {
-  it("the line of a question, as CoreDNS has it", () => {
+describe("DNS log plugin", () => {
+  it("formats log lines as CoreDNS does", () => {
     const asked = request("a.example.org A", {
       id: 15389,
       size: 42,
@@ -58,11 +58,12 @@ describe("DNS: log", () => {
   });
 
   it.each([
-    [found, TYPE.A, "success"],
-    [denied, TYPE.A, "denial"],
-    [refused, TYPE.A, "error"],
-    [found, TYPE.AXFR, "error"],
+    ["an answer as success", found, TYPE.A, "success"],
+    ["NXDOMAIN as denial", denied, TYPE.A, "denial"],
+    ["REFUSED as error", refused, TYPE.A, "error"],
+    ["AXFR as error", found, TYPE.AXFR, "error"],
     [
+      "NODATA as denial",
       answerOf({
         authorities: [
           {
@@ -75,11 +76,11 @@ describe("DNS: log", () => {
       TYPE.A,
       "denial",
     ],
-  ] as const)("%# is of the class it is", (answer, type, expected) => {
+  ] as const)("classifies %s", (_title, answer, type, expected) => {
     expect(classOf(answer, type)).toBe(expected);
   });
 
-  it("the first rule for the name decides, by the class of the answer", async () => {
+  it("applies the first rule that matches the name, filtered by response class", async () => {
     expect(await linesOf('log example.org "{name}"', found)).toEqual(["info a.example.org."]);
     expect(await linesOf('log example.net "{name}"', found)).toEqual([]);
     expect(await linesOf('log . "{rcode} {combined}" {\nclass denial error\n}', found)).toEqual([]);
@@ -88,7 +89,7 @@ describe("DNS: log", () => {
     expect(await linesOf('log example.org {\nclass error\n}\nlog . "{name}"', found)).toEqual([]);
   });
 
-  it("each question is seen, also the second of its kind", async () => {
+  it("bypasses the response cache, so that repeated queries are logged", async () => {
     const plugin = setup(
       directiveOf(". {\nlog\n}"),
       { ...contextOf(), block: { zones: [""], line: 1, directives: [] } },
@@ -98,10 +99,10 @@ describe("DNS: log", () => {
   });
 
   it.each([
-    ["log {\nclass some\n}", "2: plugin/log: invalid Class: some"],
-    ["log {\nclass\n}", "2: plugin/log: Wrong argument count or unexpected line ending after 'class'"],
-    ["log {\nformat x\n}", "2: plugin/log: unknown property 'format'"],
-  ])("%j: %s", async (lines, message) => {
+    ["2: plugin/log: invalid Class: some", "log {\nclass some\n}"],
+    ["2: plugin/log: Wrong argument count or unexpected line ending after 'class'", "log {\nclass\n}"],
+    ["2: plugin/log: unknown property 'format'", "log {\nformat x\n}"],
+  ])("reports the error at line %s", async (message, lines) => {
     expect(await faultOf(lines)).toBe(message);
   });
 });

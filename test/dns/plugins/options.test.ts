@@ -4,8 +4,8 @@ import { directiveOf, faultOf } from "../corefile/support.js";
 
 const forward = (options: string): string => `forward . 127.0.0.1 {\n${options}\n}`;
 
-describe("options of plugins", () => {
-  it("forward reads its connection and health check options", () => {
+describe("DNS plugin options", () => {
+  it("parses the connection and health check options of forward", () => {
     const options =
       "max_connect_attempts 3\nexpire 5s\nmax_age 1m\nmax_idle_conns 2\nfailfast_all_unhealthy_upstreams\nhealth_check 2s no_rec domain example.org";
     expect(forwardOptions(directiveOf(`. {\n${forward(options)}\n}`), "/")).toMatchObject({
@@ -19,27 +19,27 @@ describe("options of plugins", () => {
   });
 
   it.each([
-    [forward("max_fails 4294967296"), "value out of range"],
-    [forward("max_idle_conns -1"), "max_idle_conns can't be negative: -1"],
-    [forward("health_check -1s"), "health_check can't be negative: -1000000000"],
-    [forward("health_check 1s domain"), "Wrong argument count"],
-    [forward("expire 1m\nmax_age 1s"), "max_age must not be less than expire"],
-    ["forward . dns://", 'invalid address: "dns://"'],
-    ["cache {\nsuccess 100 30 -1\n}", "cache min TTL can not be negative: -1"],
-    ["cache {\nprefetch -1\n}", "prefetch amount should be positive: -1"],
-    ["cache {\nserve_stale -1m\n}", "invalid negative duration for serve_stale"],
-    ["cache {\nserve_stale 1m verify 1s\n}", "serve_stale is supported with a duration and a mode"],
-    ["cache {\nservfail -1s\n}", "invalid negative ttl for servfail"],
-    ["bind 127.0.0.1 {\nonly lo\n}", 'invalid option "only"'],
-    ["bind 127.0.0.1 {\nexcept\n}", "at least one address or interface must be given"],
-    ["loadbalance {\nprefer 10.0.0.0/8\n}", "prefer is not supported"],
-    ["prometheus {\nverbose\n}", "unknown option: verbose"],
-    ["ready {\nverbose\n}", "unknown property 'verbose'"],
+    ["value out of range", forward("max_fails 4294967296")],
+    ["max_idle_conns can't be negative: -1", forward("max_idle_conns -1")],
+    ["health_check can't be negative: -1000000000", forward("health_check -1s")],
+    ["Wrong argument count", forward("health_check 1s domain")],
+    ["max_age must not be less than expire", forward("expire 1m\nmax_age 1s")],
+    ['invalid address: "dns://"', "forward . dns://"],
+    ["cache min TTL can not be negative: -1", "cache {\nsuccess 100 30 -1\n}"],
+    ["prefetch amount should be positive: -1", "cache {\nprefetch -1\n}"],
+    ["invalid negative duration for serve_stale", "cache {\nserve_stale -1m\n}"],
+    ["serve_stale is supported with a duration and a mode", "cache {\nserve_stale 1m verify 1s\n}"],
+    ["invalid negative ttl for servfail", "cache {\nservfail -1s\n}"],
+    ['invalid option "only"', "bind 127.0.0.1 {\nonly lo\n}"],
+    ["at least one address or interface must be given", "bind 127.0.0.1 {\nexcept\n}"],
+    ["prefer is not supported", "loadbalance {\nprefer 10.0.0.0/8\n}"],
+    ["unknown option: verbose", "prometheus {\nverbose\n}"],
+    ["unknown property 'verbose'", "ready {\nverbose\n}"],
     [
-      "rewrite ttl fuzzy example.org 5",
       "ttl rule supports only exact, prefix, suffix, substring, and regex name matching",
+      "rewrite ttl fuzzy example.org 5",
     ],
-  ])("%j is refused", async (lines, message) => {
+  ])("rejects an invalid option with: %s", async (message, lines) => {
     expect(await faultOf(lines)).toContain(message);
   });
 });

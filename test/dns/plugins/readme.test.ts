@@ -9,8 +9,8 @@ const folders = readdirSync(new URL("../../../dns/plugins", import.meta.url), { 
   .map((entry) => entry.name)
   .sort();
 
-describe("DNS: the page about plugins", () => {
-  it("has every plugin that is understood, and no other", () => {
+describe("dns/plugins/README.md", () => {
+  it("lists exactly the supported plugins", () => {
     expect(documented).toEqual(Object.keys(PLUGINS).sort());
     expect(documented).toEqual(folders);
   });

@@ -18,8 +18,8 @@ const BY_ADDRESS = `template IN A example.org {
   fallthrough
 }`;
 
-describe("DNS: template", () => {
-  it("answers by what is in the name, with an answer that can be kept", async () => {
+describe("DNS template plugin", () => {
+  it("builds a cacheable answer from regex captures, and passes on other queries", async () => {
     const answer = await ask(BY_ADDRESS, "IP-10-0-0-7.example.org");
     expect(shown(answer)).toEqual(["ip-10-0-0-7.example.org. 60 A 10.0.0.7"]);
     expect(answer).toMatchObject({ rcode: 0, aa: true, fixed: true, by: "template" });
@@ -28,7 +28,7 @@ describe("DNS: template", () => {
     expect(shown(await ask(BY_ADDRESS, "ip-10-0-0-7.example.net"))).toEqual(["REFUSED"]);
   });
 
-  it("what matches nothing is a failure without fallthrough, and so is a record that is none", async () => {
+  it("returns SERVFAIL for no match without fallthrough, and for an invalid record", async () => {
     expect(await ask("template IN A {\nmatch ^a\n}", "b.example.org")).toMatchObject({
       rcode: RCODE.SERVFAIL,
       error: undefined,
@@ -42,7 +42,7 @@ describe("DNS: template", () => {
     ).toMatchObject({ rcode: RCODE.SERVFAIL });
   });
 
-  it("an rcode, and all sections", async () => {
+  it("sets the rcode and the authority and additional sections", async () => {
     const answer = await ask(
       'template ANY ANY test {\nrcode NXDOMAIN\nauthority "{{ .Zone }} 60 IN SOA ns.{{ .Zone }} root.{{ .Zone }} 1 60 60 60 60"\nadditional "x. IN TXT \\"{{ .Class }} {{ .Type }} {{ .Remote }}\\""\n}',
       "a.test MX",
@@ -55,7 +55,7 @@ describe("DNS: template", () => {
     expect((await ask("template ANY ANY {\nrcode SERVFAIL\n}", "a.test")).rcode).toBe(RCODE.SERVFAIL);
   });
 
-  it("an alias is followed where addresses are asked for", async () => {
+  it("resolves a CNAME target only for address queries", async () => {
     const asked: string[] = [];
     const more: Partial<SetupContext> = {
       metrics: createMetrics(),
@@ -78,47 +78,59 @@ describe("DNS: template", () => {
   });
 
   it.each([
-    ["template", "1: plugin/template: Wrong argument count or unexpected line ending after 'template'"],
-    ["template XX A", "1: plugin/template: invalid query class XX"],
-    ["template IN NOPE", "1: plugin/template: invalid RR class NOPE"],
+    ["1: plugin/template: Wrong argument count or unexpected line ending after 'template'", "template"],
+    ["1: plugin/template: invalid query class XX", "template XX A"],
+    ["1: plugin/template: invalid RR class NOPE", "template IN NOPE"],
     [
-      "template IN A {\nmatch (\n}",
       "2: plugin/template: could not parse regex: (, error parsing regexp: /(/: Unterminated group: `(`",
+      "template IN A {\nmatch (\n}",
     ],
     [
-      'template IN A {\nanswer "{{ .Name"\n}',
       "2: plugin/template: could not compile template: {{ .Name, unclosed action",
+      'template IN A {\nanswer "{{ .Name"\n}',
     ],
     [
-      'template IN A {\nanswer "{{ if .Name }}x{{ end }}"\n}',
       "2: plugin/template: could not compile template: {{ if .Name }}x{{ end }}, {{ if .Name }} is not supported; understood are .Name, .Zone, .Type, .Class, .Regex, .Remote, .Question.Name, .Group.NAME and index .Match NUMBER",
+      'template IN A {\nanswer "{{ if .Name }}x{{ end }}"\n}',
     ],
-    ["template IN A {\nrcode nope\n}", "2: plugin/template: unknown rcode nope"],
-    ["template IN A {\nederror 3\n}", "2: plugin/template: ederror is not supported"],
-    ["template IN A {\nreply x\n}", "2: plugin/template: Wrong argument count or unexpected line ending after 'x'"],
-  ])("%j: %s", async (lines, message) => {
+    ["2: plugin/template: unknown rcode nope", "template IN A {\nrcode nope\n}"],
+    ["2: plugin/template: ederror is not supported", "template IN A {\nederror 3\n}"],
+    ["2: plugin/template: Wrong argument count or unexpected line ending after 'x'", "template IN A {\nreply x\n}"],
+  ])("reports the error at line %s", async (message, lines) => {
     expect(await faultOf(lines)).toBe(message);
   });
 });
 
-describe("DNS: records as zone files have them", () => {
+describe("zone file record parser", () => {
   it.each([
-    ["a.test. 60 IN A 10.0.0.1", "a.test. 60 A 10.0.0.1"],
-    ["a.test IN 1m30s A 10.0.0.1 ; an address", "a.test. 90 A 10.0.0.1"],
-    ["a.test. AAAA 2001:DB8::1", "a.test. 3600 AAAA 2001:db8::1"],
-    ["a.test. ch 7 TXT x", 'a.test. 7 TXT "x"'],
-    ["a.test. CNAME b", "a.test. 3600 CNAME b."],
-    ["a.test. mx 10 mail.test.", "a.test. 3600 MX 10 mail.test."],
-    ["_web._tcp.a.test. SRV 1 2 80 b.test.", "_web._tcp.a.test. 3600 SRV 1 2 80 b.test."],
-    ["test. 60 IN SOA ns.test. root.test. (1 2 3 4 5)", "test. 60 SOA ns.test. root.test. 1 2 3 4 5"],
-    ["test. SOA ns.test. root.test. (1 ; serial\n 2 3\n(4) 5 )", "test. 3600 SOA ns.test. root.test. 1 2 3 4 5"],
-    ['a.test. TXT "(" \\( (x)', 'a.test. 3600 TXT "(" "(" "x"'],
-    ['a.test. TXT "one two" three "four\\"\\065"', 'a.test. 3600 TXT "one two" "three" "four\\"A"'],
-  ])("%s", (text, expected) => {
+    ["an A record", "a.test. 60 IN A 10.0.0.1", "a.test. 60 A 10.0.0.1"],
+    ["a TTL with units and a comment", "a.test IN 1m30s A 10.0.0.1 ; an address", "a.test. 90 A 10.0.0.1"],
+    ["an AAAA record without a TTL", "a.test. AAAA 2001:DB8::1", "a.test. 3600 AAAA 2001:db8::1"],
+    ["a lower-case class", "a.test. ch 7 TXT x", 'a.test. 7 TXT "x"'],
+    ["a relative CNAME target", "a.test. CNAME b", "a.test. 3600 CNAME b."],
+    ["a lower-case MX record", "a.test. mx 10 mail.test.", "a.test. 3600 MX 10 mail.test."],
+    ["an SRV record", "_web._tcp.a.test. SRV 1 2 80 b.test.", "_web._tcp.a.test. 3600 SRV 1 2 80 b.test."],
+    [
+      "a SOA record with parentheses",
+      "test. 60 IN SOA ns.test. root.test. (1 2 3 4 5)",
+      "test. 60 SOA ns.test. root.test. 1 2 3 4 5",
+    ],
+    [
+      "a multi-line SOA record",
+      "test. SOA ns.test. root.test. (1 ; serial\n 2 3\n(4) 5 )",
+      "test. 3600 SOA ns.test. root.test. 1 2 3 4 5",
+    ],
+    ["quoted and escaped parentheses", 'a.test. TXT "(" \\( (x)', 'a.test. 3600 TXT "(" "(" "x"'],
+    [
+      "several TXT strings with escapes",
+      'a.test. TXT "one two" three "four\\"\\065"',
+      'a.test. 3600 TXT "one two" "three" "four\\"A"',
+    ],
+  ])("parses %s", (_title, text, expected) => {
     expect(line(parseRecord(text))).toBe(expected);
   });
 
-  it("a text that is too long for one is several", () => {
+  it("splits TXT data into strings of 255 bytes", () => {
     const { data } = parseRecord(`a. TXT "${"x".repeat(600)}"`);
     expect(data.type === TYPE.TXT && data.texts.map(({ length }) => length)).toEqual([255, 255, 90]);
   });
@@ -134,7 +146,7 @@ describe("DNS: records as zone files have them", () => {
     ["a.test. MX x mail.test.", 'bad MX "x"'],
     ["a.test. NOPE x", 'unknown RR type "NOPE"'],
     ["a.test. CAA 0 issue x", "records of type CAA are not supported"],
-  ])("%j: %s", (text, message) => {
+  ])("rejects '%s' with: %s", (text, message) => {
     expect(() => parseRecord(text)).toThrow(message);
   });
 });

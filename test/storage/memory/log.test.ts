@@ -10,7 +10,7 @@ import { contents, put, record, scratch } from "../helpers.js";
 const open = (limit: number) =>
   new LogStore(new MemoryLog({ limit }), { name: "m", ring: { events: 10, bytes: 10_000 }, onWatcherError() {} });
 
-describe("storage: a store in memory", () => {
+describe("an in-memory store", () => {
   it("needs no SQLite", async () => {
     const contents = `
       process.getBuiltinModule = undefined;
@@ -38,7 +38,7 @@ describe("storage: a store in memory", () => {
     expect([stdout, stderr]).toEqual(["2\nno-sqlite\n", ""]);
   });
 
-  it("lets go of its oldest history when that has grown too large: who asks for it is told that it has been compacted", async () => {
+  it("compacts its oldest history when it exceeds the size limit", async () => {
     const store = open(1_000_000);
     await put(store, "/still");
     for (let i = 0; i < 3000; i++) await put(store, "/busy", "x".repeat(1000));
@@ -60,7 +60,7 @@ describe("storage: a store in memory", () => {
     await store.close();
   });
 
-  it("gives its history to its forks, where each goes on with its own", async () => {
+  it("shares its history with a fork, and compacts independently", async () => {
     const store = open(1_000_000);
     for (let i = 0; i < 200; i++) await put(store, `/${i % 3}`);
     const fork = store.fork();

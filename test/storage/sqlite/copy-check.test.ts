@@ -7,7 +7,7 @@ import { waitFor } from "../../support/wait-for.js";
 import { contents, put, scratch } from "../helpers.js";
 import { openFolding } from "./folding.js";
 
-/** More than a WAL keeps, on a disk that is full, before it goes back into the file. */
+/** Large enough to trigger a checkpoint with the small WAL limit of a full disk. */
 const LARGE = "x".repeat(300_000);
 
 let folder: ReturnType<typeof scratch>;
@@ -49,8 +49,8 @@ async function closedCopy(file: string, key: string): Promise<string> {
   return copy;
 }
 
-describe("storage: a copy is put in the place of a file whose process was killed", () => {
-  it("the store is what the copy holds, and the WAL of the other file goes aside", async () => {
+describe("restoring a backup over a crashed database", () => {
+  it("opens the backup's state, and moves the stale WAL aside", async () => {
     const file = folder.path("a.db");
     const copy = await closedCopy(file, "/a");
     const { store } = open(file);
@@ -69,7 +69,7 @@ describe("storage: a copy is put in the place of a file whose process was killed
     expect(open(left).notices).toEqual([]);
   });
 
-  it("also where the copy was made by VACUUM, or while the store was in use", async () => {
+  it("detects the stale WAL for a VACUUM backup and for a copy of a running store", async () => {
     const file = folder.path("a.db");
     await closedCopy(file, "/a");
     const { store } = open(file);
@@ -91,13 +91,13 @@ describe("storage: a copy is put in the place of a file whose process was killed
   });
 });
 
-describe("storage: a file that was copied alone while it was in use", () => {
+describe("a database file copied from a running store without its WAL", () => {
   const alone = (name: string): string => {
     copyFileSync(folder.path("a.db"), folder.path(name));
     return folder.path(name);
   };
 
-  it("has what was there soon after the store was made, and tells from when on something is missing", async () => {
+  it("opens at its last checkpoint, and warns that later writes are missing", async () => {
     const { store } = open(folder.path("a.db"));
     await put(store, "/a");
     await store.compact(store.revision);
@@ -115,7 +115,7 @@ describe("storage: a file that was copied alone while it was in use", () => {
     expect(open(folder.path("copy.db")).notices).toEqual([]);
   });
 
-  it("is refused, and left as it is, while nothing is in it", async () => {
+  it("is rejected and left unchanged if it has no data yet", async () => {
     const { store } = open(folder.path("a.db"));
     await put(store, "/a");
     const copy = alone("copy.db");
@@ -128,7 +128,7 @@ describe("storage: a file that was copied alone while it was in use", () => {
     expect(() => open(copy)).toThrow("and is empty");
   });
 
-  it("is refused where the copy was made of two states", async () => {
+  it("is rejected as damaged if the copy is torn", async () => {
     const { store } = open(folder.path("a.db"));
     const write = (content: string) =>
       Promise.all(Array.from({ length: 500 }, (_, i) => put(store, `/${i}/${"k".repeat(200)}`, content)));
@@ -144,16 +144,16 @@ describe("storage: a file that was copied alone while it was in use", () => {
   });
 });
 
-describe("storage: a process that is killed between any two steps", () => {
+describe("a crash after any SQLite call", () => {
   it.each(["a file that was there", "a new file"])(
-    "leaves files that go together, with all that was answered: %s",
+    "loses no acknowledged write and causes no warning with %s",
     async (kind) => {
       const file = folder.path("a.db");
       const before = kind === "a new file" ? undefined : await closedCopy(file, "/a");
       const moments: { readonly left: string; readonly answered: number }[] = [];
       let answered = 0;
       const moment = (): void => void moments.push({ left: killed(file, String(moments.length)), answered });
-      /** Stops after each thing that SQLite is asked to do. */
+      /** Copies the files after each SQLite call. */
       const watched = (db: Database): Database => {
         const { exec, pragma, prepare } = db;
         const then =
@@ -187,7 +187,7 @@ describe("storage: a process that is killed between any two steps", () => {
         expect(again.revision).toBeGreaterThanOrEqual(revision);
         await again.close();
         if (!before) continue;
-        // a copy from before is a copy there, too
+        // restoring an older backup must also be detected at this point
         copyFileSync(before, copied);
         expect(stateOf(open(copied).store)).toEqual(["/a=v@2"]);
       }
@@ -195,10 +195,10 @@ describe("storage: a process that is killed between any two steps", () => {
   );
 });
 
-describe("storage: a process that is killed while it restarts the WAL", () => {
+describe("a crash during a WAL restart", () => {
   // SQLite writes the WAL header, the frame header and the page separately. Linux can also interrupt a write at each
   // 4 KiB boundary, and the last of these is in the middle of the seal.
-  it.each([32, 56, 4096, 8192])("after %i bytes leaves a complete file, and no notice", async (written) => {
+  it.each([32, 56, 4096, 8192])("loses nothing and causes no warning after %i bytes were written", async (written) => {
     const file = folder.path("a.db");
     const { store } = open(file);
     await put(store, "/a");
@@ -218,8 +218,8 @@ describe("storage: a process that is killed while it restarts the WAL", () => {
   });
 });
 
-describe("storage: files of earlier versions, which have no seal", () => {
-  /** As such a version leaves it when it is killed. */
+describe("a database of an earlier release, without a seal", () => {
+  /** Creates the files that such a release leaves after a crash. */
   async function earlier(): Promise<string> {
     const file = folder.path("a.db");
     await closedCopy(file, "/a");
@@ -233,7 +233,7 @@ describe("storage: files of earlier versions, which have no seal", () => {
     return left;
   }
 
-  it("open with all that is in their WAL, and have a seal from the first write on", async () => {
+  it("recovers its WAL, and is sealed by the first write", async () => {
     const left = await earlier();
     const { store, notices } = open(left);
     expect([stateOf(store), notices]).toEqual([["/a=v@2", "/b=old@3"], []]);
@@ -245,7 +245,7 @@ describe("storage: files of earlier versions, which have no seal", () => {
     expect(stateOf(open(strange).store)).toEqual(["/a=v@2"]);
   });
 
-  it("are refused where their WAL has damaged them", async () => {
+  it("is rejected if a mismatched WAL has corrupted it", async () => {
     const left = await earlier();
     const other = folder.path("other.db");
     const store = openStore({ file: other });

@@ -8,29 +8,26 @@ const drivers = findDrivers();
 const folder = scratch();
 afterAll(() => folder.remove());
 
-describe("storage: a copy of a store in a file", () => {
-  it.each(drivers)(
-    "$name: holds what was committed, opens beside the original, and goes on by itself",
-    async (sqlite) => {
-      const name = sqlite.name.replace(":", "-");
-      const store = openStore({ file: folder.path(`${name}.db`), sqlite });
-      await Promise.all(["/a", "/b", "/c"].map((key) => put(store, key)));
-      await remove(store, "/b");
-      const late = put(store, "/late");
-      const file = folder.path(`${name} it's a copy.db`);
-      store.copyTo(file);
-      await late;
-      const copy = openStore({ file, sqlite });
-      expect([copy.revision, contents(copy.list("/").entries)]).toEqual([5, ["/a=v@2", "/c=v@4"]]);
-      expect(contents(copy.list("/", { at: 4 }).entries)).toEqual(["/a=v@2", "/b=v@3", "/c=v@4"]);
-      await put(copy, "/a", "copy");
-      expect(contents(store.list("/a").entries)).toEqual(["/a=v@2"]);
-      expect(() => store.copyTo(file)).toThrow(file);
-      await Promise.all([copy.close(), store.close()]);
-      expect(() => store.copyTo(folder.path("closed.db"))).toThrow("is closed");
-    },
-  );
-  it("a store in memory has none", async () => {
+describe("Store.copyTo", () => {
+  it.each(drivers)("writes an independent copy of the committed state and history ($name)", async (sqlite) => {
+    const name = sqlite.name.replace(":", "-");
+    const store = openStore({ file: folder.path(`${name}.db`), sqlite });
+    await Promise.all(["/a", "/b", "/c"].map((key) => put(store, key)));
+    await remove(store, "/b");
+    const late = put(store, "/late");
+    const file = folder.path(`${name} it's a copy.db`);
+    store.copyTo(file);
+    await late;
+    const copy = openStore({ file, sqlite });
+    expect([copy.revision, contents(copy.list("/").entries)]).toEqual([5, ["/a=v@2", "/c=v@4"]]);
+    expect(contents(copy.list("/", { at: 4 }).entries)).toEqual(["/a=v@2", "/b=v@3", "/c=v@4"]);
+    await put(copy, "/a", "copy");
+    expect(contents(store.list("/a").entries)).toEqual(["/a=v@2"]);
+    expect(() => store.copyTo(file)).toThrow(file);
+    await Promise.all([copy.close(), store.close()]);
+    expect(() => store.copyTo(folder.path("closed.db"))).toThrow("is closed");
+  });
+  it("throws for an in-memory store", async () => {
     const store = openStore({ file: ":memory:" });
     expect(() => store.copyTo(folder.path("memory.db"))).toThrow("a store in memory has no file to copy");
     await store.close();

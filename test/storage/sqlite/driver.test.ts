@@ -12,13 +12,13 @@ beforeEach(() => {
 });
 afterEach(() => folder.remove());
 
-describe("which SQLite", () => {
+describe("chooseDriver", () => {
   const works: DriverCandidate["find"] = () => drivers[0].open;
   const isMissing = (name: string) => (): never => {
     throw new Error(`Cannot find module '${name}'\nRequire stack:\n- x`);
   };
 
-  it("is the first that works: a package can be missing, or its binary", () => {
+  it("picks the first driver whose package and native binary load", () => {
     const unloadable = () => () => {
       throw new Error("was compiled against a different Node.js version");
     };
@@ -28,15 +28,15 @@ describe("which SQLite", () => {
     expect(chooseDriver([{ name: "better-sqlite3", find: unloadable }, ...rest]).name).toBe("libsql");
   });
 
-  it("can be none: the error says what to do", () => {
+  it("explains what to install when no driver loads", () => {
     expect(() => chooseDriver([{ name: "libsql", find: isMissing("libsql") }])).toThrow(
       /^SQLite is not available: use Node 22\.13 or newer, which includes it, or reinstall mockube with its optional packages \(Cannot find module 'libsql'\)$/,
     );
   });
 });
 
-describe.each(drivers)("SQLite as $name has it", (sqlite) => {
-  it("files that are locked, damaged or somebody else's are told from each other", async () => {
+describe.each(drivers)("the SQLite driver $name", (sqlite) => {
+  it("distinguishes locked, corrupt and unopenable files", async () => {
     const codeOfOpening = (file: string): unknown => {
       try {
         openStore({ file, sqlite });
@@ -63,7 +63,7 @@ describe.each(drivers)("SQLite as $name has it", (sqlite) => {
     expect(db).toBeUndefined();
   });
 
-  it("a transaction that fails is taken back", () => {
+  it("rolls back a transaction and tracks inTransaction", () => {
     const db = sqlite.open(":memory:");
     db.exec("CREATE TABLE t (x); BEGIN");
     expect(db.inTransaction).toBe(true);
@@ -72,7 +72,7 @@ describe.each(drivers)("SQLite as $name has it", (sqlite) => {
     db.close();
   });
 
-  it("rows are objects, lists or single values, and bytes are a Buffer", () => {
+  it("returns rows as objects, arrays or single values, and blobs as Buffers", () => {
     const db = sqlite.open(":memory:");
     db.exec("CREATE TABLE t (n, b); INSERT INTO t VALUES (1, x'0aff'), (2, NULL)");
     const all = () => db.prepare("SELECT n, b FROM t ORDER BY n");
@@ -95,7 +95,7 @@ describe.each(drivers)("SQLite as $name has it", (sqlite) => {
     db.close();
   });
 
-  it("what cannot be read together is read one by one", async () => {
+  it("reloads values that contain separators or non-ASCII text", async () => {
     const file = folder.path("a.db");
     const first = openStore({ file, sqlite });
     const texts = ["plain", "two\nlines", "\x1e", "한국어", "🙂", "\ufffd"];

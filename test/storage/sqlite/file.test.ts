@@ -73,7 +73,7 @@ function edit(file: string, work: (db: Database) => void): void {
   db.close();
 }
 
-describe("storage: a file over restarts", () => {
+describe("a SQLite store across restarts", () => {
   it("keeps state, revisions and history", async () => {
     const file = folder.path("a.db");
     await filled(file);
@@ -93,7 +93,7 @@ describe("storage: a file over restarts", () => {
     ]);
   });
 
-  it("keeps the floor, and gives no revision out twice when the newest writes were deletions that are gone", async () => {
+  it("keeps the compacted revision, and reuses no revision after all rows are compacted away", async () => {
     const file = folder.path("a.db");
     await filled(file);
     const store = openStore({ file });
@@ -106,7 +106,7 @@ describe("storage: a file over restarts", () => {
     expect(await put(again, "/a")).toMatchObject({ revision: 7, entry: { created: 7 } });
   });
 
-  it("removes what was replaced or deleted at or below the floor, and no live row", async () => {
+  it("deletes only superseded rows and tombstones at or below the compacted revision", async () => {
     const file = folder.path("a.db");
     const store = openStore({ file });
     await put(store, "/kept");
@@ -130,7 +130,7 @@ describe("storage: a file over restarts", () => {
     expect(again.get("/kept")).toMatchObject({ revision: 2 });
   });
 
-  it("finishes a removal that a close interrupted", async () => {
+  it("resumes a compaction that close interrupted", async () => {
     const file = folder.path("a.db");
     const store = openStore({ file });
     for (let i = 0; i < 10; i++) await Promise.all(Array.from({ length: 200 }, () => put(store, "/a")));
@@ -152,7 +152,7 @@ describe("storage: a file over restarts", () => {
     expect(rows()).toBe(1);
   });
 
-  it.each(drivers)("gives back the very bytes that it was given, with $name", async (sqlite) => {
+  it.each(drivers)("preserves binary and invalid UTF-8 values with $name", async (sqlite) => {
     const file = folder.path("a.db");
     const store = openStore({ file, sqlite });
     const values = [
@@ -185,7 +185,7 @@ describe("storage: a file over restarts", () => {
     await again.close();
   });
 
-  it("makes the folder, and a file for its owner only", async () => {
+  it("creates the folder, and files that only the owner can access", async () => {
     const file = folder.path("not/there/yet.db");
     await put(open(file), "/a");
     expect(statSync(file).mode & 0o077).toBe(0);
@@ -198,7 +198,7 @@ describe("storage: a file over restarts", () => {
   });
 });
 
-describe("storage: one process per file", () => {
+describe("SQLite store locking", () => {
   it("refuses a second store in the same process, and the first keeps its lock against others", async () => {
     const file = folder.path("a.db");
     const store = open(file);
@@ -206,8 +206,8 @@ describe("storage: one process per file", () => {
     const error = refusal(file);
     expect(error.code).toBe("locked");
     expect(error.message).toBe(`${file} is in use by another mockube: stop that one or choose another file`);
-    // From outside, after the look that was refused: a lock of the process would be lost had the file been opened and
-    // closed.
+    // Checked from another process: POSIX would have dropped the lock if the rejected attempt had opened and closed
+    // the file.
     expect(execFileSync(process.execPath, [other, file, "read"], { encoding: "utf8" }).trim()).toBe("SQLITE_BUSY");
     await put(store, "/b");
   });
@@ -229,7 +229,7 @@ describe("storage: one process per file", () => {
     }
   });
 
-  it("refuses while another process holds the file, before anything is in it", () => {
+  it("rejects an empty file that another connection has locked", () => {
     const file = folder.path("a.db");
     edit(file, (db) => {
       db.pragma("locking_mode = EXCLUSIVE");
@@ -238,7 +238,7 @@ describe("storage: one process per file", () => {
     });
   });
 
-  it("lets the next one in after a close", async () => {
+  it("releases the lock on close", async () => {
     const file = folder.path("a.db");
     const store = open(file);
     await put(store, "/a");
@@ -247,8 +247,8 @@ describe("storage: one process per file", () => {
   });
 });
 
-describe("storage: files that are refused are not altered", () => {
-  it.each([0, 3, 1000, -1])("schema version %i", async (version) => {
+describe("opening an unrecognized file", () => {
+  it.each([0, 3, 1000, -1])("rejects schema version %i without changing the file", async (version) => {
     const file = folder.path("a.db");
     await filled(file);
     edit(file, (db) => db.pragma(`user_version = ${version}`));
@@ -261,7 +261,7 @@ describe("storage: files that are refused are not altered", () => {
     expect(fingerprint()).toEqual(before);
   });
 
-  it("a newer one that was killed: its WAL is not touched either", async () => {
+  it("rejects a crashed newer release's file without changing its WAL", async () => {
     const file = folder.path("a.db");
     expect(() => execFileSync(process.execPath, [other, file, "newer"], { stdio: "ignore" })).toThrow();
     expect(existsSync(`${file}-wal`)).toBe(true);
@@ -270,7 +270,7 @@ describe("storage: files that are refused are not altered", () => {
     expect(fingerprint()).toEqual(before);
   });
 
-  it("one whose maker was killed before it had a table is taken", async () => {
+  it("accepts a file whose creator crashed before creating the tables", async () => {
     const file = folder.path("a.db");
     edit(file, (db) => db.pragma("auto_vacuum = INCREMENTAL"));
     expect(statSync(file).size).toBeGreaterThan(0);
@@ -279,18 +279,18 @@ describe("storage: files that are refused are not altered", () => {
 
   it.each([
     [
-      "an SQLite file of somebody else",
+      "another program's database",
       (file: string) => edit(file, (db) => db.exec("CREATE TABLE log (x); INSERT INTO log VALUES (1)")),
     ],
-    ["an SQLite file without anything in it", (file: string) => edit(file, (db) => db.exec("VACUUM"))],
+    ["an empty database", (file: string) => edit(file, (db) => db.exec("VACUUM"))],
     [
-      "an SQLite file in WAL mode",
+      "another program's database in WAL mode",
       (file: string) =>
         edit(file, (db) => db.exec("PRAGMA journal_mode = WAL; PRAGMA user_version = 2; CREATE TABLE t (x)")),
     ],
-    ["some text", (file: string) => writeFileSync(file, "apiVersion: v1\nkind: Config\n".repeat(20))],
-    ["a single byte", (file: string) => writeFileSync(file, "x")],
-  ])("%s", (_, make) => {
+    ["a text file", (file: string) => writeFileSync(file, "apiVersion: v1\nkind: Config\n".repeat(20))],
+    ["a one-byte file", (file: string) => writeFileSync(file, "x")],
+  ])("rejects %s without changing it", (_, make) => {
     const file = folder.path("a.db");
     make(file);
     const before = fingerprint();
@@ -301,12 +301,12 @@ describe("storage: files that are refused are not altered", () => {
   });
 });
 
-describe("storage: places that cannot be used", () => {
+describe("opening a SQLite store", () => {
   it.each([
-    ["a folder that is a file", "plain/a.db"],
-    ["a folder in place of the file", "folder"],
-    ["a folder where nothing can be made", "/proc/self/a.db"],
-  ])("%s", (_, name) => {
+    ["its parent is a file", "plain/a.db"],
+    ["it is a folder", "folder"],
+    ["its folder is read-only", "/proc/self/a.db"],
+  ])("reports the path as unwritable if %s", (_, name) => {
     writeFileSync(folder.path("plain"), "");
     mkdirSync(folder.path("folder"));
     const file = name.startsWith("/") ? name : folder.path(name);
@@ -318,12 +318,12 @@ describe("storage: places that cannot be used", () => {
   it.each([
     [false, 1],
     [true, 2],
-  ])("commits wait for the disk if that is asked for: %s", (fsync, synchronous) => {
+  ])("maps fsync: %s to PRAGMA synchronous = %i", (fsync, synchronous) => {
     const { db, close } = openDatabase(folder.path("fsync.db"), schema, { fsync });
     expect(db.pragma("synchronous", { simple: true })).toBe(synchronous);
     close();
   });
-  it("a file that was cut off is damaged, and so is one without its tables", async () => {
+  it("reports a truncated file or a missing table as corrupt", async () => {
     const file = folder.path("a.db");
     await filled(file);
     truncateSync(file, 8192);
@@ -334,7 +334,7 @@ describe("storage: places that cannot be used", () => {
     const error = refusal(other);
     expect(error.code).toBe("corrupt");
     expect(error.message).toContain(`${other} is damaged: no such table: log. Restore it from a backup`);
-    // And the lock is gone with the refusal.
+    // The failed open has released the lock.
     edit(other, (db) => db.exec("CREATE TABLE probe (x)"));
   });
 });

@@ -4,7 +4,7 @@ import { SqliteLog } from "../../../storage/sqlite/log.js";
 import { type OpenOptions, openDatabase } from "../../../storage/sqlite/open.js";
 import { schema } from "../../../storage/sqlite/schema.js";
 
-/** A store whose WAL goes back into its file every few writes, as on a disk that is full. */
+/** Opens a store that checkpoints its WAL every few writes, as on a full disk. */
 export function openFolding(file: string, options: OpenOptions = {}): OpenedStore {
   const database = openDatabase(file, schema, options);
   if (database.wal) database.wal.isDiskFull = true;

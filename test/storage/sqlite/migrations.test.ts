@@ -47,8 +47,8 @@ function headerVersion(file: string): number {
   return readFileSync(file).readInt32BE(60);
 }
 
-describe("storage: migrations", () => {
-  it("version 1 becomes what a new file is, with all it held", async () => {
+describe("schema migration", () => {
+  it("upgrades version 1 to the current schema, keeping data and history", async () => {
     const file = folder.path("old.db");
     versionOne(file);
     const store = openStore({ file });
@@ -71,13 +71,13 @@ describe("storage: migrations", () => {
     await again.close();
   });
 
-  it("lead from every older version to this one, without gaps", () => {
+  it("has a step for every older version", () => {
     expect(schema.migrations.map((step) => step.to)).toEqual(
       Array.from({ length: schema.version - 1 }, (_, i) => i + 2),
     );
   });
 
-  it("run only the steps that are due, in order", () => {
+  it("runs only the pending steps, in order", () => {
     const file = folder.path("a.db");
     openDatabase(file, schema).close();
     const ran: number[] = [];
@@ -95,7 +95,7 @@ describe("storage: migrations", () => {
     expect(() => openDatabase(file, schema)).toThrow("knows versions up to");
   });
 
-  it("happen as a whole or not at all", async () => {
+  it("rolls back all steps if one fails", async () => {
     const file = folder.path("a.db");
     const store = openStore({ file });
     await put(store, "/a");

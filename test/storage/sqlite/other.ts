@@ -2,9 +2,8 @@ import { openStore, type StorageError } from "../../../storage/index.js";
 import { driver, sqliteErrorCode } from "../../../storage/sqlite/driver.js";
 import { APPLICATION_ID } from "../../../storage/sqlite/schema.js";
 
-// Another process, for the file named on the command line. "read": says how that goes. "newer": leaves what a mockube
-// of later does when it is killed. "store": opens it as a store. "hold": takes only SQLite's lock, as older
-// releases do.
+// A second process that uses the given file. "read" prints the result of a read. "newer" leaves the files of a crashed
+// newer release. "store" opens it as a store. "hold" takes only SQLite's lock, as older releases do.
 const [file, what] = process.argv.slice(2);
 if (what === "store") {
   try {

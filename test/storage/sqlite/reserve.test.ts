@@ -11,7 +11,7 @@ let store: OpenedStore;
 let db: Database;
 let file: string;
 
-/** A disk that has room for so many more pages of the file. What the reserve gives up is room for 64. */
+/** Simulates a disk with room for `pages` more pages. Releasing the reserve frees 64. */
 const leave = (pages: number): void =>
   void db.pragma(`max_page_count = ${(db.pragma("page_count", { simple: true }) as number) + pages}`);
 const isFull = { code: "full", message: expect.stringContaining("there is no space left on the disk") };
@@ -34,7 +34,7 @@ beforeEach(async () => {
   await store.compact(store.revision);
   await waitFor(() => expect(existsSync(`${file}-reserve`)).toBe(true));
 });
-/** The disk of the machine that runs the tests has room. */
+/** Stops the reserve from being refilled, which the real disk would allow. */
 const stayFull = () => vi.spyOn(FileReserve.prototype, "refill").mockReturnValue(false);
 afterEach(async () => {
   vi.restoreAllMocks();
@@ -42,8 +42,8 @@ afterEach(async () => {
   folder.remove();
 });
 
-describe("a full disk", () => {
-  it("takes nothing new; what is there can be read, changed and deleted", async () => {
+describe("a store on a full disk", () => {
+  it("rejects creates, but allows reads, updates and deletes", async () => {
     stayFull();
     leave(0);
     await expect(put(store, "/new", "x".repeat(50_000))).rejects.toMatchObject(isFull);
@@ -53,7 +53,7 @@ describe("a full disk", () => {
     expect(contents(store.list("/1").entries)[0]).toMatch(/^\/1=changed/);
     expect(store.get("/2")).toBeUndefined();
   });
-  it("when the reserve is used up, too, refuses every write in the same words, and loses none that was answered", async () => {
+  it("rejects all writes once the reserve is used up, and loses no acknowledged write", async () => {
     stayFull();
     leave(0);
     const answered: string[] = [];
@@ -72,7 +72,7 @@ describe("a full disk", () => {
     store = openStore({ file });
     expect([store.revision, store.get("/1")?.bytes.toString().split("-")[0]]).toEqual([revision, answered.at(-1)]);
   });
-  it("goes on by itself when there is room again, and keeps a reserve for the next time", async () => {
+  it("recovers and refills the reserve when space is freed", async () => {
     leave(0);
     await expect(put(store, "/new", "x".repeat(50_000))).rejects.toMatchObject(isFull);
     leave(10_000);

@@ -12,7 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => folder.remove());
 
-/** Objects of 2 KB that come and go, and one that stays. */
+/** Creates and deletes 2 KB objects, and leaves one key. */
 async function churn(store: Store, objects: number): Promise<void> {
   const keys = Array.from({ length: objects }, (_, i) => `/gone/${i}`);
   await Promise.all(keys.map((key) => put(store, key, "x".repeat(2000))));
@@ -20,8 +20,8 @@ async function churn(store: Store, objects: number): Promise<void> {
   await Promise.all(keys.map((key) => remove(store, key)));
 }
 
-describe("space on the disk", () => {
-  it("goes back when what needed it is compacted", async () => {
+describe("the database file", () => {
+  it("shrinks after compaction", async () => {
     const file = folder.path("a.db");
     const store = openStore({ file });
     await churn(store, 8000);
@@ -34,7 +34,7 @@ describe("space on the disk", () => {
     await again.close();
   });
 
-  it("goes back at the next start where a file could not shrink yet", async () => {
+  it("is converted at the next start if it was created without auto_vacuum", async () => {
     const file = folder.path("old.db");
     await openStore({ file }).close();
     const rewritten = driver().open(file);
