@@ -10,8 +10,8 @@ describeClient("in the same process", ({ services }) => {
   return { client: createClient(services), informers, ready: async () => {}, stop: () => informers.stop() };
 });
 
-describe("informers in the same process", () => {
-  it("share one object with everybody", async () => {
+describe("an in-process informer", () => {
+  it("shares object instances with the client", async () => {
     const made = await world();
     const client = createClient(made.services).resource<Fixture>(MAPS);
     await client.create("default", { metadata: { name: "a" } });
@@ -19,7 +19,7 @@ describe("informers in the same process", () => {
       await client.get("default", "a"),
     );
   });
-  it("can pass over what is there already and does not mention something; what comes later is told all the same", async () => {
+  it("can filter the initial objects by substring, while delivering all later ones", async () => {
     const made = await world();
     const maps = createClient(made.services).resource<Fixture>(MAPS);
     for (const [name, k] of Object.entries({ a: "green", b: "blue" }))
@@ -47,13 +47,13 @@ describe("informers in the same process", () => {
     const add = ({ metadata }: { metadata: { name?: string } }) => seen.push(`${metadata.name} ${objects.isOldWork()}`);
     return { maps, objects, seen, add, informer: createInformers(services, objects).informer<Fixture>(MAPS) };
   }
-  it("say whether a new handler is told of an object from before the start", async () => {
+  it("tells a handler whether an object predates the server's start", async () => {
     const { maps, seen, add, informer } = await restarted(1);
     informer.handle({ add });
     await maps.create("default", { metadata: { name: "later" } });
     expect(seen).toEqual(["new false", "old-0 true", "later false"]);
   });
-  it("tell a handler that can wait of the old objects later, unless it or the object is gone by then", async () => {
+  it("defers old objects for a canWait handler, skipping deleted objects and removed handlers", async () => {
     const { maps, objects, seen, add, informer } = await restarted(300);
     informer.handle({ add, canWait: true });
     informer.handle({ add, canWait: true })();
@@ -65,7 +65,7 @@ describe("informers in the same process", () => {
     informer.handle({ add, canWait: true });
     expect(seen).toHaveLength(300);
   });
-  it("fill an index at its first use, and keep it current from then on", async () => {
+  it("builds an index on first use, and then keeps it current", async () => {
     const { maps, informer } = await restarted(2);
     let asked = 0;
     informer.addIndex("age", ({ metadata: { name = "" } }) => (++asked ? [name.slice(0, 3)] : []));
@@ -76,7 +76,7 @@ describe("informers in the same process", () => {
     await maps.create("default", { metadata: { name: "old-2" } });
     expect(old()).toEqual(["old-1", "old-2"]);
   });
-  it("are there for what is served, and for nothing else", async () => {
+  it("throws for a resource that is not served", async () => {
     const { services } = await world();
     expect(() =>
       createInformers(services).informer<Fixture>({ group: "", version: "v1", resource: "nothing" }),

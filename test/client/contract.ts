@@ -36,7 +36,7 @@ export function describeClient(
   afterAll(() => under.stop());
 
   describe(`${name}: client`, () => {
-    it("takes the way through the pipeline: defaults, managers, checks", async () => {
+    it("applies defaults, field managers, validation and preconditions", async () => {
       const maps = client
         .as("system:serviceaccount:kube-system:x", "kube-controller-manager")
         .resource<KubeObject>(MAPS);
@@ -64,7 +64,7 @@ export function describeClient(
       await expect(maps.get("default", "way")).rejects.toThrow('configmaps "way" not found');
     });
 
-    it("modifies without conflicts: nothing is lost among writers of one turn", async () => {
+    it("loses no update among concurrent modify calls, and skips no-op writes", async () => {
       const maps = client.resource<KubeObject>(MAPS);
       await maps.create("default", { metadata: { name: "sum" }, data: { n: "0" } });
       const more = (current: KubeObject): KubeObject => ({
@@ -80,7 +80,7 @@ export function describeClient(
       await expect(maps.modify("default", "none", more)).rejects.toSatisfy(isNotFound);
     });
 
-    it("writes a view and nothing else through it", async () => {
+    it("ignores spec changes on the status subresource", async () => {
       const pods = client.resource<KubeObject>(PODS);
       const pod = await pods.create("default", { metadata: { name: "view" }, spec: podSpec });
       const metadata = { ...pod.metadata, labels: { x: "y" } };
@@ -140,7 +140,7 @@ export function describeClient(
       expect((await client.resource<KubeObject>(PODS).get("default", "bound")).spec.nodeName).toBe("node-0");
     });
 
-    it("keeps numbers that JavaScript has no exact value for", async () => {
+    it("preserves integers above 2^53", async () => {
       const pods = client.resource<KubeObject>(PODS);
       const seconds = 9_007_199_254_740_993n;
       const spec = { ...podSpec, terminationGracePeriodSeconds: seconds as unknown as number };
@@ -154,8 +154,8 @@ export function describeClient(
     });
   });
 
-  describe(`${name}: informers`, () => {
-    it("are not behind what their reader has awaited, and tell each change once", async () => {
+  describe(`${name}: informer`, () => {
+    it("reflects awaited writes, and delivers each change once", async () => {
       const maps = client.as("", "teller").resource<KubeObject>(MAPS);
       const informer = under.informers.informer<KubeObject>(MAPS);
       await under.ready(MAPS);
@@ -183,7 +183,7 @@ export function describeClient(
       expect(informer.list("nowhere")).toEqual([]);
     });
 
-    it("keep indexes up to date before any handler runs", async () => {
+    it("updates its indexes before calling handlers", async () => {
       const pods = client.resource<KubeObject>(PODS);
       const informer = under.informers.informer<KubeObject>(PODS);
       await under.ready(PODS);
@@ -201,7 +201,7 @@ export function describeClient(
       await pods.modify("default", "a", (o) => ({ ...o, metadata: { ...o.metadata, annotations: { n: "1" } } }));
       expect(informer.byIndex("app", "x2")[0]?.metadata.annotations).toEqual({ n: "1" });
       stop();
-      // an informer may leave out who has written what, and a change of what it shows keeps that
+      // an informer may strip managedFields, but modify must preserve them
       const changed = await client
         .as("", "another")
         .resource<KubeObject>(PODS)

@@ -6,7 +6,7 @@ import { type World, world } from "../server/pipeline/world.js";
 import { replicaOf } from "../server/replica/direct.js";
 import type { Fixture } from "../support/fixture.js";
 
-/** A client for which all writes are long. */
+/** A client that offloads every write. */
 function clientOf(made: World, accepted: string[] = []) {
   const replica = replicaOf(made);
   const replicas: PipelineReplicas = {
@@ -23,8 +23,8 @@ function clientOf(made: World, accepted: string[] = []) {
   return createClient({ ...made.services, replicas }, "system:apiserver", "manager");
 }
 
-describe("long writes of controllers", () => {
-  it("change what is stored, under the controller's name", async () => {
+describe("an offloaded controller write", () => {
+  it("is stored with the controller's field manager", async () => {
     const made = await world();
     const maps = clientOf(made).resource<KubeObject>({ group: "", version: "v1", resource: "configmaps" });
     await maps.create("default", { metadata: { name: "a" }, data: { a: "1", b: "2" } });
@@ -36,7 +36,7 @@ describe("long writes of controllers", () => {
     ]);
   });
 
-  it("resolve also where the last finalizer goes, and the object with it", async () => {
+  it("resolves when removing the last finalizer deletes the object", async () => {
     const made = await world();
     const maps = clientOf(made).resource<KubeObject>({ group: "", version: "v1", resource: "configmaps" });
     await maps.create("default", { metadata: { name: "a", finalizers: ["a.com/b"] } });
@@ -48,7 +48,7 @@ describe("long writes of controllers", () => {
     expect([last.metadata.name, made.has("configmaps/a")]).toEqual(["a", false]);
   });
 
-  it("to a subresource are answered in full", async () => {
+  it("returns the full response of a subresource", async () => {
     const made = await world();
     await made.create("pods/web", { spec: { containers: [{ name: "web", image: "nginx" }] } });
     const accepted: string[] = [];

@@ -41,8 +41,8 @@ const PORTS = refused(
   "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports",
 );
 
-describe("a pod that its node does not take", () => {
-  it("has Failed, with nothing of its containers, and an Event", async () => {
+describe("kubelet pod admission", () => {
+  it("marks a rejected pod as Failed without container statuses, and emits an Event", async () => {
     const w = await onePod("instant", port(8080), {});
     const pod = await second(w, port(8080));
     expect(pod.status).toEqual({
@@ -61,11 +61,11 @@ describe("a pod that its node does not take", () => {
   });
 
   it.each([
-    ["another port", port(8081), "Running"],
-    ["another protocol", port(8080, { protocol: "UDP" }), "Running"],
-    ["one address of all", port(8080, { hostIP: "10.0.0.1" }), PORTS],
+    ["admits a different host port", port(8081), "Running"],
+    ["admits the same host port with another protocol", port(8080, { protocol: "UDP" }), "Running"],
+    ["rejects a hostIP port that conflicts with a wildcard", port(8080, { hostIP: "10.0.0.1" }), PORTS],
     [
-      "a sidecar's",
+      "rejects a sidecar's conflicting host port",
       {
         initContainers: [
           { name: "s", image: "i:1", restartPolicy: "Always", ports: [{ containerPort: 1, hostPort: 8080 }] },
@@ -73,18 +73,20 @@ describe("a pod that its node does not take", () => {
       },
       PORTS,
     ],
-  ])("host ports: %s", async (_, spec, expected) => {
+  ])("%s", async (_, spec, expected) => {
     const w = await onePod("instant", port(8080), {});
     expect(verdict(await second(w, spec))).toBe(expected);
   });
 
   it.each([
     [
+      "rejects a pod with too much CPU",
       asking({ cpu: "31" }),
       refused("OutOfcpu", "Node didn't have enough resource: cpu, requested: 31000, used: 2000, capacity: 32000"),
     ],
-    [asking({ cpu: "30" }), "Running"],
+    ["admits a pod that exactly fits", asking({ cpu: "30" }), "Running"],
     [
+      "reports memory before ephemeral storage",
       asking({ memory: "300Gi", "ephemeral-storage": "2Ti" }),
       refused(
         "OutOfmemory",
@@ -92,6 +94,7 @@ describe("a pod that its node does not take", () => {
       ),
     ],
     [
+      "rejects a pod with too much ephemeral storage",
       asking({ "ephemeral-storage": "2Ti" }),
       refused(
         "OutOfephemeral-storage",
@@ -99,33 +102,41 @@ describe("a pod that its node does not take", () => {
       ),
     ],
     [
+      "rejects a pod that needs huge pages",
       asking({ "hugepages-2Mi": "2Mi" }),
       refused(
         "OutOfhugepages-2Mi",
         "Node didn't have enough resource: hugepages-2Mi, requested: 2097152, used: 0, capacity: 0",
       ),
     ],
-    // an extended resource that the node does not know is not the node's to judge
-    [asking({ "example.com/gpu": "1" }), "Running"],
+    // the kubelet ignores extended resources that the node does not advertise
+    ["admits an unknown extended resource", asking({ "example.com/gpu": "1" }), "Running"],
     [
+      "rejects an unmatched nodeSelector",
       { nodeSelector: { disk: "ssd" } },
       refused("NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"),
     ],
-    [{ securityContext: { sysctls: [{ name: "net/ipv4/tcp_syncookies", value: "0" }] } }, "Running"],
     [
+      "admits a safe sysctl",
+      { securityContext: { sysctls: [{ name: "net/ipv4/tcp_syncookies", value: "0" }] } },
+      "Running",
+    ],
+    [
+      "rejects an unsafe sysctl",
       { securityContext: { sysctls: [{ name: "kernel.msgmax", value: "65536" }] } },
       refused("SysctlForbidden", 'forbidden sysctl: "kernel.msgmax" not allowlisted'),
     ],
     [
+      "rejects a Windows pod",
       { os: { name: "windows" } },
       refused("PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS"),
     ],
-  ])("%j", async (spec, expected) => {
+  ])("%s", async (_title, spec, expected) => {
     const w = await onePod("instant", asking({ cpu: "2" }), {});
     expect(verdict(await second(w, spec))).toBe(expected);
   });
 
-  it("a taint NoExecute refuses, one that only keeps the scheduler away does not", async () => {
+  it("rejects an untolerated NoExecute taint, but ignores NoSchedule", async () => {
     const w = await onePod("instant", {}, {});
     const taint = (effect: string) =>
       setNode(w, (node) => ({ ...node, spec: { ...node.spec, taints: [{ key: "k", value: "v", effect }] } }));
@@ -142,7 +153,7 @@ describe("a pod that its node does not take", () => {
     );
   });
 
-  it("counts the pods", async () => {
+  it("rejects a pod above the node's pod limit", async () => {
     const w = await onePod("instant", {}, {});
     await setNode(w, (node) => ({
       ...node,
@@ -176,7 +187,7 @@ describe("a pod that its node does not take", () => {
     expect(w.store(PODS).get("default", "r")?.status.phase).toBe("Running");
   });
 
-  it("what has ended or gone makes room; so does it for a kubelet that has started over", async () => {
+  it("tracks host ports across a restart, and frees them when pods finish or are deleted", async () => {
     const w = await onePod(
       "instant",
       { ...port(8080), restartPolicy: "Never" },

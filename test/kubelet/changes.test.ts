@@ -21,8 +21,8 @@ const now = (w: World): unknown[] => {
   return [phase, state.waiting?.reason ?? Object.keys(state)[0], lastState.terminated?.exitCode, restartCount, image];
 };
 
-describe("an image that changes", () => {
-  it.each(["Always", "OnFailure", "Never"])("under %s the container is started again", async (restartPolicy) => {
+describe("changing a container's image", () => {
+  it.each(["Always", "OnFailure", "Never"])("restarts the container with restartPolicy %s", async (restartPolicy) => {
     const w = await one("instant", { image: "nginx:1.25" }, { restartPolicy });
     await setImage(w, "nginx:1.27");
     expect(now(w)).toEqual(["Running", "running", 0, 1, "docker.io/library/nginx:1.27"]);
@@ -30,7 +30,7 @@ describe("an image that changes", () => {
       "Container c definition changed, will be restarted",
     ]);
   });
-  it("not before the kubelet has had its time", async () => {
+  it("restarts the container after a delay at the brisk pace", async () => {
     const w = await one("brisk", { image: "nginx:1.25" });
     await w.pass(5_000);
     await setImage(w, "nginx:1.27");
@@ -39,24 +39,24 @@ describe("an image that changes", () => {
     await w.pass(1_000);
     expect(now(w)).toEqual(["Running", "running", 0, 1, "docker.io/library/nginx:1.27"]);
   });
-  it("what did not listen was killed", async () => {
+  it("kills a process that ignores SIGTERM with exit code 137", async () => {
     const w = await one("instant", { image: "busybox:1.36", command: ["sleep", "600"] });
     await setImage(w, "busybox:1.37");
     expect(now(w)).toEqual(["Running", "running", 137, 1, "docker.io/library/busybox:1.37"]);
   });
-  it("one that cannot be pulled ends what ran", async () => {
+  it("stops the old container even if the new image cannot be pulled", async () => {
     const w = await one("instant", { image: "nginx:1.25" });
     await setImage(w, "nginx:1.161");
     expect(now(w)).toEqual(["Running", "ImagePullBackOff", 0, 0, "docker.io/library/nginx:1.25"]);
     await setImage(w, "nginx:1.27");
     expect(now(w)).toEqual(["Running", "running", 0, 1, "docker.io/library/nginx:1.27"]);
   });
-  it("and the pod, where nothing is started again", async () => {
+  it("completes the pod if the pull fails with restartPolicy Never", async () => {
     const w = await one("instant", { image: "nginx:1.25" }, { restartPolicy: "Never" });
     await setImage(w, "nginx:1.161");
     expect(now(w).slice(0, 4)).toEqual(["Succeeded", "terminated", undefined, 0]);
   });
-  it("a new image is not held back for the old one's sake", async () => {
+  it("resets CrashLoopBackOff", async () => {
     const w = await one("instant", { image: "mysql:8.4" });
     expect(now(w).slice(1, 4)).toEqual(["CrashLoopBackOff", 1, 1]);
     await setImage(w, "nginx:1.27");
@@ -64,11 +64,11 @@ describe("an image that changes", () => {
   });
 });
 
-describe("ephemeral containers", () => {
+describe("an ephemeral container", () => {
   const debug = (w: World, container: object): Promise<void> =>
     change(w, ({ ephemeralContainers = [] }) => ({ ephemeralContainers: [...ephemeralContainers, container] }));
   const ephemeral = (w: World) => statusOf(w).ephemeralContainerStatuses;
-  it("are started, with a status and Events, and never again", async () => {
+  it("starts with a status and Events, and is never restarted", async () => {
     const w = await one("brisk", { image: "nginx:1.27" });
     await w.pass(5_000);
     const before = w.events.length;
@@ -90,7 +90,7 @@ describe("ephemeral containers", () => {
     ]);
     expect(now(w).slice(0, 4)).toEqual(["Running", "running", undefined, 0]);
   });
-  it("wait for no init container, and a kubelet that starts over knows them", async () => {
+  it("does not wait for init containers, and survives a kubelet restart", async () => {
     const w = await one(
       "instant",
       { image: "nginx" },
@@ -103,7 +103,7 @@ describe("ephemeral containers", () => {
     expect(ephemeral(w)).toMatchObject([{ state: { running: {} }, restartCount: 0 }]);
     expect(statusOf(w).phase).toBe("Running");
   });
-  it("one that cannot be pulled disturbs nobody, and a pod that is over takes them along", async () => {
+  it("does not affect others when its pull fails, and is stopped when the pod finishes", async () => {
     const w = await one("instant", { image: "busybox", command: ["sleep", "60"] }, { restartPolicy: "Never" });
     await debug(w, { name: "bad", image: "busybx" });
     await debug(w, { name: "dbg", image: "busybox", stdin: true });

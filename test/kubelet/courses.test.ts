@@ -23,7 +23,7 @@ const NEVER = { restartPolicy: "Never" };
 const last = (w: World) =>
   w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").at(-1)?.object?.status;
 
-describe("images that are not there", () => {
+describe("a nonexistent image", () => {
   const tag = (image: string): string =>
     `rpc error: code = NotFound desc = failed to pull and unpack image "${image}": failed to resolve image: ${image}: not found`;
   it.each([
@@ -33,7 +33,7 @@ describe("images that are not there", () => {
       "ngnix",
       'rpc error: code = Unknown desc = failed to pull and unpack image "docker.io/library/ngnix:latest": failed to resolve image: pull access denied, repository does not exist or may require authorization: server message: insufficient_scope: authorization failed',
     ],
-  ])("%s", async (image, message) => {
+  ])("causes ErrImagePull and then ImagePullBackOff for %s", async (image, message) => {
     const w = await run({ image }, {}, {}, "brisk");
     await w.pass(1_200);
     expect(statusOf(w).containerStatuses[0].state).toEqual({ waiting: { reason: "ErrImagePull", message } });
@@ -47,7 +47,7 @@ describe("images that are not there", () => {
       "Error: ImagePullBackOff",
     ]);
   });
-  it("is not pulled under Never", async () => {
+  it("causes ErrImageNeverPull with imagePullPolicy Never", async () => {
     const w = await run({ image: "nginx:1.161", imagePullPolicy: "Never" });
     expect(statusOf(w).containerStatuses[0].state.waiting).toEqual({
       reason: "ErrImageNeverPull",
@@ -56,35 +56,60 @@ describe("images that are not there", () => {
   });
 });
 
-it("every image exists and runs on a node that KWOK would simulate", async () => {
+it("runs anyway on a node with KWOK's annotation", async () => {
   const containers = [{ name: "c", image: "nginx:1.161" }];
   const w = await onePod("instant", { containers }, {}, { "kwok.x-k8s.io/node": "fake" });
   expect(statusOf(w).phase).toBe("Running");
 });
 
-describe("what becomes of containers outside Jobs", () => {
-  it.each<[object, object, string]>([
-    [{ command: ["sh", "-c", "exit 3"] }, NEVER, "Failed Error 3 0"],
-    [{ args: ["sh", "-c", "echo hello; exit 0"] }, NEVER, "Succeeded Completed 0 0"],
-    [{ command: ["echo"] }, {}, "Running CrashLoopBackOff 0 1"],
-    [{ image: "busybox" }, {}, "Running CrashLoopBackOff 0 1"],
-    [{ image: "busybox", stdin: true, tty: true }, {}, "Running running 0"],
-    [{ image: "busybox" }, { restartPolicy: "OnFailure" }, "Succeeded Completed 0 0"],
-    [{ image: "busybox", command: ["tail", "-F", "/log"] }, NEVER, "Running running 0"],
-    [{ image: "mysql:8.4" }, {}, "Running CrashLoopBackOff 1 1"],
-    [{ image: "postgres:12" }, {}, "Running CrashLoopBackOff 1 1"],
-    [{ image: "mysql:8.4", env: [{ name: "MYSQL_ROOT_PASSWORD", value: "x" }] }, {}, "Running running 0"],
-    [{ image: "nginx", args: ["-g", "daemon off;"] }, {}, "Running running 0"],
-    [{ image: "curlimages/curl", args: ["http://web"] }, NEVER, "Succeeded Completed 0 0"],
-    [{ image: "own/app", args: ["serve"] }, {}, "Running running 0"],
-  ])("%j %j: %s", async (container, spec, state) => expect(now(await run(container, spec))).toBe(state));
-  it("sleep takes its time, and is started again", async () => {
+describe("a container outside a Job", () => {
+  it.each<[string, object, object, string]>([
+    ["fails with its script's exit code", { command: ["sh", "-c", "exit 3"] }, NEVER, "Failed Error 3 0"],
+    [
+      "completes when the script in args exits with 0",
+      { args: ["sh", "-c", "echo hello; exit 0"] },
+      NEVER,
+      "Succeeded Completed 0 0",
+    ],
+    [
+      "crash-loops when its command exits with restartPolicy Always",
+      { command: ["echo"] },
+      {},
+      "Running CrashLoopBackOff 0 1",
+    ],
+    ["crash-loops as busybox without stdin", { image: "busybox" }, {}, "Running CrashLoopBackOff 0 1"],
+    ["keeps running as busybox with a terminal", { image: "busybox", stdin: true, tty: true }, {}, "Running running 0"],
+    [
+      "completes as busybox with restartPolicy OnFailure",
+      { image: "busybox" },
+      { restartPolicy: "OnFailure" },
+      "Succeeded Completed 0 0",
+    ],
+    ["keeps running with tail -F", { image: "busybox", command: ["tail", "-F", "/log"] }, NEVER, "Running running 0"],
+    ["crash-loops as mysql without a password", { image: "mysql:8.4" }, {}, "Running CrashLoopBackOff 1 1"],
+    ["crash-loops as postgres without a password", { image: "postgres:12" }, {}, "Running CrashLoopBackOff 1 1"],
+    [
+      "keeps running as mysql with a password",
+      { image: "mysql:8.4", env: [{ name: "MYSQL_ROOT_PASSWORD", value: "x" }] },
+      {},
+      "Running running 0",
+    ],
+    ["keeps running as nginx with arguments", { image: "nginx", args: ["-g", "daemon off;"] }, {}, "Running running 0"],
+    [
+      "completes as curl with a URL",
+      { image: "curlimages/curl", args: ["http://web"] },
+      NEVER,
+      "Succeeded Completed 0 0",
+    ],
+    ["keeps running with an unknown image", { image: "own/app", args: ["serve"] }, {}, "Running running 0"],
+  ])("%s", async (_title, container, spec, state) => expect(now(await run(container, spec))).toBe(state));
+  it("is restarted when its sleep command ends", async () => {
     const w = await run({ command: ["sleep", "5"] });
     expect(now(w)).toBe("Running running 0");
     await w.pass(5_000);
     expect(now(w)).toBe("Running running 0 1");
   });
-  it("a container lives its life whatever another one waits for", async () => {
+  it("is restarted independently of a long-running sibling", async () => {
     const containers = [
       { name: "a", image: "i:1", command: ["sleep", "3600"] },
       { name: "b", image: "i:1", command: ["sh", "-c", "sleep 2; exit 1"] },
@@ -93,7 +118,7 @@ describe("what becomes of containers outside Jobs", () => {
     await w.pass(20_000);
     expect(statusOf(w).containerStatuses.map((c: { restartCount: number }) => c.restartCount)).toEqual([0, 2]);
   });
-  it("a program whose name says that there is none cannot be started", async () => {
+  it("fails with StartError for a command named 'notexist'", async () => {
     const w = await run({ args: ["notexist"] }, NEVER);
     expect(now(w)).toBe("Failed StartError 128 0");
     const { message, startedAt } = statusOf(w).containerStatuses[0].state.terminated;
@@ -104,7 +129,7 @@ describe("what becomes of containers outside Jobs", () => {
     expect(w.events.filter((e) => e.type === "Warning").map((e) => e.message)).toEqual([`Error: ${message}`]);
     expect(w.events.map((e) => e.reason)).not.toContain("Started");
   });
-  it("and is started again with a back-off, without ever running", async () => {
+  it("goes from RunContainerError to CrashLoopBackOff if it cannot start", async () => {
     const w = await run({ args: ["notexist"] }, {}, {}, "brisk");
     const seen = new Set<string>();
     for (let i = 0; i < 50; i++) {
@@ -123,7 +148,7 @@ describe("what becomes of containers outside Jobs", () => {
       expect.stringMatching(/^back-off 10s restarting failed container=c /),
     ]);
   });
-  it("init containers fail and wait as their commands read", async () => {
+  it("fails or delays the pod according to its command as an init container", async () => {
     const failed = await run({}, { ...NEVER, initContainers: [{ name: "i", image: "busybox", command: ["false"] }] });
     expect(statusOf(failed).phase).toBe("Failed");
     const slow = await run({}, { initContainers: [{ name: "i", image: "busybox", command: ["sleep", "30"] }] });
@@ -136,28 +161,28 @@ describe("what becomes of containers outside Jobs", () => {
   });
 });
 
-describe("probes where an image does not listen", () => {
+describe("a network probe", () => {
   const http = (port: number | string, more: object = {}) => ({ httpGet: { port, path: "/up", ...more } });
   it.each<[string, object, object, boolean]>([
-    ["its own port", { image: "nginx", readinessProbe: http(80) }, {}, true],
-    ["another port", { image: "nginx", readinessProbe: http(8080) }, {}, false],
+    ["passes on the image's known port", { image: "nginx", readinessProbe: http(80) }, {}, true],
+    ["fails on a port that the image does not listen on", { image: "nginx", readinessProbe: http(8080) }, {}, false],
     [
-      "by name",
+      "fails on a named port that the image does not listen on",
       { image: "nginx", ports: [{ name: "web", containerPort: 8080 }], readinessProbe: { tcpSocket: { port: "web" } } },
       {},
       false,
     ],
     [
-      "a volume may say otherwise",
+      "passes if a mounted config could change the port",
       { image: "nginx", volumeMounts: [{ name: "v", mountPath: "/etc/nginx" }], readinessProbe: http(8080) },
       {},
       true,
     ],
-    ["its own command", { image: "nginx", command: ["./serve"], readinessProbe: http(8080) }, {}, true],
-    ["another host", { image: "nginx", readinessProbe: http(8080, { host: "example.com" }) }, {}, true],
-    ["an image that is not listed", { image: "own/app", readinessProbe: http(8080) }, {}, true],
+    ["passes with a custom command", { image: "nginx", command: ["./serve"], readinessProbe: http(8080) }, {}, true],
+    ["passes for another host", { image: "nginx", readinessProbe: http(8080, { host: "example.com" }) }, {}, true],
+    ["passes for an unknown image", { image: "own/app", readinessProbe: http(8080) }, {}, true],
     [
-      "another container may listen",
+      "passes if a sidecar could be listening",
       { image: "nginx", readinessProbe: http(8080) },
       { initContainers: [{ name: "s", image: "i:1", restartPolicy: "Always" }] },
       true,
@@ -169,13 +194,17 @@ describe("probes where an image does not listen", () => {
   });
   it.each<[string, object, boolean]>([
     [
-      "a program that sleeps listens nowhere",
+      "fails over HTTP if the command only sleeps",
       { command: ["sh", "-c", "sleep 1000"], readinessProbe: http(8080) },
       false,
     ],
-    ["nor over gRPC", { command: ["sleep", "1000"], readinessProbe: { grpc: { port: 9000 } } }, false],
     [
-      "a script that does more might",
+      "fails over gRPC if the command only sleeps",
+      { command: ["sleep", "1000"], readinessProbe: { grpc: { port: 9000 } } },
+      false,
+    ],
+    [
+      "passes if the script also starts an unknown program",
       { command: ["sh", "-c", "./serve & sleep 1000"], readinessProbe: http(8080) },
       true,
     ],
@@ -184,7 +213,7 @@ describe("probes where an image does not listen", () => {
     await w.pass(30_000);
     expect(statusOf(w).containerStatuses[0].ready).toBe(isReady);
   });
-  it("says so, and a liveness probe ends the container", async () => {
+  it("emits Unhealthy and restarts the container when liveness fails", async () => {
     const w = await run({ image: "nginx", livenessProbe: { ...http(8080), failureThreshold: 1 } });
     await w.pass(15_000);
     expect(now(w)).toMatch(/^Running \S+ 0 [1-9]$/);
@@ -194,43 +223,48 @@ describe("probes where an image does not listen", () => {
   });
 });
 
-describe("what becomes of containers of Jobs", () => {
-  it.each<[object, string]>([
-    [{ image: "registry.k8s.io/pause:3.10" }, "Running running 0"],
-    [{ image: "nginx" }, "Running running 0"],
-    [{ image: "busybox" }, "Succeeded Completed 0 0"],
-    [{ image: "own/work" }, "Succeeded Completed 0 0"],
-    [{ command: ["./work"] }, "Succeeded Completed 0 0"],
-  ])("%j: %s", async (container, state) => {
+describe("a Job's container", () => {
+  it.each<[string, object, string]>([
+    ["keeps running with the pause image", { image: "registry.k8s.io/pause:3.10" }, "Running running 0"],
+    ["keeps running with nginx", { image: "nginx" }, "Running running 0"],
+    ["completes with busybox", { image: "busybox" }, "Succeeded Completed 0 0"],
+    ["completes with an unknown image", { image: "own/work" }, "Succeeded Completed 0 0"],
+    ["completes with an unknown command", { command: ["./work"] }, "Succeeded Completed 0 0"],
+  ])("%s", async (_title, container, state) => {
     const w = await run(container, NEVER, OF_JOB);
     await w.pass(600_000);
     expect(now(w)).toBe(state);
   });
 });
 
-describe("what becomes of Helm's hooks, whose end Helm waits for", () => {
+describe("a Helm hook's container", () => {
   const HOOK = { annotations: { "helm.sh/hook": "test" } };
-  it.each<[object, object, string]>([
-    [{ command: ["grpc_health_probe", "-addr=web:80"] }, NEVER, "Succeeded Completed 0 0"],
-    [{ image: "own/check" }, NEVER, "Succeeded Completed 0 0"],
-    [{ command: ["false"] }, NEVER, "Failed Error 1 0"],
-    [{ image: "nginx" }, NEVER, "Running running 0"],
-    [{ command: ["./serve"] }, {}, "Running running 0"],
-  ])("%j %j: %s", async (container, spec, state) => {
+  it.each<[string, object, object, string]>([
+    [
+      "completes with an unknown command",
+      { command: ["grpc_health_probe", "-addr=web:80"] },
+      NEVER,
+      "Succeeded Completed 0 0",
+    ],
+    ["completes with an unknown image", { image: "own/check" }, NEVER, "Succeeded Completed 0 0"],
+    ["fails with a failing command", { command: ["false"] }, NEVER, "Failed Error 1 0"],
+    ["keeps running with nginx", { image: "nginx" }, NEVER, "Running running 0"],
+    ["keeps running with restartPolicy Always", { command: ["./serve"] }, {}, "Running running 0"],
+  ])("%s", async (_title, container, spec, state) => {
     const w = await run(container, spec, HOOK);
     await w.pass(60_000);
     expect(now(w)).toBe(state);
   });
 });
 
-describe("a container that is killed does not succeed", () => {
-  it.each<[object, object, number]>([
-    [{ command: ["sleep", "600"] }, OF_JOB, 137],
-    [{ command: ["sh", "-c", "while true; do sleep 1; done"] }, {}, 137],
-    [{ image: "nginx" }, {}, 0],
-    [{ image: "tomcat" }, {}, 143],
-    [{ image: "own/app" }, {}, 0],
-  ])("%j", async (container, metadata, code) => {
+describe("a deleted pod's container", () => {
+  it.each<[string, object, object, number]>([
+    ["137 for sleep in a Job", { command: ["sleep", "600"] }, OF_JOB, 137],
+    ["137 for a shell loop", { command: ["sh", "-c", "while true; do sleep 1; done"] }, {}, 137],
+    ["0 for nginx", { image: "nginx" }, {}, 0],
+    ["143 for tomcat", { image: "tomcat" }, {}, 143],
+    ["0 for an unknown image", { image: "own/app" }, {}, 0],
+  ])("exits with %s", async (_title, container, metadata, code) => {
     const w = await run(container, NEVER, metadata);
     await w.ctx.client.resource(PODS).delete("default", "p", { gracePeriodSeconds: 30 });
     await w.settle();
@@ -239,7 +273,7 @@ describe("a container that is killed does not succeed", () => {
       code,
     ]);
   });
-  it("at pace real it takes all of its grace", async () => {
+  it("uses the full grace period at the real pace if it ignores SIGTERM", async () => {
     const w = await run({ command: ["sleep", "600"] }, {}, {}, "real");
     await w.pass(10_000);
     await w.ctx.client.resource(PODS).delete("default", "p", { gracePeriodSeconds: 30 });
@@ -250,8 +284,8 @@ describe("a container that is killed does not succeed", () => {
   });
 });
 
-describe("a kubelet that starts over", () => {
-  it("lets what has ended meanwhile end", async () => {
+describe("a restarted kubelet", () => {
+  it("completes a running container at its original time", async () => {
     const w = await run({ command: ["sleep", "30"] }, NEVER);
     await w.pass(10_000);
     await startOver(w, "instant");
@@ -260,7 +294,7 @@ describe("a kubelet that starts over", () => {
     await w.pass(1_000);
     expect(now(w)).toBe("Succeeded Completed 0 0");
   });
-  it("lets run on what was started when only containers of Jobs ended", async () => {
+  it("keeps a container running that an earlier release started", async () => {
     const id = `containerd://${createHash("sha256").update("old/c/0").digest("hex")}`;
     const w = await run({ image: "busybox", stdin: true }, {}, { uid: "old" });
     await change(w, (pod) => ({

@@ -7,53 +7,53 @@ import type { World } from "./world.js";
 
 const OF_JOB = { ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "j", uid: "u", controller: true }] };
 
-describe("kubelet: what commands come to", () => {
-  it.each<[string[], number, number]>([
-    [[], 0, 0],
-    [["echo", "hi"], 0, 0],
-    [["true"], 0, 0],
-    [["/bin/false"], 1, 0],
-    [["sleep", "5"], 0, 5],
-    [["sleep", "1m", "2.5"], 0, 62.5],
-    [["sleep", "infinity"], 0, Number.POSITIVE_INFINITY],
-    [["sh", "-c", "sleep 2; echo done"], 0, 2],
-    [["/bin/bash", "-ec", "sleep 1 && exit 3\nsleep 100"], 3, 1],
-    [["sh", "-ce", "sleep 2; false; sleep 5"], 1, 2],
-    [["sh", "-c", "exit 256"], 0, 0],
-    [["sh", "-c", "false; true"], 0, 0],
-    [["sh", "-c"], 0, 0],
-    [["sh", "-c", "false && exit 3"], 1, 0],
-    [["sh", "-c", "false || sleep 3"], 0, 3],
-    [["sh", "-c", 'echo "a; exit 3" && sleep 4 # exit 5'], 0, 4],
-    [["sh", "-c", "for i in 1 2 3; do echo $i; sleep 2; done"], 0, 6],
-    [["sh", "-c", "sleep 5 & sleep 9 & wait"], 0, 9],
-    [["sh", "-c", "(sleep 3; exit 4); echo x > /dev/null 2>&1"], 0, 3],
-    [["sh", "-c", "set -e; false; sleep 5"], 1, 0],
-    [["sh", "-c", "while true; do date; sleep 1; done"], 0, Number.POSITIVE_INFINITY],
-    [["sh", "-c", "while :; do sleep 1; break; done; exit 2"], 2, 0],
-    [["tail", "-F", "/log"], 0, Number.POSITIVE_INFINITY],
-    [["tail", "-n5f", "/log"], 0, Number.POSITIVE_INFINITY],
-    [["tail", "-n", "5", "/log"], 0, 0],
-    [["sleep", "soon"], 1, 0],
-    [["sleep", ".5"], 0, 0.5],
-    [["env", "A=1", "sleep", "3"], 0, 3],
-    [["nginx", "-g", "daemon off;"], 0, Number.POSITIVE_INFINITY],
-    [["nginx", "-t"], 0, 0],
-  ])("%j: code %i after %d s", (words, exitCode, seconds) =>
+describe("predicting a command's exit code and duration", () => {
+  it.each<[string, string[], number, number]>([
+    ["an empty command", [], 0, 0],
+    ["echo", ["echo", "hi"], 0, 0],
+    ["true", ["true"], 0, 0],
+    ["false with a path", ["/bin/false"], 1, 0],
+    ["sleep", ["sleep", "5"], 0, 5],
+    ["sleep with several durations", ["sleep", "1m", "2.5"], 0, 62.5],
+    ["sleep infinity", ["sleep", "infinity"], 0, Number.POSITIVE_INFINITY],
+    ["a command sequence", ["sh", "-c", "sleep 2; echo done"], 0, 2],
+    ["an early exit", ["/bin/bash", "-ec", "sleep 1 && exit 3\nsleep 100"], 3, 1],
+    ["the -e flag", ["sh", "-ce", "sleep 2; false; sleep 5"], 1, 2],
+    ["an exit code above 255", ["sh", "-c", "exit 256"], 0, 0],
+    ["a failure followed by a success", ["sh", "-c", "false; true"], 0, 0],
+    ["sh -c without a script", ["sh", "-c"], 0, 0],
+    ["a short-circuited AND list", ["sh", "-c", "false && exit 3"], 1, 0],
+    ["an OR list", ["sh", "-c", "false || sleep 3"], 0, 3],
+    ["quotes and comments", ["sh", "-c", 'echo "a; exit 3" && sleep 4 # exit 5'], 0, 4],
+    ["a for loop", ["sh", "-c", "for i in 1 2 3; do echo $i; sleep 2; done"], 0, 6],
+    ["background jobs and wait", ["sh", "-c", "sleep 5 & sleep 9 & wait"], 0, 9],
+    ["exit in a subshell", ["sh", "-c", "(sleep 3; exit 4); echo x > /dev/null 2>&1"], 0, 3],
+    ["set -e", ["sh", "-c", "set -e; false; sleep 5"], 1, 0],
+    ["an endless loop", ["sh", "-c", "while true; do date; sleep 1; done"], 0, Number.POSITIVE_INFINITY],
+    ["a loop with break", ["sh", "-c", "while :; do sleep 1; break; done; exit 2"], 2, 0],
+    ["tail -F", ["tail", "-F", "/log"], 0, Number.POSITIVE_INFINITY],
+    ["tail with combined flags", ["tail", "-n5f", "/log"], 0, Number.POSITIVE_INFINITY],
+    ["tail without follow", ["tail", "-n", "5", "/log"], 0, 0],
+    ["an invalid sleep duration", ["sleep", "soon"], 1, 0],
+    ["a fractional sleep duration", ["sleep", ".5"], 0, 0.5],
+    ["an env prefix", ["env", "A=1", "sleep", "3"], 0, 3],
+    ["nginx in the foreground", ["nginx", "-g", "daemon off;"], 0, Number.POSITIVE_INFINITY],
+    ["nginx -t", ["nginx", "-t"], 0, 0],
+  ])("handles %s", (_title, words, exitCode, seconds) =>
     expect(readCommand(words)).toMatchObject({ exitCode, seconds }),
   );
   it.each([
-    [["sh", "script.sh"]],
-    [["./work"]],
-    [["sh", "-c", "./work; exit 3"]],
-    [["sh", "-c", "if [ -f x ]; then exit 1; fi"]],
-    [["sh", "-c", "until nslookup db; do sleep 2; done"]],
-    [["sh", "-c", "cat <<EOF > x\nhello\nEOF"]],
-    [["sleep", "$(TIME)"]],
-    [["nginx"]],
-    [["env", "./serve"]],
-  ])("%j: nobody knows", (words) => expect(readCommand(words).unknown).toBe(true));
-  it("what is nested deeper than anybody writes is not read", () => {
+    ["a script file", ["sh", "script.sh"]],
+    ["an unknown program", ["./work"]],
+    ["a script with an unknown program", ["sh", "-c", "./work; exit 3"]],
+    ["a conditional on a file", ["sh", "-c", "if [ -f x ]; then exit 1; fi"]],
+    ["a loop that waits for DNS", ["sh", "-c", "until nslookup db; do sleep 2; done"]],
+    ["a here-document", ["sh", "-c", "cat <<EOF > x\nhello\nEOF"]],
+    ["an unexpanded variable", ["sleep", "$(TIME)"]],
+    ["nginx without arguments", ["nginx"]],
+    ["env with an unknown program", ["env", "./serve"]],
+  ])("makes no prediction for %s", (_title, words) => expect(readCommand(words).unknown).toBe(true));
+  it("makes no prediction for extremely nested commands", () => {
     for (const words of [["sh", "-c", "(".repeat(10_000)], Array.from({ length: 100_000 }, () => "env")])
       expect(readCommand(words).unknown).toBe(true);
   });
@@ -98,13 +98,13 @@ describe("kubelet: a container that crashes", () => {
     ["brisk", "exit 1", "Error"],
     ["brisk", "exit 0", "Completed"],
     ["real", "exit 1", "Error"],
-  ])("at pace %s, after %s, shows its end before it is started again", async (pace, script, name) => {
+  ])("is reported as terminated before each restart (pace %s, %s)", async (pace, script, name) => {
     const w = await run(pace, { restartPolicy: "Always", ...command("sh", "-c", script) }, {});
     await w.pass(30_000);
     expect(shown(w).slice(0, 7)).toEqual(["ContainerCreating 0", ...again(name)]);
     expect(statusOf(w).phase).toBe("Running");
   });
-  it("shows the end of an init container, too", async () => {
+  it("is reported as terminated before each restart as an init container", async () => {
     const initContainers = [{ name: "i", image: "busybox:1", command: ["false"] }];
     const w = await run("brisk", { restartPolicy: "Always", initContainers }, {});
     const states = new Set<string>();
@@ -116,7 +116,7 @@ describe("kubelet: a container that crashes", () => {
     expect([...states]).toEqual(["PodInitializing", "Running", "Error", "CrashLoopBackOff"]);
     expect(statusOf(w).phase).toBe("Pending");
   });
-  it("starts at once with another image, whatever it waited for", async () => {
+  it("restarts without backoff when its image changes", async () => {
     const w = await run("real", { restartPolicy: "Always", ...command("false") }, {});
     await w.pass(16_000);
     expect(container(w)).toEqual(["Error", 1, 1, false]);
@@ -129,8 +129,8 @@ describe("kubelet: a container that crashes", () => {
   });
 });
 
-describe("kubelet: pods of Jobs end", () => {
-  it("well and at once where nothing takes time", async () => {
+describe("kubelet: pod completion", () => {
+  it("completes a Job's pod immediately at the instant pace", async () => {
     const w = await run("instant");
     expect(phases(w)).toEqual(["Succeeded"]);
     expect(container(w)).toEqual(["Completed", 0, 0, false]);
@@ -147,14 +147,14 @@ describe("kubelet: pods of Jobs end", () => {
     });
     expect(statusOf(w).podIP).toBe("10.244.0.2");
   });
-  it("after a while at other paces", async () => {
+  it("completes a Job's pod after a delay at the brisk pace", async () => {
     const w = await run("brisk");
     await w.pass(1500);
     expect(phases(w).at(-1)).toBe("Running");
     await w.pass(1_000);
     expect(phases(w).at(-1)).toBe("Succeeded");
   });
-  it("when their command has taken its time, at any pace", async () => {
+  it("waits for a sleep command even at the instant pace", async () => {
     const w = await run("instant", command("sleep", "30"));
     expect(container(w)).toEqual(["running", undefined, 0, true]);
     await w.pass(29_000);
@@ -162,11 +162,11 @@ describe("kubelet: pods of Jobs end", () => {
     await w.pass(1_000);
     expect(statusOf(w).phase).toBe("Succeeded");
   });
-  it("badly, for good", async () => {
+  it("fails the pod on a non-zero exit with restartPolicy Never", async () => {
     const w = await run("instant", command("sh", "-c", "exit 3"));
     expect([statusOf(w).phase, ...container(w)]).toEqual(["Failed", "Error", 3, 0, false]);
   });
-  it("badly, and start again: the first time at once, then later and later", async () => {
+  it("restarts immediately once and then with backoff with restartPolicy OnFailure", async () => {
     const w = await run("instant", { restartPolicy: "OnFailure", ...command("false") });
     expect([statusOf(w).phase, ...container(w)]).toEqual(["Running", "CrashLoopBackOff", 1, 1, false]);
     expect(statusOf(w).containerStatuses[0].state.waiting.message).toMatch(
@@ -182,7 +182,7 @@ describe("kubelet: pods of Jobs end", () => {
       "Back-off restarting failed container c in pod p_default",
     ]);
   });
-  it("when the last of their containers has, sidecars with them", async () => {
+  it("completes the pod and stops sidecars when the last container exits", async () => {
     const w = await run("instant", {
       initContainers: [{ name: "side", image: "i:1", restartPolicy: "Always" }],
       containers: [
@@ -200,12 +200,12 @@ describe("kubelet: pods of Jobs end", () => {
       ["terminated"],
     ]);
   });
-  it("others whose command nobody knows run on", async () => {
+  it("keeps an unknown command running outside a Job", async () => {
     const w = await run("instant", command("./serve"), {});
     await w.pass(5_000);
     expect(statusOf(w).phase).toBe("Running");
   });
-  it("go when they are deleted, also after their end", async () => {
+  it("removes a completed pod when it is deleted", async () => {
     const w = await run("instant");
     await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
     await w.settle();

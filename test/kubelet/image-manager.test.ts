@@ -42,7 +42,7 @@ describe("the image manager", () => {
     images.forgetNode("n");
     expect(reasons(images.ensureImageExists(request()))).toEqual(["Pulling", "Pulled"]);
   });
-  it("takes an image as present where a container has it, and where nothing takes time", () => {
+  it("skips the pull for an adopted image, or if all images count as present", () => {
     const images = manager();
     images.adopt("n", "app:1");
     expect([reasons(images.ensureImageExists(request())), reasons(manager(true).ensureImageExists(request()))]).toEqual(
@@ -52,16 +52,16 @@ describe("the image manager", () => {
   it.each([
     ["a first failure", 0, { ok: false, message: "no such tag" }, "ErrImagePull", 1, 11_000],
     ["a third failure", 2, { ok: false, message: "no such tag" }, "ErrImagePull", 3, 41_000],
-    ["a failure after an hour", 20, { ok: false, message: "no such tag" }, "ErrImagePull", 21, 301_000],
+    ["many failures", 20, { ok: false, message: "no such tag" }, "ErrImagePull", 21, 301_000],
     [
-      "a policy that forbids it",
+      "a missing image with policy Never",
       4,
       { ok: false, message: "not present", reason: "ErrImageNeverPull" },
       "ErrImageNeverPull",
       1,
       11_000,
     ],
-  ] as const)("%s says why, and when it is tried again", (_, before, outcome, reason, failures, retryAt) => {
+  ] as const)("reports the reason and retry time after %s", (_, before, outcome, reason, failures, retryAt) => {
     const { fault, events } = manager().ensureImageExists(request(outcome, before));
     expect(fault).toEqual({
       reason,
@@ -69,7 +69,7 @@ describe("the image manager", () => {
     });
     expect(events.at(-1)?.message).toBe(`Error: ${reason}`);
   });
-  it("knows the images of a node by their full names", () => {
+  it("matches a node's images by their normalized names", () => {
     const images = manager();
     const behaviour = createImageBehaviour("known");
     const never = (image: string, nodeName = "n"): string => {
@@ -94,10 +94,10 @@ describe("the image manager", () => {
       "ErrImageNeverPull",
     ]);
   });
-  it("an image that could not be pulled is not on the node", () => {
+  it("pulls again after a failed pull", () => {
     const images = manager();
     images.ensureImageExists(request({ ok: false, message: "no such tag" }));
     expect(reasons(images.ensureImageExists(request()))).toEqual(["Pulling", "Pulled"]);
   });
-  it("names the secrets that are missing", () => expect(manager().missingSecrets(pod)).toEqual(["gone"]));
+  it("lists missing image pull Secrets", () => expect(manager().missingSecrets(pod)).toEqual(["gone"]));
 });

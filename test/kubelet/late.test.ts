@@ -8,9 +8,7 @@ import { World } from "./world.js";
 
 const keyOf = ({ metadata: { namespace = "", name } }: KubeObject): string => `${namespace}/${name}`;
 
-/**
- * How long the informers hear nothing of a write, as over a slow connection: a pod takes several steps in this time.
- */
+/** The delay of informer events, as on a slow connection. A pod changes state several times meanwhile. */
 const LATE_MS = 700;
 
 function lateInformers({ store, clock }: Pick<World, "store" | "clock">): Informers {
@@ -31,7 +29,7 @@ function lateInformers({ store, clock }: Pick<World, "store" | "clock">): Inform
   return { informer: informer as unknown as Informers["informer"], stop() {} };
 }
 
-/** All that a node writes and says about a pod until it is deleted. */
+/** All of the kubelet's writes and Events for a pod, until it is deleted. */
 async function lifeOf(spec: object, isLate: boolean): Promise<object> {
   const world = new World();
   const ctx: ControllerContext = isLate
@@ -58,23 +56,23 @@ async function lifeOf(spec: object, isLate: boolean): Promise<object> {
   return { phase, reason, writes, said, isGone: world.store(PODS).get("default", "p") === undefined };
 }
 
-describe("a kubelet that hears late of what it has written", () => {
+describe("a kubelet with delayed informers", () => {
   it.each<[string, object, object]>([
     ["runs", {}, { phase: "Running" }],
     [
-      "is done",
+      "completes",
       { restartPolicy: "Never", containers: [{ name: "c", image: "busybox", command: ["true"] }] },
       { phase: "Succeeded" },
     ],
     ["crashes", { containers: [{ name: "c", image: "busybox", command: ["false"] }] }, { phase: "Running" }],
-    ["has no image", { containers: [{ name: "c", image: "nginx:no-such" }] }, { phase: "Pending" }],
+    ["has a nonexistent image", { containers: [{ name: "c", image: "nginx:no-such" }] }, { phase: "Pending" }],
     [
       "is too large",
       { containers: [{ name: "c", image: "nginx", resources: { requests: { cpu: "99" } } }] },
       { phase: "Failed", reason: "OutOfcpu" },
     ],
     [
-      "runs out of time before it has its volumes",
+      "exceeds its deadline while waiting for volumes",
       {
         activeDeadlineSeconds: 5,
         containers: [{ name: "c", volumeMounts: [{ name: "v", mountPath: "/v" }] }],
@@ -82,7 +80,7 @@ describe("a kubelet that hears late of what it has written", () => {
       },
       { phase: "Failed", reason: "DeadlineExceeded" },
     ],
-  ])("does no more than others for a pod that %s", async (_, spec, expected) => {
+  ])("makes the same writes and Events as usual for a pod that %s", async (_, spec, expected) => {
     const [late, usual] = [await lifeOf(spec, true), await lifeOf(spec, false)];
     expect(late).toMatchObject({ ...expected, isGone: true });
     expect(late).toEqual(usual);

@@ -36,7 +36,7 @@ describe("init containers and sidecars", () => {
       { name: "b", image: "i:1" },
     ],
   };
-  it("init containers end well, one after the other, before others start", async () => {
+  it("runs init containers in order before the main containers", async () => {
     const w = await run({ "exit.a": "0 after 5s" }, two);
     expect([inits(w), mains(w), condition(w, "Initialized").message]).toEqual([
       ["running 0", "waiting PodInitializing 0"],
@@ -50,7 +50,7 @@ describe("init containers and sidecars", () => {
       "Running",
     ]);
   });
-  it("one that fails is started again, later and later, and nothing after it", async () => {
+  it("restarts a failed init container with backoff, and starts nothing after it", async () => {
     const w = await run({ "exit.a": "1" }, two);
     expect([inits(w), mains(w), statusOf(w).phase]).toEqual([
       ["waiting CrashLoopBackOff 1", "waiting PodInitializing 0"],
@@ -60,7 +60,7 @@ describe("init containers and sidecars", () => {
     await w.pass(10_000);
     expect(inits(w)[0]).toBe("waiting CrashLoopBackOff 2");
   });
-  it("one that fails under Never fails the pod", async () => {
+  it("fails the pod when an init container fails with restartPolicy Never", async () => {
     const w = await run({ "exit.a": "1" }, { ...two, restartPolicy: "Never" });
     expect([inits(w), statusOf(w).phase, condition(w, "Ready").reason]).toEqual([
       ["terminated Error 1 0", "waiting PodInitializing 0"],
@@ -69,11 +69,11 @@ describe("init containers and sidecars", () => {
     ]);
     expect(mains(w)).toEqual(["waiting PodInitializing 0"]);
   });
-  it("what is said of all containers does not concern init containers", async () => {
+  it("does not apply a pod-wide exit annotation to init containers", async () => {
     const w = await run({ exit: "1 after 1h" }, two);
     expect(mains(w)).toEqual(["running 0"]);
   });
-  it("a sidecar that ends is started again beside its main container, whatever the pod's policy", async () => {
+  it("restarts a sidecar even with restartPolicy Never", async () => {
     const sidecar = {
       initContainers: [{ name: "side", image: "i:1", restartPolicy: "Always" }],
       restartPolicy: "Never",
@@ -82,7 +82,7 @@ describe("init containers and sidecars", () => {
     await w.pass(21_000);
     expect([inits(w), mains(w)]).toEqual([["running 1"], ["running 0"]]);
   });
-  it("a sidecar's startup probe holds up what comes after it", async () => {
+  it("waits for a sidecar's startup probe before starting later containers", async () => {
     const startupProbe = { httpGet: { port: 80 }, periodSeconds: 5, failureThreshold: 9 };
     const w = await run(
       { "startup.side": "12s" },
@@ -92,7 +92,7 @@ describe("init containers and sidecars", () => {
     await w.pass(15_000);
     expect(mains(w)).toEqual(["running 0"]);
   });
-  it("sidecars are stopped when the last main container has ended, the last one first", async () => {
+  it("stops sidecars in reverse order after the last main container exits", async () => {
     const initContainers = ["one", "two"].map((name) => ({ name, image: "i:1", restartPolicy: "Always" }));
     const w = await run({ exit: "0 after 3s" }, { initContainers, restartPolicy: "Never" });
     await w.pass(3_000);
@@ -103,15 +103,15 @@ describe("init containers and sidecars", () => {
   });
 });
 
-describe("restarts", () => {
-  it("ten minutes without failing are a new beginning", async () => {
+describe("container restarts", () => {
+  it("resets the backoff after ten minutes of running", async () => {
     const w = await run({ exit: "1 after 11m" });
     for (const restarts of [1, 2, 3]) {
       await w.pass(660_000);
       expect(mains(w)).toEqual([`running ${restarts}`]);
     }
   });
-  it("a container's own rules come first", async () => {
+  it("gives restartPolicyRules precedence over the restart policy", async () => {
     const rules = [{ action: "Restart", exitCodes: { operator: "In", values: [42] } }];
     const containers = [{ name: "c", image: "i:1", restartPolicy: "Never", restartPolicyRules: rules }];
     const again = await run({ exit: "42 after 5s" }, { containers, restartPolicy: "Never" });
@@ -121,7 +121,7 @@ describe("restarts", () => {
     await over.pass(6_000);
     expect([statusOf(over).phase, ...mains(over)]).toEqual(["Failed", "terminated Error 43 0"]);
   });
-  it("the end of one container begins the whole pod anew where its rule says so", async () => {
+  it("restarts the whole pod for a RestartAllContainers rule", async () => {
     const restartPolicyRules = [{ action: "RestartAllContainers", exitCodes: { operator: "In", values: [42] } }];
     const spec = {
       restartPolicy: "Never",
@@ -152,11 +152,11 @@ describe("restarts", () => {
       reason: "RestartingAllContainers",
     });
     expect(messages(w, "Killing")).toEqual(["Killing: killing"]);
-    // no back-off, and no end
+    // it repeats indefinitely, without backoff
     await w.pass(60_000);
     expect(mains(w)).toEqual(["running 11", "running 11"]);
   });
-  it("a kubelet that starts over knows what was, and has forgotten how long it was to wait", async () => {
+  it("keeps restartCount and lastState but resets the backoff after a kubelet restart", async () => {
     const w = await run({ exit: "1 after 5s" });
     await w.pass(10_000);
     expect(mains(w)).toEqual(["waiting CrashLoopBackOff 1"]);
@@ -166,8 +166,8 @@ describe("restarts", () => {
   });
 });
 
-describe("the kubelet ends a pod", () => {
-  it("at its deadline", async () => {
+describe("pod deadlines and eviction", () => {
+  it("fails a running pod at activeDeadlineSeconds", async () => {
     const w = await run({}, { activeDeadlineSeconds: 30 });
     await w.pass(29_000);
     expect(statusOf(w).phase).toBe("Running");
@@ -184,12 +184,12 @@ describe("the kubelet ends a pod", () => {
     ]);
     expect(condition(w, "Ready")).toMatchObject({ status: "False", reason: "PodFailed" });
   });
-  it("at its deadline, whatever it waits for", async () => {
+  it("fails a Pending pod at activeDeadlineSeconds", async () => {
     const w = await run({}, { activeDeadlineSeconds: 30, containers: [{ name: "c", image: "nginx:no-such-tag" }] });
     await w.pass(30_000);
     expect([statusOf(w).phase, statusOf(w).reason]).toEqual(["Failed", "DeadlineExceeded"]);
   });
-  it("when its node is short of memory", async () => {
+  it("evicts a pod under simulated memory pressure", async () => {
     const w = await run(
       { evict: "30s" },
       { containers: [{ name: "c", image: "i:1", resources: { requests: { memory: "64Mi" } } }] },
@@ -206,7 +206,7 @@ describe("the kubelet ends a pod", () => {
       .store(NODES)
       .get("", "node-0")
       ?.status.conditions.find((c: { type: string }) => c.type === "MemoryPressure");
-  it("its node says that it is short of memory, and five minutes later no more", async () => {
+  it("reports MemoryPressure for five minutes after an eviction", async () => {
     const w = await run({ evict: "30s" });
     await w.pass(30_000);
     const at = "2025-01-01T00:00:30Z";
@@ -236,7 +236,7 @@ describe("the kubelet ends a pod", () => {
       "Normal NodeHasSufficientMemory: Node node-0 status is now: NodeHasSufficientMemory",
     ]);
   });
-  it("a kubelet that starts over is not short of memory", async () => {
+  it("clears MemoryPressure on a kubelet restart", async () => {
     const w = await run({ evict: "30s" });
     await w.pass(31_000);
     await startOver(w, "instant");
@@ -244,7 +244,7 @@ describe("the kubelet ends a pod", () => {
   });
 });
 
-describe("stopping", () => {
+describe("pod termination", () => {
   const deleted = async (told: Record<string, string>, spec: object = {}): Promise<World> => {
     const w = await run(told, { terminationGracePeriodSeconds: 30, ...spec });
     await w.ctx.client.resource<Fixture>(PODS).delete("default", "p", { gracePeriodSeconds: 30 });
@@ -259,58 +259,61 @@ describe("stopping", () => {
   it.each([
     ["143", 143],
     ["0", 0],
-  ])("ends with the code it is told: %s", async (stop, code) => {
+  ])("reports the exit code %s from the stop annotation", async (stop, code) => {
     const w = await deleted({ stop });
     await w.pass(2_000);
     expect([w.store(PODS).get("default", "p"), exitCodes(w)]).toEqual([undefined, [code]]);
   });
-  it("sidecars go after what they stand beside, the last one first", async () => {
+  it("stops sidecars after the main containers, in reverse order", async () => {
     const w = await deleted(
       {},
       { initContainers: ["s1", "s2"].map((name) => ({ name, image: "i:1", restartPolicy: "Always" })) },
     );
     expect(messages(w, "Killing")).toEqual(["c", "s2", "s1"].map((name) => `Killing: Stopping container ${name}`));
   });
-  it("one that does not listen is killed when its grace is over", async () => {
+  it("kills a container that ignores SIGTERM after the grace period", async () => {
     const w = await deleted({ stop: "ignored" });
     await w.pass(29_000);
     expect(w.store(PODS).get("default", "p")).toBeDefined();
     await w.pass(1_000);
     expect([w.store(PODS).get("default", "p"), exitCodes(w)]).toEqual([undefined, [137]]);
   });
-  it.each([[{ sleep: { seconds: 10 } }], [{ exec: { command: ["sh", "-c", "sleep 10"] } }]])(
-    "a preStop hook comes first: %j",
-    async (preStop) => {
-      const w = await deleted({}, { containers: [{ name: "c", image: "i:1", lifecycle: { preStop } }] });
-      await w.pass(9_000);
-      expect(w.store(PODS).get("default", "p")).toBeDefined();
-      await w.pass(3_000);
-      expect(w.store(PODS).get("default", "p")).toBeUndefined();
-    },
-  );
+  it.each([
+    ["sleep", { sleep: { seconds: 10 } }],
+    ["exec", { exec: { command: ["sh", "-c", "sleep 10"] } }],
+  ])("waits for a preStop %s hook", async (_title, preStop) => {
+    const w = await deleted({}, { containers: [{ name: "c", image: "i:1", lifecycle: { preStop } }] });
+    await w.pass(9_000);
+    expect(w.store(PODS).get("default", "p")).toBeDefined();
+    await w.pass(3_000);
+    expect(w.store(PODS).get("default", "p")).toBeUndefined();
+  });
 });
 
-describe("what is not there", () => {
+describe("missing images, ConfigMaps and Secrets", () => {
   it.each([
     [
+      "InvalidImageName for an upper-case name",
       "Nginx:1",
       undefined,
       "InvalidImageName",
       'Failed to apply default image tag "Nginx:1": couldn\'t parse image name "Nginx:1": invalid reference format: repository name (library/Nginx) must be lowercase',
     ],
     [
+      "InvalidImageName for a name with a space",
       "a b",
       undefined,
       "InvalidImageName",
       'Failed to apply default image tag "a b": couldn\'t parse image name "a b": invalid reference format',
     ],
     [
+      "ErrImageNeverPull for an absent image",
       "nginx:no-such-tag",
       "Never",
       "ErrImageNeverPull",
       'Container image "nginx:no-such-tag" is not present with pull policy of Never',
     ],
-  ])("image %s, policy %s", async (image, imagePullPolicy, reason, message) => {
+  ])("reports %s", async (_title, image, imagePullPolicy, reason, message) => {
     const w = await run({}, { containers: [{ name: "c", image, ...(imagePullPolicy ? { imagePullPolicy } : {}) }] });
     expect(statusOf(w).containerStatuses[0].state).toEqual({ waiting: { reason, message } });
     expect(messages(w, "InspectFailed", "ErrImageNeverPull", "Failed")).toEqual([
@@ -319,13 +322,14 @@ describe("what is not there", () => {
     ]);
   });
   it.each([
-    [{ envFrom: [{ configMapRef: { name: "m" } }] }, 'configmap "m" not found'],
-    [{ envFrom: [{ secretRef: { name: "m" } }] }, 'secret "m" not found'],
+    ["ConfigMap", { envFrom: [{ configMapRef: { name: "m" } }] }, 'configmap "m" not found'],
+    ["Secret", { envFrom: [{ secretRef: { name: "m" } }] }, 'secret "m" not found'],
     [
+      "ConfigMap key",
       { env: [{ name: "A", valueFrom: { configMapKeyRef: { name: "there", key: "no" } } }] },
       "couldn't find key no in ConfigMap default/there",
     ],
-  ])("environment %j", async (container, message) => {
+  ])("reports CreateContainerConfigError for a missing %s", async (_title, container, message) => {
     const w = await run({}, { containers: [{ name: "c", image: "nginx:no-such-tag" }] });
     await w.add(CONFIG_MAPS, {
       apiVersion: "v1",
@@ -347,7 +351,7 @@ describe("what is not there", () => {
       w.events.filter((e) => e.about === "Pod/q" && e.type === "Warning").map((e) => `${e.reason}: ${e.message}`),
     ).toEqual([`Failed: Error: ${message}`]);
   });
-  it("environment that comes later", async () => {
+  it("starts the container once its envFrom ConfigMap is created", async () => {
     const w = await run(
       {},
       {
@@ -366,10 +370,10 @@ describe("what is not there", () => {
     expect(mains(w)).toEqual(["running 0"]);
   });
   it.each([
-    [{ configMap: { name: "m" } }, 'configmap "m" not found'],
-    [{ secret: { secretName: "m" } }, 'secret "m" not found'],
-    [{ projected: { sources: [{ configMap: { name: "m" } }] } }, 'configmap "m" not found'],
-  ])("volume %j", async (source, message) => {
+    ["ConfigMap", { configMap: { name: "m" } }, 'configmap "m" not found'],
+    ["Secret", { secret: { secretName: "m" } }, 'secret "m" not found'],
+    ["projected ConfigMap", { projected: { sources: [{ configMap: { name: "m" } }] } }, 'configmap "m" not found'],
+  ])("emits FailedMount for a missing %s", async (_title, source, message) => {
     const w = await run({}, { containers: mounting("v"), volumes: [{ name: "v", ...source }] });
     await w.pass(1_600);
     expect(messages(w, "FailedMount")).toEqual(
@@ -377,7 +381,7 @@ describe("what is not there", () => {
     );
     expect([statusOf(w).phase, ...mains(w)]).toEqual(["Pending", "waiting ContainerCreating 0"]);
   });
-  it("volume whose ConfigMap comes later", async () => {
+  it("starts the container once its volume's ConfigMap is created", async () => {
     const w = await run(
       {},
       {
@@ -396,8 +400,8 @@ describe("what is not there", () => {
   });
 });
 
-describe("a status that a client writes", () => {
-  it("stays until the kubelet has news of its own", async () => {
+describe("a pod status written by a client", () => {
+  it("is kept until the kubelet's own status changes", async () => {
     const w = await run({ exit: "1 after 30s" });
     await w.ctx.client
       .resource<Fixture>(PODS)

@@ -44,7 +44,7 @@ const statusWrites = (w: World, name: string): string[] =>
     .filter((x) => x.resource === "pods" && x.subresource === "status" && x.key === `default/${name}`)
     .map((x) => x.object?.status.phase);
 
-describe("kubelet: pods come to life", () => {
+describe("kubelet: pod startup", () => {
   it("takes a pod from Pending to Running and Ready in one write at instant pace", async () => {
     const w = await world("instant");
     await w.add(PODS, pod("web-0"));
@@ -84,7 +84,7 @@ describe("kubelet: pods come to life", () => {
     ).toBe(true);
   });
 
-  it("tells of images and containers as a kubelet does", async () => {
+  it("emits Pulled, Created and Started Events", async () => {
     const w = await world("instant");
     await w.add(PODS, pod("web-0"));
     await w.settle();
@@ -101,7 +101,7 @@ describe("kubelet: pods come to life", () => {
     expect(told[0]).toMatchObject({ component: "kubelet", host: "node-0", type: "Normal" });
   });
 
-  it("shows its steps one by one at brisk pace, within about a second", async () => {
+  it("reports each startup step at the brisk pace", async () => {
     const w = await world("brisk");
     await w.add(PODS, pod("web-0"));
     await w.settle();
@@ -163,7 +163,7 @@ describe("kubelet: pods come to life", () => {
     expect(condition(get(w, "p"), "Initialized").status).toBe("True");
   });
 
-  it("waits for claims, and goes on when they are bound", async () => {
+  it("starts a pod once its claims are bound", async () => {
     const w = await world("instant");
     const containers = [{ name: "c", image: "nginx:1.27", volumeMounts: [{ name: "data", mountPath: "/data" }] }];
     await w.add(
@@ -182,7 +182,7 @@ describe("kubelet: pods come to life", () => {
     expect(get(w, "p").status.phase).toBe("Running");
   });
 
-  it("is not Ready before its readiness gates are", async () => {
+  it("keeps a pod unready until its readiness gates are True", async () => {
     const w = await world("instant");
     await w.add(PODS, pod("p", { readinessGates: [{ conditionType: "example.com/in" }] }));
     await w.settle();
@@ -255,7 +255,7 @@ describe("kubelet: pods come to life", () => {
     );
   });
 
-  it("goes through ErrImagePull and ImagePullBackOff when an image cannot be had", async () => {
+  it("reports ErrImagePull and ImagePullBackOff until the pull succeeds", async () => {
     let broken = true;
     const w = await world("brisk", {
       ...createImageBehaviour("known"),
@@ -278,7 +278,7 @@ describe("kubelet: pods come to life", () => {
     expect(get(w, "p").status.phase).toBe("Running");
   });
 
-  it("takes pods up where their status says when it starts over", async () => {
+  it("recovers running pods from their status after a restart, without writes", async () => {
     const w = await world("instant");
     await w.add(PODS, pod("p"));
     await w.settle();
@@ -291,8 +291,8 @@ describe("kubelet: pods come to life", () => {
   });
 });
 
-describe("kubelet: pods end", () => {
-  it("kills, reports the containers terminated, then removes the pod with its uid as precondition", async () => {
+describe("kubelet: pod deletion", () => {
+  it("stops the containers, reports the final phase, and then removes the pod", async () => {
     const w = await world("instant");
     await w.add(PODS, pod("p"));
     await w.settle();
@@ -310,7 +310,7 @@ describe("kubelet: pods end", () => {
     });
   });
 
-  it("gives the pod its grace at a pace that waits", async () => {
+  it("takes time to stop a pod at the real pace", async () => {
     const w = await world("real");
     await w.add(PODS, pod("p"));
     await w.pass(10_000);
@@ -321,7 +321,7 @@ describe("kubelet: pods end", () => {
     expect(get(w, "p")).toBeUndefined();
   });
 
-  it("keeps a stopping pod for the shortest stop at instant pace too", async () => {
+  it("keeps a terminating pod for shortestStopMs even at the instant pace", async () => {
     const w = new World();
     createKubelet({ pace: "instant", shortestStopMs: 250 }).start(w.ctx);
     for (const node of defaultNodes(1)) await w.add(NODES, node);
@@ -335,7 +335,7 @@ describe("kubelet: pods end", () => {
   });
 
   it.each(["instant", "brisk"] as const)(
-    "lets pods go together that were deleted one after the other, at %s pace",
+    "removes pods together that were deleted in quick succession (%s pace)",
     async (pace) => {
       const w = new World();
       createKubelet({ pace, shortestStopMs: 250 }).start(w.ctx);
@@ -355,7 +355,7 @@ describe("kubelet: pods end", () => {
     },
   );
 
-  it("lets a pod go at once in which nothing runs, though the clock stands still", async () => {
+  it("removes a pod without running containers immediately", async () => {
     const w = new World();
     createKubelet({ pace: "instant", shortestStopMs: 250 }).start(w.ctx);
     for (const node of defaultNodes(1)) await w.add(NODES, node);
@@ -374,7 +374,7 @@ describe("kubelet: pods end", () => {
     expect(get(w, "crash")).toBeUndefined();
   });
 
-  it("stops once when finalizers hold the pod", async () => {
+  it("terminates a pod with finalizers once, and then stops writing", async () => {
     const w = await world("instant");
     await w.add(PODS, pod("p", {}, { finalizers: ["example.com/hold"] }));
     await w.settle();
@@ -388,7 +388,7 @@ describe("kubelet: pods end", () => {
     expect(w.writes.slice(writes).filter((x) => x.resource === "pods")).toEqual([]);
   });
 
-  it("is a failure when the pod never ran", async () => {
+  it("marks a pod that never ran as Failed", async () => {
     const w = await world("real");
     await w.add(PODS, pod("p", {}, { finalizers: ["example.com/hold"] }));
     await w.settle();
@@ -397,7 +397,7 @@ describe("kubelet: pods end", () => {
     expect(get(w, "p").status.phase).toBe("Failed");
   });
 
-  it("knows after a restart which addresses are taken, whichever pod comes first", async () => {
+  it("does not reassign a running pod's IP after a restart", async () => {
     const w = await world("instant");
     await w.add(PODS, pod("b"));
     await w.settle();
@@ -411,7 +411,7 @@ describe("kubelet: pods end", () => {
     expect([get(next, "a").status.podIP, get(next, "b").status.podIP]).toEqual(["10.244.0.3", "10.244.0.2"]);
   });
 
-  it("gives addresses back, and not at once to the next", async () => {
+  it("does not reuse a released IP immediately, and gives hostNetwork pods the node's IP", async () => {
     const w = await world("instant");
     await w.add(PODS, pod("a"));
     await w.settle();

@@ -27,7 +27,7 @@ async function clusterWith(node: Partial<Node> & { annotations?: Record<string, 
 describe("a node", () => {
   it.each<[string, Parameters<typeof clusterWith>[0], object | undefined]>([
     [
-      "reports what it has",
+      "reports a default capacity and nodeInfo",
       {},
       { capacity: { cpu: "32", pods: "1100" }, allocatable: { cpu: "32" }, nodeInfo: { kubeletVersion: "v1.36.3" } },
     ],
@@ -37,7 +37,7 @@ describe("a node", () => {
       { capacity: { cpu: "2" }, allocatable: { cpu: "2" } },
     ],
     [
-      "keeps what an autoscaler says of its new machine",
+      "keeps the resources that an autoscaler has set",
       {
         spec: { taints: [{ key: "karpenter.sh/unregistered", effect: "NoExecute" }] },
         status: { phase: "Pending", capacity: { cpu: "20" }, allocatable: { cpu: "31900m" } },
@@ -52,7 +52,7 @@ describe("a node", () => {
     expect(ready).toBe(expected && "True");
     running.stop();
   });
-  it("lets pods use the extended resources that a client adds, and no more when it removes them", async () => {
+  it("mirrors added and removed extended resources in allocatable", async () => {
     const { world, status, running } = await clusterWith();
     const change = async (gpus: string | undefined) => {
       const node = world.store(NODES).get("", "n") as Node;
@@ -73,7 +73,7 @@ describe("a node", () => {
     metadata: { ...now.metadata, annotations: { [STOPPED]: "true" } },
   });
 
-  it("renews its lease in its own name, at most every ten seconds, when a client looks at it", async () => {
+  it("renews its Lease when a client reads it, at most every ten seconds", async () => {
     const { world, lease, running } = await clusterWith();
     expect(lease()).toMatchObject({ holderIdentity: "n", leaseDurationSeconds: 40, renewTime: at(0) });
     await world.pass(20_000);
@@ -100,7 +100,7 @@ describe("a node", () => {
     expect(lease().renewTime).toBe(at(30));
     running.stop();
   });
-  it("renews a lease from the future, as it finds one after a restart on a clock that was set back", async () => {
+  it("renews a Lease whose renewTime is in the future", async () => {
     const { world, lease, running } = await clusterWith();
     await world.ctx.client
       .resource<Fixture>(LEASES)
@@ -110,7 +110,7 @@ describe("a node", () => {
     expect(lease().renewTime).toBe(at(10));
     running.stop();
   });
-  it("leaves the time of its stop in the lease", async () => {
+  it("keeps its stop time as the Lease's renewTime", async () => {
     const { world, lease, running } = await clusterWith();
     expect(world.ctx.heartbeats.isBeating("n")).toBe(true);
     await world.pass(20_000);

@@ -9,7 +9,7 @@ const NODES: ResourceRef = { group: "", version: "v1", resource: "nodes" };
 
 const kubelets = new WeakMap<World, RunningController | Promise<RunningController>>();
 
-/** Ends the kubelet, whose memory goes with it, and starts another one. */
+/** Restarts the kubelet, discarding its in-memory state. */
 export async function startOver(w: World, pace: Pace): Promise<void> {
   (await kubelets.get(w))?.stop();
   kubelets.set(w, createKubelet({ pace }).start(w.ctx));

@@ -22,8 +22,8 @@ const addPod = (
   });
 const statusOf = (world: World, name: string) => world.store(PODS).get("default", name)?.status;
 
-describe("pod IPs", () => {
-  it("are unique after a restart of a kubelet whose pods fill several subnets", async () => {
+describe("pod IP allocation", () => {
+  it("stays unique after a kubelet restart when pods fill several subnets", async () => {
     const world = new World();
     const first = createKubelet({ pace: "instant" }).start(world.ctx);
     await world.add(NODES, defaultNodes(1)[0]);
@@ -40,14 +40,14 @@ describe("pod IPs", () => {
     expect(statusOf(world, "new")).toMatchObject({ phase: "Running", podIP: "10.244.2.3" });
   });
 
-  it("skip a subnet that the pods of a deleted node still fill", () => {
+  it("skips a subnet that a deleted node's pods still fill", () => {
     const network = createNetwork();
     for (let i = 0; i < 2 * HOSTS; i++) network.allocate("deleted", `${i}`);
     network.releaseNode("deleted");
     expect(network.allocate("new", "pod")).toBe("10.244.2.2");
   });
 
-  it("are given to a pod that was stored as Running without one", async () => {
+  it("assigns an IP to a pod stored as Running without one", async () => {
     const world = new World();
     const startedAt = "2025-01-01T00:00:00Z";
     await world.add(NODES, defaultNodes(1)[0]);
@@ -59,7 +59,7 @@ describe("pod IPs", () => {
     expect(statusOf(world, "p")).toMatchObject({ phase: "Running", podIP: "10.244.0.2" });
   });
 
-  it("can run out: the pod stays Pending with a warning, and starts when a subnet is free", async () => {
+  it("leaves a pod Pending with a warning until a subnet is free", async () => {
     const world = new World();
     const kubelet = createKubelet({ pace: "instant", clusterIPs: ALL_OF_TEN }).start(world.ctx);
     for (const node of defaultNodes(256, ALL_OF_TEN)) await world.add(NODES, node);

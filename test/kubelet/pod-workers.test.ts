@@ -15,7 +15,7 @@ const deleted: Pod = {
   metadata: { ...created.metadata, deletionTimestamp: "2025-01-01T00:00:00Z", deletionGracePeriodSeconds: 30 },
 };
 
-/** Workers whose neighbours note down what they are asked to do. The API shows `pod`, whatever is written. */
+/** Pod workers whose dependencies record their calls. The API always returns `pod`. */
 function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
   const world = new World();
   const runtimes = new Map<string, PodRuntime>();
@@ -71,7 +71,7 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
     resizing: { isDue: () => false, look: (pod) => ({ pod, events: [] }), next: () => undefined },
     ...neighbours,
   });
-  /** What is done when the pod is looked at. */
+  /** Syncs the pod, and returns the recorded calls. */
   const update = async (pod = api.pod): Promise<string[]> => {
     api.pod = pod;
     workers.update("a/p");
@@ -81,27 +81,27 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
   return { workers, world, calls, update };
 }
 
-describe("the pod workers", () => {
-  it("take a pod through all steps that are due, and write its status once", async () => {
+describe("a pod worker", () => {
+  it("runs all due startup steps, and writes the status once", async () => {
     const { update } = workersWith();
     expect(await update()).toEqual(["status: running, ready"]);
     expect(await update()).toEqual([]);
   });
-  it("write what there is to see while a step takes its time", async () => {
+  it("writes intermediate statuses while a step takes time", async () => {
     const { update, workers, world, calls } = workersWith({ pace: "real" });
     expect(await update()).toEqual(["status: waiting"]);
     expect(workers.due(created)).toBe(world.clock.now() + 1000);
     await world.pass(10_000);
     expect(calls).toEqual(["status: waiting", "status: running, ready"]);
   });
-  it("end a pod that is deleted, and remove it then", async () => {
+  it("terminates a deleted pod, and then removes it with a UID precondition", async () => {
     const { update } = workersWith();
     await update();
     const [released, status, removed, ...more] = await update(deleted);
     expect([released, status, more]).toEqual(["released", "status: terminated", []]);
     expect(removed).toBe('n deletes a/p {"gracePeriodSeconds":0,"preconditions":{"uid":"u"}}');
   });
-  it("finish a deletion that was interrupted after the grace period was set to 0, unless finalizers hold the pod", async () => {
+  it("finishes a deletion interrupted after the grace period was set to 0, unless the pod has finalizers", async () => {
     const removals = async (finalizers?: string[]) => {
       const calls = await workersWith().update({
         ...deleted,
@@ -112,17 +112,17 @@ describe("the pod workers", () => {
     expect(await removals()).toBe(1);
     expect(await removals(["example.com/hold"])).toBe(0);
   });
-  it("reject a pod once, and start nothing of it while the API still shows it as new", async () => {
+  it("rejects a pod once, and does not start it while the cache is stale", async () => {
     const { update } = workersWith({
       allocations: { admit: () => ({ reason: "OutOfcpu", message: "" }), release: () => {} },
     });
     expect([await update(), await update()]).toEqual([["rejected: OutOfcpu"], []]);
   });
-  it("leave a pod alone whose node does not work, or that a client has declared finished", async () => {
+  it("ignores a pod whose node is down or whose phase is terminal", async () => {
     expect(await workersWith({ nodeOf: () => undefined }).update()).toEqual([]);
     expect(await workersWith().update({ ...created, status: { phase: "Succeeded" } })).toEqual([]);
   });
-  it("look again at what waits for volumes when a claim of its namespace is there", async () => {
+  it("retries a pod that waits for volumes only on a change in its namespace", async () => {
     let areReady = false;
     const volumes = {
       areReady: () => areReady,

@@ -25,7 +25,7 @@ interface Probed {
   readonly answer?: ProbeResult;
 }
 
-/** Runs the probe's rounds of so many seconds. The result is the container, and what was said. */
+/** Runs the probe for the given seconds, and returns the container's state and Event reasons. */
 function probe({ type, probe, before = { started: true, ready: false }, failing, answer }: Probed, seconds: number) {
   const container = {
     name: "c",
@@ -54,61 +54,66 @@ function probe({ type, probe, before = { started: true, ready: false }, failing,
 describe("the prober", () => {
   it.each<[string, Probed, number, Partial<ReturnType<typeof probe>>]>([
     [
-      "ready once it passes",
+      "marks a container ready once readiness passes",
       { type: "readiness", failing: { from: 0, until: 15 } },
       20,
       { ready: true, reasons: ["Unhealthy", "Unhealthy"] },
     ],
-    ["not ready before", { type: "readiness", failing: { from: 0, until: 15 } }, 19, { ready: false }],
     [
-      "ready until it has failed often enough",
+      "keeps a container unready until readiness passes",
+      { type: "readiness", failing: { from: 0, until: 15 } },
+      19,
+      { ready: false },
+    ],
+    [
+      "keeps a container ready below failureThreshold",
       { type: "readiness", before: { started: true, ready: true }, answer: { result: "failed", output: "" } },
       9,
       { ready: true, reasons: ["Unhealthy"] },
     ],
     [
-      "not ready after that",
+      "marks a container unready at failureThreshold",
       { type: "readiness", before: { started: true, ready: true }, answer: { result: "failed", output: "" } },
       10,
       { ready: false },
     ],
     [
-      "alive after one failure",
+      "tolerates liveness failures below failureThreshold",
       { type: "liveness", failing: NEVER_PASSES },
       9,
       { state: "running", reasons: ["Unhealthy"] },
     ],
     [
-      "killed after the second",
+      "kills a container at the liveness failureThreshold",
       { type: "liveness", failing: NEVER_PASSES },
       10,
       { state: "terminated", reasons: ["Unhealthy", "Unhealthy", "Killing"] },
     ],
     [
-      "started once it passes",
+      "marks a container started once the startup probe passes",
       { type: "startup", before: { started: false }, answer: { result: "passed", output: "" } },
       0,
       { started: true, reasons: [] },
     ],
     [
-      "not asked whether it is alive before it has started",
+      "skips liveness until the container has started",
       { type: "liveness", before: { started: false }, failing: NEVER_PASSES },
       60,
       { reasons: [] },
     ],
     [
-      "asked after its initial delay",
+      "waits for initialDelaySeconds",
       { type: "liveness", probe: { initialDelaySeconds: 30 }, failing: NEVER_PASSES },
       30,
       { reasons: ["Unhealthy"] },
     ],
     [
-      "left as it is by an error",
+      "ignores a probe that errors",
       { type: "liveness", answer: { result: "errored", output: "" } },
       60,
       { state: "running" },
     ],
-  ])("a container is %s", (_, probed, seconds, expected) => {
+  ])("%s", (_, probed, seconds, expected) => {
     expect(probe(probed, seconds)).toMatchObject(expected);
   });
 });

@@ -4,7 +4,7 @@ import type { World } from "./world.js";
 
 const HTTP = { httpGet: { path: "/", port: 80 }, periodSeconds: 5, failureThreshold: 2 };
 
-/** A pod whose container has probes, told to fail. */
+/** A pod with probes, and annotations that make them fail. */
 const run = (told: Record<string, string>, container: object, spec: object = {}): Promise<World> =>
   onePod(
     "instant",
@@ -22,8 +22,8 @@ const now = (w: World) => {
 const said = (w: World): string[] =>
   w.events.filter((e) => ["Unhealthy", "Killing"].includes(e.reason)).map((e) => `${e.type} ${e.reason} ${e.message}`);
 
-describe("probes: rounds and thresholds", () => {
-  it("readiness: asked every period, told of each failure, ready after as many successes as the threshold says", async () => {
+describe("probe periods and thresholds", () => {
+  it("probes readiness each period, emits an Event per failure, and honours successThreshold", async () => {
     const w = await run({ ready: "12s" }, { readinessProbe: { ...HTTP, successThreshold: 2, initialDelaySeconds: 3 } });
     expect(now(w)).toEqual(["running", true, false, 0]);
     expect(said(w)).toEqual([]);
@@ -40,7 +40,7 @@ describe("probes: rounds and thresholds", () => {
   });
 
   it.each(["instant", "brisk"] as const)(
-    "a pod that is to be asked after more than five minutes is not ready before, at pace %s",
+    "honours initialDelaySeconds only above five minutes at the %s pace",
     async (pace) => {
       const started = (initialDelaySeconds: number): Promise<World> =>
         onePod(
@@ -59,13 +59,13 @@ describe("probes: rounds and thresholds", () => {
     },
   );
 
-  it("readiness that never comes restarts nothing", async () => {
+  it("does not restart a container for readiness failures", async () => {
     const w = await run({ ready: "never" }, { readinessProbe: HTTP });
     await w.pass(60_000);
     expect([said(w).length, ...now(w)]).toEqual([13, "running", true, false, 0]);
   });
 
-  it("startup: nothing else is asked before it has passed", async () => {
+  it("runs no other probe until the startup probe passes", async () => {
     const w = await run(
       { startup: "7s", live: "0s" },
       {
@@ -84,10 +84,10 @@ describe("probes: rounds and thresholds", () => {
     expect(said(w).at(-1)).toBe("Warning Unhealthy Liveness probe failed: HTTP probe failed with statuscode: 500");
   });
 
-  it("startup that fails too often ends the container, as liveness does", async () => {
+  it("restarts the container when the startup probe reaches failureThreshold", async () => {
     const w = await run({ startup: "never" }, { startupProbe: HTTP });
     await w.pass(5_000);
-    // the new one is asked at once
+    // the new container is probed immediately
     expect(said(w).map((text) => text.split(" ")[1])).toEqual(["Unhealthy", "Unhealthy", "Killing", "Unhealthy"]);
     expect(said(w)[2]).toBe("Normal Killing Container c failed startup probe, will be restarted");
     expect(now(w)).toEqual(["running", false, false, 1]);
@@ -98,20 +98,23 @@ describe("probes: rounds and thresholds", () => {
     // whatever the exit code
     ["OnFailure", "Container c failed liveness probe, will be restarted", "Running", ["running", true, true, 1]],
     ["Never", "Container c failed liveness probe", "Succeeded", ["terminated", false, false, 0]],
-  ])("liveness under %s", async (restartPolicy, message, phase, container) => {
-    const w = await run({ live: "8s" }, { livenessProbe: HTTP }, { restartPolicy });
-    await w.pass(9_000);
-    expect(said(w)).toEqual([]);
-    await w.pass(6_000);
-    expect(said(w)).toEqual([
-      "Warning Unhealthy Liveness probe failed: HTTP probe failed with statuscode: 500",
-      "Warning Unhealthy Liveness probe failed: HTTP probe failed with statuscode: 500",
-      `Normal Killing ${message}`,
-    ]);
-    expect([statusOf(w).phase, now(w)]).toEqual([phase, container]);
-  });
+  ])(
+    "kills the container on liveness failure with restartPolicy %s",
+    async (restartPolicy, message, phase, container) => {
+      const w = await run({ live: "8s" }, { livenessProbe: HTTP }, { restartPolicy });
+      await w.pass(9_000);
+      expect(said(w)).toEqual([]);
+      await w.pass(6_000);
+      expect(said(w)).toEqual([
+        "Warning Unhealthy Liveness probe failed: HTTP probe failed with statuscode: 500",
+        "Warning Unhealthy Liveness probe failed: HTTP probe failed with statuscode: 500",
+        `Normal Killing ${message}`,
+      ]);
+      expect([statusOf(w).phase, now(w)]).toEqual([phase, container]);
+    },
+  );
 
-  it("liveness that fails again and again leads to back-off", async () => {
+  it("enters CrashLoopBackOff after repeated liveness failures", async () => {
     const w = await run({ live: "0s" }, { livenessProbe: HTTP });
     await w.pass(10_000);
     expect(now(w)).toEqual(["CrashLoopBackOff", false, false, 1]);
@@ -119,15 +122,15 @@ describe("probes: rounds and thresholds", () => {
   });
 
   it.each([
-    [{ tcpSocket: { port: 1 } }, "dial tcp 10.244.0.2:1: connect: connection refused"],
-    [{ grpc: { port: 1 } }, 'service unhealthy (responded with "NOT_SERVING")'],
-    [{ exec: { command: ["false"] } }, ""],
-  ])("%j says %j", async (probe, output) => {
+    ["a TCP", { tcpSocket: { port: 1 } }, "dial tcp 10.244.0.2:1: connect: connection refused"],
+    ["a gRPC", { grpc: { port: 1 } }, 'service unhealthy (responded with "NOT_SERVING")'],
+    ["an exec", { exec: { command: ["false"] } }, ""],
+  ])("reports the failure message of %s probe", async (_title, probe, output) => {
     const w = await run({ ready: "never" }, { readinessProbe: { ...probe, periodSeconds: 5 } });
     expect(said(w)).toEqual([`Warning Unhealthy Readiness probe failed: ${output}`]);
   });
 
-  it("nothing is asked that is not told to fail, so that idle pods cost nothing", async () => {
+  it("causes no writes or Events for passing probes", async () => {
     const w = await run({}, { readinessProbe: HTTP, livenessProbe: HTTP, startupProbe: HTTP });
     expect(now(w)).toEqual(["running", true, true, 0]);
     const writes = (): number => w.writes.filter(({ resource }) => resource === "pods").length;

@@ -56,11 +56,11 @@ beforeAll(async () => {
   });
 });
 
-describe("kube-proxy's own servers", () => {
+describe("kube-proxy's HTTP endpoints", () => {
   it.each([
     ["a node with endpoints", NODE_1, 200, 2],
     ["a node whose endpoint terminates", NODE_2, 503, 0],
-  ])("the health check of a service: %s", (_, address, status, localEndpoints) => {
+  ])("reports local endpoints at healthCheckNodePort on %s", (_, address, status, localEndpoints) => {
     const answer = ports(address, 30100, CLIENT)?.("/any");
     expect(answer).toMatchObject({ status, headers: { "x-load-balancing-endpoint-weight": `${localEndpoints}` } });
     expect(JSON.parse(answer?.body ?? "")).toEqual({
@@ -70,15 +70,15 @@ describe("kube-proxy's own servers", () => {
     });
   });
   it.each([
-    ["another port", NODE_1, 30102, CLIENT],
+    ["an unallocated port", NODE_1, 30102, CLIENT],
     ["a service of another proxy", NODE_1, 30101, CLIENT],
-    ["an address that is no node's", CLIENT, 30100, CLIENT],
+    ["a non-node IP", CLIENT, 30100, CLIENT],
     ["a stopped node", STOPPED, 10256, CLIENT],
-    ["the status port, from elsewhere", NODE_1, 10249, CLIENT],
-  ])("nothing listens: %s", (_, address, port, from) => {
+    ["the metrics port from outside the node", NODE_1, 10249, CLIENT],
+  ])("does not listen for %s", (_, address, port, from) => {
     expect(ports(address, port, from)).toBeUndefined();
   });
-  it("says whether the node takes traffic", () => {
+  it("reports node eligibility at /healthz, but not at /livez", () => {
     const ask = (address: string, path: string) => {
       const { status, body } = ports(address, 10256, CLIENT)?.(path) ?? {};
       return [status, body?.startsWith("{") ? JSON.parse(body) : body];
@@ -95,7 +95,7 @@ describe("kube-proxy's own servers", () => {
     expect(ask(LEAVING, "/livez")).toEqual([200, health]);
     expect(ask(NODE_1, "/nothing")).toEqual([404, "404 page not found\n"]);
   });
-  it("says its mode to its own node", () => {
+  it("serves /proxyMode on the node's loopback", () => {
     const ask = (path: string) => ports(NODE_1, 10249, LOOPBACK)?.(path);
     expect(ask("/proxyMode")).toMatchObject({ status: 200, body: "iptables" });
     expect(ask("/metrics")).toMatchObject({ status: 501, body: "mockube has no metrics of kube-proxy\n" });

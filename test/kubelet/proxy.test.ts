@@ -166,16 +166,16 @@ const led = (address: string, port: number, from = ONE, protocol: "TCP" | "UDP" 
     : found;
 };
 
-describe("services: where a port leads", () => {
+describe("Service routing", () => {
   it.each(
     rows(
-      ["all endpoints that are ready", WEB, 80, ["10.0.0.1:8080", "10.0.0.2:8080", "10.0.0.5:8081"]],
-      ["by the port's name", WEB, 81, ["10.0.0.1:9000", "10.0.0.2:9000"]],
-      ["those that still serve while they stop, where none is ready", "10.96.0.10", 80, ["10.0.1.1:80"]],
-      ["nowhere, where there are no endpoints", "10.96.0.11", 80, []],
-      ["a port that the service does not have", WEB, 8080, "lost"],
-      ["a port of another protocol", WEB, 53, "lost"],
-      ["an address that is no service's", "10.96.0.99", 80, undefined],
+      ["routes to all ready endpoints", WEB, 80, ["10.0.0.1:8080", "10.0.0.2:8080", "10.0.0.5:8081"]],
+      ["matches endpoint ports by name", WEB, 81, ["10.0.0.1:9000", "10.0.0.2:9000"]],
+      ["falls back to serving, terminating endpoints", "10.96.0.10", 80, ["10.0.1.1:80"]],
+      ["has no destination without endpoints", "10.96.0.11", 80, []],
+      ["drops traffic to an undeclared port", WEB, 8080, "lost"],
+      ["drops TCP traffic to a UDP port", WEB, 53, "lost"],
+      ["ignores an IP without a Service", "10.96.0.99", 80, undefined],
     ),
   )("$what", ({ row: [, address, port, expected] }) => {
     const found = led(address, port);
@@ -186,43 +186,31 @@ describe("services: where a port leads", () => {
 const HERE = ["10.244.1.20:8080"];
 const ALL = ["10.244.1.21:8080", "10.244.2.21:8080"];
 
-describe("services: who is led where", () => {
+describe("Service routing by source", () => {
   it.each(
     rows(
-      ["internalTrafficPolicy Local, on a node with an endpoint", LOCAL, 80, HERE, ONE],
-      ["internalTrafficPolicy Local, on another node", LOCAL, 80, "lost", TWO],
-      ["an external IP: pods are led by their own node", "192.0.2.5", 80, HERE, TWO],
-      ["an external IP: another port", "192.0.2.5", 81, "lost", ONE],
-      ["a node port: any node leads to all endpoints, and hides who asks", NODE_1, 30081, ALL, TWO, NODE_1],
-      ["a node port: so it does for those outside", NODE_2, 30081, ALL, OUTSIDE, NODE_2],
-      [
-        "a node port, externalTrafficPolicy Local: the node with the endpoint, which sees who asks",
-        NODE_1,
-        30080,
-        HERE,
-        OUTSIDE,
-      ],
-      ["a node port, externalTrafficPolicy Local: another node", NODE_2, 30080, "lost", OUTSIDE],
-      ["a node port, externalTrafficPolicy Local: pods of that node itself", NODE_2, 30080, HERE, TWO],
-      ["a port of a node that is no service's", NODE_1, 30082, undefined, ONE],
-      ["a service that is left to another proxy", "10.96.0.16", 80, "lost"],
-      ["a service's own port at a node", NODE_1, 80, undefined, ONE],
-      ["a host port, at the address that it has", NODE_1, 5000, ["10.244.1.30:8081"], TWO],
-      ["a host port, at the loopback of the node", "127.0.0.1", 5000, ["10.244.1.30:8080"], NODE_1],
-      ["a host port, at the loopback of another node", "127.0.0.1", 5000, undefined, NODE_2],
-      ["a host port, at the loopback of a pod", "127.0.0.1", 5000, undefined, ONE],
-      ["a host port at all addresses", NODE_1, 5001, ["10.244.1.30:8083"], OUTSIDE],
-      ["a host port, at another node", NODE_2, 5001, undefined, ONE],
-      ["a node port, at the loopback of a node", "127.0.0.1", 30081, ALL, NODE_2, NODE_2],
-      ["trafficDistribution: endpoints of the same zone", "10.96.0.14", 80, ["10.244.1.22:80"], ONE],
-      ["trafficDistribution: endpoints of the other zone", "10.96.0.14", 80, ["10.244.2.22:80"], TWO],
-      [
-        "trafficDistribution: all for those in no zone",
-        "10.96.0.14",
-        80,
-        ["10.244.1.22:80", "10.244.2.22:80"],
-        OUTSIDE,
-      ],
+      ["uses a local endpoint with internalTrafficPolicy Local", LOCAL, 80, HERE, ONE],
+      ["drops internal Local traffic without a local endpoint", LOCAL, 80, "lost", TWO],
+      ["routes pods to an external IP's endpoints", "192.0.2.5", 80, HERE, TWO],
+      ["drops an external IP's undeclared port", "192.0.2.5", 81, "lost", ONE],
+      ["masquerades NodePort traffic from a pod", NODE_1, 30081, ALL, TWO, NODE_1],
+      ["masquerades external NodePort traffic", NODE_2, 30081, ALL, OUTSIDE, NODE_2],
+      ["preserves the source IP with externalTrafficPolicy Local", NODE_1, 30080, HERE, OUTSIDE],
+      ["drops external Local traffic without a local endpoint", NODE_2, 30080, "lost", OUTSIDE],
+      ["exempts the node's own pods from externalTrafficPolicy", NODE_2, 30080, HERE, TWO],
+      ["ignores an unallocated node port", NODE_1, 30082, undefined, ONE],
+      ["drops traffic to a Service with service-proxy-name", "10.96.0.16", 80, "lost"],
+      ["ignores a Service port on a node IP", NODE_1, 80, undefined, ONE],
+      ["routes a hostPort on its hostIP", NODE_1, 5000, ["10.244.1.30:8081"], TWO],
+      ["routes a hostPort on the node's loopback", "127.0.0.1", 5000, ["10.244.1.30:8080"], NODE_1],
+      ["ignores a hostPort on another node's loopback", "127.0.0.1", 5000, undefined, NODE_2],
+      ["ignores a hostPort on a pod's loopback", "127.0.0.1", 5000, undefined, ONE],
+      ["routes a hostPort without a hostIP", NODE_1, 5001, ["10.244.1.30:8083"], OUTSIDE],
+      ["ignores a hostPort on another node", NODE_2, 5001, undefined, ONE],
+      ["routes a NodePort on a node's loopback", "127.0.0.1", 30081, ALL, NODE_2, NODE_2],
+      ["follows zone hints for a client in zone a", "10.96.0.14", 80, ["10.244.1.22:80"], ONE],
+      ["follows zone hints for a client in zone b", "10.96.0.14", 80, ["10.244.2.22:80"], TWO],
+      ["ignores zone hints for an external client", "10.96.0.14", 80, ["10.244.1.22:80", "10.244.2.22:80"], OUTSIDE],
     ),
   )("$what", ({ row: [, address, port, expected, from, as] }) => {
     const found = led(address, port, from);
@@ -231,16 +219,16 @@ describe("services: who is led where", () => {
     );
   });
 
-  it("UDP has host ports of its own", () => {
+  it("routes UDP host ports separately from TCP", () => {
     expect(led(NODE_1, 5000, TWO, "UDP")).toEqual({ places: ["10.244.1.30:8082"] });
   });
 
-  it("UDP has ports of its own", () => {
+  it("routes UDP Service ports separately from TCP", () => {
     expect(led(WEB, 53, ONE, "UDP")).toMatchObject({ places: expect.arrayContaining(["10.0.0.1:5353"]) });
     expect(led(WEB, 80, ONE, "UDP")).toBe("lost");
   });
 
-  it("sessionAffinity ClientIP: a client comes to the same endpoint again, until it has stayed away for three hours", () => {
+  it("keeps ClientIP session affinity until the client is idle for three hours", () => {
     const first = (from: string): string => (led("10.96.0.15", 80, from) as { places: string[] }).places[0] as string;
     const mine = first(ONE);
     expect(Array.from({ length: 20 }, () => first(ONE))).toEqual(Array(20).fill(mine));

@@ -46,8 +46,8 @@ const add = async (w: World, name: string, resources: object, spec: object = {})
   await settled(w);
 };
 
-describe("resources that change in place", () => {
-  it("are promised, then given, without a restart", async () => {
+describe("in-place pod resize", () => {
+  it("allocates and then applies new resources without a restart", async () => {
     const w = await start(both("1", "1Gi"));
     await resize(w, both("2", "1Gi"));
     expect(conditions(w)).toEqual(["PodResizeInProgress | 2"]);
@@ -68,7 +68,7 @@ describe("resources that change in place", () => {
     ]);
   });
 
-  it("restart the container where its policy for that resource says so, and only then", async () => {
+  it("restarts the container only for a resource with the RestartContainer policy", async () => {
     const w = await start(both("1", "1Gi"), {
       resizePolicy: [{ resourceName: "memory", restartPolicy: "RestartContainer" }],
     });
@@ -86,7 +86,7 @@ describe("resources that change in place", () => {
     ["an init container that runs", { command: ["sleep", "600"] }, "running"],
     ["an init container that is done", { command: ["true"] }, "terminated"],
     ["a sidecar", { restartPolicy: "Always", command: ["sleep", "600"] }, "running"],
-  ])("change for %s, too", async (_what, more, state) => {
+  ])("resizes %s", async (_what, more, state) => {
     const first = (resources: object) => ({ name: "i", image: "busybox:1.36", resources, ...more });
     const w = await onePod(
       "brisk",
@@ -113,7 +113,7 @@ describe("resources that change in place", () => {
     expect(told(w).map((event) => event.split(" ")[1])).toEqual(["ResizeStarted", "ResizeCompleted"]);
   });
 
-  it("what does not fit now waits for room; the most important pod is first", async () => {
+  it("defers a resize that does not fit, and retries in priority order", async () => {
     const w = await start(both("10", "1Gi"));
     await add(w, "q", both("10", "1Gi"), { priority: 100 });
     await add(w, "r", both("10", "1Gi"));
@@ -125,13 +125,13 @@ describe("resources that change in place", () => {
     await w.ctx.client.resource<Fixture>(PODS).delete("default", "r", { gracePeriodSeconds: 1 });
     await settled(w);
     expect([conditions(w, "q"), conditions(w)]).toEqual([[], [`PodResizePending | Deferred | ${why} | 2`]]);
-    // a pod that gets less makes room, too
+    // downsizing another pod also frees resources
     await resize(w, both("5", "1Gi"), "q");
     await settled(w);
     expect([conditions(w), has(w).has]).toEqual([[], both("20", "1Gi")]);
   });
 
-  it("a kubelet that starts over knows what it has promised, and what waits", async () => {
+  it("keeps allocations and deferred resizes across a kubelet restart", async () => {
     const w = await start(both("10", "1Gi"));
     await add(w, "q", both("20", "1Gi"));
     await resize(w, both("20", "1Gi"));
@@ -146,7 +146,7 @@ describe("resources that change in place", () => {
     ]);
   });
 
-  it("a container is started with the resources it has, whatever is asked for", async () => {
+  it("restarts a container with its allocated resources, not an infeasible request", async () => {
     const w = await start(both("1", "1Gi"));
     await resize(w, both("1000", "1Gi"));
     await w.ctx.client.resource<Fixture>(PODS).modify("default", "p", (pod) => ({

@@ -22,7 +22,7 @@ const pod: Pod = {
   spec: { nodeName: "n", containers: [{ name: "c", image: "i" }] },
 };
 
-/** A pod whose neighbours find nothing wrong. */
+/** A pod whose dependencies report no errors. */
 function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: ContainerRuntime } {
   const runtime = newRuntime(pod, NOW);
   const view: PodView = {
@@ -80,19 +80,19 @@ describe("the runtime manager", () => {
       ["Failed"],
     ],
     [
-      "tries again where the runtime cannot create a container",
+      "retries after CreateContainerError",
       faulty({ creationFault: () => "no such file" }),
       { state: { kind: "waiting", reason: "CreateContainerError", message: "no such file" }, configAt: NOW + 10_000 },
       ["Failed"],
     ],
     [
-      "says why a container cannot be made",
+      "reports a mount failure as StartError",
       faulty({ mountFault: () => "not a directory" }),
       { state: { kind: "terminated", exitCode: 128, reason: "StartError", message: "not a directory" } },
       ["Created", "Failed"],
     ],
     [
-      "says why its program cannot be started",
+      "reports a program that cannot start with exit code 128",
       { runner: { start: () => "no such file" } as Partial<Runner> as Runner },
       { state: { kind: "terminated", exitCode: 128, message: "no such file" } },
       ["Created", "Failed"],
@@ -109,7 +109,7 @@ describe("the runtime manager", () => {
     [3, 20, 19],
     [6, 160, 60],
     [9, 300, 60],
-  ])("after %i failures a container waits %i seconds, as CrashLoopBackOff after %s", (crashes, seconds, shown) => {
+  ])("backs off after %i failures for %i seconds", (crashes, seconds, shown) => {
     const { view, c } = viewOf();
     for (let i = 0; i < crashes; i++) {
       delete c.retryAt;
@@ -121,7 +121,7 @@ describe("the runtime manager", () => {
     expect([c.retryAt, crashLoopsAt(view, c)]).toEqual([NOW + seconds * 1000, shown && NOW + shown * 1000]);
   });
 
-  it("takes up a pod that runs already, once, and forgets it when it is gone", () => {
+  it("recovers a running pod's state once, and drops it when the pod is removed", () => {
     const world = new World();
     const recovered: string[] = [];
     const manager = createRuntimeManager(world.ctx, {
@@ -160,7 +160,7 @@ describe("the runtime manager", () => {
     manager.stop();
   });
 
-  it("takes container times from the future as the present, so that nothing waits for a clock that was set back before a restart", () => {
+  it("clamps recovered container timestamps that are in the future", () => {
     const [now, future] = ["2025-01-01T00:00:00Z", "2025-01-02T00:00:00Z"];
     const recover = (state: object) => {
       const containerStatuses = [{ name: "c", image: "i", imageID: "", ready: false, restartCount: 0, state }];

@@ -6,11 +6,11 @@ const ID = "[0-9a-f]{64}";
 const REFUSED =
   "IPv4: dial tcp4 127.0.0.1:81: connect: connection refused IPv6 dial tcp6 \\[::1\\]:81: connect: connection refused ";
 
-describe("port-forward: a port on which nobody listens", () => {
+describe("port-forward", () => {
   it.each([
     ["a pod", {}, "/var/run/netns/cni-[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-8[0-9a-f]{3}-[0-9a-f]{12}"],
     ["a pod in its node's network", { hostNetwork: true }, "host"],
-  ])("%s: the words are containerd's, said once", async (_what, spec, place) => {
+  ])("returns containerd's error for a closed port of %s", async (_what, spec, place) => {
     const pod = { metadata: { name: "web", uid: "1" }, spec, status: { podIP: "10.244.0.5" } };
     const connect = async () => Promise.reject(new SystemError("ECONNREFUSED"));
     const serving = createServing({ containers: { connect }, pod: () => pod } as unknown as ServingOptions);
@@ -19,12 +19,12 @@ describe("port-forward: a port on which nobody listens", () => {
   });
 
   it.each([
-    ["has gone", undefined],
+    ["was deleted", undefined],
     [
-      "has gone, and another one has its name",
+      "was recreated with the same name",
       { metadata: { name: "web", uid: "2" }, spec: {}, status: { podIP: "10.244.0.6" } },
     ],
-  ])("a pod that %s", async (_what, pod) => {
+  ])("reports a missing sandbox for a pod that %s", async (_what, pod) => {
     const connect = async () => ({});
     const serving = createServing({ containers: { connect }, pod: () => pod } as unknown as ServingOptions);
     const text = `^error forwarding port 81 to pod (${ID}), uid : failed to find sandbox "\\1" in store: not found$`;

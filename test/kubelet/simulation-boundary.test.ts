@@ -39,24 +39,29 @@ const afterInit = (init: object) => ({
   volumes: [{ name: "work", emptyDir: {} }],
 });
 
-describe("a pod that needs something that mockube lacks", () => {
+describe("a pod that needs an unsimulated program", () => {
   it.each<[string, object]>([
-    ["a probe's program", { livenessProbe: exec(["openssl"]) }],
+    ["a probe", { livenessProbe: exec(["openssl"]) }],
     ["a probe's pipeline", { livenessProbe: exec(sh("openssl version | grep 3")) }],
-    ["a hook's program", { lifecycle: { postStart: exec(["openssl"]) } }],
+    ["a hook", { lifecycle: { postStart: exec(["openssl"]) } }],
     ["a hook's loop", { lifecycle: { postStart: exec(sh("until openssl version | grep 3; do sleep 1; done")) } }],
-    ["a server", { command: sh("cd /; openssl s_server"), livenessProbe: exec(["cat", "/tmp/up"]) }],
-    ["a background server", { command: sh("openssl s_server & sleep 999"), livenessProbe: { grpc: { port: 1 } } }],
-  ])("stays ready without %s, and says so", async (_, main) => {
+    ["its command", { command: sh("cd /; openssl s_server"), livenessProbe: exec(["cat", "/tmp/up"]) }],
+    ["a background job", { command: sh("openssl s_server & sleep 999"), livenessProbe: { grpc: { port: 1 } } }],
+  ])("stays Ready and reports the skipped program in %s", async (_, main) => {
     const { state, skipped } = await run(pod({ image: "nginx", ...main }));
     expect([state, skipped]).toEqual(["Ready", expect.stringContaining("openssl")]);
   });
 
   it.each([
-    [SHOP, "tool > /data/status", "Ready"],
-    [SHOP, "cp /opt/status /data", "Ready"],
-    ["busybox", "touch /data/status", "Restarted"],
-  ])("reads a volume after %s ran %s: %s, also in a fork", async (image, script, expected) => {
+    ["stays Ready if it reads a skipped program's output", SHOP, "tool > /data/status", "Ready"],
+    ["stays Ready if it reads a file copied from an unknown image", SHOP, "cp /opt/status /data", "Ready"],
+    [
+      "restarts if a fully simulated init container wrote the wrong content",
+      "busybox",
+      "touch /data/status",
+      "Restarted",
+    ],
+  ])("%s, also in a fork", async (_title, image, script, expected) => {
     const main = { image: "busybox", command: sh("grep ok /data/status && sleep 9999"), volumeMounts };
     const { state, cluster } = await run(pod(main, afterInit({ image, command: sh(script) })));
     const fork = await cluster.fork();
@@ -77,11 +82,26 @@ describe("a pod that needs something that mockube lacks", () => {
   );
 
   it.each([
-    ["cp /usr/local/bin/shop /data/run", ["/data/run"], "Ready"],
-    ["tool > /data/run; chmod +x /data/run", ["/data/run"], "Ready"],
-    ["tool > /data/run; chmod +x /data/run", sh("/data/run"), "Ready"],
-    ["touch /data/run", ["/data/run"], "Restarted"],
-  ])("after %s, starts %j: %s", async (script, command, expected) => {
+    [
+      "stays Ready running a binary copied from an unknown image",
+      "cp /usr/local/bin/shop /data/run",
+      ["/data/run"],
+      "Ready",
+    ],
+    [
+      "stays Ready running a file that a skipped program wrote",
+      "tool > /data/run; chmod +x /data/run",
+      ["/data/run"],
+      "Ready",
+    ],
+    [
+      "stays Ready running a skipped program's output through a shell",
+      "tool > /data/run; chmod +x /data/run",
+      sh("/data/run"),
+      "Ready",
+    ],
+    ["restarts running a file that is really not executable", "touch /data/run", ["/data/run"], "Restarted"],
+  ])("%s", async (_title, script, command, expected) => {
     const init = afterInit({ image: SHOP, command: sh(script) });
     expect((await run(pod({ image: "busybox", command, volumeMounts }, init))).state).toBe(expected);
   });

@@ -10,7 +10,7 @@ const pod: Pod = {
   spec: { nodeName: "n", restartPolicy: "Never", containers: [{ name: "c", image: "i" }] },
 };
 
-/** A status manager whose API has `stored`; `meanwhile` happens while a write is on its way. */
+/** A status manager whose API holds `stored`. `meanwhile` runs during each write. */
 function managerOf(stored: Pod, meanwhile: () => void = () => {}, terminations?: TerminationCounts) {
   const writes: (Pod["status"] | undefined)[] = [];
   const manager = createStatusManager({
@@ -64,19 +64,19 @@ describe("the status manager", () => {
       (runtime) => Object.assign(runtime, { failure: { reason: "Evicted", message: "full" } }),
       { phase: "Failed", reason: "Evicted", message: "full" },
     ],
-  ])("a pod that %s", async (_, move, status) => {
+  ])("writes the status of a pod that %s", async (_, move, status) => {
     const { manager, writes } = managerOf(pod);
     await manager.sync(pod, dirty(move));
     expect(writes).toMatchObject([{ hostIP: "10.0.0.1", ...status }]);
   });
-  it("writes once what has changed once", async () => {
+  it("writes each change only once", async () => {
     const { manager, writes } = managerOf(pod);
     const runtime = dirty();
     await manager.sync(pod, runtime);
     await manager.sync(pod, runtime);
     expect(writes).toHaveLength(1);
   });
-  it("writes again what has changed during the write", async () => {
+  it("writes again if the state changed during a write", async () => {
     const runtime = dirty();
     const { manager, writes } = managerOf(pod, () => {
       runtime.dirty = writes.length === 1;
@@ -84,7 +84,7 @@ describe("the status manager", () => {
     for (let i = 0; i < 3; i++) await manager.sync(pod, runtime);
     expect(writes).toHaveLength(2);
   });
-  it("keeps a change that could not be written for the next time", async () => {
+  it("keeps the status dirty after a failed write", async () => {
     const { manager } = managerOf(pod, () => {
       throw new Error("unreachable");
     });
@@ -113,7 +113,7 @@ describe("the status manager", () => {
     await managerOf({ ...pod, status: writes[1] }, undefined, counts).manager.sync(pod, dirty(ended));
     expect([counts.of("n"), counts.of("other")]).toEqual([one, []]);
   });
-  it("says why a node does not take a pod", async () => {
+  it("writes the reason for a rejected pod", async () => {
     const { manager, writes } = managerOf(pod);
     await manager.reject(pod, newRuntime(pod, 0), { reason: "OutOfcpu", message: "too little" });
     expect(writes).toEqual([

@@ -10,7 +10,7 @@ import type { Fixture } from "../support/fixture.js";
 
 const DIGEST = `sha256:${"0123456789abcdef".repeat(4)}`;
 
-describe("kubelet: names of images", () => {
+describe("kubelet: image names", () => {
   it.each([
     ["nginx", "docker.io/library/nginx:latest"],
     ["nginx:1.27", "docker.io/library/nginx:1.27"],
@@ -19,28 +19,28 @@ describe("kubelet: names of images", () => {
     ["localhost/a", "localhost/a:latest"],
     ["registry:5000/a/b", "registry:5000/a/b:latest"],
     [`nginx:1.27@${DIGEST}`, `docker.io/library/nginx@${DIGEST}`],
-  ])("%s", (image, full) => {
+  ])("normalizes %s", (image, full) => {
     expect(canonicalImage(image)).toBe(full);
   });
-  it("is the same every time, by digest where there is one", () => {
+  it("derives a stable imageID, using the digest if there is one", () => {
     expect(imageID("nginx")).toBe(imageID("docker.io/library/nginx:latest"));
     expect(imageID("nginx")).not.toBe(imageID("nginx:1"));
     expect(imageID(`nginx@${DIGEST}`)).toBe(`docker.io/library/nginx@${DIGEST}`);
   });
   it.each([
-    ["nginx", undefined, true],
-    ["nginx:latest", undefined, true],
-    ["nginx:1", undefined, false],
-    ["localhost:5000/a", undefined, true],
-    [`nginx@${DIGEST}`, undefined, false],
-    ["nginx:latest", "IfNotPresent", false],
-  ])("%s with policy %s is pulled every time: %s", (image, policy, always) => {
+    ["always pulls an untagged image", "nginx", undefined, true],
+    ["always pulls the latest tag", "nginx:latest", undefined, true],
+    ["does not always pull a version tag", "nginx:1", undefined, false],
+    ["does not mistake a registry port for a tag", "localhost:5000/a", undefined, true],
+    ["does not always pull a digest", `nginx@${DIGEST}`, undefined, false],
+    ["honours IfNotPresent for the latest tag", "nginx:latest", "IfNotPresent", false],
+  ])("%s", (_title, image, policy, always) => {
     expect(pullsAlways(image, policy)).toBe(always);
   });
 });
 
-describe("kubelet: addresses", () => {
-  it("gives each node a range and each pod an address of it, and more when it is full", () => {
+describe("kubelet: IP allocation", () => {
+  it("allocates pod IPs from the node's CIDR, and adds a subnet when it is full", () => {
     const net = createNetwork();
     expect(net.podCIDR("b", "10.244.7.0/24")).toBe("10.244.7.0/24");
     expect(net.allocate("a", "a-1")).toBe("10.244.0.2");
@@ -50,7 +50,7 @@ describe("kubelet: addresses", () => {
     expect(all.size).toBe(300);
     expect(net.allocate("a", "a-300")).toMatch(/^10\.244\.1\./);
   });
-  it("goes round before it uses an address again, and keeps adopted ones", () => {
+  it("reuses a released IP only after wrapping around, and skips adopted IPs", () => {
     const net = createNetwork();
     net.adopt("old", "10.244.0.2");
     expect(net.allocate("a", "x")).toBe("10.244.0.3");
@@ -60,7 +60,7 @@ describe("kubelet: addresses", () => {
     const taken = Array.from({ length: 252 }, (_, i) => net.allocate("a", `z-${i}`));
     expect(taken).toContain("10.244.0.2");
   });
-  it("gives each node of a large cluster a range, clear of the addresses of Services", () => {
+  it("gives 5,000 nodes unique pod CIDRs outside the Service range", () => {
     const net = createNetwork("10.245.16.0/20");
     const ranges = Array.from({ length: 5000 }, (_, i) => net.podCIDR(`n-${i}`));
     expect(new Set(ranges).size).toBe(5000);
@@ -73,13 +73,13 @@ describe("kubelet: addresses", () => {
     expect(net.allocate("n-300", "x")).toBe("10.246.44.2");
     expect(createNetwork("10.245.16.0/20").podCIDR("later", "10.8.135.0/24")).toBe("10.8.135.0/24");
   });
-  it("gives the range of a node that has gone to the next one", () => {
+  it("reuses the pod CIDR of a deleted node", () => {
     const net = createNetwork();
     for (const node of ["a", "b", "c"]) net.podCIDR(node);
     net.releaseNode("b");
     expect([net.podCIDR("d"), net.podCIDR("e")]).toEqual(["10.244.1.0/24", "10.244.3.0/24"]);
   });
-  it("gives nodes addresses of their own", () => {
+  it("gives each node a unique, stable IP", () => {
     const net = createNetwork();
     net.adoptNode("b", "172.18.0.2");
     expect([net.nodeIP("a"), net.nodeIP("b"), net.nodeIP("a")]).toEqual(["172.18.0.3", "172.18.0.2", "172.18.0.3"]);
@@ -88,7 +88,7 @@ describe("kubelet: addresses", () => {
   });
 });
 
-describe("kubelet: what a pod asks for", () => {
+describe("kubelet: effective pod requests", () => {
   const pod = (containers: object[], more: object = {}): Fixture => ({
     metadata: {},
     spec: { containers, ...more },
@@ -98,24 +98,24 @@ describe("kubelet: what a pod asks for", () => {
     resources: { requests: { ...(cpu ? { cpu } : {}), ...(memory ? { memory } : {}) } },
   });
   it.each<[string, Fixture, Record<string, string>]>([
-    ["nothing", pod([{}]), {}],
-    ["as Go writes it", pod([asks("0.1", "64Mi")]), { cpu: "100m", memory: "64Mi" }],
-    ["a sum", pod([asks("100m", "64Mi"), asks("950m", "960Mi")]), { cpu: "1050m", memory: "1Gi" }],
-    ["formats of the first", pod([asks("1", "1G"), asks("2", "24M")]), { cpu: "3", memory: "1024M" }],
-    ["the greedier init container", pod([asks("100m")], { initContainers: [asks("2")] }), { cpu: "2" }],
+    ["returns nothing without requests", pod([{}]), {}],
+    ["formats quantities canonically", pod([asks("0.1", "64Mi")]), { cpu: "100m", memory: "64Mi" }],
+    ["sums the containers", pod([asks("100m", "64Mi"), asks("950m", "960Mi")]), { cpu: "1050m", memory: "1Gi" }],
+    ["keeps the first quantity's format", pod([asks("1", "1G"), asks("2", "24M")]), { cpu: "3", memory: "1024M" }],
+    ["uses an init container's larger request", pod([asks("100m")], { initContainers: [asks("2")] }), { cpu: "2" }],
     [
-      "sidecars with the rest, and with what comes after them",
+      "adds sidecars to later init containers",
       pod([asks("100m")], { initContainers: [asks("200m", undefined, { restartPolicy: "Always" }), asks("1")] }),
       { cpu: "1200m" },
     ],
-    ["the pod's own", pod([asks("100m")], { resources: { requests: { cpu: "3" } } }), { cpu: "3" }],
-    ["overhead", pod([asks("100m")], { overhead: { cpu: "50m" } }), { cpu: "150m" }],
+    ["prefers pod-level requests", pod([asks("100m")], { resources: { requests: { cpu: "3" } } }), { cpu: "3" }],
+    ["adds the overhead", pod([asks("100m")], { overhead: { cpu: "50m" } }), { cpu: "150m" }],
   ])("%s", (_, p, requests) => {
     expect(podRequirements(p, "requests")).toEqual(requests);
   });
 });
 
-describe("kubelet: phases", () => {
+describe("the pod phase", () => {
   const phase = (policy: string, exits: (number | "running" | "waiting")[], terminated = false): string => {
     const pod: Pod = {
       metadata: { uid: "u" },
@@ -130,27 +130,27 @@ describe("kubelet: phases", () => {
     runtime.terminated = terminated;
     return podPhase(pod, runtime);
   };
-  it.each<[string, (number | "running" | "waiting")[], boolean, string]>([
-    ["Always", ["waiting"], false, "Pending"],
-    ["Always", ["running", "waiting"], false, "Pending"],
-    ["Always", ["running", "running"], false, "Running"],
-    ["Always", ["running", 1], false, "Running"],
-    ["Always", [0], false, "Running"],
-    ["Never", [0, 0], false, "Succeeded"],
-    ["Never", [0, 1], false, "Failed"],
-    ["Never", [0, "running"], false, "Running"],
-    ["OnFailure", [1], false, "Running"],
-    ["OnFailure", [0], false, "Succeeded"],
-    ["Always", [0, 0], true, "Succeeded"],
-    ["Always", [0, 137], true, "Failed"],
-    ["Always", ["waiting"], true, "Failed"],
-  ])("%s %j terminated %s is %s", (policy, exits, terminated, expected) => {
+  it.each<[string, string, (number | "running" | "waiting")[], boolean, string]>([
+    ["Pending while its only container waits", "Always", ["waiting"], false, "Pending"],
+    ["Pending while any container waits", "Always", ["running", "waiting"], false, "Pending"],
+    ["Running when all containers run", "Always", ["running", "running"], false, "Running"],
+    ["Running when one of two containers has crashed", "Always", ["running", 1], false, "Running"],
+    ["Running after exit 0 with Always", "Always", [0], false, "Running"],
+    ["Succeeded when all exit with 0 with Never", "Never", [0, 0], false, "Succeeded"],
+    ["Failed when one fails with Never", "Never", [0, 1], false, "Failed"],
+    ["Running while one container still runs with Never", "Never", [0, "running"], false, "Running"],
+    ["Running after a failure with OnFailure", "OnFailure", [1], false, "Running"],
+    ["Succeeded after exit 0 with OnFailure", "OnFailure", [0], false, "Succeeded"],
+    ["Succeeded when a terminated pod's containers exit with 0", "Always", [0, 0], true, "Succeeded"],
+    ["Failed when a terminated pod's container was killed", "Always", [0, 137], true, "Failed"],
+    ["Failed when it is terminated before starting", "Always", ["waiting"], true, "Failed"],
+  ])("is %s", (_title, policy, exits, terminated, expected) => {
     expect(phase(policy, exits, terminated)).toBe(expected);
   });
 });
 
 describe("kubelet: node status", () => {
-  it("keeps what a client set, and conditions of others", () => {
+  it("keeps client-set resources and custom conditions, and refreshes an earlier release's status", () => {
     const node: Fixture = {
       metadata: { name: "n" },
       status: {

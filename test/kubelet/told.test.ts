@@ -26,8 +26,8 @@ const seen = (w: World): string[] =>
       .join(", ");
   });
 
-describe("what a pod is told by its annotations", () => {
-  it("crash loop: once at once, then after 10 s, 20 s and so on", async () => {
+describe("pod simulation annotations", () => {
+  it("crash-loops with an immediate restart, then 10 s and 20 s of backoff", async () => {
     const w = await run({ exit: "1 after 2s" });
     expect(seen(w)).toEqual(["running, 0, true"]);
     await w.pass(2_000);
@@ -49,34 +49,46 @@ describe("what a pod is told by its annotations", () => {
   });
 
   it.each([
-    ["exit 0 under Never", { exit: "0 after 1s" }, { restartPolicy: "Never" }, "Succeeded", "Completed 0, 0, false"],
-    ["exit 3 under Never", { exit: "3 after 1s" }, { restartPolicy: "Never" }, "Failed", "Error 3, 0, false"],
     [
-      "exit 0 under OnFailure",
+      "completes the pod on exit 0 with Never",
+      { exit: "0 after 1s" },
+      { restartPolicy: "Never" },
+      "Succeeded",
+      "Completed 0, 0, false",
+    ],
+    [
+      "fails the pod on exit 3 with Never",
+      { exit: "3 after 1s" },
+      { restartPolicy: "Never" },
+      "Failed",
+      "Error 3, 0, false",
+    ],
+    [
+      "completes the pod on exit 0 with OnFailure",
       { exit: "0 after 1s" },
       { restartPolicy: "OnFailure" },
       "Succeeded",
       "Completed 0, 0, false",
     ],
-    ["out of memory", { oom: "1s" }, { restartPolicy: "Never" }, "Failed", "OOMKilled 137, 0, false"],
-    ["out of memory, started again", { oom: "3s" }, {}, "Running", "running, 0, true"],
-    ["never ready", { ready: "never" }, {}, "Running", "running, 0, false"],
-    ["not ready yet", { ready: "1m" }, {}, "Running", "running, 0, false"],
+    ["reports OOMKilled for oom", { oom: "1s" }, { restartPolicy: "Never" }, "Failed", "OOMKilled 137, 0, false"],
+    ["keeps the container running before the oom delay", { oom: "3s" }, {}, "Running", "running, 0, true"],
+    ["keeps the container unready with 'never'", { ready: "never" }, {}, "Running", "running, 0, false"],
+    ["keeps the container unready before the ready delay", { ready: "1m" }, {}, "Running", "running, 0, false"],
     [
-      "ended before it is ready",
+      "fails a container that exits before it is ready",
       { ready: "1m", exit: "2 after 1s" },
       { restartPolicy: "Never" },
       "Failed",
       "Error 2, 0, false",
     ],
-    ["words that say nothing", { exit: "soon", ready: "later", oom: "yes" }, {}, "Running", "running, 0, true"],
+    ["ignores malformed values", { exit: "soon", ready: "later", oom: "yes" }, {}, "Running", "running, 0, true"],
   ])("%s", async (_what, told, spec, phase, container) => {
     const w = await run(told, spec);
     await w.pass(2_000);
     expect([statusOf(w).phase, ...seen(w)]).toEqual([phase, container]);
   });
 
-  it("ready when it is time, and the pod's condition with it", async () => {
+  it("sets the Ready condition after the ready delay", async () => {
     const w = await run({ ready: "30s" });
     const ready = () => statusOf(w).conditions.find((c: { type: string }) => c.type === "Ready");
     await w.pass(29_000);
@@ -89,7 +101,7 @@ describe("what a pod is told by its annotations", () => {
     expect(ready()).toMatchObject({ status: "True" });
   });
 
-  it("one container alone", async () => {
+  it("applies an annotation with a container suffix only to that container", async () => {
     const containers = ["a", "b"].map((name) => ({ name, image: "nginx:1.27" }));
     const w = await run({ "ready.b": "never" }, { containers });
     expect(seen(w)).toEqual(["running, 0, true", "running, 0, false"]);
@@ -107,7 +119,7 @@ describe("what a pod is told by its annotations", () => {
       /"registry\.example\/nonexistent:latest": not found$|registry\.example\/nonexistent:latest: not found$/,
     ],
     ["nginx:1.27", { "pull-error": "no basic auth credentials" }, /^no basic auth credentials$/],
-  ])("%s cannot be pulled", async (image, told, message) => {
+  ])("fails and retries the pull of %s", async (image, told, message) => {
     const w = await run(told, { containers: [{ name: "c", image }] });
     const waiting = () => statusOf(w).containerStatuses[0].state.waiting;
     expect(statusOf(w).phase).toBe("Pending");
@@ -125,14 +137,14 @@ describe("what a pod is told by its annotations", () => {
   });
 });
 
-describe("exit codes, as they are written", () => {
+describe("the exit annotation", () => {
   it.each([
-    ["1", { exitCode: 1, seconds: 0 }],
-    ["0 after 5m", { exitCode: 0, seconds: 300 }],
-    [" 137 after 1.5s ", { exitCode: 137, seconds: 1.5 }],
-    ["256", undefined],
-    ["-1", undefined],
-    ["1 after", undefined],
-    ["1 after 5 minutes", undefined],
-  ])("%j", (text, expected) => expect(exitOf(text)).toEqual(expected));
+    ["accepts a bare exit code", "1", { exitCode: 1, seconds: 0 }],
+    ["accepts a code with a delay", "0 after 5m", { exitCode: 0, seconds: 300 }],
+    ["accepts padding and fractional seconds", " 137 after 1.5s ", { exitCode: 137, seconds: 1.5 }],
+    ["rejects a code above 255", "256", undefined],
+    ["rejects a negative code", "-1", undefined],
+    ["rejects a missing delay", "1 after", undefined],
+    ["rejects a malformed delay", "1 after 5 minutes", undefined],
+  ])("%s", (_title, text, expected) => expect(exitOf(text)).toEqual(expected));
 });

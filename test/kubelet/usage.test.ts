@@ -29,22 +29,27 @@ const pod = (annotations: Record<string, string>, containers: Container[], statu
 const ASKING = { name: "a", resources: { requests: { cpu: "200m", memory: "128Mi" } } };
 const MIB = 1024 * 1024;
 
-describe("how much a pod uses", () => {
+describe("simulated pod usage", () => {
   it.each([
-    ["half of what it asks for", {}, ASKING, { cpu: 100_000_000, memory: 64 * MIB }],
-    ["very little where it asks for nothing", {}, { name: "a" }, { cpu: 1_000_000, memory: 8 * MIB }],
-    ["what its annotations say", { cpu: "1.5", memory: "1Gi" }, ASKING, { cpu: 1_500_000_000, memory: 1024 * MIB }],
-    ["what is said of this container", { cpu: "1", "cpu.a": "2" }, ASKING, { cpu: 2_000_000_000, memory: 64 * MIB }],
-    ["nothing of what cannot be read", { cpu: "much", memory: "-1" }, ASKING, { cpu: 100_000_000, memory: 64 * MIB }],
+    ["defaults to half of the requests", {}, ASKING, { cpu: 100_000_000, memory: 64 * MIB }],
+    ["is minimal without requests", {}, { name: "a" }, { cpu: 1_000_000, memory: 8 * MIB }],
+    ["follows the annotations", { cpu: "1.5", memory: "1Gi" }, ASKING, { cpu: 1_500_000_000, memory: 1024 * MIB }],
+    [
+      "prefers a container-specific annotation",
+      { cpu: "1", "cpu.a": "2" },
+      ASKING,
+      { cpu: 2_000_000_000, memory: 64 * MIB },
+    ],
+    ["ignores malformed annotations", { cpu: "much", memory: "-1" }, ASKING, { cpu: 100_000_000, memory: 64 * MIB }],
   ])("%s", (_, annotations, container, usage) => {
     const given = pod(annotations as Record<string, string>, [container], { containerStatuses: running("a") });
     expect(usageOfContainers(given)).toEqual(new Map([["a", usage]]));
   });
 
   it.each([
-    ["requests cost the first container what they do, and not the others", {}, 70_000_000, [70_000_000, 1_000_000]],
-    ["no requests: it waits", {}, 0, [1_000_000, 1_000_000]],
-    ["the annotation of the pod wins", { cpu: "2" }, 70_000_000, [2_000_000_000, 2_000_000_000]],
+    ["charges request load to the first container only", {}, 70_000_000, [70_000_000, 1_000_000]],
+    ["is minimal at zero load", {}, 0, [1_000_000, 1_000_000]],
+    ["prefers the annotation to request load", { cpu: "2" }, 70_000_000, [2_000_000_000, 2_000_000_000]],
   ])("%s", (_, annotations, load, cpu) => {
     const given = pod(annotations as Record<string, string>, [ASKING, { name: "b" }], {
       containerStatuses: running("a", "b"),

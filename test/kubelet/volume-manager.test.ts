@@ -49,14 +49,14 @@ async function managerOf(objects: readonly KubeObject[] = []) {
 
 describe("the volume manager", () => {
   it.each<[string, KubeObject[], string | undefined]>([
-    ["no claim", [], 'failed to fetch PVC from API server: persistentvolumeclaims "data" not found'],
-    ["a claim that waits", [claim("Pending")], "PVC is not bound"],
+    ["reports a missing PVC", [], 'failed to fetch PVC from API server: persistentvolumeclaims "data" not found'],
+    ["reports an unbound PVC", [claim("Pending")], "PVC is not bound"],
     [
-      "a claim whose volume is gone",
+      "reports a missing PV",
       [claim("Bound")],
       'failed to fetch PV pv from API server: persistentvolumes "pv" not found',
     ],
-    ["a bound claim", [claim("Bound"), volume()], undefined],
+    ["accepts a bound PVC", [claim("Bound"), volume()], undefined],
   ])("%s", async (_, objects, fault) => {
     const { manager } = await managerOf(objects);
     expect(manager.unprocessed(claimed).map((f) => f.message)).toEqual(
@@ -66,17 +66,17 @@ describe("the volume manager", () => {
     expect(manager.lackOf(claimed).unbound).toEqual(objects[0]?.status.phase === "Bound" ? [] : ["data"]);
   });
   it.each<[string, Omit<Volume, "name">, string | undefined]>([
-    ["a ConfigMap that is there", { configMap: { name: "there" } }, undefined],
-    ["a ConfigMap that is not", { configMap: { name: "gone" } }, 'configmap "gone" not found'],
+    ["mounts an existing ConfigMap", { configMap: { name: "there" } }, undefined],
+    ["reports a missing ConfigMap", { configMap: { name: "gone" } }, 'configmap "gone" not found'],
     [
-      "a key that is not",
+      "reports a missing ConfigMap key",
       { configMap: { name: "there", items: [{ key: "other", path: "x" }] } },
       "configmap references non-existent config key: other",
     ],
-    ["a Secret that need not be there", { secret: { secretName: "gone", optional: true } }, undefined],
-    ["a file on the node", { hostPath: { path: "/data/file", type: "File" } }, undefined],
+    ["accepts a missing optional Secret", { secret: { secretName: "gone", optional: true } }, undefined],
+    ["mounts a hostPath file", { hostPath: { path: "/data/file", type: "File" } }, undefined],
     [
-      "a file that is to be a directory",
+      "reports a hostPath type mismatch",
       { hostPath: { path: "/data/file", type: "Directory" } },
       "hostPath type check failed: /data/file is not a directory",
     ],
@@ -85,7 +85,7 @@ describe("the volume manager", () => {
     const faults = manager.faults(podWith(source)).map((f) => f.event.message);
     expect(faults).toEqual(fault === undefined ? [] : [`MountVolume.SetUp failed for volume "v" : ${fault}`]);
   });
-  it("waits until the controller has attached a volume, and wakes the pod then", async () => {
+  it("requeues a waiting pod once its volume is attached", async () => {
     const node = {
       metadata: { name: "n", annotations: { [CONTROLLER_MANAGED_ATTACH_ANNOTATION]: "true" } },
       spec: {},

@@ -19,7 +19,7 @@ const mounting = (...names: string[]): object => ({
 });
 const claimed = (name: string): object => ({ name, persistentVolumeClaim: { claimName: `${name}-claim` } });
 const run = (spec: object): Promise<World> => onePod("instant", spec, { uid: "pod" });
-/** Warnings on the pod, each with how often it came. */
+/** The pod's warning Events, each with its count. */
 const warnings = (w: World): string[] => {
   const all = w.events
     .filter((e) => e.about === "Pod/p" && e.type === "Warning")
@@ -39,8 +39,8 @@ async function bind(w: World, volume: object = {}, claim: object = {}): Promise<
 const unable = (volumes: string, why: string): string =>
   `FailedMount: Unable to attach or mount volumes: unmounted volumes=[${volumes}], unattached volumes=[], failed to process volumes=[${volumes}]: ${why}`;
 
-describe("volumes that a node cannot begin with", () => {
-  it("an absent and an unbound claim are named, at the first look and then every ten seconds", async () => {
+describe("kubelet: unusable claims", () => {
+  it("emits FailedMount for missing and unbound claims every ten seconds", async () => {
     const w = await run({ containers: [mounting("d", "e")], volumes: [claimed("d"), claimed("e")] });
     await w.add(CLAIMS, { metadata: { name: "e-claim", namespace: "default" }, status: { phase: "Pending" } });
     expect(warnings(w)).toEqual([]);
@@ -56,7 +56,7 @@ describe("volumes that a node cannot begin with", () => {
     ]);
   });
 
-  it("a block volume that is mounted, and a file system that is a device", async () => {
+  it("rejects a Block volume in volumeMounts and a Filesystem volume in volumeDevices", async () => {
     const w = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
     await bind(w, { volumeMode: "Block" });
     await w.pass(300);
@@ -75,7 +75,7 @@ describe("volumes that a node cannot begin with", () => {
     expect([statusOf(w).phase, statusOf(other).phase]).toEqual(["Pending", "Pending"]);
   });
 
-  it("an ephemeral volume whose claim belongs to somebody else", async () => {
+  it("rejects an ephemeral volume's claim that the pod does not own", async () => {
     const w = await run({ containers: [mounting("d")], volumes: [{ name: "d", ephemeral: {} }] });
     await bind(w, {}, { name: "p-d" });
     await w.pass(300);
@@ -84,7 +84,7 @@ describe("volumes that a node cannot begin with", () => {
     ]);
   });
 
-  it("a volume that is bound to another claim of that name", async () => {
+  it("rejects a PV whose claimRef has another UID", async () => {
     const w = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
     await bind(w, { claimRef: { uid: "old" } });
     await w.pass(300);
@@ -92,41 +92,41 @@ describe("volumes that a node cannot begin with", () => {
     expect(warnings(w)).toEqual([`1 ${unable("d", `error processing PVC default/d-claim: ${why}`)}`]);
   });
 
-  it("the pod runs once the claim is bound, and nothing more is said", async () => {
+  it("starts the pod without warnings once the claim is bound", async () => {
     const w = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
     await bind(w);
     await w.pass(60_000);
     expect([statusOf(w).phase, warnings(w)]).toEqual(["Running", []]);
   });
 
-  it("a volume that no container uses is left alone", async () => {
+  it("ignores a volume that no container mounts", async () => {
     const w = await run({ volumes: [claimed("d"), { name: "e", configMap: { name: "absent" } }] });
     await w.pass(1_000);
     expect([statusOf(w).phase, warnings(w)]).toEqual(["Running", []]);
   });
 });
 
-describe("sources that are not there", () => {
+describe("kubelet: missing volume sources", () => {
   const failed = (why: string): string => `1 FailedMount: MountVolume.SetUp failed for volume "v" : ${why}`;
   const resource = { path: "f", resourceFieldRef: { containerName: "other", resource: "limits.cpu" } };
   it.each([
     [
-      "two",
+      "two missing sources together",
       [{ secret: { name: "a" } }, { configMap: { name: "b" } }],
       '[secret "a" not found, configmap "b" not found]',
     ],
-    ["one twice", [{ secret: { name: "a" } }, { secret: { name: "a" } }], 'secret "a" not found'],
+    ["repeated missing source once", [{ secret: { name: "a" } }, { secret: { name: "a" } }], 'secret "a" not found'],
     [
-      "one of two optional",
+      "missing source unless it is optional",
       [{ secret: { name: "a", optional: true } }, { configMap: { name: "b" } }],
       'configmap "b" not found',
     ],
     [
-      "a key and a container",
+      "missing key and unknown container",
       [{ configMap: { name: "there", items: [{ key: "no", path: "no" }] } }, { downwardAPI: { items: [resource] } }],
       "[configmap references non-existent config key: no, container other not found]",
     ],
-  ])("projected volume: %s", async (_, sources, why) => {
+  ])("reports a projected volume's %s", async (_, sources, why) => {
     const w = await run({
       nodeName: undefined,
       containers: [mounting("v")],
@@ -140,7 +140,7 @@ describe("sources that are not there", () => {
     expect(warnings(w)).toEqual([failed(why)]);
   });
 
-  it("is said beside a claim that is not bound", async () => {
+  it("reports a setup error and a missing claim in separate Events", async () => {
     const w = await run({
       containers: [mounting("v", "d")],
       volumes: [{ name: "v", downwardAPI: { items: [resource] } }, claimed("d")],
@@ -156,6 +156,7 @@ describe("sources that are not there", () => {
 
   it.each([
     [
+      "an undefined subPathExpr variable",
       {
         volumeMounts: [{ name: "v", mountPath: "/v", subPathExpr: "$(WHERE)/$$(X)/$(NAME)" }],
         env: [{ name: "NAME", value: "n" }],
@@ -163,10 +164,11 @@ describe("sources that are not there", () => {
       "missing value for WHERE",
     ],
     [
+      "a resourceFieldRef to an unknown container",
       { env: [{ name: "CPUS", valueFrom: { resourceFieldRef: { containerName: "other", resource: "limits.cpu" } } }] },
       "container other not found",
     ],
-  ])("keeps a container from being made: %j", async (container, message) => {
+  ])("reports CreateContainerConfigError for %s", async (_title, container, message) => {
     const w = await run({
       containers: [{ name: "c", image: "i:1", ...container }],
       volumes: [{ name: "v", emptyDir: {} }],
@@ -177,10 +179,10 @@ describe("sources that are not there", () => {
   });
 });
 
-describe("pull secrets that are not there", () => {
+describe("a missing image pull Secret", () => {
   const text =
     "Unable to retrieve some image pull secrets (absent, gone); attempting to pull the image may not succeed.";
-  it("are named before the image is pulled, and again with every look; the pod runs", async () => {
+  it("causes a warning at every sync until it exists, but does not block the pod", async () => {
     const w = await run({ imagePullSecrets: [{ name: "absent" }, {}, { name: "gone" }] });
     expect([statusOf(w).phase, w.events.find((e) => e.about === "Pod/p")?.reason]).toEqual([
       "Running",
@@ -196,7 +198,7 @@ describe("pull secrets that are not there", () => {
 
 const drivers: ResourceRef = { group: "storage.k8s.io", version: "v1", resource: "csidrivers" };
 
-describe("volumes that are not this node's", () => {
+describe("kubelet: node-specific volumes", () => {
   const failed = (why: string): string => `1 FailedMount: MountVolume.SetUp failed for volume "v" : ${why}`;
   const verdict = async (...sources: object[]): Promise<string[]> => {
     const volumes = sources.map((source, i) => ({ name: i === 0 ? "v" : `v${i}`, ...source }));
@@ -205,7 +207,7 @@ describe("volumes that are not this node's", () => {
   };
   const path = (path: string, type?: string): object => ({ hostPath: { path, type } });
 
-  it("a PersistentVolume of another zone", async () => {
+  it("rejects a PV whose node affinity does not match", async () => {
     const w = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
     const terms = [
       { matchExpressions: [{ key: "topology.kubernetes.io/zone", operator: "In", values: ["elsewhere"] }] },
@@ -222,7 +224,7 @@ describe("volumes that are not this node's", () => {
     ["/mnt/x/f", "FileOrCreate", "open /mnt/x/f: no such file or directory"],
     ["/tmp", "File", "hostPath type check failed: /tmp is not a file"],
     ["/var/run/docker.sock", "Socket", "hostPath type check failed: /var/run/docker.sock is not a socket file"],
-  ])("hostPath %s, %s", async (at, type, why) => {
+  ])("rejects the hostPath %s with type %s", async (at, type, why) => {
     expect(await verdict(path(at, type))).toEqual(["Pending", failed(why)]);
   });
   it.each([
@@ -233,10 +235,10 @@ describe("volumes that are not this node's", () => {
     ["/var/log/pods", "Directory"],
     ["/run/containerd/containerd.sock", "Socket"],
     ["/dev/kvm", "CharDevice"],
-  ])("hostPath %s, %s is there, or made", async (at, type) => {
+  ])("mounts the hostPath %s with type %s", async (at, type) => {
     expect(await verdict(path(at, type))).toEqual(["Running"]);
   });
-  it("what a pod has made is there for the next, on that node", async () => {
+  it("keeps a created hostPath for later pods on the node", async () => {
     expect(
       await verdict(
         path("/data/a", "DirectoryOrCreate"),
@@ -258,7 +260,7 @@ describe("volumes that are not this node's", () => {
     expect(w.store(PODS).get("default", "q")?.status.phase).toBe("Running");
   });
 
-  it("an inline volume of a driver that is not there, or does not do that", async () => {
+  it("rejects an inline CSI volume until its driver supports the Ephemeral mode", async () => {
     const csi = { csi: { driver: "secrets-store.csi.k8s.io" } };
     const unknown = "driver name secrets-store.csi.k8s.io not found in the list of registered CSI drivers";
     expect(await verdict(csi)).toEqual([
@@ -283,7 +285,7 @@ describe("volumes that are not this node's", () => {
     expect(statusOf(w).phase).toBe("Running");
   });
 
-  it("a block device is told of twice", async () => {
+  it("emits two SuccessfulMountVolume Events for a block device", async () => {
     const w = await run({
       containers: [{ name: "c", image: "i:1", volumeDevices: [{ name: "d", devicePath: "/dev/x" }] }],
       volumes: [claimed("d")],
@@ -297,7 +299,7 @@ describe("volumes that are not this node's", () => {
   });
 });
 
-describe("the files of an image as a volume", () => {
+describe("an image volume", () => {
   const mounting = (reference: string): object => ({
     containers: [{ name: "c", image: "i:1", volumeMounts: [{ name: "v", mountPath: "/v" }] }],
     volumes: [
@@ -305,7 +307,7 @@ describe("the files of an image as a volume", () => {
       { name: "unused", image: { reference: "nginx:1.161" } },
     ],
   });
-  it("it is pulled before the container's own", async () => {
+  it("is pulled before the container's image", async () => {
     const w = await onePod("instant", mounting("nginx:1.27"), {});
     expect(
       w.events
@@ -317,7 +319,7 @@ describe("the files of an image as a volume", () => {
       'Container image "i:1" already present on machine and can be accessed by the pod',
     ]);
   });
-  it("where there is none, whatever mounts it waits", async () => {
+  it("causes ImagePullBackOff if its image does not exist", async () => {
     const w = await onePod("instant", mounting("nginx:1.161"), {});
     expect(statusOf(w).containerStatuses[0].state.waiting).toMatchObject({
       reason: "ImagePullBackOff",

@@ -15,8 +15,8 @@ const held = (name: string, because = "web-0 is not Ready"): DecisionStatement =
   because: verbatim(because),
 });
 
-describe("the journal", () => {
-  it("keeps what the last look has stated, and since when it holds", () => {
+describe("the decision journal", () => {
+  it("keeps the latest statements, with the time when each first applied", () => {
     const clock = manualClock(0);
     const journal = createJournal(clock);
     const notes = journal.notes("statefulset-controller", "StatefulSet");
@@ -36,7 +36,7 @@ describe("the journal", () => {
     expect([...journal.about(of), ...journal.about(pod("web-1"))]).toEqual([]);
   });
 
-  it("is bounded: in objects, where the one stated first makes room, and in statements of each", () => {
+  it("evicts the oldest object when full, and limits the statements per object", () => {
     const journal = createJournal(manualClock(0), 2);
     const notes = journal.notes("a", "StatefulSet");
     for (const name of ["x", "y", "z"]) notes.state(`default/${name}`, [held(`${name}-0`)]);
@@ -46,13 +46,13 @@ describe("the journal", () => {
       Array.from({ length: 3 * MAX_STATEMENTS }, (_, i) => held("y-0", String(i))),
     );
     expect(journal.about(pod("y-0"))).toHaveLength(MAX_STATEMENTS);
-    // one that is remembered already takes no other's room
+    // updating a known object evicts nothing
     expect(journal.about(pod("z-0"))).toHaveLength(1);
     journal.source("b", () => Array.from({ length: 3 * MAX_STATEMENTS }, (_, i) => held("q-0", String(i))));
     expect(journal.about(pod("q-0"))).toHaveLength(MAX_STATEMENTS);
   });
 
-  it("asks those who work it out no more once they have stopped", () => {
+  it("stops querying a source after it is unregistered", () => {
     const journal = createJournal(manualClock(0));
     const stop = journal.source("kubelet", (about) => [{ ...held("a"), about }]);
     expect(journal.about(pod("a"))).toEqual([{ ...held("a"), by: "kubelet", of: pod("a") }]);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { DigestLruCache, digest } from "../../../client/events/digest-lru-cache.js";
 
-describe("controller runtime: what is remembered of Events", () => {
-  it("is what a map would remember that forgets what was used least recently", () => {
+describe("DigestLruCache", () => {
+  it("matches a reference LRU map under random operations", () => {
     const recent = new DigestLruCache<string>(64);
     const map = new Map<number, { time: number; value: string }>();
     let seed = 5;

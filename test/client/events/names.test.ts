@@ -15,8 +15,8 @@ const pod: KubeObject = {
 const restarted = ({ context: { client, informers, activity }, clock }: FakeCluster) =>
   createControllerContext({ client, informers, clock, activity, log: silentLog, random: () => 0 });
 
-describe("events: no two have one name", () => {
-  it("in one millisecond, whoever writes them", async () => {
+describe("an Event's name", () => {
+  it("is unique across recorders within one millisecond", async () => {
     const cluster = new FakeCluster();
     const { context } = cluster;
     createEventSeriesRecorder(context, context.client, "default-scheduler")(
@@ -40,7 +40,7 @@ describe("events: no two have one name", () => {
     expect(cluster.names("events")).toEqual([0n, 1n, 2n, 3n].map((n) => `web-0.${(first + n).toString(16)}`));
   });
 
-  it("after a restart, while the clock stands still: what was written keeps its own, and counts go to the right one", async () => {
+  it("does not collide with stored Events after a restart on a frozen clock", async () => {
     const cluster = new FakeCluster();
     cluster.context.recorder("kubelet").event(pod, "Normal", "Old", "from before");
     createEventSeriesRecorder(cluster.context, cluster.context.client, "default-scheduler")(
@@ -71,7 +71,7 @@ describe("events: no two have one name", () => {
     expect(cluster.list("events").find((event) => event.reason === "Older")).not.toHaveProperty("series");
   });
 
-  it("a pod whose ConfigMap is missing has both its Events, and two clusters alike name them alike", async () => {
+  it("is unique and deterministic in clusters with the same seed", async () => {
     const names = async (): Promise<string[]> => {
       const cluster = await startCluster({
         clock: manualClock(Date.parse("2026-01-01T00:00:00Z")),

@@ -7,8 +7,8 @@ const pod = {
   metadata: { name: "web-0", namespace: "default", uid: "u1", resourceVersion: "7" },
 };
 
-describe("controller runtime: events", () => {
-  it("writes one as client-go does", async () => {
+describe("Event recorder", () => {
+  it("writes an Event with client-go's name and fields", async () => {
     const cluster = new FakeCluster();
     cluster.context.recorder("kubelet", "node-0").event(pod, "Normal", "Pulled", "done", "spec.containers{nginx}");
     await cluster.settle();
@@ -36,7 +36,7 @@ describe("controller runtime: events", () => {
     });
   });
 
-  it("counts the same event on, gives others names of their own, and knows no namespace but default for nodes", async () => {
+  it("increments the count of a repeated Event, and puts node Events in the default namespace", async () => {
     const cluster = new FakeCluster();
     const recorder = cluster.context.recorder("x");
     recorder.event(pod, "Normal", "A", "one");
@@ -53,7 +53,7 @@ describe("controller runtime: events", () => {
     expect(cluster.events("n")).toEqual(["Normal B hello"]);
   });
 
-  it("writes anew what has expired", async () => {
+  it("recreates an expired Event with its count", async () => {
     const cluster = new FakeCluster();
     const recorder = cluster.context.recorder("x");
     recorder.event(pod, "Normal", "A", "one");
@@ -64,7 +64,7 @@ describe("controller runtime: events", () => {
     expect(cluster.events("web-0")).toEqual(["Normal A one x2"]);
   });
 
-  it("combines from the tenth similar message on, and drops beyond 25 until five minutes pass", async () => {
+  it("aggregates from the tenth similar Event, and rate-limits after 25 to one per five minutes", async () => {
     const cluster = new FakeCluster();
     const recorder = cluster.context.recorder("x");
     for (let i = 0; i < 40; i++) recorder.event(pod, "Normal", "A", `message ${i}`);
@@ -87,7 +87,7 @@ describe("controller runtime: events", () => {
     expect(cluster.events("web-0").filter((e) => e.includes(" C "))).toEqual(["Normal C x"]);
   });
 
-  it("loses an event the server rejects and goes on", async () => {
+  it("drops an Event that the server rejects", async () => {
     const cluster = new FakeCluster();
     cluster.fail = (call) => (call.resource === "events" ? new Error("down") : undefined);
     cluster.context.recorder("x").event(pod, "Normal", "A", "one");

@@ -12,14 +12,14 @@ describe("pod helpers", () => {
     status: { conditions: [{ type: "Ready", status, lastTransitionTime: since }] },
   });
   const at = (s: number) => Date.UTC(2024, 0, 1, 0, 0, s);
-  it("is available after minReadySeconds of being Ready, the moment included", () => {
+  it("treats a pod as available from exactly minReadySeconds after Ready", () => {
     expect(isPodAvailable(pod("True"), 0, at(0))).toBe(true);
     expect(isPodAvailable(pod("False"), 0, at(0))).toBe(false);
     expect(isPodAvailable(pod("True"), 1, at(0))).toBe(false);
     expect(isPodAvailable(pod("True", "2024-01-01T00:00:00Z"), 10, at(9))).toBe(false);
     expect(isPodAvailable(pod("True", "2024-01-01T00:00:00Z"), 10, at(10))).toBe(true);
   });
-  it("knows when the next one will be", () => {
+  it("computes the time until the next pod becomes available", () => {
     const pods = [
       pod("True", "2024-01-01T00:00:05Z"),
       pod("True", "2024-01-01T00:00:02Z"),

@@ -7,7 +7,7 @@ import { decodeKubeconfig, type ExecConfig, type KubeconfigCluster } from "../..
 
 const API = "client.authentication.k8s.io/v1";
 let dir: string;
-/** Prints $SAYS, and writes down what it was told. */
+/** Prints $SAYS, and records KUBERNETES_EXEC_INFO. */
 let command: string;
 beforeAll(() => {
   dir = mkdtempSync(path.join(os.tmpdir(), "mockube-exec-"));
@@ -31,8 +31,8 @@ const says = (answer: unknown) => ({
 });
 const credential = (status: object, apiVersion = API) => ({ apiVersion, kind: "ExecCredential", status });
 
-describe("a command that says who somebody is", () => {
-  it("is told about the cluster, if it wants to", async () => {
+describe("an exec credential plugin", () => {
+  it("receives cluster information only with provideClusterInfo", async () => {
     const beta = `${API}beta1`;
     const { exec, cluster } = parts(
       { ...says(credential({ token: "t" }, beta)), provideClusterInfo: true, apiVersion: beta },
@@ -52,7 +52,7 @@ describe("a command that says who somebody is", () => {
       `{"kind":"ExecCredential","apiVersion":"${beta}","spec":{"interactive":false}}`,
     ]);
   });
-  it("runs once for all, again when its answer has expired, and when the server refuses that", async () => {
+  it("is run again only when its credential expires or is rejected", async () => {
     let now = Date.parse("2030-01-01T00:00:00Z");
     const { exec, cluster } = parts(says(credential({ token: "t", expirationTimestamp: "2030-01-01T01:00:00Z" })));
     const plugin = execPlugin(exec, cluster, undefined, () => now);
@@ -69,19 +69,28 @@ describe("a command that says who somebody is", () => {
   });
   it.each([
     [
+      "another API version",
       credential({ token: "t" }, `${API}beta1`),
       `exec plugin is configured to use API version ${API}, plugin returned version ${API}beta1`,
     ],
-    [{ status: { token: "t" } }, `exec plugin is configured to use API version ${API}, plugin returned version none`],
-    [{ apiVersion: API, kind: "ExecCredential" }, "exec plugin didn't return a status field"],
-    [credential({}), "exec plugin didn't return a token or cert/key pair"],
-    [credential({ clientCertificateData: "c" }), "exec plugin returned only certificate or key, not both"],
-    ["a: b: c", "decoding stdout: yaml: mapping values are not allowed in this context"],
-  ])("that says %j gives no credentials", async (answer, message) => {
+    [
+      "no API version",
+      { status: { token: "t" } },
+      `exec plugin is configured to use API version ${API}, plugin returned version none`,
+    ],
+    ["no status", { apiVersion: API, kind: "ExecCredential" }, "exec plugin didn't return a status field"],
+    ["neither token nor certificate", credential({}), "exec plugin didn't return a token or cert/key pair"],
+    [
+      "a certificate without a key",
+      credential({ clientCertificateData: "c" }),
+      "exec plugin returned only certificate or key, not both",
+    ],
+    ["malformed output", "a: b: c", "decoding stdout: yaml: mapping values are not allowed in this context"],
+  ])("fails if it returns %s", async (_title, answer, message) => {
     const { exec, cluster } = parts(says(answer));
     await expect(execPlugin(exec, cluster, undefined).issued()).rejects.toThrow(`getting credentials: ${message}`);
   });
-  it("may be missing, fail, or want a terminal", async () => {
+  it("reports a missing executable, a non-zero exit and a missing terminal", async () => {
     const run = (more: object) => {
       const { exec, cluster } = parts(more);
       return execPlugin(exec, cluster, undefined).issued();

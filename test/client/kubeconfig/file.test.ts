@@ -6,7 +6,7 @@ import { type Cluster, type ClusterOptions, startCluster } from "../../../cluste
 
 const read = (file: string): string => readFileSync(file, "utf8");
 
-describe("kubeconfigFile leads to its cluster and no other", () => {
+describe("cluster.kubeconfigFile", () => {
   let folder: string;
   const started: Cluster[] = [];
   beforeAll(() => {
@@ -28,7 +28,7 @@ describe("kubeconfigFile leads to its cluster and no other", () => {
     return cluster;
   };
 
-  it("of every cluster, fork and user, however it is read, and as long as the process lives", async () => {
+  it("is distinct for each cluster, fork and user, and stays readable after cleanup and stop", async () => {
     const cluster = await start();
     const fork = await (await cluster.fork()).fork();
     const jane = fork.user({ name: "jane" });
@@ -47,7 +47,7 @@ describe("kubeconfigFile leads to its cluster and no other", () => {
     // where the file is missing, kubectl would look for another cluster
     for (const one of [cluster, fork, late]) expect(read(one.kubeconfigFile)).toBe(one.kubeconfig);
   });
-  it("the file that was asked for, until it leads elsewhere", async () => {
+  it("is the requested file only while its current context is this cluster", async () => {
     const file = path.join(folder, "config");
     const first = await start({ kubeconfig: file });
     expect([first.kubeconfigFile, first.context]).toEqual([file, { context: "mockube" }]);
@@ -62,7 +62,7 @@ describe("kubeconfigFile leads to its cluster and no other", () => {
     expect(read(second.kubeconfigFile)).toBe(second.kubeconfig);
     expect(existsSync(file)).toBe(false);
   });
-  it("a name that the variable KUBECONFIG cannot hold is not given", async () => {
+  it("avoids a path that contains the KUBECONFIG delimiter", async () => {
     const cluster = await start({ kubeconfig: path.join(folder, `at${path.delimiter}noon`) });
     expect(cluster.kubeconfigFile).not.toContain(path.delimiter);
     expect(read(cluster.kubeconfigFile)).toBe(cluster.kubeconfig);

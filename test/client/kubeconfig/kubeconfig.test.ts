@@ -90,8 +90,8 @@ const text = (name: string): string => readFileSync(name, "utf8");
 const config = (name: string) => parse(text(name));
 const contexts = (name: string): string[] => config(name).contexts.map((context: { name: string }) => context.name);
 
-describe("a kubeconfig with other clusters in it", () => {
-  it("keeps every line, and is as it was when ours is taken out", async () => {
+describe("merging into an existing kubeconfig", () => {
+  it("preserves every line, and restores the original on cleanup", async () => {
     const name = file(MINE);
     expect(await writeKubeconfig(name, at(1), state())).toEqual({ context: "mockube", previous: "prod" });
     const lines = text(name).split("\n");
@@ -106,7 +106,7 @@ describe("a kubeconfig with other clusters in it", () => {
     expect(text(name)).toBe(MINE);
     expect(await cleanKubeconfig(name)).toEqual({ contexts: [], current: "prod" });
   });
-  it("has one place for one state folder, with the namespace that the user chose and the context from before", async () => {
+  it("reuses a state folder's entry, keeping its namespace and previous context", async () => {
     const name = file(MINE);
     const folder = state();
     await writeKubeconfig(name, at(1), folder);
@@ -119,7 +119,7 @@ describe("a kubeconfig with other clusters in it", () => {
     expect((await readKubeconfig(name)).namespace).toBeUndefined();
     expect(contexts(name)).toEqual(["prod", "staging", "mockube"]);
   });
-  it("has names of their own for clusters of several state folders; each goes alone, and the last brings back what was before all", async () => {
+  it("gives each state folder its own context, and restores the previous one as each is removed", async () => {
     const name = file(MINE);
     const [a, b, c] = [state(), state(), state()];
     expect(await writeKubeconfig(name, at(1), a)).toEqual({ context: "mockube", previous: "prod" });
@@ -137,14 +137,14 @@ describe("a kubeconfig with other clusters in it", () => {
     expect(await cleanKubeconfig(name, a)).toEqual({ contexts: ["mockube"], current: "prod" });
     expect(text(name)).toBe(MINE);
   });
-  it("gives the names of a cluster that is gone to the next", async () => {
+  it("reuses the context name of a deleted cluster", async () => {
     const name = file(MINE);
     const folder = state();
     await writeKubeconfig(name, at(1), folder);
     rmSync(folder, { recursive: true });
     expect(await writeKubeconfig(name, at(2, otherCa), state())).toEqual({ context: "mockube", previous: "prod" });
   });
-  it("written by an earlier release, is taken over", async () => {
+  it("takes over the entries of an earlier release", async () => {
     const name = file(renderKubeconfig(at(1, otherCa)));
     expect(await writeKubeconfig(name, at(2), state())).toEqual({ context: "mockube", previous: undefined });
     expect(contexts(name)).toEqual(["mockube"]);
@@ -156,12 +156,12 @@ describe("a kubeconfig with other clusters in it", () => {
     ["a cluster", "clusters:\n- name: mockube\n  cluster:\n    server: https://192.0.2.1\n"],
     ["a user", "users:\n- name: mockube-admin\n  user:\n    username: me\n"],
     ["a context", "contexts:\n- name: mockube\n  context:\n    cluster: prod\n    user: me\n"],
-  ])("may have %s of the user's with our name", async (_what, own) => {
+  ])("picks another name if %s of the user has ours", async (_what, own) => {
     const name = file(own);
     expect((await writeKubeconfig(name, at(1), state())).context).toBe("mockube-2");
     expect(text(name)).toContain(own);
   });
-  it("may have our context under another name", async () => {
+  it("keeps using a context that the user has renamed", async () => {
     const name = file(MINE);
     const folder = state();
     await writeKubeconfig(name, at(1), folder);
@@ -176,7 +176,7 @@ describe("a kubeconfig with other clusters in it", () => {
   });
 });
 
-describe("a kubeconfig as people save it", () => {
+describe("kubeconfig file formats", () => {
   const utf16 = (swap: boolean): Buffer => {
     const bytes = Buffer.from(`\ufeff${MINE}`, "utf16le");
     return swap ? bytes.swap16() : bytes;
@@ -185,21 +185,21 @@ describe("a kubeconfig as people save it", () => {
     ["with a byte order mark", `\ufeff${MINE}`],
     ["in UTF-16", utf16(false)],
     ["in big-endian UTF-16", utf16(true)],
-  ])("%s", async (_what, bytes) => {
+  ])("updates a file %s", async (_what, bytes) => {
     const name = file(bytes);
     expect(await readKubeconfig(file(renderKubeconfig(at(1))))).toMatchObject({ url: "https://127.0.0.1:1" });
     expect((await writeKubeconfig(name, at(1), state())).previous).toBe("prod");
     await cleanKubeconfig(name);
     expect(text(name)).toBe(MINE);
   });
-  it("with the ends of lines of Windows", async () => {
+  it("preserves CRLF line endings", async () => {
     const name = file(MINE.replaceAll("\n", "\r\n"));
     await writeKubeconfig(name, at(1), state());
     expect(text(name)).not.toMatch(/[^\r]\n/);
     await cleanKubeconfig(name);
     expect(text(name)).toBe(MINE.replaceAll("\n", "\r\n"));
   });
-  it("with lists that are indented", async () => {
+  it("preserves list indentation", async () => {
     const own = "clusters:\n  - name: prod\n    cluster:\n      server: https://192.0.2.1\ncurrent-context: prod\n";
     const name = file(own);
     await writeKubeconfig(name, at(1), state());
@@ -207,7 +207,7 @@ describe("a kubeconfig as people save it", () => {
       "clusters:\n  - name: prod\n    cluster:\n      server: https://192.0.2.1\n  - name: mockube\n",
     );
   });
-  it("as JSON, which it stays", async () => {
+  it("keeps a JSON file as JSON", async () => {
     const own = {
       kind: "Config",
       apiVersion: "v1",
@@ -222,24 +222,24 @@ describe("a kubeconfig as people save it", () => {
     expect(now.clusters[0]).toEqual(own.clusters[0]);
   });
   it.each([
-    ["empty", ""],
-    ["what a power cut leaves", "\0\0\0\0"],
-    ["a comment", "# nothing yet\n"],
-    ["lists without items", "clusters: []\nusers: null\ncontexts:\n"],
-  ])("without a cluster: %s", async (_what, bytes) => {
+    ["no content", ""],
+    ["only NUL bytes", "\0\0\0\0"],
+    ["only a comment", "# nothing yet\n"],
+    ["empty lists", "clusters: []\nusers: null\ncontexts:\n"],
+  ])("adds the cluster to a file with %s", async (_what, bytes) => {
     const name = file(bytes);
     expect(await writeKubeconfig(name, at(1), state())).toEqual({ context: "mockube", previous: undefined });
     expect(await readKubeconfig(name)).toMatchObject({ url: "https://127.0.0.1:1", token: "token" });
   });
   it.each([
-    ["a: b: c", /Nested mappings/],
-    ["clusters:\n- name: a\n  cluster: *there\n", /there/],
-    ["hello", /it is not a YAML mapping/],
-    ["apiVersion: v1\nkind: Pod\n", /it contains an object of kind Pod/],
-    ["clusters: prod\n", /clusters is not a list/],
-    ["a: 1\n---\nb: 2\n", /multiple documents/],
-    [Buffer.from("# caf\xe9\n", "latin1"), /not UTF-8/],
-  ])("that cannot be read stays as it is: %j", async (bytes, reason) => {
+    ["malformed YAML", "a: b: c", /Nested mappings/],
+    ["an undefined alias", "clusters:\n- name: a\n  cluster: *there\n", /there/],
+    ["a scalar", "hello", /it is not a YAML mapping/],
+    ["another kind", "apiVersion: v1\nkind: Pod\n", /it contains an object of kind Pod/],
+    ["a clusters field that is not a list", "clusters: prod\n", /clusters is not a list/],
+    ["several documents", "a: 1\n---\nb: 2\n", /multiple documents/],
+    ["invalid UTF-8", Buffer.from("# caf\xe9\n", "latin1"), /not UTF-8/],
+  ])("fails without changing a file with %s", async (_title, bytes, reason) => {
     const name = file(bytes);
     const refused = writeKubeconfig(name, at(1), state());
     await expect(refused).rejects.toThrow(`${name} was left unchanged`);
@@ -249,8 +249,8 @@ describe("a kubeconfig as people save it", () => {
   });
 });
 
-describe("the file of a kubeconfig", () => {
-  it("is made for its owner alone, and keeps the mode that it has", async () => {
+describe("writeKubeconfig", () => {
+  it("creates the file with mode 0600, and preserves an existing mode", async () => {
     const name = file();
     await writeKubeconfig(name, at(1), state());
     expect(statSync(name).mode & 0o777).toBe(0o600);
@@ -258,7 +258,7 @@ describe("the file of a kubeconfig", () => {
     await writeKubeconfig(name, at(2), state());
     expect(statSync(name).mode & 0o777).toBe(0o640);
   });
-  it.each([true, false])("may be a link to a link, whose file is there: %s", async (there) => {
+  it.each([true, false])("writes through a chain of symlinks (target exists: %s)", async (there) => {
     const name = file(there ? MINE : undefined);
     const folder = path.join(path.dirname(name), "kube");
     mkdirSync(folder);
@@ -271,11 +271,11 @@ describe("the file of a kubeconfig", () => {
     expect(contexts(name)).toContain("mockube");
     expect(readdirSync(folder)).toEqual(["first", "second"]);
   });
-  it("may be a device, which is not replaced", async () => {
+  it("does not replace a device such as /dev/null", async () => {
     await writeKubeconfig("/dev/null", at(1), state());
     expect(statSync("/dev/null").isCharacterDevice()).toBe(true);
   });
-  it("is written where it lies when it cannot be replaced, as one that is mounted into a container", async () => {
+  it("writes in place when the file cannot be replaced, as with a bind mount", async () => {
     const name = file(MINE);
     const inode = statSync(name).ino;
     const busy = vi.spyOn(fs, "renameSync").mockImplementation(() => {
@@ -289,7 +289,7 @@ describe("the file of a kubeconfig", () => {
     expect(contexts(name)).toEqual(["prod", "staging", "mockube"]);
     expect([statSync(name).ino, readdirSync(path.dirname(name))]).toEqual([inode, ["config"]]);
   });
-  it("may be read, and removed with its folder, as soon as it is there: test helpers do that", async () => {
+  it("succeeds if the folder is removed right after the file appears", async () => {
     const name = file();
     const rename = fs.renameSync;
     const quick = vi.spyOn(fs, "renameSync").mockImplementation((from, to) => {
@@ -302,7 +302,7 @@ describe("the file of a kubeconfig", () => {
       quick.mockRestore();
     }
   });
-  it("is not touched while kubectl has its lock", async () => {
+  it("waits for kubectl's lock file, and keeps its changes", async () => {
     const name = file(MINE);
     writeFileSync(`${name}.lock`, "");
     let done = false;
@@ -318,7 +318,7 @@ describe("the file of a kubeconfig", () => {
     expect(text(name)).toContain("name: test");
     expect(readdirSync(path.dirname(name))).toEqual(["config"]);
   });
-  it("has a lock that nobody takes away: the message says which", async () => {
+  it("names a stale lock file in its timeout error", async () => {
     const name = file(MINE);
     writeFileSync(`${name}.lock`, "");
     let now = Date.now();
@@ -331,7 +331,7 @@ describe("the file of a kubeconfig", () => {
     expect(text(name)).toBe(MINE);
     expect(existsSync(`${name}.lock`)).toBe(true);
   });
-  it("holds all clusters that are written at once", async () => {
+  it("loses no cluster among concurrent writes", async () => {
     const name = file(MINE);
     const placed = await Promise.all(
       [1, 2, 3, 4, 5, 6].map((port) => writeKubeconfig(name, at(port), port % 2 ? state() : undefined)),
@@ -343,8 +343,8 @@ describe("the file of a kubeconfig", () => {
   });
 });
 
-describe("several kubeconfigs, as client-go merges them", () => {
-  it("the first that has a name counts, and the first that has a current context; files that are missing do not", async () => {
+describe("merging several kubeconfigs", () => {
+  it("takes each name and current-context from the first file that has it, skipping missing files", async () => {
     const first = file("clusters:\n- name: a\n  cluster: {server: https://one, certificate-authority: ca.pem}\n");
     writeFileSync(path.join(path.dirname(first), "ca.pem"), "first");
     const second = file(
@@ -362,9 +362,9 @@ describe("several kubeconfigs, as client-go merges them", () => {
   });
 });
 
-describe("users of a cluster in its kubeconfig", () => {
+describe("a user added to a kubeconfig", () => {
   const jane = { name: "jane", cert: "certificate", key: "key" };
-  it("have a context beside the current one, and go when their cluster goes", async () => {
+  it("gets its own context, and is removed with its cluster", async () => {
     const name = file(MINE);
     const folder = state();
     await writeKubeconfig(name, at(1), folder);
@@ -386,7 +386,7 @@ describe("users of a cluster in its kubeconfig", () => {
     expect(await cleanKubeconfig(name, folder)).toEqual({ contexts: ["mockube", "jane@mockube"], current: "prod" });
     expect(text(name)).toBe(MINE);
   });
-  it("go when another cluster takes its place", async () => {
+  it("is removed when its cluster is recreated", async () => {
     const name = file();
     const folder = state();
     await writeKubeconfig(name, at(1), folder);

@@ -18,11 +18,11 @@ const eventually = (check: () => void): Promise<void> => vi.waitFor(check, { int
 const NO_ROUTE = text("404 page not found", 404);
 const resources = (...names: string[]): FakeAnswer =>
   json({ kind: "APIResourceList", resources: names.map((name) => ({ name })) });
-/** A pause that only its signal ends. */
+/** A pause that lasts until it is aborted. */
 const forever = async (_: number, signal?: AbortSignal): Promise<void> =>
   void (await once(signal as AbortSignal, "abort"));
 
-describe("informers of a server that fails", () => {
+describe("a remote informer", () => {
   let fake: FakeServer;
   let server: RestTransport;
   let informers: RemoteInformers;
@@ -39,7 +39,7 @@ describe("informers of a server that fails", () => {
     server.close();
     await fake.stop();
   });
-  /** Informers that do not wait, and note what they tell of ConfigMaps. */
+  /** Starts informers without backoff, and records their ConfigMap events. */
   const start = (options: RemoteInformersOptions = {}): ReturnType<RemoteInformers["informer"]> => {
     informers = createRemoteInformers(server, {
       pause: async (ms) => void pauses.push(ms),
@@ -55,7 +55,7 @@ describe("informers of a server that fails", () => {
     });
     return informer;
   };
-  /** Waits for what the informer tells next. */
+  /** Waits for the informer's next events. */
   const told = async (...changes: string[]): Promise<void> => {
     await eventually(() => expect(seen).toEqual(changes));
     seen.length = 0;
@@ -67,7 +67,7 @@ describe("informers of a server that fails", () => {
     await eventually(() => expect(fake.asked.map(({ query }) => kindOf(query))).toEqual(requests));
   };
 
-  it("go on from the last event when a watch ends, or breaks in the midst of a line", async () => {
+  it("resumes from the last event when a watch ends or breaks mid-line", async () => {
     const [first, second, third] = [new FakeWatch(), new FakeWatch(), new FakeWatch()];
     fake.next(list(5, [map("a", 2)]), first.answer);
     start();
@@ -82,7 +82,7 @@ describe("informers of a server that fails", () => {
     await told("-b10");
     second.send(line.slice(60), "\n", line.slice(0, 70));
     await told("+ä11");
-    // the server may have begun anew, so its version is looked at
+    // the server may have been reset, so the informer checks its resourceVersion
     fake.next(list(12, []), third.answer);
     second.cut();
     third.send(["MODIFIED", map("a", 12)]);
@@ -91,7 +91,7 @@ describe("informers of a server that fails", () => {
     expect([pauses, troubles]).toEqual([[], []]);
   });
 
-  it("list again after 410 Gone, and tell the differences", async () => {
+  it("relists after 410 Gone, and delivers the differences", async () => {
     const [first, second] = [new FakeWatch(), new FakeWatch()];
     fake.next(list(5, [map("a", 2), map("b", 3), map("c", 4)]), first.answer);
     const informer = start();
@@ -107,7 +107,7 @@ describe("informers of a server that fails", () => {
     expect([pauses, troubles]).toEqual([[800], []]);
   });
 
-  it("take over what a server has that began anew, also if its versions are lower", async () => {
+  it("relists from a reset server with lower resourceVersions", async () => {
     const [first, second] = [new FakeWatch(), new FakeWatch()];
     fake.next(list(50, [map("a", 20), map("b", 30)]), first.answer);
     start();
@@ -118,7 +118,7 @@ describe("informers of a server that fails", () => {
     await asked("list", "watch 50", "look", "list", "watch 7");
   });
 
-  it("wait longer after each failure, and say what fails", async () => {
+  it("backs off exponentially, and reports each error", async () => {
     const watch = new FakeWatch();
     const answers = [
       cut,
@@ -149,7 +149,7 @@ describe("informers of a server that fails", () => {
     expect(pauses.filter((ms) => ms !== 1000)).toEqual([800, 1600, 3200, 6400, 12800, 25600]);
   });
 
-  it("go on where they were when a token has expired", async () => {
+  it("resumes its watch after refreshing an expired token", async () => {
     const watch = new FakeWatch();
     let token = "old";
     server.close();
@@ -164,7 +164,7 @@ describe("informers of a server that fails", () => {
     expect(fake.asked.map(({ headers }) => headers.authorization)).toEqual(["Bearer old", "Bearer old", "Bearer new"]);
   });
 
-  it("are ready when they are filled; a refusal is an error, a missing resource is empty", async () => {
+  it("rejects ready() on Forbidden, and treats a missing resource as empty", async () => {
     fake.next(status(403, "Forbidden"));
     start({ pause: () => new Promise(() => {}) });
     await expect(informers.ready([MAPS])).rejects.toThrow("it is Forbidden");
@@ -175,7 +175,7 @@ describe("informers of a server that fails", () => {
     expect([informer.list(), troubles]).toEqual([[], ["it is Forbidden"]]);
   });
 
-  it("take a resource for missing if discovery lacks its group, or may not be read", async () => {
+  it("treats a resource as missing if discovery lacks its version or is forbidden", async () => {
     const slices = { group: "resource.k8s.io", version: "v1", resource: "resourceslices" };
     const groups = json({ kind: "APIGroupList", groups: [{ name: slices.group, versions: [{ version: "v1beta1" }] }] });
     for (const discovery of [groups, status(403, "Forbidden")]) {
@@ -187,7 +187,7 @@ describe("informers of a server that fails", () => {
     expect([fake.asked[1].path, troubles]).toEqual(["/apis", []]);
   });
 
-  it("drop the objects of a resource that the server no longer serves", async () => {
+  it("drops the objects of a resource that is no longer served", async () => {
     fake.next(list(5, [map("a", 2)]), status(404, "NotFound"), resources("pods"));
     start({ pause: forever });
     await told("+a2", "-a2");
@@ -203,7 +203,7 @@ describe("informers of a server that fails", () => {
     ["a page", [text("<html>\n</html>"), text("<html>\n</html>")]],
     ["other JSON", [text('{"status":"ok"}\n'), json({ status: "ok" }), json({ status: "ok" })]],
     ["a body that is cut off", [text('{"type":"DELETED"\n'), text('{"kind":"ConfigMapList","items":[')]],
-  ])("keep their objects while a gateway answers with %s", async (_, answers) => {
+  ])("keeps its objects while a gateway answers with %s", async (_, answers) => {
     const watch = new FakeWatch();
     fake.next(list(5, [map("a", 2)]), ...answers, list(5, [map("a", 2)]), watch.answer);
     watch.send(["ADDED", map("b", 6)]);
@@ -212,14 +212,14 @@ describe("informers of a server that fails", () => {
     expect(troubles).not.toEqual([]);
   });
 
-  it("are not ready, and not empty, while a gateway answers the first list", async () => {
+  it("does not become ready on a gateway's error for the first list", async () => {
     fake.next(NO_ROUTE, NO_ROUTE, text("Bad Gateway", 502), list(5, [map("a", 2)]));
     const informer = start();
     await informers.ready([MAPS]);
     expect(informer.list().map(nameOf)).toEqual(["a"]);
   });
 
-  it("reconnect on request: from a silent watch, from an unanswered request and from a backoff", async () => {
+  it("reconnects on request from a silent watch, an unanswered request or a backoff", async () => {
     const [silent, last] = [new FakeWatch(), new FakeWatch()];
     fake.next(list(5, [map("a", 2)]), silent.answer);
     start({ pause: forever });
@@ -236,7 +236,7 @@ describe("informers of a server that fails", () => {
     await asked("list", "watch 5", "look", "look", "look", "watch 6");
   });
 
-  it("let the pods of many namespaces go at once without a MaxListenersExceededWarning", async () => {
+  it("releases many namespaces at once without a MaxListenersExceededWarning", async () => {
     const pods = Array.from({ length: 12 }, (_, i) => ({
       metadata: { name: "p", namespace: `n${i}`, resourceVersion: "2" },
     }));
@@ -261,7 +261,7 @@ describe("informers of a server that fails", () => {
     expect(Math.max(...listeners)).toBe(1);
   });
 
-  it("show a write before the watch tells of it, and never turn back", async () => {
+  it("shows its client's writes before the watch does, and never reverts to older versions", async () => {
     const watch = new FakeWatch();
     fake.next(list(5, [map("a", 2), map("b", 3)]), watch.answer);
     const informer = start();
@@ -285,7 +285,7 @@ describe("informers of a server that fails", () => {
     fake.next(json(map("c", 9)));
     await maps.update("default", map("c", 9));
     expect([informer.get("default", "c"), seen]).toEqual([undefined, []]);
-    // a new object has the name of one whose deletion is not told yet
+    // an object is recreated before the watch has delivered its deletion
     const other = map("b", 13, { metadata: { ...map("b", 13).metadata, uid: "other" } });
     fake.next(json(other));
     await maps.create("default", { metadata: { name: "b" } });
@@ -294,7 +294,7 @@ describe("informers of a server that fails", () => {
     await told("a11→14");
   });
 
-  it("hold only the namespaces that are needed, and have their objects first", async () => {
+  it("watches only namespaces with relevant pods, and syncs them before delivering those pods", async () => {
     const [pods, one, two] = [new FakeWatch(), new FakeWatch(), new FakeWatch()];
     const pod = (name: string, namespace: string, resourceVersion: number, nodeName = "sim-0") => ({
       kind: "Pod",

@@ -10,7 +10,7 @@ import { cut, type FakeServer, fakeServer, json, list, map, status, text } from 
 const MAPS = { group: "", version: "v1", resource: "configmaps" };
 const ROLES = { group: "rbac.authorization.k8s.io", version: "v1", resource: "clusterroles" };
 
-describe("requests to a server that answers wrongly, late or not at all", () => {
+describe("the remote client", () => {
   let fake: FakeServer;
   let server: RestTransport;
   let maps: ResourceClient;
@@ -31,7 +31,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
   });
   const asked = (): string[] => fake.asked.map(({ method, path }) => `${method} ${path}`);
 
-  it("say who asks, about what, and what is sent", async () => {
+  it("sends the user agent, field manager, escaped path and delete options", async () => {
     fake.next(json(map("a", 2)), json({ kind: "Status", metadata: {}, status: "Success" }));
     await maps.create("default", { metadata: { name: "a" } });
     await createRemoteClient(server)
@@ -53,7 +53,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     ]);
   });
 
-  it("are not sent without a name: they would be about all objects", async () => {
+  it("rejects an empty or invalid name without sending a request", async () => {
     await expect(maps.delete("default", "")).rejects.toThrow("resource name may not be empty");
     await expect(maps.get("default", "..")).rejects.toThrow(`invalid resource name "..": [may not be '..']`);
     await expect(maps.modify("default", "a/b", () => undefined)).rejects.toThrow(
@@ -62,7 +62,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     expect(asked()).toEqual([]);
   });
 
-  it("wait as long as a busy server says, also writes, and give up after ten more tries", async () => {
+  it("honours Retry-After for reads and writes, up to ten retries", async () => {
     const busy = status(429, "TooManyRequests", { "retry-after": "2" });
     fake.next(busy, status(503, "ServiceUnavailable", { "retry-after": "1" }), json(map("a", 2)));
     expect((await maps.create("default", { metadata: { name: "a" } })).metadata.resourceVersion).toBe("2");
@@ -72,7 +72,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     expect(pauses).toHaveLength(10);
   });
 
-  it("are sent again where the connection breaks, except writes: they may have arrived", async () => {
+  it("retries reads but not writes after a connection reset", async () => {
     fake.next(
       cut,
       (_, response) => void response.writeHead(200, { "content-length": 99 }).write('{"meta', () => response.destroy()),
@@ -85,7 +85,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     expect(pauses).toEqual([]);
   });
 
-  it("read what comes slowly, in pieces that end in the midst of a character", async () => {
+  it("decodes a response split inside a multi-byte character", async () => {
     const bytes = Buffer.from(JSON.stringify(map("a", 2, { data: { k: "한" } })));
     const middle = bytes.indexOf("한") + 1;
     fake.next(
@@ -95,7 +95,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     expect(((await maps.get("default", "a")) as Fixture).data.k).toBe("한");
   });
 
-  it("reject with the server's Status, and with client-go's where there is none", async () => {
+  it("rejects with the server's Status, or else with client-go's generic error", async () => {
     fake.next(
       status(404, "NotFound"),
       text("404 page not found\n", 404),
@@ -126,7 +126,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     await expect(maps.get("default", "a")).rejects.toMatchObject({ code: 502 });
   });
 
-  it("do not take a gateway's response for a deleted object, a conflict or a success", async () => {
+  it("does not mistake a gateway's response for NotFound, Conflict or success", async () => {
     fake.next(
       text("404 page not found", 404),
       json({ message: "no route" }, 404),
@@ -142,7 +142,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     await expect(maps.list("default")).rejects.toMatchObject({ code: 200 });
   });
 
-  it("time out after ten seconds if they are heartbeats", async () => {
+  it("uses a ten-second timeout for heartbeats", async () => {
     const timeouts: unknown[] = [];
     const client = createRemoteClient({
       request(method, path, options) {
@@ -162,7 +162,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     expect(timeouts).toEqual([10_000, 10_000, 70_000, 70_000]);
   });
 
-  it("change the latest state after a conflict, and give up after five", async () => {
+  it("retries modify on the latest object after a conflict, up to five attempts", async () => {
     const more = (now: KubeObject): KubeObject => ({ ...now, data: { n: `${now.data?.n ?? ""}+` } });
     const conflict = status(409, "Conflict");
     fake.next(json(map("a", 2)), conflict, json(map("a", 3, { data: { n: "1" } })), json(map("a", 4)));
@@ -181,7 +181,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     expect([asked().length, pauses]).toEqual([10, [10, 10, 10]]);
   });
 
-  it("come in limited numbers, and do not wait for Events", async () => {
+  it("limits concurrent requests, with a separate limit for Events", async () => {
     const few = createRemoteClient(server, { atOnce: 2 });
     const names = ["a", "b", "c"];
     const answers = [{ ...MAPS, resource: "events" }, MAPS].flatMap((ref) =>
@@ -198,7 +198,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     expect(asked()).toHaveLength(7);
   });
 
-  it("read long lists in pages, and at once where the next page has expired", async () => {
+  it("paginates lists, and relists when the continue token expires", async () => {
     fake.next(list(5, [map("a", 2)], "more"), list(5, [map("b", 3)]));
     expect(await maps.list("default", { labelSelector: "a=b" })).toEqual({
       items: [map("a", 2), map("b", 3)].map((one) => ({ kind: "ConfigMap", apiVersion: "v1", ...one })),

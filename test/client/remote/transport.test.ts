@@ -63,8 +63,8 @@ async function ask(access: Partial<ServerAccess>, ...more: [Parameters<typeof cr
 /** What the server saw of a request without credentials. */
 const PLAIN = ["/api", {}, undefined];
 
-describe("requests with a kubeconfig", () => {
-  it("are made as whom it says, below the server's path", async () => {
+describe("the REST transport", () => {
+  it("sends credentials and impersonation headers, under the server's path prefix", async () => {
     const as = { user: "bob", uid: "i", groups: ["a", "b"], extra: { "example.com/K%": ["v", "w"] } };
     expect(await ask({ url: `https://127.0.0.1:${port}/clusters/one`, token: "t", as })).toEqual([
       "/clusters/one/api",
@@ -84,7 +84,7 @@ describe("requests with a kubeconfig", () => {
       "jane",
     ]);
   });
-  it("take the token that stands in the file now, and the last where there is none", async () => {
+  it("reloads tokenFile, and keeps the last token if the file disappears", async () => {
     const dir = mkdtempSync(path.join(os.tmpdir(), "mockube-remote-"));
     const tokenFile = path.join(dir, "token");
     let now = 1_000_000;
@@ -103,7 +103,7 @@ describe("requests with a kubeconfig", () => {
       rmSync(dir, { recursive: true, force: true });
     }
   });
-  it("use the client certificate that is in the files now, and the last one while they do not match", async () => {
+  it("reloads the client certificate, and keeps the last one while certificate and key do not match", async () => {
     const dir = mkdtempSync(path.join(os.tmpdir(), "mockube-remote-"));
     const write = (name: string, content: string): void => writeFileSync(path.join(dir, name), content);
     const [jane, joe] = ["jane", "joe"].map((name) => issue(`CN=${name}`, {}, certificates.ca));
@@ -140,7 +140,7 @@ describe("requests with a kubeconfig", () => {
       rmSync(dir, { recursive: true, force: true });
     }
   });
-  it("time out also while they are connecting", async () => {
+  it("applies the timeout while connecting", async () => {
     const sockets: Socket[] = [];
     const mute = createTcpServer((socket) => void sockets.push(socket.on("error", () => {})));
     await once(mute.listen(0, "127.0.0.1"), "listening");
@@ -156,7 +156,7 @@ describe("requests with a kubeconfig", () => {
       mute.close();
     }
   });
-  it("do not reuse idle connections after a timeout", async () => {
+  it("closes idle connections after a timeout", async () => {
     const fake = await fakeServer();
     const remote = createTransport({ url: fake.url, proxy: false });
     try {
@@ -171,7 +171,7 @@ describe("requests with a kubeconfig", () => {
       await fake.stop();
     }
   });
-  it("trust the server's certificate for the name that is given, and no other", async () => {
+  it("verifies the server certificate against the CA and server name", async () => {
     expect(await ask({ servername: "far.example" })).toEqual(PLAIN);
     await expect(ask({ servername: "other.example" })).rejects.toThrow(
       "Host: other.example. is not in the cert's altnames",
@@ -182,7 +182,7 @@ describe("requests with a kubeconfig", () => {
     );
     expect(await ask({ ca: undefined, insecure: true, servername: "other.example" })).toEqual(PLAIN);
   });
-  it("go through its proxy, also to this machine", async () => {
+  it("uses an HTTP, HTTPS or SOCKS proxy-url, even for loopback", async () => {
     const url = "https://far.example:6443";
     expect(await ask({ proxy: `http://jane:secret@127.0.0.1:${proxies.plain.port}`, token: "t" })).toEqual([
       "/api",
@@ -197,11 +197,11 @@ describe("requests with a kubeconfig", () => {
       ["far.example:6443"],
     ]);
   });
-  it("go through that of the environment where it names none", async () => {
+  it("falls back to the proxy from the environment", async () => {
     const proxy = new URL(`http://127.0.0.1:${proxies.plain.port}`);
     proxies.plain.asked.length = 0;
     expect(await ask({ url: "https://far.example" }, () => proxy)).toEqual(PLAIN);
-    // it reads what is not encrypted, and has to be told where to bring it
+    // plain HTTP goes to the proxy with an absolute URL, without CONNECT
     const remote = createTransport({ url: "http://far.example/x" }, () => proxy);
     (await remote.request("GET", "/api")).resume();
     remote.close();
@@ -209,7 +209,7 @@ describe("requests with a kubeconfig", () => {
     expect(await ask({ proxy: false }, () => proxy)).toEqual(PLAIN);
     expect(proxies.plain.asked).toHaveLength(2);
   });
-  it("show what a command gives, and what it gives next when the server refuses that", async () => {
+  it("uses an exec plugin's credentials, and refreshes them after a 401", async () => {
     const certificate = ["jane", "joe"].map((name) => issue(`CN=${name}`, {}, certificates.ca));
     let at = 0;
     const plugin: ServerAccess["plugin"] = {
@@ -227,7 +227,7 @@ describe("requests with a kubeconfig", () => {
       ["/b", { authorization: "Bearer t1" }, "joe"],
     ]);
   });
-  it("can delete with a body, and go on over the same connection", async () => {
+  it("sends a DELETE body without corrupting the next request", async () => {
     const bodies: string[] = [];
     const own = createServer(certificates.server, async (request, response) => {
       for await (const chunk of request) bodies.push(`${request.method} ${chunk}`);
@@ -244,7 +244,7 @@ describe("requests with a kubeconfig", () => {
     await new Promise((resolve) => own.close(resolve));
     expect(bodies).toEqual(['DELETE {"ä":1}', 'PUT {"ä":1}']);
   });
-  it("that come all at once share a few connections", async () => {
+  it("shares six connections among concurrent requests", async () => {
     let connections = 0;
     const count = (): void => void connections++;
     server.on("connection", count);

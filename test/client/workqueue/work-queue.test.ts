@@ -7,8 +7,8 @@ import { slowStartBatch } from "../../../controllers/runtime/slow-start.js";
 
 const setup = () => ({ clock: manualClock(1_000_000), activity: createActivity(), log: silentLog });
 
-describe("controller runtime: queue", () => {
-  it("folds a waiting key, runs one key serially and again when it was added meanwhile", async () => {
+describe("work queue", () => {
+  it("deduplicates keys, and reruns a key that was added during its reconcile", async () => {
     const ctx = setup();
     const log: string[] = [];
     let release: () => void = () => {};
@@ -36,7 +36,7 @@ describe("controller runtime: queue", () => {
     expect(log).toEqual(["+a", "+b", "-b", "-a", "+a", "-a"]);
   });
 
-  it("does old work last, unless its key is added again as new work", async () => {
+  it("processes startup work last, unless the key is added again", async () => {
     let isOld = true;
     const ctx = { ...setup(), isOldWork: () => isOld };
     const log: string[] = [];
@@ -54,7 +54,7 @@ describe("controller runtime: queue", () => {
     expect(log).toHaveLength(4);
   });
 
-  it("lets others work first when it is patient, and folds what comes meanwhile", async () => {
+  it("delays and deduplicates keys with batchDelayMs while other queues are busy", async () => {
     const ctx = setup();
     const log: string[] = [];
     let release: () => void = () => {};
@@ -79,7 +79,7 @@ describe("controller runtime: queue", () => {
     expect(log).toEqual(["p1", "q1"]);
   });
 
-  it("asks once for each key whether it can wait, and hurries for one that cannot", async () => {
+  it("calls canDelay once per key, and flushes for an urgent key", async () => {
     const ctx = setup();
     const asked: string[] = [];
     const done: string[] = [];
@@ -96,7 +96,7 @@ describe("controller runtime: queue", () => {
   });
 
   it.each([undefined, 60_000])(
-    "lets a key with very many pods wait for other work, but no small one (patience: %s)",
+    "delays only very large keys while the cluster is busy (batchDelayMs: %s)",
     async (patienceMs) => {
       const ctx = setup();
       const done: string[] = [];
@@ -122,7 +122,7 @@ describe("controller runtime: queue", () => {
     },
   );
 
-  it("begins little in each turn while the API server is behind", async () => {
+  it("starts few reconciles per turn while the API server is overloaded", async () => {
     let isBehind = true;
     let begun = 0;
     const queue = createWorkQueue(
@@ -137,7 +137,7 @@ describe("controller runtime: queue", () => {
     expect(begun).toBe(10);
   });
 
-  it("is patient only for so long", async () => {
+  it("runs a key after batchDelayMs even if the cluster stays busy", async () => {
     const ctx = setup();
     ctx.activity.begin();
     await new Promise<void>((resolve) => {
@@ -148,7 +148,7 @@ describe("controller runtime: queue", () => {
     await ctx.activity.idle();
   });
 
-  it("keeps to its number of workers", async () => {
+  it("limits concurrency to its number of workers", async () => {
     const ctx = setup();
     let now = 0;
     let most = 0;
@@ -166,7 +166,7 @@ describe("controller runtime: queue", () => {
     expect(most).toBe(3);
   });
 
-  it("retries after 5 ms doubling and forgets on success", async () => {
+  it("retries with exponential backoff from 5 ms, and resets it on success", async () => {
     const ctx = setup();
     const at: number[] = [];
     let failing = true;
@@ -196,7 +196,7 @@ describe("controller runtime: queue", () => {
   it.each([
     [undefined, 1_000_000],
     [1000, 1000],
-  ])("with the longest wait %s, it retries after at most %i ms", async (longestRetryMs, wanted) => {
+  ])("caps the backoff with longestRetryMs %s at %i ms", async (longestRetryMs, wanted) => {
     const ctx = { ...setup(), longestRetryMs };
     const queue = createWorkQueue(ctx, { name: "q", reconcile: () => Promise.reject(new Error("no")) });
     queue.add("k");
@@ -209,7 +209,7 @@ describe("controller runtime: queue", () => {
     expect(last).toBe(wanted);
   });
 
-  it("adds later, at the earliest time asked for, and not after stop", async () => {
+  it("runs a delayed key at its earliest requested time, and not after stop", async () => {
     const ctx = setup();
     const at: number[] = [];
     const queue = createWorkQueue(ctx, {
@@ -240,8 +240,8 @@ describe("controller runtime: queue", () => {
   });
 });
 
-describe("what a queue does later", () => {
-  it("is wanted as soon as somebody waits for it, and does not come later for that", () => {
+describe("a work queue's periodic timer", () => {
+  it("becomes a scheduled timer when the key is scheduled, keeping its earlier time", () => {
     const ctx = setup();
     const queue = createWorkQueue(ctx, { name: "q", reconcile: async () => {} });
     queue.addAfter("a", 10, "periodic");
@@ -254,7 +254,7 @@ describe("what a queue does later", () => {
 });
 
 describe("controller runtime: manual clock", () => {
-  it("runs timers in order of time, each at its own now, with those armed on the way", () => {
+  it("fires timers in order at their due times, including those set by other timers", () => {
     const clock = manualClock(0);
     const log: string[] = [];
     clock.setTimeout(() => log.push(`b@${clock.now()}`), 20);

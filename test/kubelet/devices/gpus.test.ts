@@ -18,7 +18,7 @@ const nodeWith = (gpus: string): Node => ({
   spec: {},
 });
 
-describe("the GPUs of a node", () => {
+describe("simulated GPUs", () => {
   it.each([
     ["2", ["NVIDIA A100-SXM4-80GB", "NVIDIA A100-SXM4-80GB"], 81920],
     ["1 Tesla T4 16GB", ["Tesla T4 16GB"], 16384],
@@ -26,14 +26,14 @@ describe("the GPUs of a node", () => {
     ["many", [], undefined],
     ["129", [], undefined],
     ["-1", [], undefined],
-  ])("%s", (text, models, memory) => {
+  ])("derives the node's GPUs from the annotation value '%s'", (text, models, memory) => {
     const gpus = nodeGPUs(nodeWith(text));
     expect(gpus.map(({ model }) => model)).toEqual(models);
     expect(gpus[0]?.memoryMiB).toBe(memory);
     expect(new Set(gpus.map(({ uuid }) => uuid)).size).toBe(models.length);
   });
 
-  it("are published, follow the annotation, and come back when a client deletes them", async () => {
+  it("publishes a ResourceSlice that follows the annotation, and recreates it when deleted", async () => {
     const world = new World();
     const driver = runGPUDriver(world.ctx);
     await world.add(NODES, nodeWith("2"));
@@ -71,7 +71,7 @@ describe("the GPUs of a node", () => {
 });
 
 describe("a pod whose claim is not reserved for it", () => {
-  it("waits, says why, and starts when it is", async () => {
+  it("stays Pending with an Event until the claim is reserved", async () => {
     const w = await onePod("instant", { resourceClaims: [{ name: "gpu", resourceClaimName: "c" }] }, { uid: "u" });
     const claims = w.ctx.client.resource<ResourceClaim>(RESOURCE_CLAIMS);
     expect(statusOf(w).phase).toBe("Pending");
@@ -92,7 +92,7 @@ describe("a pod whose claim is not reserved for it", () => {
   });
 });
 
-describe("the devices of a container", () => {
+describe("a container with GPUs", () => {
   const node = nodeWith("4");
   const result = (request: string, device: string) => ({ request, driver: "gpu.mockube.dev", pool: "n", device });
   const claim = {
@@ -108,14 +108,19 @@ describe("the devices of a container", () => {
   });
   const uuids = nodeGPUs(node).map(({ uuid }) => uuid);
   it.each([
-    ["those of a claim", { claims: [{ name: "gpus" }] }, [1, 3], { name: "claim:gpus", ids: ["gpu-3", "gpu-1"] }],
     [
-      "those of one request",
+      "gets all devices of its claim",
+      { claims: [{ name: "gpus" }] },
+      [1, 3],
+      { name: "claim:gpus", ids: ["gpu-3", "gpu-1"] },
+    ],
+    [
+      "gets only the devices of the request it names",
       { claims: [{ name: "gpus", request: "a" }] },
       [3],
       { name: "claim:gpus/a", ids: ["gpu-3"] },
     ],
-    ["none, when it names no claim", {}, [], undefined],
+    ["gets no devices without a claim", {}, [], undefined],
   ])("%s", (_, resources, indexes, told) => {
     const pod = podWith(resources);
     const claimOf = (name: string) => (name === "c" ? claim : undefined);
@@ -135,12 +140,12 @@ describe("the devices of a container", () => {
     );
   });
 
-  it("as many as its limit of nvidia.com/gpu", () => {
+  it("gets as many as its nvidia.com/gpu limit", () => {
     const pod = podWith({ limits: { "nvidia.com/gpu": "2" } });
     expect(containerGPUs(pod, pod.spec.containers[0], gpuSlice(node) && node, () => undefined)).toHaveLength(2);
   });
 
-  it("at most 128, whatever its limit", () => {
+  it("gets at most 128, whatever its limit", () => {
     const pod = podWith({ limits: { "nvidia.com/gpu": "2G" } });
     expect(containerGPUs(pod, pod.spec.containers[0], node, () => undefined)).toHaveLength(128);
   });

@@ -6,38 +6,38 @@ import { classifyContainer } from "../../../kubelet/inside/classify.js";
 import type { Recipe } from "../../../kubelet/inside/types.js";
 import type { ContainerRuntime } from "../../../kubelet/runtime-manager/runtime.js";
 
-describe("commands that only wait", () => {
+describe("isQuiet (commands that only wait or exit)", () => {
   it.each([
-    [["sleep", "3600"], true],
-    [["/bin/sh", "-c", "sleep infinity"], true],
-    [["tail", "-f", "/dev/null"], true],
-    [["sh", "-c", "while true; do sleep 30; done"], true],
-    [["sh", "-c", "sleep 5 && exit 3"], true],
-    [["false"], true],
-    [["tail", "-f", "/var/log/app.log"], false],
-    [["sh", "-c", "sleep 5; echo done"], false],
-    [["sh", "-c", "sleep 5 > /tmp/x"], false],
-    [["sh", "-c", "exit $CODE"], false],
-    [["sh", "-c", "sleep $(cat /time)"], false],
-    [["sh", "-c", "until false; do sleep 1; done"], false],
-    [["sh", "-c", "env"], false],
-    [["./serve"], false],
-    [[], false],
-  ])("%j: %s", (words, expected) => expect(isQuiet(words)).toBe(expected));
+    ["accepts sleep", ["sleep", "3600"], true],
+    ["accepts sleep in a shell", ["/bin/sh", "-c", "sleep infinity"], true],
+    ["accepts tail -f /dev/null", ["tail", "-f", "/dev/null"], true],
+    ["accepts a sleep loop", ["sh", "-c", "while true; do sleep 30; done"], true],
+    ["accepts sleep followed by exit", ["sh", "-c", "sleep 5 && exit 3"], true],
+    ["accepts false", ["false"], true],
+    ["rejects tail of a log file", ["tail", "-f", "/var/log/app.log"], false],
+    ["rejects a script with output", ["sh", "-c", "sleep 5; echo done"], false],
+    ["rejects a redirection", ["sh", "-c", "sleep 5 > /tmp/x"], false],
+    ["rejects a variable", ["sh", "-c", "exit $CODE"], false],
+    ["rejects a command substitution", ["sh", "-c", "sleep $(cat /time)"], false],
+    ["rejects an until loop", ["sh", "-c", "until false; do sleep 1; done"], false],
+    ["rejects env", ["sh", "-c", "env"], false],
+    ["rejects an unknown program", ["./serve"], false],
+    ["rejects an empty command", [], false],
+  ])("%s", (_title, words, expected) => expect(isQuiet(words)).toBe(expected));
 });
 
-describe("commands of probes that need not be run", () => {
+describe("an exec probe", () => {
   it.each([
-    [["true"], true],
-    [["sh", "-c", "exit 0"], true],
-    [["false"], false],
-    [["sh", "-c", "exit 1"], false],
-    [["sleep", "5"], false],
-    [["cat", "/ready"], false],
-  ])("%j: %s", (words, expected) => expect(endsWell(words, 1)).toBe(expected));
+    ["is known to pass for true", ["true"], true],
+    ["is known to pass for exit 0", ["sh", "-c", "exit 0"], true],
+    ["must be run for false", ["false"], false],
+    ["must be run for exit 1", ["sh", "-c", "exit 1"], false],
+    ["must be run for a sleep above the timeout", ["sleep", "5"], false],
+    ["must be run if it reads a file", ["cat", "/ready"], false],
+  ])("%s", (_title, words, expected) => expect(endsWell(words, 1)).toBe(expected));
 });
 
-describe("what a container's program is like", () => {
+describe("classifyContainer", () => {
   const recipe = (): Recipe => ({
     image: "",
     command: ["sleep", "5"],
@@ -65,21 +65,42 @@ describe("what a container's program is like", () => {
       return image.includes("other") ? "none" : image.includes("server") ? "waits" : "acts";
     },
   };
-  it.each<[object, string]>([
-    [{ command: ["./work"] }, "acts"],
-    [{ command: ["sleep", "5"] }, "waits"],
-    // as it is when it starts
-    [{ command: ["sleep", "$(SECONDS)"] }, "waits"],
-    [{ image: "other", command: ["sleep", "5"] }, "none"],
-    // what the probe finds can be told only in the container
-    [{ command: ["sleep", "5"], readinessProbe: { exec: { command: ["cat", "/ready"] } } }, "acts"],
-    [{ command: ["sleep", "5"], readinessProbe: { exec: { command: ["true"] } } }, "waits"],
-    [{ command: ["sleep", "5"], readinessProbe: { httpGet: { port: 80 } } }, "waits"],
-    [{ image: "server", readinessProbe: { exec: { command: ["cat", "/ready"] } } }, "acts"],
-    [{ image: "server", readinessProbe: { httpGet: { port: 80, path: "/healthz" } } }, "acts"],
-    [{ image: "server", livenessProbe: { grpc: { port: 80 } } }, "acts"],
-    // as it comes it is well
+  it.each<[string, object, string]>([
+    ["runs an arbitrary command eagerly", { command: ["./work"] }, "acts"],
+    ["defers sleep", { command: ["sleep", "5"] }, "waits"],
+    // classified after variable expansion
+    ["defers sleep with a variable", { command: ["sleep", "$(SECONDS)"] }, "waits"],
+    ["runs nothing for an unsimulated image", { image: "other", command: ["sleep", "5"] }, "none"],
+    // the probe's result depends on the running container
     [
+      "runs sleep eagerly if a probe reads a file",
+      { command: ["sleep", "5"], readinessProbe: { exec: { command: ["cat", "/ready"] } } },
+      "acts",
+    ],
+    [
+      "defers sleep with a trivial exec probe",
+      { command: ["sleep", "5"], readinessProbe: { exec: { command: ["true"] } } },
+      "waits",
+    ],
+    [
+      "defers sleep with an HTTP probe",
+      { command: ["sleep", "5"], readinessProbe: { httpGet: { port: 80 } } },
+      "waits",
+    ],
+    [
+      "runs a server eagerly for an exec probe",
+      { image: "server", readinessProbe: { exec: { command: ["cat", "/ready"] } } },
+      "acts",
+    ],
+    [
+      "runs a server eagerly for a custom probe path",
+      { image: "server", readinessProbe: { httpGet: { port: 80, path: "/healthz" } } },
+      "acts",
+    ],
+    ["runs a server eagerly for a gRPC probe", { image: "server", livenessProbe: { grpc: { port: 80 } } }, "acts"],
+    // with its default configuration, the server passes these probes
+    [
+      "defers a server with default probes",
       {
         image: "server",
         readinessProbe: { httpGet: { port: 80, path: "/" } },
@@ -88,6 +109,7 @@ describe("what a container's program is like", () => {
       "waits",
     ],
     [
+      "runs a probed server eagerly if it mounts a config",
       {
         image: "server",
         readinessProbe: { httpGet: { port: 80 } },
@@ -95,18 +117,18 @@ describe("what a container's program is like", () => {
       },
       "acts",
     ],
-  ])("%j: %s", (container, nature) =>
+  ])("%s", (_title, container, nature) =>
     expect(classifyContainer(containers, runtime(container), {}, recipe)).toBe(nature),
   );
   it.each([
-    ["ends at once", 0, "Always", "acts"],
-    ["ends for good", 900, "Never", "acts"],
-    ["is started again", 900, "Always", "waits"],
-    ["runs for ever", Number.POSITIVE_INFINITY, "Never", "waits"],
-  ])("a server that %s", (_what, seconds, policy, nature) => {
+    ["runs a server eagerly if it exits immediately", 0, "Always", "acts"],
+    ["runs a server eagerly if it exits without a restart", 900, "Never", "acts"],
+    ["defers a server that will be restarted", 900, "Always", "waits"],
+    ["defers a server that never exits", Number.POSITIVE_INFINITY, "Never", "waits"],
+  ])("%s", (_what, seconds, policy, nature) => {
     const c = runtime({ image: "server" }, { run: { exitCode: 0, seconds }, stopCode: 0 });
     expect(classifyContainer(containers, c, { restartPolicy: policy }, recipe)).toBe(nature);
   });
-  it("is asked by the image's full name", () =>
+  it("passes the normalized image name to the runtime", () =>
     expect(asked[0]).toEqual(["docker.io/library/busybox:1.37", ["./work"]]));
 });

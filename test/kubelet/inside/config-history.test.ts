@@ -32,7 +32,7 @@ const shown = ({ containers }: Inhabited): unknown => {
 const paint = (all: Inhabited, color: string) =>
   all.w.ctx.client.resource(MAPS).modify("default", "settings", (one) => ({ ...one, data: { color } }));
 
-describe("a ConfigMap that changes while a pod has it as a volume", () => {
+describe("an update of a mounted ConfigMap", () => {
   it.each<Pace>(["instant", "brisk"])("is seen at once at pace %s", async (pace) => {
     const all = await mounting(pace);
     expect(shown(all)).toEqual(["red"]);
@@ -56,7 +56,7 @@ describe("a ConfigMap that changes while a pod has it as a volume", () => {
     expect(seconds).toBeLessThanOrEqual(90);
   });
 
-  it("is seen at once when a client changes the pod, too", async () => {
+  it("is seen immediately when the pod is also updated", async () => {
     const all = await mounting("real");
     await paint(all, "blue");
     await all.w.pass(5_000);
@@ -70,7 +70,7 @@ describe("a ConfigMap that changes while a pod has it as a volume", () => {
     expect(shown(all)).toEqual(["blue"]);
   });
 
-  it("is seen by a container that starts later, and an optional one comes late", async () => {
+  it("is seen by a new pod before an existing pod with an optional volume", async () => {
     const all = await mounting("real", true);
     await all.w.add(MAPS, map("red"));
     expect(shown(all)).toEqual([]);
@@ -83,7 +83,7 @@ describe("a ConfigMap that changes while a pod has it as a volume", () => {
   });
 });
 
-it("changes are forgotten when all pods show them", () => {
+it("is dropped from the history after the longest sync period", () => {
   let now = 0;
   const history = new ConfigHistory(() => now);
   const asOf = (name: string, time: number) => history.asOf("Secret", "default", name, time, undefined);

@@ -39,28 +39,31 @@ const remove = async ({ w }: Inhabited, gracePeriodSeconds = 30): Promise<void> 
   await w.settle();
 };
 
-describe("a program's life is its container's", () => {
-  it.each<[string[], object, string]>([
-    [["say", "hello"], NEVER, "Succeeded Completed 0 0"],
-    [["nap", "0", "3"], NEVER, "Failed Error 3 0"],
-    [["nap", "0", "3"], {}, "Running CrashLoopBackOff 3 1"],
-    [["nap", "9"], NEVER, "Running running 0"],
-    [["forever"], {}, "Running running 0"],
-  ])("%j %j: %s", async (command, spec, state) => expect(now(await run({ command }, spec))).toBe(state));
+describe("a container that runs a simulated program", () => {
+  it.each<[string, string[], object, string]>([
+    ["completes when the program exits with 0", ["say", "hello"], NEVER, "Succeeded Completed 0 0"],
+    ["fails with the program's exit code", ["nap", "0", "3"], NEVER, "Failed Error 3 0"],
+    ["crash-loops with restartPolicy Always", ["nap", "0", "3"], {}, "Running CrashLoopBackOff 3 1"],
+    ["is running while the program sleeps", ["nap", "9"], NEVER, "Running running 0"],
+    ["is running if the program never exits", ["forever"], {}, "Running running 0"],
+  ])("%s", async (_title, command, spec, state) => expect(now(await run({ command }, spec))).toBe(state));
 
-  it("what is over at once is told of once, with its log", async () => {
+  it("has one status update and a log if it exits immediately", async () => {
     const all = await run({ command: ["say", "hello"] }, NEVER);
     expect([statuses(all).length, all.logs]).toEqual([1, { "c/0": "hello\n" }]);
   });
 
-  it.each(["instant", "brisk", "real"] as const)("at the pace %s nobody hears that it ran", async (pace) => {
-    const all = await run({ command: ["say", "hello"] }, NEVER, { pace });
-    await all.w.pass(60_000);
-    expect(statuses(all).map(({ phase }) => phase)).not.toContain("Running");
-    expect(now(all)).toBe("Succeeded Completed 0 0");
-  });
+  it.each(["instant", "brisk", "real"] as const)(
+    "is never reported as Running if it exits immediately (pace %s)",
+    async (pace) => {
+      const all = await run({ command: ["say", "hello"] }, NEVER, { pace });
+      await all.w.pass(60_000);
+      expect(statuses(all).map(({ phase }) => phase)).not.toContain("Running");
+      expect(now(all)).toBe("Succeeded Completed 0 0");
+    },
+  );
 
-  it("nor one that waited for an answer from outside, where somebody would attach", async () => {
+  it("is never reported as Running if it has stdin and exits after brief I/O", async () => {
     const ask: Program = async (process) => {
       for (let turn = 0; turn < 20; turn++) await process.until(new Promise(setImmediate));
       return 0;
@@ -75,7 +78,7 @@ describe("a program's life is its container's", () => {
     ]).toEqual([false, "Succeeded Completed 0 0"]);
   });
 
-  it("one that takes its time ends when it does, and every start has a log of its own", async () => {
+  it("is restarted when the program exits, with its start and finish times in lastState", async () => {
     const all = await run({ command: ["nap", "5", "2"] });
     await all.w.pass(4_000);
     expect(now(all)).toBe("Running running 0");
@@ -87,7 +90,7 @@ describe("a program's life is its container's", () => {
     });
   });
 
-  it("init containers come one after the other, as their programs end", async () => {
+  it("starts after the init containers' programs have exited in order", async () => {
     const initContainers = [
       { name: "a", image: "i:1", command: ["nap", "3"] },
       { name: "b", image: "i:1", command: ["say", "b"] },
@@ -98,7 +101,7 @@ describe("a program's life is its container's", () => {
     expect([statusOf(all.w).phase, all.logs]).toEqual(["Running", { "b/0": "b\n" }]);
   });
 
-  it("work that we have no program for ends as before, and what stands for it is heard", async () => {
+  it("completes and logs the fallback output for an unsimulated image in a Job", async () => {
     const all = await run(
       { image: "other", command: ["say", "simulated"] },
       NEVER,
@@ -108,7 +111,7 @@ describe("a program's life is its container's", () => {
     expect([now(all), all.logs]).toEqual(["Succeeded Completed 0 0", { "c/0": "simulated\n" }]);
   });
 
-  it("new resources that need a restart end the program, and start it again", async () => {
+  it("is restarted by a resize with the RestartContainer policy", async () => {
     const resizePolicy = [{ resourceName: "cpu", restartPolicy: "RestartContainer" }];
     const all = await run({ command: ["serve"], resources: { requests: { cpu: "1" } }, resizePolicy });
     const change = (pod: KubeObject): KubeObject => {
@@ -120,7 +123,7 @@ describe("a program's life is its container's", () => {
     expect([now(all), all.containers.started.length]).toEqual(["Running running 137 1", 2]);
   });
 
-  it("another image: the program is asked to go, and the next one starts", async () => {
+  it("gets SIGTERM and is restarted when its image changes", async () => {
     const all = await run({ command: ["polite", "4", "2"] });
     const change = (pod: KubeObject): KubeObject => ({
       ...pod,
@@ -141,7 +144,7 @@ describe("a program's life is its container's", () => {
     ["a server that no client has used", "waits", false],
     ["an unknown image", "none", false],
     ["an unknown image whose log was read", "none", true],
-  ] as const)("another image: %s leaves a log, and is replaced", async (_what, nature, isRead) => {
+  ] as const)("keeps the previous log after an image change for %s", async (_what, nature, isRead) => {
     const programs: Record<string, Program> = {
       async greet(process) {
         await process.stdout.write("started\n");
@@ -159,7 +162,7 @@ describe("a program's life is its container's", () => {
     expect([now(all), all.logs]).toEqual(["Running running 0 1", { "c/0": log }]);
   });
 
-  it("annotations win", async () => {
+  it("follows the exit annotation instead of the program", async () => {
     const all = await run(
       { command: ["say", "hello"] },
       NEVER,
@@ -171,7 +174,7 @@ describe("a program's life is its container's", () => {
     expect([now(all), all.logs]).toEqual(["Failed Error 4 0", { "c/0": "hello\n" }]);
   });
 
-  it("a program that the image lacks cannot be started", async () => {
+  it("fails with StartError if the image lacks the executable", async () => {
     const all = await run({ command: ["missing"] }, NEVER);
     expect(now(all)).toBe("Failed StartError 128 0");
     expect(statusOf(all.w).containerStatuses[0].state.terminated.message).toMatch(
@@ -179,7 +182,7 @@ describe("a program's life is its container's", () => {
     );
   });
 
-  it("programs begin again when mockube does, without a restart", async () => {
+  it("reruns its program after a mockube restart without incrementing restartCount", async () => {
     const all = await run({ command: ["nap", "60", "1"] }, NEVER);
     await all.w.pass(20_000);
     await all.startOver();
@@ -191,19 +194,19 @@ describe("a program's life is its container's", () => {
   });
 });
 
-describe("what nobody looks at does not run", () => {
+describe("lazy program start", () => {
   it.each<[string, object]>([
-    ["no program of ours", { image: "other", command: ["say"] }],
-    ["one that waits", { image: "server" }],
+    ["an unsimulated image", { image: "other", command: ["say"] }],
+    ["an unused server", { image: "server" }],
     ["a command that only waits", { command: ["sleep", "3600"] }],
     ["a script that only waits", { command: ["sh", "-c", "while true; do sleep 30; done"] }],
-  ])("%s", async (_what, container) => {
+  ])("runs no program for %s", async (_what, container) => {
     const all = await run(container, {}, { natures: { other: "none", server: "waits" } });
     await all.w.pass(600_000);
     expect([now(all), all.containers.started, statuses(all).length]).toEqual(["Running running 0", [], 1]);
   });
 
-  it("until somebody looks: then it has run since its container's start", async () => {
+  it("starts the program on first access, backdated to the container's start", async () => {
     const all = await run({ image: "server", command: ["polite", "3"] }, NEVER, { natures: { server: "waits" } });
     await all.w.pass(60_000);
     const uid = all.w.store(PODS).get("default", "p")?.metadata.uid ?? "";
@@ -215,36 +218,36 @@ describe("what nobody looks at does not run", () => {
     expect([now(all), await all.kubelet.inside.container(uid, "c")]).toEqual(["Failed Error 3 0", undefined]);
   });
 
-  it("or connects to its address", async () => {
+  it("starts a server on the first connection to its IP", async () => {
     const all = await run({ image: "server", command: ["serve"] }, {}, { natures: { server: "waits" } });
     await expect(all.containers.connect("10.244.0.2", 81)).rejects.toThrow("Connection refused");
     await expect(all.containers.connect("10.244.9.9", 80)).rejects.toThrow("Host is unreachable");
     expect((await all.containers.connect("10.244.0.2", 80)).writable).toBe(true);
   });
 
-  it("whoever comes while it starts waits as well", async () => {
+  it("accepts concurrent connections while the server starts", async () => {
     const all = await run({ image: "server", command: ["serve"] }, {}, { natures: { server: "waits" } });
     const connections = await Promise.all([1, 2, 3].map(() => all.containers.connect("10.244.0.2", 80)));
     expect(connections.map(({ writable }) => writable)).toEqual([true, true, true]);
   });
 });
 
-describe("programs are told to stop", () => {
+describe("graceful termination", () => {
   const last = (all: Inhabited) => {
     const { phase, containerStatuses } = statuses(all).at(-1) ?? {};
     return [phase, containerStatuses[0].state.terminated?.exitCode];
   };
-  it.each<[string[], string, number]>([
-    [["polite", "0"], "Succeeded", 0],
-    [["polite", "7"], "Failed", 7],
-    [["forever"], "Failed", 137],
-  ])("%j: %s with %i", async (command, phase, code) => {
+  it.each<[string, string[], string, number]>([
+    ["reports Succeeded if the program exits with 0 on SIGTERM", ["polite", "0"], "Succeeded", 0],
+    ["reports Failed with the program's exit code", ["polite", "7"], "Failed", 7],
+    ["reports exit code 137 if the program ignores SIGTERM", ["forever"], "Failed", 137],
+  ])("%s", async (_title, command, phase, code) => {
     const all = await run({ command });
     await remove(all);
     expect([all.w.store(PODS).get("default", "p"), ...last(all)]).toEqual([undefined, phase, code]);
   });
 
-  it("one that takes its time has it, within its grace", async () => {
+  it("waits for a slow shutdown, up to the grace period", async () => {
     const all = await run({ command: ["polite", "0", "20"] });
     await remove(all);
     await all.w.pass(19_000);
@@ -257,7 +260,7 @@ describe("programs are told to stop", () => {
     expect([short.w.store(PODS).get("default", "p"), ...last(short)]).toEqual([undefined, "Failed", 137]);
   });
 
-  it("sidecars are told when the others have ended", async () => {
+  it("signals sidecars after the main containers have exited", async () => {
     const initContainers = [{ name: "side", image: "i:1", restartPolicy: "Always", command: ["polite"] }];
     const all = await run({ command: ["polite", "0", "3"] }, { initContainers });
     await remove(all);
@@ -267,7 +270,7 @@ describe("programs are told to stop", () => {
   });
 });
 
-it("a sidecar is told to stop when the grace period is over, also where the others still run", async () => {
+it("signals sidecars at the end of the grace period even if main containers still run", async () => {
   const initContainers = [{ name: "side", image: "i:1", restartPolicy: "Always", command: ["polite", "0", "1"] }];
   const all = await run({ command: ["polite", "0", "60"] }, { initContainers });
   await remove(all, 5);
@@ -283,23 +286,27 @@ it("a sidecar is told to stop when the grace period is over, also where the othe
   ]);
 });
 
-describe("last words", () => {
+describe("the termination message", () => {
   const path = "/tmp/words";
   it.each<[string, object, string | undefined]>([
-    ["of the file", { command: ["write", path, "bye"], terminationMessagePath: path }, "bye"],
+    ["is read from terminationMessagePath", { command: ["write", path, "bye"], terminationMessagePath: path }, "bye"],
     [
-      "no more than 4096 bytes",
+      "is limited to 4096 bytes",
       { command: ["write", path, "x".repeat(5000)], terminationMessagePath: path },
       "x".repeat(4096),
     ],
-    ["none", { command: ["say", "hello"], terminationMessagePolicy: "FallbackToLogsOnError" }, undefined],
     [
-      "of the log, after an error",
+      "is empty after a success with FallbackToLogsOnError",
+      { command: ["say", "hello"], terminationMessagePolicy: "FallbackToLogsOnError" },
+      undefined,
+    ],
+    [
+      "falls back to the log after an error",
       { command: ["cat", "/missing"], terminationMessagePolicy: "FallbackToLogsOnError" },
       "cat: can't open '/missing': No such file or directory\n",
     ],
     [
-      "of the file, though there was an error",
+      "prefers the file to the log after an error",
       {
         command: ["write", path, "bye", "1"],
         terminationMessagePath: path,
@@ -313,8 +320,8 @@ describe("last words", () => {
   });
 });
 
-describe("hooks", () => {
-  it("postStart runs in the container, and one that fails ends it", async () => {
+describe("lifecycle hooks", () => {
+  it("runs postStart in the container, and kills the container if it fails", async () => {
     const exec = (...command: string[]) => ({ lifecycle: { postStart: { exec: { command } } } });
     const well = await run({ command: ["forever"], ...exec("say", "hello") });
     expect([now(well), events(well, "FailedPostStartHook")]).toEqual(["Running running 0", []]);
@@ -326,7 +333,7 @@ describe("hooks", () => {
     ]);
   });
 
-  it("a container has not started before its postStart hook is over", async () => {
+  it("keeps the container waiting until postStart returns", async () => {
     const all = await run({ command: ["forever"], lifecycle: { postStart: { exec: { command: ["nap", "5"] } } } });
     expect(statusOf(all.w).containerStatuses[0]).toMatchObject({
       started: false,
@@ -337,7 +344,7 @@ describe("hooks", () => {
     expect(statusOf(all.w).containerStatuses[0]).toMatchObject({ started: true, ready: true, state: { running: {} } });
   });
 
-  it("preStop comes before TERM, and its failure changes nothing", async () => {
+  it("runs preStop before SIGTERM, and continues if it fails", async () => {
     const all = await run({ command: ["polite"], lifecycle: { preStop: { exec: { command: ["nap", "4", "1"] } } } });
     await remove(all);
     await all.w.pass(3_000);
@@ -356,7 +363,7 @@ describe("hooks", () => {
     ["needs longer than that", ["polite", "0", "9"], 2_000, ["asked to go\n", "Failed", 137]],
     ["ignores TERM", ["forever"], 0, [undefined, "Failed", 137]],
   ])(
-    "a preStop hook that uses up the grace period leaves 2 s after TERM to a program that %s",
+    "allows 2 s after a preStop hook that uses up the grace period, for a program that %s",
     async (_what, command, ms, expected) => {
       const all = await run({ command, lifecycle: { preStop: { exec: { command: ["nap", "60"] } } } });
       await remove(all, 3);
@@ -375,7 +382,7 @@ describe("hooks", () => {
     },
   );
 
-  it("httpGet reaches other pods", async () => {
+  it("sends httpGet hooks to another pod", async () => {
     const natures = { server: "waits" } as const;
     const all = await inhabited({ programs: PROGRAMS, natures });
     const hook = (path: string) => ({ httpGet: { host: "10.244.0.2", port: 80, path } });
@@ -396,7 +403,7 @@ describe("hooks", () => {
     ["a name, which the node cannot resolve", "registry.invalid"],
     ["an address that no pod has", "10.244.9.9"],
     ["localhost, which is the node", "localhost"],
-  ])("httpGet to %s fails, and the container is killed", async (_what, host) => {
+  ])("kills the container when a postStart httpGet targets %s", async (_what, host) => {
     const lifecycle = { postStart: { httpGet: { host, port: 80 } } };
     const all = await run({ image: "server", lifecycle }, NEVER, { natures: { server: "waits" } });
     await all.w.pass(1);
@@ -406,13 +413,13 @@ describe("hooks", () => {
     ]);
   });
 
-  it("httpGet to localhost reaches a pod with hostNetwork", async () => {
+  it("reaches a hostNetwork pod with httpGet to localhost", async () => {
     const lifecycle = { postStart: { httpGet: { host: "localhost", port: 80, path: "/begun" } } };
     const all = await run({ command: ["serve"], lifecycle }, { hostNetwork: true });
     expect([all.logs["c/0"], events(all, "FailedPostStartHook")]).toEqual(["GET /begun\n", []]);
   });
 
-  it("one with TLS tries again without where nobody speaks it", async () => {
+  it("falls back from HTTPS to HTTP, with an Event", async () => {
     const postStart = { httpGet: { port: 80, path: "/begun", scheme: "HTTPS" } };
     const all = await run({ command: ["serve"], lifecycle: { postStart } });
     const message = "request to HTTPS lifecycle hook 10.244.0.2:80 got HTTP response, retry with HTTP succeeded";

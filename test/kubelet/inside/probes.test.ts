@@ -15,7 +15,7 @@ const seen = ({ w }: Inhabited) => {
 const said = ({ w }: Inhabited): string[] =>
   w.events.filter((e) => ["Unhealthy", "Killing"].includes(e.reason)).map((e) => e.message);
 
-it("a container whose file goes away is started again: the example of Kubernetes' documentation", async () => {
+it("restarts a container when the file of its exec liveness probe is removed", async () => {
   const all = await run({
     command: ["health"],
     livenessProbe: { exec: { command: ["cat", "/tmp/health"] }, initialDelaySeconds: 5, periodSeconds: 5 },
@@ -29,7 +29,7 @@ it("a container whose file goes away is started again: the example of Kubernetes
   expect([seen(all), said(all).at(-1)]).toEqual([[true, 1], "Container c failed liveness probe, will be restarted"]);
 });
 
-it("a program that answers is not asked before its time where that is more than five minutes away", async () => {
+it("honours an initialDelaySeconds above five minutes", async () => {
   const all = await run({
     command: ["serve"],
     readinessProbe: { httpGet: { port: 80, path: "/a" }, initialDelaySeconds: 330 },
@@ -40,7 +40,7 @@ it("a program that answers is not asked before its time where that is more than 
   expect(seen(all)).toEqual([true, 0]);
 });
 
-it("readiness follows a file, both ways", async () => {
+it("marks a container ready once the file of its exec readiness probe exists", async () => {
   const readinessProbe = { exec: { command: ["cat", "/tmp/ready"] }, periodSeconds: 5, failureThreshold: 2 };
   const all = await run({ command: ["forever"], readinessProbe });
   expect(seen(all)).toEqual([false, 0]);
@@ -58,54 +58,54 @@ it("readiness follows a file, both ways", async () => {
 
 it.each<[string, object, object, string]>([
   [
-    "a command that takes too long",
+    "a command that times out",
     { command: ["forever"] },
     { exec: { command: ["nap", "10"] } },
     'command timed out: "nap 10" timed out after 1s',
   ],
   [
-    "a server that is no longer well",
+    "HTTP status 500",
     { command: ["serve", "10"] },
     { httpGet: { port: 80, path: "/healthz" } },
     "HTTP probe failed with statuscode: 500",
   ],
   [
-    "another port",
+    "a closed HTTP port",
     { command: ["serve"] },
     { httpGet: { port: 81 } },
     'Get "http://10.244.0.2:81/": dial tcp 10.244.0.2:81: connect: connection refused',
   ],
   [
-    "a server that speaks no TLS",
+    "HTTPS to a plain HTTP server",
     { command: ["serve"] },
     { httpGet: { port: 80, path: "/a", scheme: "HTTPS" } },
     'Get "https://10.244.0.2:80/a": http: server gave HTTP response to HTTPS client',
   ],
   [
-    "a server of another kind",
+    "HTTPS to a non-HTTP server",
     { command: ["mumble", "-ERR"] },
     { httpGet: { port: 80, scheme: "HTTPS" } },
     'Get "https://10.244.0.2:80/": tls: first record does not look like a TLS handshake',
   ],
   [
-    "a server that says nothing to TLS",
+    "a TLS handshake timeout",
     { command: ["mumble"] },
     { httpGet: { port: 80, scheme: "HTTPS" } },
     'Get "https://10.244.0.2:80/": context deadline exceeded (Client.Timeout exceeded while awaiting headers)',
   ],
   [
-    "another port, over TCP",
+    "a closed TCP port",
     { command: ["serve"] },
     { tcpSocket: { port: 81 } },
     "dial tcp 10.244.0.2:81: connect: connection refused",
   ],
   [
-    "another port, over gRPC",
+    "a closed gRPC port",
     { command: ["serve"] },
     { grpc: { port: 81 } },
     'timeout: failed to connect service "10.244.0.2:81" within 1s: context deadline exceeded',
   ],
-])("liveness: %s", async (_what, container, probe, output) => {
+])("fails a liveness probe and restarts the container for %s", async (_what, container, probe, output) => {
   const all = await run({ ...container, livenessProbe: { ...probe, initialDelaySeconds: 15, failureThreshold: 1 } });
   await all.w.pass(14_000);
   expect(seen(all)).toEqual([true, 0]);
@@ -117,16 +117,16 @@ it.each<[string, object, object, string]>([
 });
 
 it.each<[string, object, object]>([
-  ["a server that is well", { command: ["serve"] }, { httpGet: { port: 80 } }],
-  ["one that nobody has looked at", { image: "server" }, { httpGet: { port: 80 } }],
-  ["a program that serves nothing", { command: ["forever"] }, { httpGet: { port: 80 } }],
-])("liveness passes: %s", async (_what, container, probe) => {
+  ["a healthy server", { command: ["serve"] }, { httpGet: { port: 80 } }],
+  ["a lazily started server that has not run yet", { image: "server" }, { httpGet: { port: 80 } }],
+  ["a program without any listener", { command: ["forever"] }, { httpGet: { port: 80 } }],
+])("passes an HTTP liveness probe for %s", async (_what, container, probe) => {
   const all = await run({ ...container, livenessProbe: { ...probe, failureThreshold: 1 } }, { server: "waits" });
   await all.w.pass(120_000);
   expect([seen(all), said(all)]).toEqual([[true, 0], []]);
 });
 
-it("a container that could not be asked at its start is asked as soon as it can be", async () => {
+it("runs the readiness probe as soon as the postStart hook returns", async () => {
   const readinessProbe = { exec: { command: ["cat", "/tmp/health"] } };
   const all = await run({
     command: ["health"],

@@ -19,7 +19,7 @@ const nap: Program = async (process) => {
 const terminated = (process: Process): Promise<void> =>
   process.until(new Promise<void>((resolve) => process.on("TERM", resolve)));
 
-/** Runs until TERM, and then ends with the code that it was given, after so many seconds. */
+/** `polite CODE SECONDS`: runs until SIGTERM, then exits with CODE after SECONDS. */
 const polite: Program = async (process) => {
   const [, code = "0", seconds = "0"] = process.args;
   await terminated(process);
@@ -28,7 +28,7 @@ const polite: Program = async (process) => {
   return Number(code);
 };
 
-/** Is well for 30 s: as the liveness example of Kubernetes' documentation. */
+/** Is healthy for 30 s, like the liveness example in the Kubernetes documentation. */
 const health: Program = async (process) => {
   process.files.write("/tmp/health", "ok");
   await process.sleep(30_000);
@@ -53,7 +53,7 @@ const write: Program = (process) => {
   return Number(process.args[3] ?? 0);
 };
 
-/** Answers on port 80: well for as many seconds as it is told, or always. Logs what it was asked. */
+/** Serves HTTP on port 80 and logs requests. An argument limits how many seconds it is healthy. */
 const serve: Program = async (process) => {
   const until = process.now() + Number(process.args[1] ?? Number.POSITIVE_INFINITY) * 1000;
   const server = createServer(async (request, response) => {
@@ -70,7 +70,7 @@ const serve: Program = async (process) => {
   }
 };
 
-/** Takes connections on port 80 and says what it is told, or nothing. */
+/** Accepts connections on port 80 and sends its argument, if any. */
 const mumble: Program = async (process) => {
   const close = process.machine.network.listen(80, (connection) =>
     connection.once("data", () => process.args[1] && connection.end(process.args[1])),

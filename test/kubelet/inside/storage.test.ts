@@ -12,22 +12,22 @@ const MiB = 2 ** 20;
 const cache = (emptyDir: object) => ({ volumes: [{ name: "cache", emptyDir }] });
 const limit = (storage: string) => ({ resources: { limits: { "ephemeral-storage": storage } } });
 
-describe("what a pod may have on its node's disk", () => {
-  // in the volume, and in each container: MiB
+describe("ephemeral storage eviction", () => {
+  // the numbers are the MiB used in the volume and in each container
   it.each<[string, object, object[], number, number[], string | undefined]>([
     [
-      "a full volume",
+      "evicts above an emptyDir's sizeLimit",
       cache({ sizeLimit: "1024Ki" }),
       [{}],
       1.5,
       [0],
       'Usage of EmptyDir volume "cache" exceeds the limit "1Mi". ',
     ],
-    ["a volume that is just full", cache({ sizeLimit: "1Mi" }), [{}], 1, [0], undefined],
-    ["a volume without a limit", cache({}), [{}], 500, [500], undefined],
-    ["one in memory", cache({ sizeLimit: "1Mi", medium: "Memory" }), [{}], 2, [0], undefined],
+    ["does not evict exactly at sizeLimit", cache({ sizeLimit: "1Mi" }), [{}], 1, [0], undefined],
+    ["does not evict without a limit", cache({}), [{}], 500, [500], undefined],
+    ["ignores a memory-backed emptyDir", cache({ sizeLimit: "1Mi", medium: "Memory" }), [{}], 2, [0], undefined],
     [
-      "all of it",
+      "evicts above the sum of the container limits",
       cache({}),
       [limit("2Mi"), limit("1Mi")],
       2,
@@ -35,14 +35,21 @@ describe("what a pod may have on its node's disk", () => {
       "Pod ephemeral local storage usage exceeds the total limit of containers 3Mi. ",
     ],
     [
-      "one container",
+      "evicts above one container's limit",
       {},
       [limit("1Mi"), limit("4Mi")],
       0,
       [1.5, 1],
       'Container c0 exceeded its local ephemeral storage limit "1Mi". ',
     ],
-    ["one of the system's pods", { ...cache({ sizeLimit: "1Mi" }), priority: 2_000_001_000 }, [{}], 2, [0], undefined],
+    [
+      "does not evict a system-critical pod",
+      { ...cache({ sizeLimit: "1Mi" }), priority: 2_000_001_000 },
+      [{}],
+      2,
+      [0],
+      undefined,
+    ],
   ])("%s", (_, spec, limits, inVolume, inContainers, expected) => {
     const pod = {
       metadata: { name: "p", uid: "u" },
@@ -60,7 +67,7 @@ describe("what a pod may have on its node's disk", () => {
   it.each([
     ["instant", 1_000],
     ["real", 10_000],
-  ] as const)("at the pace %s a pod that has too much there is evicted after %d ms", async (pace, ms) => {
+  ] as const)("evicts a pod over its limit at the %s pace after %d ms", async (pace, ms) => {
     const fill: Program = (process) => {
       process.files.write("/tmp/x", "x".repeat(2000));
       return PROGRAMS.forever(process);

@@ -30,14 +30,14 @@ async function textOf(log: LogChunks): Promise<string> {
 }
 const read = (options: PodLogOptions = {}): Promise<string> => textOf(logs.read(ATTEMPT, options));
 
-describe("logs", () => {
-  it("of a deleted pod are removed at once, so that a restored snapshot can put them back", () => {
+describe("container logs", () => {
+  it("removes a deleted pod's logs synchronously, so that a restored snapshot can put them back", () => {
     say(logs.writer(ATTEMPT).stdout, "one\n");
     logs.forget(ATTEMPT.uid);
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it("end for a reader that does not follow, even if the container writes faster than it reads", async () => {
+  it("ends a read without follow even if the container writes faster", async () => {
     const { stdout } = logs.writer(ATTEMPT);
     const lines = `${"x".repeat(8191)}\n`.repeat(40);
     say(stdout, lines);
@@ -50,7 +50,7 @@ describe("logs", () => {
     expect(written).toBeLessThan(25);
   });
 
-  it("are read by lines, streams and times", async () => {
+  it("applies the tailLines, since, limitBytes, stream and timestamps options", async () => {
     const writer = logs.writer(ATTEMPT);
     const { stdout, stderr } = writer;
     say(stdout, "one\r\ntwo\nth");
@@ -74,7 +74,7 @@ describe("logs", () => {
     expect(await read({ tailLines: 1 })).toBe("last");
     expect([logs.tail(ATTEMPT, 2, 7), logs.tail(ATTEMPT, 1, 99)]).toEqual(["ee\nlast", "last"]);
   });
-  it("what a container said at its start has that time, however late somebody looks", async () => {
+  it("backdates the startup output of a lazily started container", async () => {
     now += 60_000;
     const writer = logs.writer(ATTEMPT, START);
     say(writer.stdout, "ready\n");
@@ -85,7 +85,7 @@ describe("logs", () => {
     );
     expect(await read({ sinceSeconds: 10 })).toBe("seen\n");
   });
-  it("of a container that goes on writing, no more lines are shown than were asked for", async () => {
+  it("returns no more than tailLines while the container keeps writing", async () => {
     const { stdout } = logs.writer(ATTEMPT);
     say(stdout, "one\ntwo\n".repeat(20_000));
     const texts: string[] = [];
@@ -96,7 +96,7 @@ describe("logs", () => {
     }
     expect(texts.join("")).toBe("one\ntwo\n".repeat(10_000));
   });
-  it("the start of one that never rests is over after a moment", async () => {
+  it("stops backdating output after a second if the program never goes idle", async () => {
     vi.useFakeTimers({ toFake: ["performance"] });
     try {
       now += 60_000;
@@ -111,7 +111,7 @@ describe("logs", () => {
       "2026-01-02T03:04:05.000000000Z one\n2026-01-02T03:05:05.000000000Z two\n",
     );
   });
-  it("a container that begins again with mockube does not say twice what it said at its start", async () => {
+  it("does not repeat startup output after a mockube restart", async () => {
     for (const text of ["before\n", "after\n"]) {
       const writer = createLogs({ folder, now: () => now }).writer(ATTEMPT, START);
       say(writer.stdout, "ready\n");
@@ -121,7 +121,7 @@ describe("logs", () => {
     }
     expect(await read()).toBe("ready\nbefore\nafter\n");
   });
-  it("are the same, however what is written is cut", async () => {
+  it("stores the same lines regardless of chunk boundaries", async () => {
     const text = `a\n\nb\r\n\r\n${"c".repeat(20_000)}\n${"d".repeat(16_384)}\ne\rf\ng`;
     const expected = text.replaceAll("\r\n", "\n");
     for (const size of [1, 2, 3, 5, 1000, 16_383, 16_385, 50_000]) {
@@ -132,7 +132,7 @@ describe("logs", () => {
       expect([size, await textOf(logs.read(attempt, {}))]).toEqual([size, expected]);
     }
   });
-  it("a very long line is kept in pieces, and shown whole", async () => {
+  it("returns a very long line whole, with one timestamp", async () => {
     const line = "x".repeat(40_000);
     const writer = logs.writer(ATTEMPT);
     say(writer.stdout, `${line}\nnext\n`);
@@ -142,7 +142,7 @@ describe("logs", () => {
       `2026-01-02T03:04:05.000000000Z ${line}\n2026-01-02T03:04:05.000000000Z next\n`,
     );
   });
-  it("followers get what comes until the container ends", async () => {
+  it("streams new lines to a follower until the container exits", async () => {
     const writer = logs.writer(ATTEMPT);
     say(writer.stdout, "before\n");
     const follower = logs.read(ATTEMPT, { follow: true });
@@ -157,7 +157,7 @@ describe("logs", () => {
     await seen;
     expect(chunks).toEqual(["before\n", "after\n"]);
   });
-  it("who stops following is forgotten at once", async () => {
+  it("ends a pending read when the follower disconnects", async () => {
     const writer = logs.writer(ATTEMPT);
     say(writer.stdout, "x\n");
     const follower = logs.read(ATTEMPT, { follow: true });
@@ -168,7 +168,7 @@ describe("logs", () => {
     expect((await next).done).toBe(true);
     writer.end();
   });
-  it("a chatty container fills nothing", async () => {
+  it("rotates the log, keeping two files", async () => {
     const writer = logs.writer(ATTEMPT);
     const line = `${"y".repeat(1023)}\n`;
     for (let i = 0; i < 40; i++) say(writer.stdout, line.repeat(1024));
@@ -176,7 +176,7 @@ describe("logs", () => {
     expect(readdirSync(path.join(folder, "u1", "web", "0"))).toEqual(["2.log", "3.log"]);
     expect(await read({ tailLines: 1 })).toBe(line);
   });
-  it("a follower who comes late to what was written gets all of it, and then the old part goes", async () => {
+  it("keeps rotated files until a slow follower has read them", async () => {
     const writer = logs.writer(ATTEMPT);
     const text = logs.read(ATTEMPT, { follow: true });
     const chunk = `${"x".repeat(99)}\n`.repeat(10_000);
@@ -187,7 +187,7 @@ describe("logs", () => {
     expect(size).toBe(50 * chunk.length);
     expect(readdirSync(path.join(folder, "u1/web/0"))).toHaveLength(2);
   });
-  it("go on after a restart of the process, and go with their pod", async () => {
+  it("appends to an existing log after a process restart", async () => {
     const first = logs.writer(ATTEMPT);
     say(first.stdout, "one\n");
     first.end();

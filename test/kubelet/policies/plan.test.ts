@@ -8,7 +8,7 @@ import {
   type PolicyProtocol,
 } from "../../../kubelet/policies/plan.js";
 
-/** Two pods in each of two namespaces, on two nodes; `out` is somebody outside. */
+/** Two pods in each of two namespaces, on two nodes. `out` is outside the cluster. */
 const NODES = ["172.18.0.2", "172.18.0.3"] as const;
 const PORTS = new Map([
   ["http TCP", 80],
@@ -55,7 +55,7 @@ const judge = (
     (namespace) => policies.filter(({ metadata }) => metadata.namespace === namespace),
   );
 
-/** Who does not reach shop/web; and whom shop/web does not reach. */
+/** The peers that cannot reach shop/web, and those that it cannot reach. */
 const shutOut = (policies: readonly NetworkPolicy[]): readonly string[] =>
   NAMES.filter((from) => judge(from, "shop/web", policies));
 const shutIn = (policies: readonly NetworkPolicy[]): readonly string[] =>
@@ -67,46 +67,46 @@ const BLOG = { matchLabels: { team: "blog" } };
 const OTHERS = ["shop/db", "blog/web", "blog/db", "out"];
 type From = NonNullable<NonNullable<NetworkPolicySpec["ingress"]>[number]["from"]>;
 
-describe("NetworkPolicies: whom they let in", () => {
+describe("NetworkPolicy ingress", () => {
   it.each<readonly [string, readonly NetworkPolicySpec[], readonly string[]]>([
-    ["no policy: everybody", [], []],
-    ["one that selects nobody here", [{ podSelector: DB, policyTypes: ["Ingress"] }], []],
-    ["default deny", [{ podSelector: {}, policyTypes: ["Ingress"] }], OTHERS],
-    ["default deny, without types", [{ podSelector: {} }], OTHERS],
-    ["one that is about egress alone", [{ podSelector: WEB, policyTypes: ["Egress"] }], []],
-    ["an empty rule lets all in", [{ podSelector: WEB, ingress: [{}] }], []],
+    ["allows all traffic without a policy", [], []],
+    ["allows all traffic to a pod that no policy selects", [{ podSelector: DB, policyTypes: ["Ingress"] }], []],
+    ["denies all traffic with a default-deny policy", [{ podSelector: {}, policyTypes: ["Ingress"] }], OTHERS],
+    ["defaults policyTypes to Ingress", [{ podSelector: {} }], OTHERS],
+    ["ignores an egress-only policy", [{ podSelector: WEB, policyTypes: ["Egress"] }], []],
+    ["allows all traffic with an empty rule", [{ podSelector: WEB, ingress: [{}] }], []],
     [
-      "policies add up",
+      "allows the union of several policies",
       [{ podSelector: {} }, { podSelector: WEB, ingress: [{ from: [{ podSelector: DB }] }] }],
       ["blog/web", "blog/db", "out"],
     ],
     [
-      "rules add up",
+      "allows the union of several rules",
       [{ podSelector: WEB, ingress: [{ from: [{ podSelector: DB }] }, { from: [{ namespaceSelector: BLOG }] }] }],
       ["out"],
     ],
     [
-      "peers add up",
+      "allows the union of several peers",
       [{ podSelector: WEB, ingress: [{ from: [{ podSelector: DB }, { namespaceSelector: BLOG }] }] }],
       ["out"],
     ],
     [
-      "selectors of one peer both count",
+      "requires both selectors of one peer",
       [{ podSelector: WEB, ingress: [{ from: [{ podSelector: DB, namespaceSelector: BLOG }] }] }],
       ["shop/db", "blog/web", "out"],
     ],
     [
-      "all namespaces, but not those outside",
+      "allows only pods with an empty namespaceSelector",
       [{ podSelector: WEB, ingress: [{ from: [{ namespaceSelector: {} }] }] }],
       ["out"],
     ],
     [
-      "all pods of its own namespace",
+      "allows its own namespace with an empty podSelector",
       [{ podSelector: WEB, ingress: [{ from: [{ podSelector: {} }] }] }],
       ["blog/web", "blog/db", "out"],
     ],
     [
-      "expressions",
+      "applies matchExpressions",
       [
         {
           podSelector: {},
@@ -125,26 +125,38 @@ describe("NetworkPolicies: whom they let in", () => {
       ["blog/web", "out"],
     ],
     [
-      "a network",
+      "allows an ipBlock",
       [{ podSelector: WEB, ingress: [{ from: [{ ipBlock: { cidr: "10.244.2.0/24" } }] }] }],
       ["blog/web", "out"],
     ],
     [
-      "a network without a part",
+      "denies an ipBlock's except ranges",
       [{ podSelector: WEB, ingress: [{ from: [{ ipBlock: { cidr: "0.0.0.0/0", except: ["10.244.0.0/16"] } }] }] }],
       ["shop/db", "blog/web", "blog/db"],
     ],
-    ["a network of IPv6", [{ podSelector: WEB, ingress: [{ from: [{ ipBlock: { cidr: "::/0" } }] }] }], OTHERS],
-    ["a port that is asked", [{ podSelector: WEB, ingress: [{ ports: [{ port: 80 }] }] }], []],
-    ["another port", [{ podSelector: WEB, ingress: [{ ports: [{ port: 81 }] }] }], OTHERS],
-    ["ports up to another", [{ podSelector: WEB, ingress: [{ ports: [{ port: 79, endPort: 81 }] }] }], []],
-    ["ports that end before", [{ podSelector: WEB, ingress: [{ ports: [{ port: 70, endPort: 79 }] }] }], OTHERS],
-    ["a port by its name", [{ podSelector: WEB, ingress: [{ ports: [{ port: "http" }] }] }], []],
-    ["a name that the pod does not have", [{ podSelector: WEB, ingress: [{ ports: [{ port: "admin" }] }] }], OTHERS],
-    ["another protocol", [{ podSelector: WEB, ingress: [{ ports: [{ port: 80, protocol: "UDP" }] }] }], OTHERS],
-    ["any port of a protocol", [{ podSelector: WEB, ingress: [{ ports: [{ protocol: "TCP" }] }] }], []],
     [
-      "ports and peers both count",
+      "does not match IPv4 peers with an IPv6 ipBlock",
+      [{ podSelector: WEB, ingress: [{ from: [{ ipBlock: { cidr: "::/0" } }] }] }],
+      OTHERS,
+    ],
+    ["allows a listed port", [{ podSelector: WEB, ingress: [{ ports: [{ port: 80 }] }] }], []],
+    ["denies an unlisted port", [{ podSelector: WEB, ingress: [{ ports: [{ port: 81 }] }] }], OTHERS],
+    [
+      "allows a port within an endPort range",
+      [{ podSelector: WEB, ingress: [{ ports: [{ port: 79, endPort: 81 }] }] }],
+      [],
+    ],
+    ["denies a port above endPort", [{ podSelector: WEB, ingress: [{ ports: [{ port: 70, endPort: 79 }] }] }], OTHERS],
+    ["allows a named port", [{ podSelector: WEB, ingress: [{ ports: [{ port: "http" }] }] }], []],
+    [
+      "denies a named port that the pod lacks",
+      [{ podSelector: WEB, ingress: [{ ports: [{ port: "admin" }] }] }],
+      OTHERS,
+    ],
+    ["denies another protocol", [{ podSelector: WEB, ingress: [{ ports: [{ port: 80, protocol: "UDP" }] }] }], OTHERS],
+    ["allows every port of a listed protocol", [{ podSelector: WEB, ingress: [{ ports: [{ protocol: "TCP" }] }] }], []],
+    [
+      "requires both the peer and the port to match",
       [{ podSelector: WEB, ingress: [{ from: [{ podSelector: DB }], ports: [{ port: 81 }] }] }],
       OTHERS,
     ],
@@ -152,28 +164,28 @@ describe("NetworkPolicies: whom they let in", () => {
     expect(shutOut(specs.map((spec, i) => policy(spec, `p${i}`)))).toEqual(expected);
   });
 
-  it("one of another namespace says nothing", () => {
+  it("ignores policies in other namespaces", () => {
     expect(shutOut([policy({ podSelector: {} }, "deny", "blog")])).toEqual([]);
   });
 });
 
-describe("NetworkPolicies: whom they let out to", () => {
+describe("NetworkPolicy egress", () => {
   const to = (peers: From, more: object = {}): NetworkPolicySpec => ({
     podSelector: WEB,
     policyTypes: ["Egress"],
     egress: [{ to: peers, ...more }],
   });
   it.each<readonly [string, readonly NetworkPolicySpec[], readonly string[]]>([
-    ["default deny", [{ podSelector: {}, policyTypes: ["Egress"] }], OTHERS],
+    ["denies all traffic with a default-deny policy", [{ podSelector: {}, policyTypes: ["Egress"] }], OTHERS],
     [
-      "rules for egress make it one for both",
+      "infers the Egress type from egress rules",
       [{ podSelector: WEB, egress: [{ to: [{ podSelector: DB }] }] }],
       ["blog/web", "blog/db", "out"],
     ],
-    ["pods of another namespace", [to([{ namespaceSelector: BLOG }])], ["shop/db", "out"]],
-    ["a network", [to([{ ipBlock: { cidr: "203.0.113.0/24" } }])], ["shop/db", "blog/web", "blog/db"]],
+    ["allows a selected namespace", [to([{ namespaceSelector: BLOG }])], ["shop/db", "out"]],
+    ["allows an ipBlock", [to([{ ipBlock: { cidr: "203.0.113.0/24" } }])], ["shop/db", "blog/web", "blog/db"]],
     [
-      "a port by the name that the other side has",
+      "resolves a named port on the destination pod",
       [to([{ namespaceSelector: {} }], { ports: [{ port: "http" }] })],
       ["out"],
     ],
@@ -181,7 +193,7 @@ describe("NetworkPolicies: whom they let out to", () => {
     expect(shutIn(specs.map((spec, i) => policy(spec, `p${i}`)))).toEqual(expected);
   });
 
-  it("both ends must allow it, and whoever stops it is told", () => {
+  it("requires both ends to allow a connection, and names the blocking policy", () => {
     const [deny, open] = [
       policy({ podSelector: {}, policyTypes: ["Egress"] }, "no-way-out"),
       policy({ podSelector: {}, policyTypes: ["Ingress"] }, "no-way-in", "blog"),
@@ -200,15 +212,15 @@ describe("NetworkPolicies: whom they let out to", () => {
   });
 });
 
-describe("NetworkPolicies: what they never stop", () => {
+describe("NetworkPolicy special cases", () => {
   const deny = PEERS.map((name) =>
     policy({ podSelector: {}, policyTypes: ["Ingress", "Egress"] }, "deny", name.split("/")[0]),
   );
   const at = (address: string): PolicyPeer => ({ address });
-  it("a pod and itself", () => {
+  it("always allows a pod to reach itself", () => {
     expect(PEERS.filter((name) => judge(name, name, deny))).toEqual([]);
   });
-  it("a pod and its own node, but other nodes", () => {
+  it("always allows traffic between a pod and its own node, but not other nodes", () => {
     const web = ENDS.get("shop/web") as PolicyPeer;
     const stops = (from: PolicyPeer, to: PolicyPeer): boolean =>
       findBlockingPolicy({ from, to, port: 80, protocol: "TCP" }, () => deny) !== undefined;
@@ -217,7 +229,7 @@ describe("NetworkPolicies: what they never stop", () => {
       [true, true],
     ]);
   });
-  it("who is hidden by a service is judged by the address that is seen", () => {
+  it("evaluates masqueraded traffic by its translated source IP", () => {
     const own = [policy({ podSelector: {}, ingress: [{ from: [{ podSelector: {} }] }] })];
     expect(judge("shop/db", "shop/web", own)).toBeUndefined();
     expect(judge("shop/db", "shop/web", own, 80, "TCP", { as: at(NODES[1]) })).toMatchObject({ direction: "Ingress" });

@@ -75,14 +75,14 @@ export function around(pod: Pod, more: Partial<PodEnvironment> = {}): Around {
   };
 }
 
-/** The web pod with one container, or with what a spec says beside it. */
+/** The web pod with one container, and overrides for its spec and metadata. */
 export const podWith = (container: object, spec: object = {}, metadata: object = {}): Pod => ({
   ...POD,
   metadata: { ...POD.metadata, ...metadata },
   spec: { ...POD.spec, ...spec, containers: [{ name: "c", image: "nginx", ...container }] },
 });
 
-/** Starts a container of a pod, the first where none is told. The result is asked when somebody looks. */
+/** Starts a pod's container, by default the first. Returns a function that builds its recipe lazily. */
 export function start(
   pod: Pod,
   world: PodEnvironment = around(pod),

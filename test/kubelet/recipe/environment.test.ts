@@ -11,7 +11,7 @@ const service = (name: string, clusterIP: string, ports: ServicePort[], namespac
 const MASTER = service("kubernetes", "10.96.0.1", [{ name: "https", port: 443, protocol: "TCP" }], "default");
 const envOf = (pod: Pod, world = around(pod)): Record<string, string> => Object.fromEntries(start(pod, world)().env);
 
-describe("variables of services", () => {
+describe("Service environment variables", () => {
   const told = (services: readonly StoredService[], spec: object = {}): Record<string, string> => {
     const pod = podWith({}, spec);
     return envOf(pod, Object.assign(around(pod), { list: services }));
@@ -26,7 +26,7 @@ describe("variables of services", () => {
     };
   };
 
-  it("the names, ports and protocols of each", () => {
+  it("defines host, port and link variables for each Service", () => {
     const quux = service("q-u-u-x", "9.8.7.6", [{ port: 8082 }, { name: "8083", port: 8083, protocol: "SCTP" }]);
     const ipv6 = service("super-ipv6", "2001:db8::1", [{ name: "u-d-p", port: 8084, protocol: "UDP" }]);
     expect(told([quux, ipv6])).toEqual({
@@ -49,27 +49,27 @@ describe("variables of services", () => {
     Object.keys(env).filter((name) => name.endsWith("_SERVICE_HOST"));
   it.each([
     [
-      "those beside the pod, and the API server's",
+      "includes the pod's namespace and the kubernetes Service",
       [MASTER, beside],
       {},
       ["KUBERNETES_SERVICE_HOST", "DB_SERVICE_HOST"],
     ],
     [
-      "not those of other namespaces",
+      "excludes other namespaces",
       [MASTER, service("mail", "10.96.0.6", [{ port: 25 }], "office")],
       {},
       ["KUBERNETES_SERVICE_HOST"],
     ],
-    ["none without an address", [service("h", "None", [{ port: 1 }]), service("e", "", [])], {}, []],
+    ["excludes Services without a cluster IP", [service("h", "None", [{ port: 1 }]), service("e", "", [])], {}, []],
     [
-      "only the API server's for a pod that wants no links",
+      "includes only the kubernetes Service without enableServiceLinks",
       [MASTER, beside],
       { enableServiceLinks: false },
       ["KUBERNETES_SERVICE_HOST"],
     ],
   ])("%s", (_, services, spec, expected) => expect(hosts(told(services, spec))).toEqual(expected));
 
-  it("one beside the pod that is called as the API server's wins", () => {
+  it("prefers a Service named kubernetes in the pod's namespace", () => {
     const own = service("kubernetes", "10.96.0.9", [{ port: 80 }]);
     for (const services of [
       [own, MASTER],
@@ -78,7 +78,7 @@ describe("variables of services", () => {
       expect(told(services)).toMatchObject({ KUBERNETES_SERVICE_HOST: "10.96.0.9" });
   });
 
-  it("a service that comes after the container has started is not told", () => {
+  it("excludes a Service created after the container started", () => {
     const pod = podWith({});
     const world = around(pod);
     const early = start(pod, world);
@@ -87,7 +87,7 @@ describe("variables of services", () => {
   });
 });
 
-describe("a container's own variables", () => {
+describe("container environment", () => {
   const env = (...list: object[]): Pod =>
     podWith({ env: list, resources: { requests: { cpu: "250m", memory: "64Mi" }, limits: { memory: "100M" } } });
   const fieldOf = (fieldPath: string): string | undefined =>
@@ -106,7 +106,7 @@ describe("a container's own variables", () => {
     ["status.hostIPs", "172.18.0.2"],
     ["status.podIP", "10.244.0.7"],
     ["status.podIPs", "10.244.0.7"],
-  ])("field %s", (path, expected) => expect(fieldOf(path)).toBe(expected));
+  ])("resolves the fieldRef %s", (path, expected) => expect(fieldOf(path)).toBe(expected));
 
   const amount = (resource: string, divisor?: string): string | undefined =>
     envOf(env({ name: "X", valueFrom: { resourceFieldRef: { resource, divisor } } })).X;
@@ -121,9 +121,11 @@ describe("a container's own variables", () => {
     ["limits.cpu", "1m", "3920"],
     ["limits.cpu", "1", "4"],
     ["limits.ephemeral-storage", "1Gi", "90"],
-  ])("amount %s in %s", (resource, divisor, expected) => expect(amount(resource, divisor)).toBe(expected));
+  ])("resolves the resourceFieldRef %s with divisor %s", (resource, divisor, expected) =>
+    expect(amount(resource, divisor)).toBe(expected),
+  );
 
-  it("a pod's own limits come before what its node has", () => {
+  it("falls back to pod-level limits before the node's allocatable", () => {
     const pod = podWith(
       { env: [{ name: "X", valueFrom: { resourceFieldRef: { resource: "limits.cpu", divisor: "1m" } } }] },
       { resources: { limits: { cpu: "700m" } } },
@@ -131,7 +133,7 @@ describe("a container's own variables", () => {
     expect(envOf(pod).X).toBe("700");
   });
 
-  it("values can use those before them, and those of services; the last of a name counts", () => {
+  it("expands references to earlier and Service variables, and lets the last duplicate win", () => {
     const pod = env(
       { name: "A", value: "$(B)" },
       { name: "B", value: "b" },
@@ -143,7 +145,7 @@ describe("a container's own variables", () => {
     expect(values).toMatchObject({ A: "$(B)", C: "$(B)-b-443", D: "", B: "b$" });
   });
 
-  it("objects as a whole, with prefixes, and their keys; own variables come before them", () => {
+  it("resolves envFrom with prefixes and key references, with env taking precedence", () => {
     const pod = podWith({
       envFrom: [
         { configMapRef: { name: "settings" } },
@@ -168,7 +170,7 @@ describe("a container's own variables", () => {
     expect(envOf(pod, world)).toEqual({ color: "redish", size: "9", S_password: "pä$$", PASSWORD: "pä$$", SIZE: "9" });
   });
 
-  it("all is as it was when the container started", () => {
+  it("uses the values from when the container started", () => {
     const pod = podWith({
       envFrom: [{ configMapRef: { name: "settings" } }],
       env: [{ name: "APP", valueFrom: { fieldRef: { fieldPath: "metadata.labels['app']" } } }],
@@ -181,7 +183,7 @@ describe("a container's own variables", () => {
     expect(Object.fromEntries(recipe().env)).toEqual({ color: "red", APP: "web" });
   });
 
-  it("a value out of a file that another container wrote", () => {
+  it("reads a fileKeyRef from an emptyDir", () => {
     const ref = (key: string, optional = false): object => ({
       name: key,
       valueFrom: { fileKeyRef: { volumeName: "out", path: "env/all", key, optional } },
@@ -195,8 +197,8 @@ describe("a container's own variables", () => {
   });
 });
 
-describe("what a container runs, and as whom", () => {
-  it("its words with their variables, its image's full name, its user and terminal", () => {
+describe("container configuration", () => {
+  it("has the expanded command, normalized image, user and terminal settings", () => {
     const pod = podWith(
       {
         env: [{ name: "WHO", value: "you" }],
@@ -230,7 +232,7 @@ describe("what a container runs, and as whom", () => {
     });
   });
 
-  it("a container that says nothing leaves all to its image", () => {
+  it("leaves unset fields to the image's defaults", () => {
     const { env, mounts, limits, processes, ...rest } = start(podWith({}))();
     expect(rest).toEqual({ image: "docker.io/library/nginx:latest", hostname: "web-0", address: "10.244.0.7" });
   });

@@ -20,7 +20,7 @@ describe("folders of pods and nodes", () => {
     return folder;
   }
 
-  it("texts are read where no link leads to them", () => {
+  it("reads files without following symlinks or '..'", () => {
     const folder = state();
     const folders = createFolders(folder);
     const volumes = join(folders.path("pod", "uid-0"), "volumes");
@@ -35,27 +35,27 @@ describe("folders of pods and nodes", () => {
   });
 
   it.each([
-    ["new/er", true],
-    ["out/new", true],
-    ["out/all", true],
-    ["in", true],
-    ["in/new", true],
-    ["round", true],
-    ["own", false],
-    ["own/all", false],
-    ["out/all/x", false],
-    ["lost", false],
-    ["lost/x", false],
-    ["up", false],
-    ["up/volume", true],
-    ["away", false],
-    ["away/x", false],
-    ["machine", false],
-    ["machine/secret", false],
-    ["loop", false],
-    ["\0", true],
-    ["x".repeat(300), true],
-  ])("%j stays in its volume: %s", (path, expected) => {
+    ["accepts a new nested subPath", "new/er", true],
+    ["accepts a new subPath in an existing folder", "out/new", true],
+    ["accepts an existing file as subPath", "out/all", true],
+    ["accepts a relative symlink inside the volume", "in", true],
+    ["accepts a new subPath below an internal symlink", "in/new", true],
+    ["accepts a symlink with dot segments inside the volume", "round", true],
+    ["rejects an absolute symlink into the volume", "own", false],
+    ["rejects a subPath below an absolute symlink", "own/all", false],
+    ["rejects a subPath below a file", "out/all/x", false],
+    ["rejects a dangling symlink", "lost", false],
+    ["rejects a subPath below a dangling symlink", "lost/x", false],
+    ["rejects a symlink to the volume's parent", "up", false],
+    ["accepts a subPath that returns into the volume", "up/volume", true],
+    ["rejects a symlink out of the volume", "away", false],
+    ["rejects a subPath below an escaping symlink", "away/x", false],
+    ["rejects a symlink to a host folder", "machine", false],
+    ["rejects a host file behind a symlink", "machine/secret", false],
+    ["rejects a symlink loop", "loop", false],
+    ["does not treat a NUL byte as an escape", "\0", true],
+    ["does not treat an overlong name as an escape", "x".repeat(300), true],
+  ])("%s", (_title, path, expected) => {
     const folder = state();
     const folders = createFolders(folder);
     const links = {
@@ -79,7 +79,7 @@ describe("folders of pods and nodes", () => {
     expect([stays(folders.path("pod", "uid-1")), stays(folders.path("node", "node-1"))]).toEqual([expected, expected]);
   });
 
-  it("a pod's goes with it, and others stay", async () => {
+  it("removes only the given pod's folder", async () => {
     const folder = state();
     const folders = createFolders(folder);
     mkdirSync(join(folder, "pods", "uid-1"));
@@ -98,7 +98,7 @@ describe("folders of pods and nodes", () => {
     );
   });
 
-  it.each(["..", "a/b", "", ".hidden"])("%j is no name", (name) =>
+  it.each(["..", "a/b", "", ".hidden"])("rejects '%s' as a folder name", (name) =>
     expect(() => createFolders("/state").path("pod", name)).toThrow("is no name of a pod"),
   );
 });

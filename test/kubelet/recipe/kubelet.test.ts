@@ -10,8 +10,8 @@ const ref = (resource: string) => ({ group: "", version: "v1", resource });
 const field = (name: string, fieldPath: string): object => ({ name, valueFrom: { fieldRef: { fieldPath } } });
 const run = (command: string[], more: object = {}): object => ({ name: "c", image: "i:1", command, ...more });
 
-describe("what the kubelet knows when a container starts", () => {
-  it("the pod's addresses, which no status has yet, its claims' folders, and the services of that moment", async () => {
+describe("a starting container", () => {
+  it("gets the pod's IPs, its claims' folders and the Services that exist at that time", async () => {
     const { w, containers, addPod } = await inhabited({ programs: { say: () => 0 } });
     const service = (name: string): object => ({
       metadata: { name, namespace: "default" },
@@ -37,7 +37,7 @@ describe("what the kubelet knows when a container starts", () => {
     expect(mounts[0]).toMatchObject({ path: "/data", source: { folder: "/state/volumes/pv" } });
   });
 
-  it("a path below a volume that cannot be named keeps the container waiting until it can", async () => {
+  it("waits in CreateContainerConfigError until its subPathExpr can be expanded", async () => {
     const { w, containers, addPod } = await inhabited({ programs: PROGRAMS });
     const env = [field("PART", "metadata.annotations['part']")];
     const volumeMounts = [{ name: "d", mountPath: "/data", subPathExpr: "$(PART)" }];
@@ -52,7 +52,7 @@ describe("what the kubelet knows when a container starts", () => {
   });
 });
 
-describe("why a container cannot be made", () => {
+describe("validateContainerStart", () => {
   const from = (key: string, optional = false): object => ({
     name: "X",
     valueFrom: { fileKeyRef: { volumeName: "out", path: "all", key, optional } },
@@ -60,11 +60,11 @@ describe("why a container cannot be made", () => {
   const absent =
     'environment variable key "B" not found in file "/var/lib/kubelet/pods/uid-0/volumes/kubernetes.io~empty-dir/out/all"';
   it.each([
-    ["a value in a file", from("A"), "A='1'\n", undefined],
-    ["a key that is not there", from("B"), "A='1'\n", absent],
-    ["an optional one", from("B", true), "A='1'\n", undefined],
-    ["a file that is none", from("A", true), "A=1\n", "couldn't parse env file"],
-    ["a file that nobody has written", from("A"), undefined, undefined],
+    ["accepts a fileKeyRef whose key exists", from("A"), "A='1'\n", undefined],
+    ["rejects a missing key", from("B"), "A='1'\n", absent],
+    ["accepts a missing optional key", from("B", true), "A='1'\n", undefined],
+    ["rejects a malformed env file", from("A", true), "A=1\n", "couldn't parse env file"],
+    ["accepts an env file that was never written", from("A"), undefined, undefined],
   ])("%s", (_, variable, text, expected) => {
     const pod = podWith({ env: [variable] }, { volumes: [{ name: "out", emptyDir: {} }] });
     const world = around(pod);
@@ -78,14 +78,14 @@ describe("why a container cannot be made", () => {
 
   it.each([
     [
-      "a link leads out of its volume",
+      "rejects a subPath that escapes through a symlink",
       { emptyDir: {} },
       false,
       'failed to prepare subPath for volumeMount "v" of container "c"',
     ],
-    ["none does", { emptyDir: {} }, true, undefined],
-    ["its volume is made of an object", { configMap: { name: "a" } }, false, undefined],
-  ])("a part of a volume, where %s", (_, volume, holds, expected) => {
+    ["accepts a subPath inside the volume", { emptyDir: {} }, true, undefined],
+    ["skips the subPath check for a ConfigMap volume", { configMap: { name: "a" } }, false, undefined],
+  ])("%s", (_, volume, holds, expected) => {
     const pod = podWith(
       { volumeMounts: [{ name: "v", mountPath: "/v", subPath: "a/b" }] },
       { volumes: [{ name: "v", ...volume }] },

@@ -14,8 +14,8 @@ const [CONF, SITES] = ["/etc/nginx/nginx.conf", "/etc/nginx/conf.d"];
 const said = (source: string, path: string): string =>
   `error mounting "${source}" to rootfs at "${path}": mount src=${source}, dst=${path}, dstFd=/proc/thread-self/fd/11, flags=MS_BIND|MS_REC: not a directory`;
 
-describe("a volume in the place of something of another kind", () => {
-  it("a place that cannot be made", () => {
+describe("mount point validation", () => {
+  it("reports a mount point that cannot be created", () => {
     const pod = podWith(
       { volumeMounts: [{ name: "v", mountPath: "/a/b/" }] },
       { volumes: [{ name: "v", emptyDir: {} }] },
@@ -29,31 +29,46 @@ describe("a volume in the place of something of another kind", () => {
 
   const config = { configMap: { name: "config" } };
   it.each<[string, object, object, string | undefined]>([
-    ["a folder on a file", config, { mountPath: CONF }, said(`${POD}/volumes/kubernetes.io~configmap/v`, CONF)],
     [
-      "a claim on a file",
+      "rejects a directory mounted on a file",
+      config,
+      { mountPath: CONF },
+      said(`${POD}/volumes/kubernetes.io~configmap/v`, CONF),
+    ],
+    [
+      "rejects a PVC mounted on a file",
       { persistentVolumeClaim: { claimName: "data" } },
       { mountPath: CONF },
       said(`${POD}/volumes/kubernetes.io~csi/v/mount`, CONF),
     ],
-    ["a key on a file", config, { mountPath: CONF, subPath: "nginx.conf" }, undefined],
+    ["accepts a ConfigMap key mounted on a file", config, { mountPath: CONF, subPath: "nginx.conf" }, undefined],
     [
-      "a key that is not there on a file",
+      "rejects a missing ConfigMap key mounted on a file",
       config,
       { mountPath: CONF, subPath: "nginx.cnf" },
       said(`${POD}/volume-subpaths/v/c/0`, CONF),
     ],
     [
-      "a key on a folder",
+      "rejects a ConfigMap key mounted on a directory",
       config,
       { mountPath: `${SITES}/`, subPath: "nginx.conf" },
       said(`${POD}/volume-subpaths/v/c/0`, SITES),
     ],
-    ["a folder on a folder", config, { mountPath: SITES }, undefined],
-    ["a key where nothing is", config, { mountPath: `${SITES}/new`, subPath: "nginx.conf" }, undefined],
-    ["a node's file on a folder", { hostPath: { path: "/x", type: "File" } }, { mountPath: SITES }, said("/x", SITES)],
-    ["what a node may have on a file", { hostPath: { path: "/x" } }, { mountPath: CONF }, undefined],
-    ["what a pod has written on a file", { emptyDir: {} }, { mountPath: CONF, subPath: "a" }, undefined],
+    ["accepts a directory mounted on a directory", config, { mountPath: SITES }, undefined],
+    [
+      "accepts a ConfigMap key mounted on a new path",
+      config,
+      { mountPath: `${SITES}/new`, subPath: "nginx.conf" },
+      undefined,
+    ],
+    [
+      "rejects a hostPath file mounted on a directory",
+      { hostPath: { path: "/x", type: "File" } },
+      { mountPath: SITES },
+      said("/x", SITES),
+    ],
+    ["accepts an untyped hostPath mounted on a file", { hostPath: { path: "/x" } }, { mountPath: CONF }, undefined],
+    ["accepts an emptyDir subPath mounted on a file", { emptyDir: {} }, { mountPath: CONF, subPath: "a" }, undefined],
   ])("%s", (_, volume, mount, expected) => {
     const pod = podWith({ volumeMounts: [{ name: "v", ...mount }] }, { volumes: [{ name: "v", ...volume }] });
     const world = around(pod);

@@ -24,23 +24,31 @@ const ALIASES = [
 describe("/etc/hosts", () => {
   const managed = "# Kubernetes-managed hosts file.\n";
   it.each([
-    ["an address and a name", {}, `${managed}${LINES}10.244.0.7	web-0\n`],
-    ["a subdomain", { subdomain: "web" }, `${managed}${LINES}10.244.0.7	web-0.web.shop.svc.cluster.local	web-0\n`],
-    ["a name of its own", { hostname: "one" }, `${managed}${LINES}10.244.0.7	one\n`],
+    ["lists the pod's IP and name", {}, `${managed}${LINES}10.244.0.7	web-0\n`],
     [
-      "aliases",
+      "includes the FQDN with a subdomain",
+      { subdomain: "web" },
+      `${managed}${LINES}10.244.0.7	web-0.web.shop.svc.cluster.local	web-0\n`,
+    ],
+    ["uses spec.hostname", { hostname: "one" }, `${managed}${LINES}10.244.0.7	one\n`],
+    [
+      "appends hostAliases",
       { hostAliases: ALIASES },
       `${managed}${LINES}10.244.0.7	web-0\n\n# Entries added by HostAliases.\n123.45.67.89	foo	bar	baz\n123.45.67.90	park\n`,
     ],
-    ["the node's own", { hostNetwork: true }, `# Kubernetes-managed hosts file (host network).\n${NODE_LINES}`],
     [
-      "the node's own, with aliases",
+      "is the node's file with hostNetwork",
+      { hostNetwork: true },
+      `# Kubernetes-managed hosts file (host network).\n${NODE_LINES}`,
+    ],
+    [
+      "appends hostAliases with hostNetwork",
       { hostNetwork: true, hostAliases: ALIASES.slice(1) },
       `# Kubernetes-managed hosts file (host network).\n${NODE_LINES}\n# Entries added by HostAliases.\n123.45.67.90	park\n`,
     ],
   ])("%s", (_, spec, expected) => expect(textAt(start(podWith({}, spec))(), "/etc/hosts")).toBe(expected));
 
-  it("a container that mounts something there has that", () => {
+  it("is replaced by a volume mounted at that path", () => {
     const pod = podWith(
       { volumeMounts: [{ name: "etc", mountPath: "/etc/hosts" }] },
       { volumes: [{ name: "etc", hostPath: { path: "/etc/hosts", type: "FileOrCreate" } }] },
@@ -56,19 +64,23 @@ describe("/etc/hosts", () => {
   });
 });
 
-describe("the name of the machine", () => {
+describe("a container's hostname", () => {
   const long = "a".repeat(62);
   it.each([
-    ["the pod's", {}, "web-0"],
-    ["its own", { hostname: "one", subdomain: "web" }, "one"],
-    ["the whole one", { subdomain: "web", setHostnameAsFQDN: true }, "web-0.web.shop.svc.cluster.local"],
-    ["the node's", { hostNetwork: true, hostname: "one" }, "node-1"],
+    ["defaults to the pod's name", {}, "web-0"],
+    ["is spec.hostname if set", { hostname: "one", subdomain: "web" }, "one"],
     [
-      "one that is no label",
+      "is the FQDN with setHostnameAsFQDN",
+      { subdomain: "web", setHostnameAsFQDN: true },
+      "web-0.web.shop.svc.cluster.local",
+    ],
+    ["is the node's name with hostNetwork", { hostNetwork: true, hostname: "one" }, "node-1"],
+    [
+      "is hostnameOverride if set",
       { hostnameOverride: "a.b.example", subdomain: "web", setHostnameAsFQDN: true },
       "a.b.example",
     ],
-    ["the first 63 letters", { hostnameOverride: `${long}-b` }, long],
+    ["is truncated to 63 characters", { hostnameOverride: `${long}-b` }, long],
   ])("%s", (_, spec, expected) => {
     const recipe = start(podWith({}, spec))();
     expect([recipe.hostname, textAt(recipe, "/etc/hostname")]).toEqual([expected, `${expected}\n`]);
@@ -85,22 +97,26 @@ describe("/etc/resolv.conf", () => {
     options: [{ name: "ndots", value: "3" }, { name: "debug" }],
   };
   it.each([
-    ["ClusterFirst", { dnsPolicy: "ClusterFirst" }, CLUSTER],
-    ["ClusterFirst in the node's network", { dnsPolicy: "ClusterFirst", hostNetwork: true }, NODE],
-    ["ClusterFirstWithHostNet", { dnsPolicy: "ClusterFirstWithHostNet", hostNetwork: true }, CLUSTER],
-    ["Default", { dnsPolicy: "Default" }, NODE],
+    ["uses cluster DNS with ClusterFirst", { dnsPolicy: "ClusterFirst" }, CLUSTER],
+    ["uses the node's DNS with ClusterFirst and hostNetwork", { dnsPolicy: "ClusterFirst", hostNetwork: true }, NODE],
     [
-      "None",
+      "uses cluster DNS with ClusterFirstWithHostNet",
+      { dnsPolicy: "ClusterFirstWithHostNet", hostNetwork: true },
+      CLUSTER,
+    ],
+    ["uses the node's DNS with Default", { dnsPolicy: "Default" }, NODE],
+    [
+      "uses only dnsConfig with None",
       { dnsPolicy: "None", dnsConfig: own },
       "search my.domain svc.cluster.local\nnameserver 203.0.113.1\noptions ndots:3 debug\n",
     ],
     [
-      "ClusterFirst and more",
+      "merges dnsConfig into the cluster settings",
       { dnsConfig: own },
       "search shop.svc.cluster.local svc.cluster.local cluster.local my.domain\nnameserver 10.96.0.10\nnameserver 203.0.113.1\noptions ndots:3 debug\n",
     ],
     [
-      "no more servers than a resolver reads",
+      "lists at most three nameservers",
       { dnsPolicy: "Default", dnsConfig: { nameservers: ["1.1.1.1", "1.1.1.2", "1.1.1.3"] } },
       "nameserver 172.18.0.1\nnameserver 1.1.1.1\nnameserver 1.1.1.2\n",
     ],

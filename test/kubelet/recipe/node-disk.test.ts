@@ -16,9 +16,9 @@ describe("a node's disk", () => {
     expect(nodeDisk("node-1", "172.18.0.2", node)).toContainEqual({ path, mode: 0o644, content });
   });
   it.each([
-    ["/", ["/host", "/host/bin", "/host/usr/bin", "/host/sbin"]],
-    ["/etc", ["/host"]],
-  ])("whoever mounts %s sees %j", (path, seen) => {
+    ["includes the binary directories when / is mounted", "/", ["/host", "/host/bin", "/host/usr/bin", "/host/sbin"]],
+    ["adds no binary directories when /etc is mounted", "/etc", ["/host"]],
+  ])("%s", (_title, path, seen) => {
     const pod = podWith(
       { volumeMounts: [{ name: "v", mountPath: "/host" }] },
       { volumes: [{ name: "v", hostPath: { path } }] },

@@ -3,21 +3,26 @@ import { rightsOf } from "../../../kubelet/inside/recipe/rights.js";
 
 const profile = (type: string) => ({ seccompProfile: { type } });
 
-describe("what the programs of a container may do", () => {
+describe("a container's security settings", () => {
   it.each<[string, object | undefined, object | undefined, object]>([
-    ["nothing is set: no seccomp profile filters system calls", undefined, undefined, {}],
-    ["the pod has a profile", undefined, profile("RuntimeDefault"), { isFiltered: true }],
-    ["the container's own profile counts first", profile("Unconfined"), profile("RuntimeDefault"), {}],
-    ["a profile in a file", profile("Localhost"), profile("Unconfined"), { isFiltered: true }],
+    ["applies no seccomp filter by default", undefined, undefined, {}],
+    ["inherits the pod's seccomp profile", undefined, profile("RuntimeDefault"), { isFiltered: true }],
+    ["prefers the container's seccomp profile", profile("Unconfined"), profile("RuntimeDefault"), {}],
+    ["filters with a Localhost profile", profile("Localhost"), profile("Unconfined"), { isFiltered: true }],
     [
-      "a privileged container is never filtered",
+      "never filters a privileged container",
       { privileged: true, ...profile("RuntimeDefault") },
       undefined,
       { isPrivileged: true },
     ],
-    ["capabilities", { capabilities: { add: ["NET_ADMIN"] } }, undefined, { capabilities: { add: ["NET_ADMIN"] } }],
     [
-      "restrictions",
+      "passes on added capabilities",
+      { capabilities: { add: ["NET_ADMIN"] } },
+      undefined,
+      { capabilities: { add: ["NET_ADMIN"] } },
+    ],
+    [
+      "applies readOnlyRootFilesystem and allowPrivilegeEscalation",
       { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false },
       undefined,
       { isRootReadOnly: true, isBound: true },

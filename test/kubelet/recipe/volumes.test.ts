@@ -25,7 +25,7 @@ const contentOf = (pod: Pod, more = {}): unknown =>
     ...(uid === undefined ? [] : [uid]),
   ]);
 
-describe("volumes that are made of objects", () => {
+describe("a projected, ConfigMap, Secret or downward API volume", () => {
   const resource = (path: string, name: string, divisor?: string): object => ({
     path,
     resourceFieldRef: { containerName: "c", resource: name, divisor },
@@ -34,7 +34,7 @@ describe("volumes that are made of objects", () => {
   const token = { serviceAccountToken: { path: "token", audience: "vault", expirationSeconds: 600 } };
   it.each<[string, object, unknown]>([
     [
-      "all keys of a ConfigMap",
+      "contains all keys of a ConfigMap",
       { configMap: { name: "settings", defaultMode: 0o644 } },
       [
         ["raw", "\xde\xca\xfe", "644"],
@@ -43,7 +43,7 @@ describe("volumes that are made of objects", () => {
       ],
     ],
     [
-      "some keys, under other paths",
+      "maps items to paths and modes",
       {
         configMap: {
           name: "settings",
@@ -60,14 +60,18 @@ describe("volumes that are made of objects", () => {
       ],
     ],
     [
-      "an optional key that is not there",
+      "omits a missing optional key",
       { configMap: { name: "settings", optional: true, items: [{ key: "none", path: "n" }] } },
       [],
     ],
-    ["an optional object that is not there", { secret: { secretName: "none", optional: true } }, []],
-    ["a Secret", { secret: { secretName: "keys", defaultMode: 0o440 } }, [["password", "secret", "440"]]],
+    ["is empty for a missing optional Secret", { secret: { secretName: "none", optional: true } }, []],
     [
-      "fields of the pod",
+      "contains a Secret's decoded data",
+      { secret: { secretName: "keys", defaultMode: 0o440 } },
+      [["password", "secret", "440"]],
+    ],
+    [
+      "contains pod fields",
       {
         downwardAPI: {
           items: [
@@ -84,7 +88,7 @@ describe("volumes that are made of objects", () => {
       ],
     ],
     [
-      "amounts of a container",
+      "contains container resources",
       { downwardAPI: { items: [resource("cpu", "limits.cpu", "1m"), resource("memory", "requests.memory")] } },
       [
         ["cpu", "3920", "644"],
@@ -92,7 +96,7 @@ describe("volumes that are made of objects", () => {
       ],
     ],
     [
-      "several sources; the last of a path counts",
+      "lets the last source win for a duplicate path",
       {
         projected: {
           defaultMode: 0o600,
@@ -117,26 +121,26 @@ describe("volumes that are made of objects", () => {
   );
 
   it.each([
-    ["nobody's", {}, {}, ["644"]],
-    ["a user's", { runAsUser: 7 }, {}, ["600", 7]],
-    ["a group's", { fsGroup: 9 }, {}, ["600"]],
-    ["a user's whom all containers run as", {}, { runAsUser: 7 }, ["600", 7]],
-  ])("a token that is %s alone", (_, whole, own, expected) => {
+    ["no security context", {}, {}, ["644"]],
+    ["the pod's runAsUser", { runAsUser: 7 }, {}, ["600", 7]],
+    ["fsGroup", { fsGroup: 9 }, {}, ["600"]],
+    ["the same runAsUser in all containers", {}, { runAsUser: 7 }, ["600", 7]],
+  ])("sets a token file's mode and owner with %s", (_, whole, own, expected) => {
     const pod = mounting({ projected: { sources: [token] } }, {}, { securityContext: whole });
     pod.spec.containers[0].securityContext = own;
     expect(contentOf(pod, { token: () => "t" })).toEqual([["token", "t", ...expected]]);
   });
 
-  it("they belong to the pod's group, and cannot be written", () => {
+  it("is read-only and owned by fsGroup", () => {
     const pod = mounting({ configMap: { name: "settings" } }, {}, { securityContext: { fsGroup: 9 } });
     expect(mountAt(start(pod)(), "/v")).toMatchObject({ readOnly: true, source: { kind: "files", group: 9 } });
   });
 });
 
-describe("volumes follow their objects", () => {
+describe("volume updates", () => {
   const paths = (files: readonly { path: string }[]): string[] => files.map(({ path }) => path);
 
-  it("the list is the same until a file is another one", () => {
+  it("reuses the file list until the content changes", () => {
     const pod = mounting({ configMap: { name: "settings" } });
     const world = worldOf(pod);
     const recipe = start(pod, world)();
@@ -147,7 +151,7 @@ describe("volumes follow their objects", () => {
     expect(filesAt(recipe, "/v")).toEqual([{ path: "color", content: "blue", mode: 0o644 }]);
   });
 
-  it("an optional object comes and goes; one that must be there leaves its files behind", () => {
+  it("empties an optional Secret volume when the Secret is deleted, but not a required one", () => {
     const volumes = [
       { name: "v", secret: { secretName: "keys", optional: true } },
       { name: "w", secret: { secretName: "keys" } },
@@ -165,7 +169,7 @@ describe("volumes follow their objects", () => {
     expect(all()).toEqual([["other"], ["other"], ["other"], ["other"]]);
   });
 
-  it("labels change; what a subPath names stays as it was", () => {
+  it("updates downward API labels, except in a subPath mount", () => {
     const volume = { downwardAPI: { items: [{ path: "app", fieldRef: { fieldPath: "metadata.labels['app']" } }] } };
     const mounts = [
       { name: "v", mountPath: "/v" },
@@ -179,7 +183,7 @@ describe("volumes follow their objects", () => {
   });
 });
 
-describe("volumes that are folders", () => {
+describe("directory-backed volumes", () => {
   const PV = { metadata: { name: "pv-1" }, spec: { capacity: { storage: "2Gi" } } };
   const provisioned = {
     metadata: { ...PV.metadata, annotations: { "pv.kubernetes.io/provisioned-by": "rancher.io/local-path" } },
@@ -188,41 +192,46 @@ describe("volumes that are folders", () => {
   const folder = (path: string, more = {}): object => ({ kind: "folder", folder: `/state/${path}`, ...more });
   const [SIZE, first] = [expect.any(Function), expect.any(Function)];
   it.each<[string, object, object | undefined, object]>([
-    ["emptyDir", { emptyDir: {} }, undefined, folder("pods/uid-0/volumes/v", { group: 9 })],
+    ["an emptyDir", { emptyDir: {} }, undefined, folder("pods/uid-0/volumes/v", { group: 9 })],
     [
-      "the node's",
+      "a hostPath directory",
       { hostPath: { path: "/data/../../x/", type: "DirectoryOrCreate" } },
       undefined,
       folder("nodes/node-1/x", { first }),
     ],
     [
-      "a file of the node's",
+      "a hostPath file",
       { hostPath: { path: "/data/a.txt", type: "FileOrCreate" } },
       undefined,
       folder("nodes/node-1/data/a.txt", { isFile: true, first }),
     ],
-    ["a claim's", claim, { ...PV, spec: { nfs: { server: "s", path: "/" } } }, folder("volumes/pv-1")],
+    ["an NFS PV", claim, { ...PV, spec: { nfs: { server: "s", path: "/" } } }, folder("volumes/pv-1")],
     [
-      "a claim's that was made for it",
+      "a provisioned hostPath PV",
       claim,
       { ...provisioned, spec: { hostPath: { path: "/opt/pv-1" } } },
       folder("volumes/pv-1"),
     ],
     [
-      "a claim's on the node",
+      "a local PV",
       claim,
       { ...PV, spec: { local: { path: "/mnt/disk" } } },
       folder("nodes/node-1/mnt/disk", { first }),
     ],
     [
-      "an ephemeral claim's",
+      "a generic ephemeral volume",
       { ephemeral: {} },
       { ...PV, spec: { csi: { fsType: "xfs" } } },
       folder("volumes/pv-1", { type: "xfs", size: SIZE, mode: 0o755, group: 9 }),
     ],
-    ["an NFS export in the pod's spec", { nfs: { server: "s", path: "/" } }, undefined, folder("volumes/export")],
-    ["any other", { flexVolume: { driver: "d" } }, undefined, folder("pods/uid-0/volumes/v", { group: 9 })],
-  ])("%s", (_, volume, persistent, expected) => {
+    ["an inline NFS volume", { nfs: { server: "s", path: "/" } }, undefined, folder("volumes/export")],
+    [
+      "an unsupported volume type",
+      { flexVolume: { driver: "d" } },
+      undefined,
+      folder("pods/uid-0/volumes/v", { group: 9 }),
+    ],
+  ])("chooses the backing path for %s", (_, volume, persistent, expected) => {
     const pod = mounting(volume, {}, { securityContext: { fsGroup: 9 } });
     const claimed = "ephemeral" in volume ? "web-0-v" : "data";
     const world = worldOf(pod, { volumeOf: (name: string) => (name === claimed ? persistent : undefined) });
@@ -235,16 +244,16 @@ describe("volumes that are folders", () => {
   };
   const [MiB, GiB] = [2 ** 20, 2 ** 30];
   it.each([
-    ["what the volume says", "10Mi", undefined, 10 * MiB],
-    ["what the pod may use", "1Gi", "64Mi", 64 * MiB],
-    ["what the node has", undefined, undefined, 7 * GiB],
-  ])("in memory there is room for %s", (_, sizeLimit, memory, size) => {
+    ["its sizeLimit", "10Mi", undefined, 10 * MiB],
+    ["the pod's memory limit", "1Gi", "64Mi", 64 * MiB],
+    ["the node's memory", undefined, undefined, 7 * GiB],
+  ])("limits a memory-backed emptyDir to %s", (_, sizeLimit, memory, size) => {
     const pod = mounting({ emptyDir: { medium: "Memory", sizeLimit } });
     if (memory) pod.spec.containers[0].resources = { limits: { memory } };
     expect(sizeOf(pod)).toEqual(["tmpfs", size, 0o1777]);
   });
 
-  it("a device has its own size, and grows with it", () => {
+  it("reports a CSI volume's capacity, including after expansion", () => {
     let storage = "2Gi";
     const volumeOf = (): object => ({ ...PV, spec: { csi: { fsType: "ext4" }, capacity: { storage } } });
     const pod = mounting(claim);
@@ -255,15 +264,20 @@ describe("volumes that are folders", () => {
   });
 
   it.each([
-    ["a claim", { persistentVolumeClaim: { claimName: "data", readOnly: true } }, {}, true],
-    ["a mount", { emptyDir: {} }, { readOnly: true }, true],
-    ["neither", { emptyDir: {} }, {}, undefined],
-  ])("read-only where %s says so", (_, volume, mount, expected) =>
+    [
+      "mounts read-only if the claim source is readOnly",
+      { persistentVolumeClaim: { claimName: "data", readOnly: true } },
+      {},
+      true,
+    ],
+    ["mounts read-only if the volumeMount is readOnly", { emptyDir: {} }, { readOnly: true }, true],
+    ["mounts read-write by default", { emptyDir: {} }, {}, undefined],
+  ])("%s", (_, volume, mount, expected) =>
     expect(mountAt(start(mounting(volume, mount))(), "/v").readOnly).toBe(expected),
   );
 });
 
-describe("paths below a volume", () => {
+describe("subPathExpr", () => {
   const env = new Map([
     ["POD", "web-0"],
     ["UP", ".."],
@@ -271,15 +285,19 @@ describe("paths below a volume", () => {
     ["EMPTY", ""],
   ]);
   it.each([
-    [{ subPathExpr: "$(POD)/$$(POD)" }, undefined],
-    [{ subPathExpr: "$(Z)/$(EMPTY)/$(POD)" }, "missing value for EMPTY, Z"],
-    [{ subPathExpr: "$(ROOT)" }, "error SubPath `/tmp` must not be an absolute path"],
-    [{ subPathExpr: "a/$(UP)" }, "unable to provision SubPath `a/..`: must not contain '..'"],
-  ])("%j: %s", (mount, expected) =>
+    ["accepts defined and escaped variables", { subPathExpr: "$(POD)/$$(POD)" }, undefined],
+    ["rejects undefined and empty variables", { subPathExpr: "$(Z)/$(EMPTY)/$(POD)" }, "missing value for EMPTY, Z"],
+    ["rejects an absolute result", { subPathExpr: "$(ROOT)" }, "error SubPath `/tmp` must not be an absolute path"],
+    [
+      "rejects a result with '..'",
+      { subPathExpr: "a/$(UP)" },
+      "unable to provision SubPath `a/..`: must not contain '..'",
+    ],
+  ])("%s", (_title, mount, expected) =>
     expect(validateMount({ name: "v", mountPath: "/v", ...mount }, env)).toBe(expected),
   );
 
-  it("they can be named after variables", () => {
+  it("expands the container's environment variables", () => {
     const pod = mounting({ emptyDir: {} }, { mountPath: "logs/", subPathExpr: "$(POD)/x" });
     pod.spec.containers[0].env = [{ name: "POD", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } }];
     expect(mountAt(start(pod)(), "/logs").subPath).toBe("web-0/x");

@@ -27,31 +27,41 @@ describe("$(NAME) in commands and variables", () => {
     ["--$($($($($--", "--$($($($($--"],
     ["$(foo$$var)", "$(foo$$var)"],
     ["$中文", "$中文"],
-  ])("%s is %s", (text, expected) => expect(expand(text, (name) => values[name])).toBe(expected));
+  ])("expands %s to %s", (text, expected) => expect(expand(text, (name) => values[name])).toBe(expected));
 });
 
-describe("variables out of a file", () => {
+describe("env file parser", () => {
   const format = (line: number, why: string): object => ({
     fault: `invalid environment variable format at line ${line}: ${why}`,
   });
   it.each([
-    ["leading blanks", "   KEY1='val1'\n\tKEY2='val2'\n", "KEY2", { text: "val2" }],
-    ["comments and empty lines", "# one\n\nKEY1='foo'\n   # two\n\nKEY2='bar' # three\n", "KEY2", { text: "bar" }],
-    ["a blank before the equals sign", "KEY1 = 'val1'\n", "KEY2", format(1, "whitespace before '=' is not allowed")],
-    ["a blank behind it", "KEY1= 'val1'\nKEY2='b'", "KEY1", { text: "" }],
-    ["another name's blank behind it", "KEY1= 'val1'\nKEY2='b'", "KEY2", { text: "b" }],
-    ["a name that is not there", "KEY1='foo'\n", "KEY3", { text: "" }],
-    ["several lines", "KEY1='a\n  b\n\nc'\nKEY2='d'\n", "KEY1", { text: "a\n  b\n\nc" }],
-    ["behind several lines", "KEY1='a\nb'\nKEY2='d'\n", "KEY2", { text: "d" }],
+    ["ignores leading whitespace", "   KEY1='val1'\n\tKEY2='val2'\n", "KEY2", { text: "val2" }],
     [
-      "no quote at the end",
+      "ignores comments and empty lines",
+      "# one\n\nKEY1='foo'\n   # two\n\nKEY2='bar' # three\n",
+      "KEY2",
+      { text: "bar" },
+    ],
+    ["rejects a space before '='", "KEY1 = 'val1'\n", "KEY2", format(1, "whitespace before '=' is not allowed")],
+    ["reads a value after '= ' as empty", "KEY1= 'val1'\nKEY2='b'", "KEY1", { text: "" }],
+    ["continues after a line with '= '", "KEY1= 'val1'\nKEY2='b'", "KEY2", { text: "b" }],
+    ["returns an empty value for a missing key", "KEY1='foo'\n", "KEY3", { text: "" }],
+    ["reads a multi-line value", "KEY1='a\n  b\n\nc'\nKEY2='d'\n", "KEY1", { text: "a\n  b\n\nc" }],
+    ["finds a key after a multi-line value", "KEY1='a\nb'\nKEY2='d'\n", "KEY2", { text: "d" }],
+    [
+      "rejects an unclosed quote",
       "\nKEY1='a\nb\n",
       "KEY1",
       { fault: "invalid environment variable format starting at line 2: unclosed single quote" },
     ],
-    ["no quotes", "KEY1=a\n", "KEY1", format(1, "value must be enclosed in single quotes")],
-    ["more behind the value", "KEY1='a'b\n", "KEY1", format(1, "unexpected content after closing quote")],
-    ["no name", "='a'\n", "KEY1", format(1, "empty variable name")],
-    ["no equals sign", "KEY0='a'\nKEY1\n", "KEY1", format(2, "missing '='")],
+    ["rejects an unquoted value", "KEY1=a\n", "KEY1", format(1, "value must be enclosed in single quotes")],
+    [
+      "rejects text after the closing quote",
+      "KEY1='a'b\n",
+      "KEY1",
+      format(1, "unexpected content after closing quote"),
+    ],
+    ["rejects an empty name", "='a'\n", "KEY1", format(1, "empty variable name")],
+    ["rejects a line without '='", "KEY0='a'\nKEY1\n", "KEY1", format(2, "missing '='")],
   ])("%s", (_, content, key, expected) => expect(valueIn(content, key)).toEqual(expected));
 });

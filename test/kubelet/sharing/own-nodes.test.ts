@@ -3,7 +3,7 @@ import { NODES, type Node, PODS, type Pod } from "../../../client/api.js";
 import { createOwnNodes } from "../../../kubelet/sharing/own-nodes.js";
 import { World } from "../world.js";
 
-it("a kubelet sees only the nodes of its process and their pods, and they come and go with the process that runs them", async () => {
+it("a kubelet's informers show only the nodes that its process owns, and their pods", async () => {
   const { ctx, add } = ((world) => ({ ctx: world.ctx, add: world.add.bind(world) }))(new World());
   const own = createOwnNodes(ctx.informers);
   const heard: string[] = [];

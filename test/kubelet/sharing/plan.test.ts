@@ -4,17 +4,17 @@ import { type SharedNode, shareNodes } from "../../../kubelet/sharing/plan.js";
 const nodes = (holders: Readonly<Record<string, string | undefined>>): SharedNode[] =>
   Object.entries(holders).map(([name, holder]) => ({ name, holder }));
 
-describe("the nodes of a cluster", () => {
-  it("go to the only process", () => {
+describe("distributing nodes among kubelet processes", () => {
+  it("assigns all nodes to a single process", () => {
     expect(shareNodes(nodes({ a: undefined, b: undefined }), ["x"], "x")).toEqual({ take: ["a", "b"], pass: [] });
   });
-  it("are taken by each process in part, and no node twice", () => {
+  it("splits free nodes evenly without overlap", () => {
     const free = nodes({ a: undefined, b: undefined, c: undefined, d: undefined, e: undefined });
     const [x, y] = ["x", "y"].map((me) => shareNodes(free, ["x", "y"], me).take);
     expect([x.length, y.length]).toEqual([3, 2]);
     expect([...x, ...y].sort()).toEqual(["a", "b", "c", "d", "e"]);
   });
-  it("move to a process that has just begun, but only as many as it lacks", () => {
+  it("hands a new process only its share", () => {
     const held = nodes({ a: "x", b: "x", c: "x", d: "x", e: "x" });
     expect(shareNodes(held, ["x", "y"], "x")).toEqual({
       take: [],
@@ -25,16 +25,16 @@ describe("the nodes of a cluster", () => {
     });
     expect(shareNodes(held, ["x", "y"], "y")).toEqual({ take: [], pass: [] });
   });
-  it("stay where they are when that is even enough", () => {
+  it("moves nothing when the split is balanced", () => {
     const held = nodes({ a: "y", b: "y", c: "x" });
     for (const me of ["x", "y"]) expect(shareNodes(held, ["x", "y"], me)).toEqual({ take: [], pass: [] });
   });
-  it("of a process that has ended are shared by the others", () => {
+  it("redistributes the nodes of a stopped process", () => {
     const left = nodes({ a: "x", b: "x", c: "y", d: undefined, e: undefined, f: undefined });
     expect(shareNodes(left, ["x", "y"], "x").take).toHaveLength(1);
     expect(shareNodes(left, ["x", "y"], "y").take).toHaveLength(2);
   });
-  it("stay with a holder that is no such process", () => {
+  it("leaves nodes held by another kind of kubelet", () => {
     expect(shareNodes(nodes({ a: "kubelet", b: undefined }), ["x"], "x")).toEqual({ take: ["b"], pass: [] });
   });
 });

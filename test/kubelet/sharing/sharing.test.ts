@@ -80,7 +80,7 @@ async function pass(seconds: number): Promise<void> {
 const renewed = (node: string): string | undefined =>
   informers.informer<NodeLease>(LEASES).get("kube-node-lease", node)?.spec?.renewTime;
 
-it("processes share the nodes, and each node has one of them", async () => {
+it("kubelet processes rebalance nodes when one joins, crashes or stops", async () => {
   await clusterWith(10);
   const x = join("x");
   await x.sharing.begun;
@@ -96,14 +96,14 @@ it("processes share the nodes, and each node has one of them", async () => {
   for (let i = 0; i < 10; i++)
     expect(made.clock.now() - Date.parse(renewed(`n${i}`) ?? "")).toBeLessThanOrEqual(11_000);
 
-  // kill -9: the others have the nodes within a minute, and before the node controller gives them up (50 s)
+  // after kill -9, the others take over before the node controller's 50 s grace period ends
   y.kill();
   await pass(35);
   expect(x.runs.size).toBe(5);
   await pass(10);
   expect(x.runs.size).toBe(10);
 
-  // a process that ends in order gives its nodes back at once
+  // a graceful stop releases the nodes immediately
   const z = join("z");
   await pass(5);
   expect([x.runs.size, z.runs.size]).toEqual([5, 5]);
@@ -113,7 +113,7 @@ it("processes share the nodes, and each node has one of them", async () => {
   expect(z.runs.size).toBe(10);
 });
 
-it("a process that was held up loses the nodes that others have taken meanwhile", async () => {
+it("a kubelet process stops a node whose Lease another holder has taken", async () => {
   await clusterWith(2);
   const x = join("x");
   await x.sharing.begun;
@@ -145,7 +145,7 @@ it("a stopped node keeps its process, and its Lease expires", async () => {
   expect([[...x.runs], y.runs.size]).toEqual([[node], 1]);
 });
 
-it("a node that is deleted ends, and a new one of its name begins anew", async () => {
+it("a kubelet process stops a deleted node, and starts a recreated one", async () => {
   await clusterWith(1);
   const x = join("x");
   await x.sharing.begun;
