@@ -21,11 +21,11 @@ export async function bundle(script: string | URL, outfile: string): Promise<voi
   });
 }
 
-/** A child that speaks in lines on stdout. */
+/** A child process whose stdout is read as lines. */
 export class Child {
   readonly #process: ChildProcess;
   readonly lines: string[] = [];
-  /** What it said on stderr. */
+  /** Its stderr output. */
   complaint = "";
   readonly #ended: Promise<NodeJS.Signals | number | null>;
   #partial = "";
@@ -58,7 +58,7 @@ export class Child {
     return this.#process.pid;
   }
 
-  /** Resolves when it has said so many lines, or has ended. */
+  /** Resolves when it has printed `count` lines, or has exited. */
   async said(count: number): Promise<void> {
     let over = false;
     void this.#ended.then(() => {
@@ -73,12 +73,12 @@ export class Child {
     }
   }
 
-  /** Resolves with the exit code or signal, when all that it said has been read. */
+  /** Resolves with the exit code or signal, once all output has been read. */
   ended(): Promise<NodeJS.Signals | number | null> {
     return this.#ended;
   }
 
-  /** Tells it something that does not end it. */
+  /** Sends a signal without waiting for an exit. */
   signal(signal: NodeJS.Signals): void {
     this.#process.kill(signal);
   }

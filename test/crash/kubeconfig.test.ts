@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it(`kill -9, ${ROUNDS} times while a kubeconfig is written, leaves all of the user's clusters in it`, async () => {
+it(`a kubeconfig keeps the user's clusters when its writer is killed ${ROUNDS} times`, async () => {
   const file = path.join(folder, "config");
   const names = Array.from({ length: 50 }, (_, i) => `cluster-${i}`);
   writeFileSync(
@@ -28,7 +28,7 @@ it(`kill -9, ${ROUNDS} times while a kubeconfig is written, leaves all of the us
     const { clusters, "current-context": current } = parse(readFileSync(file, "utf8"));
     expect(clusters.map(({ name }: { name: string }) => name)).toEqual([...names, "mockube"]);
     expect(current).toBe("mockube");
-    // killed in the moment that it had the lock
+    // it may have been killed while holding the lock
     rmSync(`${file}.lock`, { force: true });
   }
 });

@@ -27,7 +27,7 @@ it.each([
   ["right after the commit", "committed", [SAVED]],
   ["after the restore has returned", "done", [SAVED]],
 ])(
-  "kill -9 %s leaves objects and files of one state, and nothing else",
+  "a snapshot restore is atomic under kill -9 %s",
   async (_when, phase, allowed) => {
     const state = path.join(home, phase);
     const child = new Child(path.join(home, "restorer.cjs"), [library, state, phase], { TMPDIR: home });

@@ -67,7 +67,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** Every key's bytes are one whole object that says the key and the revision it is stored under. */
+/** Checks that each stored value is a complete object that matches its key and revision. */
 async function checkStore(file: string): Promise<void> {
   const store = openStore({ file });
   try {
@@ -90,7 +90,7 @@ const list = async (api: Api, resource: string): Promise<Doc[]> => {
   return answer.body.items;
 };
 
-/** No address is given out twice: the allocators know after a crash what they gave before it. */
+/** Checks that no address is allocated twice after a crash. */
 async function checkAddresses(api: Api): Promise<void> {
   const pods = (await list(api, "/api/v1/pods")).filter(
     (pod) => pod.status.podIP && !["Failed", "Succeeded"].includes(pod.status.phase),
@@ -147,7 +147,7 @@ async function checkConverged(api: Api, state: string, replicas: number): Promis
 
 describe("crash: the server under kill -9", () => {
   it(
-    `${KILLS} times during a stream of writes: every answered write is there after the restart, no half state, the set still converges (seed ${SEED})`,
+    `loses no acknowledged write in ${KILLS} kills, and its StatefulSet still converges (seed ${SEED})`,
     async () => {
       const random = seededRandom(SEED);
       const state = path.join(folder, "state");
@@ -195,14 +195,14 @@ describe("crash: the server under kill -9", () => {
       console.log(
         `${KILLS} kills: ${answered} writes answered and all there; of those cut off ${landed} had landed and ${lost} had not; a start took ${Math.round(starts[starts.length >> 1])} ms (median), ${Math.round(starts.at(-1) ?? 0)} ms at most`,
       );
-      // the kills did hit a stream: otherwise this test would prove nothing
+      // the kills must have interrupted writes, or the test proves nothing
       expect(answered).toBeGreaterThan(KILLS * 30);
       expect(landed + lost).toBeGreaterThan(0);
     },
     60_000 + KILLS * 6000,
   );
 
-  it("in its very first start: the next one makes the cluster whole", async () => {
+  it("completes the bootstrap after being killed during its first start", async () => {
     const random = seededRandom(SEED);
     for (let round = 0; round < (KILLS > 50 ? 20 : 4); round++) {
       const state = path.join(folder, `first-${round}`);

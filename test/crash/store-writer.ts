@@ -3,11 +3,10 @@ import { openStore, StorageError } from "../../storage/index.js";
 import { driverCalled } from "../storage/drivers.js";
 import { openFolding } from "../storage/sqlite/folding.js";
 
-// Writes to the store named on the command line until it is killed, and says on stdout what has been answered, one line
-// each.
+// Writes to the given store until it is killed, and prints a line for each acknowledged write.
 const [file, name, driver, way] = process.argv.slice(2);
 const sqlite = driverCalled(driver);
-// All answers of a commit in one system call: most of the time goes into commits, and there the kill shall fall.
+// Prints a commit's acknowledgements in one system call, so that the kill most likely lands inside a commit.
 let unsaid = "";
 const say = (line: string) => {
   if (unsaid === "") {
@@ -42,7 +41,7 @@ async function stream(store: ReturnType<typeof openStore>): Promise<void> {
   const single = async (lane: number): Promise<never> => {
     for (let i = 0; ; i++) await write(`/k/${(i * 7 + lane * 13) % 40}`, `${name}-${++serial}`, i % 9 === 8);
   };
-  // Keys written in one turn: never one without the others.
+  // Keys written in one turn must be committed atomically.
   const group = async (): Promise<never> => {
     for (;;) {
       const content = `${name}-${++serial}`;

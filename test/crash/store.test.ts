@@ -51,7 +51,7 @@ function state(store: Store, at?: number): Map<string, string> {
   );
 }
 
-/** Checks a store after a crash; returns how many writes were committed and not answered any more. */
+/** Checks a store after a crash. Returns how many writes were committed but not acknowledged. */
 function verify(
   store: Store,
   answered: readonly Answer[],
@@ -81,8 +81,7 @@ function verify(
   // What was there before this run is there still.
   if (before.revision >= store.compacted) expect(state(store, before.revision)).toEqual(before.state);
 
-  // Every answered write is there: as itself in the log, or, below the floor, as nothing older than it in the live
-  // state.
+  // Every acknowledged write is in the log or, if compacted, the live entry is at least as new.
   const byRevision = new Map(events.map((event) => [event.revision, event]));
   for (const { type, key, revision, content: expected } of answered) {
     if (revision > store.compacted) {
@@ -110,8 +109,7 @@ function verify(
 }
 
 /**
- * No other process can open the file of a writer. The writer stands still meanwhile, wherever it is, and then writes on
- * for a moment.
+ * Checks that no other process can open the file while the writer is suspended, then lets the writer continue briefly.
  */
 async function refuses(writer: Child, open: () => Store): Promise<void> {
   writer.signal("SIGSTOP");
@@ -122,7 +120,7 @@ async function refuses(writer: Child, open: () => Store): Promise<void> {
 }
 
 describe.each(drivers)("storage: kill -9, with $name", (sqlite) => {
-  it(`${ROUNDS} times during a stream of writes: every answered write is there after the restart, and no half state`, async () => {
+  it(`loses no acknowledged write and leaves no partial commit in ${ROUNDS} kills`, async () => {
     const totals = { answered: 0, unanswered: 0, compacted: 0 };
     const lane = async (number: number, rounds: number, ...way: string[]) => {
       let file = "";
@@ -134,7 +132,7 @@ describe.each(drivers)("storage: kill -9, with $name", (sqlite) => {
           before = { revision: 1, state: new Map() };
         }
         const child = new Child(writer, [file, `${number}.${round}`, sqlite.name, ...way]);
-        // One line: it is about to open the file. Two: it has. The others: so many answers.
+        // The writer prints one line before opening the file, one after, and then one per acknowledged write.
         const lines = round % 5 === 0 ? 1 : 2 + Math.floor(Math.random() ** 2 * 700);
         await child.said(lines);
         if (lines > 1) await refuses(child, () => openStore({ file, sqlite }));
@@ -159,13 +157,13 @@ describe.each(drivers)("storage: kill -9, with $name", (sqlite) => {
     await lane(0, ROUNDS / 2);
     await lane(1, ROUNDS / 2 - 10, "folding");
     await lane(2, 10, "fsync");
-    // The kills did hit a stream: otherwise this test would prove nothing.
+    // The kills must have interrupted writes, or the test proves nothing.
     expect(totals.answered).toBeGreaterThan(ROUNDS * 50);
     expect(totals.unanswered).toBeGreaterThan(0);
     expect(totals.compacted).toBeGreaterThan(0);
   }, 300_000);
 
-  it("of one lets another in; of several that start together exactly one gets the file", async () => {
+  it("releases the lock on a kill, and grants it to exactly one of several racing processes", async () => {
     const file = join(folder, `${sqlite.name.replace(":", "-")}-race.db`);
     for (let round = 0; round < 3; round++) {
       const children = Array.from(
@@ -188,7 +186,7 @@ const others = drivers.flatMap((writing) =>
 );
 describe("storage: a file under several drivers", () => {
   it.each(others)(
-    "$writing.name writes and is killed, $reading.name goes on, and so again",
+    "recovers with $reading.name after a writer using $writing.name is killed",
     async ({ writing, reading }) => {
       const file = join(folder, `${writing.name}-${reading.name}.db`.replaceAll(":", "-"));
       let before = { revision: 1, state: new Map<string, string>() };

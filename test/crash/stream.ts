@@ -1,16 +1,16 @@
 import type { Api, Doc, WatchEvent } from "../support/http.js";
 
-/** What an object was said to be: its content, or that it is gone. */
+/** An object's expected content, or undefined if it is deleted. */
 type State = string | undefined;
 
 interface Slot {
   readonly path: string;
   readonly collection: string;
   readonly name: string;
-  /** As last answered, with the revision of that answer (0: never written). */
+  /** The last acknowledged state, and its revision (0 if never written). */
   known: State;
   revision: number;
-  /** A write that was sent and not answered: what it would have made. */
+  /** The intended result of a write that was sent but not acknowledged. */
   pending?: { readonly state: State };
 }
 
@@ -21,9 +21,9 @@ const contentOf = (object: Doc): string =>
   object.kind === "Service" || object.spec ? object.metadata.labels?.v : object.data?.v;
 
 /**
- * A stream of writes over several connections that remembers every answer, and checks after a crash that each is there:
- * in the live state, and in the history that a watch replays. Each object has one writer, so what it may be is what was
- * answered last or what was asked for and not answered.
+ * Writes over several connections, and checks after a crash that each acknowledged write is in the live state and in
+ * the watch history. Each object has one writer, so it must match either the last acknowledged write or the pending
+ * one.
  */
 export class Stream {
   readonly totals = { answered: 0, landed: 0, lost: 0 };
@@ -43,10 +43,7 @@ export class Stream {
     );
   }
 
-  /**
-   * Writes until `count` are answered, then calls `kill` and writes on; resolves when every lane has felt the server
-   * go.
-   */
+  /** Calls `kill` after `count` acknowledged writes, and keeps writing until every connection has failed. */
   async write(api: Api, count: number, kill: () => unknown): Promise<void> {
     const end = this.totals.answered + count;
     let dead = false;
@@ -111,7 +108,7 @@ export class Stream {
     this.#answers.push({ revision, type, name: slot.name, content: state });
   }
 
-  /** Keeps the set busy: scaled, rolled, robbed of pods. */
+  /** Keeps the StatefulSet busy with scaling, rollouts and pod deletions. */
   async #shake(api: Api, over: () => boolean): Promise<void> {
     const set = "/apis/apps/v1/namespaces/default/statefulsets/web";
     const patch = (body: object) => api.ask("PATCH", set, { type: "application/strategic-merge-patch+json", body });
@@ -129,7 +126,7 @@ export class Stream {
           });
         else if (dice < 0.8) await api.ask("DELETE", `${HOME}/pods/web-${Math.floor(this.random() * 4)}`);
         else await api.get(`${HOME}/pods`);
-        // the set's work in between is the point: some turns pass until it is disturbed again
+        // give the controller some turns before the next change
         for (let i = 0; i < 10 && !over(); i++) await api.get(set);
       } catch (error) {
         if (over()) return;

@@ -40,8 +40,8 @@ const all = (): Operation[] => [
 const rules = (operations: readonly Operation[], more: Partial<History> = {}): string[] =>
   violationsOf({ changes, operations, watches: [], ...more }).map(({ rule }) => rule);
 
-describe("the checker of histories", () => {
-  it("finds nothing wrong with what one server could have answered", () => {
+describe("the linearizability checker", () => {
+  it("accepts linearizable histories", () => {
     const [one, two, ...rest] = all();
     const reads = [
       did("get", "a", { revision: 2, value: "v2" }),
@@ -56,25 +56,34 @@ describe("the checker of histories", () => {
       [],
     );
   });
-  it.each<[string, () => Operation[]]>([
-    ["lost", () => [...all(), written("v9", 9)]],
-    ["refused", () => [did("patch", "a", { refused: "409" }, "v1"), ...all().slice(1)]],
-    ["nobody", () => all().slice(1)],
-    ["nobody", () => all().filter(({ verb }) => verb !== "delete")],
-    ["order", () => [...all(), did("get", "a", { revision: 2, value: "v2" })]],
-    ["order", () => [...all(), did("get", "a", { absent: true })]],
-    ["order", () => [...all(), did("list", "", { revision: 4, all: { b: "v3" } })]],
-    ["order", () => [...all(), did("list", "", { revision: 5, all: { b: "v3" } })]],
+  it.each<[string, string, () => Operation[]]>([
+    ["detects a lost write", "lost", () => [...all(), written("v9", 9)]],
     [
+      "detects a rejected write that was applied",
+      "refused",
+      () => [did("patch", "a", { refused: "409" }, "v1"), ...all().slice(1)],
+    ],
+    ["detects a change that no client wrote", "nobody", () => all().slice(1)],
+    ["detects a deletion that no client requested", "nobody", () => all().filter(({ verb }) => verb !== "delete")],
+    ["detects a stale read", "order", () => [...all(), did("get", "a", { revision: 2, value: "v2" })]],
+    ["detects an existing key read as absent", "order", () => [...all(), did("get", "a", { absent: true })]],
+    ["detects a stale list", "order", () => [...all(), did("list", "", { revision: 4, all: { b: "v3" } })]],
+    [
+      "detects a list with a missing key",
+      "order",
+      () => [...all(), did("list", "", { revision: 5, all: { b: "v3" } })],
+    ],
+    [
+      "detects writes applied out of real-time order",
       "order",
       () =>
         all()
           .reverse()
           .map((one, i) => ({ ...one, began: i * 2, ended: i * 2 + 1 })),
     ],
-  ])("notices what breaks the rule %s", (rule, operations) => expect(rules(operations())).toContain(rule));
+  ])("%s", (_title, rule, operations) => expect(rules(operations())).toContain(rule));
 
-  it("a stale read after another client's fresh one is wrong, also while a write is under way", () => {
+  it("detects a stale read after another client's fresh read during a slow write", () => {
     const [one, two, ...rest] = all();
     const slow = { ...(two as Operation), began: 10_000, ended: 10_100 };
     const after = rest.map((operation, i) => ({ ...operation, began: 10_200 + i * 10, ended: 10_201 + i * 10 }));
@@ -83,13 +92,13 @@ describe("the checker of histories", () => {
     expect(rules([one as Operation, slow, fresh, stale(10_012), ...after])).toEqual([]);
     expect(rules([one as Operation, slow, fresh, stale(10_030), ...after])).toEqual(["order"]);
   });
-  it("watches miss nothing, and are told nothing twice or in another order", () => {
+  it("detects missing, duplicate and reordered watch events", () => {
     const told = (...revisions: number[]) =>
       rules(all(), { watches: [{ client: 1, after: 1, seen: revisions.map((r) => changes[r - 1] as Change) }] });
     expect([told(), told(2, 3), told(2, 3, 4, 5)]).toEqual([[], [], []]);
     for (const wrong of [told(3), told(2, 2), told(3, 2), told(2, 3, 5), told(1, 2)]) expect(wrong).toEqual(["watch"]);
   });
-  it("a broken history is made short", () => {
+  it("shrinks a failing history", () => {
     const random = seededRandom(1);
     const noise = Array.from({ length: 200 }, () =>
       did("get", "b", { revision: 3, value: "v3" }, undefined, 1000 + random() * 1000, 3000),

@@ -1,8 +1,7 @@
 /**
- * Whether a history could have happened on one server that does one thing after the other. Porcupine and its like have
- * to search for such an order; here each write tells its place, since revisions count all changes. So each read needs a
- * place only, and the earliest that is possible is always the right one to try.
- * Source of the rules: etcd tests/robustness/validate (operations.go, watch.go).
+ * Checks that a history is linearizable. Checkers such as Porcupine must search for an order, but here revisions
+ * already order the writes. Only reads need placing, and the earliest possible position is always the best. Source of
+ * the rules: etcd tests/robustness/validate (operations.go, watch.go).
  */
 import type { Answer, Change, History, Operation, Violation } from "./history.js";
 import { operationText } from "./history.js";
@@ -41,8 +40,8 @@ const has = <K extends string>(answer: Answer | undefined, field: K): answer is 
 const sorted = (all: Readonly<Record<string, string>>): string => JSON.stringify(Object.entries(all).sort());
 
 /**
- * Every write that was answered is there once, one without an answer at most once, one that was refused not at all; and
- * nobody else has written.
+ * An acknowledged write is applied exactly once, an unanswered one at most once, and a rejected one never. There are
+ * no other changes.
  */
 function* writes({ changes, operations }: History): Generator<Violation> {
   const byValue = new Map<string, Change[]>();
@@ -69,7 +68,7 @@ function* writes({ changes, operations }: History): Generator<Violation> {
       yield { rule: "nobody", text: `nobody has deleted ${key}, which is gone at ${revision}` };
 }
 
-/** Who begins after somebody else has got an answer sees at least what that one saw. */
+/** An operation that starts after another has returned sees a state at least as new. */
 function* order({ changes, operations }: History): Generator<Violation> {
   const states = new States(changes);
   const deletions = new Set(changes.filter(({ value }) => value === undefined));
@@ -99,7 +98,7 @@ function* order({ changes, operations }: History): Generator<Violation> {
   }
 }
 
-/** The earliest revision at which the answer is right; undefined when it is not from `from` on. */
+/** The earliest revision at or after `from` that is consistent with the response, if any. */
 function placeOf(
   { verb, key, answer }: Operation,
   from: number,

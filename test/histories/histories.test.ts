@@ -28,9 +28,9 @@ function kindOf(answer: Answer | undefined): "answered" | "open" | "refused" | "
   return answer.refused.includes("space exceeded") ? "full" : "refused";
 }
 
-describe("histories hold while the server is killed, its clock jumps and its disk fills", () => {
+describe("the API server under kills, clock jumps and a full disk", () => {
   it(
-    `${HISTORIES} histories (seed ${SEED})`,
+    `stays linearizable in ${HISTORIES} random histories (seed ${SEED})`,
     async () => {
       const seen = { answered: 0, open: 0, refused: 0, full: 0, told: 0 };
       for (let i = 0; i < HISTORIES; i++) {

@@ -1,13 +1,13 @@
-/** What clients did and saw, in times of one clock. */
+/** A client's request and response, timed by a shared clock. */
 export interface Operation {
   readonly client: number;
   readonly verb: "create" | "replace" | "patch" | "delete" | "get" | "list";
   /** "" for a list. */
   readonly key: string;
-  /** What a write brings; no two bring the same. */
+  /** The written value, which is unique. */
   readonly value?: string;
   readonly began: number;
-  /** Undefined: the answer never came, and nobody knows what became of it. */
+  /** Undefined if no response arrived, so that the outcome is unknown. */
   readonly ended?: number;
   readonly answer?: Answer;
 }
@@ -31,7 +31,7 @@ export interface Change {
   readonly value?: string;
 }
 
-/** What a client was told that watched from a revision on. */
+/** The events that a client received from a watch. */
 export interface Watching {
   readonly client: number;
   readonly after: number;

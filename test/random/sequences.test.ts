@@ -9,12 +9,12 @@ async function expectInvariants(steps: string[], settings: Partial<Settings> = {
   ).toBeUndefined();
 }
 
-describe("a cluster keeps its invariants", { timeout: 300_000 }, () => {
-  it("when it restarts with more pods on a node than two subnets hold, and new pods come", () =>
+describe("a cluster under fixed action sequences", { timeout: 300_000 }, () => {
+  it("keeps its invariants when it restarts with three pod subnets on a node, and scales up", () =>
     expectInvariants(["cordon node-1; cordon node-2; apply default web 520 nginx:1.27", "restart 0", "scale 0 530"]));
-  it("when it is forked before it has any files", () =>
+  it("keeps its invariants when forked before it has any files", () =>
     expectInvariants(["fork", "apply default web 1 nginx:1.27; rest", "write 0 a"]));
-  it("when files change after a snapshot, in a fork and across a restart", () =>
+  it("keeps its invariants when files change after a snapshot, in a fork and across a restart", () =>
     expectInvariants([
       "apply default db 2 nginx:1.27; expose default db headless; rest",
       "write 0 a; save-snapshot",
@@ -23,10 +23,10 @@ describe("a cluster keeps its invariants", { timeout: 300_000 }, () => {
       "restart 0",
       "restore 0; rest",
     ]));
-  it("when a node with a DaemonSet's pod is deleted before a fork, and created again in it", () =>
+  it("keeps its invariants when a DaemonSet's node is deleted, and recreated in a fork", () =>
     expectInvariants(["apply default agent 1 nginx:1.27", "remove-node node-0", "fork", "repair-node node-0", "rest"]));
-  it("when the clock is set back while a pod starts", () =>
+  it("keeps its invariants when the clock is set back while a pod starts", () =>
     expectInvariants(["apply default web 1 nginx:1.27", "set-clock -100000; rest"], { pace: "real" }));
-  it("when it restarts on an earlier clock while an init container runs", () =>
+  it("keeps its invariants when it restarts on an earlier clock while an init container runs", () =>
     expectInvariants(["apply default api 1 nginx:1.27", "restart -4000; rest"]));
 });

@@ -194,20 +194,24 @@ function compileError(environment: CelEnvironment, expression: string, wanted: r
   return "error" in compiled ? compiled.error : typeError(compiled.type, wanted);
 }
 
-describe("kinds: CEL expressions compile as cel-go compiles them", () => {
-  it.each(SYNTAX)("syntax: %j", (expression, error) => expect(compile(expression)).toBe(error));
-  it.each(MACROS)("macros: %j", (expression, error) => expect(compile(expression)).toBe(error));
-  it.each(TYPES)("types: %j", (expression, error) => expect(compile(expression)).toBe(error));
-  it.each(FINE)("type of %j", (expression, type) => expect(compile(expression)).toBe(type));
+describe("the CEL compiler", () => {
+  it.each(SYNTAX)("reports cel-go's syntax error for `%s`", (expression, error) =>
+    expect(compile(expression)).toBe(error),
+  );
+  it.each(MACROS)("reports cel-go's macro error for `%s`", (expression, error) =>
+    expect(compile(expression)).toBe(error),
+  );
+  it.each(TYPES)("type-checks `%s` as cel-go does", (expression, error) => expect(compile(expression)).toBe(error));
+  it.each(FINE)("infers the type of `%s` as %s", (expression, type) => expect(compile(expression)).toBe(type));
 
-  it("says what type is wanted", () => {
+  it("names the expected result type in its error", () => {
     expect(compileError(env, "1", ["bool"])).toBe("must evaluate to bool but got int");
     expect(compileError(env, "1", ["bool", "string"])).toBe("must evaluate to one of [bool string] but got int");
     expect(compileError(env, "1", [])).toBeUndefined();
     expect(compileError(env, "1 == 1", ["bool"])).toBeUndefined();
   });
 
-  it("has only what an environment declares", () => {
+  it("knows only the variables and libraries that the environment declares", () => {
     const small = new CelEnvironment({
       variables: { device: "x.Device" },
       types: { "x.Device": { driver: "string", caps: "map(string, kubernetes.Quantity)" } },
@@ -222,7 +226,7 @@ describe("kinds: CEL expressions compile as cel-go compiles them", () => {
     expect(compile("cel.bind(x, 1, x)")).toContain("undeclared reference to 'bind'");
   });
 
-  it("ends with anything, however deep, long or odd", () => {
+  it("does not throw on random, deeply nested or very long input", () => {
     let seed = 7;
     const random = (n: number): number => {
       seed = (seed * 1103515245 + 12345) % 2147483648;

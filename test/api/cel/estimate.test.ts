@@ -16,7 +16,7 @@ const env = new CelEnvironment({
     Item: { name: "string", n: "int" },
   },
 });
-/** Without an entry a value is of no size: a number, an object. */
+/** Maximum sizes by path. Values without an entry, such as numbers and objects, have no size. */
 const SIZES: Readonly<Record<string, number>> = {
   name: 40,
   names: 5,
@@ -71,8 +71,8 @@ const ROWS: [expression: string, min: number, max: number][] = [
   ["self.name.split(',', 3).size()", 3, 11],
 ];
 
-describe("costs of expressions are estimated", () => {
-  it.each(ROWS)("%s", (expression, min, max) => {
+describe("CEL cost estimation", () => {
+  it.each(ROWS)("estimates `%s` as cel-go does", (expression, min, max) => {
     const checked = env.compile(expression);
     if ("error" in checked) throw new Error(checked.error);
     expect(estimateCost(checked, ([, ...path]) => SIZES[path.join("/")] ?? 0)).toEqual({ min, max });

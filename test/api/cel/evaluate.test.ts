@@ -18,7 +18,7 @@ const object = {
   ],
 };
 
-/** Expressions, with what cel-go 0.26 makes of them in Kubernetes' environment, and what it says that they cost. */
+/** An expression, with its result and cost in cel-go 0.26 in Kubernetes' environment. */
 type Row = readonly [expression: string, answer: string, cost: number];
 
 const OPERATORS: Row[] = [
@@ -238,11 +238,12 @@ const OBJECTS: Row[] = [
   ['"abc".matches(object.key)', "false", 3],
 ];
 
-describe("CEL is evaluated", () => {
-  it.each([...OPERATORS, ...LOOPS, ...FIELDS, ...FUNCTIONS, ...OBJECTS])("%s → %s", (expression, answer, cost) =>
-    expect(evaluate(env, expression, { object })).toEqual([answer, cost]),
+describe("the CEL evaluator", () => {
+  it.each([...OPERATORS, ...LOOPS, ...FIELDS, ...FUNCTIONS, ...OBJECTS])(
+    "evaluates `%s` to %s",
+    (expression, answer, cost) => expect(evaluate(env, expression, { object })).toEqual([answer, cost]),
   );
-  it("is ended when it costs more than it may", () => {
+  it("stops when the cost limit is exceeded", () => {
     const nested = "object.list.all(a, object.list.all(b, object.list.all(c, object.list.all(d, true))))";
     expect(evaluate(env, nested, { object }, 100)).toEqual([
       "! operation cancelled: actual cost limit exceeded",
@@ -250,12 +251,12 @@ describe("CEL is evaluated", () => {
     ]);
     expect(evaluate(env, nested, { object })[0]).toBe("true");
   });
-  it("fails over an error that is sorted, as upstream does, even if something would absorb it", () => {
+  it("fails when sorting an error value, even under `|| true`, as upstream does", () => {
     const typed = new CelEnvironment({ variables: { self: "Self" }, types: { Self: { names: "list(string)" } } });
     const answer = "! internal error: interface conversion: *types.Err is not traits.Lister: missing method Add";
     expect(evaluate(typed, "self.names.sort() == [] || true", { self: {} })).toEqual([answer, 2]);
   });
-  it("does not work for long where upstream takes little for much", () => {
+  it("limits expensive operations that upstream's cost model undercharges", () => {
     const numbers = Array.from({ length: 5000 }, (_, i) => i);
     const large = { numbers, map: Object.fromEntries(numbers.map((i) => [`k${i}`, i])), deep: [numbers] };
     for (const each of [
@@ -267,9 +268,9 @@ describe("CEL is evaluated", () => {
         /cost limit exceeded$/,
       );
   });
-  it("names a variable that has no value", () =>
+  it("reports an unbound variable by name", () =>
     expect(evaluate(env, "object.a == 1")).toEqual(["! no such attribute(s): object", 2]));
-  it("ends, however deep an expression is", () => {
+  it("does not crash on a very deep expression", () => {
     const deep = evaluate(env, `dyn(${"[".repeat(200)}object${"]".repeat(200)}) == 1`, { object });
     expect(deep[0]).toBe("false");
     expect(evaluate(env, `object.a${" + 1".repeat(3000)}`, { object })[0]).toMatch(

@@ -113,13 +113,13 @@ const ERRORS: readonly (readonly [expression: string, error: string])[] = [
   [`semver("1.02.3")`, 'Minor number must not contain leading zeroes "02"'],
 ];
 
-describe("CEL's libraries", () => {
+describe("the CEL extension library", () => {
   for (const [area, expressions] of Object.entries(TRUE))
-    it.each(expressions)(`${area}: %s`, (expression) => {
+    it.each(expressions)(`evaluates %s to true (${area})`, (expression) => {
       expect(run(expression)).toMatchObject({ value: true });
     });
 
-  it.each(ERRORS)("%s fails", (expression, error) => {
+  it.each(ERRORS)("returns an error for %s", (expression, error) => {
     expect(run(expression)).toMatchObject({ error });
   });
 
@@ -129,11 +129,11 @@ describe("CEL's libraries", () => {
     ["sets.equivalent([1, 2, 2], [2, 1])", 13],
     [`"abc".find("[0-9]+")`, 2],
     [`format.uuid().validate("x")`, 19],
-  ])("%s costs %i", (expression, cost) => {
+  ])("computes the cost of %s as %i", (expression, cost) => {
     expect(run(expression).cost).toBe(cost);
   });
 
-  it("makes no list that could not be paid for", () => {
+  it("rejects a huge lists.range before allocating it", () => {
     expect(run("lists.range(9000000000000)")).toMatchObject({ exceeded: true });
   });
 });

@@ -7,7 +7,7 @@ import { timestampText } from "../../../api/cel/evaluate/time.js";
 import { CelDuration, type CelValue, Double, Timestamp, TypeValue, Uint } from "../../../api/cel/evaluate/values.js";
 import type { CelEnvironment } from "../../../api/cel/index.js";
 
-/** A value as short as it can be told from others: `1`, `1u`, `1d`, `"1"`, `b[49]`, `[1]`, `{"a": 1}`. */
+/** Formats a value so that its type is visible: `1`, `1u`, `1d`, `"1"`, `b[49]`, `[1]`, `{"a": 1}`. */
 export function show(value: CelValue): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value !== "object" || value === null) return String(value);
@@ -24,7 +24,7 @@ export function show(value: CelValue): string {
     : String(value);
 }
 
-/** Evaluates an expression: its value, or what is wrong with it after `! `; and what it cost. */
+/** Evaluates an expression. Returns its value, or `! ` and the error, together with its cost. */
 export function evaluate(
   env: CelEnvironment,
   expression: string,

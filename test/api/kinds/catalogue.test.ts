@@ -4,7 +4,7 @@ import { compareVersions } from "../../../api/kinds/groups.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import { KINDS } from "../../../api/kinds/registry.js";
 
-/** A custom kind; `storedAs` makes it another form of one. */
+/** A custom kind. `storedAs` is its storage version. */
 const bus = (version: string, storedAs?: Kind): Kind => ({
   group: "traffic.example.com",
   version,
@@ -42,7 +42,7 @@ describe("the catalogue of kinds", () => {
     ]);
   });
 
-  it("takes kinds in and out, and tells who follows", () => {
+  it("adds and removes kinds, and notifies listeners", () => {
     const kinds = new KindCatalogue();
     const told: KindChange[] = [];
     const stop = kinds.follow((change) => told.push(change));
@@ -67,7 +67,7 @@ describe("the catalogue of kinds", () => {
     expect(() => kinds.change({ removed: [other] })).toThrow("traffic.example.com/v1/buses is not in the catalogue");
   });
 
-  it("knows the forms of one storage, and lists each storage once", () => {
+  it("groups the versions of a resource, and lists each stored resource once", () => {
     const kinds = new KindCatalogue([]);
     const stored = bus("v1beta1");
     const [v1, v2] = [bus("v1", stored), bus("v2", stored)];
@@ -77,7 +77,7 @@ describe("the catalogue of kinds", () => {
     expect([kinds.hasForms(stored), kinds.hasForms(v1), kinds.stored]).toEqual([true, true, [stored]]);
     expect(kinds.formOf(v1, "traffic.example.com/v2")).toBe(v2);
     expect(kinds.formOf(v1, "traffic.example.com/v3")).toBeUndefined();
-    // the stored form need not be served
+    // the storage version need not be served
     kinds.change({ removed: [stored] });
     expect([kinds.hasForms(v1), kinds.stored]).toEqual([true, [v2]]);
   });

@@ -42,7 +42,7 @@ function updated(kind: Kind, old: Fixture, change: (object: Fixture) => void): s
 const base64 = (s: string): string => Buffer.from(s).toString("base64");
 
 describe("ConfigMap and Secret", () => {
-  it("keys, overlaps and size", () => {
+  it("rejects invalid keys, keys in both data and binaryData, and data above 1 MiB", () => {
     expect(findings(configMap, { data: { "a/b": "" } })[0]).toContain(
       'data[a/b]: Invalid value: "a/b": a valid config key must consist of',
     );
@@ -54,7 +54,7 @@ describe("ConfigMap and Secret", () => {
     ]);
   });
 
-  it("immutable means the flag and the data", () => {
+  it("rejects changes to data and the flag itself when immutable", () => {
     const old = made(configMap, { immutable: true, data: { a: "1" } });
     const change = (o: Fixture): void => {
       o.data.a = "2";
@@ -67,7 +67,7 @@ describe("ConfigMap and Secret", () => {
     expect(updated(configMap, old, (o) => (o.metadata.labels = { a: "b" }))).toEqual([]);
   });
 
-  it("stringData goes over data and away", () => {
+  it("merges stringData over data, and removes it", () => {
     const object = made(secret, { data: { a: base64("old"), b: base64("b") }, stringData: { a: "new" } });
     expect(object.data).toEqual({ a: base64("new"), b: base64("b") });
     expect(object.stringData).toBeUndefined();
@@ -75,18 +75,39 @@ describe("ConfigMap and Secret", () => {
   });
 
   it.each([
-    ["kubernetes.io/basic-auth", {}, ["data[username]: Required value", "data[password]: Required value"]],
-    ["kubernetes.io/basic-auth", { password: "" }, []],
-    ["kubernetes.io/ssh-auth", { "ssh-privatekey": "" }, ["data[ssh-privatekey]: Required value"]],
-    ["kubernetes.io/tls", { "tls.crt": "" }, ["data[tls.key]: Required value"]],
-    ["kubernetes.io/dockerconfigjson", {}, ["data[.dockerconfigjson]: Required value"]],
-    ["kubernetes.io/dockercfg", { ".dockercfg": base64('{"a": [1, {}]}') }, []],
     [
+      "requires a username or password for basic-auth",
+      "kubernetes.io/basic-auth",
+      {},
+      ["data[username]: Required value", "data[password]: Required value"],
+    ],
+    ["accepts basic-auth with only a password", "kubernetes.io/basic-auth", { password: "" }, []],
+    [
+      "requires a non-empty key for ssh-auth",
+      "kubernetes.io/ssh-auth",
+      { "ssh-privatekey": "" },
+      ["data[ssh-privatekey]: Required value"],
+    ],
+    ["requires tls.key for a TLS Secret", "kubernetes.io/tls", { "tls.crt": "" }, ["data[tls.key]: Required value"]],
+    [
+      "requires the .dockerconfigjson key",
+      "kubernetes.io/dockerconfigjson",
+      {},
+      ["data[.dockerconfigjson]: Required value"],
+    ],
+    [
+      "accepts any JSON object as .dockercfg",
+      "kubernetes.io/dockercfg",
+      { ".dockercfg": base64('{"a": [1, {}]}') },
+      [],
+    ],
+    [
+      "requires the account annotation for a token Secret",
       "kubernetes.io/service-account-token",
       {},
       ["metadata.annotations[kubernetes.io/service-account.name]: Required value"],
     ],
-  ])("type %s with %j", (type, data, expected) => {
+  ])("%s", (_title, type, data, expected) => {
     expect(findings(secret, { type, data })).toEqual(expected);
   });
 
@@ -103,19 +124,19 @@ describe("ConfigMap and Secret", () => {
     ["trux", "invalid character 'x' in literal true (expecting 'e')"],
     ["[]", "json: cannot unmarshal array into Go value of type map[string]interface {}"],
     ["5", "json: cannot unmarshal number into Go value of type map[string]interface {}"],
-  ])("a docker config that reads %j", (content, problem) => {
+  ])("rejects the .dockercfg `%s` with Go's JSON error", (content, problem) => {
     expect(findings(secret, { type: "kubernetes.io/dockercfg", data: { ".dockercfg": base64(content) } })).toEqual([
       `data[.dockercfg]: Invalid value: "<secret contents redacted>": ${problem}`,
     ]);
   });
 
-  it("the type stays", () => {
+  it("rejects a change of a Secret's type", () => {
     expect(updated(secret, made(secret, {}), (o) => (o.type = "other"))).toEqual([
       'type: Invalid value: "other": field is immutable',
     ]);
   });
 
-  it("warns about a TLS pair that is none", () => {
+  it("warns about an invalid TLS key pair", () => {
     expect(
       secret.warnings?.(
         made(secret, { type: "kubernetes.io/tls", data: { "tls.crt": base64("x"), "tls.key": base64("y") } }),
@@ -125,14 +146,14 @@ describe("ConfigMap and Secret", () => {
 });
 
 describe("Namespace and ServiceAccount", () => {
-  it("a namespace is born Active, labelled and with the finalizer", () => {
+  it("creates a namespace as Active, with the name label and the kubernetes finalizer", () => {
     const object = made(namespace, { status: { phase: "Terminating" }, spec: { finalizers: ["a.b/c"] } });
     expect(object.status).toEqual({ phase: "Active" });
     expect(object.spec.finalizers).toEqual(["a.b/c", "kubernetes"]);
     expect(object.metadata.labels).toEqual({ "kubernetes.io/metadata.name": "x" });
   });
 
-  it("finalize changes finalizers only, an update never does", () => {
+  it("ignores spec.finalizers in an update, and validates them in finalize", () => {
     const old = made(namespace, {});
     const object = structuredClone(old);
     object.spec.finalizers = [];
@@ -144,14 +165,14 @@ describe("Namespace and ServiceAccount", () => {
     ]);
   });
 
-  it("secret references keep their name only", () => {
+  it("keeps only the name of a ServiceAccount's secret references", () => {
     expect(made(serviceAccount, { secrets: [{ name: "s", namespace: "other", kind: "Secret" }] }).secrets).toEqual([
       { name: "s" },
     ]);
   });
 });
 
-describe("volumes", () => {
+describe("PersistentVolume, PersistentVolumeClaim and StorageClass", () => {
   const spec = { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], hostPath: { path: "/x" } };
   const claim = {
     accessModes: ["ReadWriteOnce"],
@@ -159,7 +180,7 @@ describe("volumes", () => {
     storageClassName: "fast",
   };
 
-  it("a volume starts Pending at the clock's second", () => {
+  it("creates a PV as Pending, with defaults and lastPhaseTransitionTime", () => {
     const object = made(persistentVolume, { spec, status: { phase: "Bound" } });
     expect(object.status).toEqual({ phase: "Pending", lastPhaseTransitionTime: "2024-05-01T00:00:00Z" });
     expect(object.spec).toMatchObject({
@@ -170,31 +191,47 @@ describe("volumes", () => {
   });
 
   it.each([
-    [{ hostPath: undefined }, ["spec: Required value: must specify a volume type"]],
-    [{ nfs: { server: "s", path: "/p" } }, ["spec.nfs: Forbidden: may not specify more than 1 volume type"]],
+    ["rejects a PV without a source", { hostPath: undefined }, ["spec: Required value: must specify a volume type"]],
     [
+      "rejects a PV with two sources",
+      { nfs: { server: "s", path: "/p" } },
+      ["spec.nfs: Forbidden: may not specify more than 1 volume type"],
+    ],
+    [
+      "rejects a local PV without nodeAffinity",
       { hostPath: undefined, local: { path: "/p" } },
       ["spec.nodeAffinity: Required value: Local volume requires node affinity"],
     ],
-    [{ capacity: { storage: "0" } }, ['spec.capacity[storage]: Invalid value: "0": must be greater than zero']],
-    [{ capacity: { cpu: "1" } }, ['spec.capacity: Unsupported value: {"cpu":"1"}: supported values: "storage"']],
     [
+      "rejects a PV with zero capacity",
+      { capacity: { storage: "0" } },
+      ['spec.capacity[storage]: Invalid value: "0": must be greater than zero'],
+    ],
+    [
+      "rejects a PV with a non-storage capacity",
+      { capacity: { cpu: "1" } },
+      ['spec.capacity: Unsupported value: {"cpu":"1"}: supported values: "storage"'],
+    ],
+    [
+      "rejects ReadWriteOncePod with other modes",
       { accessModes: ["ReadWriteOncePod", "ReadOnlyMany"] },
       ["spec.accessModes: Forbidden: may not use ReadWriteOncePod with other access modes"],
     ],
     [
+      "rejects Recycle for the hostPath /",
       { hostPath: { path: "/" }, persistentVolumeReclaimPolicy: "Recycle" },
       ["spec.persistentVolumeReclaimPolicy: Forbidden: may not be 'recycle' for a hostPath mount of '/'"],
     ],
     [
+      "rejects a VolumeAttributesClass without CSI",
       { volumeAttributesClassName: "gold" },
       ["spec.csi: Required value: has to be specified when using volumeAttributesClassName"],
     ],
-  ])("a volume with %j", (change, expected) => {
+  ])("%s", (_title, change, expected) => {
     expect(findings(persistentVolume, { spec: { ...spec, ...change } })).toEqual(expected);
   });
 
-  it("a volume's source is fixed; its diff shows internal names", () => {
+  it("rejects a change to a PV's source, with a diff in Go field names", () => {
     const old = made(persistentVolume, { spec });
     const [message] = updated(persistentVolume, old, (o) => (o.spec.hostPath.path = "/y"));
     expect(message).toContain(
@@ -203,7 +240,7 @@ describe("volumes", () => {
     expect(message).toContain('-  "Path": "/x",\n+  "Path": "/y",\n');
   });
 
-  it("the phase's time moves with the phase", () => {
+  it("updates lastPhaseTransitionTime when the phase changes", () => {
     const old = made(persistentVolume, { spec });
     if (typeof persistentVolume.status !== "object") throw new Error("no status");
     const object = structuredClone(old);
@@ -212,7 +249,7 @@ describe("volumes", () => {
     expect(object.status.lastPhaseTransitionTime).toBe("2024-05-01T00:00:05Z");
   });
 
-  it("a claim gets its volume once, and its default class late", () => {
+  it("lets a PVC's unset volumeName and class be set, but not a new volumeName", () => {
     const old = made(persistentVolumeClaim, { spec: { ...claim, storageClassName: undefined } });
     const bind = (o: Fixture): void => {
       o.spec.volumeName = "v";
@@ -228,7 +265,7 @@ describe("volumes", () => {
     expect(message).toContain('- "VolumeName": "v",\n+ "VolumeName": "w",\n');
   });
 
-  it("a bound claim grows, and shrinks no further than its volume", () => {
+  it("lets a bound PVC grow, but not shrink below its capacity", () => {
     const old = made(persistentVolumeClaim, { spec: { ...claim, volumeName: "v" } });
     old.status = { phase: "Bound", capacity: { storage: "1Gi" } };
     const resize = (storage: string) =>
@@ -239,14 +276,14 @@ describe("volumes", () => {
     ]);
   });
 
-  it("data sources of unknown kinds are dropped, known ones are told in both forms", () => {
+  it("drops a dataSource of an unknown kind, and mirrors a known one in dataSourceRef", () => {
     const of = (kind: string) =>
       made(persistentVolumeClaim, { spec: { ...claim, dataSource: { kind, name: "d" } } }).spec;
     expect(of("Widget").dataSource).toBeUndefined();
     expect(of("PersistentVolumeClaim").dataSourceRef).toEqual({ kind: "PersistentVolumeClaim", name: "d" });
   });
 
-  it("a class is fixed but for expansion, mount options and topologies", () => {
+  it("allows a StorageClass to change allowVolumeExpansion, but not parameters or reclaimPolicy", () => {
     const old = made(storageClass, { provisioner: "a.b/c", parameters: { z: "1", a: "2" } });
     expect(updated(storageClass, old, (o) => (o.allowVolumeExpansion = true))).toEqual([]);
     expect(updated(storageClass, old, (o) => (o.parameters = { y: "1", b: "2" }))).toEqual([
@@ -289,14 +326,14 @@ describe("volumes", () => {
 });
 
 describe("nodes, events, endpoints, leases, limits", () => {
-  it("taints are unique by key and effect", () => {
+  it("rejects node taints with the same key and effect", () => {
     const taint = { key: "k", effect: "NoSchedule" };
     expect(findings(node, { spec: { taints: [taint, { ...taint, value: "v" }] } })).toEqual([
       'metadata.taints[1]: Duplicate value: {"Key":"k","Value":"v","Effect":"NoSchedule","TimeAdded":null}: taints must be unique by key and effect pair',
     ]);
   });
 
-  it("a node's pod range and provider are written once", () => {
+  it("rejects changes to a node's podCIDR and providerID", () => {
     const old = made(node, { spec: { podCIDR: "10.1.0.0/24", providerID: "a" } });
     expect(old.spec.podCIDRs).toEqual(["10.1.0.0/24"]);
     const change = (o: Fixture): void => {
@@ -322,7 +359,7 @@ describe("nodes, events, endpoints, leases, limits", () => {
     expect(node.selectable?.["spec.unschedulable"]?.(made(node, {}))).toBe("false");
   });
 
-  it("an event belongs to the namespace of what it is about", () => {
+  it("validates an Event's namespace and reporting fields", () => {
     expect(findings(event, { involvedObject: { namespace: "other" } })).toEqual([
       'involvedObject.namespace: Invalid value: "other": does not match event.namespace',
     ]);
@@ -336,7 +373,7 @@ describe("nodes, events, endpoints, leases, limits", () => {
     expect(event.selectable?.source?.({ metadata: {}, reportingComponent: "r" } as Fixture)).toBe("r");
   });
 
-  it("endpoint addresses have to make sense", () => {
+  it("rejects loopback addresses and empty subsets in Endpoints", () => {
     const of = (ip: string) => findings(endpoints, { subsets: [{ addresses: [{ ip }], ports: [{ port: 1 }] }] });
     expect(of("10.0.0.1")).toEqual([]);
     expect(of("::1")).toEqual([
@@ -347,7 +384,7 @@ describe("nodes, events, endpoints, leases, limits", () => {
     ]);
   });
 
-  it("a slice holds one type of address", () => {
+  it("validates an EndpointSlice's addresses against its addressType, and defaults its ports", () => {
     const of = (addressType: string, address: string) =>
       findings(endpointSlice, { addressType, endpoints: [{ addresses: [address] }] });
     expect(of("IPv4", "2001:db8::1")).toEqual([
@@ -366,14 +403,14 @@ describe("nodes, events, endpoints, leases, limits", () => {
     expect(endpointSlice.printer?.row(slice, ctx).cells.slice(1, 4)).toEqual(["IPv4", "80,81", "<unset>"]);
   });
 
-  it("leases", () => {
+  it("rejects a Lease with a zero duration or negative transitions", () => {
     expect(findings(lease, { spec: { leaseDurationSeconds: 0, leaseTransitions: -1 } })).toEqual([
       "spec.leaseDurationSeconds: Invalid value: 0: must be greater than 0",
       "spec.leaseTransitions: Invalid value: -1: must be greater than or equal to 0",
     ]);
   });
 
-  it("container limits default from their bounds", () => {
+  it("derives a LimitRange's defaults from min and max, and rejects min above max", () => {
     const object = made(limitRange, {
       spec: {
         limits: [{ type: "Container", max: { cpu: "2" }, min: { memory: "1Mi" }, defaultRequest: { cpu: "1" } }],
@@ -385,7 +422,7 @@ describe("nodes, events, endpoints, leases, limits", () => {
     ).toContain('spec.limits[0].min[cpu]: Invalid value: "2": min value 2 is greater than max value 1');
   });
 
-  it("quotas know their resources and scopes", () => {
+  it("validates a ResourceQuota's resources and scopes, and prints its usage", () => {
     expect(findings(resourceQuota, { spec: { hard: { cpu: "1", storage: "1" } } })).toEqual([
       'spec.hard[storage]: Invalid value: "storage": must be a standard resource for quota',
     ]);

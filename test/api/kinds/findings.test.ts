@@ -6,15 +6,15 @@ import { made } from "./support.js";
 
 const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
 
-describe("kinds: findings", () => {
-  it("are told up to ten thousand", () => {
+describe("the list of validation errors", () => {
+  it("is limited to 10,000 entries", () => {
     const object = made(configMap, {}, { labels: Object.fromEntries(list(12_000, (i) => [`-${i}`, "-"])) });
     const errors = validateCreate(configMap, object);
     expect(errors).toHaveLength(MAX_FINDINGS);
     expect(errors[0]?.message).toMatch(/^Invalid value: "-0": name part must consist of/);
   });
 
-  it("are told up to a size, where each quotes a long list", () => {
+  it("is limited in size when each error quotes a long list", () => {
     const ownerReferences = list(4000, (i) => ({
       apiVersion: "v1",
       kind: "Pod",
@@ -27,7 +27,7 @@ describe("kinds: findings", () => {
     expect(errors.length).toBeLessThan(50);
   });
 
-  it("of a validation within another are its own", () => {
+  it("is separate for a nested validation", () => {
     const inner = { found: 0 };
     const errors = findSome(() => {
       inner.found = validateCreate(configMap, made(configMap, { data: { "/": "" } })).length;

@@ -14,28 +14,44 @@ import * as names from "../../../api/machinery/names.js";
 
 describe("formats", () => {
   it.each([
-    [names.isDNS1123Label, "a.b", ["must not contain dots"]],
-    [names.isDNS1123Label, "a-b", []],
-    [names.isDNS1035Label, "a1", []],
-    [names.isDNS1123Subdomain, `${"a".repeat(254)}`, ["must be no more than 253 characters"]],
-    [names.isQualifiedName, "/a", ["prefix part must be non-empty"]],
-    [names.isQualifiedName, `a/${"b".repeat(64)}`, ["name part must be no more than 63 bytes"]],
-    [names.isValidLabelValue, "", []],
-    [names.isValidPortName, "a--b", ["must not contain consecutive hyphens"]],
-    [names.isValidPortName, "80", ["must contain at least one letter (a-z)"]],
-    [names.isConfigMapKey, "..", ["must not be '..'"]],
-    [names.isConfigMapKey, "..a", ["must not start with '..'"]],
-    [names.isRelaxedEnvVarName, "a b%", []],
+    ["rejects dots in a DNS-1123 label", names.isDNS1123Label, "a.b", ["must not contain dots"]],
+    ["accepts a hyphen in a DNS-1123 label", names.isDNS1123Label, "a-b", []],
+    ["accepts a DNS-1035 label", names.isDNS1035Label, "a1", []],
     [
+      "rejects a subdomain above 253 characters",
+      names.isDNS1123Subdomain,
+      `${"a".repeat(254)}`,
+      ["must be no more than 253 characters"],
+    ],
+    ["rejects a qualified name with an empty prefix", names.isQualifiedName, "/a", ["prefix part must be non-empty"]],
+    [
+      "rejects a qualified name above 63 bytes",
+      names.isQualifiedName,
+      `a/${"b".repeat(64)}`,
+      ["name part must be no more than 63 bytes"],
+    ],
+    ["accepts an empty label value", names.isValidLabelValue, "", []],
+    [
+      "rejects consecutive hyphens in a port name",
+      names.isValidPortName,
+      "a--b",
+      ["must not contain consecutive hyphens"],
+    ],
+    ["rejects a numeric port name", names.isValidPortName, "80", ["must contain at least one letter (a-z)"]],
+    ["rejects the ConfigMap key '..'", names.isConfigMapKey, "..", ["must not be '..'"]],
+    ["rejects a ConfigMap key that starts with '..'", names.isConfigMapKey, "..a", ["must not start with '..'"]],
+    ["accepts printable characters in an env var name", names.isRelaxedEnvVarName, "a b%", []],
+    [
+      "rejects '=' in an env var name",
       names.isRelaxedEnvVarName,
       "a=b",
       ["a valid environment variable name must consist only of printable ASCII characters other than '='"],
     ],
-  ])("%o(%j)", (rule, value, expected) => {
+  ])("%s", (_title, rule, value, expected) => {
     expect(rule(value)).toEqual(expected);
   });
 
-  it("judges a generateName with its trailing dash masked", () => {
+  it("allows a trailing dash only in generateName", () => {
     expect(names.nameIsDNSLabel("web-", true)).toEqual([]);
     expect(names.nameIsDNSLabel("web-", false)).toHaveLength(1);
   });
@@ -47,18 +63,18 @@ describe("formats", () => {
     ["::", "::"],
     ["::ffff:1.2.3.4", "1.2.3.4"],
     ["1:0:3:4:5:6:7:8", "1:0:3:4:5:6:7:8"],
-  ])("%s reads %s", (text, canonical) => {
+  ])("normalizes the IP %s to %s", (text, canonical) => {
     expect(ipText(parseIPSloppy(text) as ParsedIP)).toBe(canonical);
   });
 
   it.each(["", "1.2.3", "1.2.3.256", "1::2::3", ":::", "12345::", "g::", "1:2:3:4:5:6:7", "fe80::1%eth0"])(
-    "%j is no address",
+    "rejects the IP '%s'",
     (text) => {
       expect(parseIPSloppy(text)).toBeUndefined();
     },
   );
 
-  it("networks", () => {
+  it("masks CIDRs when lenient, and rejects host bits and non-canonical IPs when strict", () => {
     const c = parseCIDRSloppy("10.9.8.7/20");
     expect(c && cidrText(c)).toBe("10.9.0.0/20");
     expect(isValidCIDR("f", "10.9.8.7/20")[0]?.message).toBe(
@@ -78,15 +94,15 @@ describe("formats", () => {
     [3 * 3_600_000 + 60_000, "3h1m"],
     [50 * 3_600_000, "2d2h"],
     [800 * 86_400_000, "2y70d"],
-  ])("%d ms is %s", (ms, text) => {
+  ])("formats %d ms as %s", (ms, text) => {
     expect(humanDuration(ms)).toBe(text);
   });
 });
 
-describe("metadata", () => {
+describe("ObjectMeta validation", () => {
   const fields = (list: readonly { field: string; message: string }[]) => list.map((e) => `${e.field}: ${e.message}`);
 
-  it("wants a name and a namespace", () => {
+  it("requires a name, and a namespace only for namespaced kinds", () => {
     expect(fields(validateObjectMeta({}, true, names.nameIsDNSSubdomain))).toEqual([
       "metadata.name: Required value: name or generateName is required",
       "metadata.namespace: Required value",
@@ -96,7 +112,7 @@ describe("metadata", () => {
     ]);
   });
 
-  it("annotation keys may be upper case, their sum has a limit", () => {
+  it("allows upper-case annotation keys, and limits annotations to 256 KiB", () => {
     expect(
       validateObjectMeta({ name: "a", annotations: { "EXAMPLE.com/X": "1" } }, false, names.nameIsDNSSubdomain),
     ).toEqual([]);
@@ -107,7 +123,7 @@ describe("metadata", () => {
     ).toEqual(["metadata.annotations: Too long: may not be more than 262144 bytes"]);
   });
 
-  it("one controller only", () => {
+  it("rejects two controller owner references", () => {
     const ref = (name: string) => ({ apiVersion: "v1", kind: "Pod", name, uid: "u", controller: true });
     const found = validateObjectMeta(
       { name: "a", ownerReferences: [ref("x"), ref("y")] },
@@ -118,7 +134,7 @@ describe("metadata", () => {
     expect(found[0]?.message).toContain('Found "true" in references for Pod/x and Pod/y');
   });
 
-  it("no finalizer joins an object that is being deleted, identity never changes", () => {
+  it("rejects new finalizers on a terminating object, and a changed UID", () => {
     const old = {
       name: "a",
       uid: "1",

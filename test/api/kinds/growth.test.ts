@@ -22,7 +22,7 @@ const ip = (i: number): string => `10.0.${i >> 8}.${i & 255}`;
 type Row = readonly [name: string, kind: string, make: (count: number) => object];
 
 const LISTS: readonly Row[] = [
-  ["environment", "Pod", (n) => pod({}, { env: list(n, (i) => ({ name: `E${i}`, value: "v" })) })],
+  ["environment variables", "Pod", (n) => pod({}, { env: list(n, (i) => ({ name: `E${i}`, value: "v" })) })],
   ["containers", "Pod", (n) => ({ spec: { containers: list(n + 1, (i) => ({ name: `c${i}`, image: "a" })) } })],
   ["volumes", "Pod", (n) => pod({ volumes: list(n, (i) => ({ name: `v${i}`, emptyDir: {} })) })],
   ["files of a volume", "Pod", (n) => pod({ volumes: [{ name: "v", configMap: { name: "c", items: items(n) } }] })],
@@ -61,8 +61,8 @@ const LISTS: readonly Row[] = [
   ],
 ];
 
-describe("kinds: what is twice as long takes twice as long", () => {
-  it.each(LISTS)("%s", (_name, name, make) => {
+describe("validation work", () => {
+  it.each(LISTS)("grows linearly with the number of %s", (_name, name, make) => {
     const kind = kindOf(name);
     const object = (count: number) => made(kind, make(count) as Record<string, unknown>);
     const create = growthOf(object, (given) => [validateCreate(kind, given), kind.warnings?.(given)]);
@@ -74,9 +74,9 @@ describe("kinds: what is twice as long takes twice as long", () => {
   });
 });
 
-describe("kinds: rules that others must hold", () => {
+describe("findUncoveredRules with huge RBAC rules", () => {
   const many = (prefix: string): string[] => list(3000, (i) => `${prefix}${i}`);
-  it("are not taken apart where the same rules cover them", () => {
+  it("does not expand every combination, and caps its result", () => {
     const wanted = [{ apiGroups: many("g"), resources: many("r"), verbs: many("v") }];
     expect(findUncoveredRules([{ apiGroups: ["*"], resources: ["*"], verbs: ["*"] }], wanted)).toEqual([]);
     expect(

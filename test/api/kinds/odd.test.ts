@@ -12,7 +12,7 @@ const ctx = { now: 0, user: "test" };
 const ODD: readonly unknown[] = [null, {}, [], "", 0, -1, true, "x", [null], { "": null }];
 const ROUNDS = 12;
 
-/** The value with parts of it something else (each with this chance), or gone. */
+/** Replaces or removes each part of the value with this probability. */
 function twisted(value: unknown, chance: number, random: () => number): unknown {
   if (random() < chance) return ODD[Math.floor(random() * ODD.length)];
   if (Array.isArray(value)) return value.map((item) => twisted(item, chance, random));
@@ -22,11 +22,11 @@ function twisted(value: unknown, chance: number, random: () => number): unknown 
   );
 }
 
-/** An object that decodes, undefined when this one does not. */
+/** A random object, or undefined if it does not decode. */
 function drawn(kind: Kind, random: () => number): KubeObject | undefined {
   const count = { n: 0 };
   const full = Object.entries(filled(kind.schema.name, count));
-  // About one odd value in each, large or small: of several, one is sure not to decode.
+  // About one unexpected value per object: with several, it would rarely decode.
   const raw = full.map(([key, value]) => [key, twisted(value, 1 / count.n, random)]);
   const metadata = { name: "a", ...(kind.namespaced ? { namespace: "b" } : {}), resourceVersion: "1" };
   try {
@@ -59,9 +59,9 @@ function run(kind: Kind, object: KubeObject, old: KubeObject): void {
   for (const field of Object.values(kind.selectable ?? {})) field(object);
 }
 
-describe("odd objects end in findings, never in an exception", () => {
+describe("fuzzing the strategies of all kinds", () => {
   it.each(KINDS.map((kind, i) => [`${kind.group || "core"}/${kind.version} ${kind.kind}`, kind, i] as const))(
-    "%s",
+    "throws no exception for malformed %s objects",
     (_, kind, seed) => {
       const random = seededRandom(seed + 1);
       let ran = 0;

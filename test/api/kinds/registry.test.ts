@@ -17,17 +17,17 @@ const bare = (kind: Kind): KubeObject => ({
 });
 
 describe("every kind in the registry", () => {
-  it("has names of its own", () => {
+  it("has a unique resource and kind within its group and version", () => {
     const unique = (of: (kind: Kind) => string): number => new Set(KINDS.map(of)).size;
     expect(unique((k) => `${k.group}/${k.version}/${k.resource}`)).toBe(KINDS.length);
     expect(unique((k) => `${k.group}/${k.version}/${k.kind}`)).toBe(KINDS.length);
   });
 
-  it.each(all)("%s is a type of the facts", (_, kind) => {
+  it.each(all)("has schema facts (%s)", (_, kind) => {
     expect(structFact(kind.schema.name)?.go).toBe(kind.kind);
   });
 
-  it.each(all)("%s has idempotent defaults", (_, kind) => {
+  it.each(all)("has idempotent defaults (%s)", (_, kind) => {
     const object = bare(kind);
     kind.defaults?.(object);
     const once = structuredClone(object);
@@ -35,7 +35,7 @@ describe("every kind in the registry", () => {
     expect(object).toEqual(once);
   });
 
-  it.each(all)("%s prepares and validates an almost empty object without failing", (_, kind) => {
+  it.each(all)("prepares and validates an almost empty object without throwing (%s)", (_, kind) => {
     const object = bare(kind);
     kind.defaults?.(object);
     kind.prepareForCreate?.(object, ctx);
@@ -44,7 +44,7 @@ describe("every kind in the registry", () => {
     expect(kind.warnings?.(object) ?? []).toEqual([]);
   });
 
-  it.each(all)("%s prints as many cells as it has columns", (_, kind) => {
+  it.each(all)("prints as many cells as it has columns (%s)", (_, kind) => {
     const object = bare(kind);
     kind.defaults?.(object);
     const { columns, row } = kind.printer as NonNullable<Kind["printer"]>;
@@ -56,9 +56,9 @@ describe("every kind in the registry", () => {
     if (age >= 0) expect(cells[age]).toBe("2m");
   });
 
-  // a form that is stored as another loses what neither has fields for, marks among them
+  // conversion to the storage version would drop the marker fields
   it.each(all.filter(([, kind]) => typeof kind.status === "object" && !kind.storedAs))(
-    "%s: status cannot touch spec, spec cannot touch status",
+    "keeps spec and status updates separate (%s)",
     (_, kind) => {
       const old = bare(kind);
       kind.defaults?.(old);
@@ -81,29 +81,24 @@ describe("every kind in the registry", () => {
     },
   );
 
-  it.each(all.filter(([, kind]) => kind.storedAs))(
-    "%s goes to its stored form and back and says the same",
-    (_, kind) => {
-      const { storedAs } = kind as { storedAs: NonNullable<Kind["storedAs"]> };
-      expect(storedAs.kind.storedAs).toBeUndefined();
-      expect(storedAs.kind.resource).toBe(kind.resource);
-      // a hook taken over from the stored kind would be given objects of another form
-      const taken = Object.entries(kind).filter(
-        ([name, hook]) => typeof hook === "function" && hook === storedAs.kind[name as keyof Kind],
-      );
-      expect(taken.map(([name]) => name).filter((name) => !["validateName", "unselectable"].includes(name))).toEqual(
-        [],
-      );
-      const object = bare(kind);
-      kind.defaults?.(object);
-      const before = structuredClone(object);
-      const stored = storedAs.toStored(object);
-      expect(JSON.parse(JSON.stringify(storedAs.fromStored(stored)))).toEqual(JSON.parse(JSON.stringify(before)));
-      expect(object).toEqual(before);
-    },
-  );
+  it.each(all.filter(([, kind]) => kind.storedAs))("round-trips through its storage version (%s)", (_, kind) => {
+    const { storedAs } = kind as { storedAs: NonNullable<Kind["storedAs"]> };
+    expect(storedAs.kind.storedAs).toBeUndefined();
+    expect(storedAs.kind.resource).toBe(kind.resource);
+    // a hook inherited from the storage version would receive objects of another version
+    const taken = Object.entries(kind).filter(
+      ([name, hook]) => typeof hook === "function" && hook === storedAs.kind[name as keyof Kind],
+    );
+    expect(taken.map(([name]) => name).filter((name) => !["validateName", "unselectable"].includes(name))).toEqual([]);
+    const object = bare(kind);
+    kind.defaults?.(object);
+    const before = structuredClone(object);
+    const stored = storedAs.toStored(object);
+    expect(JSON.parse(JSON.stringify(storedAs.fromStored(stored)))).toEqual(JSON.parse(JSON.stringify(before)));
+    expect(object).toEqual(before);
+  });
 
-  it.each(all)("%s: an update never touches the stored object", (_, kind) => {
+  it.each(all)("does not mutate the stored object during an update (%s)", (_, kind) => {
     const old = bare(kind);
     kind.defaults?.(old);
     const frozen = structuredClone(old);

@@ -35,7 +35,7 @@ describe("label selectors", () => {
     ["in in (in)", false],
     ["empty=", false],
     ["app in (,web)", true],
-  ])("%s on the labels is %s", (text, expected) => {
+  ])("evaluates '%s' to %s", (text, expected) => {
     expect(parseLabelSelector(text).matches(labels)).toBe(expected);
   });
 
@@ -55,11 +55,11 @@ describe("label selectors", () => {
       `unable to parse requirement: values[0][x]: Invalid value: "${"a".repeat(64)}": must be no more than 63 bytes`,
     ],
     ["x in a", "unable to parse requirement: found 'a' expected: '('"],
-  ])("%s is refused", (text, message) => {
+  ])("rejects '%s'", (text, message) => {
     expect(failure(() => parseLabelSelector(text))).toBe(message);
   });
 
-  it("an absent object selector selects nothing, an empty one everything", () => {
+  it("matches nothing for a missing selector, and everything for an empty one", () => {
     expect(labelSelectorAsSelector(undefined).matches({})).toBe(false);
     expect(labelSelectorAsSelector({}).matches({})).toBe(true);
     expect(formatLabelSelector({})).toBe("<none>");
@@ -92,7 +92,7 @@ describe("field selectors", () => {
     ["plain", "invalid selector: 'plain'; can't understand 'plain'"],
     ["a=b\\x", "invalid field selector: invalid escape sequence: \\x"],
     ["a=b=c", "invalid field selector: unescaped character in value: 61"],
-  ])("%s is refused", (text, message) => {
+  ])("rejects '%s'", (text, message) => {
     expect(failure(() => parseFieldSelector(text))).toBe(message);
   });
 });

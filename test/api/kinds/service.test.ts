@@ -24,7 +24,7 @@ const findings = (spec: Record<string, unknown>): string[] => text(service.valid
 const port = { port: 80 };
 
 describe("Service", () => {
-  it("defaults", () => {
+  it("applies the defaults of a LoadBalancer with ClientIP affinity", () => {
     expect(
       of({
         ports: [port, { name: "a", port: 81, targetPort: "web" }],
@@ -46,19 +46,22 @@ describe("Service", () => {
   });
 
   it.each([
-    [{}, ["spec.ports: Required value"]],
-    [{ clusterIP: "None" }, []],
-    [{ type: "ExternalName", externalName: "a.b." }, []],
-    [{ type: "ExternalName" }, ["spec.externalName: Required value"]],
+    ["requires ports", {}, ["spec.ports: Required value"]],
+    ["accepts a headless Service without ports", { clusterIP: "None" }, []],
+    ["accepts an externalName with a trailing dot", { type: "ExternalName", externalName: "a.b." }, []],
+    ["requires externalName for ExternalName", { type: "ExternalName" }, ["spec.externalName: Required value"]],
     [
+      "rejects a headless NodePort Service",
       { type: "NodePort", clusterIP: "None", ports: [port] },
       ["spec.clusterIPs[0]: Invalid value: \"None\": may not be set to 'None' for NodePort services"],
     ],
     [
+      "rejects a nodePort for ClusterIP",
       { ports: [{ ...port, nodePort: 30080 }] },
       ["spec.ports[0].nodePort: Forbidden: may not be used when `type` is 'ClusterIP'"],
     ],
     [
+      "rejects an unnamed duplicate port",
       { ports: [{ name: "a", ...port }, port] },
       [
         "spec.ports[1].name: Required value",
@@ -66,42 +69,49 @@ describe("Service", () => {
       ],
     ],
     [
+      "rejects port 0",
       { ports: [{ port: 0, targetPort: 5 }] },
       ["spec.ports[0].port: Invalid value: 0: must be between 1 and 65535, inclusive"],
     ],
     [
+      "rejects an unknown type",
       { ports: [port], type: "Other" },
       [
         'spec.type: Unsupported value: "Other": supported values: "ClusterIP", "ExternalName", "LoadBalancer", "NodePort"',
       ],
     ],
     [
+      "rejects an invalid clusterIP",
       { ports: [port], clusterIP: "1.2.3" },
       ['spec.clusterIPs[0]: Invalid value: "1.2.3": must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)'],
     ],
     [
+      "rejects externalTrafficPolicy for ClusterIP",
       { ports: [port], externalTrafficPolicy: "Local" },
       ['spec.externalTrafficPolicy: Invalid value: "Local": may only be set for externally-accessible services'],
     ],
     [
+      "rejects loadBalancerClass for ClusterIP",
       { ports: [port], loadBalancerClass: "a/b" },
       ["spec.loadBalancerClass: Forbidden: may only be used when `type` is 'LoadBalancer'"],
     ],
     [
+      "rejects a loopback external IP",
       { ports: [port], externalIPs: ["127.0.0.1"] },
       ['spec.externalIPs[0]: Invalid value: "127.0.0.1": may not be in the loopback range (127.0.0.0/8, ::1/128)'],
     ],
     [
+      "rejects a session affinity timeout of 0",
       { ports: [port], sessionAffinity: "ClientIP", sessionAffinityConfig: { clientIP: { timeoutSeconds: 0 } } },
       [
         "spec.sessionAffinityConfig.clientIP.timeoutSeconds: Invalid value: 0: must be greater than 0 and less than 86400",
       ],
     ],
-  ])("%j", (spec, expected) => {
+  ])("%s", (_title, spec, expected) => {
     expect(findings(spec)).toEqual(expected);
   });
 
-  it("an update keeps what was allocated, and never exchanges the address", () => {
+  it("keeps the allocated IP and node ports on update, and rejects a new clusterIP", () => {
     const old = of({ type: "NodePort", ports: [{ ...port, nodePort: 30001 }], clusterIP: "10.0.0.5" });
     const object: Fixture = { metadata: { ...old.metadata }, spec: { type: "NodePort", ports: [{ ...port }] } };
     service.defaults?.(object);
@@ -119,7 +129,7 @@ describe("Service", () => {
     ]);
   });
 
-  it("a type change takes its fields along", () => {
+  it("drops fields that no longer apply when the type changes", () => {
     const old = of({ type: "LoadBalancer", ports: [{ ...port, nodePort: 30001 }], clusterIP: "10.0.0.5" });
     const object = structuredClone(old);
     object.spec.type = "ClusterIP";
@@ -131,12 +141,32 @@ describe("Service", () => {
   });
 
   it.each([
-    [{ ports: [port] }, ["IPv4"], { ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" }],
-    [{ clusterIP: "None" }, ["IPv4"], { ipFamilies: ["IPv4", "IPv6"], ipFamilyPolicy: "RequireDualStack" }],
-    [{ clusterIP: "None", selector: { a: "b" } }, ["IPv4"], { ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" }],
-    [{ ipFamilyPolicy: "PreferDualStack" }, ["IPv4"], { ipFamilies: ["IPv4"], ipFamilyPolicy: "PreferDualStack" }],
-    [{ ipFamilyPolicy: "PreferDualStack" }, ["IPv6", "IPv4"], { ipFamilies: ["IPv6", "IPv4"] }],
-  ])("families of %j in a cluster of %j", (spec, configured, expected) => {
+    ["defaults to SingleStack", { ports: [port] }, ["IPv4"], { ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" }],
+    [
+      "defaults to RequireDualStack when headless without a selector",
+      { clusterIP: "None" },
+      ["IPv4"],
+      { ipFamilies: ["IPv4", "IPv6"], ipFamilyPolicy: "RequireDualStack" },
+    ],
+    [
+      "defaults to SingleStack when headless with a selector",
+      { clusterIP: "None", selector: { a: "b" } },
+      ["IPv4"],
+      { ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" },
+    ],
+    [
+      "gets one family for PreferDualStack in a single-stack cluster",
+      { ipFamilyPolicy: "PreferDualStack" },
+      ["IPv4"],
+      { ipFamilies: ["IPv4"], ipFamilyPolicy: "PreferDualStack" },
+    ],
+    [
+      "gets both families for PreferDualStack in a dual-stack cluster",
+      { ipFamilyPolicy: "PreferDualStack" },
+      ["IPv6", "IPv4"],
+      { ipFamilies: ["IPv6", "IPv4"] },
+    ],
+  ])("%s", (_title, spec, configured, expected) => {
     const object = of(spec);
     expect(initIPFamilies(object, undefined, configured)).toEqual([]);
     expect(object.spec).toMatchObject(expected);
@@ -144,15 +174,21 @@ describe("Service", () => {
 
   it.each([
     [
+      "rejects RequireDualStack in an IPv4 cluster",
       { ipFamilyPolicy: "RequireDualStack" },
       'spec.ipFamilyPolicy: Invalid value: "RequireDualStack": this cluster is not configured for dual-stack services',
     ],
-    [{ ipFamilies: ["IPv6"] }, 'spec.ipFamilies[0]: Invalid value: "IPv6": not configured on this cluster'],
     [
+      "rejects the IPv6 family in an IPv4 cluster",
+      { ipFamilies: ["IPv6"] },
+      'spec.ipFamilies[0]: Invalid value: "IPv6": not configured on this cluster',
+    ],
+    [
+      "rejects an IPv6 clusterIP in an IPv4 cluster",
       { clusterIP: "fd00::1" },
       'spec.clusterIPs[0]: Invalid value: ["fd00::1"]: IPv6 is not configured on this cluster',
     ],
-  ])("families of %j are refused in an IPv4 cluster", (spec, message) => {
+  ])("%s", (_title, spec, message) => {
     expect(text(initIPFamilies(of(spec), undefined, ["IPv4"]))).toEqual([message]);
   });
 

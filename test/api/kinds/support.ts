@@ -1,4 +1,4 @@
-/** Kinds by table: an object is given its defaults and prepared as the pipeline does, then judged. */
+/** Helpers for table tests of kinds: they default, prepare and validate an object as the pipeline does. */
 
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { FieldError } from "../../../api/machinery/field.js";
@@ -20,11 +20,11 @@ export function made(kind: Kind, fields: Fields, metadata: Fields = {}): Fixture
   return object;
 }
 
-/** What a create is refused for, metadata left aside. */
+/** The validation errors of a create, excluding metadata. */
 export const onCreate = (kind: Kind, fields: Fields, metadata?: Fields): string[] =>
   texts(kind.validate?.(made(kind, fields, metadata)) ?? []);
 
-/** What an update is refused for, the kind's own findings only. */
+/** The kind's own validation errors for an update. */
 export const onUpdate = (kind: Kind, old: Fields, fields: Fields): string[] =>
   texts(kind.validateUpdate?.(made(kind, fields), made(kind, old)) ?? []);
 

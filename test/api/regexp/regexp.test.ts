@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { goRegExp, regExpError } from "../../../api/regexp/index.js";
 
-describe("Patterns are Go's", () => {
+describe("Go regular expressions", () => {
   it.each<[pattern: string, text: string, found: string | undefined]>([
     ["b+", "abbbc", "bbb"],
     ["b+?", "abbbc", "b"],
@@ -25,7 +25,7 @@ describe("Patterns are Go's", () => {
     ["(?P<year>\\d{4})-(?<month>\\d\\d)", "on 2026-12-19", "2026-12"],
     ["\\x41\\x{1F600}\\101", "A😀A", "A😀A"],
     ["", "a", ""],
-  ])("%s in %j: %j", (pattern, text, found) => {
+  ])("matches /%s/ as Go does", (pattern, text, found) => {
     const machine = goRegExp(pattern);
     const at = machine.find(text, 0);
     expect(at && text.slice(...at)).toBe(found);
@@ -47,18 +47,18 @@ describe("Patterns are Go's", () => {
     ["(?<a-b>c)", "invalid named capture: `(?<a-b>`"],
     ["\\8", "invalid escape sequence: `\\8`"],
     ["a\\", "trailing backslash at end of expression: ``"],
-  ])("%s is refused", (pattern, message) => {
+  ])("rejects /%s/ with Go's message", (pattern, message) => {
     expect(regExpError(pattern)).toBe(`error parsing regexp: ${message}`);
   });
 
-  it("takes no longer than the text is long, where others would take for ever", () => {
+  it("avoids catastrophic backtracking", () => {
     const long = "a".repeat(50_000);
     for (const pattern of ["^(a+)+$", "(a*)*(a*)*(a*)*b", "^(a|aa|a?)+$"])
       expect(goRegExp(pattern).test(`${long}!`)).toBe(false);
     expect(goRegExp("(a|b)*a(a|b){30}$").test(long)).toBe(true);
   });
 
-  it("gives up on patterns that are made to take long", () => {
+  it("throws when a pathological pattern exceeds the work limit", () => {
     const machine = goRegExp("(a?){1000}a{1000}$");
     expect(machine.test("a".repeat(2000))).toBe(true);
     expect(() => machine.test("a".repeat(1_000_000))).toThrow("pattern takes too long on this text");

@@ -19,8 +19,8 @@ const HOOK = {
 };
 const POLICY = { spec: { matchConstraints: { resourceRules: [RULE] }, validations: [{ expression: "true" }] } };
 
-describe("webhook configurations", () => {
-  it("have defaults for what a webhook leaves out", () => {
+describe("webhook configuration strategy", () => {
+  it("applies defaults to each webhook", () => {
     const defaults = {
       failurePolicy: "Fail",
       matchPolicy: "Equivalent",
@@ -40,8 +40,9 @@ describe("webhook configurations", () => {
   });
 
   it.each([
-    [{}, []],
+    ["accepts no webhooks", {}, []],
     [
+      "accepts a minimal webhook",
       {
         webhooks: [
           {
@@ -55,6 +56,7 @@ describe("webhook configurations", () => {
       [],
     ],
     [
+      "rejects an empty webhook",
       { webhooks: [{}] },
       [
         "webhooks[0].name: Required value",
@@ -64,6 +66,7 @@ describe("webhook configurations", () => {
       ],
     ],
     [
+      "rejects an invalid name, policies, sideEffects and timeout",
       {
         webhooks: [
           {
@@ -86,6 +89,7 @@ describe("webhook configurations", () => {
       ],
     ],
     [
+      "rejects duplicate webhook names",
       {
         webhooks: [
           {
@@ -105,6 +109,7 @@ describe("webhook configurations", () => {
       ['webhooks[1].name: Duplicate value: "a.example.com"'],
     ],
     [
+      "rejects duplicate and unknown admissionReviewVersions",
       {
         webhooks: [
           {
@@ -121,10 +126,12 @@ describe("webhook configurations", () => {
       ],
     ],
     [
+      "rejects a clientConfig without exactly one of url and service",
       { webhooks: [{ name: "a.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], clientConfig: {} }] },
       ["webhooks[0].clientConfig: Required value: exactly one of url or service is required"],
     ],
     [
+      "rejects an HTTP URL with user, query and fragment",
       {
         webhooks: [
           {
@@ -144,6 +151,7 @@ describe("webhook configurations", () => {
       ],
     ],
     [
+      "rejects a URL without a scheme",
       {
         webhooks: [
           {
@@ -159,6 +167,7 @@ describe("webhook configurations", () => {
       ],
     ],
     [
+      "rejects a URL with an invalid port",
       {
         webhooks: [
           {
@@ -174,6 +183,7 @@ describe("webhook configurations", () => {
       ],
     ],
     [
+      "rejects an invalid service reference",
       {
         webhooks: [
           {
@@ -194,6 +204,7 @@ describe("webhook configurations", () => {
       ],
     ],
     [
+      "rejects an invalid objectSelector",
       {
         webhooks: [
           {
@@ -210,6 +221,7 @@ describe("webhook configurations", () => {
       ],
     ],
     [
+      "rejects an empty rule",
       {
         webhooks: [
           {
@@ -229,6 +241,7 @@ describe("webhook configurations", () => {
       ],
     ],
     [
+      "rejects a rule that mixes wildcards with other values",
       {
         webhooks: [
           {
@@ -260,6 +273,7 @@ describe("webhook configurations", () => {
       ],
     ],
     [
+      "rejects invalid matchConditions",
       {
         webhooks: [
           {
@@ -279,12 +293,12 @@ describe("webhook configurations", () => {
         "webhooks[0].matchConditions[2].name: Required value",
       ],
     ],
-  ])("judge %j", (fields, expected) => {
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(validatingWebhookConfiguration, fields)).toEqual(expected);
     expect(onCreate(mutatingWebhookConfiguration, fields)).toEqual(expected);
   });
 
-  it("keep what was stored before the rule", () => {
+  it("allows invalid values on update if they were already stored", () => {
     const old = {
       webhooks: [
         {
@@ -300,7 +314,7 @@ describe("webhook configurations", () => {
     expect(onUpdate(validatingWebhookConfiguration, { webhooks: [HOOK] }, old)).toHaveLength(3);
   });
 
-  it("count their changes", () => {
+  it("increments the generation when webhooks change, and prints their count", () => {
     const generation = (webhooks: object[]): number | undefined => {
       const object = made(mutatingWebhookConfiguration, { webhooks });
       const old = made(mutatingWebhookConfiguration, { webhooks: [HOOK] }, { generation: 1 });
@@ -313,9 +327,10 @@ describe("webhook configurations", () => {
   });
 });
 
-describe("validating admission policies", () => {
+describe("ValidatingAdmissionPolicy", () => {
   it.each([
     [
+      "rejects an empty spec",
       {},
       [
         "spec.matchConstraints: Required value",
@@ -324,6 +339,7 @@ describe("validating admission policies", () => {
       ],
     ],
     [
+      "accepts a valid policy",
       {
         spec: {
           matchConstraints: {
@@ -335,6 +351,7 @@ describe("validating admission policies", () => {
       [],
     ],
     [
+      "rejects an invalid failurePolicy, paramKind and matchConstraints",
       {
         spec: {
           matchConstraints: {},
@@ -351,6 +368,7 @@ describe("validating admission policies", () => {
       ],
     ],
     [
+      "rejects invalid and duplicate resourceNames",
       {
         spec: {
           matchConstraints: {
@@ -373,6 +391,7 @@ describe("validating admission policies", () => {
       ],
     ],
     [
+      "rejects invalid validations",
       {
         spec: {
           matchConstraints: {
@@ -398,6 +417,7 @@ describe("validating admission policies", () => {
       ],
     ],
     [
+      "rejects a reference to an undeclared variable",
       {
         spec: {
           matchConstraints: {
@@ -411,6 +431,7 @@ describe("validating admission policies", () => {
       ],
     ],
     [
+      "rejects invalid variable names and types",
       {
         spec: {
           matchConstraints: {
@@ -437,6 +458,7 @@ describe("validating admission policies", () => {
       ],
     ],
     [
+      "rejects invalid auditAnnotations",
       {
         spec: {
           matchConstraints: {
@@ -458,6 +480,7 @@ describe("validating admission policies", () => {
       ],
     ],
     [
+      "rejects params in a matchCondition without paramKind",
       {
         spec: {
           matchConstraints: {
@@ -472,6 +495,7 @@ describe("validating admission policies", () => {
       ],
     ],
     [
+      "rejects a dyn matchCondition and authorizer in a messageExpression",
       {
         spec: {
           matchConstraints: {
@@ -487,17 +511,17 @@ describe("validating admission policies", () => {
         "spec.validations[0].messageExpression: Invalid value: \"authorizer.path('a')\": compilation failed: ERROR: <input>:1:1: undeclared reference to 'authorizer' (in container '')\n | authorizer.path('a')\n | ^",
       ],
     ],
-  ])("judge %j", (fields, expected) => {
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(validatingAdmissionPolicy, fields)).toEqual(expected);
   });
 
-  it("look at conditions again only when they or their parameters change", () => {
+  it("revalidates matchConditions only when they change", () => {
     const bad = { spec: { ...POLICY.spec, matchConditions: [{ name: "a", expression: "params.x" }] } };
     expect(onUpdate(validatingAdmissionPolicy, bad, bad)).toEqual([]);
     expect(onUpdate(validatingAdmissionPolicy, POLICY, bad)).toHaveLength(1);
   });
 
-  it("show how many validations there are, and for what parameters", () => {
+  it("prints the number of validations and the paramKind", () => {
     expect(cells(validatingAdmissionPolicy, POLICY).slice(1, 3)).toEqual([1, "<unset>"]);
     expect(
       cells(validatingAdmissionPolicy, {
@@ -506,13 +530,13 @@ describe("validating admission policies", () => {
     ).toBe("v1/ConfigMap");
   });
 
-  it("warn of names that are not for the API", () => {
+  it("warns about the reserved name suffix .static.k8s.io", () => {
     expect(validatingAdmissionPolicy.warnings?.({ metadata: { name: "a.static.k8s.io" } } as Fixture)).toEqual([
       'metadata.name: names ending with ".static.k8s.io" are reserved for static manifest-based configurations and cannot be managed via the API',
     ]);
   });
 
-  it("have statuses whose references are JSONPath", () => {
+  it("requires a valid JSONPath in a status warning's fieldRef", () => {
     const status = validatingAdmissionPolicy.status as Exclude<
       typeof validatingAdmissionPolicy.status,
       true | undefined
@@ -538,12 +562,13 @@ describe("validating admission policies", () => {
     ["{.a[?(@.b]}", "unterminated filter"],
     ["{.a.. ..b}", "invalid multiple recursive descent"],
     ["{!}", "unrecognized character in action: U+0021 '!'"],
-  ])("JSONPath %s", (path, error) => expect(jsonPathError(path)).toBe(error));
+  ])("checks the syntax of the JSONPath %s", (path, error) => expect(jsonPathError(path)).toBe(error));
 });
 
-describe("mutating admission policies", () => {
+describe("MutatingAdmissionPolicy", () => {
   it.each([
     [
+      "rejects an empty spec",
       {},
       [
         "spec.matchConstraints: Required value",
@@ -552,6 +577,7 @@ describe("mutating admission policies", () => {
       ],
     ],
     [
+      "accepts a valid policy",
       {
         spec: {
           matchConstraints: {
@@ -570,6 +596,7 @@ describe("mutating admission policies", () => {
       [],
     ],
     [
+      "rejects the DELETE operation and invalid mutations",
       {
         spec: {
           matchConstraints: {
@@ -595,14 +622,15 @@ describe("mutating admission policies", () => {
         'spec.mutations[4].applyConfiguration.expression: Invalid value: "Object.spec{}": must evaluate to Object but got Object.spec',
       ],
     ],
-  ])("judge %j", (fields, expected) => {
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(mutatingAdmissionPolicy, fields)).toEqual(expected);
   });
 });
 
-describe("bindings of admission policies", () => {
+describe("admission policy binding strategy", () => {
   it.each([
     [
+      "rejects an empty spec",
       {},
       [
         "spec.policyName: Required value",
@@ -610,6 +638,7 @@ describe("bindings of admission policies", () => {
       ],
     ],
     [
+      "rejects an invalid policyName and validationActions",
       { spec: { policyName: "Bad_", validationActions: ["X", "Deny", "Warn", "Deny"] } },
       [
         "spec.policyName: Invalid value: \"Bad_\": a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')",
@@ -619,10 +648,12 @@ describe("bindings of admission policies", () => {
       ],
     ],
     [
+      "rejects an unknown matchPolicy",
       { spec: { policyName: "a", validationActions: ["Audit"], matchResources: { matchPolicy: "X" } } },
       ['spec.matchResources.matchPolicy: Unsupported value: "X": supported values: "Equivalent", "Exact"'],
     ],
     [
+      "rejects an empty paramRef",
       { spec: { policyName: "a", validationActions: ["Deny"], paramRef: {} } },
       [
         "spec.paramRef: Required value: one of name or selector must be specified",
@@ -630,6 +661,7 @@ describe("bindings of admission policies", () => {
       ],
     ],
     [
+      "rejects a paramRef with both name and selector",
       {
         spec: {
           policyName: "a",
@@ -645,6 +677,7 @@ describe("bindings of admission policies", () => {
       ],
     ],
     [
+      "accepts a paramRef with a selector",
       {
         spec: {
           policyName: "a",
@@ -654,12 +687,13 @@ describe("bindings of admission policies", () => {
       },
       [],
     ],
-  ])("judge %j", (fields, expected) => {
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(validatingAdmissionPolicyBinding, fields)).toEqual(expected);
   });
   it.each([
-    [{}, ["spec.policyName: Required value"]],
+    ["rejects a mutating binding without policyName", {}, ["spec.policyName: Required value"]],
     [
+      "rejects a mutating binding for DELETE",
       {
         spec: {
           policyName: "a",
@@ -672,11 +706,11 @@ describe("bindings of admission policies", () => {
         'spec.matchResources.resourceRules.operations: Unsupported value: "DELETE": supported values: "*", "CONNECT", "CREATE", "UPDATE"',
       ],
     ],
-  ])("that mutate judge %j", (fields, expected) => {
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(mutatingAdmissionPolicyBinding, fields)).toEqual(expected);
   });
 
-  it("show where the parameters are", () => {
+  it("prints the paramRef", () => {
     const shown = (paramRef: object): unknown =>
       cells(mutatingAdmissionPolicyBinding, { spec: { policyName: "p", paramRef } })[2];
     expect(shown({ name: "a" })).toBe("*/a");

@@ -25,7 +25,7 @@ const rule = (group: string, resources: string) => ({
   operations: ["CREATE"],
 });
 
-/** The findings about an expression, a line each, without the places. */
+/** The type-checking warnings for an expression, one per line, without positions. */
 function findings(resources: string, expression: string, more: object = {}): string[] {
   const [names = "", ...group] = resources.split(".");
   const spec = {
@@ -47,47 +47,112 @@ const variables = [
 const mismatch = (kind: string, types: string, operator = "_==_"): string =>
   `${kind}: found no matching overload for '${operator}' applied to '(${types})'`;
 
-describe("expressions of policies and the types of what they are about", () => {
-  it.each<[string, string, string[], object?]>([
-    ["configmaps", "object.data.a == 'b' && object.metadata.namespace == 'x' && object.kind == ''", []],
-    ["configmaps", "object.data.a == 1", [mismatch("/v1, Kind=ConfigMap", "string, int")]],
-    ["configmaps", "object.spec == 1", ["/v1, Kind=ConfigMap: undefined field 'spec'"]],
-    ["secrets", "object.data.a == 'b'", [mismatch("/v1, Kind=Secret", "bytes, string")]],
-    ["pods", "object.spec == object.status", [mismatch("/v1, Kind=Pod", "Pod7.spec, Pod7.status")]],
-    ["pods", "object.spec.containers[0] == 1", [mismatch("/v1, Kind=Pod", "Pod7.spec.containers.@idx, int")]],
-    ["pods", "has(object.spec.containers[0].resources.limits)", ["/v1, Kind=Pod: undefined field 'limits'"]],
-    ["pods", "object.metadata.creationTimestamp > timestamp('2020-01-01T00:00:00Z')", []],
-    ["pods", "object.spec.containers[0].livenessProbe.httpGet.port == 'http'", []],
+describe("admission policy type checking", () => {
+  it.each<[string, string, string, string[], object?]>([
     [
+      "accepts a well-typed ConfigMap expression",
+      "configmaps",
+      "object.data.a == 'b' && object.metadata.namespace == 'x' && object.kind == ''",
+      [],
+    ],
+    [
+      "warns when a string is compared with an int",
+      "configmaps",
+      "object.data.a == 1",
+      [mismatch("/v1, Kind=ConfigMap", "string, int")],
+    ],
+    [
+      "warns about an undefined field",
+      "configmaps",
+      "object.spec == 1",
+      ["/v1, Kind=ConfigMap: undefined field 'spec'"],
+    ],
+    ["types Secret data as bytes", "secrets", "object.data.a == 'b'", [mismatch("/v1, Kind=Secret", "bytes, string")]],
+    [
+      "distinguishes struct types",
+      "pods",
+      "object.spec == object.status",
+      [mismatch("/v1, Kind=Pod", "Pod7.spec, Pod7.status")],
+    ],
+    [
+      "names the type of a list item",
+      "pods",
+      "object.spec.containers[0] == 1",
+      [mismatch("/v1, Kind=Pod", "Pod7.spec.containers.@idx, int")],
+    ],
+    [
+      "treats resource limits as undefined",
+      "pods",
+      "has(object.spec.containers[0].resources.limits)",
+      ["/v1, Kind=Pod: undefined field 'limits'"],
+    ],
+    [
+      "types creationTimestamp as a timestamp",
+      "pods",
+      "object.metadata.creationTimestamp > timestamp('2020-01-01T00:00:00Z')",
+      [],
+    ],
+    [
+      "accepts a string for an int-or-string field",
+      "pods",
+      "object.spec.containers[0].livenessProbe.httpGet.port == 'http'",
+      [],
+    ],
+    [
+      "warns only for the kind that lacks a field",
       "deployments statefulsets daemonsets.apps",
       "object.spec.replicas > 1",
       ["apps/v1, Kind=DaemonSet: undefined field 'replicas'"],
     ],
-    ["boxes.x.io", "object.spec.size > 1 && object.metadata.labels.a == 'b'", []],
-    ["boxes.x.io", "object.spec.weight > 1", ["x.io/v1, Kind=Box: undefined field 'weight'"]],
-    ["*", "object.none", []],
-    ["pods/status", "object.none", []],
-    ["nothings", "object.none", []],
-    ["configmaps", "variables.data.a == 1", [mismatch("/v1, Kind=ConfigMap", "string, int")], { variables }],
-    ["configmaps", "variables.none == 1", [], { variables }],
     [
+      "accepts the fields of a custom resource",
+      "boxes.x.io",
+      "object.spec.size > 1 && object.metadata.labels.a == 'b'",
+      [],
+    ],
+    [
+      "warns about an undefined custom field",
+      "boxes.x.io",
+      "object.spec.weight > 1",
+      ["x.io/v1, Kind=Box: undefined field 'weight'"],
+    ],
+    ["skips wildcard resources", "*", "object.none", []],
+    ["skips subresources", "pods/status", "object.none", []],
+    ["skips unknown resources", "nothings", "object.none", []],
+    [
+      "infers the type of a variable",
+      "configmaps",
+      "variables.data.a == 1",
+      [mismatch("/v1, Kind=ConfigMap", "string, int")],
+      { variables },
+    ],
+    ["does not warn about the use of an ill-typed variable", "configmaps", "variables.none == 1", [], { variables }],
+    [
+      "types params by paramKind",
       "configmaps",
       "params.data.a == 1",
       [mismatch("/v1, Kind=ConfigMap", "string, int")],
       { paramKind: { apiVersion: "v1", kind: "ConfigMap" } },
     ],
-    ["configmaps", "params.data.a == 1", [], { paramKind: { apiVersion: "y.io/v1", kind: "Unknown" } }],
-    ["configmaps", "authorizer.group('').resource('pods').check('get').allowed()", []],
     [
+      "skips params of an unknown kind",
+      "configmaps",
+      "params.data.a == 1",
+      [],
+      { paramKind: { apiVersion: "y.io/v1", kind: "Unknown" } },
+    ],
+    ["accepts authorizer calls", "configmaps", "authorizer.group('').resource('pods').check('get').allowed()", []],
+    [
+      "handles the recursive schema of CRDs",
       "customresourcedefinitions.apiextensions.k8s.io",
       "object.spec.versions[0].schema.openAPIV3Schema.type == 'object'",
       [],
     ],
-  ])("%s: %s", (resources, expression, expected, more) => {
+  ])("%s", (_title, resources, expression, expected, more) => {
     expect(findings(resources, expression, more)).toEqual(expected);
   });
 
-  it("are checked in messages, too", () => {
+  it("checks messageExpression too", () => {
     const validations = [{ expression: "true" }, { expression: "true", messageExpression: "object.none" }];
     const [warning] = typeWarnings({ matchConstraints: { resourceRules: [rule("", "pods")] }, validations }, kinds, 7);
     expect(warning?.fieldRef).toBe("spec.validations[1].messageExpression");

@@ -13,7 +13,7 @@ import { created, definition, now } from "./definitions.js";
 
 const named = (plural: string, kind: string, rest: Partial<CustomResourceDefinitionNames> = {}): Fixture =>
   created(definition({ names: { plural, kind, ...rest } }));
-/** With the status that it gets beside others. */
+/** Returns the CRD with the status that it gets when the other CRDs exist. */
 function settled(object: Fixture, ...others: Fixture[]): Fixture {
   const status = planStatus(object, () => [object, ...others], now);
   return status ? { ...object, status } : object;
@@ -26,10 +26,10 @@ const conditions = ({ status }: Fixture): string[] =>
 const ACCEPTED = "NamesAccepted=True NoConflicts: no conflicts found";
 const ESTABLISHED = "Established=True InitialNamesAccepted: the initial names have been accepted";
 
-describe("the status of a definition", () => {
+describe("CRD status", () => {
   const ball = settled(named("balls", "Ball", { shortNames: ["bl"], categories: ["all"] }));
 
-  it("has the names, and says that the kind is served", () => {
+  it("accepts the names and sets Established", () => {
     expect(ball.status.acceptedNames).toEqual({
       plural: "balls",
       singular: "ball",
@@ -55,7 +55,7 @@ describe("the status of a definition", () => {
       'ShortNamesConflict: "bl" is already in use',
       "Block",
     ],
-  ])("tells who came too late for %s, until it is free", (_, late, reason, kind) => {
+  ])("reports a conflict over %s until the name is free", (_, late, reason, kind) => {
     const waiting = settled(late, ball);
     expect(conditions(waiting)).toEqual([
       `NamesAccepted=False ${reason}`,
@@ -65,7 +65,7 @@ describe("the status of a definition", () => {
     expect(conditions(settled(waiting))).toEqual([ACCEPTED, ESTABLISHED]);
   });
 
-  it("does not look at other groups", () => {
+  it("ignores equal names in other groups", () => {
     const other = created(definition({ group: "other.example.com" }));
     expect(conditions(settled(other, ball))).toEqual([ACCEPTED, ESTABLISHED]);
   });
@@ -73,7 +73,7 @@ describe("the status of a definition", () => {
   it.each([
     ["https://example.com/1", "True ApprovedAnnotation: approved in https://example.com/1"],
     ["unapproved, a test", 'False UnapprovedAnnotation: not approved: "unapproved, a test"'],
-  ])("says whether an API of the community is approved: %s", (annotation, text) => {
+  ])("reports the api-approved annotation '%s' in a condition", (annotation, text) => {
     const object = created(
       definition({ group: "toys.k8s.io" }, { annotations: { "api-approved.kubernetes.io": annotation } }),
     );
@@ -84,7 +84,7 @@ describe("the status of a definition", () => {
     ]);
   });
 
-  it("names what an old schema lacks, until it is put right", () => {
+  it("reports NonStructuralSchema until the violation is fixed", () => {
     const old = created(definition({ preserveUnknownFields: true }));
     const told = settled(old);
     expect(conditions(told)[2]).toBe(
@@ -97,12 +97,12 @@ describe("the status of a definition", () => {
   });
 });
 
-describe("the end of a definition", () => {
+describe("CRD deletion", () => {
   const terminating = (object: Fixture | undefined): string | undefined => object && conditions(object).at(-1);
   const ball = settled(named("balls", "Ball"));
   const marked = markedForDeletion(ball, now) as Fixture;
 
-  it("waits for its objects", () => {
+  it("adds the cleanup finalizer and the Terminating condition", () => {
     expect(marked.metadata).toMatchObject({
       deletionTimestamp: "2026-01-01T00:00:00Z",
       finalizers: ["customresourcecleanup.apiextensions.k8s.io"],
@@ -124,13 +124,13 @@ describe("the end of a definition", () => {
   });
 
   it.each([
-    ["its objects are gone", marked, "InstanceDeletionCompleted: removed all instances"],
+    ["all custom resources are deleted", marked, "InstanceDeletionCompleted: removed all instances"],
     [
-      "it never had any",
+      "the CRD was never established",
       markedForDeletion(named("balls", "Ball"), now) as Fixture,
       "NeverEstablished: resource was never established",
     ],
-  ])("comes when %s", (_, object, text) => {
+  ])("removes the finalizer when %s", (_, object, text) => {
     const done = markDeletionFinished(object, now);
     expect(done.metadata.finalizers).toEqual([]);
     expect(terminating(done)).toBe(`Terminating=False ${text}`);

@@ -19,8 +19,8 @@ const one = (rest: object, schema?: JSONSchemaProps): Fixture =>
 const webhook = (clientConfig: object, reviews: string[] = ["v1"]): Fixture =>
   definition({ conversion: { strategy: "Webhook", webhook: { clientConfig, conversionReviewVersions: reviews } } });
 
-describe("a new definition", () => {
-  it("gets its defaults and an empty status", () => {
+describe("CRD creation", () => {
+  it("applies defaults and an empty status", () => {
     const { spec, status } = created(definition());
     expect(spec).toMatchObject({ names: { singular: "ball", listKind: "BallList" }, conversion: { strategy: "None" } });
     expect(status).toEqual({ conditions: null, acceptedNames: { plural: "", kind: "" }, storedVersions: ["v1"] });
@@ -29,7 +29,7 @@ describe("a new definition", () => {
     ).toBe(443);
   });
 
-  it("is warned of formats that nothing is checked for, once", () => {
+  it("warns about an unknown format only when it is introduced", () => {
     const odd = withField({ type: "string", format: "colour" });
     expect(kind.warnings?.(odd)).toEqual(['unrecognized format "colour"']);
     expect(kind.warnings?.(odd, odd)).toEqual([]);
@@ -37,67 +37,71 @@ describe("a new definition", () => {
   });
 
   const cases: readonly (readonly [string, Fixture, ...string[]])[] = [
-    ["a plain one", definition()],
-    ["a name of its own", definition({}, { name: "other" }), 'metadata.name: must be spec.names.plural+"."+spec.group'],
+    ["accepts a minimal CRD", definition()],
     [
-      "a group without a dot",
+      "rejects a name other than plural.group",
+      definition({}, { name: "other" }),
+      'metadata.name: must be spec.names.plural+"."+spec.group',
+    ],
+    [
+      "rejects a group without a dot",
       definition({ group: "toys" }),
       'spec.group: Invalid value: "toys": should be a domain with at least one dot',
     ],
     [
-      "another scope",
+      "rejects an unknown scope",
       definition({ scope: "World" }),
       'spec.scope: Unsupported value: "World": supported values: "Cluster", "Namespaced"',
     ],
     [
-      "odd names",
+      "rejects invalid shortNames and listKind",
       definition({ names: { plural: "balls", kind: "Ball", listKind: "Ball", shortNames: ["B"] } }),
       `spec.names.shortNames[0]: Invalid value: "B": ${LABEL}`,
       'spec.names.listKind: Invalid value: "Ball": kind and listKind may not be the same',
     ],
     [
-      "no schema",
+      "rejects a version without a schema",
       definition({ versions: [{ name: "v1", served: true, storage: true }] }),
       "spec.versions[0].schema.openAPIV3Schema: Required value",
     ],
     [
-      "no version that is stored",
+      "rejects a CRD without a storage version",
       definition({ versions: [version("v2")] }),
       `spec.versions: Invalid value: [${V("v2", false)}]: must have exactly one version marked as storage version`,
       "status.storedVersions: Invalid value: null: must have at least one stored version",
     ],
     [
-      "no versions",
+      "rejects a CRD without versions",
       definition({ versions: undefined }),
       "spec.versions: Invalid value: null: must have exactly one version marked as storage version",
       "status.storedVersions: Invalid value: null: must have at least one stored version",
     ],
     [
-      "a version twice",
+      "rejects duplicate versions",
       definition({ versions: [version("v1"), version("v1", undefined, { storage: false })] }),
       `spec.versions: Invalid value: [${V("v1", true)},${V("v1", false)}]: must contain unique version names`,
     ],
     [
-      "a warning without deprecation",
+      "rejects deprecationWarning on a current version",
       one({ deprecationWarning: "old" }),
       'spec.versions[0].deprecationWarning: Invalid value: "old": can only be set for deprecated versions',
     ],
     [
-      "columns",
+      "rejects invalid printer columns",
       one({ additionalPrinterColumns: [{ name: "", type: "text", jsonPath: "x" }] }),
       "spec.additionalPrinterColumns[0].name: Required value",
       'spec.additionalPrinterColumns[0].type: Invalid value: "text": must be one of boolean,date,integer,number,string',
       'spec.additionalPrinterColumns[0].JSONPath: Invalid value: "x": must be a simple json path starting with .',
     ],
     [
-      "places of replicas",
+      "rejects invalid scale subresource paths",
       one(scale(".status.n", "", ".metadata.labels")),
       'spec.subresources.scale.specReplicasPath: Invalid value: ".status.n": should be a json path under .spec',
       "spec.subresources.scale.statusReplicasPath: Required value",
       'spec.subresources.scale.labelSelectorPath: Invalid value: ".metadata.labels": should be a json path under either .spec or .status',
     ],
     [
-      "selectable fields",
+      "rejects invalid selectableFields",
       one(
         {
           selectableFields: [
@@ -121,33 +125,33 @@ describe("a new definition", () => {
       `spec.selectableFields[5].jsonPath: Invalid value: ".o['x']": is an invalid path: array notation is not allowed`,
     ],
     [
-      "a webhook without an address",
+      "rejects a conversion webhook without url or service",
       webhook({}, []),
       "spec.conversion.webhookClientConfig: Required value: exactly one of url or service is required",
       "spec.conversion.conversionReviewVersions: Required value",
     ],
     [
-      "reviews that are not known",
+      "rejects unknown conversionReviewVersions",
       webhook({ url: "https://example.com" }, ["v2", "v2"]),
       'spec.conversion.conversionReviewVersions[1]: Invalid value: "v2": duplicate version',
       'spec.conversion.conversionReviewVersions: Invalid value: ["v2","v2"]: must include at least one of v1, v1beta1',
     ],
     [
-      "a group of the community",
+      "rejects a protected group without approval",
       definition({ group: "toys.k8s.io" }),
       'metadata.annotations[api-approved.kubernetes.io]: Required value: protected groups must have approval annotation "api-approved.kubernetes.io", see https://github.com/kubernetes/enhancements/pull/1111',
     ],
     [
-      "an approved group of the community",
+      "accepts an approved protected group",
       definition({ group: "toys.k8s.io" }, { annotations: { "api-approved.kubernetes.io": "https://example.com/1" } }),
     ],
     [
-      "unknown fields kept by the old switch",
+      "rejects spec.preserveUnknownFields",
       definition({ preserveUnknownFields: true }),
       "spec.preserveUnknownFields: Invalid value: true: cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead",
     ],
     [
-      "a status beside what it would lose",
+      "rejects an atomic root with the status subresource",
       one({ subresources: { status: {} } }, { type: "object", "x-kubernetes-map-type": "atomic" }),
       expect.stringMatching(
         /^spec\.validation\.openAPIV3Schema: Invalid value: \{"ID":"","Schema":"".*"XMapType":"atomic","XValidations":null\}: only \[Description Type .*\] fields are allowed at the root/,
@@ -156,7 +160,7 @@ describe("a new definition", () => {
   ];
   for (const [name, object, ...errors] of cases) it(name, () => expect(errorsOnCreate(object)).toEqual(errors));
 
-  it("is told of a place in the versions where they differ", () => {
+  it("reports a per-version path when the schemas differ", () => {
     const versions = [version(), version("v2", { type: "object", properties: { f: {} } })];
     expect(errorsOnCreate(definition({ versions }))).toEqual([
       "spec.versions[1].schema.openAPIV3Schema.properties[f].type: Required value: must not be empty for specified object fields",
@@ -164,86 +168,92 @@ describe("a new definition", () => {
   });
 });
 
-describe("a field's schema", () => {
+describe("CRD schema validation", () => {
   const list = (rest: JSONSchemaProps, items: JSONSchemaProps): JSONSchemaProps => ({ type: "array", items, ...rest });
   const keyed = { type: "object", properties: { k: { type: "string" } } };
   const text = { type: "string" };
   const cases: readonly (readonly [string, JSONSchemaProps, ...string[]])[] = [
     [
-      "a type of its own",
+      "rejects an unknown type",
       { type: "text" },
       `${F}.type: Unsupported value: "text": supported values: "array", "boolean", "integer", "number", "object", "string"`,
     ],
-    ["a list of anything", { type: "array" }, `${F}.items: Required value: must be specified`],
-    ["either of two types", { "x-kubernetes-int-or-string": true, anyOf: [{ type: "integer" }, { type: "string" }] }],
+    ["rejects an array without items", { type: "array" }, `${F}.items: Required value: must be specified`],
     [
-      "types as alternatives",
+      "accepts int-or-string with anyOf",
+      { "x-kubernetes-int-or-string": true, anyOf: [{ type: "integer" }, { type: "string" }] },
+    ],
+    [
+      "rejects a type inside anyOf",
       { type: "string", anyOf: [{ type: "string" }] },
       `${F}.anyOf[0].type: Forbidden: must be empty to be structural`,
     ],
     [
-      "a pattern",
+      "rejects an invalid pattern",
       { type: "string", pattern: "a(" },
       `${F}.pattern: Invalid value: "a(": must be a valid regular expression, but isn't: error parsing regexp: missing closing ): \`a(\``,
     ],
-    ["a reference", { type: "string", $ref: "#/x" }, `${F}.$ref: Forbidden: $ref is not supported`],
+    ["rejects $ref", { type: "string", $ref: "#/x" }, `${F}.$ref: Forbidden: $ref is not supported`],
     [
-      "unique items",
+      "rejects uniqueItems",
       list({ uniqueItems: true }, text),
       `${F}.uniqueItems: Forbidden: uniqueItems cannot be set to true since the runtime complexity becomes quadratic`,
     ],
     [
-      "a struct and a map at once",
+      "rejects properties with additionalProperties",
       { ...keyed, additionalProperties: text },
       `${F}.additionalProperties: Forbidden: additionalProperties and properties are mutual exclusive`,
     ],
     [
-      "keys of nothing",
+      "rejects a map list without keys",
       list({ "x-kubernetes-list-type": "map" }, keyed),
       `${F}.x-kubernetes-list-map-keys: Required value: must not be empty if x-kubernetes-list-type is map`,
     ],
     [
-      "keys that may be absent",
+      "rejects an optional map key without a default",
       list({ "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["k"] }, keyed),
       `${F}.items.properties[k].default: Required value: this property is in x-kubernetes-list-map-keys, so it must have a default or be a required property`,
     ],
     [
-      "a set of structs",
+      "rejects a set of non-atomic objects",
       list({ "x-kubernetes-list-type": "set" }, keyed),
       `${F}.items.x-kubernetes-map-type: Invalid value: null: must be atomic as item of a list with x-kubernetes-list-type=set`,
     ],
     [
-      "an embedded resource",
+      "rejects an embedded resource without properties",
       { type: "object", "x-kubernetes-embedded-resource": true },
       `${F}.properties: Required value: must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields`,
     ],
-    ["a default", { type: "object", default: {}, properties: { a: { type: "integer", minimum: 1, default: 2 } } }],
     [
-      "a default of another type",
+      "accepts nested defaults",
+      { type: "object", default: {}, properties: { a: { type: "integer", minimum: 1, default: 2 } } },
+    ],
+    [
+      "rejects a default of the wrong type",
       { type: "integer", default: "x" },
       `${F}.default: Invalid value: "string":  in body must be of type integer: "string"`,
     ],
-    ["a default that is neither integer nor string", { "x-kubernetes-int-or-string": true, default: {} }],
+    ["does not type-check a plain int-or-string default", { "x-kubernetes-int-or-string": true, default: {} }],
     [
-      "a default of another type, where one of the two is asked for elsewhere",
+      "rejects a fractional default for int-or-string with anyOf",
       { "x-kubernetes-int-or-string": true, anyOf: [{ type: "integer" }, { type: "string" }], default: 1.5 },
       `${F}.default: Invalid value: "": "" must validate at least one schema (anyOf)`,
       `${F}.default: Invalid value: "number":  in body must be of type integer: "number"`,
       `${F}.default: Invalid value: "": Checked value must be of type integer (default format) in `,
     ],
-    ["a list as the default of a text whose format nobody knows", { type: "string", format: "odd", default: [] }],
+    ["accepts an array default for a string of unknown format", { type: "string", format: "odd", default: [] }],
     [
-      "an object as its default",
+      "rejects an object default for a string of unknown format",
       { type: "string", format: "odd", default: {} },
       `${F}.default: Invalid value: "":  in body must be of type odd: ""`,
     ],
     [
-      "a default with more than there is",
+      "rejects a default with unknown fields",
       { ...keyed, default: { x: 1 } },
       `${F}.default: Invalid value: {"x":1}: must not have unknown fields`,
     ],
     [
-      "a default that is no resource",
+      "rejects an embedded default without apiVersion",
       {
         type: "object",
         "x-kubernetes-embedded-resource": true,
@@ -253,7 +263,7 @@ describe("a field's schema", () => {
       `${F}.default.apiVersion: Required value`,
     ],
     [
-      "a default within metadata",
+      "rejects a default that makes metadata invalid",
       {
         type: "object",
         "x-kubernetes-embedded-resource": true,
@@ -261,9 +271,12 @@ describe("a field's schema", () => {
       },
       `${F}.properties[metadata].properties[name].default: Invalid value: "A/": must result in valid metadata: metadata.name: Invalid value: "A/": may not contain '/'`,
     ],
-    ["a rule", { type: "string", default: "x", "x-kubernetes-validations": [{ rule: "self != ''" }] }],
     [
-      "a rule that its own default breaks",
+      "accepts a default that satisfies its CEL rule",
+      { type: "string", default: "x", "x-kubernetes-validations": [{ rule: "self != ''" }] },
+    ],
+    [
+      "rejects a default that violates its CEL rule",
       {
         type: "string",
         default: "",
@@ -272,7 +285,7 @@ describe("a field's schema", () => {
       `${F}.default: Invalid value: "": must be something`,
     ],
     [
-      "a rule about what there was, in a list without keys",
+      "rejects oldSelf in a list without map keys",
       list(
         { maxItems: 3 },
         { type: "string", maxLength: 9, "x-kubernetes-validations": [{ rule: "self == oldSelf" }] },
@@ -280,7 +293,7 @@ describe("a field's schema", () => {
       `${F}.items.x-kubernetes-validations[0].rule: Invalid value: "self == oldSelf": oldSelf cannot be used on the uncorrelatable portion of the schema within ${F}`,
     ],
     [
-      "rules without sense",
+      "rejects malformed CEL rule fields",
       {
         type: "string",
         "x-kubernetes-validations": [{ rule: " " }, { rule: "true", message: "a\nb", reason: "No", fieldPath: ".x" }],
@@ -294,7 +307,7 @@ describe("a field's schema", () => {
   for (const [name, field, ...errors] of cases)
     it(name, () => expect(errorsOnCreate(withField(field))).toEqual(errors));
 
-  it("cannot bring about an answer without end", () => {
+  it("limits the total size of the error messages", () => {
     const keys = Array.from({ length: 5000 }, (_, i) => `key${i}`);
     const errors = errorsOnCreate(
       withField(list({ "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": keys }, keyed)),
@@ -305,22 +318,22 @@ describe("a field's schema", () => {
 
   it.each<readonly [string, JSONSchemaProps, string]>([
     [
-      "metadata",
+      "a schema for metadata.labels",
       { type: "object", properties: { metadata: { type: "object", properties: { labels: { type: "object" } } } } },
       ".properties[metadata]: Forbidden: must not specify anything other than name and generateName, but metadata is implicitly specified",
     ],
-    ["a list", { type: "array", items: text }, '.type: Invalid value: "array": must be object at the root'],
+    ["an array type", { type: "array", items: text }, '.type: Invalid value: "array": must be object at the root'],
     [
-      "what is only spoken of",
+      "a property defined only in anyOf",
       { type: "object", anyOf: [{ required: ["a"], properties: { a: {} } }] },
       ".properties[a]: Required value: because it is defined in spec.validation.openAPIV3Schema.anyOf[0].properties[a]",
     ],
-  ])("%s at the root", (_, schema, error) =>
+  ])("rejects %s at the root", (_, schema, error) =>
     expect(errorsOnCreate(one({}, schema))).toEqual([`spec.validation.openAPIV3Schema${error}`]),
   );
 });
 
-describe("a changed definition", () => {
+describe("CRD update", () => {
   const established = (object: Fixture): Fixture => {
     const stored = created(object);
     return {
@@ -338,26 +351,26 @@ describe("a changed definition", () => {
 
   const updates: readonly (readonly [string, (spec: Fixture["spec"]) => void, ...string[]])[] = [
     [
-      "keeps scope and kind",
+      "rejects a change of scope",
       (spec) => Object.assign(spec, { scope: "Cluster" }),
       'spec.scope: Invalid value: "Cluster": field is immutable',
     ],
     [
-      "keeps versions that objects may be stored in",
+      "rejects the removal of a stored version",
       (spec) => {
         spec.versions = [{ ...version("v2"), storage: true }];
       },
       'status.storedVersions[0]: Invalid value: "v1": missing from spec.versions; v1 was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in v1 and removes v1 from status.storedVersions',
     ],
     [
-      "may be stored in another version",
+      "accepts a new storage version",
       (spec) => spec.versions.splice(0, 1, { ...version(), storage: false }, { ...version("v2"), storage: true }),
     ],
   ];
   for (const [name, edit, ...errors] of updates)
     it(name, () => expect(errorsOnUpdate(changed(old, edit), old)).toEqual(errors));
 
-  it("may go on with what was allowed once", () => {
+  it("allows an invalid schema that was already stored", () => {
     const loose: JSONSchemaProps = { type: "array", "x-kubernetes-list-type": "set", items: { type: "object" } };
     const before = established(withField(loose));
     expect(errorsOnUpdate(before, before)).toEqual([]);
@@ -369,7 +382,7 @@ describe("a changed definition", () => {
     ).toHaveLength(1);
   });
 
-  it("remembers all versions that objects were stored in", () => {
+  it("appends a new storage version to storedVersions", () => {
     const object = changed(old, (spec) =>
       spec.versions.splice(0, 1, { ...version(), storage: false }, { ...version("v2"), storage: true }),
     );

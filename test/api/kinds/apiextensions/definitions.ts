@@ -1,4 +1,4 @@
-/** Definitions for tests, and what is said of them. */
+/** CRD builders and validation helpers. */
 import { customResourceDefinition as kind } from "../../../../api/kinds/apiextensions/customresourcedefinition/index.js";
 import type {
   CustomResourceDefinitionSpec,

@@ -49,8 +49,8 @@ const thing = (more: object = {}): KubeObject => ({
 });
 const ctx = { now: Date.parse("2026-01-01T01:00:00Z"), user: "" };
 
-describe("a definition makes a kind", () => {
-  it("with its names, and a place in the store", () => {
+describe("a kind built from a CRD", () => {
+  it("has the CRD's names and a storage path", () => {
     const {
       group,
       version: name,
@@ -91,7 +91,7 @@ describe("a definition makes a kind", () => {
     });
   });
 
-  it("for each served version, of which one is stored", () => {
+  it("exists for each served version, and converts to the storage version", () => {
     const property = (spec: Record<string, JSONSchemaProps>) => ({
       openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties: spec } } },
     });
@@ -108,7 +108,7 @@ describe("a definition makes a kind", () => {
     expect(v1?.storedAs?.fromStored(stored)).toEqual(thing({ spec: { a: "one" } }));
   });
 
-  it("and warns of versions that are deprecated", () => {
+  it("has a warning for deprecated versions", () => {
     const old = { storage: false, deprecated: true };
     const all = definition(
       version({ name: "v2" }),
@@ -123,7 +123,7 @@ describe("a definition makes a kind", () => {
     ]);
   });
 
-  it("whose status changes through its own path only, where there is one", () => {
+  it("changes only the status through the status subresource", () => {
     const view = kindOf(definition(version({ subresources: { status: {} } })), "v1").status;
     if (typeof view !== "object") throw new Error("there is no view");
     const old = thing({ spec: { a: 1 } });
@@ -134,7 +134,7 @@ describe("a definition makes a kind", () => {
     expect(kindOf(definition(version()), "v1").status).toBeUndefined();
   });
 
-  it("whose status leaves its defaults when it is taken away", () => {
+  it("applies the status default when the status is removed", () => {
     const status = { type: "object", default: { phase: "New" }, properties: { phase: text } };
     const view = kindOf(
       definition(
@@ -150,7 +150,7 @@ describe("a definition makes a kind", () => {
     expect(given).toEqual(thing({ status: { phase: "New" } }));
   });
 
-  it("whose generation counts all changes beside metadata", () => {
+  it("increments the generation for any change outside metadata", () => {
     const { generation } = kindOf(definition(version()), "v1");
     if (typeof generation !== "function") throw new Error("it is no function");
     const labelled = thing({ metadata: { name: "x", labels: { a: "b" } } });
@@ -159,7 +159,7 @@ describe("a definition makes a kind", () => {
     ).toEqual([true, true, false]);
   });
 
-  it("with a scale where its fields are", () => {
+  it("maps the scale subresource to the configured paths", () => {
     const scale = kindOf(
       definition(
         version({
@@ -188,7 +188,7 @@ describe("a definition makes a kind", () => {
     );
   });
 
-  it("whose fields can be selected", () => {
+  it("exposes selectableFields", () => {
     const { selectable = {} } = kindOf(
       definition(version({ selectableFields: [{ jsonPath: ".spec.a" }, { jsonPath: ".spec.b" }] })),
       "v1",
@@ -209,7 +209,7 @@ describe("a definition makes a kind", () => {
     ],
     ["x.y/z", []],
     ["foregroundDeletion", []],
-  ])("and warns of a new finalizer %s", (name, warnings) => {
+  ])("checks a new finalizer '%s' for a domain-qualified name", (name, warnings) => {
     const made = thing({ metadata: { finalizers: [name] } });
     const { warnings: warn } = kindOf(definition(version()), "v1");
     expect(warn?.(made)).toEqual(warnings.map((warning) => `metadata.finalizers: "${name}": ${warning}`));
@@ -217,7 +217,7 @@ describe("a definition makes a kind", () => {
   });
 });
 
-describe("columns of custom kinds", () => {
+describe("printing custom resources", () => {
   const rowOf = (columns: [type: string, path: string][], object: KubeObject): unknown[] => {
     const additionalPrinterColumns = columns.map(
       ([type, path], i): CustomResourceColumnDefinition => ({ name: `C${i}`, type, jsonPath: path }),
@@ -227,7 +227,7 @@ describe("columns of custom kinds", () => {
     ].slice(1);
   };
 
-  it("are name and age where the definition has none", () => {
+  it("defaults to the Name and Age columns", () => {
     const { printer } = kindOf(definition(version()), "v1");
     expect([printer?.columns.map(({ name }) => name), printer?.row(thing(), ctx).cells]).toEqual([
       ["Name", "Age"],
@@ -236,21 +236,21 @@ describe("columns of custom kinds", () => {
   });
 
   const spec = { n: 5, f: 1.5, t: "a", b: true, z: null, l: [1, 2], m: { b: 1, a: "<" }, at: "2026-01-01T00:59:00Z" };
-  it.each<[type: string, path: string, cell: unknown]>([
-    ["string", ".spec.t", "a"],
-    ["string", ".spec.n", "5"],
-    ["string", ".spec.l", "[1,2]"],
-    ["string", ".spec.m", '{"a":"\\u003c","b":1}'],
-    ["string", ".spec.none", null],
-    ["integer", ".spec.f", 1],
-    ["integer", ".spec.t", null],
-    ["number", ".spec.f", 1.5],
-    ["boolean", ".spec.b", true],
-    ["date", ".spec.at", "60s"],
-    ["date", ".spec.t", "<invalid>"],
-    ["string", ".spec.l[*]", "1"],
-    ["string", ".spec.t[0]", null],
-  ])("of type %s show %s as %j", (type, path, cell) => {
+  it.each<[title: string, type: string, path: string, cell: unknown]>([
+    ["prints a string", "string", ".spec.t", "a"],
+    ["prints a number in a string column", "string", ".spec.n", "5"],
+    ["prints an array as JSON", "string", ".spec.l", "[1,2]"],
+    ["prints an object as Go's JSON", "string", ".spec.m", '{"a":"\\u003c","b":1}'],
+    ["prints null for a missing field", "string", ".spec.none", null],
+    ["truncates a float in an integer column", "integer", ".spec.f", 1],
+    ["prints null for a string in an integer column", "integer", ".spec.t", null],
+    ["prints a number", "number", ".spec.f", 1.5],
+    ["prints a boolean", "boolean", ".spec.b", true],
+    ["prints a date as an age", "date", ".spec.at", "60s"],
+    ["prints <invalid> for a malformed date", "date", ".spec.t", "<invalid>"],
+    ["prints the first wildcard match", "string", ".spec.l[*]", "1"],
+    ["prints null for an index into a string", "string", ".spec.t[0]", null],
+  ])("%s", (_title, type, path, cell) => {
     expect(rowOf([[type, path]], thing({ spec }))).toEqual([cell]);
   });
 });
@@ -282,7 +282,7 @@ describe("JSONPath", () => {
     ['.a[?(@.t=="a)]")].v', []],
     ['.a[?(@.v=="y")].v', []],
     [".a[", undefined],
-  ])("%s", (path, found) => {
+  ])("evaluates %s", (path, found) => {
     expect(jsonPath(path)?.(object)).toEqual(found);
   });
 });

@@ -29,47 +29,53 @@ const thing = (spec: unknown): KubeObject => ({
   spec: structuredClone(spec),
 });
 
-describe("unknown fields of custom objects are dropped", () => {
+describe("custom resource pruning", () => {
   it.each<[string, JSONSchemaProps, unknown, unknown, string[]]>([
-    ["what no schema names", object({ a: text }), { a: "1", b: "2", aa: { c: 1 } }, { a: "1" }, ["spec.aa", "spec.b"]],
+    ["drops unknown fields", object({ a: text }), { a: "1", b: "2", aa: { c: 1 } }, { a: "1" }, ["spec.aa", "spec.b"]],
     [
-      "in items",
+      "drops unknown fields in array items",
       object({ l: list(object({ a: text })) }),
       { l: [{ a: "1" }, { b: 1 }] },
       { l: [{ a: "1" }, {}] },
       ["spec.l[1].b"],
     ],
     [
-      "in values of maps",
+      "drops unknown fields in map values",
       { type: "object", additionalProperties: object({ a: text }) },
       { x: { a: "1", b: 2 } },
       { x: { a: "1" } },
       ["spec.x.b"],
     ],
     [
-      "but not where there may be none: the validation refuses them",
+      "leaves additionalProperties: false to validation",
       object({ n: { type: "object", additionalProperties: false } }),
       { n: { a: 1 } },
       { n: { a: 1 } },
       [],
     ],
-    ["but not where they are preserved", object({ p: keeping }), { p: { q: { r: 1 } } }, { p: { q: { r: 1 } } }, []],
     [
-      "and again where fields are named below",
+      "keeps fields with preserve-unknown-fields",
+      object({ p: keeping }),
+      { p: { q: { r: 1 } } },
+      { p: { q: { r: 1 } } },
+      [],
+    ],
+    [
+      "prunes declared properties below preserve-unknown-fields",
       object({}, { ...keeping, properties: { a: object({ b: text }) } }),
       { x: 1, a: { b: "1", c: 2 } },
       { x: 1, a: { b: "1" } },
       ["spec.a.c"],
     ],
     [
-      "with kind and metadata, but for embedded resources",
+      "keeps kind only in embedded resources",
       object({ e: embedded, f: object({}) }),
       { e: { kind: "X", z: 1 }, f: { kind: "X" } },
       { e: { kind: "X", z: 1 }, f: {} },
       ["spec.f.kind"],
     ],
     [
-      "nulls that may not be, too, without a word",
+      "silently drops non-nullable nulls without a default",
       object({ a: text, b: { ...text, nullable: true }, c: { ...text, default: "d" } }),
       { a: null, b: null, c: null },
       { b: null, c: null },
@@ -81,31 +87,31 @@ describe("unknown fields of custom objects are dropped", () => {
     expect(made).toEqual(thing(kept));
   });
 
-  it("keeps a key named __proto__ harmless", () => {
+  it("prunes a key named __proto__ like any other", () => {
     const made = thing(JSON.parse('{"__proto__":{"a":1},"b":1}'));
     made.spec = JSON.parse('{"__proto__":{"a":1},"b":1}');
     expect(prune(made, schemaOf(object({ b: { type: "integer" } })))).toEqual(["spec.__proto__"]);
   });
 });
 
-describe("defaults of custom objects", () => {
+describe("custom resource defaulting", () => {
   it.each<[string, JSONSchemaProps, unknown, unknown]>([
-    ["fill in what is missing", object({ a: { ...text, default: "x" } }), {}, { a: "x" }],
-    ["leave what is there", object({ a: { ...text, default: "x" } }), { a: "" }, { a: "" }],
+    ["sets a missing field", object({ a: { ...text, default: "x" } }), {}, { a: "x" }],
+    ["keeps an empty value", object({ a: { ...text, default: "x" } }), { a: "" }, { a: "" }],
     [
-      "replace nulls that may not be",
+      "replaces only non-nullable nulls",
       object({ a: { ...text, default: "x" }, b: { ...text, default: "x", nullable: true } }),
       { a: null, b: null },
       { a: "x", b: null },
     ],
     [
-      "go on within defaults",
+      "applies nested defaults",
       object({ a: object({ b: { ...text, default: "x" } }, { default: {} }) }),
       {},
       { a: { b: "x" } },
     ],
     [
-      "reach items and values",
+      "applies to array items and map values",
       object({
         l: list(object({ b: { ...text, default: "x" } })),
         m: { type: "object", additionalProperties: { ...text, default: "y" } },
@@ -113,14 +119,14 @@ describe("defaults of custom objects", () => {
       { l: [{}], m: { k: null } },
       { l: [{ b: "x" }], m: { k: "y" } },
     ],
-    ["do not make parents", object({ a: object({ b: { ...text, default: "x" } }) }), {}, {}],
+    ["does not create missing parents", object({ a: object({ b: { ...text, default: "x" } }) }), {}, {}],
   ])("%s", (_, spec, given, filled) => {
     const made = thing(given);
     applyDefaults(made, schemaOf(spec));
     expect(made).toEqual(thing(filled));
   });
 
-  it("are not shared between objects", () => {
+  it("copies default values for each object", () => {
     const schema = schemaOf(
       object({ a: { type: "object", default: { b: 1 }, "x-kubernetes-preserve-unknown-fields": true } }),
     );
@@ -131,7 +137,7 @@ describe("defaults of custom objects", () => {
   });
 });
 
-describe("resources within custom objects", () => {
+describe("embedded resource validation", () => {
   const schema = schemaOf(object({ t: list(embedded) }));
   const read: ReadMetadata = (given, path) => {
     const { odd, ...metadata } = given as { odd?: unknown; name?: string };
@@ -140,38 +146,41 @@ describe("resources within custom objects", () => {
     return { metadata, strictErrors: odd === undefined ? [] : [`unknown field "${path}.odd"`] };
   };
 
-  it("have canonical metadata", () => {
+  it("drops and reports unknown metadata fields", () => {
     const made = thing({ t: [{ metadata: { name: "a", odd: 1, creationTimestamp: null } }] });
     expect(coerceEmbedded(made, schema, read)).toEqual({ strictErrors: ['unknown field "spec.t[0].metadata.odd"'] });
     expect(made.spec.t).toEqual([{ metadata: { name: "a" } }]);
   });
 
   it.each([
-    [{ kind: 1 }, "spec.t[0].kind: Invalid value: 1: must be a string"],
+    ["rejects a numeric kind", { kind: 1 }, "spec.t[0].kind: Invalid value: 1: must be a string"],
     [
+      "rejects a numeric metadata.name",
       { metadata: { name: 5 } },
       'spec.t[0].metadata: Invalid value: {"name":5}: json: cannot unmarshal number into Go struct field ObjectMeta.name of type string',
     ],
-  ])("cannot be read with types that are wrong: %j", (resource, expected) => {
+  ])("%s", (_title, resource, expected) => {
     const { fault } = coerceEmbedded(thing({ t: [resource] }), schema, read);
     expect(`${fault?.field}: ${fault?.message}`).toBe(expected);
   });
 
-  it.each<[object, string[]]>([
-    [{}, ["spec.t[0].apiVersion: Required value", "spec.t[0].kind: Required value"]],
+  it.each<[string, object, string[]]>([
+    ["requires apiVersion and kind", {}, ["spec.t[0].apiVersion: Required value", "spec.t[0].kind: Required value"]],
     [
+      "rejects a malformed apiVersion and an empty kind",
       { apiVersion: "a/b/c", kind: "" },
       [
         'spec.t[0].apiVersion: Invalid value: "a/b/c": unexpected GroupVersion string: a/b/c',
         'spec.t[0].kind: Invalid value: "": must not be empty',
       ],
     ],
-    [{ apiVersion: "v1", kind: "Pod", metadata: { labels: { a: "b" } } }, []],
+    ["accepts a resource without a name", { apiVersion: "v1", kind: "Pod", metadata: { labels: { a: "b" } } }, []],
     [
+      "rejects a name with a slash",
       { apiVersion: "v1", kind: "Pod", metadata: { name: "a/b" } },
       ["spec.t[0].metadata.name: Invalid value: \"a/b\": may not contain '/'"],
     ],
-  ])("are judged: %j", (resource, errors) => {
+  ])("%s", (_title, resource, errors) => {
     expect(
       validateEmbedded(thing({ t: [resource] }), schema).map(({ field, message }) => `${field}: ${message}`),
     ).toEqual(errors);

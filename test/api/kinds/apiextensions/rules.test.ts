@@ -35,36 +35,42 @@ const named = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": [
 const told = (errors: readonly { field: string; message: string }[]): string[] =>
   errors.map(({ field, message }) => `${field}: ${message}`);
 
-/** The schema of a field `x`, its value, what was there before, and the findings. */
+/** A title, the schema of a field `x`, its new and old values, and the expected errors. */
 type Row = readonly [what: string, schema: JSONSchemaProps, value: unknown, old: unknown, findings: readonly string[]];
 
 const ROWS: readonly Row[] = [
-  ["a rule that is kept", ruled(INTEGER, "self > 0"), 1, undefined, []],
-  ["a scalar is shown", ruled(INTEGER, "self > 0"), -1, undefined, ["x: Invalid value: -1: failed rule: self > 0"]],
+  ["accepts a value that satisfies the rule", ruled(INTEGER, "self > 0"), 1, undefined, []],
   [
-    "an object is not",
+    "includes a scalar value in the error",
+    ruled(INTEGER, "self > 0"),
+    -1,
+    undefined,
+    ["x: Invalid value: -1: failed rule: self > 0"],
+  ],
+  [
+    "omits an object value from the error",
     ruled(object({ a: INTEGER }), { rule: "self.a > 0", message: " no " }),
     { a: 0 },
     undefined,
     ["x: Invalid value: no"],
   ],
-  ["null is not judged", ruled({ ...INTEGER, nullable: true }, "self > 0"), null, undefined, []],
+  ["skips null values", ruled({ ...INTEGER, nullable: true }, "self > 0"), null, undefined, []],
   [
-    "a null field is as good as absent",
+    "treats a null field as absent",
     ruled(object({ a: { ...TEXT, nullable: true } }), "!has(self.a)"),
     { a: null },
     undefined,
     [],
   ],
   [
-    "a number without a fraction is a double",
+    "types a whole number field as double",
     ruled(object({ a: { type: "number" } }), "self.a == 2.0 && type(self.a) == double"),
     { a: 2 },
     undefined,
     [],
   ],
   [
-    "times, durations and bytes",
+    "converts the duration, date and byte formats",
     ruled(
       object({
         d: { ...TEXT, format: "duration" },
@@ -79,7 +85,7 @@ const ROWS: readonly Row[] = [
     [],
   ],
   [
-    "odd names of fields",
+    "escapes special property names",
     ruled(
       object({ "a-b": INTEGER, namespace: TEXT, a__b: TEXT }),
       "self.a__dash__b == 1 && self.namespace == 'n' && self.__namespace__ == 'n' && self.a__underscores__b == 'u'",
@@ -89,14 +95,14 @@ const ROWS: readonly Row[] = [
     [],
   ],
   [
-    "a field that is missing is called as the rule calls it",
+    "uses the escaped name for a missing field",
     ruled(object({ "a-b": INTEGER }), "self.a__dash__b == 1"),
     {},
     undefined,
     ['x: Invalid value: "object": no such key: a__dash__b evaluating rule: self.a__dash__b == 1'],
   ],
   [
-    "an integer or a text",
+    "supports int-or-string",
     ruled(
       object({ port: { "x-kubernetes-int-or-string": true } }),
       "type(self.port) == int ? self.port > 0 : self.port.endsWith('%')",
@@ -106,7 +112,7 @@ const ROWS: readonly Row[] = [
     [],
   ],
   [
-    "what has the wrong type while it runs",
+    "reports a runtime type error",
     ruled(object({ port: { "x-kubernetes-int-or-string": true } }), "self.port > 0"),
     { port: "a" },
     undefined,
@@ -115,28 +121,28 @@ const ROWS: readonly Row[] = [
     ],
   ],
   [
-    "a field that is not there",
+    "reports a missing field",
     ruled(object({ a: INTEGER }), "self.a > 0"),
     {},
     undefined,
     ['x: Invalid value: "object": no such key: a evaluating rule: self.a > 0'],
   ],
   [
-    "items and entries",
+    "validates array items",
     list(ruled(TEXT, "self != 'b'")),
     ["a", "b"],
     undefined,
     ["x[1]: Invalid value: \"b\": failed rule: self != 'b'"],
   ],
   [
-    "values of maps",
+    "validates map values",
     map(ruled(TEXT, "self != 'b'")),
     { k: "b" },
     undefined,
     ["x[k]: Invalid value: \"b\": failed rule: self != 'b'"],
   ],
   [
-    "reason and field",
+    "applies reason and fieldPath",
     ruled(object({ a: map(TEXT) }), {
       rule: "false",
       fieldPath: ".a['k']",
@@ -148,21 +154,21 @@ const ROWS: readonly Row[] = [
     ["x.a[k]: Required value: needed"],
   ],
   [
-    "a duplicate",
+    "supports the reason FieldValueDuplicate",
     ruled(INTEGER, { rule: "false", reason: "FieldValueDuplicate" }),
     1,
     undefined,
     ["x: Duplicate value: 1"],
   ],
   [
-    "a message of its own",
+    "prefers messageExpression to message",
     ruled(INTEGER, { rule: "self > 5", message: "too small", messageExpression: "string(self) + ' is too small'" }),
     1,
     undefined,
     ["x: Invalid value: 1: 1 is too small"],
   ],
   [
-    "a message that fails or is empty",
+    "falls back to message if messageExpression fails or is blank",
     ruled(
       object({ a: TEXT }),
       { rule: "false", message: "one", messageExpression: "self.a" },
@@ -172,31 +178,37 @@ const ROWS: readonly Row[] = [
     undefined,
     ["x: Invalid value: one", "x: Invalid value: two"],
   ],
-  ["rules about changes wait for one", ruled(INTEGER, "self == oldSelf"), 2, undefined, []],
-  ["a change", ruled(INTEGER, { rule: "self >= oldSelf", message: "only up" }), 2, 3, ["x: Invalid value: 2: only up"]],
+  ["skips transition rules on create", ruled(INTEGER, "self == oldSelf"), 2, undefined, []],
   [
-    "an old value that may be missing",
+    "evaluates transition rules on update",
+    ruled(INTEGER, { rule: "self >= oldSelf", message: "only up" }),
+    2,
+    3,
+    ["x: Invalid value: 2: only up"],
+  ],
+  [
+    "evaluates optionalOldSelf rules on create",
     ruled(INTEGER, { rule: "oldSelf.hasValue() || self == 0", optionalOldSelf: true, message: "begin at 0" }),
     2,
     undefined,
     ["x: Invalid value: 2: begin at 0"],
   ],
   [
-    "sets have no order",
+    "compares sets regardless of order",
     ruled(list(TEXT, { "x-kubernetes-list-type": "set" }), "self == oldSelf"),
     ["a", "b"],
     ["b", "a"],
     [],
   ],
   [
-    "other lists have",
+    "compares atomic lists in order",
     ruled(list(TEXT), { rule: "self == oldSelf", message: "no" }),
     ["a", "b"],
     ["b", "a"],
     ["x: Invalid value: no"],
   ],
   [
-    "items are found again by their keys",
+    "correlates map list items by key",
     list(ruled(object({ name: TEXT, n: INTEGER }), { rule: "self.n >= oldSelf.n", message: "only up" }), named),
     [
       { name: "new", n: 0 },
@@ -209,9 +221,9 @@ const ROWS: readonly Row[] = [
     ],
     ["x[1]: Invalid value: only up"],
   ],
-  ["what was wrong before and has not changed is forgiven", ruled(INTEGER, "self > 0"), -1, -1, []],
+  ["ratchets an unchanged invalid value", ruled(INTEGER, "self > 0"), -1, -1, []],
   [
-    "an object around it may have changed",
+    "ratchets an unchanged field in a changed object",
     object({ a: ruled(INTEGER, "self > 0"), b: INTEGER }),
     { a: -1, b: 1 },
     { a: -1, b: 2 },
@@ -219,14 +231,14 @@ const ROWS: readonly Row[] = [
   ],
 ];
 
-describe("objects are judged by the rules of their schema", () => {
+describe("CEL validation of custom resources", () => {
   it.each(ROWS)("%s", (_, schema, value, old, findings) => {
     const root = structuralOf(object({ x: schema }));
     const judged = validateRules(root, { x: value }, old === undefined ? undefined : { x: old });
     expect(told(judged.errors)).toEqual(findings);
   });
 
-  it("sees name, kind and version of whole objects, and tells what is forgiven", () => {
+  it("exposes kind and name at the root, and returns ratcheted errors as warnings", () => {
     const root = structuralOf(
       ruled(
         object({ spec: ruled(object({ a: INTEGER }), "self.a > 0") }),
@@ -244,7 +256,7 @@ describe("objects are judged by the rules of their schema", () => {
     });
   });
 
-  it("a default must be good as it is, and as a new value", () => {
+  it("validates a default both with and without oldSelf", () => {
     const findings = (rule: ValidationRule): string[] => told(validateDefault(structuralOf(ruled(INTEGER, rule)), 1));
     expect(findings({ rule: "self > 0" })).toEqual([]);
     expect(findings({ rule: "self > oldSelf", message: "only up" })).toEqual(["<nil>: Invalid value: 1: only up"]);
@@ -253,7 +265,7 @@ describe("objects are judged by the rules of their schema", () => {
     ]);
   });
 
-  it("stops when the budget is used up", () => {
+  it("stops when the cost budget is exhausted", () => {
     const root = structuralOf(object({ x: list(ruled(TEXT, "self.size() > 0")) }));
     const judged = validateRules(root, { x: ["a", "b", "c"] }, undefined, 5);
     expect(told(judged.errors)).toEqual([
@@ -271,49 +283,49 @@ const HINT =
 
 /** The schema of a field `x`, and the findings below `at`. */
 const DEFINITIONS: readonly (readonly [what: string, schema: JSONSchemaProps, findings: readonly string[]])[] = [
-  ["a good one", ruled(object({ a: INTEGER }), "self.a > 0"), []],
+  ["accepts a valid rule", ruled(object({ a: INTEGER }), "self.a > 0"), []],
   [
-    "one that does not compile",
+    "rejects a rule that does not compile",
     ruled(object({ a: INTEGER }), "self.b"),
     [
       `.x-kubernetes-validations[0].rule: Invalid value: {"Rule":"self.b",${SHOWN}: compilation failed: ERROR: <input>:1:5: undefined field 'b'\n | self.b\n | ....^`,
     ],
   ],
   [
-    "one that is no bool",
+    "rejects a non-boolean rule",
     ruled(INTEGER, "self"),
     [
       `.x-kubernetes-validations[0].rule: Invalid value: {"Rule":"self",${SHOWN}: cel expression must evaluate to a bool`,
     ],
   ],
   [
-    "one that costs too much",
+    "rejects a rule above the estimated cost limit",
     ruled(list(TEXT), "self.all(a, self.all(b, a != b))"),
     [
       `.x-kubernetes-validations[0].rule: Forbidden: estimated rule cost exceeds budget by factor of more than 100x ${HINT}`,
     ],
   ],
   [
-    "the same with limits",
+    "accepts a quadratic rule on bounded data",
     ruled(list({ ...TEXT, maxLength: 10 }, { maxItems: 20 }), "self.all(a, self.all(b, a != b))"),
     [],
   ],
   [
-    "one that is asked too often",
+    "rejects a cheap rule in unbounded nested lists",
     list(list(ruled({ ...TEXT, maxLength: 500 }, "self.contains('a')"))),
     [
       `.items.items.x-kubernetes-validations[0].rule: Forbidden: estimated rule cost exceeds budget by factor of 21.1x ${HINT}`,
     ],
   ],
   [
-    "an old value that nobody can find",
+    "rejects oldSelf in an uncorrelatable list",
     list(ruled(INTEGER, "self == oldSelf"), { maxItems: 5 }),
     [
       '.items.x-kubernetes-validations[0].rule: Invalid value: "self == oldSelf": oldSelf cannot be used on the uncorrelatable portion of the schema within x',
     ],
   ],
   [
-    "an option without use",
+    "rejects optionalOldSelf without oldSelf",
     ruled(INTEGER, { rule: "self > 0", optionalOldSelf: true }),
     [
       ".x-kubernetes-validations[0].optionalOldSelf: Invalid value: true: may not be set if oldSelf is not used in rule",
@@ -321,7 +333,7 @@ const DEFINITIONS: readonly (readonly [what: string, schema: JSONSchemaProps, fi
   ],
 ];
 
-describe("rules of definitions", () => {
+describe("validation of a CRD's CEL rules", () => {
   it.each(DEFINITIONS)("%s", (_, schema, findings) => {
     const at = "spec.properties[x]";
     const found = told(ruleErrors(structuralOf(object({ x: schema })), "spec")).filter(
@@ -330,7 +342,7 @@ describe("rules of definitions", () => {
     expect(found.map((text) => text.replace(at, "").replace(at, "x"))).toEqual(findings);
   });
 
-  it("all rules together have a limit too", () => {
+  it("limits the total estimated cost of all rules", () => {
     const costly = ruled(
       list({ ...TEXT, maxLength: 100 }, { maxItems: 1000 }),
       "self.all(a, self.exists(b, a + b == ''))",
@@ -351,7 +363,7 @@ describe("rules of definitions", () => {
     );
   });
 
-  it("a node with other findings is left alone", () => {
+  it("skips a schema node that has other errors", () => {
     const root = structuralOf(object({ x: ruled(INTEGER, "self.a") }));
     expect(
       ruleErrors(root, "spec", {

@@ -42,18 +42,19 @@ const map = (properties: Record<string, JSONSchemaProps>, more: JSONSchemaProps 
 const set = list(text, { "x-kubernetes-list-type": "set" });
 const keyed = list(map({ k: text, v: int }), { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["k"] });
 
-/** What stands before the words of a wrong type, which name it twice. */
+/** The error for a value of the wrong type. */
 const type = (at: string, wanted: string, found: string): string =>
   `${at}: Invalid value: "${found}": ${at} in body must be of type ${wanted}: "${found}"`;
 const should = (value: string, rule: string): string =>
   `spec.x: Invalid value: ${value}: spec.x in body should ${rule}`;
 
-describe("custom objects are judged by their schema", () => {
-  it.each<[JSONSchemaProps, unknown, string[]]>([
-    [int, "1", [type("spec.x", "integer", "string")]],
-    [int, null, [type("spec.x", "integer", "null")]],
-    [{ ...int, nullable: true }, null, []],
+describe("OpenAPI validation of custom resources", () => {
+  it.each<[string, JSONSchemaProps, unknown, string[]]>([
+    ["rejects a string for an integer", int, "1", [type("spec.x", "integer", "string")]],
+    ["rejects null for an integer", int, null, [type("spec.x", "integer", "null")]],
+    ["accepts null for a nullable field", { ...int, nullable: true }, null, []],
     [
+      "rejects a fraction for an integer",
       int,
       1.5,
       [
@@ -62,6 +63,7 @@ describe("custom objects are judged by their schema", () => {
       ],
     ],
     [
+      "rejects a fraction for an int32",
       { ...int, format: "int32" },
       1.5,
       [
@@ -70,25 +72,43 @@ describe("custom objects are judged by their schema", () => {
       ],
     ],
     [
+      "rejects an int32 overflow",
       { ...int, format: "int32" },
       2 ** 31,
       ['<nil>: Invalid value: "": Checked value must be of type integer with format int32 in spec.x'],
     ],
-    [{ "x-kubernetes-int-or-string": true }, true, [type("spec.x", "integer,string", "boolean")]],
-    [{ ...int, minimum: 2, maximum: 4 }, 1, [should("1", "be greater than or equal to 2")]],
-    [{ ...int, maximum: 4, exclusiveMaximum: true }, 4, [should("4", "be less than 4")]],
-    [{ type: "number", maximum: 1_000_000 }, 2_000_000.5, [should("2.0000005e+06", "be less than or equal to 1e+06")]],
-    [{ ...int, multipleOf: 5 }, 7, [should("7", "be a multiple of 5")]],
     [
+      "rejects a boolean for int-or-string",
+      { "x-kubernetes-int-or-string": true },
+      true,
+      [type("spec.x", "integer,string", "boolean")],
+    ],
+    ["enforces minimum", { ...int, minimum: 2, maximum: 4 }, 1, [should("1", "be greater than or equal to 2")]],
+    ["enforces exclusiveMaximum", { ...int, maximum: 4, exclusiveMaximum: true }, 4, [should("4", "be less than 4")]],
+    [
+      "formats large floats as Go does",
+      { type: "number", maximum: 1_000_000 },
+      2_000_000.5,
+      [should("2.0000005e+06", "be less than or equal to 1e+06")],
+    ],
+    ["enforces multipleOf", { ...int, multipleOf: 5 }, 7, [should("7", "be a multiple of 5")]],
+    [
+      "truncates a fractional multipleOf for an integer value",
       { type: "number", multipleOf: 0.5 },
       3,
       ["spec.x: Invalid value: 0: factor MultipleOf declared for spec.x must be positive: 0"],
     ],
-    [{ ...text, maxLength: 1 }, "é", []],
-    [{ ...text, maxLength: 1 }, "ab", ["spec.x: Too long: may not be more than 1 byte"]],
-    [{ ...text, minLength: 3, pattern: "^a" }, "b", [should('"b"', "be at least 3 chars long")]],
-    [{ ...text, pattern: "^a+$" }, "b", [should('"b"', "match '^a+$'")]],
+    ["counts maxLength in characters", { ...text, maxLength: 1 }, "é", []],
+    ["enforces maxLength", { ...text, maxLength: 1 }, "ab", ["spec.x: Too long: may not be more than 1 byte"]],
     [
+      "reports minLength before pattern",
+      { ...text, minLength: 3, pattern: "^a" },
+      "b",
+      [should('"b"', "be at least 3 chars long")],
+    ],
+    ["enforces pattern", { ...text, pattern: "^a+$" }, "b", [should('"b"', "match '^a+$'")]],
+    [
+      "reports an invalid pattern",
       { ...text, pattern: "(?=a)" },
       "b",
       [
@@ -98,42 +118,59 @@ describe("custom objects are judged by their schema", () => {
         ),
       ],
     ],
-    [{ ...text, format: "date" }, "today", [type("spec.x", "date", "today")]],
-    [{ ...text, format: "unheard-of" }, "today", []],
+    ["enforces a known format", { ...text, format: "date" }, "today", [type("spec.x", "date", "today")]],
+    ["ignores an unknown format", { ...text, format: "unheard-of" }, "today", []],
     [
+      "enforces additionalProperties: false",
       { type: "object", additionalProperties: false },
       { a: 1 },
       ['spec.x: Invalid value: "a": spec.x.a in body is a forbidden property'],
     ],
-    [{ ...text, enum: ["a", "b"] }, "c", ['spec.x: Unsupported value: "c": supported values: "a", "b"']],
     [
+      "enforces enum",
+      { ...text, enum: ["a", "b"] },
+      "c",
+      ['spec.x: Unsupported value: "c": supported values: "a", "b"'],
+    ],
+    [
+      "reports both type and enum errors",
       { ...text, enum: ["a"] },
       1,
       [type("spec.x", "string", "integer"), 'spec.x: Unsupported value: 1: supported values: "a"'],
     ],
     [
+      "enforces item types and minItems",
       list(int, { minItems: 3 }),
       [1, "2"],
       [type("spec.x[1]", "integer", "string"), should("2", "have at least 3 items")],
     ],
-    [list(int, { maxItems: 1 }), [1, 2], ["spec.x: Too many: 2: must have at most 1 item"]],
+    ["enforces maxItems", list(int, { maxItems: 1 }), [1, 2], ["spec.x: Too many: 2: must have at most 1 item"]],
     [
+      "enforces minProperties and required",
       map({ a: text }, { required: ["a", "b"], minProperties: 3 }),
       { b: 1 },
       [should("1", "have at least 3 properties"), "spec.x.a: Required value"],
     ],
-    [{ type: "object", additionalProperties: int }, { k: "v" }, [type("spec.x.k", "integer", "string")]],
     [
+      "validates map values",
+      { type: "object", additionalProperties: int },
+      { k: "v" },
+      [type("spec.x.k", "integer", "string")],
+    ],
+    [
+      "enforces oneOf",
       map({}, { oneOf: [{ required: ["a"] }, { required: ["b"] }], "x-kubernetes-preserve-unknown-fields": true }),
       { a: 1, b: 1 },
       ['<nil>: Invalid value: "": "spec.x" must validate one and only one schema (oneOf). Found 2 valid alternatives'],
     ],
     [
+      "enforces anyOf",
       map({}, { anyOf: [{ required: ["a"] }, { required: ["b"] }] }),
       {},
       ['<nil>: Invalid value: "": "spec.x" must validate at least one schema (anyOf)', "spec.x.a: Required value"],
     ],
     [
+      "enforces allOf",
       { ...text, allOf: [{ minLength: 2 }, { maxLength: 5 }] },
       "a",
       [
@@ -141,9 +178,15 @@ describe("custom objects are judged by their schema", () => {
         '<nil>: Invalid value: "": "spec.x" must validate all the schemas (allOf)',
       ],
     ],
-    [{ ...text, not: { enum: ["a"] } }, "a", ['<nil>: Invalid value: "": "spec.x" must not validate the schema (not)']],
-    [set, ["a", "b", "a", "a"], ['spec.x[2]: Duplicate value: "a"']],
     [
+      "enforces not",
+      { ...text, not: { enum: ["a"] } },
+      "a",
+      ['<nil>: Invalid value: "": "spec.x" must not validate the schema (not)'],
+    ],
+    ["rejects duplicates in a set", set, ["a", "b", "a", "a"], ['spec.x[2]: Duplicate value: "a"']],
+    [
+      "rejects duplicate keys in a map list",
       keyed,
       [
         { k: "a", v: 1 },
@@ -151,11 +194,11 @@ describe("custom objects are judged by their schema", () => {
       ],
       ['spec.x[1]: Duplicate value: {"k":"a"}'],
     ],
-  ])("%j with %j", (schema, value, errors) => {
+  ])("%s", (_title, schema, value, errors) => {
     expect(texts(validateObject({ schema: schemaOf(schema) }, thing(value)))).toEqual(errors);
   });
 
-  it("takes no time for patterns that would keep JavaScript busy for ever", () => {
+  it("avoids catastrophic backtracking in patterns", () => {
     const schema = schemaOf({ ...text, pattern: "^(a+)+$" });
     expect(validateObject({ schema }, thing(`${"a".repeat(50_000)}!`))).toHaveLength(1);
   });
@@ -163,12 +206,12 @@ describe("custom objects are judged by their schema", () => {
   it.each<[string, JSONSchemaProps]>([
     ["of the wrong type", list(text)],
     ["given twice", { type: "array", "x-kubernetes-list-type": "set", items: int }],
-  ])("stops telling of items %s at ten thousand", (_, schema) => {
+  ])("reports at most 10,000 items %s", (_, schema) => {
     const items = Array.from({ length: 200_000 }, (_, i) => i >> 1);
     expect(validateObject({ schema: schemaOf(schema) }, thing(items))).toHaveLength(10_000);
   });
 
-  it("asks rules only when types and sizes are right", () => {
+  it("skips CEL rules after a type error, but not after a range error", () => {
     const validateRules = (): FieldError[] => [invalid("spec", "object", "no")];
     const judge = (schema: JSONSchemaProps, value: unknown): string[] =>
       texts(validateObject({ schema: schemaOf(schema), validateRules }, thing(value)));
@@ -181,17 +224,22 @@ describe("custom objects are judged by their schema", () => {
     );
   });
 
-  it.each<[unknown, string[]]>([
-    [-1, [".spec.x: Invalid value: -1: should be a non-negative integer"]],
-    ["a", [".spec.x: Invalid value: 0: .spec.x accessor error: a is of the type string, expected int64"]],
+  it.each<[string, unknown, string[]]>([
+    ["rejects negative replicas for /scale", -1, [".spec.x: Invalid value: -1: should be a non-negative integer"]],
     [
+      "rejects a string as replicas for /scale",
+      "a",
+      [".spec.x: Invalid value: 0: .spec.x accessor error: a is of the type string, expected int64"],
+    ],
+    [
+      "rejects an object as replicas for /scale",
       { a: 1 },
       [
         ".spec.x: Invalid value: 0: .spec.x accessor error: map[a:1] is of the type map[string]interface {}, expected int64",
       ],
     ],
-    [undefined, []],
-  ])("wants a number of replicas that /scale can show: %j", (replicas, errors) => {
+    ["accepts missing replicas for /scale", undefined, []],
+  ])("%s", (_title, replicas, errors) => {
     const scale = { specReplicasPath: ".spec.x", statusReplicasPath: ".status.replicas" };
     expect(
       texts(
@@ -201,13 +249,19 @@ describe("custom objects are judged by their schema", () => {
   });
 });
 
-describe("what was wrong before a schema got stricter", () => {
+describe("validation ratcheting", () => {
   const short = map({ a: { ...text, maxLength: 1 }, b: text });
   it.each<[string, JSONSchemaProps, unknown, unknown, number]>([
-    ["survives changes beside it", short, { a: "long", b: "1" }, { a: "long", b: "2" }, 0],
-    ["does not survive its own", short, { a: "long" }, { a: "longer" }, 1],
     [
-      "is found again in map lists",
+      "allows an unchanged invalid field when a sibling changes",
+      short,
+      { a: "long", b: "1" },
+      { a: "long", b: "2" },
+      0,
+    ],
+    ["rejects a changed invalid field", short, { a: "long" }, { a: "longer" }, 1],
+    [
+      "correlates map list items by key",
       list(short, { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["b"] }),
       [{ a: "long", b: "1" }],
       [
@@ -217,7 +271,7 @@ describe("what was wrong before a schema got stricter", () => {
       0,
     ],
     [
-      "is not found in other lists",
+      "does not correlate items of a changed atomic list",
       list(short),
       [{ a: "long", b: "1" }],
       [
@@ -226,10 +280,10 @@ describe("what was wrong before a schema got stricter", () => {
       ],
       1,
     ],
-    ["counts for whole lists that are the same", list(short), [{ a: "long", b: "1" }], [{ a: "long", b: "1" }], 0],
-    ["counts for what is in it twice", set, ["a", "a"], ["a", "a", "b"], 0],
+    ["allows an unchanged atomic list", list(short), [{ a: "long", b: "1" }], [{ a: "long", b: "1" }], 0],
+    ["allows existing duplicates in a set", set, ["a", "a"], ["a", "a", "b"], 0],
     [
-      "is no excuse for alternatives below",
+      "rejects a changed field that violates allOf",
       map({ a: { ...text, allOf: [{ maxLength: 1 }] } }),
       { a: "long" },
       { a: "longer" },
@@ -241,13 +295,13 @@ describe("what was wrong before a schema got stricter", () => {
     expect(validateStatusUpdate(rules, thing(1, now), thing(1, old))).toHaveLength(errors);
   });
 
-  it("names the fields of a status, in words that do not", () => {
+  it("prefixes status errors with 'status' only in the field path", () => {
     const errors = validateStatusUpdate({ schema: schemaOf(int) }, thing(1, "a"), thing(1, 1));
     expect(texts(errors)).toEqual(['status.x: Invalid value: "string": x in body must be of type integer: "string"']);
   });
 });
 
-describe("formats of strings", () => {
+describe("string format validation", () => {
   it.each<[string, string[], string[]]>([
     ["date", ["2024-02-29"], ["2023-02-29", "2024-2-1", ""]],
     [
@@ -274,7 +328,7 @@ describe("formats of strings", () => {
     ["rgbcolor", ["rgb(0, 255,1)"], ["rgb(0,256,1)"]],
     ["k8s-short-name", ["a-b"], ["A", "a.b", "-a"]],
     ["k8s-long-name", ["a-b.c"], ["a..b"]],
-  ])("%s", (format, good, bad) => {
+  ])("distinguishes valid from invalid %s values", (format, good, bad) => {
     const test = formatTest(format) as (text: string) => boolean;
     expect([good.filter((value) => !test(value)), bad.filter(test)]).toEqual([[], []]);
   });

@@ -13,6 +13,7 @@ const spec = { group: "g.example.com", version: "v1", groupPriorityMinimum: 1, v
 describe("APIService", () => {
   it.each([
     [
+      "rejects an empty spec",
       {},
       [
         "spec.group: Required value: only v1 may have an empty group and it better be legacy kube",
@@ -21,8 +22,13 @@ describe("APIService", () => {
         "spec.versionPriority: Invalid value: 0: must be positive and less than 1000",
       ],
     ],
-    [{ spec: { group: "g.example.com", version: "v1", groupPriorityMinimum: 1, versionPriority: 1 } }, []],
     [
+      "accepts a local APIService",
+      { spec: { group: "g.example.com", version: "v1", groupPriorityMinimum: 1, versionPriority: 1 } },
+      [],
+    ],
+    [
+      "rejects an empty group and excessive priorities",
       { spec: { group: "", version: "v2", groupPriorityMinimum: 20001, versionPriority: 1001 } },
       [
         "spec.group: Required value: only v1 may have an empty group and it better be legacy kube",
@@ -31,6 +37,7 @@ describe("APIService", () => {
       ],
     ],
     [
+      "rejects an invalid group and version",
       { spec: { group: "Bad_", version: "V1", groupPriorityMinimum: 1, versionPriority: 1 } },
       [
         "spec.group: Invalid value: \"Bad_\": a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')",
@@ -38,6 +45,7 @@ describe("APIService", () => {
       ],
     ],
     [
+      "rejects TLS settings on a local APIService",
       {
         spec: {
           group: "g.example.com",
@@ -54,10 +62,12 @@ describe("APIService", () => {
       ],
     ],
     [
+      "rejects an empty service reference",
       { spec: { group: "g.example.com", version: "v1", groupPriorityMinimum: 1, versionPriority: 1, service: {} } },
       ["spec.service.namespace: Required value", "spec.service.name: Required value"],
     ],
     [
+      "rejects an invalid port, and caBundle with insecureSkipTLSVerify",
       {
         spec: {
           group: "g.example.com",
@@ -74,18 +84,18 @@ describe("APIService", () => {
         "spec.insecureSkipTLSVerify: Invalid value: true: may not be true if caBundle is present",
       ],
     ],
-  ])("judges %j", (fields, expected) => {
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(apiService, fields)).toEqual(expected);
   });
 
-  it("is named after what it is for", () => {
+  it("requires the name version.group", () => {
     expect(validateCreate(apiService, made(apiService, { spec }, { name: NAME }))).toEqual([]);
     expect(texts(validateCreate(apiService, made(apiService, { spec }, { name: "x" })))).toEqual([
       'metadata.name: Invalid value: "x": must be `spec.version+"."+spec.group`: "v1.g.example.com"',
     ]);
   });
 
-  it("is there at once when it is local", () => {
+  it("is Available on creation if it is local", () => {
     const create = (fields: object): unknown => {
       const object = made(apiService, { spec: { ...spec, ...fields } });
       apiService.prepareForCreate?.(object, { now: 0, user: "" });
@@ -97,7 +107,7 @@ describe("APIService", () => {
     expect(create({ service: { name: "a", namespace: "b" } })).toEqual({});
   });
 
-  it("shows its service and whether it is there", () => {
+  it("prints its service and availability", () => {
     const shown = (conditions: object[], service?: object): unknown[] =>
       cells(apiService, { spec: { ...spec, service }, status: { conditions } }).slice(1, 3);
     expect(shown([])).toEqual(["Local", "Unknown"]);
@@ -108,7 +118,7 @@ describe("APIService", () => {
     expect(shown([{ type: "Available", status: "True", reason: "R" }])).toEqual(["Local", "True"]);
   });
 
-  it("has a place for every group the server has", () => {
+  it("has a priority for every built-in group", () => {
     const missing = KINDS.filter(
       (k) => k.group !== "apiregistration.k8s.io" && !builtInPriority(k.group, k.version),
     ).map((k) => k.group);
@@ -116,7 +126,7 @@ describe("APIService", () => {
   });
 });
 
-describe("availability of APIServices", () => {
+describe("APIService availability", () => {
   const remote = (status: object = {}): Fixture => ({
     metadata: { name: NAME },
     spec: { ...spec, service: { name: "s", namespace: "n", port: 443 } },
@@ -134,23 +144,49 @@ describe("availability of APIServices", () => {
   });
 
   it.each([
-    [undefined, [], "ServiceNotFound", 'service/s in "n" is not present'],
-    [service({ ports: [] }), [], "ServicePortError", 'service/s in "n" is not listening on port 443'],
-    [service(), [], "EndpointsNotFound", 'cannot find endpointslices for service/s in "n"'],
     [
+      "reports ServiceNotFound without the Service",
+      undefined,
+      [],
+      "ServiceNotFound",
+      'service/s in "n" is not present',
+    ],
+    [
+      "reports ServicePortError without the port",
+      service({ ports: [] }),
+      [],
+      "ServicePortError",
+      'service/s in "n" is not listening on port 443',
+    ],
+    [
+      "reports EndpointsNotFound without slices",
+      service(),
+      [],
+      "EndpointsNotFound",
+      'cannot find endpointslices for service/s in "n"',
+    ],
+    [
+      "reports MissingEndpoints for unready endpoints",
       service(),
       [slice("https", false)],
       "MissingEndpoints",
       'endpointslices for service/s in "n" have no addresses with port name "https"',
     ],
     [
+      "reports MissingEndpoints for another port name",
       service(),
       [slice("http", true)],
       "MissingEndpoints",
       'endpointslices for service/s in "n" have no addresses with port name "https"',
     ],
-    [service(), [slice("https", true)], "FailedDiscoveryCheck", "it does not answer"],
-  ])("%j with %j: %s", (found, slices, reason, message) => {
+    [
+      "reports FailedDiscoveryCheck if the server does not respond",
+      service(),
+      [slice("https", true)],
+      "FailedDiscoveryCheck",
+      "it does not answer",
+    ],
+  ])("%s", (_title, found, slices, reason, message) => {
     const condition = {
       type: "Available",
       status: "False",
@@ -166,7 +202,7 @@ describe("availability of APIServices", () => {
     ).toBeUndefined();
   });
 
-  it("passes where the server answers, which needs no pods outside of the cluster", () => {
+  it("is True when the server responds, even without endpoints for an external server", () => {
     const passed = {
       conditions: [
         {
@@ -182,7 +218,7 @@ describe("availability of APIServices", () => {
     expect(planAvailability(remote(), { service: service(), slices: [], isOutside: true }, 0)).toEqual(passed);
   });
 
-  it("keeps the time of what stays unavailable, and others' conditions", () => {
+  it("keeps other conditions, and lastTransitionTime while the status is unchanged", () => {
     const old = {
       type: "Available",
       status: "False",

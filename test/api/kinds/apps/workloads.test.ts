@@ -59,8 +59,8 @@ function statusErrors(kind: Kind, status: object, before: object = {}): string[]
 
 const ALL = [statefulSet, deployment, replicaSet, daemonSet];
 
-describe("workload defaults", () => {
-  it.each(ALL.map((k) => [k.kind, k] as const))("%s: idempotent", (_name, kind) => {
+describe("workload defaulting", () => {
+  it.each(ALL.map((k) => [k.kind, k] as const))("is idempotent for %s", (_name, kind) => {
     const object = raw(kind);
     kind.defaults?.(object);
     const once = structuredClone(object);
@@ -68,7 +68,7 @@ describe("workload defaults", () => {
     expect(object).toEqual(once);
   });
 
-  it.each(ALL.map((k) => [k.kind, k] as const))("%s: templates keep what pods alone would get", (_name, kind) => {
+  it.each(ALL.map((k) => [k.kind, k] as const))("does not apply pod-only defaults to a %s template", (_name, kind) => {
     const object = raw(kind, {
       template: template({ containers: [{ name: "app", image: "i", resources: { limits: { cpu: "1" } } }] }),
     });
@@ -83,7 +83,7 @@ describe("workload defaults", () => {
     });
   });
 
-  it("StatefulSet", () => {
+  it("sets the defaults of a StatefulSet and its claim templates", () => {
     const claim = {
       metadata: { name: "data" },
       spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
@@ -104,7 +104,7 @@ describe("workload defaults", () => {
     });
   });
 
-  it("Deployment", () => {
+  it("sets the defaults of a Deployment", () => {
     expect(created(deployment).spec).toMatchObject({
       replicas: 1,
       revisionHistoryLimit: 10,
@@ -114,7 +114,7 @@ describe("workload defaults", () => {
     expect(created(deployment, { strategy: { type: "Recreate" } }).spec.strategy).toEqual({ type: "Recreate" });
   });
 
-  it("DaemonSet", () => {
+  it("sets the updateStrategy of a DaemonSet", () => {
     expect(created(daemonSet).spec.updateStrategy).toEqual({
       type: "RollingUpdate",
       rollingUpdate: { maxUnavailable: 1, maxSurge: 0 },
@@ -130,28 +130,33 @@ const MISMATCH =
 
 describe("workload validation", () => {
   it.each<[string, Kind, object, string[]]>([
-    ["no selector", statefulSet, { selector: null }, ["spec.selector: Required value", MISMATCH]],
-    ["no selector", replicaSet, { selector: null }, ["spec.selector: Required value", MISMATCH]],
-    ["no selector", daemonSet, { selector: null }, [MISMATCH]],
+    ["a StatefulSet without a selector", statefulSet, { selector: null }, ["spec.selector: Required value", MISMATCH]],
+    ["a ReplicaSet without a selector", replicaSet, { selector: null }, ["spec.selector: Required value", MISMATCH]],
+    ["a DaemonSet without a selector", daemonSet, { selector: null }, [MISMATCH]],
     [
-      "empty selector",
+      "an empty StatefulSet selector",
       statefulSet,
       { selector: {} },
       ["spec.selector: Invalid value: {}: empty selector is invalid for statefulset"],
     ],
     [
-      "empty selector",
+      "an empty ReplicaSet selector",
       replicaSet,
       { selector: {} },
       ["spec.selector: Invalid value: {}: empty selector is invalid for deployment"],
     ],
     [
-      "empty selector",
+      "an empty DaemonSet selector",
       daemonSet,
       { selector: {} },
       ["spec.selector: Invalid value: {}: empty selector is invalid for daemonset"],
     ],
-    ["another selector", deployment, { selector: { matchLabels: { app: "other" } } }, [MISMATCH]],
+    [
+      "a selector that does not match the template",
+      deployment,
+      { selector: { matchLabels: { app: "other" } } },
+      [MISMATCH],
+    ],
     [
       "negative replicas",
       deployment,
@@ -159,7 +164,7 @@ describe("workload validation", () => {
       ["spec.replicas: Invalid value: -1: must be greater than or equal to 0"],
     ],
     [
-      "a pod that ends",
+      "restartPolicy Never and activeDeadlineSeconds",
       replicaSet,
       { template: template({ restartPolicy: "Never", activeDeadlineSeconds: 5 }) },
       [
@@ -168,13 +173,13 @@ describe("workload validation", () => {
       ],
     ],
     [
-      "pod management",
+      "an unknown podManagementPolicy",
       statefulSet,
       { podManagementPolicy: "Random" },
       ["spec.podManagementPolicy: Invalid value: \"Random\": must be 'OrderedReady' or 'Parallel'"],
     ],
     [
-      "a rolling update on delete",
+      "rollingUpdate with OnDelete",
       statefulSet,
       { updateStrategy: { type: "OnDelete", rollingUpdate: { partition: 2 } } },
       [
@@ -182,7 +187,7 @@ describe("workload validation", () => {
       ],
     ],
     [
-      "a claim template without modes",
+      "a claim template without accessModes or size",
       statefulSet,
       { volumeClaimTemplates: [{ metadata: { name: "d" }, spec: { resources: { requests: { storage: "0" } } } }] },
       [
@@ -191,40 +196,40 @@ describe("workload validation", () => {
       ],
     ],
     [
-      "a bad service name",
+      "a serviceName with dots",
       statefulSet,
       { serviceName: "a.b" },
       ['spec.serviceName: Invalid value: "a.b": must not contain dots'],
     ],
     [
-      "no room to roll",
+      "maxSurge and maxUnavailable both 0",
       deployment,
       { strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: "0%" } } },
       ['spec.strategy.rollingUpdate.maxUnavailable: Invalid value: "0%": may not be 0 when `maxSurge` is 0'],
     ],
     [
-      "recreating with a rolling update",
+      "rollingUpdate with Recreate",
       deployment,
       { strategy: { type: "Recreate", rollingUpdate: {} } },
       ["spec.strategy.rollingUpdate: Forbidden: may not be specified when strategy `type` is 'Recreate'"],
     ],
     [
-      "a deadline before readiness",
+      "a progress deadline within minReadySeconds",
       deployment,
       { minReadySeconds: 10, progressDeadlineSeconds: 10 },
       ["spec.progressDeadlineSeconds: Invalid value: 10: must be greater than minReadySeconds"],
     ],
     [
-      "surge and unavailable",
+      "a DaemonSet with both maxSurge and maxUnavailable",
       daemonSet,
       { updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 1 } } },
       ["spec.updateStrategy.rollingUpdate.maxSurge: Invalid value: 1: may not be set when maxUnavailable is non-zero"],
     ],
-  ])("%s", (_name, kind, spec, errors) => {
+  ])("rejects %s", (_name, kind, spec, errors) => {
     expect(createErrors(kind, spec)).toEqual(errors);
   });
 
-  it("a claim template stands in for the template's volume of its name", () => {
+  it("lets a claim template override a pod volume of the same name", () => {
     const volumeClaimTemplates = [
       {
         metadata: { name: "data" },
@@ -242,7 +247,7 @@ describe("workload validation", () => {
 });
 
 describe("workload updates", () => {
-  it("StatefulSet: what may change, and the message for the rest", () => {
+  it("allows changes only to a StatefulSet's mutable fields", () => {
     const old = created(statefulSet);
     expect(
       updated(statefulSet, old, (o) => {
@@ -262,7 +267,7 @@ describe("workload updates", () => {
     ).toEqual([message]);
   });
 
-  it("StatefulSet: maxUnavailable is dropped, its gate is off", () => {
+  it("drops a StatefulSet's maxUnavailable, whose feature gate is off", () => {
     expect(
       created(statefulSet, { updateStrategy: { rollingUpdate: { maxUnavailable: "120%" } } }).spec.updateStrategy
         .rollingUpdate,
@@ -270,7 +275,7 @@ describe("workload updates", () => {
   });
 
   it.each([deployment, replicaSet, daemonSet].map((k) => [k.kind, k] as const))(
-    "%s: the selector is immutable",
+    "rejects a change to a %s's selector",
     (_name, kind) => {
       const { errors } = updated(kind, created(kind), (o) => {
         o.spec.selector = { matchLabels: { app: "z" } };
@@ -280,7 +285,7 @@ describe("workload updates", () => {
     },
   );
 
-  it("generation: the spec by meaning; annotations count for Deployments only", () => {
+  it("increments the generation for semantic spec changes, and for a Deployment's annotations", () => {
     const sized = {
       template: template({ containers: [{ name: "app", image: "i", resources: { limits: { cpu: "1" } } }] }),
     };
@@ -296,7 +301,7 @@ describe("workload updates", () => {
     }
   });
 
-  it("DaemonSet counts its templates in an annotation, and knows no other text in it than a number", () => {
+  it("increments a DaemonSet's template generation annotation when the template changes", () => {
     expect(daemonSet.conversionFault?.(raw(daemonSet))).toBeUndefined();
     expect(
       daemonSet.conversionFault?.(
@@ -319,47 +324,47 @@ describe("workload updates", () => {
 describe("workload status", () => {
   it.each<[string, Kind, object, object, string[]]>([
     [
-      "more ready than there are",
+      "readyReplicas above replicas",
       statefulSet,
       { replicas: 1, readyReplicas: 2 },
       {},
       ["status.readyReplicas: Invalid value: 2: cannot be greater than status.replicas"],
     ],
     [
-      "more available than ready",
+      "a StatefulSet's availableReplicas above readyReplicas",
       statefulSet,
       { replicas: 2, availableReplicas: 1 },
       {},
       ["status.availableReplicas: Invalid value: 1: cannot be greater than status.readyReplicas"],
     ],
     [
-      "more available than ready",
+      "a Deployment's availableReplicas above readyReplicas",
       deployment,
       { replicas: 2, availableReplicas: 1 },
       {},
       ["status.availableReplicas: Invalid value: 1: cannot be greater than readyReplicas"],
     ],
     [
-      "negative",
+      "negative replicas",
       replicaSet,
       { replicas: -1 },
       {},
       ["status.replicas: Invalid value: -1: must be greater than or equal to 0"],
     ],
     [
-      "a collision forgotten",
+      "a decreased collisionCount",
       deployment,
       { replicas: 0 },
       { collisionCount: 1 },
       ["status.collisionCount: Invalid value: 0: cannot be decremented"],
     ],
-  ])("%s", (_name, kind, status, before, errors) => {
+  ])("rejects %s", (_name, kind, status, before, errors) => {
     const got = statusErrors(kind, status, before);
     expect(got.slice(0, errors.length)).toEqual(errors);
   });
 });
 
-describe("workload rows", () => {
+describe("workload printers", () => {
   const row = (kind: Kind, spec: object, status: object, metadata: object = {}) => {
     const object = created(kind, spec, { creationTimestamp: "2026-03-01T11:58:00Z", ...metadata });
     object.status = status;
@@ -368,7 +373,7 @@ describe("workload rows", () => {
     return cells;
   };
 
-  it("print as kubectl shows them", () => {
+  it("prints the columns of each workload kind", () => {
     expect(row(statefulSet, { replicas: 3 }, { readyReplicas: 2 })).toEqual([
       "web",
       "2/3",
@@ -411,7 +416,7 @@ describe("workload rows", () => {
     ]);
   });
 
-  it("name a revision's controller with its group", () => {
+  it("prints a ControllerRevision's controller with its group", () => {
     const object = {
       metadata: {
         name: "web-1",
@@ -427,11 +432,11 @@ describe("workload rows", () => {
   });
 });
 
-describe("revisions and templates", () => {
+describe("ControllerRevision and PodTemplate validation", () => {
   const errors = (data: unknown) =>
     texts(controllerRevision.validate?.({ metadata: { name: "r" }, revision: 1, data } as Fixture));
 
-  it("revisions carry an object that stays", () => {
+  it("requires a revision's data to be an immutable JSON object", () => {
     expect(errors({ spec: {} })).toEqual([]);
     expect(errors(undefined)).toEqual(["data: Required value: data is mandatory"]);
     expect(errors([1])).toEqual(["data: Required value: data must be a valid JSON object"]);
@@ -445,7 +450,7 @@ describe("revisions and templates", () => {
     ]);
   });
 
-  it("pod templates are judged as workloads' are", () => {
+  it("rejects ephemeral containers in a PodTemplate", () => {
     const object = {
       metadata: { name: "t" },
       template: template({ ephemeralContainers: [{ name: "e", image: "i" }] }),

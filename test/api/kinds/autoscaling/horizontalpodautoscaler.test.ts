@@ -18,9 +18,9 @@ const AT = "spec.metrics[0]";
 
 describe("HorizontalPodAutoscaler: validation", () => {
   it.each<[string, object, string[]]>([
-    ["nothing wrong", spec(), []],
+    ["accepts a minimal spec", spec(), []],
     [
-      "nothing said",
+      "rejects an empty spec",
       { spec: {} },
       [
         "spec.maxReplicas: Required value: must be set and greater than 0",
@@ -31,7 +31,7 @@ describe("HorizontalPodAutoscaler: validation", () => {
       ],
     ],
     [
-      "negative bounds",
+      "rejects negative replica bounds",
       spec({ minReplicas: -2, maxReplicas: -1 }),
       [
         "spec.minReplicas: Invalid value: -2: must be greater than or equal to 1",
@@ -39,7 +39,7 @@ describe("HorizontalPodAutoscaler: validation", () => {
       ],
     ],
     [
-      "zero without what could wake it",
+      "rejects minReplicas 0 without an Object or External metric",
       spec({ minReplicas: 0 }),
       [
         "spec.minReplicas: Invalid value: 0: must be greater than or equal to 1",
@@ -47,12 +47,12 @@ describe("HorizontalPodAutoscaler: validation", () => {
       ],
     ],
     [
-      "the core group, for the one kind it has",
+      "accepts a ReplicationController in the core group",
       spec({ scaleTargetRef: { apiVersion: "v1", kind: "ReplicationController", name: "r" } }),
       [],
     ],
     [
-      "a reference that is none",
+      "rejects a malformed scaleTargetRef",
       spec({ scaleTargetRef: { apiVersion: "a/b/c", kind: "x/y", name: "%" } }),
       [
         "spec.scaleTargetRef.kind: Invalid value: \"x/y\": may not contain '/'",
@@ -61,7 +61,7 @@ describe("HorizontalPodAutoscaler: validation", () => {
       ],
     ],
     [
-      "a metric of no type",
+      "rejects a metric without a type",
       metrics({ resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 1 } } }),
       [
         `${AT}.type: Required value: must specify a metric source type`,
@@ -70,7 +70,7 @@ describe("HorizontalPodAutoscaler: validation", () => {
       ],
     ],
     [
-      "two sources, the first judged",
+      "rejects a metric with two sources",
       metrics({ ...cpu(0), pods: { metric: { name: "q" }, target: { type: "AverageValue" } } }),
       [
         `${AT}.pods.target.averageValue: Required value: must specify a positive target averageValue`,
@@ -78,7 +78,7 @@ describe("HorizontalPodAutoscaler: validation", () => {
       ],
     ],
     [
-      "both targets at once",
+      "rejects conflicting target values",
       metrics(
         {
           type: "Resource",
@@ -97,7 +97,7 @@ describe("HorizontalPodAutoscaler: validation", () => {
       ],
     ],
     [
-      "a container that has no name",
+      "rejects an invalid ContainerResource metric",
       metrics({
         type: "ContainerResource",
         containerResource: { name: "pods", container: "", target: { type: "Rate", averageUtilization: 0 } },
@@ -110,7 +110,7 @@ describe("HorizontalPodAutoscaler: validation", () => {
       ],
     ],
     [
-      "an object's metric without a target; its group may be empty",
+      "rejects an Object metric without a target value",
       metrics({
         type: "Object",
         object: { describedObject: { kind: "Service", name: "s" }, metric: { name: "m" }, target: { type: "Value" } },
@@ -118,7 +118,7 @@ describe("HorizontalPodAutoscaler: validation", () => {
       [`${AT}.object.target.averageValue: Required value: must set either a target value or averageValue`],
     ],
     [
-      "behavior",
+      "rejects an invalid behavior",
       spec({
         behavior: {
           scaleUp: {
@@ -144,7 +144,7 @@ describe("HorizontalPodAutoscaler: validation", () => {
     expect(onCreate(v2, fields as never)).toEqual(expected);
   });
 
-  it("lets stay what was let in once", () => {
+  it("allows stored invalid values on update while they are unchanged", () => {
     const bad = spec({
       minReplicas: 0,
       scaleTargetRef: { ...ref, apiVersion: "" },
@@ -158,7 +158,7 @@ describe("HorizontalPodAutoscaler: validation", () => {
 });
 
 describe("HorizontalPodAutoscaler: defaults and columns", () => {
-  it("fills in rules where there is any behavior", () => {
+  it("defaults minReplicas and metrics, and the scaling rules if behavior is set", () => {
     expect(made(v2, spec() as never).spec).toMatchObject({ minReplicas: 1, metrics: [cpu(80)] });
     const up = { policies: [{ type: "Pods", value: 1, periodSeconds: 5 }] };
     expect(made(v2, spec({ behavior: { scaleUp: up } }) as never).spec.behavior).toEqual({
@@ -167,19 +167,21 @@ describe("HorizontalPodAutoscaler: defaults and columns", () => {
     });
   });
 
-  it("drops what only another version writes", () => {
+  it("drops the v1 round-trip annotations", () => {
     const annotations = { "autoscaling.alpha.kubernetes.io/metrics": "[]", own: "1" };
     expect(made(v2, spec() as never, { annotations }).metadata.annotations).toEqual({ own: "1" });
   });
 
-  it.each<[object[], object[], string]>([
-    [[cpu(50)], [], "cpu: <unknown>/50%"],
+  it.each<[string, object[], object[], string]>([
+    ["prints <unknown> without a current value", [cpu(50)], [], "cpu: <unknown>/50%"],
     [
+      "prints current and target utilization",
       [cpu(50)],
       [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: 7, averageValue: "1" } } }],
       "cpu: 7%/50%",
     ],
     [
+      "abbreviates more than two metrics",
       [
         { type: "Pods", pods: { metric: { name: "q" }, target: { type: "AverageValue", averageValue: "10" } } },
         cpu(1),
@@ -189,11 +191,13 @@ describe("HorizontalPodAutoscaler: defaults and columns", () => {
       "<unknown>/10, cpu: <unknown>/1% + 1 more...",
     ],
     [
+      "prints an average External metric",
       [{ type: "External", external: { metric: { name: "q" }, target: { type: "AverageValue", averageValue: "5" } } }],
       [{ type: "External", external: { current: { averageValue: "4" } } }],
       "4/5 (avg)",
     ],
     [
+      "prints an Object metric",
       [
         {
           type: "Object",
@@ -203,8 +207,8 @@ describe("HorizontalPodAutoscaler: defaults and columns", () => {
       [{ type: "Object", object: { current: { value: "1k" } } }],
       "1k/2k",
     ],
-    [[{ type: "Odd" }], [], "<unknown type>"],
-  ])("shows %j", (list, currentMetrics, shown) => {
+    ["prints an unknown metric type", [{ type: "Odd" }], [], "<unknown type>"],
+  ])("%s", (_title, list, currentMetrics, shown) => {
     const fields = { ...metrics(...list), status: { currentMetrics, currentReplicas: 2 } };
     expect(cells(v2, fields as never)).toEqual(["x", "Deployment/d", shown, "1", 3, 2, "4m"]);
   });
@@ -215,7 +219,7 @@ describe("HorizontalPodAutoscaler: v1 and v2", () => {
   const clean = (o: KubeObject): KubeObject => JSON.parse(JSON.stringify(o));
   const round = (o: KubeObject): KubeObject => clean(toStored(clean(fromStored(o))));
 
-  it("loses nothing of a v2 object on the way to v1 and back, the CPU's share goes last", () => {
+  it("round-trips v2 through v1, moving the CPU metric to the end", () => {
     const object = made(
       v2,
       {
@@ -292,16 +296,21 @@ describe("HorizontalPodAutoscaler: v1 and v2", () => {
   });
 
   it.each([
-    ["[{}]", [{ type: "" }]],
+    ["converts an empty metric in the annotation", "[{}]", [{ type: "" }]],
     [
+      "matches annotation fields case-insensitively",
       '[{"TYPE":"Pods","pods":{"metricName":"q","targetAverageValue":5}}]',
       [{ type: "Pods", pods: { metric: { name: "q" }, target: { type: "AverageValue", averageValue: "5" } } }],
     ],
-    ['[{"type":"Resource","resource":{"name":"cpu","targetAverageValue":"x"}}]', undefined],
-    ['{"type":"Pods"}', undefined],
-    ['[{"type":"Pods"}', undefined],
-    ["null", undefined],
-  ])("reads an annotation as Go would: %s", (text, read) => {
+    [
+      "ignores an annotation with an invalid quantity",
+      '[{"type":"Resource","resource":{"name":"cpu","targetAverageValue":"x"}}]',
+      undefined,
+    ],
+    ["ignores an annotation that is not an array", '{"type":"Pods"}', undefined],
+    ["ignores an annotation with malformed JSON", '[{"type":"Pods"}', undefined],
+    ["ignores a null annotation", "null", undefined],
+  ])("%s", (_title, text, read) => {
     const object = {
       metadata: { annotations: { "autoscaling.alpha.kubernetes.io/metrics": text } },
       ...spec({ targetCPUUtilizationPercentage: 60 }),

@@ -33,7 +33,7 @@ function updated(old: Fixture, spec: object): { errors: string[]; warnings: stri
   };
 }
 
-describe("cronjob: schedules that are none", () => {
+describe("CronJob schedule validation", () => {
   it.each([
     ["often", "expected exactly 5 fields, found 1: [often]"],
     ["  ", "expected exactly 5 fields, found 0: []"],
@@ -55,12 +55,12 @@ describe("cronjob: schedules that are none", () => {
     ["-5 * * * *", 'failed to parse int from : strconv.Atoi: parsing "": invalid syntax'],
     ["@often", "unrecognized descriptor: @often"],
     ["@every soon", 'failed to parse duration @every soon: time: invalid duration "soon"'],
-  ])("%s", (schedule, message) => {
+  ])("rejects '%s'", (schedule, message) => {
     expect(createErrors({ schedule })).toEqual([
       `spec.schedule: Invalid value: ${JSON.stringify(schedule)}: ${message}`,
     ]);
   });
-  it("TZ in a schedule", () => {
+  it("rejects TZ and CRON_TZ in a new schedule", () => {
     const forbidden = "cannot use TZ or CRON_TZ in schedule, use timeZone field instead";
     expect(createErrors({ schedule: "CRON_TZ=UTC 0 0 * * *" })).toEqual([
       `spec.schedule: Invalid value: "CRON_TZ=UTC 0 0 * * *": ${forbidden}`,
@@ -85,7 +85,7 @@ function times(schedule: string, from: string, count: number, zone = "UTC"): (st
   return out.slice(1).map(iso);
 }
 
-describe("cronjob: when schedules fire", () => {
+describe("a cron schedule", () => {
   it.each<[string, string, string[]]>([
     ["*/15 * * * *", "2026-01-01T00:00:00Z", ["2026-01-01T00:15:00Z", "2026-01-01T00:30:00Z"]],
     ["0 0 * * *", "2026-01-01T00:00:00.500Z", ["2026-01-02T00:00:00Z"]],
@@ -103,17 +103,19 @@ describe("cronjob: when schedules fire", () => {
     ["@hourly", "2026-01-01T00:00:01Z", ["2026-01-01T01:00:00Z"]],
     ["@every 90s", "2026-01-01T00:00:00Z", ["2026-01-01T00:01:30Z", "2026-01-01T00:03:00Z"]],
     ["@every 1ms", "2026-01-01T00:00:00Z", ["2026-01-01T00:00:01Z"]],
-  ])("%s", (schedule, from, want) => expect(times(schedule, from, want.length)).toEqual(want));
-  it("never, where no day is such", () => {
+  ])("computes the next times of '%s'", (schedule, from, want) =>
+    expect(times(schedule, from, want.length)).toEqual(want),
+  );
+  it("has no next time for an impossible date", () => {
     expect(parseSchedule("0 0 31 2 *").next(at("2026-01-01T00:00:00Z"))).toBeUndefined();
     expect(parseSchedule(", * * * *").next(at("2026-01-01T00:00:00Z"))).toBeUndefined();
   });
-  it("in a place's own time", () => {
+  it("is evaluated in its time zone", () => {
     expect(times("0 9 * * *", "2026-01-01T00:00:00Z", 1, "America/New_York")).toEqual(["2026-01-01T14:00:00Z"]);
     expect(times("0 9 * * *", "2026-07-01T00:00:00Z", 1, "Asia/Kolkata")).toEqual(["2026-07-01T03:30:00Z"]);
     expect(iso(parseSchedule("TZ=Asia/Tokyo 0 9 * * *").next(at("2026-01-01T12:00:00Z")))).toBe("2026-01-02T00:00:00Z");
   });
-  it("an hour that is skipped is skipped, one that comes twice counts twice by the hour and once by the day", () => {
+  it("skips a missing hour and repeats a doubled hour at daylight saving changes", () => {
     expect(times("30 2 * * *", "2026-03-07T12:00:00Z", 1, "America/New_York")).toEqual(["2026-03-09T06:30:00Z"]);
     expect(times("0 * * * *", "2026-03-08T06:00:00Z", 2, "America/New_York")).toEqual([
       "2026-03-08T07:00:00Z",
@@ -126,7 +128,7 @@ describe("cronjob: when schedules fire", () => {
   });
 });
 
-describe("cronjob: time zones", () => {
+describe("CronJob timeZone validation", () => {
   it.each([
     "UTC",
     "Etc/UTC",
@@ -138,7 +140,7 @@ describe("cronjob: time zones", () => {
     "US/Pacific",
     "Etc/GMT+5",
     "GMT",
-  ])("%s is one", (timeZone) => expect(createErrors({ timeZone })).toEqual([]));
+  ])("accepts %s", (timeZone) => expect(createErrors({ timeZone })).toEqual([]));
   it.each([
     "europe/berlin",
     "EUROPE/BERLIN",
@@ -150,12 +152,12 @@ describe("cronjob: time zones", () => {
     "../x",
     "-x",
     "Europe/AVeryLongCityName",
-  ])("%s is none", (timeZone) => {
+  ])("rejects %s", (timeZone) => {
     expect(createErrors({ timeZone })).toEqual([
       `spec.timeZone: Invalid value: "${timeZone}": unknown time zone ${timeZone}`,
     ]);
   });
-  it("the machine's own is none either", () => {
+  it("rejects Local", () => {
     const explicit = "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones";
     expect(createErrors({ timeZone: "Local" })).toEqual([`spec.timeZone: Invalid value: "Local": ${explicit}`]);
     expect(createErrors({ timeZone: "local" })).toEqual([
@@ -165,8 +167,8 @@ describe("cronjob: time zones", () => {
   });
 });
 
-describe("cronjob: the rest", () => {
-  it("defaults; the job's own come with the job", () => {
+describe("CronJob strategy", () => {
+  it("defaults the CronJob and its pod template, but not the Job spec", () => {
     const { spec } = created();
     expect(spec).toMatchObject({
       concurrencyPolicy: "Allow",
@@ -178,21 +180,21 @@ describe("cronjob: the rest", () => {
     expect(spec.jobTemplate.spec.template.spec.dnsPolicy).toBe("ClusterFirst");
   });
   it.each<[string, object, string[]]>([
-    ["empty schedule", { schedule: "" }, ["spec.schedule: Required value"]],
+    ["rejects an empty schedule", { schedule: "" }, ["spec.schedule: Required value"]],
     [
-      "policy",
+      "rejects an unknown concurrencyPolicy",
       { concurrencyPolicy: "Maybe" },
       ['spec.concurrencyPolicy: Unsupported value: "Maybe": supported values: "Allow", "Forbid", "Replace"'],
     ],
     [
-      "numbers",
+      "rejects a negative deadline and history limits",
       { startingDeadlineSeconds: -1, successfulJobsHistoryLimit: -1, failedJobsHistoryLimit: -1 },
       ["startingDeadlineSeconds", "successfulJobsHistoryLimit", "failedJobsHistoryLimit"].map(
         (f) => `spec.${f}: Invalid value: -1: must be greater than or equal to 0`,
       ),
     ],
     [
-      "selector",
+      "rejects a manual selector in the jobTemplate",
       { jobTemplate: { spec: { template, selector: { matchLabels: { a: "b" } }, manualSelector: true } } },
       [
         'spec.jobTemplate.spec.selector: Invalid value: {"matchLabels":{"a":"b"}}: `selector` will be auto-generated',
@@ -200,7 +202,7 @@ describe("cronjob: the rest", () => {
       ],
     ],
   ])("%s", (_, spec, want) => expect(createErrors(spec)).toEqual(want));
-  it("names leave room for the time", () => {
+  it("limits the name to 52 characters only on create", () => {
     const name = "c".repeat(53);
     expect(createErrors({}, { name })).toEqual([
       `metadata.name: Invalid value: "${name}": must be no more than 52 characters`,
@@ -208,7 +210,7 @@ describe("cronjob: the rest", () => {
     const old = created({}, { name });
     expect(updated(old, { suspend: true }).errors).toEqual([]);
   });
-  it("a zone in the schedule stays where it is stored, with a warning", () => {
+  it("allows CRON_TZ with a warning if it was already stored", () => {
     const old = created();
     old.spec.schedule = "CRON_TZ=UTC 0 0 * * *";
     const { errors, warnings } = updated(old, { schedule: "CRON_TZ=UTC 0 1 * * *" });
@@ -220,19 +222,27 @@ describe("cronjob: the rest", () => {
       'spec.schedule: Invalid value: "CRON_TZ=UTC 0 0 * * *": cannot use both timeZone field and TZ or CRON_TZ in schedule',
     ]);
   });
-  it("a zone that was taken once stays good until it is changed", () => {
+  it("allows a stored unknown timeZone until it changes", () => {
     const old = created();
     old.spec.timeZone = "Gone/Away";
     expect(updated(old, { suspend: true }).errors).toEqual([]);
     expect(updated(old, { timeZone: "Gone/Off" }).errors).toHaveLength(1);
   });
   it.each<[string, object, boolean]>([
-    ["nothing", {}, false],
-    ["suspend", { suspend: true }, true],
-    ["template", { jobTemplate: { metadata: { labels: { a: "b" } }, spec: { template } } }, true],
-    ["empty labels", { jobTemplate: { metadata: { labels: {} }, spec: { template } } }, false],
-  ])("generation: %s", (_, spec, moved) => expect(updated(created(), spec).moved).toBe(moved));
-  it("columns", () => {
+    ["keeps the generation without a change", {}, false],
+    ["increments the generation when suspend changes", { suspend: true }, true],
+    [
+      "increments the generation when the template changes",
+      { jobTemplate: { metadata: { labels: { a: "b" } }, spec: { template } } },
+      true,
+    ],
+    [
+      "keeps the generation when empty labels are added",
+      { jobTemplate: { metadata: { labels: {} }, spec: { template } } },
+      false,
+    ],
+  ])("%s", (_, spec, moved) => expect(updated(created(), spec).moved).toBe(moved));
+  it("prints its columns", () => {
     const object = {
       ...created({ timeZone: "UTC" }),
       status: { active: [{}, {}], lastScheduleTime: "2026-03-01T11:59:00Z" },

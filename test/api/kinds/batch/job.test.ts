@@ -42,7 +42,7 @@ function updated(
 describe("job: defaults", () => {
   it.each<[string, object, object]>([
     [
-      "nothing said: one completion",
+      "defaults an empty spec to one completion",
       {},
       {
         completions: 1,
@@ -54,22 +54,23 @@ describe("job: defaults", () => {
         manualSelector: false,
       },
     ],
-    ["parallelism alone leaves completions open", { parallelism: 3 }, { parallelism: 3 }],
-    ["completions alone", { completions: 3 }, { completions: 3, parallelism: 1 }],
+    ["keeps an explicit parallelism", { parallelism: 3 }, { parallelism: 3 }],
+    ["defaults parallelism to 1 when completions is set", { completions: 3 }, { completions: 3, parallelism: 1 }],
     [
-      "a limit per index lifts the job's",
+      "maximizes backoffLimit with backoffLimitPerIndex",
       { completions: 2, completionMode: "Indexed", backoffLimitPerIndex: 1 },
       { backoffLimit: 2147483647 },
     ],
     [
-      "a failure policy replaces failed pods only",
+      "sets podReplacementPolicy Failed with a podFailurePolicy",
       { podFailurePolicy: { rules: [] } },
       { podReplacementPolicy: "Failed" },
     ],
   ])("%s", (_, spec, want) => {
     expect(created(spec).spec).toMatchObject(want);
   });
-  it("parallelism alone: no completions", () => expect(created({ parallelism: 3 }).spec.completions).toBeUndefined());
+  it("leaves completions unset if only parallelism is set", () =>
+    expect(created({ parallelism: 3 }).spec.completions).toBeUndefined());
   it("is idempotent", () => {
     const object = created({ podFailurePolicy: { rules: [{ action: "Ignore", onPodConditions: [{ type: "X" }] }] } });
     job.readBack?.(object);
@@ -97,13 +98,13 @@ describe("job: generated selector", () => {
     expect(metadata.labels).toEqual(GENERATED);
     expect(spec.selector).toEqual({ matchLabels: { "batch.kubernetes.io/controller-uid": "u1" } });
   });
-  it("the template's labels become the job's, generated ones too; the job's own labels stay alone", () => {
+  it("copies the template's labels to the Job only if it has none", () => {
     expect(created({ template: template({}, { a: "b" }) }).metadata.labels).toEqual({ a: "b", ...GENERATED });
     expect(created({ template: template({}, { a: "b" }) }, { labels: { own: "1" } }).metadata.labels).toEqual({
       own: "1",
     });
   });
-  it("a manual selector is left as it is", () => {
+  it("keeps a manual selector", () => {
     const { spec } = created({
       manualSelector: true,
       selector: { matchLabels: { a: "b" } },
@@ -112,12 +113,12 @@ describe("job: generated selector", () => {
     expect(spec.template.metadata.labels).toEqual({ a: "b" });
     expect(spec.selector).toEqual({ matchLabels: { a: "b" } });
   });
-  it("labels that contradict are refused", () => {
+  it("rejects template labels that conflict with the generated ones", () => {
     expect(createErrors({ template: template({}, { "job-name": "other" }) })).toContain(
       'spec.template.metadata.labels[job-name]: Invalid value: {"batch.kubernetes.io/controller-uid":"u1","batch.kubernetes.io/job-name":"j","controller-uid":"u1","job-name":"other"}: must be \'j\'',
     );
   });
-  it("a selector of its own without manualSelector is refused", () => {
+  it("rejects a custom selector without manualSelector", () => {
     const errors = createErrors({ selector: { matchLabels: { b: "c", a: "b" } } });
     expect(errors[0]).toBe(
       'spec.selector: Invalid value: {"matchLabels":{"a":"b","b":"c","batch.kubernetes.io/controller-uid":"u1"}}: `selector` not auto-generated',
@@ -132,9 +133,9 @@ const codes = (extra: object = {}) => ({ operator: "In", values: [1], ...extra }
 
 describe("job: validation on create", () => {
   it.each<[string, object, string[]]>([
-    ["fine", {}, []],
+    ["accepts a minimal Job", {}, []],
     [
-      "fine: everything",
+      "accepts an Indexed Job with optional fields",
       {
         ...indexed,
         parallelism: 2,
@@ -146,7 +147,7 @@ describe("job: validation on create", () => {
       [],
     ],
     [
-      "negative numbers",
+      "rejects negative numbers",
       { completions: -1, parallelism: -2, ttlSecondsAfterFinished: -3, backoffLimit: -4 },
       [
         "spec.parallelism: Invalid value: -2: must be greater than or equal to 0",
@@ -156,17 +157,17 @@ describe("job: validation on create", () => {
       ],
     ],
     [
-      "mode",
+      "rejects an unknown completionMode",
       { completionMode: "Sorted" },
       ['spec.completionMode: Unsupported value: "Sorted": supported values: "NonIndexed", "Indexed"'],
     ],
     [
-      "Indexed wants completions",
+      "requires completions for Indexed",
       { completionMode: "Indexed", parallelism: 1 },
       ["spec.completions: Required value: when completion mode is Indexed"],
     ],
     [
-      "per index needs Indexed",
+      "requires Indexed for per-index limits",
       { backoffLimitPerIndex: 1, maxFailedIndexes: 1 },
       [
         "spec.backoffLimitPerIndex: Invalid value: 1: requires indexed completion mode",
@@ -174,7 +175,7 @@ describe("job: validation on create", () => {
       ],
     ],
     [
-      "many completions per index",
+      "applies stricter limits above 100,000 completions",
       { completionMode: "Indexed", completions: 100_001, parallelism: 10_001, backoffLimitPerIndex: 1 },
       [
         "spec.maxFailedIndexes: Required value: must be specified when completions is above 100000",
@@ -182,28 +183,32 @@ describe("job: validation on create", () => {
       ],
     ],
     [
-      "too many failed indexes",
+      "rejects maxFailedIndexes above completions",
       { ...indexed, backoffLimitPerIndex: 0, maxFailedIndexes: 4 },
       ["spec.maxFailedIndexes: Invalid value: 4: must be less than or equal to completions"],
     ],
-    ["managedBy", { managedBy: `a.b/${"c".repeat(64)}` }, ["spec.managedBy: Too long: may not be more than 63 bytes"]],
     [
-      "restart policy missing",
+      "rejects an overlong managedBy",
+      { managedBy: `a.b/${"c".repeat(64)}` },
+      ["spec.managedBy: Too long: may not be more than 63 bytes"],
+    ],
+    [
+      "requires a restartPolicy",
       { template: template({ restartPolicy: "" }) },
       ['spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"'],
     ],
     [
-      "replacement",
+      "rejects an unknown podReplacementPolicy",
       { podReplacementPolicy: "Always" },
       ['spec.podReplacementPolicy: Unsupported value: "Always": supported values: "Failed", "TerminatingOrFailed"'],
     ],
     [
-      "failure policy without action",
+      "rejects a failure rule without an action",
       rules({ onExitCodes: codes() }),
       ['spec.podFailurePolicy.rules[0].action: Required value: valid values: ["Count" "FailIndex" "FailJob" "Ignore"]'],
     ],
     [
-      "failure policy: exit codes",
+      "rejects empty onExitCodes",
       rules({ action: "FailJob", onExitCodes: codes({ operator: "", values: [] }) }),
       [
         'spec.podFailurePolicy.rules[0].onExitCodes.operator: Required value: valid values: ["In" "NotIn"]',
@@ -211,7 +216,7 @@ describe("job: validation on create", () => {
       ],
     ],
     [
-      "failure policy: conditions",
+      "rejects invalid onPodConditions",
       rules({ action: "Ignore", onPodConditions: [{ type: "a/b/c", status: "Maybe" }] }),
       [
         "spec.podFailurePolicy.rules[0].onPodConditions[0].type: Invalid value: \"a/b/c\": a valid label key must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]') with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')",
@@ -219,19 +224,19 @@ describe("job: validation on create", () => {
       ],
     ],
     [
-      "failure policy: too many",
+      "rejects more than 20 failure rules",
       rules(...Array.from({ length: 21 }, () => ({ action: "Count", onExitCodes: codes() }))),
       ["spec.podFailurePolicy.rules: Too many: 21: must have at most 20 items"],
     ],
     [
-      "success policy without rules",
+      "rejects a successPolicy without rules",
       { ...indexed, successPolicy: { rules: [] } },
       [
         "spec.successPolicy.rules: Required value: at least one rules must be specified when the successPolicy is specified",
       ],
     ],
     [
-      "success policy indexes",
+      "rejects malformed succeededIndexes",
       {
         ...indexed,
         successPolicy: {
@@ -253,7 +258,7 @@ describe("job: validation on create", () => {
   ])("%s", (_, spec, want) => {
     expect(createErrors(spec)).toEqual(want);
   });
-  it("names of Indexed jobs must have room for the index", () => {
+  it("rejects an Indexed Job's name that leaves no room for the index", () => {
     expect(createErrors({ ...indexed, completions: 11 }, { name: "a".repeat(61) })).toEqual([
       `metadata.name: Invalid value: "${"a".repeat(61)}": will not able to create pod with invalid DNS label: ${"a".repeat(61)}-10`,
     ]);
@@ -261,7 +266,7 @@ describe("job: validation on create", () => {
 });
 
 describe("job: updates", () => {
-  it("what stays", () => {
+  it("rejects changes to completionMode, managedBy and the selector", () => {
     const { errors } = updated(created(), (o) => {
       o.spec.completions = 2;
       o.spec.completionMode = "Indexed";
@@ -272,7 +277,7 @@ describe("job: updates", () => {
     expect(errors).toContain('spec.managedBy: Invalid value: "example.com/x": field is immutable');
     expect(errors.some((e) => e.startsWith("spec.selector: ") && e.endsWith("field is immutable"))).toBe(true);
   });
-  it("completions of Indexed jobs change together with the parallelism only", () => {
+  it("allows an Indexed Job's completions to change only together with parallelism", () => {
     const old = created({ ...indexed, parallelism: 3 });
     expect(updated(old, (o) => Object.assign(o.spec, { completions: 4, parallelism: 4 })).errors).toEqual([]);
     expect(updated(old, (o) => Object.assign(o.spec, { completions: 4 })).errors).toEqual([
@@ -281,21 +286,21 @@ describe("job: updates", () => {
   });
   const changes: [string, (o: Fixture) => unknown, boolean][] = [
     [
-      "node selector",
+      "allows a nodeSelector change only while suspended",
       (o) => {
         o.spec.template.spec.nodeSelector = { a: "b" };
       },
       true,
     ],
     [
-      "labels",
+      "allows a template label change only while suspended",
       (o) => {
         o.spec.template.metadata.labels.more = "1";
       },
       true,
     ],
     [
-      "node affinity",
+      "allows a node affinity change only while suspended",
       (o) => {
         o.spec.template.spec.affinity = {
           nodeAffinity: {
@@ -308,21 +313,21 @@ describe("job: updates", () => {
       true,
     ],
     [
-      "resources",
+      "allows a resources change only while suspended",
       (o) => {
         o.spec.template.spec.containers[0].resources = { limits: { cpu: "1" } };
       },
       true,
     ],
     [
-      "image",
+      "rejects an image change even while suspended",
       (o) => {
         o.spec.template.spec.containers[0].image = "other";
       },
       false,
     ],
     [
-      "pod affinity",
+      "rejects a pod affinity change even while suspended",
       (o) => {
         o.spec.template.spec.affinity = {
           podAntiAffinity: {
@@ -335,7 +340,7 @@ describe("job: updates", () => {
       false,
     ],
   ];
-  it.each(changes)("%s: only while suspended, if at all", (_, change, allowed) => {
+  it.each(changes)("%s", (_, change, allowed) => {
     expect(updated(created({ suspend: true }), change).errors).toHaveLength(allowed ? 0 : 1);
     const running = updated(created(), change).errors;
     expect(running).toHaveLength(1);
@@ -343,7 +348,7 @@ describe("job: updates", () => {
       /^spec\.template: Invalid value: \{"labels":\{.*"Spec":\{"Volumes":null,.*\}\}: field is immutable$/,
     );
   });
-  it("a suspended job that still runs pods keeps its template", () => {
+  it("rejects template changes while a suspended Job has active pods", () => {
     const old = created({ suspend: true });
     old.status = { startTime: "2026-01-01T00:00:00Z", active: 1 };
     expect(updated(old, (o) => Object.assign(o.spec.template.spec, { nodeSelector: { a: "b" } })).errors).toHaveLength(
@@ -353,9 +358,13 @@ describe("job: updates", () => {
     expect(updated(old, (o) => Object.assign(o.spec.template.spec, { nodeSelector: { a: "b" } })).errors).toEqual([]);
   });
   it.each<[string, (o: Fixture) => unknown, boolean]>([
-    ["labels do not move the generation", (o) => Object.assign(o.metadata, { labels: { a: "b" } }), false],
-    ["a deadline of zero is one", (o) => Object.assign(o.spec, { activeDeadlineSeconds: 0 }), true],
-    ["suspend does", (o) => Object.assign(o.spec, { suspend: true }), true],
+    ["keeps the generation when labels change", (o) => Object.assign(o.metadata, { labels: { a: "b" } }), false],
+    [
+      "increments the generation when activeDeadlineSeconds is set to 0",
+      (o) => Object.assign(o.spec, { activeDeadlineSeconds: 0 }),
+      true,
+    ],
+    ["increments the generation when suspend changes", (o) => Object.assign(o.spec, { suspend: true }), true],
   ])("%s", (_, change, moved) => expect(updated(created(), change).moved).toBe(moved));
 });
 
@@ -373,9 +382,9 @@ function statusErrors(status: Status, before: Status = {}, spec: object = {}): s
 
 describe("job: status", () => {
   it.each<[string, Status, Status, object, string[]]>([
-    ["fine", { active: 1, ready: 1, startTime: START }, {}, {}, []],
+    ["accepts a running status", { active: 1, ready: 1, startTime: START }, {}, {}, []],
     [
-      "counters",
+      "rejects negative and inconsistent counters",
       { active: -1, ready: 1, terminating: -2 },
       {},
       {},
@@ -386,7 +395,7 @@ describe("job: status", () => {
       ],
     ],
     [
-      "uids",
+      "rejects empty and duplicate uncounted UIDs",
       { uncountedTerminatedPods: { succeeded: ["a", ""], failed: ["a"] } },
       {},
       {},
@@ -396,7 +405,7 @@ describe("job: status", () => {
       ],
     ],
     [
-      "complete, and nothing else",
+      "rejects Complete with unfinished pods and no timestamps",
       { conditions: is("Complete"), active: 1, terminating: 1, uncountedTerminatedPods: { failed: ["a"] } },
       {},
       {},
@@ -410,14 +419,14 @@ describe("job: status", () => {
       ],
     ],
     [
-      "failed without its target",
+      "rejects Failed without FailureTarget",
       { conditions: is("Failed"), startTime: START },
       {},
       {},
       ["status.conditions: Invalid value: cannot set Failed=True condition without the FailureTarget=true condition"],
     ],
     [
-      "both ends",
+      "rejects Complete together with Failed",
       {
         conditions: is("Complete", "Failed", "FailureTarget", "SuccessCriteriaMet"),
         startTime: START,
@@ -433,14 +442,14 @@ describe("job: status", () => {
       ],
     ],
     [
-      "ended before it began",
+      "rejects completionTime before startTime",
       { startTime: END, completionTime: START, conditions: is("Complete", "SuccessCriteriaMet") },
       {},
       {},
       ['status.completionTime: Invalid value: "2026-01-01T00:00:00Z": must be equal to or after `startTime`'],
     ],
     [
-      "ended without being complete",
+      "rejects completionTime without Complete",
       { startTime: START, completionTime: END },
       {},
       {},
@@ -449,7 +458,7 @@ describe("job: status", () => {
       ],
     ],
     [
-      "what is over stays over",
+      "rejects the removal of terminal conditions",
       {},
       { conditions: is("Failed", "FailureTarget"), startTime: START },
       {},
@@ -460,7 +469,7 @@ describe("job: status", () => {
       ],
     ],
     [
-      "counters only grow",
+      "rejects decreasing counters",
       { failed: 1, succeeded: 1 },
       { failed: 2, succeeded: 2 },
       {},
@@ -469,16 +478,22 @@ describe("job: status", () => {
         "status.succeeded: Invalid value: 1: cannot decrease the succeeded counter",
       ],
     ],
-    ["elastic jobs scale in", { succeeded: 1 }, { succeeded: 2 }, { ...indexed, parallelism: 3 }, []],
     [
-      "indexes",
+      "allows succeeded to decrease for an elastic Indexed Job",
+      { succeeded: 1 },
+      { succeeded: 2 },
+      { ...indexed, parallelism: 3 },
+      [],
+    ],
+    [
+      "rejects overlapping completed and failed indexes",
       { completedIndexes: "0-1", failedIndexes: "1" },
       {},
       { ...indexed, backoffLimitPerIndex: 1 },
       ['status.failedIndexes: Invalid value: "1": failedIndexes and completedIndexes overlap at index: 1'],
     ],
     [
-      "indexes of a job that has none",
+      "rejects indexes on a NonIndexed Job",
       { completedIndexes: "0", failedIndexes: "" },
       {},
       {},
@@ -488,14 +503,14 @@ describe("job: status", () => {
       ],
     ],
     [
-      "the clock starts anew on resuming",
+      "allows a new startTime on resume",
       { startTime: END, conditions: [{ type: "Suspended", status: "False" }] },
       { startTime: START, conditions: is("Suspended") },
       {},
       [],
     ],
     [
-      "broken before: unrelated changes pass",
+      "allows unrelated changes to an already invalid status",
       { conditions: is("Complete"), failed: 1 },
       { conditions: is("Complete") },
       {},
@@ -511,28 +526,41 @@ describe("job: columns and selectors", () => {
     const object = { ...created(spec, { creationTimestamp: "2026-03-01T11:59:00Z", ...metadata }), status };
     return job.printer?.row(object, { now: NOW }).cells;
   };
-  it.each<[object, object, object, unknown[]]>([
-    [{}, {}, {}, ["Running", "0/1", ""]],
-    [{ succeeded: 1, startTime: "2026-03-01T11:59:30Z" }, { parallelism: 3 }, {}, ["Running", "1/1 of 3", "30s"]],
+  it.each<[string, object, object, object, unknown[]]>([
+    ["prints a new Job", {}, {}, {}, ["Running", "0/1", ""]],
     [
+      "prints a parallel Job without completions",
+      { succeeded: 1, startTime: "2026-03-01T11:59:30Z" },
+      { parallelism: 3 },
+      {},
+      ["Running", "1/1 of 3", "30s"],
+    ],
+    [
+      "prints a complete Job with its duration",
       { startTime: START, completionTime: END, conditions: is("SuccessCriteriaMet", "Complete") },
       { parallelism: 1 },
       {},
       ["Complete", "0/1", "60m"],
     ],
-    [{ conditions: is("Suspended") }, {}, {}, ["Suspended", "0/1", ""]],
-    [{ conditions: is("Suspended") }, {}, { deletionTimestamp: START }, ["Terminating", "0/1", ""]],
-    [{ conditions: is("FailureTarget") }, {}, {}, ["FailureTarget", "0/1", ""]],
-  ])("%j %j", (status, spec, metadata, want) => {
+    ["prints a suspended Job", { conditions: is("Suspended") }, {}, {}, ["Suspended", "0/1", ""]],
+    [
+      "prints Terminating in preference to Suspended",
+      { conditions: is("Suspended") },
+      {},
+      { deletionTimestamp: START },
+      ["Terminating", "0/1", ""],
+    ],
+    ["prints FailureTarget", { conditions: is("FailureTarget") }, {}, {}, ["FailureTarget", "0/1", ""]],
+  ])("%s", (_title, status, spec, metadata, want) => {
     expect(cells(status, spec, metadata)?.slice(1, 4)).toEqual(want);
   });
-  it("wide", () =>
+  it("prints containers, images and selector in the wide columns", () =>
     expect(cells({})?.slice(5)).toEqual(["c", "registry.local/app:1", "batch.kubernetes.io/controller-uid=u1"]));
-  it("status.successful is a number also when absent", () => {
+  it("selects status.successful as 0 when unset, and rejects unknown fields", () => {
     expect(job.selectable?.["status.successful"]?.({ metadata: {} } as Fixture)).toBe("0");
     expect(job.unselectable?.("spec.x")).toBe('field label "spec.x" not supported for Job');
   });
-  it("warns of names that are no labels, and of what cannot be tracked", () => {
+  it("warns about a name that is not a DNS label, and about very large Indexed Jobs", () => {
     expect(job.warnings?.(created({}, { name: "a.b" }))[0]).toMatch(/^metadata\.name: this is used in Pod names/);
     expect(
       job.warnings?.(created({ completionMode: "Indexed", completions: 100_001, parallelism: 10_001 }))[0],

@@ -26,34 +26,38 @@ const EXPIRED = "x509: certificate has expired or is not yet valid: current time
 const USAGE = "x509: certificate specifies an incompatible key usage";
 const NO_SIGNER = `${UNKNOWN} (possibly because of "x509: invalid signature: parent certificate cannot sign this kind of certificate")`;
 
-describe("certificates of clients", () => {
+describe("client certificate verification", () => {
   it.each<[string, Terms, string]>([
-    ["for clients", {}, "2 certificates"],
-    ["for anything", { purposes: [] }, "2 certificates"],
-    ["for any purpose, by name", { purposes: ["any"] }, "2 certificates"],
-    ["for clients and servers", { purposes: ["server", "client"] }, "2 certificates"],
-    ["for servers", { purposes: ["server"] }, USAGE],
-    ["for something else", { purposes: ["other"] }, USAGE],
-    ["with an Ed25519 key", { key: "ed25519" }, "2 certificates"],
-    ["with an RSA key", { key: "rsa" }, "2 certificates"],
-    ["of yesterday", { from: NOW - 3 * DAY, until: NOW - DAY }, `${EXPIRED} after 2026-04-30T12:00:00Z`],
-    ["of tomorrow", { from: NOW + DAY }, `${EXPIRED} before 2026-05-02T12:00:00Z`],
+    ["accepts clientAuth", {}, "2 certificates"],
+    ["accepts a certificate without extended key usage", { purposes: [] }, "2 certificates"],
+    ["accepts anyExtendedKeyUsage", { purposes: ["any"] }, "2 certificates"],
+    ["accepts serverAuth with clientAuth", { purposes: ["server", "client"] }, "2 certificates"],
+    ["rejects serverAuth alone", { purposes: ["server"] }, USAGE],
+    ["rejects an unrelated extended key usage", { purposes: ["other"] }, USAGE],
+    ["accepts an Ed25519 key", { key: "ed25519" }, "2 certificates"],
+    ["accepts an RSA key", { key: "rsa" }, "2 certificates"],
     [
-      "with something critical that nobody knows",
+      "rejects an expired certificate",
+      { from: NOW - 3 * DAY, until: NOW - DAY },
+      `${EXPIRED} after 2026-04-30T12:00:00Z`,
+    ],
+    ["rejects a certificate that is not yet valid", { from: NOW + DAY }, `${EXPIRED} before 2026-05-02T12:00:00Z`],
+    [
+      "rejects an unknown critical extension",
       { extensions: [{ type: "1.2.3", critical: true, value: Buffer.from([5, 0]) }] },
       "x509: unhandled critical extension",
     ],
     [
-      "with something else that nobody knows",
+      "accepts an unknown non-critical extension",
       { extensions: [{ type: "1.2.3", value: Buffer.from([5, 0]) }] },
       "2 certificates",
     ],
-    ["whose key is for encryption only", { extensions: [keyUsage(0x20)] }, "2 certificates"],
-  ])("one %s", (_, more, verdict) => {
+    ["ignores the leaf's key usage", { extensions: [keyUsage(0x20)] }, "2 certificates"],
+  ])("%s", (_, more, verdict) => {
     expect(judge(issue("CN=jane", terms(more), root))).toBe(verdict);
   });
 
-  it("one of somebody else, also where that has the same name", () => {
+  it("rejects an unknown CA, even with a trusted CA's name", () => {
     const other = authority("CN=other", terms());
     expect(judge(issue("CN=jane", terms(), other))).toBe(UNKNOWN);
     expect(judge(issue("CN=jane", terms(), other), [other])).toBe(UNKNOWN);
@@ -64,25 +68,25 @@ describe("certificates of clients", () => {
   });
 
   it.each<[string, Terms, string]>([
-    ["one", {}, "3 certificates"],
-    ["one that may have none below it", { authority: 0 }, "3 certificates"],
-    ["one that is no authority", { authority: false }, UNKNOWN],
-    ["one that does not say what it is", { authority: undefined }, UNKNOWN],
-    ["one whose key may not sign", { extensions: [keyUsage(0x80)] }, NO_SIGNER],
-    ["one whose key may sign", { extensions: [keyUsage(0x04)] }, "3 certificates"],
-    ["one for servers", { purposes: ["server"] }, USAGE],
+    ["accepts an intermediate CA", {}, "3 certificates"],
+    ["accepts an intermediate with path length 0", { authority: 0 }, "3 certificates"],
+    ["rejects an intermediate that is not a CA", { authority: false }, UNKNOWN],
+    ["rejects an intermediate without basic constraints", { authority: undefined }, UNKNOWN],
+    ["rejects an intermediate without keyCertSign", { extensions: [keyUsage(0x80)] }, NO_SIGNER],
+    ["accepts an intermediate with keyCertSign", { extensions: [keyUsage(0x04)] }, "3 certificates"],
+    ["rejects a serverAuth-only intermediate", { purposes: ["server"] }, USAGE],
     [
-      "one that has expired",
+      "rejects an expired intermediate",
       { until: NOW - 1000 },
       `${UNKNOWN} (possibly because of "${EXPIRED} after 2026-05-01T11:59:59Z")`,
     ],
-  ])("an authority in between: %s", (_, more, verdict) => {
+  ])("%s", (_, more, verdict) => {
     const between = authority("CN=between", terms(more), root);
     expect(judge(issue("CN=jane", terms(), between), [between])).toBe(verdict);
     expect(judge(issue("CN=jane", terms(), between))).toBe(UNKNOWN);
   });
 
-  it("a limit on how many stand in between", () => {
+  it("enforces the path length constraint", () => {
     const first = authority("CN=first", terms({ authority: 0 }), root);
     const second = authority("CN=second", terms(), first);
     expect(judge(issue("CN=jane", terms(), second), [second, first])).toBe(
@@ -93,14 +97,14 @@ describe("certificates of clients", () => {
     expect(judge(issue("CN=jane", terms(), below), [wide, below])).toBe("4 certificates");
   });
 
-  it("an authority is a client, too; one that has expired is no end", () => {
+  it("accepts the root itself as a client, and rejects an expired root", () => {
     expect(judge(root)).toBe("1 certificates");
     const old = authority("CN=old", terms({ until: NOW - 1000 }));
     expect(judge(issue("CN=jane", terms(), old), [], [old])).toContain("is after 2026-05-01T11:59:59Z");
     expect(judge(issue("CN=jane", terms(), old), [], [root, old], NOW - 2000)).toBe("2 certificates");
   });
 
-  it("authorities that sign each other lead nowhere, and not for long", () => {
+  it("stops at the signature check limit when CAs cross-sign in a loop", () => {
     const signers = Array.from({ length: 8 }, () => authority("CN=loop", terms()));
     const all = signers.flatMap((key) => signers.map((by) => authority("CN=loop", terms({ key }), by)));
     expect(judge(issue("CN=jane", terms(), signers[0]), all)).toBe(

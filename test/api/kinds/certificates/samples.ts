@@ -59,7 +59,7 @@ export function pem(der: string | Buffer, type = "CERTIFICATE REQUEST", headers 
 
 export const base64 = (text: string): string => Buffer.from(text, "latin1").toString("base64");
 
-/** The same with one bit turned; negative positions count from the end. */
+/** Flips one bit of the DER data. Negative positions count from the end. */
 export function turned(der: string, at: number): Buffer {
   const bytes = Buffer.from(der, "base64");
   const i = at < 0 ? bytes.length + at : at;

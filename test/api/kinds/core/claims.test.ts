@@ -14,8 +14,8 @@ const selector = (value: string): object => ({
 });
 const about = (found: string[], field: string): string[] => found.filter((text) => text.startsWith(`${field}:`));
 
-describe("PersistentVolumeClaim: what an update may keep", () => {
-  it("a group that is none, where the stored claim names one", () => {
+describe("PersistentVolumeClaim validation", () => {
+  it("allows an invalid dataSource apiGroup only if it was already stored", () => {
     expect(about(onCreate(persistentVolumeClaim, claim(from("Bad_"))), "spec.dataSource.apiGroup")).toHaveLength(1);
     expect(
       onUpdate(persistentVolumeClaim, claim(from("Bad_")), claim(from("Bad_"))).filter((text) =>
@@ -24,14 +24,14 @@ describe("PersistentVolumeClaim: what an update may keep", () => {
     ).toEqual([]);
   });
 
-  it("values that are none of a label, where the stored selector is wrong", () => {
+  it("allows invalid selector values only if they were already stored", () => {
     const field = "spec.selector.matchExpressions[0].values[0]";
     expect(about(onCreate(persistentVolumeClaim, claim(selector("-"))), field)).toHaveLength(1);
     expect(about(onUpdate(persistentVolumeClaim, claim(selector("-")), claim(selector("-"))), field)).toEqual([]);
     expect(about(onUpdate(persistentVolumeClaim, claim(selector("a")), claim(selector("-"))), field)).toHaveLength(1);
   });
 
-  it("has one source in two forms, which say the same", () => {
+  it("requires dataSource and dataSourceRef to match", () => {
     const both = (dataSource: object, dataSourceRef: object): string[] =>
       about(onCreate(persistentVolumeClaim, claim({ dataSource, dataSourceRef })), "spec");
     const pvc = { kind: "PersistentVolumeClaim", name: "n" };

@@ -6,7 +6,7 @@ const TAINTS = "scheduler.alpha.kubernetes.io/taints";
 const AVOID = "scheduler.alpha.kubernetes.io/preferAvoidPods";
 const annotated = (key: string, value: string): string[] => onCreate(node, {}, { annotations: { [key]: value } });
 
-describe("Node: what may still stand in annotations", () => {
+describe("Node validation", () => {
   it.each([
     ["[]", []],
     ['[{"key":"a","effect":"NoSchedule"}]', []],
@@ -46,7 +46,7 @@ describe("Node: what may still stand in annotations", () => {
         `metadata.annotations.${TAINTS}[0].effect: Required value`,
       ],
     ],
-  ])("taints %s", (text, expected) => {
+  ])("validates the legacy taints annotation %s", (text, expected) => {
     expect(annotated(TAINTS, text)).toEqual(expected);
   });
 
@@ -71,11 +71,11 @@ describe("Node: what may still stand in annotations", () => {
         `metadata.annotations.${AVOID}[0].PodSignature.PodController.Controller: Invalid value: false: must point to a controller`,
       ],
     ],
-  ])("pods to avoid %s", (text, expected) => {
+  ])("validates the preferAvoidPods annotation %s", (text, expected) => {
     expect(annotated(AVOID, text)).toEqual(expected);
   });
 
-  it("has at most one network of pods of each family", () => {
+  it("allows at most one pod CIDR per IP family", () => {
     const cidrs = (...podCIDRs: string[]): string[] => onCreate(node, { spec: { podCIDRs } });
     expect(cidrs("10.0.0.0/24", "2001:db8::/64")).toEqual([]);
     expect(cidrs("10.0.0.0/24", "10.0.1.0/24")).toEqual([

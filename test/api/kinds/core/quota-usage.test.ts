@@ -32,11 +32,11 @@ const container = (requests: object = {}, limits: object = {}, name = "c") => ({
 const pod = (containers: object[], spec: object = {}, status: object = {}, metadata: object = {}): Fixture =>
   ({ ...object({ containers, ...spec }, metadata), status }) as Fixture;
 
-describe("quotas: what a pod costs", () => {
+describe("the pod quota evaluator", () => {
   it.each<[string, Fixture, Record<string, string>]>([
-    ["being there", pod([container()]), { pods: "1" }],
+    ["counts a pod without requests", pod([container()]), { pods: "1" }],
     [
-      "requests, under both names, and limits",
+      "charges requests under both names, and limits",
       pod([
         container({ cpu: "100m", memory: "1Gi" }, { cpu: "1" }),
         container({ cpu: "0.9", "ephemeral-storage": "1k" }),
@@ -53,7 +53,7 @@ describe("quotas: what a pod costs", () => {
       },
     ],
     [
-      "huge pages under both, extended resources and device classes under requests only",
+      "charges huge pages under both names, and extended resources only as requests",
       pod([
         container(
           { "hugepages-2Mi": "4Mi", "example.com/gpu": "2", "deviceclass.resource.kubernetes.io/c": "1" },
@@ -69,17 +69,17 @@ describe("quotas: what a pod costs", () => {
       },
     ],
     [
-      "the hungriest init container, overhead on top",
+      "charges the largest init container plus overhead",
       pod([container({ cpu: "1" })], { initContainers: [container({ cpu: "3" })], overhead: { cpu: "100m" } }),
       { pods: "1", cpu: "3100m", "requests.cpu": "3100m" },
     ],
     [
-      "the pod's own before its containers'",
+      "prefers pod-level requests",
       pod([container({ cpu: "1" })], { resources: { requests: { cpu: "2" } } }),
       { pods: "1", cpu: "2", "requests.cpu": "2" },
     ],
     [
-      "the most of a resize under way",
+      "charges the maximum during a resize",
       pod(
         [container({ cpu: "1" }, { cpu: "1" })],
         {},
@@ -95,14 +95,14 @@ describe("quotas: what a pod costs", () => {
       ),
       { pods: "1", cpu: "3", "requests.cpu": "3", "limits.cpu": "4" },
     ],
-    ["nothing more once it has ended", pod([container({ cpu: "1" })], {}, { phase: "Succeeded" }), {}],
+    ["charges only count/pods for a finished pod", pod([container({ cpu: "1" })], {}, { phase: "Succeeded" }), {}],
     [
-      "as long as it may still end in time",
+      "charges a terminating pod within its grace period",
       pod([container()], {}, {}, { deletionTimestamp: new Date(NOW).toISOString(), deletionGracePeriodSeconds: 0 }),
       { pods: "1" },
     ],
     [
-      "nothing more when it is stuck",
+      "charges only count/pods after the grace period",
       pod(
         [container()],
         {},
@@ -116,10 +116,20 @@ describe("quotas: what a pod costs", () => {
   });
 
   it.each<[string, string[], Fixture, string | undefined]>([
-    ["all of it said", ["pods", "requests.cpu"], pod([container({ cpu: "1" })]), undefined],
-    ["only what upstream demands", ["pods", "requests.ephemeral-storage"], pod([container()]), undefined],
     [
-      "by resource, containers by name",
+      "accepts a pod that sets the constrained requests",
+      ["pods", "requests.cpu"],
+      pod([container({ cpu: "1" })]),
+      undefined,
+    ],
+    [
+      "does not require ephemeral-storage requests",
+      ["pods", "requests.ephemeral-storage"],
+      pod([container()]),
+      undefined,
+    ],
+    [
+      "lists the containers that lack each constrained resource",
       ["requests.cpu", "limits.memory"],
       pod([container({}, {}, "b"), container({ cpu: "1" }, {}, "a")], {
         initContainers: [container({}, { memory: "1" }, "i")],
@@ -127,12 +137,12 @@ describe("quotas: what a pod costs", () => {
       "must specify limits.memory for: a,b; requests.cpu for: b,i",
     ],
     [
-      "said by the pod",
+      "accepts pod-level resources instead of container requests",
       ["requests.cpu"],
       pod([container()], { resources: { requests: { memory: "1Gi" } } }),
       undefined,
     ],
-  ])("what it must say: %s", (_, required, p, expected) => {
+  ])("%s", (_, required, p, expected) => {
     expect(of("/pods").missing?.(required, p)).toBe(expected);
   });
 
@@ -141,34 +151,90 @@ describe("quotas: what a pod costs", () => {
       podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm: term }] },
     },
   });
-  it.each<[string, string, string[] | undefined, Fixture, boolean]>([
-    ["Terminating", "Exists", undefined, pod([], { activeDeadlineSeconds: 0 }), true],
-    ["NotTerminating", "Exists", undefined, pod([], { activeDeadlineSeconds: 5 }), false],
-    ["BestEffort", "Exists", undefined, pod([container()]), true],
-    ["BestEffort", "Exists", undefined, pod([container()], {}, { qosClass: "Burstable" }), false],
-    ["NotBestEffort", "Exists", undefined, pod([container({ cpu: "1" })]), true],
-    ["PriorityClass", "Exists", undefined, pod([], { priorityClassName: "high" }), true],
-    ["PriorityClass", "Exists", undefined, pod([]), false],
-    ["PriorityClass", "In", ["low", "high"], pod([], { priorityClassName: "high" }), true],
-    ["PriorityClass", "NotIn", ["high"], pod([]), true],
-    ["PriorityClass", "DoesNotExist", undefined, pod([]), true],
-    ["CrossNamespacePodAffinity", "Exists", undefined, pod([], affinity({ namespaces: ["x"] })), true],
-    ["CrossNamespacePodAffinity", "Exists", undefined, pod([], affinity({ namespaceSelector: {} })), true],
-    ["CrossNamespacePodAffinity", "Exists", undefined, pod([], affinity({ topologyKey: "t" })), false],
-    ["VolumeAttributesClass", "Exists", undefined, pod([]), false],
-  ])("scope %s %s %j", (scopeName, operator, values, p, expected) => {
+  it.each<[string, string, string, string[] | undefined, Fixture, boolean]>([
+    [
+      "includes a pod with a deadline in Terminating",
+      "Terminating",
+      "Exists",
+      undefined,
+      pod([], { activeDeadlineSeconds: 0 }),
+      true,
+    ],
+    [
+      "excludes a pod with a deadline from NotTerminating",
+      "NotTerminating",
+      "Exists",
+      undefined,
+      pod([], { activeDeadlineSeconds: 5 }),
+      false,
+    ],
+    ["includes a pod without requests in BestEffort", "BestEffort", "Exists", undefined, pod([container()]), true],
+    [
+      "uses status.qosClass for BestEffort",
+      "BestEffort",
+      "Exists",
+      undefined,
+      pod([container()], {}, { qosClass: "Burstable" }),
+      false,
+    ],
+    [
+      "includes a pod with requests in NotBestEffort",
+      "NotBestEffort",
+      "Exists",
+      undefined,
+      pod([container({ cpu: "1" })]),
+      true,
+    ],
+    [
+      "matches PriorityClass Exists with a class",
+      "PriorityClass",
+      "Exists",
+      undefined,
+      pod([], { priorityClassName: "high" }),
+      true,
+    ],
+    ["does not match PriorityClass Exists without a class", "PriorityClass", "Exists", undefined, pod([]), false],
+    ["matches PriorityClass In", "PriorityClass", "In", ["low", "high"], pod([], { priorityClassName: "high" }), true],
+    ["matches PriorityClass NotIn without a class", "PriorityClass", "NotIn", ["high"], pod([]), true],
+    ["matches PriorityClass DoesNotExist", "PriorityClass", "DoesNotExist", undefined, pod([]), true],
+    [
+      "matches CrossNamespacePodAffinity for namespaces",
+      "CrossNamespacePodAffinity",
+      "Exists",
+      undefined,
+      pod([], affinity({ namespaces: ["x"] })),
+      true,
+    ],
+    [
+      "matches CrossNamespacePodAffinity for a namespaceSelector",
+      "CrossNamespacePodAffinity",
+      "Exists",
+      undefined,
+      pod([], affinity({ namespaceSelector: {} })),
+      true,
+    ],
+    [
+      "excludes same-namespace affinity from CrossNamespacePodAffinity",
+      "CrossNamespacePodAffinity",
+      "Exists",
+      undefined,
+      pod([], affinity({ topologyKey: "t" })),
+      false,
+    ],
+    ["excludes pods from VolumeAttributesClass", "VolumeAttributesClass", "Exists", undefined, pod([]), false],
+  ])("%s", (_title, scopeName, operator, values, p, expected) => {
     expect(of("/pods").inScope?.({ scopeName, operator, values }, p)).toBe(expected);
   });
 });
 
-describe("quotas: what others cost", () => {
+describe("quota evaluators of other kinds", () => {
   const ports = [{ port: 80 }, { port: 81, nodePort: 30000 }];
   it.each<[string, object, string, string]>([
-    ["a service", { ports }, "0", "0"],
-    ["node ports, before they are given", { type: "NodePort", ports }, "2", "0"],
-    ["a load balancer with node ports", { type: "LoadBalancer", ports }, "2", "1"],
+    ["charges a ClusterIP Service no node ports", { ports }, "0", "0"],
+    ["charges node ports before they are allocated", { type: "NodePort", ports }, "2", "0"],
+    ["charges a LoadBalancer and its node ports", { type: "LoadBalancer", ports }, "2", "1"],
     [
-      "a load balancer without but those it names",
+      "charges only explicit node ports without allocateLoadBalancerNodePorts",
       { type: "LoadBalancer", allocateLoadBalancerNodePorts: false, ports },
       "1",
       "1",
@@ -182,7 +248,7 @@ describe("quotas: what others cost", () => {
     });
   });
 
-  it("a claim: itself and its storage, as a whole and by class", () => {
+  it("charges a PVC's count and storage, in total and per StorageClass", () => {
     const claim = object({ storageClassName: "gold", resources: { requests: { storage: "1500m" } } });
     expect(usage("/persistentvolumeclaims", claim)).toEqual({
       "count/persistentvolumeclaims": "1",
@@ -205,13 +271,34 @@ describe("quotas: what others cost", () => {
     expect(of("/persistentvolumeclaims").matching(names, facts())).toEqual(names.slice(0, 2));
   });
 
-  it.each<[string, string[] | undefined, object, object, boolean]>([
-    ["Exists", undefined, { volumeAttributesClassName: "a" }, {}, true],
-    ["In", ["b"], { volumeAttributesClassName: "a" }, { currentVolumeAttributesClassName: "b" }, true],
-    ["In", ["t"], {}, { modifyVolumeStatus: { targetVolumeAttributesClassName: "t" } }, true],
-    ["NotIn", ["b"], {}, {}, true],
-    ["DoesNotExist", undefined, { volumeAttributesClassName: "a" }, {}, false],
-  ])("a claim's attributes class: %s %j", (operator, values, spec, status, expected) => {
+  it.each<[string, string, string[] | undefined, object, object, boolean]>([
+    ["matches VolumeAttributesClass Exists", "Exists", undefined, { volumeAttributesClassName: "a" }, {}, true],
+    [
+      "matches a PVC's current VolumeAttributesClass",
+      "In",
+      ["b"],
+      { volumeAttributesClassName: "a" },
+      { currentVolumeAttributesClassName: "b" },
+      true,
+    ],
+    [
+      "matches a PVC's target VolumeAttributesClass",
+      "In",
+      ["t"],
+      {},
+      { modifyVolumeStatus: { targetVolumeAttributesClassName: "t" } },
+      true,
+    ],
+    ["matches VolumeAttributesClass NotIn without a class", "NotIn", ["b"], {}, {}, true],
+    [
+      "does not match VolumeAttributesClass DoesNotExist with a class",
+      "DoesNotExist",
+      undefined,
+      { volumeAttributesClassName: "a" },
+      {},
+      false,
+    ],
+  ])("%s", (_title, operator, values, spec, status, expected) => {
     expect(
       of("/persistentvolumeclaims").inScope?.({ scopeName: "VolumeAttributesClass", operator, values }, {
         ...object(spec),
@@ -228,7 +315,7 @@ describe("quotas: what others cost", () => {
   const exactly = (deviceClassName: string, more: object = { allocationMode: "ExactCount", count: 2 }) => ({
     exactly: { deviceClassName, ...more },
   });
-  it("a resource claim: devices by class, at worst, under every name that the class has", () => {
+  it("charges a ResourceClaim's worst-case devices per DeviceClass and extended resource", () => {
     const claim = object({
       devices: {
         requests: [
@@ -265,7 +352,7 @@ describe("quotas: what others cost", () => {
     expect(of("resource.k8s.io/resourceclaims").matching(names, facts())).toEqual(names.slice(0, 1));
   });
 
-  it("what a pod pays for its extended resources, their claim does not pay again", () => {
+  it("does not charge an extended resource to both a pod and its generated claim", () => {
     const owner = pod(
       [container({ "example.com/gpu": "2" })],
       {},
@@ -290,7 +377,7 @@ describe("quotas: what others cost", () => {
     ).toBe("2");
   });
 
-  it("anything else is counted, under an old name too where there is one; Events and answers are not", () => {
+  it("counts other objects, including under legacy names, but not Events or reviews", () => {
     expect(usage("apps/deployments", object({}))).toEqual({ "count/deployments.apps": "1" });
     expect(usage("/secrets", object({}))).toEqual({ "count/secrets": "1", secrets: "1" });
     expect([
@@ -301,8 +388,8 @@ describe("quotas: what others cost", () => {
   });
 });
 
-describe("quotas: counting a namespace", () => {
-  it("sums what the scopes cover, of the names that something measures", () => {
+describe("namespace quota usage", () => {
+  it("sums the known resources of objects in the quota's scopes", () => {
     const pods = [
       pod([container({ cpu: "1" })], { priorityClassName: "high" }),
       pod([container({ cpu: "500m" })], { priorityClassName: "high" }),
@@ -323,34 +410,58 @@ describe("quotas: counting a namespace", () => {
   });
 
   it.each<[string, string, Fixture, Fixture, boolean]>([
-    ["a pod ends", "/pods", pod([], {}, { phase: "Failed" }), pod([], {}, { phase: "Running" }), true],
-    ["a pod starts", "/pods", pod([], {}, { phase: "Running" }), pod([], {}, { phase: "Pending" }), false],
-    ["a pod gets a deadline", "/pods", pod([], { activeDeadlineSeconds: 5 }), pod([]), true],
     [
-      "a pod is resized",
+      "is recalculated when a pod finishes",
+      "/pods",
+      pod([], {}, { phase: "Failed" }),
+      pod([], {}, { phase: "Running" }),
+      true,
+    ],
+    [
+      "is not recalculated when a pod starts",
+      "/pods",
+      pod([], {}, { phase: "Running" }),
+      pod([], {}, { phase: "Pending" }),
+      false,
+    ],
+    ["is recalculated when a pod gets a deadline", "/pods", pod([], { activeDeadlineSeconds: 5 }), pod([]), true],
+    [
+      "is recalculated when a pod is resized",
       "/pods",
       pod([], {}, { containerStatuses: [{ name: "c", resources: { requests: { cpu: "1" } } }] }),
       pod([], {}, { containerStatuses: [{ name: "c", resources: { requests: { cpu: "2" } } }] }),
       true,
     ],
-    ["a service changes its type", "/services", object({ type: "ClusterIP" }), object({ type: "NodePort" }), true],
     [
-      "a service that is none the cheaper",
+      "is recalculated when a NodePort Service becomes ClusterIP",
+      "/services",
+      object({ type: "ClusterIP" }),
+      object({ type: "NodePort" }),
+      true,
+    ],
+    [
+      "is not recalculated when a ClusterIP Service becomes ExternalName",
       "/services",
       object({ type: "ExternalName" }),
       object({ type: "ClusterIP" }),
       false,
     ],
     [
-      "a claim changes its class",
+      "is recalculated when a PVC's attributes class changes",
       "/persistentvolumeclaims",
       object({ volumeAttributesClassName: "a" }),
       object({}),
       true,
     ],
-    ["a claim changes its labels", "/persistentvolumeclaims", object({}, { labels: { a: "b" } }), object({}), false],
-    ["a secret changes", "/secrets", object({ a: 1 }), object({}), false],
-  ])("counts again when %s: %s", (_, id, is, was, expected) => {
+    [
+      "is not recalculated when a PVC's labels change",
+      "/persistentvolumeclaims",
+      object({}, { labels: { a: "b" } }),
+      object({}),
+      false,
+    ],
+    ["is not recalculated when a Secret changes", "/secrets", object({ a: 1 }), object({}), false],
+  ])("%s", (_, id, is, was, expected) => {
     const [group = "", resource = ""] = id.split("/");
     expect(changesCharge(group, resource, is, was, NOW)).toBe(expected);
   });

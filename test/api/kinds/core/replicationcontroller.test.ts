@@ -33,7 +33,7 @@ function updated(old: Fixture, change: (o: Fixture) => void): { object: Fixture;
 }
 
 describe("ReplicationController", () => {
-  it("takes selector and labels from its template, and one replica", () => {
+  it("defaults selector and labels from the template, and replicas to 1", () => {
     const { metadata, spec, status } = created();
     expect([metadata.labels, spec.selector, spec.replicas, metadata.generation, status]).toEqual([
       { app: "web" },
@@ -49,9 +49,9 @@ describe("ReplicationController", () => {
   });
 
   it.each<[string, object, string[]]>([
-    ["nothing", { template: undefined }, ["spec.selector: Required value", "spec.template: Required value"]],
+    ["a missing template", { template: undefined }, ["spec.selector: Required value", "spec.template: Required value"]],
     [
-      "another selector, a negative number",
+      "a mismatched selector and negative numbers",
       { replicas: -1, minReadySeconds: -1, selector: { app: "b" } },
       [
         "spec.minReadySeconds: Invalid value: -1: must be greater than or equal to 0",
@@ -60,11 +60,11 @@ describe("ReplicationController", () => {
       ],
     ],
     [
-      "pods that end",
+      "restartPolicy Never",
       { template: template({ restartPolicy: "Never" }) },
       ['spec.template.spec.restartPolicy: Unsupported value: "Never": supported values: "Always"'],
     ],
-  ])("refuses %s", (_, spec, expected) => {
+  ])("rejects %s", (_, spec, expected) => {
     expect(errors(spec)).toEqual(expected);
   });
 
@@ -84,7 +84,7 @@ describe("ReplicationController", () => {
     ]);
   });
 
-  it("warns on updates of what was in the old template, as upstream does", () => {
+  it("computes update warnings from the old template, as upstream does", () => {
     const old = created({ template: template({ nodeSelector: { "beta.kubernetes.io/arch": "x" } }) });
     const { object } = updated(old, (o) => delete o.spec.template.spec.nodeSelector);
     object.metadata.generation = 2;
@@ -93,7 +93,7 @@ describe("ReplicationController", () => {
     expect(kind.warnings?.(created({}, { name: "a.b" }))?.[0]).toContain("a DNS label is recommended");
   });
 
-  it("scales, prints and is selected by what its status says", () => {
+  it("supports scale, printing and the status.replicas field selector", () => {
     const object = created({ replicas: 2 });
     object.status = { replicas: 1, readyReplicas: 1 };
     object.metadata.creationTimestamp = "2026-03-01T11:59:00Z";

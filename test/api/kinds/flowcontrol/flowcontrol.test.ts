@@ -16,13 +16,19 @@ import { cells, made, onCreate } from "../support.js";
 
 describe("FlowSchema", () => {
   it.each([
-    [{}, ["spec.priorityLevelConfiguration.name: Required value: must reference a priority level"]],
-    [{ spec: { priorityLevelConfiguration: { name: "a" } } }, []],
     [
+      "requires a priority level",
+      {},
+      ["spec.priorityLevelConfiguration.name: Required value: must reference a priority level"],
+    ],
+    ["accepts a minimal spec", { spec: { priorityLevelConfiguration: { name: "a" } } }, []],
+    [
+      "reserves matchingPrecedence 1 for exempt",
       { spec: { priorityLevelConfiguration: { name: "a" }, matchingPrecedence: 1 } },
       ["spec.matchingPrecedence: Invalid value: 1: only the schema named 'exempt' may have matchingPrecedence 1"],
     ],
     [
+      "rejects an invalid precedence, distinguisher and level name",
       {
         spec: {
           priorityLevelConfiguration: { name: "Bad_" },
@@ -37,6 +43,7 @@ describe("FlowSchema", () => {
       ],
     ],
     [
+      "rejects an empty rule",
       { spec: { priorityLevelConfiguration: { name: "a" }, rules: [{}] } },
       [
         "spec.rules[0].subjects: Required value: subjects must contain at least one value",
@@ -44,6 +51,7 @@ describe("FlowSchema", () => {
       ],
     ],
     [
+      "rejects invalid subjects, resource rules and URLs",
       {
         spec: {
           priorityLevelConfiguration: { name: "a" },
@@ -94,11 +102,11 @@ describe("FlowSchema", () => {
         'spec.rules[0].nonResourceRules[1].nonResourceURLs[5]: Invalid value: "/a*": wildcard can only do suffix matching',
       ],
     ],
-  ])("judges %j", (fields, expected) => {
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(flowSchema, fields)).toEqual(expected);
   });
 
-  it("is as it has to be where it is mandatory", () => {
+  it("requires mandatory schemas to have their fixed spec", () => {
     for (const [name, spec] of Object.entries(MANDATORY_SCHEMAS))
       expect(onCreate(flowSchema, { spec }, { name })).toEqual([]);
     expect(
@@ -112,7 +120,7 @@ describe("FlowSchema", () => {
     ]);
   });
 
-  it("lists in the order in which schemas are tried", () => {
+  it("prints rows sorted by matchingPrecedence and name", () => {
     const objects = ["b", "a", "c"].map((name, i) =>
       made(
         flowSchema,
@@ -134,7 +142,7 @@ describe("FlowSchema", () => {
     ]);
   });
 
-  it("says whether its level is there, and when that changed", () => {
+  it("sets the Dangling condition while its priority level is missing", () => {
     const schema = made(flowSchema, { spec: { priorityLevelConfiguration: { name: "p" } } });
     const missing = danglingCondition(schema, false, 0);
     expect(missing).toEqual({
@@ -156,9 +164,14 @@ describe("FlowSchema", () => {
 
 describe("PriorityLevelConfiguration", () => {
   it.each([
-    [{}, ["spec.type: Required value"]],
-    [{ spec: { type: "X" } }, ['spec.type: Unsupported value: "X": supported values: "Exempt", "Limited"']],
+    ["requires a type", {}, ["spec.type: Required value"]],
     [
+      "rejects an unknown type",
+      { spec: { type: "X" } },
+      ['spec.type: Unsupported value: "X": supported values: "Exempt", "Limited"'],
+    ],
+    [
+      "rejects Exempt with another name or limited settings",
       { spec: { type: "Exempt", limited: {} } },
       [
         "spec.type: Invalid value: \"Exempt\": must be 'Exempt' if and only if `name` is 'exempt'",
@@ -166,6 +179,7 @@ describe("PriorityLevelConfiguration", () => {
       ],
     ],
     [
+      "rejects Limited with exempt settings",
       { spec: { type: "Limited", exempt: {} } },
       [
         "spec.exempt: Forbidden: must be nil if the type is Limited",
@@ -173,6 +187,7 @@ describe("PriorityLevelConfiguration", () => {
       ],
     ],
     [
+      "rejects out-of-range shares and percentages",
       {
         spec: {
           type: "Limited",
@@ -191,16 +206,19 @@ describe("PriorityLevelConfiguration", () => {
       ],
     ],
     [
+      "requires queuing for Queue",
       { spec: { type: "Limited", limited: { limitResponse: { type: "Queue" } } } },
       [
         "spec.limited.limitResponse.queuing: Required value: must not be empty if limited.limitResponse.type is Limited",
       ],
     ],
     [
+      "rejects queuing with Reject",
       { spec: { type: "Limited", limited: { limitResponse: { type: "Reject", queuing: {} } } } },
       ["spec.limited.limitResponse.queuing: Forbidden: must be nil if limited.limitResponse.type is not Limited"],
     ],
     [
+      "rejects negative queuing values",
       {
         spec: {
           type: "Limited",
@@ -214,10 +232,12 @@ describe("PriorityLevelConfiguration", () => {
       ],
     ],
     [
+      "rejects a handSize above queues",
       { spec: { type: "Limited", limited: { limitResponse: { type: "Queue", queuing: { queues: 2, handSize: 5 } } } } },
       ["spec.limited.limitResponse.queuing.handSize: Invalid value: 5: should not be greater than queues (2)"],
     ],
     [
+      "rejects too many queues",
       {
         spec: {
           type: "Limited",
@@ -227,6 +247,7 @@ describe("PriorityLevelConfiguration", () => {
       ["spec.limited.limitResponse.queuing.queues: Invalid value: 10000001: must not be greater than 10000000"],
     ],
     [
+      "rejects a handSize that needs too much entropy",
       {
         spec: {
           type: "Limited",
@@ -237,11 +258,11 @@ describe("PriorityLevelConfiguration", () => {
         "spec.limited.limitResponse.queuing.handSize: Invalid value: 7: required entropy bits of deckSize 1024 and handSize 7 should not be greater than 60",
       ],
     ],
-  ])("judges %j", (fields, expected) => {
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(priorityLevelConfiguration, fields)).toEqual(expected);
   });
 
-  it("is as it has to be where it is mandatory, but for what the exempt one lends", () => {
+  it("requires mandatory levels to have their fixed spec, except the exempt shares", () => {
     for (const [name, spec] of Object.entries(MANDATORY_LEVELS))
       expect(onCreate(priorityLevelConfiguration, { spec }, { name })).toEqual([]);
     expect(
@@ -260,7 +281,7 @@ describe("PriorityLevelConfiguration", () => {
     ).toHaveLength(1);
   });
 
-  it("has defaults", () => {
+  it("defaults and prints its shares and queuing settings", () => {
     const { spec } = made(priorityLevelConfiguration, {
       spec: { type: "Limited", limited: { limitResponse: { type: "Queue", queuing: {} } } },
     });
@@ -273,7 +294,7 @@ describe("PriorityLevelConfiguration", () => {
   });
 });
 
-describe("flow control: the server's own objects", () => {
+describe("flow control bootstrap reconciliation", () => {
   const own = (specs: object, change: (o: Fixture) => void = () => {}): Fixture[] =>
     Object.entries(specs).map(([name, spec]) => {
       const object: Fixture = {
@@ -289,13 +310,13 @@ describe("flow control: the server's own objects", () => {
       (s) => `${s.action} ${s.action === "delete" ? s.name : s.object.metadata.name}`,
     );
 
-  it("come back, and are left alone when they are right", () => {
+  it("creates missing objects, and skips up-to-date ones", () => {
     expect(steps([])).toHaveLength(Object.keys(all).length);
     expect(steps(own(all))).toEqual([]);
     expect(planUpkeep("FlowSchema", own({ ...SUGGESTED_SCHEMAS, ...MANDATORY_SCHEMAS }))).toEqual([]);
   });
 
-  it("follow their annotation", () => {
+  it("reverts changes according to the autoupdate annotation", () => {
     const changed = (annotation: string | undefined, generation: number): string[] =>
       steps(
         own(all, (o) => {
@@ -326,12 +347,12 @@ describe("flow control: the server's own objects", () => {
     ]);
   });
 
-  it("go when the server has them no more", () => {
+  it("deletes obsolete auto-updated objects, but not a user's", () => {
     expect(steps([...own(all), ...own({ old: {} })])).toEqual(["delete old"]);
     expect(steps([...own(all), ...own({ mine: {} }, (o) => delete o.metadata.annotations)])).toEqual([]);
   });
 
-  it("may lend as the administrator says", () => {
+  it("keeps a changed lendablePercent of the exempt level", () => {
     expect(
       steps(own(all, (o) => o.metadata.name === "exempt" && Object.assign(o.spec.exempt, { lendablePercent: 50 }))),
     ).toEqual([]);

@@ -14,23 +14,28 @@ describe("IPAddress", () => {
     ["2001:db8:0::1", ['must be in canonical form ("2001:db8::1")']],
     ["::ffff:1.2.3.4", ["must not be an IPv4-mapped IPv6 address"]],
     ["web", ["must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"]],
-  ])("may be called %s?", (name, expected) => {
+  ])("checks whether the name %s is a canonical IP", (name, expected) => {
     expect(ipAddress.validateName?.(name, false)).toEqual(expected);
   });
 
   it.each([
-    [{}, ["spec.parentRef: Required value"]],
-    [parent({}), ["spec.parentRef.resource: Required value", "spec.parentRef.name: Required value"]],
+    ["requires a parentRef", {}, ["spec.parentRef: Required value"]],
     [
+      "requires the parent's resource and name",
+      parent({}),
+      ["spec.parentRef.resource: Required value", "spec.parentRef.name: Required value"],
+    ],
+    [
+      "rejects a slash in the parent's namespace",
       parent({ resource: "services", name: "a", namespace: "b/c" }),
       ["spec.parentRef.namespace: Invalid value: \"b/c\": may not contain '/'"],
     ],
-    [parent({ resource: "services", name: "a", namespace: "b" }), []],
-  ])("judges %j", (fields, expected) => {
+    ["accepts a valid parentRef", parent({ resource: "services", name: "a", namespace: "b" }), []],
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(ipAddress, fields)).toEqual(expected);
   });
 
-  it("belongs to one object for good", () => {
+  it("rejects a change of parentRef", () => {
     const at = { metadata: { name: "10.0.0.1", resourceVersion: "1" } };
     expect(
       onUpdate(
@@ -59,44 +64,55 @@ describe("IPAddress", () => {
 
 describe("ServiceCIDR", () => {
   it.each([
-    [{}, ["spec.cidrs: Required value: at least one CIDR required"]],
+    ["requires a CIDR", {}, ["spec.cidrs: Required value: at least one CIDR required"]],
     [
+      "rejects three CIDRs",
       cidrs("10.0.0.0/8", "11.0.0.0/8", "12.0.0.0/8"),
       ['spec.cidrs: Invalid value: {"CIDRs":["10.0.0.0/8","11.0.0.0/8","12.0.0.0/8"]}: may only hold up to 2 values'],
     ],
     [
+      "rejects two CIDRs of one family",
       cidrs("10.0.0.0/8", "11.0.0.0/8"),
       [
         'spec.cidrs: Invalid value: ["10.0.0.0/8","11.0.0.0/8"]: may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64',
       ],
     ],
     [
+      "rejects host bits",
       cidrs("10.0.0.1/8"),
       ['spec.cidrs[0]: Invalid value: "10.0.0.1/8": must not have bits set beyond the prefix length'],
     ],
     [
+      "rejects a non-canonical IPv6 CIDR",
       cidrs("10.0.0.0/8", "2001:db8:0::/64"),
       ['spec.cidrs[1]: Invalid value: "2001:db8:0::/64": must be in canonical form ("2001:db8::/64")'],
     ],
-  ])("judges %j", (fields, expected) => {
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(serviceCIDR, fields)).toEqual(expected);
   });
 
   it.each([
-    [["10.0.0.0/8"], ["11.0.0.0/8"], ['spec.cidrs[0]: Invalid value: "11.0.0.0/8": field is immutable']],
-    [["10.0.0.0/8"], ["10.0.0.0/8", "2001:db8::/64"], []],
-    [["10.0.0.0/8"], ["10.0.0.0/8", "11.0.0.0/8"], 1],
     [
+      "rejects a changed CIDR",
+      ["10.0.0.0/8"],
+      ["11.0.0.0/8"],
+      ['spec.cidrs[0]: Invalid value: "11.0.0.0/8": field is immutable'],
+    ],
+    ["allows adding a second family", ["10.0.0.0/8"], ["10.0.0.0/8", "2001:db8::/64"], []],
+    ["rejects adding a CIDR of the same family", ["10.0.0.0/8"], ["10.0.0.0/8", "11.0.0.0/8"], 1],
+    [
+      "rejects a new primary CIDR",
       ["10.0.0.0/8"],
       ["2001:db8::/64", "10.0.0.0/8"],
       ['spec.cidrs[0]: Invalid value: "2001:db8::/64": field is immutable'],
     ],
     [
+      "rejects removing the second family",
       ["10.0.0.0/8", "2001:db8::/64"],
       ["10.0.0.0/8"],
       ['spec.cidrs: Invalid value: ["10.0.0.0/8"]: field is immutable'],
     ],
-  ])("from %j to %j", (old, now, expected) => {
+  ])("%s", (_title, old, now, expected) => {
     const found = onUpdate(serviceCIDR, cidrs(...old), cidrs(...now));
     if (typeof expected === "number") expect(found).toHaveLength(expected);
     else expect(found).toEqual(expected);

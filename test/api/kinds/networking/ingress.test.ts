@@ -12,21 +12,25 @@ const AT = "spec.rules[0].http.paths[0]";
 
 describe("Ingress", () => {
   it.each([
-    ["nothing to do", {}, ["spec: Invalid value: null: either `defaultBackend` or `rules` must be specified"]],
+    ["rejects an empty spec", {}, ["spec: Invalid value: null: either `defaultBackend` or `rules` must be specified"]],
     [
-      "an empty list",
+      "rejects an empty rule list",
       { spec: { rules: [] } },
       ["spec: Invalid value: []: either `defaultBackend` or `rules` must be specified"],
     ],
-    ["a backend", backend(service), []],
-    ["no backend", backend({}), ['spec.defaultBackend: Invalid value: "": resource or service backend is required']],
+    ["accepts a default backend", backend(service), []],
     [
-      "two backends",
+      "rejects an empty backend",
+      backend({}),
+      ['spec.defaultBackend: Invalid value: "": resource or service backend is required'],
+    ],
+    [
+      "rejects both service and resource backends",
       backend({ ...service, resource: { kind: "K", name: "n" } }),
       ['spec.defaultBackend: Invalid value: "": cannot set both resource and service backends'],
     ],
     [
-      "a resource that is none",
+      "rejects an invalid resource backend",
       backend({ resource: { apiGroup: "Bad_", kind: "a/b", name: "" } }),
       [
         `spec.defaultBackend.resource.apiGroup: Invalid value: "Bad_": a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')`,
@@ -35,33 +39,41 @@ describe("Ingress", () => {
       ],
     ],
     [
-      "no port",
+      "requires a backend port",
       backend({ service: { name: "s" } }),
       ["spec.defaultBackend: Required value: port name or number is required"],
     ],
     [
-      "two ports",
+      "rejects both a port name and number",
       backend({ service: { name: "1s", port: { name: "a", number: 1 } } }),
       ['spec.defaultBackend: Invalid value: "": cannot set both port name & port number'],
     ],
     [
-      "a port beyond",
+      "rejects an empty service name and an out-of-range port",
       backend({ service: { name: "", port: { number: 70000 } } }),
       [
         "spec.defaultBackend.service.name: Required value",
         "spec.defaultBackend.service.port.number: Invalid value: 70000: must be between 1 and 65535, inclusive",
       ],
     ],
-    ["no path type", path({ pathType: undefined }), [`${AT}.pathType: Required value: pathType must be specified`]],
     [
-      "another path type",
+      "requires a pathType",
+      path({ pathType: undefined }),
+      [`${AT}.pathType: Required value: pathType must be specified`],
+    ],
+    [
+      "rejects an unknown pathType",
       path({ pathType: "Regex" }),
       [`${AT}.pathType: Unsupported value: "Regex": supported values: "Exact", "ImplementationSpecific", "Prefix"`],
     ],
-    ["a relative path", path({ path: "a" }), [`${AT}.path: Invalid value: "a": must be an absolute path`]],
-    ["any path, left to the implementation", path({ pathType: "ImplementationSpecific", path: "//%2f/." }), []],
+    ["rejects a relative path", path({ path: "a" }), [`${AT}.path: Invalid value: "a": must be an absolute path`]],
     [
-      "a path that goes up",
+      "accepts any absolute ImplementationSpecific path",
+      path({ pathType: "ImplementationSpecific", path: "//%2f/." }),
+      [],
+    ],
+    [
+      "rejects dot segments and double slashes",
       path({ path: "//a/../%2F/.." }),
       [
         `${AT}.path: Invalid value: "//a/../%2F/..": must not contain '//'`,
@@ -70,24 +82,28 @@ describe("Ingress", () => {
         `${AT}.path: Invalid value: "//a/../%2F/..": cannot end with '/..'`,
       ],
     ],
-    ["no paths", { spec: { rules: [{ http: {} }] } }, ["spec.rules[0].http.paths: Required value"]],
     [
-      "an address for a host",
+      "requires paths in an HTTP rule",
+      { spec: { rules: [{ http: {} }] } },
+      ["spec.rules[0].http.paths: Required value"],
+    ],
+    [
+      "rejects an IP as host",
       { spec: { rules: [{ host: "10.0.0.1" }] } },
       ['spec.rules[0].host: Invalid value: "10.0.0.1": must be a DNS name, not an IP address'],
     ],
     [
-      "a wildcard in the middle",
+      "rejects a wildcard in the middle of a host",
       { spec: { rules: [{ host: "a.*.b" }] } },
       [
         `spec.rules[0].host: Invalid value: "a.*.b": a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character (e.g. '*.example.com', regex used for validation is '\\*\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')`,
       ],
     ],
-  ])("judges %s", (_, fields, expected) => {
+  ])("%s", (_, fields, expected) => {
     expect(onCreate(ingress, fields as Record<string, unknown>)).toEqual(expected);
   });
 
-  it("names its class once, or twice alike", () => {
+  it("requires the class annotation to match ingressClassName, and warns if it is alone", () => {
     const annotated = { annotations: { "kubernetes.io/ingress.class": "a" } };
     const warnings = (className?: string): string[] =>
       ingress.warnings?.(made(ingress, { spec: { ingressClassName: className } }, annotated)) ?? [];
@@ -101,7 +117,7 @@ describe("Ingress", () => {
     expect(warnings("a")).toEqual([]);
   });
 
-  it("lets a stored mistake stay, not a new one come", () => {
+  it("allows an invalid secretName or wildcard rule only if the stored object has one", () => {
     const tls = (secretName: string) => ({ spec: { defaultBackend: service, tls: [{ hosts: ["a.b"], secretName }] } });
     expect(onUpdate(ingress, tls("Bad"), tls("Worse"))).toEqual([]);
     expect(onUpdate(ingress, tls("good"), tls("Worse"))).toHaveLength(1);
@@ -112,7 +128,7 @@ describe("Ingress", () => {
     ]);
   });
 
-  it("judges what the load balancer reports", () => {
+  it("validates the load balancer status", () => {
     const at = (points: object[]) =>
       made(ingress, { spec: { defaultBackend: service }, status: { loadBalancer: { ingress: points } } });
     const view = typeof ingress.status === "object" ? ingress.status : undefined;
@@ -128,7 +144,7 @@ describe("Ingress", () => {
     ]);
   });
 
-  it("counts changes of its spec, and prints", () => {
+  it("increments the generation on spec changes, and prints its columns", () => {
     const counts = ingress.generation as (a: object, b: object) => boolean;
     expect(
       counts(
@@ -158,31 +174,43 @@ describe("IngressClass", () => {
     spec: { controller: "a.b/c", parameters: { kind: "K", name: "n", ...p } },
   });
   it.each([
-    [{}, ["spec.controller: Required value"]],
+    ["requires a controller", {}, ["spec.controller: Required value"]],
     [
+      "rejects a controller without a domain",
       { spec: { controller: "noslash" } },
       ['spec.controller: Invalid value: "noslash": must be a domain-prefixed path (such as "acme.io/foo")'],
     ],
-    [{ spec: { controller: `a.b/${"c".repeat(250)}` } }, ["spec.controller: Too long: may not be more than 250 bytes"]],
-    [parameters({}), []],
     [
+      "rejects an overlong controller",
+      { spec: { controller: `a.b/${"c".repeat(250)}` } },
+      ["spec.controller: Too long: may not be more than 250 bytes"],
+    ],
+    ["accepts valid parameters", parameters({}), []],
+    [
+      "rejects an invalid parameter kind and name",
       parameters({ kind: "", name: "a%" }),
       ["spec.parameters.kind: Required value", "spec.parameters.name: Invalid value: \"a%\": may not contain '%'"],
     ],
     [
+      "rejects an unknown scope",
       parameters({ scope: "World" }),
       ['spec.parameters.scope: Unsupported value: "World": supported values: "Cluster", "Namespace"'],
     ],
     [
+      "requires a namespace for the Namespace scope",
       parameters({ scope: "Namespace" }),
       ["spec.parameters.namespace: Required value: `parameters.scope` is set to 'Namespace'"],
     ],
-    [parameters({ namespace: "x" }), ["spec.parameters.namespace: Forbidden: `parameters.scope` is set to 'Cluster'"]],
-  ])("judges %j", (fields, expected) => {
+    [
+      "rejects a namespace for the Cluster scope",
+      parameters({ namespace: "x" }),
+      ["spec.parameters.namespace: Forbidden: `parameters.scope` is set to 'Cluster'"],
+    ],
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(ingressClass, fields)).toEqual(expected);
   });
 
-  it("keeps its controller", () => {
+  it("rejects a change of controller", () => {
     expect(onUpdate(ingressClass, { spec: { controller: "a.b/c" } }, { spec: { controller: "a.b/d" } })).toEqual([
       'spec.controller: Invalid value: "a.b/d": field is immutable',
     ]);

@@ -4,16 +4,16 @@ import { cells, made, onCreate, onUpdate } from "../support.js";
 
 describe("RuntimeClass", () => {
   it.each<[string, object, string[]]>([
-    ["a handler", { handler: "runc" }, []],
-    ["none", {}, ["handler: Required value"]],
-    ["a dot", { handler: "a.b" }, ['handler: Invalid value: "a.b": must not contain dots']],
+    ["accepts a valid handler", { handler: "runc" }, []],
+    ["requires a handler", {}, ["handler: Required value"]],
+    ["rejects a handler with dots", { handler: "a.b" }, ['handler: Invalid value: "a.b": must not contain dots']],
     [
-      "an overhead",
+      "rejects a negative overhead",
       { handler: "h", overhead: { podFixed: { cpu: "-1" } } },
       ['overhead.limits[cpu]: Invalid value: "-1": must be greater than or equal to 0'],
     ],
     [
-      "tolerations",
+      "rejects duplicate tolerations",
       {
         handler: "h",
         scheduling: {
@@ -29,7 +29,7 @@ describe("RuntimeClass", () => {
       ],
     ],
     [
-      "the same but for its seconds",
+      "rejects tolerations that differ only in seconds",
       {
         handler: "h",
         scheduling: {
@@ -47,7 +47,7 @@ describe("RuntimeClass", () => {
     expect(onCreate(runtimeClass, fields as never)).toEqual(expected);
   });
 
-  it("keeps its handler and warns of labels of old", () => {
+  it("rejects a change of handler, and warns about deprecated node labels", () => {
     expect(onUpdate(runtimeClass, { handler: "a" }, { handler: "b" })).toEqual([
       'handler: Invalid value: "b": field is immutable',
     ]);

@@ -22,34 +22,34 @@ function runs(pods: readonly Fixture[], findings: readonly string[] = []): numbe
   return count;
 }
 
-describe("checks of pods that are alike", () => {
-  it("run once if only the random name of the token's volume differs", () => {
+describe("the validation cache for similar pods", () => {
+  it("validates once if only the token volume's random name differs", () => {
     expect(runs([podOf("kube-api-access-abcde"), podOf("kube-api-access-12345", {}, { name: "b" })])).toBe(1);
   });
 
   it.each<[what: string, pods: readonly Fixture[]]>([
     ["a field differs", [podOf("kube-api-access-abcde"), podOf("kube-api-access-abcde", { hostname: "a" })]],
-    ["only one of them names its volume like that", [podOf("kube-api-access-abcde"), podOf("kube-api-access-")]],
-    ["the user has named the volume", [podOf("a"), podOf("b")]],
+    ["only one volume name has the generated form", [podOf("kube-api-access-abcde"), podOf("kube-api-access-")]],
+    ["user-defined volume names differ", [podOf("a"), podOf("b")]],
     [
-      "a mount names no volume",
+      "a mount refers to a missing volume",
       [
         podOf("kube-api-access-abcde"),
         podOf("kube-api-access-abcde", { volumes: [{ name: "kube-api-access-12345", emptyDir: {} }] }),
       ],
     ],
     ["there are annotations", [1, 2].map(() => podOf("a", {}, { annotations: { a: "b" } }))],
-    ["claims are named after the pod", [1, 2].map(() => podOf("a", { volumes: [{ name: "a", ephemeral: {} }] }))],
-    ["devices are claimed", [1, 2].map(() => podOf("a", { resourceClaims: [{ name: "a" }] }))],
-  ])("run for each if %s", (_, pods) => {
+    ["there are ephemeral volumes", [1, 2].map(() => podOf("a", { volumes: [{ name: "a", ephemeral: {} }] }))],
+    ["there are resource claims", [1, 2].map(() => podOf("a", { resourceClaims: [{ name: "a" }] }))],
+  ])("validates each pod if %s", (_, pods) => {
     expect(runs(pods)).toBe(2);
   });
 
-  it("run for a pod whose lists are null", () => {
+  it("validates a pod whose lists are null", () => {
     expect(runs([podOf("a", { containers: null, volumes: null })], ["wrong"])).toBe(1);
   });
 
-  it("run for each in which something is found", () => {
+  it("does not cache a failed validation", () => {
     expect(runs([podOf("a"), podOf("a")], ["wrong"])).toBe(2);
   });
 });

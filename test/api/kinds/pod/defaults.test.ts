@@ -49,8 +49,8 @@ const RICH_CONTAINER = {
   lifecycle: { preStop: { httpGet: { port: 1 } } },
 };
 
-describe("pod defaults", () => {
-  it("are idempotent", () => {
+describe("pod defaulting", () => {
+  it("is idempotent", () => {
     const object = rawPod(RICH, RICH_CONTAINER);
     pod.defaults?.(object);
     const once = structuredClone(object);
@@ -58,7 +58,7 @@ describe("pod defaults", () => {
     expect(object).toEqual(once);
   });
 
-  it("fill a minimal pod", () => {
+  it("fills in a minimal pod", () => {
     expect(defaulted()).toEqual({
       containers: [
         {
@@ -79,7 +79,7 @@ describe("pod defaults", () => {
     });
   });
 
-  it("know every volume source", () => {
+  it("sets the defaults of each volume source", () => {
     const volumes = Object.fromEntries(
       defaulted(RICH).volumes.map(({ name, ...source }: { name: string }) => [name, source]),
     );
@@ -106,7 +106,7 @@ describe("pod defaults", () => {
     expect(volumes.o.image.pullPolicy).toBe("Always");
   });
 
-  it("treat the host's network, requests, probes and aliases as upstream does", () => {
+  it("sets host ports, requests, probe fields and serviceAccountName as upstream does", () => {
     const spec = defaulted(RICH, RICH_CONTAINER);
     const [c] = spec.containers;
     expect(c.ports).toEqual([{ containerPort: 80, hostPort: 80, protocol: "TCP" }]);
@@ -127,7 +127,7 @@ describe("pod defaults", () => {
     expect(spec.ephemeralContainers[0].imagePullPolicy).toBe("IfNotPresent");
   });
 
-  it("derive pod-level requests from containers, then from limits", () => {
+  it("derives pod-level requests from containers, then from limits", () => {
     const spec = defaulted(
       { resources: { limits: { cpu: "4", memory: "2Gi" } } },
       { resources: { requests: { cpu: "500m" } } },
@@ -143,7 +143,7 @@ describe("pod defaults", () => {
     ["a@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef", ""],
     ["Not An Image", ""],
     ["nginx:", ""],
-  ])("read the tag of %s", (image, tag) => {
+  ])("extracts the image tag of '%s'", (image, tag) => {
     expect(imageTag(image)).toBe(tag);
   });
 });

@@ -15,21 +15,21 @@ const volumes = (count: number) => list(count, (i) => ({ name: `v${i}`, emptyDir
 const withVolumes = (count = MANY): Fixture =>
   made(pod, { spec: { containers: [{ name: "a", image: "a" }], volumes: volumes(count) } });
 
-describe("pods with long lists", () => {
-  it("a volume is asked for the sources that it has", () => {
+describe("processing a pod with long lists", () => {
+  it("reads few properties per volume when encoding and comparing", () => {
     const [one, other] = [withVolumes(), withVolumes()];
     const each = (use: (object: Fixture) => unknown): number => Math.round(readsOf(one, use) / MANY);
     expect(each((object) => encodeMessage(pod.schema.name, object))).toBeLessThan(20);
     expect(each((object) => internalEqual("PodSpec", object.spec, other.spec))).toBeLessThan(10);
   });
 
-  it("a container without more than an image is gone through a few times", () => {
+  it("reads few properties per container when validating", () => {
     const object = made(pod, { spec: { containers: list(MANY, (i) => ({ name: `c${i}`, image: "a" })) } });
     const reads = readsOf(object, (given) => [validateCreate(pod, given), pod.warnings?.(given)]);
     expect(Math.round(reads / MANY)).toBeLessThan(60);
   });
 
-  it("mounts are looked up once for all volumes", () => {
+  it("matches mounts to volumes in linear time", () => {
     const around = { services: () => [], object: () => undefined } as unknown as PodEnvironment;
     const make = (count: number) => ({
       metadata: {},

@@ -39,16 +39,16 @@ const INIT = {
 const SIDECAR = { initContainers: [{ name: "side", image: "i", restartPolicy: "Always" }] };
 
 const STATES: readonly (readonly [name: string, status: object, spec: object, cells: string[], metadata?: object])[] = [
-  ["new", { phase: "Pending" }, {}, ["0/1", "Pending", "0"]],
-  ["running", { conditions: READY, containerStatuses: [running("app")] }, {}, ["1/1", "Running", "0"]],
+  ["a new pod", { phase: "Pending" }, {}, ["0/1", "Pending", "0"]],
+  ["a running pod", { conditions: READY, containerStatuses: [running("app")] }, {}, ["1/1", "Running", "0"]],
   [
-    "pulling fails",
+    "a failed image pull",
     { phase: "Pending", containerStatuses: [waiting("app", "ImagePullBackOff")] },
     {},
     ["0/1", "ImagePullBackOff", "0"],
   ],
   [
-    "crash loop",
+    "a crash loop",
     {
       containerStatuses: [
         {
@@ -62,21 +62,26 @@ const STATES: readonly (readonly [name: string, status: object, spec: object, ce
     ["0/1", "CrashLoopBackOff", "3 (5s ago)"],
   ],
   [
-    "completed",
+    "a completed pod",
     { phase: "Succeeded", containerStatuses: [ended("app", 0, { reason: "Completed" })] },
     {},
     ["0/1", "Completed", "0"],
   ],
   [
-    "killed by a signal",
+    "a container killed by a signal",
     { phase: "Failed", containerStatuses: [ended("app", 137, { signal: 9 })] },
     {},
     ["0/1", "Signal:9", "0"],
   ],
-  ["failed without reason", { phase: "Failed", containerStatuses: [ended("app", 3)] }, {}, ["0/1", "ExitCode:3", "0"]],
-  ["evicted", { phase: "Failed", reason: "Evicted" }, {}, ["0/1", "Evicted", "0"]],
   [
-    "one of two completed, ready",
+    "a failure without a reason",
+    { phase: "Failed", containerStatuses: [ended("app", 3)] },
+    {},
+    ["0/1", "ExitCode:3", "0"],
+  ],
+  ["an evicted pod", { phase: "Failed", reason: "Evicted" }, {}, ["0/1", "Evicted", "0"]],
+  [
+    "a ready pod with one completed container",
     { conditions: READY, containerStatuses: [ended("app", 0, { reason: "Completed" }), running("b")] },
     {
       containers: [
@@ -87,7 +92,7 @@ const STATES: readonly (readonly [name: string, status: object, spec: object, ce
     ["1/2", "Running", "0"],
   ],
   [
-    "one of two completed, not ready",
+    "an unready pod with one completed container",
     { containerStatuses: [ended("app", 0, { reason: "Completed" }), running("b")] },
     {
       containers: [
@@ -98,31 +103,31 @@ const STATES: readonly (readonly [name: string, status: object, spec: object, ce
     ["1/2", "NotReady", "0"],
   ],
   [
-    "init under way",
+    "a running init container",
     { phase: "Pending", initContainerStatuses: [ended("a", 0), waiting("b", "PodInitializing")] },
     INIT,
     ["0/1", "Init:1/2", "0"],
   ],
   [
-    "init fails",
+    "a failed init container",
     { phase: "Pending", initContainerStatuses: [{ ...ended("a", 1, { reason: "Error" }), restartCount: 2 }] },
     INIT,
     ["0/1", "Init:Error", "2"],
   ],
   [
-    "init back-off",
+    "an init container in backoff",
     { phase: "Pending", initContainerStatuses: [waiting("a", "CrashLoopBackOff")] },
     INIT,
     ["0/1", "Init:CrashLoopBackOff", "0"],
   ],
   [
-    "sidecar counts",
+    "a pod with a sidecar",
     { initContainerStatuses: [running("side")], containerStatuses: [running("app")] },
     SIDECAR,
     ["2/2", "Running", "0"],
   ],
   [
-    "only sidecars' restarts count once initialised",
+    "restarted init containers and sidecars",
     {
       initContainerStatuses: [
         { ...running("side"), restartCount: 4, lastState: { terminated: { exitCode: 1, finishedAt: ago(120) } } },
@@ -133,21 +138,27 @@ const STATES: readonly (readonly [name: string, status: object, spec: object, ce
     ["2/2", "Running", "4 (2m ago)"],
   ],
   [
-    "gated",
+    "a gated pod",
     { phase: "Pending", conditions: [{ type: "PodScheduled", status: "False", reason: "SchedulingGated" }] },
     {},
     ["0/1", "SchedulingGated", "0"],
   ],
-  ["going", { containerStatuses: [running("app")] }, {}, ["1/1", "Terminating", "0"], { deletionTimestamp: ago(1) }],
   [
-    "going from a lost node",
+    "a terminating pod",
+    { containerStatuses: [running("app")] },
+    {},
+    ["1/1", "Terminating", "0"],
+    { deletionTimestamp: ago(1) },
+  ],
+  [
+    "a terminating pod on a lost node",
     { reason: "NodeLost", containerStatuses: [running("app")] },
     {},
     ["1/1", "Unknown", "0"],
     { deletionTimestamp: ago(1) },
   ],
   [
-    "going but done",
+    "a completed, terminating pod",
     { phase: "Succeeded", containerStatuses: [ended("app", 0, { reason: "Completed" })] },
     {},
     ["0/1", "Completed", "0"],
@@ -155,15 +166,15 @@ const STATES: readonly (readonly [name: string, status: object, spec: object, ce
   ],
 ];
 
-describe("pod rows", () => {
+describe("the pod printer", () => {
   it.each(STATES.map(([name, status, spec, expected, metadata = {}]) => ({ name, status, spec, expected, metadata })))(
-    "$name",
+    "prints READY, STATUS and RESTARTS for $name",
     ({ status, spec, expected, metadata }) => {
       expect(cells(status, spec, metadata)).toEqual(expected);
     },
   );
 
-  it("have as many cells as columns, wide ones with <none>", () => {
+  it("fills the wide columns, using <none> for missing values", () => {
     const { cells } = row({}, { readinessGates: [{ conditionType: "x.io/a" }, { conditionType: "x.io/b" }] });
     expect(cells).toHaveLength(pod.printer?.columns.length ?? -1);
     expect(cells.slice(4)).toEqual(["90s", "<none>", "<none>", "<none>", "0/2"]);
@@ -175,7 +186,7 @@ describe("pod rows", () => {
     ).toEqual(["10.0.0.9", "n1", "<none>", "1/1"]);
   });
 
-  it("carry a condition when the pod has ended", () => {
+  it("adds a Completed row condition for a finished pod", () => {
     expect(row({ phase: "Succeeded" }).conditions).toEqual([
       { type: "Completed", status: "True", reason: "Succeeded", message: "The pod has completed successfully." },
     ]);

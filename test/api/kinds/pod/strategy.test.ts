@@ -23,23 +23,28 @@ const res = (requests: object, limits: object = {}) => ({ resources: { requests,
 
 describe("pod strategy", () => {
   it.each([
-    ["nothing asked", {}, {}, "BestEffort"],
-    ["only requests", {}, res({ cpu: "1" }), "Burstable"],
-    ["limits for all", {}, res({}, { cpu: "1", memory: "1Gi" }), "Guaranteed"],
-    ["requests equal by value", {}, res({ cpu: "1000m", memory: "1Gi" }, { cpu: "1", memory: "1024Mi" }), "Guaranteed"],
-    ["a limit short", {}, res({}, { cpu: "1" }), "Burstable"],
+    ["BestEffort without resources", {}, {}, "BestEffort"],
+    ["Burstable with only requests", {}, res({ cpu: "1" }), "Burstable"],
+    ["Guaranteed with CPU and memory limits", {}, res({}, { cpu: "1", memory: "1Gi" }), "Guaranteed"],
     [
-      "an init container without",
+      "Guaranteed for equal quantities in different units",
+      {},
+      res({ cpu: "1000m", memory: "1Gi" }, { cpu: "1", memory: "1024Mi" }),
+      "Guaranteed",
+    ],
+    ["Burstable without a memory limit", {}, res({}, { cpu: "1" }), "Burstable"],
+    [
+      "Burstable if an init container has no limits",
       { initContainers: [{ name: "i", image: "i" }] },
       res({}, { cpu: "1", memory: "1Gi" }),
       "Burstable",
     ],
-    ["pod-level amounts", { resources: { limits: { cpu: "1", memory: "1Gi" } } }, {}, "Guaranteed"],
-  ])("QoS: %s", (_name, spec, container, qosClass) => {
+    ["Guaranteed with pod-level limits", { resources: { limits: { cpu: "1", memory: "1Gi" } } }, {}, "Guaranteed"],
+  ])("sets the QoS class %s", (_name, spec, container, qosClass) => {
     expect(storedPod(spec, container).status).toEqual({ phase: "Pending", qosClass });
   });
 
-  it("drops status and fields of gates that are off", () => {
+  it("drops the fields of disabled feature gates", () => {
     const object = storedPod(
       {
         schedulingGroup: { podGroupName: "g" },
@@ -52,7 +57,7 @@ describe("pod strategy", () => {
     expect(object.spec.volumes[0].projected.sources).toEqual([{}]);
   });
 
-  it("marks gated pods", () => {
+  it("sets PodScheduled to False for a pod with scheduling gates", () => {
     expect(storedPod({ schedulingGates: [{ name: "g" }] }).status.conditions).toEqual([
       {
         type: "PodScheduled",
@@ -65,7 +70,7 @@ describe("pod strategy", () => {
     ]);
   });
 
-  it("folds matchLabelKeys into selectors", () => {
+  it("merges matchLabelKeys and mismatchLabelKeys into selectors", () => {
     const selector = () => ({ matchLabels: { app: "a" } });
     const spec = {
       topologySpreadConstraints: [
@@ -111,7 +116,7 @@ describe("pod strategy", () => {
     expect(prepared({ securityContext: { appArmorProfile } })).toEqual([appArmorProfile, []]);
   });
 
-  it("moves the generation with the spec, however amounts are spelt", () => {
+  it("increments the generation only for semantic spec changes", () => {
     const moves = pod.generation as (a: Fixture, b: Fixture) => boolean;
     const old = storedPod({}, res({ cpu: "1" }));
     const same = structuredClone(old);
@@ -127,25 +132,25 @@ describe("pod strategy", () => {
   });
 
   it.each([
-    [{ nodeName: "n" }, {}, undefined, 30],
-    [{ nodeName: "n" }, {}, 5, 5],
-    [{ nodeName: "n" }, {}, -1, 1],
-    [{}, {}, 5, 0],
-    [{ nodeName: "n" }, { phase: "Failed" }, 5, 0],
-  ])("grace of %o %o asked %s", (spec, status, asked, grace) => {
+    ["uses the spec's grace period by default", { nodeName: "n" }, {}, undefined, 30],
+    ["uses the requested grace period", { nodeName: "n" }, {}, 5, 5],
+    ["turns a negative grace period into 1", { nodeName: "n" }, {}, -1, 1],
+    ["deletes an unscheduled pod immediately", {}, {}, 5, 0],
+    ["deletes a finished pod immediately", { nodeName: "n" }, { phase: "Failed" }, 5, 0],
+  ])("%s", (_title, spec, status, asked, grace) => {
     const object = storedPod(spec);
     Object.assign(object.status, status);
     expect(pod.gracefulDeletion?.gracePeriod(object, asked)).toBe(grace);
   });
 
-  it("selects by fields with zero values as text", () => {
+  it("exposes unset fields to field selectors as zero values", () => {
     const read = Object.fromEntries(Object.entries(pod.selectable ?? {}).map(([path, get]) => [path, get(rawPod())]));
     expect(read).toMatchObject({ "spec.nodeName": "", "spec.hostNetwork": "false", "status.podIP": "" });
   });
 });
 
 describe("pod subresources", () => {
-  it("status cannot touch the spec, and keeps what clients forget", () => {
+  it("ignores spec changes in status, and keeps an omitted qosClass and observedGeneration", () => {
     const old = storedPod();
     old.status = {
       ...old.status,
@@ -166,7 +171,7 @@ describe("pod subresources", () => {
     });
   });
 
-  it("status keeps ended containers ended where nothing restarts them", () => {
+  it("rejects a terminated container becoming running with restartPolicy Never", () => {
     const old = storedPod({ restartPolicy: "Never" });
     old.status.containerStatuses = [{ name: "app", state: { terminated: { exitCode: 1 } } }];
     const { errors } = through("status", old, (o) => {
@@ -177,7 +182,7 @@ describe("pod subresources", () => {
     ]);
   });
 
-  it("ephemeral containers only come", () => {
+  it("allows adding but not removing ephemeral containers", () => {
     const old = storedPod();
     const added = through("ephemeralcontainers", old, (o) => {
       o.spec.ephemeralContainers = [{ name: "dbg", image: "busybox" }];
@@ -197,7 +202,7 @@ describe("pod subresources", () => {
     ).toEqual(["spec.ephemeralContainers[0].ports: Forbidden: cannot be set for an Ephemeral Container"]);
   });
 
-  it("resize changes cpu and memory within the QoS class", () => {
+  it("allows resizing only CPU and memory, within the QoS class", () => {
     const old = storedPod({}, { resources: { requests: { cpu: "1", memory: "1Gi" } } });
     expect(through("resize", old, (o) => (o.spec.containers[0].resources.requests.cpu = "2"))).toMatchObject({
       errors: [],
@@ -228,7 +233,7 @@ describe("unified diff", () => {
     );
   });
 
-  it("does not anchor on lines that are everywhere", () => {
+  it("does not match on very frequent lines", () => {
     // 210 lines, "x" far above 1% of them: the block of x alone is no match, so the whole tail is replaced.
     const head = Array.from({ length: 5 }, (_, i) => `h${i}`);
     const from = [...head, "a", ...Array(204).fill("x")];
@@ -244,7 +249,7 @@ describe("pod warnings", () => {
 
   it.each<[string, object, object, string[]]>([
     [
-      "an env defined twice",
+      "a duplicate env name",
       {},
       {
         env: [
@@ -261,19 +266,19 @@ describe("pod warnings", () => {
       ['spec.containers[0].resources.requests[memory]: fractional byte value "100m" is invalid, must be an integer'],
     ],
     [
-      "an old node label",
+      "a deprecated node label",
       { nodeSelector: { "beta.kubernetes.io/os": "linux" } },
       {},
       ['spec.nodeSelector[beta.kubernetes.io/os]: deprecated since v1.14; use "kubernetes.io/os" instead'],
     ],
     [
-      "a pull secret without name",
+      "an empty pull secret name",
       { imagePullSecrets: [{ name: "" }] },
       {},
       ['spec.imagePullSecrets[0].name: invalid empty name ""'],
     ],
     [
-      "ports that repeat",
+      "duplicate ports",
       {},
       {
         ports: [
@@ -287,7 +292,7 @@ describe("pod warnings", () => {
       ],
     ],
     [
-      "files below files",
+      "overlapping volume paths",
       {
         volumes: [
           {
@@ -305,16 +310,16 @@ describe("pod warnings", () => {
       {},
       ['volume "c" (ConfigMap "cm"): overlapping paths: "d/e" with "d"'],
     ],
-  ])("%s", (_name, spec, container, expected) => {
+  ])("warns about %s", (_name, spec, container, expected) => {
     expect(warn(spec, container)).toEqual(expected);
   });
 
-  it("say nothing on updates", () => {
+  it("returns no warnings on update", () => {
     const object = storedPod({ nodeSelector: { "beta.kubernetes.io/os": "linux" } });
     expect(pod.warnings?.(object, object)).toEqual([]);
   });
 
-  it("recommend names that are DNS labels", () => {
+  it("warns about a name that is not a DNS label", () => {
     expect(warn({}, {}, { name: "a.b" })).toEqual([
       "metadata.name: this is used in the Pod's hostname, which can result in surprising behavior; a DNS label is recommended: [must not contain dots]",
     ]);

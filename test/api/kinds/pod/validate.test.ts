@@ -7,31 +7,31 @@ const mount = (v: object, m: object) => [{ volumes: [v] }, { volumeMounts: [m] }
 const REFUSED: readonly (readonly [name: string, spec: object, container: object, errors: string[]])[] = [
   ["no containers", { containers: [] }, {}, ["spec.containers: Required value"]],
   [
-    "padded image",
+    "an image with surrounding whitespace",
     {},
     { image: " app " },
     ['spec.containers[0].image: Invalid value: " app ": must not have leading or trailing whitespace'],
   ],
   [
-    "a name twice among init containers",
+    "an init container with a duplicate name",
     { initContainers: [{ name: "app", image: "i" }] },
     {},
     ['spec.initContainers[0].name: Duplicate value: "app"'],
   ],
   [
-    "a probe on an init container that ends",
+    "a probe on a regular init container",
     { initContainers: [{ name: "init", image: "i", startupProbe: { exec: { command: ["x"] } } }] },
     {},
     ["spec.initContainers[0].startupProbe: Forbidden: may not be set for init containers without restartPolicy=Always"],
   ],
   [
-    "restart policy",
+    "an unknown restartPolicy",
     { restartPolicy: "Sometimes" },
     {},
     ['spec.restartPolicy: Unsupported value: "Sometimes": supported values: "Always", "OnFailure", "Never"'],
   ],
   [
-    "a container's restart policy",
+    "an unknown container restartPolicy",
     {},
     { restartPolicy: "Sometimes" },
     [
@@ -39,19 +39,19 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     ],
   ],
   [
-    "restart rules without policy",
+    "restartPolicyRules without restartPolicy",
     {},
     { restartPolicyRules: [{ action: "Restart", exitCodes: { operator: "In", values: [1] } }] },
     ["spec.containers[0].restartPolicy: Required value: must specify restartPolicy when restart rules are used"],
   ],
   [
-    "a mount without volume",
+    "a mount without a volume",
     {},
     { volumeMounts: [{ name: "data", mountPath: "/d" }] },
     ['spec.containers[0].volumeMounts[0].name: Not found: "data"'],
   ],
   [
-    "sub path that climbs; the path names the list",
+    "a subPath with '..'",
     ...mount({ name: "d", emptyDir: {} }, { name: "d", mountPath: "/d", subPath: "../x" }),
     ["spec.containers[0].volumeMounts.subPath: Invalid value: \"../x\": must not contain '..'"],
   ],
@@ -67,7 +67,7 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     ["spec.volumes[0].secret: Forbidden: may not specify more than 1 volume type"],
   ],
   [
-    "a claim template that would make an invalid claim",
+    "an invalid ephemeral claim template",
     { volumes: [{ name: "d", ephemeral: { volumeClaimTemplate: { spec: { accessModes: ["Sometimes"] } } } }] },
     {},
     [
@@ -94,13 +94,13 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     ['spec.volumes[0].projected: Invalid value: "b": conflicting duplicate paths'],
   ],
   [
-    "requests over limits",
+    "requests above limits",
     {},
     { resources: { limits: { cpu: "1" }, requests: { cpu: "1500m" } } },
     ['spec.containers[0].resources.requests: Invalid value: "1500m": must be less than or equal to cpu limit of 1'],
   ],
   [
-    "half a device",
+    "a fractional extended resource",
     {},
     { resources: { limits: { "example.com/gpu": "500m" } } },
     [
@@ -109,7 +109,7 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     ],
   ],
   [
-    "huge pages alone and uneven",
+    "misaligned huge pages without CPU or memory",
     {},
     { resources: { limits: { "hugepages-2Mi": "3Mi" } } },
     [
@@ -119,7 +119,7 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     ],
   ],
   [
-    "a resource claim nobody made",
+    "an undeclared resource claim",
     {},
     { resources: { claims: [{ name: "gpu" }] } },
     [
@@ -127,7 +127,7 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     ],
   ],
   [
-    "a security context that contradicts itself, printed as Go has it",
+    "a contradictory security context",
     {},
     { securityContext: { privileged: true, allowPrivilegeEscalation: false } },
     [
@@ -135,7 +135,7 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     ],
   ],
   [
-    "host sysctls",
+    "sysctls in a host namespace",
     { hostNetwork: true, securityContext: { sysctls: [{ name: "net.core.somaxconn", value: "1" }] } },
     {},
     [
@@ -151,13 +151,13 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     ],
   ],
   [
-    "a toleration with a comparison (its gate is off)",
+    "the feature-gated toleration operator Gt",
     { tolerations: [{ key: "k", operator: "Gt", value: "1" }] },
     {},
     ['spec.tolerations[0].operator: Unsupported value: "Gt": supported values: "Equal", "Exists", "Lt", "Gt"'],
   ],
   [
-    "spread constraints that repeat",
+    "duplicate spread constraints",
     {
       topologySpreadConstraints: [1, 2].map((maxSkew) => ({
         maxSkew,
@@ -170,7 +170,7 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     ['spec.topologySpreadConstraints[0].{topologyKey, whenUnsatisfiable}: Duplicate value: "{zone, DoNotSchedule}"'],
   ],
   [
-    "windows with Linux fields",
+    "a Windows pod with Linux fields",
     { os: { name: "windows" }, hostPID: true },
     { securityContext: { readOnlyRootFilesystem: true } },
     [
@@ -179,13 +179,13 @@ const REFUSED: readonly (readonly [name: string, spec: object, container: object
     ],
   ],
   [
-    "a node before the gates are open",
+    "nodeName with scheduling gates",
     { nodeName: "n", schedulingGates: [{ name: "g" }] },
     {},
     ["spec.nodeName: Forbidden: cannot be set until all schedulingGates have been cleared"],
   ],
   [
-    "ephemeral containers",
+    "ephemeral containers on create",
     { ephemeralContainers: [{ name: "dbg", image: "i" }] },
     {},
     ["spec.ephemeralContainers: Forbidden: cannot be set on create"],
@@ -217,7 +217,7 @@ const ACCEPTED: readonly (readonly [name: string, spec: object, container: objec
 ];
 
 describe("pod validation", () => {
-  it.each(REFUSED)("refuses %s", (_name, spec, container, errors) => {
+  it.each(REFUSED)("rejects %s", (_name, spec, container, errors) => {
     expect(createErrors(spec, container)).toEqual(errors);
   });
 
@@ -225,7 +225,7 @@ describe("pod validation", () => {
     expect(createErrors(spec, container)).toEqual([]);
   });
 
-  it("judges annotations that mean something", () => {
+  it("validates the pod-deletion-cost and AppArmor annotations", () => {
     const annotations = {
       "container.apparmor.security.beta.kubernetes.io/other": "nonsense",
       "controller.kubernetes.io/pod-deletion-cost": "007",
@@ -241,10 +241,10 @@ describe("pod validation", () => {
 const FIELDS =
   "pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)\n";
 
-describe("pod updates", () => {
+describe("pod update validation", () => {
   const old = storedPod({ activeDeadlineSeconds: 100, tolerations: [{ key: "k", operator: "Exists" }] });
 
-  it("allow images, shorter deadlines and more tolerations", () => {
+  it("allows new images, shorter deadlines and more tolerations", () => {
     expect(
       updateErrors(old, (o) => {
         o.spec.containers[0].image = "registry.local/app:2";
@@ -254,7 +254,7 @@ describe("pod updates", () => {
     ).toEqual([]);
   });
 
-  it("print what changed otherwise, with Go's names", () => {
+  it("rejects other spec changes with a diff in Go field names", () => {
     expect(
       updateErrors(old, (o) => {
         o.spec.nodeName = "node-7";
@@ -264,7 +264,7 @@ describe("pod updates", () => {
     ]);
   });
 
-  it("see amounts by value", () => {
+  it("compares quantities by value", () => {
     const sized = storedPod({}, { resources: { requests: { cpu: "1" } } });
     expect(
       updateErrors(sized, (o) => {
@@ -280,30 +280,30 @@ describe("pod updates", () => {
       ["spec.activeDeadlineSeconds: Invalid value: 200: must be less than or equal to previous value"],
     ],
     [
-      "no deadline",
+      "removing the deadline",
       (o) => delete o.spec.activeDeadlineSeconds,
       ["spec.activeDeadlineSeconds: Invalid value: null: must not update from a positive integer to nil value"],
     ],
     [
-      "another toleration",
+      "changing a toleration",
       (o) => (o.spec.tolerations[0].key = "z"),
       ["spec.tolerations: Forbidden: existing toleration can not be modified except its tolerationSeconds"],
     ],
     [
-      "a container more",
+      "adding a container",
       (o) => o.spec.containers.push({ name: "b", image: "i" }),
       ["spec.containers: Forbidden: pod updates may not add or remove containers"],
     ],
     [
-      "a gate",
+      "adding a scheduling gate",
       (o) => (o.spec.schedulingGates = [{ name: "late" }]),
       ["spec.schedulingGates[0].name: Forbidden: only deletion is allowed, but found new scheduling gate 'late'"],
     ],
-  ])("refuse %s", (_name, change, errors) => {
+  ])("rejects %s", (_name, change, errors) => {
     expect(updateErrors(old, change).filter((text) => !text.startsWith("spec: "))).toEqual(errors);
   });
 
-  it("let a gated pod narrow where it may go, nothing else", () => {
+  it("allows only additions to a gated pod's nodeSelector", () => {
     const gated = storedPod({ schedulingGates: [{ name: "g" }], nodeSelector: { a: "1" } });
     expect(updateErrors(gated, (o) => (o.spec.nodeSelector.b = "2"))).toEqual([]);
     expect(updateErrors(gated, (o) => (o.spec.nodeSelector = { b: "2" }))).toEqual([

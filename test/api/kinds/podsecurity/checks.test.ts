@@ -218,17 +218,18 @@ const CASES: readonly [standard: string, pod: Pod, text: string, allowedBy?: str
 ];
 
 describe("Pod Security: checks", () => {
-  it.each(CASES)("%s: %j", (standard, pod, text, allowedBy) => {
+  const cases = CASES.map(([standard, pod, text, allowedBy]) => [text, standard, pod, allowedBy] as const);
+  it.each(cases)("forbids %s under %s", (text, standard, pod, allowedBy) => {
     expect(judged(standard, pod)).toBe(text);
     if (allowedBy) expect(judged(allowedBy, pod)).toBe("");
   });
 
-  it("forbid nothing in a pod that is made for restricted, in any version", () => {
+  it("allows a compliant pod under every version of restricted", () => {
     const versions = ["latest", ...Array.from({ length: 40 }, (_, minor) => `v1.${minor}`)];
     expect(versions.filter((version) => judged(`restricted:${version}`, { spec: {} }) !== "")).toEqual([]);
   });
 
-  it("say all that is wrong, that of baseline first, and leave pods for Windows what these cannot set", () => {
+  it("lists baseline violations first, and exempts Windows pods from Linux-only checks", () => {
     const plain = { containers: [{ name: "a", image: "i" }] };
     const pod = { spec: { hostPID: true, ...plain } };
     expect(judged("restricted:latest", pod, reasonsOf)).toBe(

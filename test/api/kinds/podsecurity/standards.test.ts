@@ -6,16 +6,41 @@ import {
 } from "../../../../api/kinds/podsecurity/settings.js";
 import { ALL_PRIVILEGED, MODES, nameOf, PREFIX, policyOf } from "../../../../api/kinds/podsecurity/standards.js";
 
-/** Labels without their prefix; `enforce, audit, warn`; what is wrong with the labels. */
-const LABELS: readonly [labels: Record<string, string>, policy: string, ...errors: string[]][] = [
-  [{}, "privileged:latest, privileged:latest, privileged:latest"],
-  [{ enforce: "baseline" }, "baseline:latest, privileged:latest, baseline:latest"],
-  [{ enforce: "restricted", "enforce-version": "v1.30" }, "restricted:v1.30, privileged:latest, restricted:v1.30"],
-  [{ enforce: "restricted", "warn-version": "v1.2" }, "restricted:latest, privileged:latest, restricted:v1.2"],
-  [{ enforce: "restricted", warn: "baseline" }, "restricted:latest, privileged:latest, baseline:latest"],
-  [{ audit: "baseline", "audit-version": "v1.999" }, "privileged:latest, baseline:v1.999, privileged:latest"],
-  [{ "enforce-version": "v1.0" }, "privileged:v1.0, privileged:latest, privileged:latest"],
+/** The labels have no prefix, and the policy is written as `enforce, audit, warn`. */
+const LABELS: readonly [title: string, labels: Record<string, string>, policy: string, ...errors: string[]][] = [
+  ["defaults to privileged", {}, "privileged:latest, privileged:latest, privileged:latest"],
   [
+    "defaults warn to the enforce level",
+    { enforce: "baseline" },
+    "baseline:latest, privileged:latest, baseline:latest",
+  ],
+  [
+    "defaults warn-version to enforce-version",
+    { enforce: "restricted", "enforce-version": "v1.30" },
+    "restricted:v1.30, privileged:latest, restricted:v1.30",
+  ],
+  [
+    "keeps an explicit warn-version",
+    { enforce: "restricted", "warn-version": "v1.2" },
+    "restricted:latest, privileged:latest, restricted:v1.2",
+  ],
+  [
+    "keeps an explicit warn level",
+    { enforce: "restricted", warn: "baseline" },
+    "restricted:latest, privileged:latest, baseline:latest",
+  ],
+  [
+    "accepts a future version",
+    { audit: "baseline", "audit-version": "v1.999" },
+    "privileged:latest, baseline:v1.999, privileged:latest",
+  ],
+  [
+    "accepts a version without a level",
+    { "enforce-version": "v1.0" },
+    "privileged:v1.0, privileged:latest, privileged:latest",
+  ],
+  [
+    "rejects unknown levels, and enforces restricted",
     { enforce: "strict", audit: "x", warn: "" },
     "restricted:latest, privileged:latest, privileged:latest",
     'metadata.labels[pod-security.kubernetes.io/enforce]: Invalid value: "strict": must be one of privileged, baseline, restricted',
@@ -23,7 +48,8 @@ const LABELS: readonly [labels: Record<string, string>, policy: string, ...error
     'metadata.labels[pod-security.kubernetes.io/warn]: Invalid value: "": must be one of privileged, baseline, restricted',
   ],
   ...["1.30", "v1", "v1.01", "v2.0", "v1.-1", "Latest", "v1.9223372036854775808"].map(
-    (version): [Record<string, string>, string, string] => [
+    (version): [string, Record<string, string>, string, string] => [
+      `rejects the version ${version}`,
       { enforce: "baseline", "enforce-version": version },
       "baseline:latest, privileged:latest, baseline:latest",
       `metadata.labels[pod-security.kubernetes.io/enforce-version]: Invalid value: "${version}": must be "latest" or "v1.x"`,
@@ -31,15 +57,15 @@ const LABELS: readonly [labels: Record<string, string>, policy: string, ...error
   ),
 ];
 
-describe("Pod Security: what labels ask for", () => {
-  it.each(LABELS)("%j", (labels, expected, ...faults) => {
+describe("Pod Security namespace labels", () => {
+  it.each(LABELS)("%s", (_title, labels, expected, ...faults) => {
     const prefixed = Object.fromEntries(Object.entries(labels).map(([key, value]) => [PREFIX + key, value]));
     const { policy, errors } = policyOf(prefixed, ALL_PRIVILEGED);
     expect(MODES.map((mode) => nameOf(policy[mode])).join(", ")).toBe(expected);
     expect(errors.map(({ field, message }) => `${field}: ${message}`)).toEqual(faults);
   });
 
-  it("goes by the settings of the cluster where labels say nothing", () => {
+  it("falls back to the cluster's defaults for missing labels", () => {
     const defaults = defaultPolicy({
       defaults: { enforce: "baseline", "enforce-version": "v1.30", audit: "restricted" },
     });
@@ -54,29 +80,34 @@ describe("Pod Security: what labels ask for", () => {
   });
 });
 
-describe("Pod Security: settings of a cluster", () => {
-  it.each<[settings: object, fault: RegExp | undefined]>([
+describe("Pod Security configuration", () => {
+  it.each<[title: string, settings: object, fault: RegExp | undefined]>([
     [
+      "accepts valid defaults and exemptions",
       { defaults: { enforce: "baseline", warn: "" }, exemptions: { usernames: ["system:serviceaccount:a:b"] } },
       undefined,
     ],
     [
+      "rejects an unknown level",
       { defaults: { enforce: "none" } },
       /^PodSecurity configuration error: enforce: must be one of privileged, baseline, restricted$/,
     ],
     [
+      "reports several invalid defaults together",
       { defaults: { warn: "x", "audit-version": "1" } },
       /: \[audit-version: must be "latest" or "v1.x", warn: must be one of privileged, baseline, restricted\]$/,
     ],
     [
+      "rejects a duplicate exemption",
       { exemptions: { namespaces: ["a", "a"] } },
       /^PodSecurity invalid: exemptions.namespaces\[1\]: Duplicate value: "a"$/,
     ],
     [
+      "rejects invalid exemption names",
       { exemptions: { namespaces: ["A"], runtimeClasses: ["a.b", "a_b"], usernames: [""] } },
       /^PodSecurity invalid: \[exemptions.namespaces\[0\]: Invalid value: "A": a .*, exemptions.runtimeClasses\[1\]: Invalid value: "a_b": a .*, exemptions.usernames\[0\]: Invalid value: "": username must not be empty\]$/,
     ],
-  ])("%j", (settings, fault) => {
+  ])("%s", (_title, settings, fault) => {
     const found = validatePodSecuritySettings(settings as PodSecuritySettings);
     if (fault) expect(found).toMatch(fault);
     else expect(found).toBeUndefined();

@@ -13,47 +13,56 @@ const texts = (errors: readonly { field: string; message: string }[] = []): stri
 const moved = (spec: object, old: object): boolean =>
   typeof podDisruptionBudget.generation === "function" && podDisruptionBudget.generation(created(spec), created(old));
 
-describe("poddisruptionbudget", () => {
+describe("PodDisruptionBudget", () => {
   it.each<[string, object, string[]]>([
-    ["empty", {}, []],
-    ["percent", { minAvailable: "50%", selector: {} }, []],
+    ["accepts an empty spec", {}, []],
+    ["accepts a percentage", { minAvailable: "50%", selector: {} }, []],
     [
-      "both",
+      "rejects both minAvailable and maxUnavailable",
       { minAvailable: "1%", maxUnavailable: 2, selector: { matchLabels: { a: "b" } } },
       [
         'spec: Invalid value: {"MinAvailable":"1%","Selector":{"matchLabels":{"a":"b"}},"MaxUnavailable":2,"UnhealthyPodEvictionPolicy":null}: minAvailable and maxUnavailable cannot be both set',
       ],
     ],
     [
-      "negative",
+      "rejects a negative value",
       { maxUnavailable: -1 },
       ["spec.maxUnavailable: Invalid value: -1: must be greater than or equal to 0"],
     ],
-    ["over all", { minAvailable: "101%" }, ['spec.minAvailable: Invalid value: "101%": must not be greater than 100%']],
     [
-      "policy",
+      "rejects more than 100 percent",
+      { minAvailable: "101%" },
+      ['spec.minAvailable: Invalid value: "101%": must not be greater than 100%'],
+    ],
+    [
+      "rejects an unknown unhealthyPodEvictionPolicy",
       { unhealthyPodEvictionPolicy: "Never" },
       [
         'spec.unhealthyPodEvictionPolicy: Unsupported value: "Never": supported values: "AlwaysAllow", "IfHealthyBudget"',
       ],
     ],
-  ])("validation: %s", (_, spec, want) => expect(texts(podDisruptionBudget.validate?.(created(spec)))).toEqual(want));
+  ])("%s", (_, spec, want) => expect(texts(podDisruptionBudget.validate?.(created(spec)))).toEqual(want));
 
-  it("a selector's odd values may stay where they are stored", () => {
+  it("allows invalid selector values that were already stored", () => {
     const odd = { selector: { matchExpressions: [{ key: "a", operator: "In", values: ["not ok"] }] } };
     expect(texts(podDisruptionBudget.validate?.(created(odd)))).toHaveLength(1);
     expect(texts(podDisruptionBudget.validateUpdate?.(created(odd), created(odd)))).toEqual([]);
   });
 
-  it.each<[object, object, boolean]>([
-    [{ minAvailable: 1 }, { minAvailable: 1 }, false],
-    [{ minAvailable: 1 }, { minAvailable: "1" }, true],
-    [{ minAvailable: 0 }, {}, true],
-    [{ selector: {} }, {}, true],
-    [{ selector: { matchLabels: {} } }, { selector: {} }, false],
-  ])("generation: %j beside %j", (spec, old, want) => expect(moved(spec, old)).toBe(want));
+  it.each<[string, object, object, boolean]>([
+    ["keeps the generation for an equal spec", { minAvailable: 1 }, { minAvailable: 1 }, false],
+    ["increments the generation when minAvailable changes type", { minAvailable: 1 }, { minAvailable: "1" }, true],
+    ["increments the generation when minAvailable is set to 0", { minAvailable: 0 }, {}, true],
+    ["increments the generation when an empty selector is added", { selector: {} }, {}, true],
+    [
+      "keeps the generation when empty matchLabels are added",
+      { selector: { matchLabels: {} } },
+      { selector: {} },
+      false,
+    ],
+  ])("%s", (_title, spec, old, want) => expect(moved(spec, old)).toBe(want));
 
-  it("status comes from its own endpoint, which leaves the spec alone", () => {
+  it("validates status updates, and ignores their spec changes", () => {
     expect(created({}).status).toEqual({});
     const view = podDisruptionBudget.status;
     if (!view || view === true) throw new Error("no status view");
@@ -71,7 +80,7 @@ describe("poddisruptionbudget", () => {
     ]);
   });
 
-  it("columns", () => {
+  it("prints its columns, and forbids unconditional updates", () => {
     expect(podDisruptionBudget.printer?.row(created({ minAvailable: "50%" }), CTX).cells).toEqual([
       "b",
       "50%",

@@ -15,7 +15,7 @@ const findings = (kind: Kind, object: object): string[] => {
 
 describe("Role and ClusterRole", () => {
   const both = [role, clusterRole];
-  it.each(both)("$kind: a rule needs verbs, groups and resources", (kind) => {
+  it.each(both)("requires verbs, apiGroups and resources in a $kind rule", (kind) => {
     expect(findings(kind, { rules: [{ apiGroups: [""], resources: ["a"], verbs: ["get"] }, {}] })).toEqual([
       "rules[1].verbs: Required value: verbs must contain at least one value",
       "rules[1].apiGroups: Required value: resource rules must supply at least one api group",
@@ -23,7 +23,7 @@ describe("Role and ClusterRole", () => {
     ]);
     expect(findings(kind, {})).toEqual([]);
   });
-  it("paths are for cluster roles, and for rules of their own", () => {
+  it("allows nonResourceURLs only in separate ClusterRole rules", () => {
     const mixed = { rules: [{ verbs: ["get"], nonResourceURLs: ["/x", "/y"], resourceNames: ["n"] }] };
     const both =
       'rules[0].nonResourceURLs: Invalid value: ["/x","/y"]: rules cannot apply to both regular resources and non-resource URLs';
@@ -36,31 +36,34 @@ describe("Role and ClusterRole", () => {
   });
   it.each([
     [
+      "rejects an aggregationRule without selectors",
       {},
       [
         "aggregationRule.clusterRoleSelectors: Required value: at least one clusterRoleSelector required if aggregationRule is non-nil",
       ],
     ],
     [
+      "rejects an invalid aggregation selector",
       { clusterRoleSelectors: [{ matchLabels: { a: "b" } }, { matchExpressions: [{ key: "k", operator: "Is" }] }] },
       [
         'aggregationRule.clusterRoleSelectors[1].matchExpressions[0].operator: Invalid value: "Is": not a valid selector operator',
         "aggregationRule.clusterRoleSelectors[1]: Invalid value: null: invalid label selector.",
       ],
     ],
-  ])("aggregationRule %j", (aggregationRule, expected) =>
-    expect(findings(clusterRole, { aggregationRule })).toEqual(expected),
+  ])("%s", (_title, aggregationRule, expected) => expect(findings(clusterRole, { aggregationRule })).toEqual(expected));
+  it.each(["system:x", "a b", "A/b", "50%", "..", "Ünder_score"])(
+    "validates the name '%s' as a path segment",
+    (name) => {
+      const bad =
+        { "A/b": ["may not contain '/'"], "50%": ["may not contain '%'"], "..": ["may not be '..'"] }[name] ?? [];
+      expect(role.validateName?.(name, false)).toEqual(bad);
+    },
   );
-  it.each(["system:x", "a b", "A/b", "50%", "..", "Ünder_score"])("the name %j", (name) => {
-    const bad =
-      { "A/b": ["may not contain '/'"], "50%": ["may not contain '%'"], "..": ["may not be '..'"] }[name] ?? [];
-    expect(role.validateName?.(name, false)).toEqual(bad);
-  });
 });
 
 describe("RoleBinding and ClusterRoleBinding", () => {
   const REF = { kind: "ClusterRole", name: "view" };
-  it("defaults: the group of the role, of users and of groups; accounts have none", () => {
+  it("defaults the apiGroup of roleRef, users and groups", () => {
     const subjects = ["User", "Group", "ServiceAccount", "Robot"].map((kind) => ({ kind, name: "x" }));
     const object = { metadata: {}, roleRef: { ...REF }, subjects } as unknown as Fixture;
     roleBinding.defaults?.(object);
@@ -69,50 +72,53 @@ describe("RoleBinding and ClusterRoleBinding", () => {
   });
   it.each([
     [
-      "nothing",
+      "a missing roleRef",
       roleBinding,
       {},
       ['roleRef.kind: Unsupported value: "": supported values: "Role", "ClusterRole"', "roleRef.name: Required value"],
     ],
     [
-      "a role cluster-wide",
+      "a Role in a ClusterRoleBinding",
       clusterRoleBinding,
       { roleRef: { kind: "Role", name: "r" } },
       ['roleRef.kind: Unsupported value: "Role": supported values: "ClusterRole"'],
     ],
     [
-      "another group",
+      "a roleRef in another API group",
       roleBinding,
       { roleRef: { ...REF, apiGroup: "shop" } },
       [`roleRef.apiGroup: Unsupported value: "shop": supported values: "${GROUP}"`],
     ],
     [
-      "a name that is no path",
+      "an invalid roleRef name",
       roleBinding,
       { roleRef: { kind: "Role", name: "a%b" } },
       ["roleRef.name: Invalid value: \"a%b\": may not contain '%'"],
     ],
-  ] as const)("roleRef: %s", (_name, kind, object, expected) => expect(findings(kind, object)).toEqual(expected));
+  ] as const)("rejects %s", (_name, kind, object, expected) => expect(findings(kind, object)).toEqual(expected));
   it.each([
     [
+      "rejects an unknown subject kind",
       { kind: "Robot", name: "r" },
       ['kind: Unsupported value: "Robot": supported values: "ServiceAccount", "User", "Group"'],
     ],
-    [{ kind: "User" }, ["name: Required value"]],
+    ["requires a subject name", { kind: "User" }, ["name: Required value"]],
     [
+      "rejects a Group in another API group",
       { kind: "Group", name: "g", apiGroup: "shop" },
       [`apiGroup: Unsupported value: "shop": supported values: "${GROUP}"`],
     ],
     [
+      "rejects an apiGroup for a ServiceAccount",
       { kind: "ServiceAccount", name: "a", apiGroup: GROUP, namespace: "n" },
       [`apiGroup: Unsupported value: "${GROUP}": supported values: ""`],
     ],
-    [{ kind: "User", name: "anything goes: %/\\" }, []],
-  ])("subject %j", (subject, expected) => {
+    ["accepts any user name", { kind: "User", name: "anything goes: %/\\" }, []],
+  ])("%s", (_title, subject, expected) => {
     for (const kind of [roleBinding, clusterRoleBinding])
       expect(findings(kind, { roleRef: REF, subjects: [subject] })).toEqual(expected.map((e) => `subjects[0].${e}`));
   });
-  it("an account cluster-wide needs its namespace", () => {
+  it("validates a ServiceAccount's name, and requires its namespace in a ClusterRoleBinding", () => {
     const subjects = [{ kind: "ServiceAccount", name: "a" }];
     expect(findings(roleBinding, { roleRef: REF, subjects })).toEqual([]);
     expect(findings(clusterRoleBinding, { roleRef: REF, subjects })).toEqual(["subjects[0].namespace: Required value"]);
@@ -120,7 +126,7 @@ describe("RoleBinding and ClusterRoleBinding", () => {
       'subjects[0].name: Invalid value: "A_": a lowercase',
     );
   });
-  it("the role stays", () => {
+  it("rejects a change of roleRef", () => {
     const meta = {
       metadata: {
         name: "b",
@@ -137,7 +143,7 @@ describe("RoleBinding and ClusterRoleBinding", () => {
       `roleRef: Invalid value: {"APIGroup":"${GROUP}","Kind":"ClusterRole","Name":"edit"}: cannot change roleRef`,
     ]);
   });
-  it("columns", () => {
+  it("prints the role and subjects", () => {
     const at = { metadata: { name: "b", creationTimestamp: "2026-01-01T00:00:00Z" }, roleRef: REF };
     const subjects = ["User u", "Group g", "ServiceAccount a", "User v"].map((s) => ({
       kind: s.split(" ")[0],

@@ -19,12 +19,12 @@ const KINDS = {
   ClusterRoleBinding: clusterRoleBinding,
 } as const;
 
-describe("RBAC: what a cluster begins with", () => {
-  it("as many as 1.36 has, each once", () => {
+describe("the RBAC bootstrap policy", () => {
+  it("has as many unique roles and bindings as Kubernetes 1.36", () => {
     expect(["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"].map(count)).toEqual([69, 50, 7, 7]);
     expect(new Set(policy.map((o) => [o.kind, o.metadata.namespace, o.metadata.name].join())).size).toBe(policy.length);
   });
-  it("is valid, defaulted, and every binding leads somewhere", () => {
+  it("is valid and defaulted, and binds only existing roles", () => {
     for (const object of policy) {
       const kind = KINDS[object.kind as keyof typeof KINDS];
       const before = structuredClone(object);
@@ -35,7 +35,7 @@ describe("RBAC: what a cluster begins with", () => {
         expect(find(object.roleRef.kind, object.roleRef.name, object.metadata.namespace)).toBeDefined();
     }
   });
-  it("is marked as kept up to date", () => {
+  it("has the autoupdate annotation and the bootstrapping label", () => {
     for (const { metadata } of policy) {
       expect(metadata.annotations).toEqual({ "rbac.authorization.kubernetes.io/autoupdate": "true" });
       expect(metadata.labels?.["kubernetes.io/bootstrapping"]).toBe("rbac-defaults");
@@ -81,8 +81,8 @@ describe("RBAC: what a cluster begins with", () => {
         { verbs: ["create", "patch", "update"], apiGroups: ["", "events.k8s.io"], resources: ["events"] },
       ],
     ],
-  ])("the rules of %s", (name, rules) => expect(find("ClusterRole", name).rules).toEqual(rules));
-  it("edit is part of admin, and made of what is marked for it", () => {
+  ])("has the expected rules for %s", (name, rules) => expect(find("ClusterRole", name).rules).toEqual(rules));
+  it("defines edit as an aggregated role that aggregates to admin", () => {
     const { metadata, aggregationRule } = find("ClusterRole", "edit");
     expect(metadata.labels?.["rbac.authorization.k8s.io/aggregate-to-admin"]).toBe("true");
     expect(aggregationRule).toEqual({
@@ -104,25 +104,25 @@ describe("RBAC: what a cluster begins with", () => {
       "kube-system",
       ["User/system:kube-scheduler", "ServiceAccount/kube-scheduler"],
     ],
-  ])("the subjects of %s %s", (kind, name, namespace, expected) => {
+  ])("has the expected subjects in the %s %s", (kind, name, namespace, expected) => {
     const subjects: { kind: string; name: string; namespace?: string }[] = find(kind, name, namespace).subjects ?? [];
     expect(subjects.map((s) => `${s.kind}/${s.name}`)).toEqual(expected);
     for (const s of subjects) expect(s.namespace).toBe(s.kind === "ServiceAccount" ? "kube-system" : undefined);
   });
 });
 
-describe("RBAC: reconciliation at a start", () => {
+describe("RBAC reconciliation at startup", () => {
   const expected = find("ClusterRole", "system:heapster");
   const rules = expected.rules as { verbs: string[] }[];
   const binding = find("ClusterRoleBinding", "system:kube-dns");
-  it("nothing missing is nothing done, whatever was added", () => {
+  it("keeps extra rules and subjects", () => {
     const more = { ...expected, rules: [{ verbs: ["get"], apiGroups: ["shop"], resources: ["carts"] }, ...rules] };
     expect(reconcilePolicy(more, expected)).toEqual({ action: "none" });
     expect(
       reconcilePolicy({ ...binding, subjects: [...binding.subjects, { kind: "Group", name: "g" }] }, binding),
     ).toEqual({ action: "none" });
   });
-  it("adds what is missing, verb by verb, at the end", () => {
+  it("appends missing permissions, one rule per verb", () => {
     const less = { ...expected, rules: [{ ...rules[0], verbs: ["get", "watch"] }] };
     const done = reconcilePolicy(less, expected);
     expect(done.action === "update" && done.object.rules?.slice(1)).toEqual([
@@ -130,7 +130,7 @@ describe("RBAC: reconciliation at a start", () => {
       ...["get", "list", "watch"].map((v) => ({ verbs: [v], apiGroups: ["extensions"], resources: ["deployments"] })),
     ]);
   });
-  it("adds labels and annotations, keeps their values", () => {
+  it("adds missing labels and annotations without overwriting values", () => {
     const bare = {
       ...expected,
       metadata: { name: "system:heapster", labels: { mine: "x", "kubernetes.io/bootstrapping": "other" } },
@@ -142,16 +142,16 @@ describe("RBAC: reconciliation at a start", () => {
       annotations: expected.metadata.annotations,
     });
   });
-  it("leaves alone what says so", () => {
+  it("skips objects with autoupdate set to false", () => {
     const annotations = { "rbac.authorization.kubernetes.io/autoupdate": "false" };
     expect(reconcilePolicy({ metadata: { name: "x", annotations }, rules: [] }, expected)).toEqual({ action: "none" });
   });
-  it("makes a binding to another role anew", () => {
+  it("recreates a binding whose roleRef differs", () => {
     expect(reconcilePolicy({ ...binding, roleRef: { ...binding.roleRef, name: "view" } }, binding)).toEqual({
       action: "recreate",
     });
   });
-  it("aggregation: adds selectors, takes them from who has none", () => {
+  it("adds missing aggregation selectors, and removes an unexpected aggregationRule", () => {
     const view = find("ClusterRole", "view");
     const wanted = view.aggregationRule.clusterRoleSelectors[0];
     const other = { matchLabels: { a: "b" } };

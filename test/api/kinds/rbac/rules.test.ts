@@ -19,41 +19,61 @@ const access = (text: string): ResourceAccess => {
   return { verb, group, resource, subresource, name };
 };
 
-describe("RBAC rules: what a rule allows", () => {
+describe("RBAC rule matching", () => {
   it.each([
-    [rule([""], ["secrets"], ["get"]), "get secrets a", true],
-    [rule([""], ["secrets"], ["get"]), "list secrets", false],
-    [rule([""], ["secrets"], ["get"]), "get secrets.shop a", false],
-    [rule(["*"], ["secrets"], ["get"]), "get secrets.shop a", true],
-    [rule([""], ["*"], ["*"]), "frobnicate anything/at x", true],
-    [rule([""], ["pods"], ["get"]), "get pods/log p", false],
-    [rule([""], ["pods/log"], ["get"]), "get pods/log p", true],
-    [rule([""], ["pods/log"], ["get"]), "get pods p", false],
-    [rule(["apps"], ["*/scale"], ["update"]), "update deployments.apps/scale d", true],
-    [rule(["apps"], ["*/scale"], ["update"]), "update deployments.apps/status d", false],
-    [rule(["apps"], ["*/scale"], ["update"]), "update deployments.apps d", false],
-    [rule(["apps"], ["deployments/*"], ["update"]), "update deployments.apps/scale d", false],
-    [rule([""], ["secrets"], ["get"], ["a"]), "get secrets a", true],
-    [rule([""], ["secrets"], ["get"], ["a"]), "get secrets b", false],
-    [rule([""], ["secrets"], ["create"], ["a"]), "create secrets", false],
-    [rule([""], ["secrets"], ["get"], ["*"]), "get secrets b", false],
-    [rule([], ["secrets"], ["get"]), "get secrets a", false],
-    [urls(["*"], ["*"]), "get secrets a", false],
-  ])("%j, %s: %s", (given, text, expected) => expect(allowsResource(given, access(text))).toBe(expected));
+    ["allows an exact match", rule([""], ["secrets"], ["get"]), "get secrets a", true],
+    ["denies another verb", rule([""], ["secrets"], ["get"]), "list secrets", false],
+    ["denies another API group", rule([""], ["secrets"], ["get"]), "get secrets.shop a", false],
+    ["allows a wildcard API group", rule(["*"], ["secrets"], ["get"]), "get secrets.shop a", true],
+    ["allows wildcard resources and verbs", rule([""], ["*"], ["*"]), "frobnicate anything/at x", true],
+    ["does not extend a resource to its subresources", rule([""], ["pods"], ["get"]), "get pods/log p", false],
+    ["allows a listed subresource", rule([""], ["pods/log"], ["get"]), "get pods/log p", true],
+    ["does not extend a subresource to its resource", rule([""], ["pods/log"], ["get"]), "get pods p", false],
+    ["allows scale with */scale", rule(["apps"], ["*/scale"], ["update"]), "update deployments.apps/scale d", true],
+    ["denies status with */scale", rule(["apps"], ["*/scale"], ["update"]), "update deployments.apps/status d", false],
+    [
+      "denies the main resource with */scale",
+      rule(["apps"], ["*/scale"], ["update"]),
+      "update deployments.apps d",
+      false,
+    ],
+    [
+      "does not treat deployments/* as a wildcard",
+      rule(["apps"], ["deployments/*"], ["update"]),
+      "update deployments.apps/scale d",
+      false,
+    ],
+    ["allows a listed resource name", rule([""], ["secrets"], ["get"], ["a"]), "get secrets a", true],
+    ["denies an unlisted resource name", rule([""], ["secrets"], ["get"], ["a"]), "get secrets b", false],
+    [
+      "denies a nameless request with resourceNames",
+      rule([""], ["secrets"], ["create"], ["a"]),
+      "create secrets",
+      false,
+    ],
+    [
+      "does not treat * in resourceNames as a wildcard",
+      rule([""], ["secrets"], ["get"], ["*"]),
+      "get secrets b",
+      false,
+    ],
+    ["denies everything without apiGroups", rule([], ["secrets"], ["get"]), "get secrets a", false],
+    ["denies resources with a non-resource rule", urls(["*"], ["*"]), "get secrets a", false],
+  ])("%s", (_title, given, text, expected) => expect(allowsResource(given, access(text))).toBe(expected));
 
   it.each([
-    [urls(["/healthz"], ["get"]), "get", "/healthz", true],
-    [urls(["/healthz"], ["get"]), "get", "/healthz/etcd", false],
-    [urls(["/healthz/*"], ["get"]), "get", "/healthz/etcd", true],
-    [urls(["/healthz/*"], ["get"]), "get", "/healthz", false],
-    [urls(["/healthz*"], ["get"]), "get", "/healthzzz", true],
-    [urls(["*"], ["*"]), "options", "/", true],
-    [urls(["/a*/b"], ["get"]), "get", "/ax/b", false],
-    [rule(["*"], ["*"], ["*"]), "get", "/healthz", false],
-  ])("%j, %s %s: %s", (given, verb, path, expected) => expect(allowsPath(given, verb, path)).toBe(expected));
+    ["allows an exact URL", urls(["/healthz"], ["get"]), "get", "/healthz", true],
+    ["denies a subpath of an exact URL", urls(["/healthz"], ["get"]), "get", "/healthz/etcd", false],
+    ["allows a subpath with /*", urls(["/healthz/*"], ["get"]), "get", "/healthz/etcd", true],
+    ["denies the parent path with /*", urls(["/healthz/*"], ["get"]), "get", "/healthz", false],
+    ["allows any suffix with a trailing *", urls(["/healthz*"], ["get"]), "get", "/healthzzz", true],
+    ["allows any URL and verb with wildcards", urls(["*"], ["*"]), "options", "/", true],
+    ["does not treat an inner * as a wildcard", urls(["/a*/b"], ["get"]), "get", "/ax/b", false],
+    ["denies URLs with a resource rule", rule(["*"], ["*"], ["*"]), "get", "/healthz", false],
+  ])("%s", (_title, given, verb, path, expected) => expect(allowsPath(given, verb, path)).toBe(expected));
 });
 
-describe("RBAC rules: what rules do not cover", () => {
+describe("findUncoveredRules", () => {
   const held = [
     rule([""], ["secrets"], ["get", "list"]),
     rule(["apps"], ["*/scale"], ["*"]),
@@ -61,28 +81,36 @@ describe("RBAC rules: what rules do not cover", () => {
     urls(["/x/*"], ["get"]),
   ];
   it.each([
-    ["less", [rule([""], ["secrets"], ["list"])], ""],
-    ["one name of all", [rule([""], ["secrets"], ["get"], ["n"])], ""],
-    ["any scale", [rule(["apps"], ["carts/scale"], ["patch"])], ""],
-    ["a path below", [urls(["/x/y"], ["get"])], ""],
-    ["names it has", [rule([""], ["nodes"], ["get"], ["b"])], ""],
+    ["covers a subset of the verbs", [rule([""], ["secrets"], ["list"])], ""],
+    ["covers a name by an unrestricted rule", [rule([""], ["secrets"], ["get"], ["n"])], ""],
+    ["covers any scale subresource by */scale", [rule(["apps"], ["carts/scale"], ["patch"])], ""],
+    ["covers a URL by a prefix", [urls(["/x/y"], ["get"])], ""],
+    ["covers a subset of the resource names", [rule([""], ["nodes"], ["get"], ["b"])], ""],
     [
-      "verbs put together again, things apart and sorted",
+      "groups missing verbs by resource, sorted",
       [rule([""], ["secrets", "carts"], ["get", "update", "delete"])],
       [
         '{APIGroups:[""], Resources:["carts"], Verbs:["get" "update" "delete"]}',
         '{APIGroups:[""], Resources:["secrets"], Verbs:["update" "delete"]}',
       ].join("\n"),
     ],
-    ["all names", [rule([""], ["nodes"], ["get"])], '{APIGroups:[""], Resources:["nodes"], Verbs:["get"]}'],
     [
-      "a name it lacks",
+      "reports unrestricted access when only names are held",
+      [rule([""], ["nodes"], ["get"])],
+      '{APIGroups:[""], Resources:["nodes"], Verbs:["get"]}',
+    ],
+    [
+      "reports a missing resource name",
       [rule([""], ["nodes"], ["get"], ["a", "c"])],
       '{APIGroups:[""], Resources:["nodes"], ResourceNames:["c"], Verbs:["get"]}',
     ],
-    ["stars", [rule(["*"], ["*"], ["*"])], '{APIGroups:["*"], Resources:["*"], Verbs:["*"]}'],
     [
-      "a path beside, each verb",
+      "reports wildcards that are not held",
+      [rule(["*"], ["*"], ["*"])],
+      '{APIGroups:["*"], Resources:["*"], Verbs:["*"]}',
+    ],
+    [
+      "reports each missing URL and verb",
       [urls(["/x", "/x/y"], ["get", "post"])],
       [
         '{NonResourceURLs:["/x"], Verbs:["get"]}',
@@ -106,7 +134,7 @@ describe("RBAC rules: aggregation", () => {
     of("b", { set: "x", more: "y" }, { ...one, resourceNames: [] }, three),
     of("sum", { set: "x" }, three),
   ];
-  it("selectors in their order, roles by name, each rule once, itself not", () => {
+  it("collects rules in selector and name order, without duplicates or the role's own", () => {
     const sum = {
       metadata: { name: "sum" },
       aggregationRule: { clusterRoleSelectors: [{ matchLabels: { set: "x" } }, { matchLabels: { more: "y" } }] },
@@ -118,7 +146,7 @@ describe("RBAC rules: aggregation", () => {
     };
     expect(aggregatedRules(turned as Fixture, roles).map((r) => r.resources)).toEqual([["a"], ["c"], ["b"]]);
   });
-  it("nothing selected is no rule", () => {
+  it("returns no rules when no role matches", () => {
     expect(
       aggregatedRules(
         { metadata: {}, aggregationRule: { clusterRoleSelectors: [{ matchLabels: { set: "none" } }] } },

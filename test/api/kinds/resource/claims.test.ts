@@ -23,8 +23,8 @@ const claim = (devices: object, more: object = {}): Fixture => {
 const gpu = { name: "r", exactly: { deviceClassName: "gpu" } };
 const either = { name: "f", firstAvailable: [{ name: "a", deviceClassName: "x" }] };
 
-describe("the spec of claims", () => {
-  it("gets an allocation mode, a count and operators", () => {
+describe("ResourceClaim spec", () => {
+  it("defaults allocationMode, count and toleration operators", () => {
     const { spec } = claim({
       requests: [
         { name: "r", exactly: { deviceClassName: "gpu", tolerations: [{ key: "k", value: "v" }] } },
@@ -45,28 +45,28 @@ describe("the spec of claims", () => {
   });
 
   const table: readonly [what: string, devices: object, errors: readonly string[]][] = [
-    ["nothing at all", {}, []],
-    ["both forms of a request", { requests: [gpu, either] }, []],
+    ["accepts an empty spec", {}, []],
+    ["accepts exactly and firstAvailable requests", { requests: [gpu, either] }, []],
     [
-      "a request that is neither",
+      "rejects a request with neither exactly nor firstAvailable",
       { requests: [{ name: "r" }] },
       ["spec.devices.requests[0]: Required value: exactly one of `exactly` or `firstAvailable` is required"],
     ],
     [
-      "a request that is both",
+      "rejects a request with both exactly and firstAvailable",
       { requests: [{ ...gpu, firstAvailable: either.firstAvailable }] },
       [
         "spec.devices.requests[0]: Invalid value: null: exactly one of `exactly` or `firstAvailable` is required, but multiple fields are set",
       ],
     ],
-    ["a name twice", { requests: [gpu, gpu] }, ['spec.devices.requests[1]: Duplicate value: "r"']],
+    ["rejects duplicate request names", { requests: [gpu, gpu] }, ['spec.devices.requests[1]: Duplicate value: "r"']],
     [
-      "too many requests",
+      "rejects more than 32 requests",
       { requests: Array(33).fill(gpu) },
       ["spec.devices.requests: Too many: 33: must have at most 32 items"],
     ],
     [
-      "modes and counts that do not go together",
+      "rejects invalid allocation modes and counts",
       {
         requests: [
           { name: "a", exactly: { deviceClassName: "gpu", allocationMode: "All", count: 1 } },
@@ -82,7 +82,7 @@ describe("the spec of claims", () => {
       ],
     ],
     [
-      "tolerations",
+      "rejects invalid tolerations",
       {
         requests: [
           {
@@ -104,12 +104,12 @@ describe("the spec of claims", () => {
       ],
     ],
     [
-      "a selector without an expression's place",
+      "rejects a selector without cel",
       { requests: [{ name: "r", exactly: { deviceClassName: "gpu", selectors: [{}] } }] },
       ["spec.devices.requests[0].exactly.selectors[0].cel: Required value"],
     ],
     [
-      "constraints",
+      "rejects invalid constraints",
       {
         requests: [gpu, either],
         constraints: [
@@ -128,7 +128,7 @@ describe("the spec of claims", () => {
       ],
     ],
     [
-      "configuration",
+      "rejects invalid opaque configuration",
       {
         config: [
           {},
@@ -148,7 +148,7 @@ describe("the spec of claims", () => {
     expect(text(resourceClaim.validate?.(claim(devices)))).toEqual(errors);
   });
 
-  it("never changes, and is shown as kube-apiserver holds it", () => {
+  it("is immutable, with Go field names in the error", () => {
     const old = claim({ requests: [gpu] });
     expect(text(resourceClaim.validateUpdate?.(structuredClone(old), old))).toEqual([]);
     const next = claim({ requests: [], config: [{ opaque: { driver: "d", parameters: { k: "<" } } }] });
@@ -158,13 +158,13 @@ describe("the spec of claims", () => {
   });
 });
 
-describe("templates of claims", () => {
+describe("ResourceClaimTemplate", () => {
   const template = (metadata: object, devices: object): Fixture => ({
     metadata: { name: "t", namespace: "n", resourceVersion: "1" },
     spec: { metadata, spec: { devices } },
   });
 
-  it("carry labels and annotations only", () => {
+  it("allows only labels and annotations in spec.metadata", () => {
     const object = template({ labels: { a: "b" }, name: "x", uid: "u", finalizers: ["x"] }, { requests: [{}] });
     expect(text(resourceClaimTemplate.validate?.(object)).slice(0, 3)).toEqual([
       "spec.metadata.name: Forbidden: cannot be set",
@@ -173,7 +173,7 @@ describe("templates of claims", () => {
     ]);
   });
 
-  it("never change", () => {
+  it("has an immutable spec", () => {
     const old = template({}, {});
     expect(text(resourceClaimTemplate.validateUpdate?.(template({ labels: { a: "b" } }, {}), old))).toEqual([
       'spec: Invalid value: {"labels":{"a":"b"},"Spec":{"Devices":{"Requests":null,"Constraints":null,"Config":null}}}: field is immutable',
@@ -182,7 +182,7 @@ describe("templates of claims", () => {
   });
 });
 
-describe("the status of claims", () => {
+describe("ResourceClaim status", () => {
   const status = resourceClaim.status;
   if (typeof status !== "object") throw new Error("unreachable");
   const result = { request: "r", driver: "d.example.com", pool: "p", device: "d1" };
@@ -194,7 +194,7 @@ describe("the status of claims", () => {
     return object;
   };
 
-  it("is not what a client sends on create", () => {
+  it("is cleared on create", () => {
     const object = withStatus({ allocation });
     resourceClaim.prepareForCreate?.(object, { now: 0, user: "u" });
     expect(object.status).toEqual({});
@@ -202,15 +202,15 @@ describe("the status of claims", () => {
 
   const pod = { resource: "pods", name: "p", uid: "1" };
   const table: readonly [what: string, next: Fixture, old: Fixture, errors: readonly string[]][] = [
-    ["an allocation and its consumer", withStatus({ allocation, reservedFor: [pod] }), withStatus({}), []],
+    ["accepts an allocation with a reservation", withStatus({ allocation, reservedFor: [pod] }), withStatus({}), []],
     [
-      "a consumer of nothing",
+      "rejects a reservation without an allocation",
       withStatus({ reservedFor: [pod] }),
       withStatus({}),
       ["status.reservedFor: Forbidden: may not be specified when `allocated` is not set"],
     ],
     [
-      "consumers that say little",
+      "rejects incomplete reservations",
       withStatus({ allocation, reservedFor: [{}, {}] }),
       withStatus({ allocation }),
       [
@@ -221,7 +221,7 @@ describe("the status of claims", () => {
       ],
     ],
     [
-      "a new consumer of a claim that is going",
+      "rejects a new reservation on a terminating claim",
       withStatus({ allocation, reservedFor: [pod] }, { deletionTimestamp: "2024-05-01T00:00:00Z" }),
       withStatus({ allocation }, { deletionTimestamp: "2024-05-01T00:00:00Z" }),
       [
@@ -229,13 +229,13 @@ describe("the status of claims", () => {
       ],
     ],
     [
-      "a device that is not allocated",
+      "rejects the status of an unallocated device",
       withStatus({ allocation, devices: [{ ...result, request: undefined, device: "d2" }] }),
       withStatus({ allocation }),
       [`status.devices[0]: Invalid value: ${id}: must be an allocated device in the claim`],
     ],
     [
-      "what a driver tells of a device",
+      "rejects invalid device data and networkData",
       withStatus({
         allocation,
         devices: [
@@ -261,7 +261,7 @@ describe("the status of claims", () => {
       ],
     ],
     [
-      "a new allocation",
+      "rejects an invalid new allocation",
       withStatus({
         allocation: {
           devices: {
@@ -291,20 +291,20 @@ describe("the status of claims", () => {
       ],
     ],
     [
-      "an allocation that changes",
+      "rejects a changed allocation",
       withStatus({ allocation: { devices: { results: [] } } }),
       withStatus({ allocation }),
       [
         'status.allocation: Invalid value: {"Devices":{"Results":[],"Config":null},"NodeSelector":null,"AllocationTimestamp":null}: field is immutable',
       ],
     ],
-    ["an allocation that ends", withStatus({}), withStatus({ allocation }), []],
+    ["allows deallocation", withStatus({}), withStatus({ allocation }), []],
   ];
   it.each(table)("%s", (_, next, old, errors) => {
     expect(text(status.validateUpdate(next, old))).toEqual(errors);
   });
 
-  it("keeps spec and metadata, and drops the statuses of devices that are given back", () => {
+  it("ignores spec and metadata changes, and drops the status of deallocated devices", () => {
     const old = withStatus(
       { allocation, devices: [{ driver: "d.example.com", pool: "p", device: "d1" }] },
       { labels: { a: "b" } },
@@ -318,13 +318,13 @@ describe("the status of claims", () => {
   });
 
   it.each([
-    [{}, "pending"],
-    [{ status: { allocation } }, "allocated"],
-    [{ status: { allocation, reservedFor: [pod] } }, "allocated,reserved"],
-  ])("%j is shown as %s", (more, shown) => {
+    ["pending", {}],
+    ["allocated", { status: { allocation } }],
+    ["allocated,reserved", { status: { allocation, reservedFor: [pod] } }],
+  ])("is printed as %s", (shown, more) => {
     expect(resourceClaim.printer?.row(claim({}, more), { now: 0 }).cells[1]).toBe(shown);
   });
-  it("of a claim that is going is shown as deleted", () => {
+  it("is printed as deleted for a terminating claim", () => {
     expect(
       resourceClaim.printer?.row(withStatus({}, { deletionTimestamp: "2024-05-01T00:00:00Z" }), { now: 0 }).cells[1],
     ).toBe("deleted");

@@ -17,9 +17,9 @@ const device = (more: object, spec: object = {}): Fixture => slice({ devices: [{
 
 describe("ResourceSlice", () => {
   const table: readonly [what: string, object: Fixture, errors: readonly string[]][] = [
-    ["the least there is", slice({}), []],
+    ["accepts a minimal slice", slice({}), []],
     [
-      "an empty one",
+      "rejects an empty spec",
       { metadata: { name: "s" }, spec: {} },
       [
         "spec.driver: Required value",
@@ -29,7 +29,7 @@ describe("ResourceSlice", () => {
       ],
     ],
     [
-      "nodes told in two ways",
+      "rejects several ways of selecting nodes",
       slice({ nodeName: "n", perDeviceNodeSelection: false }),
       [
         "spec.perDeviceNodeSelection: Invalid value: false: must be either unset or set to true",
@@ -37,19 +37,19 @@ describe("ResourceSlice", () => {
       ],
     ],
     [
-      "two terms",
+      "rejects two node selector terms",
       slice({ allNodes: undefined, nodeSelector: { nodeSelectorTerms: [{}, {}] } }),
       [
         'spec.nodeSelector.nodeSelectorTerms: Invalid value: [{"MatchExpressions":null,"MatchFields":null},{"MatchExpressions":null,"MatchFields":null}]: must have exactly one node selector term',
       ],
     ],
     [
-      "counters beside devices",
+      "rejects sharedCounters together with devices",
       slice({ devices: [], sharedCounters: [] }),
       ['spec: Invalid value: "": only one of `sharedCounters` or `devices` is allowed'],
     ],
     [
-      "counters",
+      "rejects invalid counter sets",
       slice({
         sharedCounters: [
           { name: "c", counters: { m: { value: "1" } } },
@@ -65,7 +65,7 @@ describe("ResourceSlice", () => {
       ],
     ],
     [
-      "attributes",
+      "rejects invalid attributes",
       device({
         attributes: {
           a: {},
@@ -84,20 +84,20 @@ describe("ResourceSlice", () => {
       ],
     ],
     [
-      "more attributes than a device may have",
+      "rejects more than 32 attributes",
       device({ attributes: Object.fromEntries(Array.from({ length: 33 }, (_, i) => [`a${i}`, { int: i }])) }),
       ["spec.devices[0]: Invalid value: 33: the total number of attributes and capacities must not exceed 32"],
     ],
-    ["128 devices", slice({ devices: Array.from({ length: 128 }, (_, i) => ({ name: `d${i}` })) }), []],
+    ["accepts 128 devices", slice({ devices: Array.from({ length: 128 }, (_, i) => ({ name: `d${i}` })) }), []],
     [
-      "as many with taints",
+      "rejects more than 64 devices with taints",
       slice({
         devices: Array.from({ length: 65 }, (_, i) => ({ name: `d${i}`, taints: [{ key: "k", effect: "None" }] })),
       }),
       ["spec.devices: Too many: 65: must have at most 64 items"],
     ],
     [
-      "taints",
+      "rejects invalid taints",
       device({ taints: [{ key: "k", effect: "Evict" }, { key: "k" }] }),
       [
         'spec.devices[0].taints[0].effect: Unsupported value: "Evict": supported values: "NoExecute", "NoSchedule", "None"',
@@ -105,14 +105,14 @@ describe("ResourceSlice", () => {
       ],
     ],
     [
-      "nodes of its own where the slice has none per device",
+      "rejects a device's nodeName without perDeviceNodeSelection",
       device({ nodeName: "n" }),
       [
         "spec.devices[0]: Invalid value: null: `nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is set to true in the ResourceSlice spec",
       ],
     ],
     [
-      "no nodes of its own where the slice wants them",
+      "requires a device's nodes with perDeviceNodeSelection",
       device({ nodeName: "" }, { allNodes: undefined, perDeviceNodeSelection: true }),
       [
         'spec.devices[0].nodeName: Invalid value: "": must not be empty',
@@ -120,7 +120,7 @@ describe("ResourceSlice", () => {
       ],
     ],
     [
-      "binding conditions",
+      "rejects duplicate and overlapping binding conditions",
       device({ bindingConditions: ["a", "a", "b"], bindingFailureConditions: ["b"] }),
       [
         'spec.devices[0].bindingConditions[1]: Duplicate value: "a"',
@@ -133,22 +133,22 @@ describe("ResourceSlice", () => {
   });
 
   const policies: readonly [what: string, policy: object, errors: readonly string[]][] = [
-    ["nothing", {}, []],
-    ["values", { default: "2", validValues: ["1", "2"] }, []],
+    ["accepts no fields", {}, []],
+    ["accepts validValues with a default", { default: "2", validValues: ["1", "2"] }, []],
     [
-      "values and a range",
+      "rejects both validValues and validRange",
       { validValues: ["1"], validRange: {} },
       [
         ': Forbidden: exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time',
       ],
     ],
     [
-      "values without a default",
+      "rejects validValues without a default",
       { validValues: ["1"] },
       [".default: Required value: required when validValues is defined"],
     ],
     [
-      "values out of order, twice and too large",
+      "rejects unsorted, duplicate and oversized values",
       { default: "3", validValues: ["2", "1", "1", "20"] },
       [
         '.validValues[1]: Invalid value: "1": values must be sorted in ascending order',
@@ -158,12 +158,12 @@ describe("ResourceSlice", () => {
       ],
     ],
     [
-      "a range without a start",
+      "rejects a range without min",
       { default: "1", validRange: {} },
       [".validRange.min: Required value: required when validRange is defined"],
     ],
     [
-      "a range and a default beyond everything",
+      "rejects a range above the capacity",
       { default: "0", validRange: { min: "11", max: "12" } },
       [
         '.validRange.min: Invalid value: "11": min is larger than capacity value: 10',
@@ -172,7 +172,7 @@ describe("ResourceSlice", () => {
       ],
     ],
     [
-      "steps",
+      "rejects values that are not multiples of step",
       { default: "2", validRange: { min: "1", max: "6", step: "3" } },
       [
         '.validRange.step: Invalid value: "2": value is not a multiple of a given step (3) from (1)',
@@ -180,20 +180,20 @@ describe("ResourceSlice", () => {
       ],
     ],
   ];
-  it.each(policies)("a capacity's policy: %s", (_, requestPolicy, errors) => {
+  it.each(policies)("%s in a requestPolicy", (_, requestPolicy, errors) => {
     const object = device({ allowMultipleAllocations: true, capacity: { m: { value: "10", requestPolicy } } });
     expect(text(resourceSlice.validate?.(object))).toEqual(
       errors.map((e) => `spec.devices[0].capacity[m].requestPolicy${e}`),
     );
   });
 
-  it("has policies only for devices that are given out several times", () => {
+  it("requires allowMultipleAllocations for a requestPolicy", () => {
     expect(text(resourceSlice.validate?.(device({ capacity: { m: { value: "10", requestPolicy: {} } } })))).toEqual([
       "spec.devices[0].capacity[m].requestPolicy: Forbidden: allowMultipleAllocations must be true",
     ]);
   });
 
-  it("keeps its driver, its pool and its node", () => {
+  it("rejects changes to driver, pool name and nodeName", () => {
     const next = slice({
       driver: "e.example.com",
       nodeName: "n",
@@ -207,7 +207,7 @@ describe("ResourceSlice", () => {
     ]);
   });
 
-  it("gives taints their time and drops what gates that are off forbid", () => {
+  it("defaults a taint's timeAdded, and drops the fields of disabled feature gates", () => {
     const object = device({
       attributes: { a: { ints: [1] } },
       taints: [
@@ -227,7 +227,7 @@ describe("ResourceSlice", () => {
     });
   });
 
-  it("warns of capitals, is selected by node and driver", () => {
+  it("warns about an upper-case driver, and supports the nodeName and driver field selectors", () => {
     expect(resourceSlice.warnings?.(slice({ driver: "GPU.example.com" }))).toEqual([
       'spec.driver: driver names should be lowercase; "GPU.example.com" contains uppercase characters',
     ]);
@@ -246,7 +246,7 @@ describe("DeviceClass", () => {
       "kubernetes.io/gpu",
       ['spec.extendedResourceName: Invalid value: "kubernetes.io/gpu": must be a valid extended resource name'],
     ],
-  ])("extended resource %s", (extendedResourceName, errors) => {
+  ])("validates the extendedResourceName %s", (extendedResourceName, errors) => {
     expect(text(deviceClass.validate?.(cls({ extendedResourceName })))).toEqual(errors);
   });
 
@@ -258,20 +258,20 @@ describe("DeviceClass", () => {
     ['device.attributes["gpu.example.com"].fast', ""],
     ["device.driver", "must evaluate to bool or the unknown type, not string"],
     ["device.model", "compilation failed: ERROR: <input>:1:7: undefined field 'model'\n | device.model\n | ......^"],
-  ])("selector %s", (expression, fault) => {
+  ])("type-checks the selector %s", (expression, fault) => {
     expect(text(deviceClass.validate?.(cls({ selectors: [{ cel: { expression } }] })))).toEqual(
       fault ? [`spec.selectors[0].cel.expression: Invalid value: ${JSON.stringify(expression)}: ${fault}`] : [],
     );
   });
 
-  it("compiles no expression beyond 10 KiB", () => {
+  it("rejects an expression above 10 KiB", () => {
     const expression = `"${"x".repeat(10 * 1024)}" == 1`;
     expect(text(deviceClass.validate?.(cls({ selectors: [{ cel: { expression } }] })))).toEqual([
       "spec.selectors[0].cel.expression: Too long: may not be more than 10240 bytes",
     ]);
   });
 
-  it("takes configuration that it had already, whatever its size", () => {
+  it("allows oversized parameters only if they were already stored", () => {
     const large = { config: [{ opaque: { driver: "d", parameters: { a: "x".repeat(10 * 1024) } } }] };
     const found = ["spec.config[0].opaque.parameters: Too long: may not be more than 10240 bytes"];
     expect(text(deviceClass.validate?.(cls(large)))).toEqual(found);
@@ -281,12 +281,12 @@ describe("DeviceClass", () => {
     );
   });
 
-  it("judges the name, not what it was generated from", () => {
+  it("validates the name, but not generateName", () => {
     expect(deviceClass.validateName?.("Bad-", true)).toEqual([]);
     expect(deviceClass.validateName?.("x".repeat(254), false)).toEqual(["must be no more than 253 bytes"]);
   });
 
-  it("moves its generation with its spec", () => {
+  it("increments the generation on spec changes", () => {
     const moves = deviceClass.generation;
     if (typeof moves !== "function") throw new Error("unreachable");
     expect(moves(cls({ selectors: [] }), cls({}))).toBe(false);

@@ -8,7 +8,7 @@ const match = (expression: string, device: Partial<Device> = {}): SelectorVerdic
 const named = (value: object) => ({ attributes: { name: value } });
 const memory = { capacity: { memory: { value: "1Mi" } } };
 
-describe("selectors of devices", () => {
+describe("CEL device selection", () => {
   it.each<[string, Partial<Device>, SelectorVerdict]>([
     ["true", {}, true],
     ['device.driver == "dra.example.com"', {}, true],
@@ -26,11 +26,11 @@ describe("selectors of devices", () => {
     ["device.allowMultipleAllocations", {}, false],
     ["device.allowMultipleAllocations", { allowMultipleAllocations: true }, true],
     ['device.attributes["no-such-domain"].a', {}, { error: "selector #0: CEL runtime error: no such key: a" }],
-  ])("%s", (expression, device, verdict) => {
+  ])("evaluates %s", (expression, device, verdict) => {
     expect(match(expression, device)).toEqual(verdict);
   });
 
-  it("all have to match, in their order", () => {
+  it("stops at the first selector that does not match, and matches without selectors", () => {
     const selectors = ["true", "false", "device.attributes['a'].b"].map((expression) => ({ cel: { expression } }));
     expect(new SelectorPrograms().match(selectors, celDevice({ name: "d" }, DRIVER))).toBe(false);
     expect(new SelectorPrograms().match(undefined, celDevice({ name: "d" }, DRIVER))).toBe(true);

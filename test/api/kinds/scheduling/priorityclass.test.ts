@@ -7,31 +7,36 @@ const RESERVED =
 
 describe("PriorityClass", () => {
   it.each<[string, object, string, string[]]>([
-    ["any number", { value: -5 }, "x", []],
-    ["the highest of a user", { value: 1_000_000_000 }, "x", []],
+    ["accepts a negative value", { value: -5 }, "x", []],
+    ["accepts the maximum user priority", { value: 1_000_000_000 }, "x", []],
     [
-      "one more",
+      "rejects a value above the maximum",
       { value: 1_000_000_001 },
       "x",
       ["value: Forbidden: maximum allowed value of a user defined priority is 1000000000"],
     ],
     [
-      "an unknown policy",
+      "rejects an unknown preemptionPolicy",
       { preemptionPolicy: "Maybe" },
       "x",
       ['preemptionPolicy: Unsupported value: "Maybe": supported values: "PreemptLowerPriority", "Never"'],
     ],
-    ["an empty policy", { preemptionPolicy: "" }, "x", ["preemptionPolicy: Required value"]],
-    ["a reserved name", { value: 1 }, "system-x", [`${RESERVED}system-x is not a known system priority class`]],
-    ["a system class", { value: 2_000_000_000 }, "system-cluster-critical", []],
+    ["rejects an empty preemptionPolicy", { preemptionPolicy: "" }, "x", ["preemptionPolicy: Required value"]],
     [
-      "of another value",
+      "rejects an unknown system- name",
+      { value: 1 },
+      "system-x",
+      [`${RESERVED}system-x is not a known system priority class`],
+    ],
+    ["accepts a known system class", { value: 2_000_000_000 }, "system-cluster-critical", []],
+    [
+      "rejects a system class with another value",
       { value: 5 },
       "system-node-critical",
       [`${RESERVED}value of system-node-critical PriorityClass must be 2000001000`],
     ],
     [
-      "as the default",
+      "rejects a system class as globalDefault",
       { value: 2_000_001_000, globalDefault: true },
       "system-node-critical",
       [`${RESERVED}globalDefault of system-node-critical PriorityClass must be false`],
@@ -40,7 +45,7 @@ describe("PriorityClass", () => {
     expect(onCreate(priorityClass, fields as never, { name })).toEqual(expected);
   });
 
-  it("keeps its value and policy, and may become the default", () => {
+  it("allows changing globalDefault, but not value or preemptionPolicy", () => {
     expect(onUpdate(priorityClass, { value: 1 }, { value: 1, globalDefault: true, description: "d" })).toEqual([]);
     expect(onUpdate(priorityClass, { value: 1 }, { value: 2, preemptionPolicy: "Never" })).toEqual([
       "value: Forbidden: may not be changed in an update.",
@@ -48,7 +53,7 @@ describe("PriorityClass", () => {
     ]);
   });
 
-  it("knows the two of every cluster, and shows a row", () => {
+  it("accepts the built-in classes, defaults preemptionPolicy and prints its columns", () => {
     for (const { name, ...fields } of SYSTEM_PRIORITY_CLASSES)
       expect(onCreate(priorityClass, fields, { name })).toEqual([]);
     expect(made(priorityClass, {}).preemptionPolicy).toBe("PreemptLowerPriority");

@@ -16,16 +16,16 @@ const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
 
 const leaves = (type: TypeRef): TypeRef => (type.k === "list" || type.k === "map" ? leaves(type.of) : type);
 
-describe("schema facts: the whole", () => {
+describe("the generated schema", () => {
   const structs = Object.entries(facts().structs);
 
-  it("is about one release and all of its served types", () => {
+  it("covers the types of the newest supported release", () => {
     expect(facts().version).toBe(NEWEST.gitVersion);
     expect(structs.length).toBeGreaterThan(600);
     expect(structs.reduce((n, [, s]) => n + s.fields.length, 0)).toBeGreaterThan(2600);
   });
 
-  it("names only structs that are there", () => {
+  it("refers only to structs that it defines", () => {
     const lost = structs.flatMap(([name, s]) =>
       s.fields.flatMap((f) =>
         ((t) => (t.k === "struct" && !structFact(t.name) ? [`${name}.${f.name}`] : []))(leaves(f.type)),
@@ -34,7 +34,7 @@ describe("schema facts: the whole", () => {
     expect(lost).toEqual([]);
   });
 
-  it("gives every field one name, and protobuf numbers once per message", () => {
+  it("has unique field names and protobuf numbers in each struct", () => {
     for (const [name, s] of structs) {
       expect(new Set(s.fields.map((f) => f.name)).size, name).toBe(s.fields.length);
       const numbers = s.fields.filter((f) => f.proto !== undefined).map((f) => `${f.inlineProto ?? ""}/${f.proto}`);
@@ -42,7 +42,7 @@ describe("schema facts: the whole", () => {
     }
   });
 
-  it("keeps list map keys that the items have", () => {
+  it("uses only list map keys that exist in the item type", () => {
     for (const [name, s] of structs)
       for (const f of s.fields)
         if (f.listType === "map" && f.type.k === "list" && f.type.of.k === "struct")
@@ -50,7 +50,7 @@ describe("schema facts: the whole", () => {
             expect(fieldFact(f.type.of.name, key), `${name}.${f.name} by ${key}`).toBeDefined();
   });
 
-  it("knows each kind once", () => {
+  it("defines each GroupVersionKind once", () => {
     const seen = new Map<string, string>();
     for (const [name, s] of structs)
       for (const g of s.gvk ?? []) {
@@ -62,7 +62,7 @@ describe("schema facts: the whole", () => {
   });
 });
 
-describe("schema facts: golden facts", () => {
+describe("known values in the generated schema", () => {
   it.each([
     ["PodSpec", "containers", "name", ["merge"], ["name"]],
     ["PodSpec", "volumes", "name", ["merge", "retainKeys"], ["name"]],
@@ -71,7 +71,7 @@ describe("schema facts: golden facts", () => {
     ["Container", "volumeMounts", "mountPath", ["merge"], ["mountPath"]],
     ["ServiceSpec", "ports", "port", ["merge"], ["port", "protocol"]],
     ["PodSpec", "topologySpreadConstraints", "topologyKey", ["merge"], ["topologyKey", "whenUnsatisfiable"]],
-  ])("%s.%s merges by %s", (struct, field, mergeKey, strategy, keys) => {
+  ])("merges %s.%s by %s", (struct, field, mergeKey, strategy, keys) => {
     const fact = fieldFact(`${CORE}.${struct}`, field);
     expect(fact?.patchMergeKey).toBe(mergeKey);
     expect(fact?.patchStrategy).toEqual(strategy);
@@ -94,7 +94,7 @@ describe("schema facts: golden facts", () => {
     expect(fieldFact(`${CORE}.Pod`, "kind")?.proto).toBeUndefined();
   });
 
-  it("tells atomic structs, enums and defaults", () => {
+  it("records atomic structs, enums and defaults", () => {
     expect(structFact(`${META}.LabelSelector`)?.mapType).toBe("atomic");
     expect(fieldFact(`${CORE}.PodSpec`, "restartPolicy")?.enum).toEqual(["Always", "Never", "OnFailure"]);
     expect(fieldFact(`${CORE}.ContainerPort`, "protocol")?.default).toBe("TCP");
@@ -109,7 +109,7 @@ describe("schema facts: golden facts", () => {
     expect(() => mustStruct("io.example.Nope")).toThrow("no schema facts");
   });
 
-  it("spells Go types", () => {
+  it("formats Go type names", () => {
     const type = (struct: string, field: string) => goType(fieldFact(`${CORE}.${struct}`, field)?.type as TypeRef);
     expect(type("PodSpec", "containers")).toBe("[]v1.Container");
     expect(type("PodSpec", "restartPolicy")).toBe("v1.RestartPolicy");

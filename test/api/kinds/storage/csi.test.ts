@@ -10,7 +10,7 @@ type Fields = Record<string, unknown>;
 const spec = (fields: Fields): Fields => ({ spec: fields });
 
 describe("CSIDriver", () => {
-  it("has a default for everything that counts", () => {
+  it("applies defaults to an empty spec", () => {
     expect(made(csiDriver, {}).spec).toEqual({
       attachRequired: true,
       podInfoOnMount: false,
@@ -23,16 +23,19 @@ describe("CSIDriver", () => {
   });
 
   it.each([
-    [{}, []],
+    ["accepts an empty spec", {}, []],
     [
+      "rejects an unknown fsGroupPolicy",
       { fsGroupPolicy: "X" },
       ['spec.fsGroupPolicy: Unsupported value: "X": supported values: "File", "None", "ReadWriteOnceWithFSType"'],
     ],
     [
+      "rejects an unknown lifecycle mode",
       { volumeLifecycleModes: ["Forever"] },
       ['spec.volumeLifecycleModes: Unsupported value: "Forever": supported values: "Persistent", "Ephemeral"'],
     ],
     [
+      "rejects duplicate audiences and a short token expiration",
       {
         tokenRequests: [
           { audience: "a" },
@@ -46,26 +49,29 @@ describe("CSIDriver", () => {
       ],
     ],
     [
+      "rejects an excessive token expiration",
       { tokenRequests: [{ expirationSeconds: 5e9 }] },
       [
         "spec.tokenRequests[0].expirationSeconds: Invalid value: 5000000000: may not specify a duration larger than 2^32 seconds",
       ],
     ],
     [
+      "rejects an allocatable update period below 10 s",
       { nodeAllocatableUpdatePeriodSeconds: 9 },
       ["spec.nodeAllocatableUpdatePeriodSeconds: Invalid value: 9: must be greater than or equal to 10 seconds"],
     ],
     [
+      "rejects serviceAccountTokenInSecrets without tokenRequests",
       { serviceAccountTokenInSecrets: false },
       [
         "spec.serviceAccountTokenInSecrets: Invalid value: false: serviceAccountTokenInSecrets is set but no tokenRequests are specified",
       ],
     ],
-  ])("judges %j", (fields, expected) => {
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(csiDriver, spec(fields))).toEqual(expected);
   });
 
-  it("keeps how it attaches and what it is for", () => {
+  it("rejects changes to attachRequired and volumeLifecycleModes", () => {
     expect(onUpdate(csiDriver, spec({}), spec({ attachRequired: false, volumeLifecycleModes: ["Ephemeral"] }))).toEqual(
       [
         "spec.attachedRequired: Invalid value: false: field is immutable",
@@ -74,7 +80,7 @@ describe("CSIDriver", () => {
     );
   });
 
-  it("counts changes from none on, and warns of tokens in the open", () => {
+  it("counts generations from zero, and warns about tokenRequests without serviceAccountTokenInSecrets", () => {
     expect(updated(csiDriver, spec({}), spec({})).metadata.generation).toBeUndefined();
     expect(updated(csiDriver, spec({}), spec({ podInfoOnMount: true })).metadata.generation).toBe(1);
     const tokens = made(csiDriver, spec({ tokenRequests: [{}] }));
@@ -86,12 +92,12 @@ describe("CSIDriver", () => {
     ).toEqual([]);
   });
 
-  it("prints", () => {
+  it("prints its columns", () => {
     expect(cells(csiDriver, {})).toEqual(["x", true, false, false, "<unset>", false, "Persistent", "4m"]);
     expect(cells(csiDriver, spec({ tokenRequests: [{ audience: "a" }, {}] }))[4]).toBe("a,");
   });
 
-  it("drops what its gate forbids", () => {
+  it("drops a feature-gated field unless it was already stored", () => {
     expect(
       updated(csiDriver, spec({}), spec({ preventPodSchedulingIfMissing: true })).spec.preventPodSchedulingIfMissing,
     ).toBeUndefined();
@@ -105,24 +111,34 @@ describe("CSIDriver", () => {
 describe("CSINode", () => {
   const driver = { name: "d.example.com", nodeID: "n", topologyKeys: ["zone"] };
   it.each([
-    [[], []],
-    [[driver], []],
-    [[{}], ["spec.drivers[0].name: Required value", "spec.drivers[0].nodeID: Required value"]],
-    [[driver, driver], ['spec.drivers[1].name: Duplicate value: "d.example.com"']],
+    ["accepts no drivers", [], []],
+    ["accepts a valid driver", [driver], []],
     [
+      "requires name and nodeID",
+      [{}],
+      ["spec.drivers[0].name: Required value", "spec.drivers[0].nodeID: Required value"],
+    ],
+    ["rejects duplicate drivers", [driver, driver], ['spec.drivers[1].name: Duplicate value: "d.example.com"']],
+    [
+      "rejects an overlong nodeID",
       [{ ...driver, nodeID: "n".repeat(257) }],
       [`spec.drivers[0].nodeID: Invalid value: "${"n".repeat(257)}": must be 256 characters or less`],
     ],
     [
+      "rejects a negative allocatable count",
       [{ ...driver, allocatable: { count: -1 } }],
       ["spec.drivers[0].allocatable.count: Invalid value: -1: must be greater than or equal to 0"],
     ],
-    [[{ ...driver, topologyKeys: ["a", "a"] }], ['spec.drivers[0]: Duplicate value: "a"']],
-  ])("judges %j", (drivers, expected) => {
+    [
+      "rejects duplicate topology keys",
+      [{ ...driver, topologyKeys: ["a", "a"] }],
+      ['spec.drivers[0]: Duplicate value: "a"'],
+    ],
+  ])("%s", (_title, drivers, expected) => {
     expect(onCreate(csiNode, spec({ drivers }))).toEqual(expected);
   });
 
-  it("may change what is allocatable, and which drivers there are, but no driver", () => {
+  it("allows changing allocatable and replacing drivers, but not a driver's nodeID", () => {
     const change = (now: object): string[] => onUpdate(csiNode, spec({ drivers: [driver] }), spec({ drivers: [now] }));
     expect(change({ ...driver, allocatable: { count: 3 } })).toEqual([]);
     expect(change({ ...driver, name: "other" })).toEqual([]);
@@ -135,17 +151,22 @@ describe("CSINode", () => {
 describe("CSIStorageCapacity", () => {
   const capacity = (fields: Fields): Fields => ({ storageClassName: "s", ...fields });
   it.each([
-    [{}, []],
-    [{ capacity: "-1Gi" }, ['capacity: Invalid value: "-1Gi": must be greater than or equal to 0']],
+    ["accepts a minimal object", {}, []],
     [
+      "rejects a negative capacity",
+      { capacity: "-1Gi" },
+      ['capacity: Invalid value: "-1Gi": must be greater than or equal to 0'],
+    ],
+    [
+      "rejects an invalid nodeTopology",
       { nodeTopology: { matchExpressions: [{ key: "a", operator: "Never" }] } },
       ['nodeTopology.matchExpressions[0].operator: Invalid value: "Never": not a valid selector operator'],
     ],
-  ])("judges %j", (fields, expected) => {
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(csiStorageCapacity, capacity(fields))).toEqual(expected);
   });
 
-  it("keeps what was asked, and warns of old labels", () => {
+  it("rejects changes to nodeTopology and storageClassName, and warns about deprecated labels", () => {
     const now = capacity({ nodeTopology: { matchLabels: { b: "2", a: "1" } } });
     expect(onUpdate(csiStorageCapacity, capacity({}), { ...now, storageClassName: "t" })).toEqual([
       'nodeTopology: Invalid value: {"matchLabels":{"a":"1","b":"2"}}: field is immutable',
@@ -168,15 +189,21 @@ describe("VolumeAttachment", () => {
     at({ inlineVolumeSpec: { accessModes: ["ReadWriteOnce"], csi: { driver: "d", volumeHandle: "h" }, ...fields } });
   const IN = "spec.source.inlineVolumeSpec";
   it.each([
-    [at({ persistentVolumeName: "pv" }), []],
-    [at({}), ["spec.source: Required value: must specify exactly one of inlineVolumeSpec and persistentVolumeName"]],
+    ["accepts a persistentVolumeName", at({ persistentVolumeName: "pv" }), []],
     [
+      "requires a source",
+      at({}),
+      ["spec.source: Required value: must specify exactly one of inlineVolumeSpec and persistentVolumeName"],
+    ],
+    [
+      "rejects two sources",
       at({ persistentVolumeName: "a", inlineVolumeSpec: {} }),
       ["spec.source: Forbidden: must specify exactly one of inlineVolumeSpec and persistentVolumeName"],
     ],
-    [at({ persistentVolumeName: "pv" }, { attacher: "" }), ["spec.attacher: Required value"]],
-    [inline({}), []],
+    ["requires an attacher", at({ persistentVolumeName: "pv" }, { attacher: "" }), ["spec.attacher: Required value"]],
+    ["accepts an inline CSI volume", inline({}), []],
     [
+      "rejects fields that inline volumes may not have",
       inline({
         csi: undefined,
         hostPath: { path: "/a" },
@@ -193,11 +220,11 @@ describe("VolumeAttachment", () => {
         `${IN}.volumeMode: Forbidden: may not specify volumeMode other than Filesystem in the context of inline volumes`,
       ],
     ],
-  ])("judges %j", (fields, expected) => {
+  ])("%s", (_title, fields, expected) => {
     expect(onCreate(volumeAttachment, fields)).toEqual(expected);
   });
 
-  it("never changes, but for its status", () => {
+  it("rejects spec changes and an invalid attachError", () => {
     expect(onUpdate(volumeAttachment, at({ persistentVolumeName: "a" }), at({ persistentVolumeName: "b" }))).toEqual([
       'spec: Invalid value: {"Attacher":"d.example.com","Source":{"PersistentVolumeName":"b","InlineVolumeSpec":null},"NodeName":"n"}: field is immutable',
     ]);
@@ -212,7 +239,7 @@ describe("VolumeAttachment", () => {
 });
 
 describe("VolumeAttributesClass", () => {
-  it("names a driver and at least one parameter, for good", () => {
+  it("requires an immutable driverName and parameters", () => {
     expect(onCreate(volumeAttributesClass, {})).toEqual([
       "driverName: Required value",
       "parameters: Required value: must contain at least one key/value pair",
