@@ -182,7 +182,7 @@ describe.each(drivers)("storage: kill -9, with $name", (sqlite) => {
 });
 
 const others = drivers.flatMap((writing) =>
-  drivers.filter((one) => one !== writing).map((reading) => ({ writing, reading })),
+  drivers.filter((driver) => driver !== writing).map((reading) => ({ writing, reading })),
 );
 describe("storage: a file under several drivers", () => {
   it.each(others)(

@@ -42,7 +42,7 @@ const rules = (operations: readonly Operation[], more: Partial<History> = {}): s
 
 describe("the linearizability checker", () => {
   it("accepts linearizable histories", () => {
-    const [one, two, ...rest] = all();
+    const [firstWrite, secondWrite, ...rest] = all();
     const reads = [
       did("get", "a", { revision: 2, value: "v2" }),
       did("list", "", { revision: 3, all: { a: "v2", b: "v3" } }),
@@ -52,9 +52,9 @@ describe("the linearizability checker", () => {
     );
     // at the same time as all the writes: any state is right
     expect(rules([...all(), ...reads.map((read) => ({ ...read, began: 0, ended: clock++ }))])).toEqual([]);
-    expect(rules([one as Operation, { ...(two as Operation), ended: undefined, answer: undefined }, ...rest])).toEqual(
-      [],
-    );
+    expect(
+      rules([firstWrite as Operation, { ...(secondWrite as Operation), ended: undefined, answer: undefined }, ...rest]),
+    ).toEqual([]);
   });
   it.each<[string, string, () => Operation[]]>([
     ["detects a lost write", "lost", () => [...all(), written("v9", 9)]],
@@ -79,18 +79,18 @@ describe("the linearizability checker", () => {
       () =>
         all()
           .reverse()
-          .map((one, i) => ({ ...one, began: i * 2, ended: i * 2 + 1 })),
+          .map((operation, i) => ({ ...operation, began: i * 2, ended: i * 2 + 1 })),
     ],
   ])("%s", (_title, rule, operations) => expect(rules(operations())).toContain(rule));
 
   it("detects a stale read after another client's fresh read during a slow write", () => {
-    const [one, two, ...rest] = all();
-    const slow = { ...(two as Operation), began: 10_000, ended: 10_100 };
+    const [firstWrite, secondWrite, ...rest] = all();
+    const slow = { ...(secondWrite as Operation), began: 10_000, ended: 10_100 };
     const after = rest.map((operation, i) => ({ ...operation, began: 10_200 + i * 10, ended: 10_201 + i * 10 }));
     const fresh = did("get", "a", { revision: 2, value: "v2" }, undefined, 10_010, 10_020);
     const stale = (began: number) => did("get", "a", { revision: 1, value: "v1" }, undefined, began, began + 5);
-    expect(rules([one as Operation, slow, fresh, stale(10_012), ...after])).toEqual([]);
-    expect(rules([one as Operation, slow, fresh, stale(10_030), ...after])).toEqual(["order"]);
+    expect(rules([firstWrite as Operation, slow, fresh, stale(10_012), ...after])).toEqual([]);
+    expect(rules([firstWrite as Operation, slow, fresh, stale(10_030), ...after])).toEqual(["order"]);
   });
   it("detects missing, duplicate and reordered watch events", () => {
     const told = (...revisions: number[]) =>

@@ -47,7 +47,7 @@ function* writes({ changes, operations }: History): Generator<Violation> {
   const byValue = new Map<string, Change[]>();
   for (const change of changes)
     if (change.value !== undefined) byValue.set(change.value, [...(byValue.get(change.value) ?? []), change]);
-  for (const operation of operations.filter((one) => isWrite(one) && one.value !== undefined)) {
+  for (const operation of operations.filter((candidate) => isWrite(candidate) && candidate.value !== undefined)) {
     const found = byValue.get(operation.value as string) ?? [];
     byValue.delete(operation.value as string);
     const { answer } = operation;
@@ -64,7 +64,7 @@ function* writes({ changes, operations }: History): Generator<Violation> {
     ({ verb, answer }) => verb === "delete" && (answer === undefined || has(answer, "gone")),
   );
   for (const { key, revision } of changes.filter(({ value }) => value === undefined))
-    if (!asked.some((one) => one.key === key))
+    if (!asked.some((deletion) => deletion.key === key))
       yield { rule: "nobody", text: `nobody has deleted ${key}, which is gone at ${revision}` };
 }
 

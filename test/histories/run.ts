@@ -138,10 +138,10 @@ export async function makeHistory(
     const api = await server.ready();
     if (round === 0) {
       const { body } = await api.get(PLACE);
-      for (const one of told) one.after = Number(body.metadata.resourceVersion);
+      for (const watch of told) watch.after = Number(body.metadata.resourceVersion);
     }
     let isOver = false;
-    const watching = told.map((one) => watcher(api, one));
+    const watching = told.map((watch) => watcher(api, watch));
     const disturb = (jump: number, full: boolean): void => {
       // the server may be reading what was there before
       writeFileSync(`${trouble}.new`, JSON.stringify({ jump, full }));

@@ -10,7 +10,7 @@ const KEPT = new Set(["order", "lost", "once", "refused"]);
 export function shorten(history: History, { rule }: Violation): History {
   if (!KEPT.has(rule)) return { ...history, operations: [] };
   const isBroken = (operations: History["operations"]): boolean =>
-    violationsOf({ ...history, operations }).some((one) => one.rule === rule);
+    violationsOf({ ...history, operations }).some((violation) => violation.rule === rule);
   let { operations } = history;
   for (let size = operations.length >> 1; size >= 1; size >>= 1)
     for (let at = 0; at < operations.length; ) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { ResourceRef } from "../../client/client.js";
-import { onePod, PODS, startOver } from "./one-pod.js";
+import { onePod, PODS, restartKubelet } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const NODES: ResourceRef = { group: "", version: "v1", resource: "nodes" };
@@ -193,7 +193,7 @@ describe("kubelet pod admission", () => {
       { ...port(8080), restartPolicy: "Never" },
       { annotations: { "simulate.mockube.dev/exit": "0 after 60s" } },
     );
-    await startOver(w, "instant");
+    await restartKubelet(w, "instant");
     expect(verdict(await second(w, port(8080)))).toBe(PORTS);
     await w.pass(61_000);
     await second(w, port(8080), { name: "r" });

@@ -10,7 +10,7 @@ const NODES: ResourceRef = { group: "", version: "v1", resource: "nodes" };
 const kubelets = new WeakMap<World, RunningController | Promise<RunningController>>();
 
 /** Restarts the kubelet, discarding its in-memory state. */
-export async function startOver(w: World, pace: Pace): Promise<void> {
+export async function restartKubelet(w: World, pace: Pace): Promise<void> {
   (await kubelets.get(w))?.stop();
   kubelets.set(w, createKubelet({ pace }).start(w.ctx));
   await w.settle();

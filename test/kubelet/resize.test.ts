@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { Fixture } from "../support/fixture.js";
-import { onePod, PODS, startOver, statusOf } from "./one-pod.js";
+import { onePod, PODS, restartKubelet, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const both = (cpu: string, memory: string): object => ({ requests: { cpu, memory }, limits: { cpu, memory } });
@@ -135,7 +135,7 @@ describe("in-place pod resize", () => {
     const w = await start(both("10", "1Gi"));
     await add(w, "q", both("20", "1Gi"));
     await resize(w, both("20", "1Gi"));
-    await startOver(w, "brisk");
+    await restartKubelet(w, "brisk");
     await settled(w);
     expect([conditions(w).length, has(w).has, told(w).length]).toEqual([1, both("10", "1Gi"), 1]);
     await w.ctx.client.resource<Fixture>(PODS).delete("default", "q", { gracePeriodSeconds: 1 });

@@ -375,14 +375,14 @@ export function storeContract(name: string, open: () => Store): void {
     describe("watch", () => {
       it("delivers the events under its prefix with previous values, until stopped", async () => {
         const pods = record(store, "/pods/");
-        const one = record(store, "/pods/a");
+        const singleKey = record(store, "/pods/a");
         const all = record(store, "");
         await put(store, "/pods/a");
         await put(store, "/sets/a");
         await put(store, "/pods/a");
         await put(store, "/pods/b");
-        one.stop();
-        one.stop();
+        singleKey.stop();
+        singleKey.stop();
         await remove(store, "/pods/a");
         expect(pods.lines()).toEqual([
           "2 put /pods/a v@2<",
@@ -390,7 +390,7 @@ export function storeContract(name: string, open: () => Store): void {
           "5 put /pods/b v@5<",
           "6 delete /pods/a gone@6<v@4",
         ]);
-        expect(one.lines()).toEqual(["2 put /pods/a v@2<", "4 put /pods/a v@4<v@2"]);
+        expect(singleKey.lines()).toEqual(["2 put /pods/a v@2<", "4 put /pods/a v@4<v@2"]);
         expect(all.lines()).toHaveLength(5);
       });
 

@@ -60,10 +60,10 @@ describe.each([
           () => expect(index.get(key)?.revision).toBe(revisions.get(key)),
           () =>
             expect(index.count(key.slice(0, -2))).toBe(
-              sorted().filter((one) => one.startsWith(key.slice(0, -2))).length,
+              sorted().filter((candidate) => candidate.startsWith(key.slice(0, -2))).length,
             ),
           () => {
-            const following = sorted().filter((one) => one >= key);
+            const following = sorted().filter((candidate) => candidate >= key);
             const { entries, remaining } = index.list(EVENTS, key, 600);
             expect([entries.map((entry) => entry.key).join(), remaining]).toEqual([
               following.slice(0, 600).join(),

@@ -13,7 +13,7 @@ const remove = (store: Store, key: string): Promise<unknown> =>
   store.write(key, () => ({ action: "delete", encode: () => ({ bytes: "gone" }) }));
 
 /** Whether the key is in a packed leaf, which creates a new entry object for each read. */
-function rests(store: Store, key: string): boolean {
+function isPacked(store: Store, key: string): boolean {
   const entry = store.get(key);
   return store.get(key) !== entry;
 }
@@ -56,7 +56,7 @@ describe("a store with thousands of packed entries", () => {
       }
       if (round % 4 === 3) family.push({ store: origin.store.fork(), state: new Map(origin.state) });
     }
-    expect([...origin.state.keys()].filter((key) => rests(origin.store, key)).length).toBeGreaterThan(1000);
+    expect([...origin.state.keys()].filter((key) => isPacked(origin.store, key)).length).toBeGreaterThan(1000);
     for (const { store, state } of family) {
       const order = [...state.keys()].sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
       const expected = order.map((key) => state.get(key));
@@ -87,7 +87,7 @@ describe("a store with thousands of packed entries", () => {
     const store = openStore({ file: ":memory:" });
     const keys = Array.from({ length: 6000 }, (_, i) => `/events/${10_000 + i}`);
     const written = await Promise.all(keys.map((key) => write(store, key)));
-    while (!rests(store, keys[100])) {
+    while (!isPacked(store, keys[100])) {
       await nextTurn();
       await write(store, "/events/0");
     }

@@ -46,22 +46,22 @@ describe("the catalogue of kinds", () => {
     const kinds = new KindCatalogue();
     const told: KindChange[] = [];
     const stop = kinds.follow((change) => told.push(change));
-    const [one, other] = [bus("v1"), bus("v1")];
+    const [first, other] = [bus("v1"), bus("v1")];
     const before = kinds.all;
-    kinds.change({ added: [one] });
-    expect([kinds.find("traffic.example.com", "v1", "buses"), kinds.all.at(-1)]).toEqual([one, one]);
+    kinds.change({ added: [first] });
+    expect([kinds.find("traffic.example.com", "v1", "buses"), kinds.all.at(-1)]).toEqual([first, first]);
     expect(kinds.groups.at(-1)).toEqual({ name: "traffic.example.com", versions: ["v1"] });
-    kinds.change({ removed: [one], added: [other] });
+    kinds.change({ removed: [first], added: [other] });
     expect(kinds.findKind("traffic.example.com", "v1", "Bus")).toBe(other);
     kinds.change({ removed: [other] });
     expect([kinds.hasGroup("traffic.example.com"), kinds.all]).toEqual([false, before]);
     expect(told).toEqual([
-      { added: [one], removed: [] },
-      { added: [other], removed: [one] },
+      { added: [first], removed: [] },
+      { added: [other], removed: [first] },
       { added: [], removed: [other] },
     ]);
     stop();
-    kinds.change({ added: [one] });
+    kinds.change({ added: [first] });
     expect(told).toHaveLength(3);
     expect(() => kinds.change({ added: [other] })).toThrow("traffic.example.com/v1/buses is in the catalogue already");
     expect(() => kinds.change({ removed: [other] })).toThrow("traffic.example.com/v1/buses is not in the catalogue");

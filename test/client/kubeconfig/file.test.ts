@@ -32,11 +32,11 @@ describe("cluster.kubeconfigFile", () => {
     const cluster = await start();
     const fork = await (await cluster.fork()).fork();
     const jane = fork.user({ name: "jane" });
-    for (const one of [cluster, fork, jane]) {
-      expect(read(one.kubeconfigFile)).toBe(one.kubeconfig);
-      expect(one.kubeconfigFile).toBe(one.kubeconfigFile);
-      expect({ ...one }.kubeconfigFile).toBe(one.kubeconfigFile);
-      expect(JSON.parse(JSON.stringify(one)).kubeconfigFile).toBe(one.kubeconfigFile);
+    for (const owner of [cluster, fork, jane]) {
+      expect(read(owner.kubeconfigFile)).toBe(owner.kubeconfig);
+      expect(owner.kubeconfigFile).toBe(owner.kubeconfigFile);
+      expect({ ...owner }.kubeconfigFile).toBe(owner.kubeconfigFile);
+      expect(JSON.parse(JSON.stringify(owner)).kubeconfigFile).toBe(owner.kubeconfigFile);
     }
     expect(new Set([cluster, fork, jane].map(({ kubeconfigFile }) => kubeconfigFile)).size).toBe(3);
     // another process may empty the temporary folder
@@ -45,7 +45,7 @@ describe("cluster.kubeconfigFile", () => {
     const late = await cluster.fork();
     await cluster.stop();
     // where the file is missing, kubectl would look for another cluster
-    for (const one of [cluster, fork, late]) expect(read(one.kubeconfigFile)).toBe(one.kubeconfig);
+    for (const owner of [cluster, fork, late]) expect(read(owner.kubeconfigFile)).toBe(owner.kubeconfig);
   });
   it("is the requested file only while its current context is this cluster", async () => {
     const file = path.join(folder, "config");

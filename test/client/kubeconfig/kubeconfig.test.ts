@@ -125,7 +125,7 @@ describe("merging into an existing kubeconfig", () => {
     expect(await writeKubeconfig(name, at(1), a)).toEqual({ context: "mockube", previous: "prod" });
     expect(await writeKubeconfig(name, at(2, otherCa), b)).toEqual({ context: "mockube-2", previous: "mockube" });
     expect(await writeKubeconfig(name, at(3, otherCa), c)).toEqual({ context: "mockube-3", previous: "mockube-2" });
-    expect(config(name).clusters.map((one: { cluster: { server: string } }) => one.cluster.server.at(-1))).toEqual([
+    expect(config(name).clusters.map((entry: { cluster: { server: string } }) => entry.cluster.server.at(-1))).toEqual([
       "1",
       "2",
       "1",

@@ -295,7 +295,7 @@ describe("a remote informer", () => {
   });
 
   it("watches only namespaces with relevant pods, and syncs them before delivering those pods", async () => {
-    const [pods, one, two] = [new FakeWatch(), new FakeWatch(), new FakeWatch()];
+    const [pods, firstWatch, secondWatch] = [new FakeWatch(), new FakeWatch(), new FakeWatch()];
     const pod = (name: string, namespace: string, resourceVersion: number, nodeName = "sim-0") => ({
       kind: "Pod",
       metadata: {
@@ -330,7 +330,7 @@ describe("a remote informer", () => {
     );
     await eventually(() => expect(fake.asked).toHaveLength(2));
     expect(shown).toEqual([]);
-    fake.next(list(5, [map("a", 4)]), one.answer, pods.answer);
+    fake.next(list(5, [map("a", 4)]), firstWatch.answer, pods.answer);
     await informers.ready([PODS, MAPS]);
     expect([shown, fake.asked.map(({ path }) => path)]).toEqual([
       ["p a", "r "],
@@ -350,7 +350,7 @@ describe("a remote informer", () => {
     await eventually(() => expect(maps.list()).toEqual([]));
     // needed again
     pods.send(["ADDED", pod("q", "default", 7)]);
-    fake.next(list(7, [map("a", 4)]), two.answer);
+    fake.next(list(7, [map("a", 4)]), secondWatch.answer);
     await eventually(() => expect(shown.at(-1)).toBe("q a"));
   });
 });

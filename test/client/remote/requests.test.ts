@@ -201,7 +201,7 @@ describe("the remote client", () => {
   it("paginates lists, and relists when the continue token expires", async () => {
     fake.next(list(5, [map("a", 2)], "more"), list(5, [map("b", 3)]));
     expect(await maps.list("default", { labelSelector: "a=b" })).toEqual({
-      items: [map("a", 2), map("b", 3)].map((one) => ({ kind: "ConfigMap", apiVersion: "v1", ...one })),
+      items: [map("a", 2), map("b", 3)].map((item) => ({ kind: "ConfigMap", apiVersion: "v1", ...item })),
       resourceVersion: "5",
     });
     expect(fake.asked.map(({ query }) => String(query))).toEqual([

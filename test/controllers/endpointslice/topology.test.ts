@@ -121,7 +121,9 @@ describe("topology-aware hints", () => {
       ]),
     );
     expect(
-      [shares(0.5, 0.5), shares(0.2, 0.8), shares(0.4, 0.4, 0.2), undefined].map((one) => state.isOverloaded(one)),
+      [shares(0.5, 0.5), shares(0.2, 0.8), shares(0.4, 0.4, 0.2), undefined].map((weights) =>
+        state.isOverloaded(weights),
+      ),
     ).toEqual([false, true, true, true]);
   });
 });

@@ -77,7 +77,7 @@ describe("CSINode", () => {
   });
 
   it("derives nodeID from providerID, or else from the node's UID", () => {
-    const idOf = (one: Node) => csiNodeOf(one, "eks").spec.drivers?.[0]?.nodeID;
+    const idOf = (machine: Node) => csiNodeOf(machine, "eks").spec.drivers?.[0]?.nodeID;
     expect([idOf(node), idOf({ ...node, spec: { providerID: "aws:///us-east-1a/i-0123" } })]).toEqual([
       "i-0a1b2c3d4e5f40618",
       "i-0123",

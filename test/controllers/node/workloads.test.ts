@@ -109,13 +109,13 @@ describe("workloads on an unreachable node", () => {
       },
     }));
     await pass(cluster, 30);
-    const [zero] = await pods(cluster);
-    expect(zero.metadata.uid).not.toBe(before[0].metadata.uid);
-    expect([zero.spec.nodeName === first, readyOf(zero)]).toEqual([false, "True"]);
+    const [pod0] = await pods(cluster);
+    expect(pod0.metadata.uid).not.toBe(before[0].metadata.uid);
+    expect([pod0.spec.nodeName === first, readyOf(pod0)]).toEqual([false, "True"]);
     await cluster.client.resource(NODES).delete("", second);
     await pass(cluster, 70);
-    const [, one] = await pods(cluster);
-    expect(one.metadata.uid).not.toBe(before[1].metadata.uid);
-    expect([one.spec.nodeName === second, readyOf(one)]).toEqual([false, "True"]);
+    const [, pod1] = await pods(cluster);
+    expect(pod1.metadata.uid).not.toBe(before[1].metadata.uid);
+    expect([pod1.spec.nodeName === second, readyOf(pod1)]).toEqual([false, "True"]);
   });
 });

@@ -87,7 +87,7 @@ describe("scheduler: preemption", () => {
       reason: "Unschedulable",
       message: "0/1 nodes are available: 1 Insufficient cpu.",
     });
-    const victims = (await of("Pod").list("default")).items.filter((one) => one.metadata.deletionTimestamp);
+    const victims = (await of("Pod").list("default")).items.filter((candidate) => candidate.metadata.deletionTimestamp);
     expect(victims).toHaveLength(1);
     const [victim] = victims;
     expect(victim.status.conditions.find((c: { type: string }) => c.type === "DisruptionTarget")).toMatchObject({

@@ -60,8 +60,8 @@ describe("scheduler: dynamic resource allocation", () => {
     expect(nodeOf("p")).toBe("node-1");
     const claims = w
       .get("pods/p")
-      .status.resourceClaimStatuses.map((one: { resourceClaimName: string }) =>
-        w.get(`resourceclaims/${one.resourceClaimName}`),
+      .status.resourceClaimStatuses.map((status: { resourceClaimName: string }) =>
+        w.get(`resourceclaims/${status.resourceClaimName}`),
       );
     expect(claims.map((claim: KubeObject) => claim.status.allocation.devices.results)).toEqual(
       ["a", "b"].map((device) => [{ request: "gpu", driver: DRIVER, pool: "pool", device }]),
@@ -133,10 +133,9 @@ describe("scheduler: dynamic resource allocation", () => {
     await w.settle();
     await later();
     expect([nodeOf("p"), nodeOf("q")]).toEqual(["node-1", "node-1"]);
-    expect(w.get("resourceclaims/shared").status.reservedFor.map((one: { name: string }) => one.name)).toEqual([
-      "p",
-      "q",
-    ]);
+    expect(
+      w.get("resourceclaims/shared").status.reservedFor.map((consumer: { name: string }) => consumer.name),
+    ).toEqual(["p", "q"]);
   });
 
   it("reports a failing CEL selector as SchedulerError, and retries", async () => {
@@ -162,7 +161,7 @@ describe("scheduler: dynamic resource allocation", () => {
     const report = async (type: string) => {
       const [name] = w
         .get("pods/p")
-        .status.resourceClaimStatuses.map((one: { resourceClaimName: string }) => one.resourceClaimName);
+        .status.resourceClaimStatuses.map((status: { resourceClaimName: string }) => status.resourceClaimName);
       const claim = w.get(`resourceclaims/${name}`);
       const conditions = [
         { type, status: "True", reason: "Told", message: "by the driver", lastTransitionTime: "2026-01-01T00:00:00Z" },

@@ -36,8 +36,8 @@ describe("scheduler cache", () => {
     const affinity = { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [likes] } };
     const selected = (): number[] => [...cluster.matchingPods("default", selectorFromSet({ set: "set-0" })).values()];
     for (let i = 0; i < 10; i++) {
-      const one = pod(`a-${i}`, "set", { labels: { set: `set-${i % 3}` } });
-      cluster.setPod(podInfo({ ...one, spec: { ...one.spec, affinity } }), "n");
+      const member = pod(`a-${i}`, "set", { labels: { set: `set-${i % 3}` } });
+      cluster.setPod(podInfo({ ...member, spec: { ...member.spec, affinity } }), "n");
     }
     expect([selected(), [...cluster.preferences.all()].length]).toEqual([[4], 1]);
     cluster.setPod(

@@ -17,7 +17,7 @@ const of = (name: string, priority: number, cpu: string, { labels, started, spec
     status: { phase: "Running", ...(started ? { startTime: started } : {}), ...status },
   } as ReturnType<typeof pod>;
 };
-const one = { nodes: [node("node-0")] };
+const singleNode = { nodes: [node("node-0")] };
 const on = (where: string, ...pods: ReturnType<typeof pod>[]): Placed[] => pods.map((p) => [p, where]);
 /** Returns `node: victims`, or the scheduler's message if there are no victims. */
 const preempted = (p: ReturnType<typeof pod>, world: World): string => {
@@ -44,20 +44,20 @@ describe("scheduler preemption", () => {
     [
       "evicts as few pods as necessary",
       of("p", 10, "2"),
-      { ...one, placed: on("node-0", of("x", 1, "2"), of("y", 1, "2")) },
+      { ...singleNode, placed: on("node-0", of("x", 1, "2"), of("y", 1, "2")) },
       "node-0: y",
     ],
     [
       "evicts the lowest priority first",
       of("p", 10, "2"),
-      { ...one, placed: on("node-0", of("low", 1, "2"), of("high", 2, "2")) },
+      { ...singleNode, placed: on("node-0", of("low", 1, "2"), of("high", 2, "2")) },
       "node-0: low",
     ],
     [
       "evicts the newest pod of equal priority",
       of("p", 10, "2"),
       {
-        ...one,
+        ...singleNode,
         placed: on(
           "node-0",
           of("young", 1, "2", { started: "2026-01-01T02:00:00Z" }),
@@ -69,32 +69,32 @@ describe("scheduler preemption", () => {
     [
       "evicts all lower-priority pods if necessary",
       of("p", 10, "4"),
-      { ...one, placed: on("node-0", of("x", 1, "1"), of("y", 2, "1")) },
+      { ...singleNode, placed: on("node-0", of("x", 1, "1"), of("y", 2, "1")) },
       "node-0: y, x",
     ],
     [
       "does not evict pods of equal priority",
       of("p", 1, "2"),
-      { ...one, placed: on("node-0", of("x", 1, "3")) },
+      { ...singleNode, placed: on("node-0", of("x", 1, "3")) },
       `${NOBODY}0/1 nodes are available: 1 No preemption victims found for incoming pod.`,
     ],
     [
       "evicts nothing if the pod still would not fit",
       of("p", 10, "3"),
-      { ...one, placed: on("node-0", of("x", 1, "1"), of("y", 20, "3")) },
+      { ...singleNode, placed: on("node-0", of("x", 1, "1"), of("y", 20, "3")) },
       `${NOBODY}0/1 nodes are available: 1 Insufficient cpu.`,
     ],
     [
       "evicts nothing with preemptionPolicy Never",
       of("p", 10, "2", { spec: { preemptionPolicy: "Never" } }),
-      { ...one, placed: on("node-0", of("x", 1, "4")) },
+      { ...singleNode, placed: on("node-0", of("x", 1, "4")) },
       `${NOBODY}not eligible due to preemptionPolicy=Never.`,
     ],
     [
       "evicts nothing while earlier victims are terminating",
       of("p", 10, "4"),
       {
-        ...one,
+        ...singleNode,
         placed: on("node-0", of("x", 1, "2", terminating), of("y", 1, "2")),
         nominated: on("node-0", of("p", 10, "4")),
       },
@@ -104,7 +104,7 @@ describe("scheduler preemption", () => {
       "evicts the pod with the conflicting host port",
       of("p", 10, "1", { spec: { containers: [{ name: "c", ports: [{ containerPort: 1, hostPort: 80 }] }] } }),
       {
-        ...one,
+        ...singleNode,
         placed: on(
           "node-0",
           of("x", 1, "1"),
@@ -118,12 +118,16 @@ describe("scheduler preemption", () => {
   it.each<[string, World, string]>([
     [
       "victims that violate no PDB",
-      { ...one, placed: on("node-0", of("kept", 1, "2", a), of("free", 2, "2")), budgets: [budget(0, a.labels)] },
+      {
+        ...singleNode,
+        placed: on("node-0", of("kept", 1, "2", a), of("free", 2, "2")),
+        budgets: [budget(0, a.labels)],
+      },
       "node-0: free",
     ],
     [
       "a victim that violates a PDB as a last resort",
-      { ...one, placed: on("node-0", of("kept", 1, "4", a)), budgets: [budget(0, a.labels)] },
+      { ...singleNode, placed: on("node-0", of("kept", 1, "4", a)), budgets: [budget(0, a.labels)] },
       "node-0: kept",
     ],
     [
@@ -165,13 +169,13 @@ describe("scheduler preemption", () => {
   });
 
   it("omits preemption from the message when it succeeds", () => {
-    expect(message(of("p", 10, "2"), { ...one, placed: on("node-0", of("x", 1, "4")) })).toBe(
+    expect(message(of("p", 10, "2"), { ...singleNode, placed: on("node-0", of("x", 1, "4")) })).toBe(
       "0/1 nodes are available: 1 Insufficient cpu.",
     );
   });
 
   it("reserves resources for a nominated pod, except against higher priorities", () => {
-    const world = { ...one, nominated: on("node-0", of("first", 10, "3")) };
+    const world = { ...singleNode, nominated: on("node-0", of("first", 10, "3")) };
     expect(preempted(of("p", 5, "2"), world)).toBe(
       `${NOBODY}0/1 nodes are available: 1 No preemption victims found for incoming pod.`,
     );

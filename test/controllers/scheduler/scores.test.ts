@@ -8,8 +8,8 @@ import { node, pod } from "../volume/support.js";
 import { message } from "./support.js";
 
 const asking = (name: string, requests: object) => pod(name, { containers: [{ name: "c", resources: { requests } }] });
-const infoOf = (one: ReturnType<typeof pod>, more: object = {}) =>
-  podInfo({ ...one, metadata: { ...one.metadata, namespace: "default", ...more } } as unknown as Pod);
+const infoOf = (fixture: ReturnType<typeof pod>, more: object = {}) =>
+  podInfo({ ...fixture, metadata: { ...fixture.metadata, namespace: "default", ...more } } as unknown as Pod);
 /** Builds a cluster with the given number of `app=web` pods on each node. */
 function clusterWith(
   pods: readonly number[],
@@ -95,11 +95,11 @@ describe("PodTopologySpread", () => {
 
   it("groups pods by ReplicaSet or by Service for the default constraints", () => {
     const owned = (name: string, kind: string, labels: Record<string, string>) => {
-      const one = pod(name, {}, labels);
+      const base = pod(name, {}, labels);
       return {
-        ...one,
+        ...base,
         metadata: {
-          ...one.metadata,
+          ...base.metadata,
           ownerReferences: [{ apiVersion: "apps/v1", kind, name: "owner", uid: "owner", controller: true }],
         },
       };

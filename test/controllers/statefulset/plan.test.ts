@@ -39,13 +39,13 @@ function podOf(set: StatefulSet, text: string): Pod {
 }
 
 /** Formats a plan, with `|` between phases: `create 0 | delete 2 for update`. */
-function words(p: StatefulSetPlan): string {
-  const one = (step: StatefulSetPlan["phases"][number]["work"][number][number]): string => {
+function formatPlan(p: StatefulSetPlan): string {
+  const formatStep = (step: StatefulSetPlan["phases"][number]["work"][number][number]): string => {
     if (step.do === "create") return `create ${step.ordinal}@${step.revision.name.slice(4)}`;
     const name = step.pod.metadata.name?.slice(4);
     return step.do === "delete" ? `delete ${name} (${step.why})` : `${step.do} ${name}`;
   };
-  return p.phases.map((phase) => phase.work.flat().map(one).join(", ")).join(" | ");
+  return p.phases.map((phase) => phase.work.flat().map(formatStep).join(", ")).join(" | ");
 }
 
 interface Case {
@@ -286,7 +286,7 @@ const CASES: readonly Case[] = [
 ];
 
 describe("StatefulSet planning", () => {
-  it.each(CASES)("$name", (c) => expect(words(run(c))).toBe(c.want));
+  it.each(CASES)("$name", (c) => expect(formatPlan(run(c))).toBe(c.want));
 
   it("only updates the status of a terminating set", () => {
     const set = statefulSet();
@@ -308,7 +308,7 @@ describe("StatefulSet planning", () => {
       const set = statefulSet({ replicas: 1, ...spec });
       const pod = podOf(set, `0:${state}`);
       pod.metadata.labels = { app: "nginx", "controller-revision-hash": "web-new" };
-      return words(
+      return formatPlan(
         plan({ set, current: OLD, update: NEW, collisionCount: 0, pods: [pod], claim: () => undefined, now: NOW }),
       );
     };
@@ -339,12 +339,12 @@ describe("StatefulSet claim planning", () => {
     persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled },
   });
   const planned = (more: Partial<StatefulSet["spec"]>, pods: string[], owners: object[]): string =>
-    words(run({ spec: { ...spec, ...more }, pods }, { claim: (name) => claim(name, owners) }));
+    formatPlan(run({ spec: { ...spec, ...more }, pods }, { claim: (name) => claim(name, owners) }));
 
   it("creates missing claims only for a Pending pod", () => {
-    expect(words(run({ spec, pods: ["0:pending"] }))).toBe("claims 0");
+    expect(formatPlan(run({ spec, pods: ["0:pending"] }))).toBe("claims 0");
     expect(planned({}, ["0:pending"], [])).toBe("");
-    expect(words(run({ spec, pods: ["0:ready"] }))).toBe("");
+    expect(formatPlan(run({ spec, pods: ["0:ready"] }))).toBe("");
   });
 
   it.each([
@@ -401,8 +401,8 @@ describe("statefulset: a huge number of replicas", () => {
     p.phases.flatMap((phase) => phase.work.flat()).flatMap((step) => (step.do === "create" ? step.ordinal : []));
 
   it("creates the next pod of an ordered set", () => {
-    expect(words(run({ spec: { replicas }, pods: ["0:ready", "2:ready"] }))).toBe("create 1@new");
-    expect(words(run({ spec: { replicas, ordinals: { start: 2e9 } }, pods: ["0:ready"] }))).toBe(
+    expect(formatPlan(run({ spec: { replicas }, pods: ["0:ready", "2:ready"] }))).toBe("create 1@new");
+    expect(formatPlan(run({ spec: { replicas, ordinals: { start: 2e9 } }, pods: ["0:ready"] }))).toBe(
       "create 2000000000@new",
     );
   });
@@ -413,12 +413,12 @@ describe("statefulset: a huge number of replicas", () => {
       pods: ["11:ready", "2000000000:failed"],
     });
     expect(creates(planned)).toEqual([10, ...Array.from({ length: 499 }, (_, i) => 12 + i)]);
-    expect(words(planned)).toMatch(/, delete 2000000000 \(finished\)$/);
+    expect(formatPlan(planned)).toMatch(/, delete 2000000000 \(finished\)$/);
   });
 
   it("updates no pod while a higher one is missing, even beyond those that it creates", () => {
     const planned = run({ spec: { replicas, ...parallel }, pods: ["9000:ready@old"] });
-    expect(words(planned)).not.toContain("delete");
+    expect(formatPlan(planned)).not.toContain("delete");
     expect(planned.holds).toMatchObject([{ held: "update", rule: "RollingUpdate", by: { missing: replicas - 1 } }]);
   });
 });

@@ -28,7 +28,7 @@ export async function live(...controllers: readonly Controller[]): Promise<Live>
     ...made,
     settle: () => context.activity.idle(),
     stop() {
-      for (const one of running) one.stop();
+      for (const controller of running) controller.stop();
       informers.stop();
     },
   };

@@ -203,7 +203,7 @@ describe("a fault injected for a claim", () => {
     const at = await VolumeScenario.start();
     const fault = at.cluster.fault({ claim: "a", operation: "attach", message: "the disk is busy" });
     await at.apply(claimOf("a", "gp2"), podOf("a"), claimOf("b", "gp2"), podOf("b"));
-    expect(await Promise.all(["pvc/a", "pod/a", "pod/b"].map((one) => at.phase(one)))).toEqual([
+    expect(await Promise.all(["pvc/a", "pod/a", "pod/b"].map((object) => at.phase(object)))).toEqual([
       "Bound",
       "Pending",
       "Running",

@@ -100,7 +100,7 @@ describe("VolumeAttributesClass modification", () => {
     asked.length = 0;
     answer = undefined;
     const plain: VolumeDriver = { ...driver, name: "plain.example.com", modify: undefined };
-    const drivers = (name: string | undefined) => [driver, plain].find((one) => one.name === name);
+    const drivers = (name: string | undefined) => [driver, plain].find((candidate) => candidate.name === name);
     cluster = await live(createVolumeController({ volumesDir: "/nowhere", drivers }));
     await cluster.create("storageclasses/s", { provisioner: "d.example.com" });
     await cluster.create("storageclasses/plain", { provisioner: "plain.example.com" });

@@ -91,7 +91,7 @@ describe("Korean translation of mockube why", () => {
     journal.source("kubelet", (about) =>
       about.name === "web-0" ? [{ ...down, about, next: { what: say`next try`, at: 70_000 } }] : [],
     );
-    const links = explain(pod("web-1"), (one) => journal.about(one));
+    const links = explain(pod("web-1"), (object) => journal.about(object));
     expect(links.flatMap((link) => paragraph(link, 5_000, inKorean))).toEqual([
       "web-1은 생성되지 않았습니다: web-0이 준비되지 않았습니다 (OrderedReady). web-0의 컨테이너가 CrashLoopBackOff 상태입니다, 다음 시도까지 1분 5초",
       "  web-0이 준비되면 계속됩니다 (statefulset-controller, 5초째)",

@@ -32,11 +32,11 @@ interface Asked {
 async function server(reply: (asked: Asked) => Partial<other.Packet> | Buffer | undefined) {
   const asked: Asked[] = [];
   const exchange: DnsExchange = (bytes, transport, peer) => {
-    const one = { query: other.decode(bytes), transport, peer };
-    asked.push(one);
-    const answer = reply(one);
+    const received = { query: other.decode(bytes), transport, peer };
+    asked.push(received);
+    const answer = reply(received);
     if (!answer || Buffer.isBuffer(answer)) return answer;
-    return other.encode({ type: "response", id: one.query.id, questions: one.query.questions, ...answer });
+    return other.encode({ type: "response", id: received.query.id, questions: received.query.questions, ...answer });
   };
   const listening: Listening = await listen("127.0.0.1", 0, exchange);
   let stopped: Promise<void> | undefined;
@@ -235,7 +235,7 @@ describe("DNS forward plugin", () => {
     const zone = new ClusterZone(() => 0);
     const reply = (await exchangeOf(zone, [plugin])(query(1), "udp4", PEER)) as Buffer;
     expect(readMessage(reply)?.answers.map(recordText)).toEqual(['version.bind. 0 CH TXT "other"']);
-    expect(asked.map(({ query: one }) => one.questions?.[0])).toEqual([
+    expect(asked.map(({ query: sent }) => sent.questions?.[0])).toEqual([
       { name: "version.bind", type: "TXT", class: "CH" },
     ]);
     const refusing = exchangeOf(zone, [{ ...plugin, name: "file" }]);

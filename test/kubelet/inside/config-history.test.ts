@@ -30,7 +30,7 @@ const shown = ({ containers }: Inhabited): unknown => {
   return source?.kind === "files" ? source.files().map(({ content }) => content) : undefined;
 };
 const paint = (all: Inhabited, color: string) =>
-  all.w.ctx.client.resource(MAPS).modify("default", "settings", (one) => ({ ...one, data: { color } }));
+  all.w.ctx.client.resource(MAPS).modify("default", "settings", (current) => ({ ...current, data: { color } }));
 
 describe("an update of a mounted ConfigMap", () => {
   it.each<Pace>(["instant", "brisk"])("is seen at once at pace %s", async (pace) => {

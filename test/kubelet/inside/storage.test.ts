@@ -53,7 +53,7 @@ describe("ephemeral storage eviction", () => {
   ])("%s", (_, spec, limits, inVolume, inContainers, expected) => {
     const pod = {
       metadata: { name: "p", uid: "u" },
-      spec: { containers: limits.map((one, i) => ({ name: `c${i}`, ...one })), ...spec },
+      spec: { containers: limits.map((fields, i) => ({ name: `c${i}`, ...fields })), ...spec },
     };
     const runtime = newRuntime(pod, 0);
     for (const [i, c] of runtime.containers.entries()) Object.assign(c, { program: { used: inContainers[i] * MiB } });

@@ -24,6 +24,6 @@ describe("a node's disk", () => {
       { volumes: [{ name: "v", hostPath: { path } }] },
     );
     const paths = start(pod)().mounts.map((mount) => mount.path);
-    expect(paths.filter((one) => one.startsWith("/host"))).toEqual(seen);
+    expect(paths.filter((mountPath) => mountPath.startsWith("/host"))).toEqual(seen);
   });
 });

@@ -65,7 +65,7 @@ describe("an in-memory store", () => {
     for (let i = 0; i < 200; i++) await put(store, `/${i % 3}`);
     const fork = store.fork();
     await Promise.all([put(store, "/0", "here"), put(fork, "/0", "there")]);
-    const [here, there] = [store, fork].map((one) => record(one, "/", 1).lines());
+    const [here, there] = [store, fork].map((source) => record(source, "/", 1).lines());
     expect(here.slice(0, -1)).toEqual(there.slice(0, -1));
     expect([here.length, here.at(-1), there.at(-1)]).toEqual([
       201,

@@ -14,7 +14,7 @@ const scale = (specReplicasPath: string, statusReplicasPath: string, labelSelect
     scale: { specReplicasPath, statusReplicasPath, ...(labelSelectorPath ? { labelSelectorPath } : {}) },
   },
 });
-const one = (rest: object, schema?: JSONSchemaProps): Fixture =>
+const singleVersion = (rest: object, schema?: JSONSchemaProps): Fixture =>
   definition({ versions: [version("v1", schema, rest)] });
 const webhook = (clientConfig: object, reviews: string[] = ["v1"]): Fixture =>
   definition({ conversion: { strategy: "Webhook", webhook: { clientConfig, conversionReviewVersions: reviews } } });
@@ -83,26 +83,26 @@ describe("CRD creation", () => {
     ],
     [
       "rejects deprecationWarning on a current version",
-      one({ deprecationWarning: "old" }),
+      singleVersion({ deprecationWarning: "old" }),
       'spec.versions[0].deprecationWarning: Invalid value: "old": can only be set for deprecated versions',
     ],
     [
       "rejects invalid printer columns",
-      one({ additionalPrinterColumns: [{ name: "", type: "text", jsonPath: "x" }] }),
+      singleVersion({ additionalPrinterColumns: [{ name: "", type: "text", jsonPath: "x" }] }),
       "spec.additionalPrinterColumns[0].name: Required value",
       'spec.additionalPrinterColumns[0].type: Invalid value: "text": must be one of boolean,date,integer,number,string',
       'spec.additionalPrinterColumns[0].JSONPath: Invalid value: "x": must be a simple json path starting with .',
     ],
     [
       "rejects invalid scale subresource paths",
-      one(scale(".status.n", "", ".metadata.labels")),
+      singleVersion(scale(".status.n", "", ".metadata.labels")),
       'spec.subresources.scale.specReplicasPath: Invalid value: ".status.n": should be a json path under .spec',
       "spec.subresources.scale.statusReplicasPath: Required value",
       'spec.subresources.scale.labelSelectorPath: Invalid value: ".metadata.labels": should be a json path under either .spec or .status',
     ],
     [
       "rejects invalid selectableFields",
-      one(
+      singleVersion(
         {
           selectableFields: [
             { jsonPath: ".f" },
@@ -152,7 +152,7 @@ describe("CRD creation", () => {
     ],
     [
       "rejects an atomic root with the status subresource",
-      one({ subresources: { status: {} } }, { type: "object", "x-kubernetes-map-type": "atomic" }),
+      singleVersion({ subresources: { status: {} } }, { type: "object", "x-kubernetes-map-type": "atomic" }),
       expect.stringMatching(
         /^spec\.validation\.openAPIV3Schema: Invalid value: \{"ID":"","Schema":"".*"XMapType":"atomic","XValidations":null\}: only \[Description Type .*\] fields are allowed at the root/,
       ),
@@ -329,7 +329,7 @@ describe("CRD schema validation", () => {
       ".properties[a]: Required value: because it is defined in spec.validation.openAPIV3Schema.anyOf[0].properties[a]",
     ],
   ])("rejects %s at the root", (_, schema, error) =>
-    expect(errorsOnCreate(one({}, schema))).toEqual([`spec.validation.openAPIV3Schema${error}`]),
+    expect(errorsOnCreate(singleVersion({}, schema))).toEqual([`spec.validation.openAPIV3Schema${error}`]),
   );
 });
 

@@ -130,9 +130,9 @@ describe("custom resource defaulting", () => {
     const schema = schemaOf(
       object({ a: { type: "object", default: { b: 1 }, "x-kubernetes-preserve-unknown-fields": true } }),
     );
-    const [one, other] = [thing({}), thing({})];
-    for (const made of [one, other]) applyDefaults(made, schema);
-    one.spec.a.b = 2;
+    const [first, other] = [thing({}), thing({})];
+    for (const made of [first, other]) applyDefaults(made, schema);
+    first.spec.a.b = 2;
     expect(other.spec.a.b).toBe(1);
   });
 });

@@ -278,19 +278,19 @@ describe("HorizontalPodAutoscaler: v1 and v2", () => {
     });
     const [first, ...others] = object.spec.metrics;
     expect(round(object)).toEqual(clean({ ...object, spec: { ...object.spec, metrics: [...others, first] } }));
-    const one = fromStored(object);
+    const v1Object = fromStored(object);
     expect([
-      (one as Fixture).spec.targetCPUUtilizationPercentage,
-      (one as Fixture).status.currentCPUUtilizationPercentage,
+      (v1Object as Fixture).spec.targetCPUUtilizationPercentage,
+      (v1Object as Fixture).status.currentCPUUtilizationPercentage,
     ]).toEqual([50, 7]);
     // as Go escapes it, with its field names for what v1 has no struct of
-    expect(one.metadata.annotations?.["autoscaling.alpha.kubernetes.io/metrics"]).toContain(
+    expect(v1Object.metadata.annotations?.["autoscaling.alpha.kubernetes.io/metrics"]).toContain(
       '"selector":{"matchLabels":{"a":"\\u003c\\u0026\\u003e"}},"averageValue":"2"',
     );
-    expect(one.metadata.annotations?.["autoscaling.alpha.kubernetes.io/conditions"]).toContain(
+    expect(v1Object.metadata.annotations?.["autoscaling.alpha.kubernetes.io/conditions"]).toContain(
       '"message":"a \\u003c b \\u0026 c"',
     );
-    expect(one.metadata.annotations?.["autoscaling.alpha.kubernetes.io/behavior"]).toBe(
+    expect(v1Object.metadata.annotations?.["autoscaling.alpha.kubernetes.io/behavior"]).toBe(
       '{"ScaleUp":{"StabilizationWindowSeconds":null,"SelectPolicy":"Min","Policies":[{"Type":"Pods","Value":1,"PeriodSeconds":2}],"Tolerance":"100m"},"ScaleDown":null}',
     );
   });

@@ -17,8 +17,8 @@ const withVolumes = (count = MANY): Fixture =>
 
 describe("processing a pod with long lists", () => {
   it("reads few properties per volume when encoding and comparing", () => {
-    const [one, other] = [withVolumes(), withVolumes()];
-    const each = (use: (object: Fixture) => unknown): number => Math.round(readsOf(one, use) / MANY);
+    const [first, other] = [withVolumes(), withVolumes()];
+    const each = (use: (object: Fixture) => unknown): number => Math.round(readsOf(first, use) / MANY);
     expect(each((object) => encodeMessage(pod.schema.name, object))).toBeLessThan(20);
     expect(each((object) => internalEqual("PodSpec", object.spec, other.spec))).toBeLessThan(10);
   });

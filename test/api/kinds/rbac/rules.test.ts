@@ -128,18 +128,18 @@ describe("RBAC rules: aggregation", () => {
     metadata: { name, labels },
     rules,
   });
-  const [one, two, three] = [rule([""], ["a"], ["get"]), rule([""], ["b"], ["get"]), rule([""], ["c"], ["get"])];
+  const [ruleA, ruleB, ruleC] = [rule([""], ["a"], ["get"]), rule([""], ["b"], ["get"]), rule([""], ["c"], ["get"])];
   const roles = [
-    of("a", { set: "x" }, two, one),
-    of("b", { set: "x", more: "y" }, { ...one, resourceNames: [] }, three),
-    of("sum", { set: "x" }, three),
+    of("a", { set: "x" }, ruleB, ruleA),
+    of("b", { set: "x", more: "y" }, { ...ruleA, resourceNames: [] }, ruleC),
+    of("sum", { set: "x" }, ruleC),
   ];
   it("collects rules in selector and name order, without duplicates or the role's own", () => {
     const sum = {
       metadata: { name: "sum" },
       aggregationRule: { clusterRoleSelectors: [{ matchLabels: { set: "x" } }, { matchLabels: { more: "y" } }] },
     };
-    expect(aggregatedRules(sum as Fixture, roles)).toEqual([two, one, three]);
+    expect(aggregatedRules(sum as Fixture, roles)).toEqual([ruleB, ruleA, ruleC]);
     const turned = {
       ...sum,
       aggregationRule: { clusterRoleSelectors: [...sum.aggregationRule.clusterRoleSelectors].reverse() },

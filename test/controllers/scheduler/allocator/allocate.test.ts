@@ -1,5 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { allocate, cel, claim, DRIVER, device, either, gpuClass, holds, request, slice, tell } from "./support.js";
+import {
+  allocate,
+  cel,
+  claim,
+  DRIVER,
+  device,
+  either,
+  formatAllocation,
+  gpuClass,
+  holds,
+  request,
+  slice,
+} from "./support.js";
 
 const NONE = "cannot allocate all claims";
 const big = device("big", { memory: 80, model: "A100" });
@@ -8,7 +20,7 @@ const memory = (least: number) => ({ selectors: [cel(`device.attributes["${DRIVE
 const taint = { key: "broken", effect: "NoSchedule" };
 
 describe("device allocator", () => {
-  it.each<[string, Parameters<typeof tell>[0], string]>([
+  it.each<[string, Parameters<typeof formatAllocation>[0], string]>([
     ["allocates the only device", { slices: [slice("p", ["a"])], claims: [claim("c", [request("r")])] }, "r=p/a"],
     ["fails without ResourceSlices", { slices: [], claims: [claim("c", [request("r")])] }, NONE],
     [
@@ -130,9 +142,9 @@ describe("device allocator", () => {
       },
       "r=p/a",
     ],
-  ])("%s", (_, world, told) => expect(tell(world)).toBe(told));
+  ])("%s", (_, world, told) => expect(formatAllocation(world)).toBe(told));
 
-  it.each<[string, Parameters<typeof tell>[0], string]>([
+  it.each<[string, Parameters<typeof formatAllocation>[0], string]>([
     [
       "a selector that fails",
       { slices: [slice("p", ["a"])], claims: [claim("c", [request("r", memory(1))])] },
@@ -175,14 +187,14 @@ describe("device allocator", () => {
       },
       "node node-1: timed out trying to allocate devices",
     ],
-  ])("returns an error for %s", (_, world, message) => expect(tell(world)).toBe(`error: ${message}`));
+  ])("returns an error for %s", (_, world, message) => expect(formatAllocation(world)).toBe(`error: ${message}`));
 });
 
 describe("device allocator constraints", () => {
   const pair = [request("r", { count: 2 })];
   const numa = (name: string, node: number) => device(name, { numa: node });
   const match = { constraints: [{ matchAttribute: `${DRIVER}/numa` }] };
-  it.each<[string, Parameters<typeof tell>[0], string]>([
+  it.each<[string, Parameters<typeof formatAllocation>[0], string]>([
     [
       "picks devices that satisfy matchAttribute",
       { slices: [slice("p", [numa("a", 0), numa("b", 1), numa("c", 1)])], claims: [claim("c", pair, match)] },
@@ -216,7 +228,7 @@ describe("device allocator constraints", () => {
       },
       "r=p/a r=p/c",
     ],
-  ])("%s", (_, world, told) => expect(tell(world)).toBe(told));
+  ])("%s", (_, world, told) => expect(formatAllocation(world)).toBe(told));
 });
 
 describe("allocation of partitionable and shared devices", () => {
@@ -231,13 +243,21 @@ describe("allocation of partitionable and shared devices", () => {
   });
   it("stays within the pool's shared counters", () => {
     const two = [claim("c", [request("r", { count: 2 })])];
-    expect(tell({ slices: [counters, parts], claims: two })).toBe("r=p/half-0 r=p/half-1");
+    expect(formatAllocation({ slices: [counters, parts], claims: two })).toBe("r=p/half-0 r=p/half-1");
     expect(
-      tell({ slices: [counters, parts], claims: [claim("c", [request("r")])], held: [holds("p", "half-1")] }),
+      formatAllocation({
+        slices: [counters, parts],
+        claims: [claim("c", [request("r")])],
+        held: [holds("p", "half-1")],
+      }),
     ).toBe("r=p/half-0");
-    expect(tell({ slices: [counters, parts], claims: [claim("c", [request("r")])], held: [holds("p", "whole")] })).toBe(
-      NONE,
-    );
+    expect(
+      formatAllocation({
+        slices: [counters, parts],
+        claims: [claim("c", [request("r")])],
+        held: [holds("p", "whole")],
+      }),
+    ).toBe(NONE);
   });
 
   const shared = slice("p", [
@@ -270,7 +290,7 @@ describe("allocation of partitionable and shared devices", () => {
   });
   it("fails if the requested capacity is exhausted or undefined", () => {
     const held = [holds("p", "nic", { shareID: "x", consumedCapacity: { bandwidth: "7Gi" } })];
-    expect(tell({ slices: [shared], claims: wants("4Gi"), held })).toBe(NONE);
-    expect(tell({ slices: [slice("p", ["a"])], claims: wants("1Gi") })).toBe(NONE);
+    expect(formatAllocation({ slices: [shared], claims: wants("4Gi"), held })).toBe(NONE);
+    expect(formatAllocation({ slices: [slice("p", ["a"])], claims: wants("1Gi") })).toBe(NONE);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { allocate, claim, device, either, gpuClass, request, slice, tell } from "./support.js";
+import { allocate, claim, device, either, formatAllocation, gpuClass, request, slice } from "./support.js";
 
-const one = [claim("c", [request("r")])];
+const singleClaim = [claim("c", [request("r")])];
 const pool = (generation: number, resourceSliceCount = 1) => ({ name: "p", generation, resourceSliceCount });
 const zone = (value: string) => ({
   nodeSelectorTerms: [{ matchExpressions: [{ key: "zone", operator: "In", values: [value] }] }],
@@ -48,7 +48,7 @@ describe("device allocator pools", () => {
       [slice("a", [device("x", {}, { bindingConditions: ["ready"] })]), slice("b", ["y"])],
       "r=b/y",
     ],
-  ])("%s", (_, slices, told) => expect(tell({ slices, claims: one })).toBe(told));
+  ])("%s", (_, slices, told) => expect(formatAllocation({ slices, claims: singleClaim })).toBe(told));
 });
 
 describe("a ResourceClaim's allocation result", () => {
@@ -62,7 +62,7 @@ describe("a ResourceClaim's allocation result", () => {
     ["no nodeSelector for allNodes", { allNodes: true }, undefined],
   ])("has %s", (_, spec, nodeSelector) => {
     const results = [{ request: "r", driver: "gpu.example.com", pool: "s", device: "a" }];
-    expect(allocate({ slices: [slice("s", ["a"], spec)], claims: one })).toEqual([
+    expect(allocate({ slices: [slice("s", ["a"], spec)], claims: singleClaim })).toEqual([
       { devices: { results }, ...(nodeSelector ? { nodeSelector } : {}) },
     ]);
   });

@@ -46,7 +46,7 @@ export const slice = (
     driver: DRIVER,
     pool: { name, generation: 1, resourceSliceCount: 1 },
     ...(spec.allNodes || spec.nodeSelector || spec.perDeviceNodeSelection ? {} : { nodeName: "node-1" }),
-    ...(devices.length ? { devices: devices.map((one) => (typeof one === "string" ? device(one) : one)) } : {}),
+    ...(devices.length ? { devices: devices.map((entry) => (typeof entry === "string" ? device(entry) : entry)) } : {}),
     ...spec,
   },
 });
@@ -62,12 +62,12 @@ export const request = (name: string, exactly: Partial<ExactDeviceRequest> = {})
 });
 export const either = (name: string, ...options: readonly [string, Partial<ExactDeviceRequest>][]): DeviceRequest => ({
   name,
-  firstAvailable: options.map(([own, one]) => ({
+  firstAvailable: options.map(([own, result]) => ({
     name: own,
     deviceClassName: "gpu",
     allocationMode: "ExactCount",
     count: 1,
-    ...one,
+    ...result,
   })),
 });
 
@@ -126,7 +126,7 @@ export const allocate = ({ slices, claims, classes = [gpuClass()], held }: Devic
   );
 
 /** Formats each claim's results as `request=pool/device`, or returns why allocation failed. */
-export function tell(world: DeviceWorld): string {
+export function formatAllocation(world: DeviceWorld): string {
   try {
     const found = allocate(world);
     if (typeof found === "string") return found;

@@ -13,7 +13,7 @@ import { statefulSetController } from "../../../../controllers/statefulset/index
 import { decodeEntry } from "../../../../server/pipeline/objects.js";
 import { type World, type WorldOptions, world } from "../../../server/pipeline/world.js";
 import { type Fault, type Write, watched } from "./faults.js";
-import { complete, isReady, judge, standing, type View } from "./rules.js";
+import { checkState, checkWrite, complete, isReady, type View } from "./rules.js";
 
 /** An image that never starts. */
 export const BROKEN = "broken";
@@ -22,7 +22,7 @@ type Resource = "pods" | "persistentvolumeclaims" | "controllerrevisions" | "sta
  * The set counts as settled after this many retries without a change. The controller retries forever if an unrelated
  * pod has the name.
  */
-const PATIENCE = 8;
+const MAX_IDLE_RETRIES = 8;
 
 interface Incarnation {
   dead: boolean;
@@ -100,7 +100,7 @@ export class Arena {
     this.steps++;
     await run(this.at);
     await this.settle();
-    this.ask(standing(this.view()));
+    this.ask(checkState(this.view()));
     this.remember();
     if (this.complaints.length > 0) throw this.failure(this.complaints.join("\n"));
   }
@@ -117,7 +117,7 @@ export class Arena {
         continue;
       }
       const next = this.at.clock.next();
-      if (next === undefined || idle++ > PATIENCE) return;
+      if (next === undefined || idle++ > MAX_IDLE_RETRIES) return;
       const before = this.versions();
       await this.step("time passes", () => this.at.clock.advance(Math.max(next - this.now, 1)));
       if (this.versions() !== before) idle = 0;
@@ -284,7 +284,7 @@ export class Arena {
       `  controller: ${write.verb} ${write.resource} ${write.name} ${write.subresource}${fault ? ` (${fault})` : ""}`,
     );
     const view = this.view();
-    this.ask([...judge(write, view), ...standing(view)]);
+    this.ask([...checkWrite(write, view), ...checkState(view)]);
     return fault;
   }
 

@@ -17,7 +17,7 @@ export interface Write {
   readonly object?: KubeObject;
 }
 
-export interface Watchman {
+export interface WriteObserver {
   /** Called before each write. Returns the fault to inject, if any. */
   before(write: Write): Fault | undefined;
   /** Stops the controller immediately. */
@@ -28,29 +28,29 @@ export interface Watchman {
 class Dead extends Error {}
 
 /** Wraps `client` so that every write is observed and can be made to fail. */
-export function watched(client: Client, man: Watchman): Client {
+export function watched(client: Client, observer: WriteObserver): Client {
   return {
-    as: (user, manager) => watched(client.as(user, manager), man),
+    as: (user, manager) => watched(client.as(user, manager), observer),
     resource: <T extends KubeObject>(ref: ResourceRef) =>
-      guard(client.resource(ref), ref, man) as unknown as ResourceClient<T>,
+      guard(client.resource(ref), ref, observer) as unknown as ResourceClient<T>,
   };
 }
 
-function guard(inner: ResourceClient, ref: ResourceRef, man: Watchman): ResourceClient {
+function guard(inner: ResourceClient, ref: ResourceRef, observer: WriteObserver): ResourceClient {
   if (ref.resource === "events") return inner;
   const perform = async <T>(write: Write, run: () => Promise<T>): Promise<T> => {
-    if (man.dead) throw new Dead("the controller is no more");
-    const fault = man.before(write);
+    if (observer.dead) throw new Dead("the controller is no more");
+    const fault = observer.before(write);
     if (fault === "conflict") throw conflict(ref, write.name, OPTIMISTIC_LOCK);
     if (fault === "error") throw internalError("injected");
     if (fault === "restart before") {
-      man.crash();
+      observer.crash();
       throw new Dead("died before the write");
     }
     const result = await run();
     if (fault === "timeout") throw timeout("Timeout: request did not complete within the allotted timeout");
-    if (fault === "restart after") man.crash();
-    if (man.dead) throw new Dead("died before the answer");
+    if (fault === "restart after") observer.crash();
+    if (observer.dead) throw new Dead("died before the answer");
     return result;
   };
   const write = (verb: Write["verb"], name: string | undefined, object?: KubeObject, subresource = ""): Write => ({

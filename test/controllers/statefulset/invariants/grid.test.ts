@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { longRun } from "../../../support/long.js";
 import { Arena } from "./arena.js";
 import { FAULTS, type Fault } from "./faults.js";
-import { type Deed, perform, SCENARIOS, SETTINGS } from "./scenarios.js";
+import { perform, SCENARIOS, SETTINGS, type UserAction } from "./scenarios.js";
 
 const LONG = longRun(1) > 0;
 
@@ -10,13 +10,13 @@ const LONG = longRun(1) > 0;
  * Plays a scenario. Only the run without faults checks that writes are deterministic, because the others repeat them.
  */
 async function play(
-  deeds: readonly Deed[],
+  actions: readonly UserAction[],
   fault?: (index: number) => Fault | undefined,
 ): Promise<{ outcome: unknown; writes: number }> {
   const arena = await Arena.open({ decidesOnce: fault !== undefined });
   try {
     if (fault) arena.fault = (_, index) => fault(index);
-    await perform(arena, deeds);
+    await perform(arena, actions);
     await arena.restart();
     return { outcome: arena.outcome(), writes: arena.writes };
   } finally {
@@ -34,11 +34,11 @@ describe.each(SETTINGS)("statefulset invariants: $management, $strategy", (setti
   it.each(Object.keys(SCENARIOS))(
     "reaches the same state in scenario '%s' when every third write fails",
     async (name) => {
-      const deeds = SCENARIOS[name](setting);
-      const clean = await play(deeds);
+      const actions = SCENARIOS[name](setting);
+      const clean = await play(actions);
       expect(clean.writes).toBeGreaterThan(15);
       for (const [n, fault] of faultsOf(name, setting)) {
-        const { outcome } = await play(deeds, (index) => ((index + n) % 3 === 0 ? fault : undefined));
+        const { outcome } = await play(actions, (index) => ((index + n) % 3 === 0 ? fault : undefined));
         expect(outcome, fault).toEqual(clean.outcome);
       }
     },
@@ -50,11 +50,11 @@ describe.each(LONG ? SETTINGS : [])(
   "statefulset invariants, each write failing alone: $management, $strategy",
   (setting) => {
     it.each(Object.keys(SCENARIOS))("reaches the same state in scenario '%s'", { timeout: 600_000 }, async (name) => {
-      const deeds = SCENARIOS[name](setting);
-      const clean = await play(deeds);
+      const actions = SCENARIOS[name](setting);
+      const clean = await play(actions);
       for (const fault of FAULTS) {
         for (let at = 0; at < clean.writes; at++) {
-          const { outcome } = await play(deeds, (index) => (index === at ? fault : undefined));
+          const { outcome } = await play(actions, (index) => (index === at ? fault : undefined));
           expect(outcome, `${fault} at write ${at}`).toEqual(clean.outcome);
         }
       }

@@ -3,7 +3,7 @@ import { seededRandom } from "../../../../cluster/random.js";
 import { longRun } from "../../../support/long.js";
 import { Arena, BROKEN } from "./arena.js";
 import { FAULTS } from "./faults.js";
-import { change, create, type Deed, image, retention, SETTINGS, scale, template } from "./scenarios.js";
+import { change, create, image, retention, SETTINGS, scale, template, type UserAction } from "./scenarios.js";
 
 /** Steps over all settings. */
 const STEPS = Math.max(longRun(500_000), 6_000);
@@ -18,13 +18,13 @@ type Random = () => number;
 const pick = <T>(random: Random, list: readonly T[]): T => list[Math.floor(random() * list.length)];
 
 /** Picks a random user action or container failure. */
-function deed(random: Random, arena: Arena): Deed {
+function randomAction(random: Random, arena: Arena): UserAction {
   const pods = arena.list("pods").filter((pod) => !pod.metadata.deletionTimestamp);
   const pod = pods.length > 0 ? pick(random, pods) : undefined;
   const name = pod?.metadata.name ?? "";
   const keep = (): string => pick(random, ["Retain", "Delete"]);
   const type = arena.set?.spec.updateStrategy.type;
-  const deeds: Deed[] = [
+  const deeds: UserAction[] = [
     scale(Math.floor(random() * 6)),
     scale(1 + Math.floor(random() * 4)),
     image(pick(random, ["nginx:1", "nginx:2", "nginx:3", BROKEN])),
@@ -65,7 +65,7 @@ async function run(seed: number): Promise<number> {
       const chance = random();
       const tasks = arena.tasks();
       if (chance < 0.25) {
-        const [name, act] = deed(random, arena);
+        const [name, act] = randomAction(random, arena);
         await arena.step(name, (world) => act(world, arena));
       } else if (chance < 0.75 && tasks.length > 0) {
         const task = pick(random, tasks);

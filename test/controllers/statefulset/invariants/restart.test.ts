@@ -16,7 +16,7 @@ describe.each(settings)("statefulset invariants with a crash after every step: $
     (_, i) => LONG || (i + settings.indexOf(setting)) % settings.length === 0,
   );
   it.each(names)("reaches the same state in scenario '%s' as without crashes", async (name) => {
-    const deeds = SCENARIOS[name](setting);
+    const actions = SCENARIOS[name](setting);
     // grid.test.ts already checks this run for determinism
     const undisturbed = await Arena.open({ decidesOnce: true });
     const folder = mkdtempSync(join(tmpdir(), "mockube-restart-"));
@@ -30,8 +30,8 @@ describe.each(settings)("statefulset invariants with a crash after every step: $
       rmSync(at(kills - 1), { recursive: true });
     };
     try {
-      await perform(undisturbed, deeds);
-      await perform(killed, deeds, kill);
+      await perform(undisturbed, actions);
+      await perform(killed, actions, kill);
       expect(kills).toBeGreaterThan(15);
       expect(killed.outcome()).toEqual(undisturbed.outcome());
     } finally {

@@ -32,7 +32,7 @@ export function isReady(pod: KubeObject | undefined): boolean {
   return pod?.status.phase === "Running" && ready?.status === "True";
 }
 /** Whether the pod has been Ready for minReadySeconds and is not terminating. */
-export function isWell(pod: KubeObject | undefined, set: KubeObject, now: number): boolean {
+export function isAvailable(pod: KubeObject | undefined, set: KubeObject, now: number): boolean {
   if (!pod || pod.metadata.deletionTimestamp || !isReady(pod)) return false;
   const { lastTransitionTime } = pod.status.conditions.find((c: { type: string }) => c.type === "Ready");
   return Date.parse(lastTransitionTime) + (set.spec.minReadySeconds ?? 0) * 1000 <= now;
@@ -42,7 +42,7 @@ const claimNames = (set: KubeObject, ordinal: number): string[] =>
   (set.spec.volumeClaimTemplates ?? []).map((t: KubeObject) => `${t.metadata.name}-${SET}-${ordinal}`);
 
 /** Returns the invariants that a pending write would violate. */
-export function judge(write: Write, view: View): string[] {
+export function checkWrite(write: Write, view: View): string[] {
   const { set } = view;
   if (!set) return [];
   if (write.resource === "pods" && write.verb === "create") return judgeCreate(write, view, set);
@@ -61,7 +61,7 @@ function judgeCreate({ name, object }: Write, { pods, claims, now }: View, set: 
     said.push(`creates ${name} beside the one there is`);
   if (ordered(set)) {
     for (const below of rangeOf(set)) {
-      if (below < ordinal && !isWell(byName.get(`${SET}-${below}`), set, now))
+      if (below < ordinal && !isAvailable(byName.get(`${SET}-${below}`), set, now))
         said.push(`creates ${name} although ${SET}-${below} is not well`);
     }
   }
@@ -84,7 +84,7 @@ function judgeDelete(name: string, { pods, claims, now }: View, set: KubeObject)
   if (!inRange(set, ordinal)) {
     const said: string[] = [];
     if (ordered(set)) {
-      const unwell = rangeOf(set).filter((n) => !isWell(at(n), set, now));
+      const unwell = rangeOf(set).filter((n) => !isAvailable(at(n), set, now));
       if (unwell.length > 0) said.push(`scales ${name} away although ${unwell} are not well`);
       const above = mine.filter(
         (p) => !inRange(set, ordinalOf(p.metadata.name ?? "")) && ordinalOf(p.metadata.name ?? "") > ordinal,
@@ -102,7 +102,7 @@ function judgeDelete(name: string, { pods, claims, now }: View, set: KubeObject)
   if (revisionOf(pod) === set.status.updateRevision && set.status.observedGeneration === set.metadata.generation)
     return [`deletes ${name}, which is up to date`];
   // upstream deletes the highest outdated pod, healthy or not, once all pods above it are healthy
-  const above = rangeOf(set).filter((n) => n > ordinal && !isWell(at(n), set, now));
+  const above = rangeOf(set).filter((n) => n > ordinal && !isAvailable(at(n), set, now));
   return above.length > 0 ? [`updates ${name} although ${above} above it are not well`] : [];
 }
 
@@ -159,7 +159,7 @@ export function identity(pod: KubeObject, set: KubeObject): string[] {
 }
 
 /** Returns violations of the invariants that hold at all times. */
-export function standing({ set, pods }: View): string[] {
+export function checkState({ set, pods }: View): string[] {
   if (!set) return [];
   const mine = pods.filter((pod) => owned(pod, set));
   const ordinals = mine.map((pod) => ordinalOf(pod.metadata.name ?? ""));
@@ -176,7 +176,7 @@ export function complete({ set, pods, claims, now }: View): string[] {
   const want = rangeOf(set).map((n) => `${SET}-${n}`);
   const have = mine.map((pod) => pod.metadata.name);
   const said: string[] = `${have}` === `${want}` ? [] : [`pods [${have}], not [${want}]`];
-  for (const pod of mine) if (!isWell(pod, set, now)) said.push(`${pod.metadata.name} is not well`);
+  for (const pod of mine) if (!isAvailable(pod, set, now)) said.push(`${pod.metadata.name} is not well`);
   const { status } = set;
   const updated = mine.filter((pod) => revisionOf(pod) === status.updateRevision).length;
   const current = mine.filter((pod) => revisionOf(pod) === status.currentRevision).length;

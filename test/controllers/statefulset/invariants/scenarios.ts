@@ -17,7 +17,7 @@ export const SETTINGS: readonly Setting[] = (["OrderedReady", "Parallel"] as con
   (Object.keys(STRATEGIES) as Setting["strategy"][]).map((strategy) => ({ management, strategy })),
 );
 
-export type Deed = readonly [what: string, run: (world: World, arena: Arena) => unknown];
+export type UserAction = readonly [what: string, run: (world: World, arena: Arena) => unknown];
 
 export const template = (image: string) => ({
   metadata: { labels: { app: "web" } },
@@ -25,7 +25,7 @@ export const template = (image: string) => ({
   spec: { nodeName: "node", containers: [{ name: "c", image }] },
 });
 
-export const create = (setting: Setting, spec: object = {}): Deed => [
+export const create = (setting: Setting, spec: object = {}): UserAction => [
   "create",
   (w) =>
     w.create("statefulsets/web", {
@@ -46,32 +46,32 @@ export const create = (setting: Setting, spec: object = {}): Deed => [
       },
     }),
 ];
-export const change = (what: string, spec: object): Deed => [what, (w) => w.patch("statefulsets/web", { spec })];
-export const scale = (replicas: number): Deed => change(`scale to ${replicas}`, { replicas });
-export const image = (value: string): Deed => change(`image ${value}`, { template: template(value) });
-export const retention = (whenDeleted: string, whenScaled: string): Deed =>
+export const change = (what: string, spec: object): UserAction => [what, (w) => w.patch("statefulsets/web", { spec })];
+export const scale = (replicas: number): UserAction => change(`scale to ${replicas}`, { replicas });
+export const image = (value: string): UserAction => change(`image ${value}`, { template: template(value) });
+export const retention = (whenDeleted: string, whenScaled: string): UserAction =>
   change(`retention ${whenDeleted}/${whenScaled}`, {
     persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled },
   });
-const drop = (name: string): Deed => [
+const drop = (name: string): UserAction => [
   `delete ${name} by hand`,
   (w) => w.has(`pods/${name}`) && w.remove(`pods/${name}`),
 ];
-const ends = (name: string, phase: string): Deed => [
+const ends = (name: string, phase: string): UserAction => [
   `${name} ${phase}`,
   (_, arena) => arena.report(name, phase, false),
 ];
-const label = (name: string, app: string): Deed => [
+const label = (name: string, app: string): UserAction => [
   `${name} is labelled ${app}`,
   (w) => w.patch(`pods/${name}`, { metadata: { labels: { app } } }),
 ];
-const orphan = (name: string): Deed => [
+const orphan = (name: string): UserAction => [
   `${name} loses its owner`,
   (w) => w.patch(`pods/${name}`, { metadata: { ownerReferences: null } }),
 ];
-const remove = (): Deed => ["delete the set", (w) => w.remove("statefulsets/web")];
+const remove = (): UserAction => ["delete the set", (w) => w.remove("statefulsets/web")];
 
-type Scenario = (setting: Setting) => readonly Deed[];
+type Scenario = (setting: Setting) => readonly UserAction[];
 
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "scaling out and in": (s) => [create(s), scale(5), scale(1), scale(3), scale(0), scale(2)],
@@ -146,8 +146,12 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
 };
 
 /** Performs the actions, settling after each. `between` runs before each step. */
-export async function perform(arena: Arena, deeds: readonly Deed[], between?: () => Promise<void>): Promise<void> {
-  for (const [what, run] of deeds) {
+export async function perform(
+  arena: Arena,
+  actions: readonly UserAction[],
+  between?: () => Promise<void>,
+): Promise<void> {
+  for (const [what, run] of actions) {
     await arena.step(what, (world) => run(world, arena));
     await arena.converge(between);
   }

@@ -47,7 +47,7 @@ const from = (name: string): object => ({
   dataSource: { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name },
 });
 
-class Tried {
+class SnapshotScenario {
   constructor(readonly cluster: Cluster) {}
   async apply(...objects: object[]): Promise<void> {
     await this.cluster.apply(objects as KubeObject[]);
@@ -79,9 +79,9 @@ class Tried {
 }
 
 describe("volume snapshots", () => {
-  let at: Tried;
+  let at: SnapshotScenario;
   beforeAll(async () => {
-    at = new Tried(await start());
+    at = new SnapshotScenario(await start());
     await at.apply(
       storage("disk"),
       snapshotClass("pd"),
@@ -268,7 +268,7 @@ describe("volume snapshots", () => {
 
 describe("volume snapshots in other cluster setups", () => {
   it("starts when a user installs the CRDs, and deletes snapshots with the CRDs", async () => {
-    const at = new Tried(await start({ environment: "eks" }));
+    const at = new SnapshotScenario(await start({ environment: "eks" }));
     await at.apply(storage("disk", "ebs.csi.aws.com"), claim("src", "1Gi"), claim("early", "1Gi", from("s")));
     expect((await at.events("early")).at(-1)).toContain(
       "error getting snapshot s from api server: the server could not find the requested resource (get volumesnapshots.snapshot.storage.k8s.io s)",
@@ -291,7 +291,7 @@ describe("volume snapshots in other cluster setups", () => {
   });
 
   it("tolerates empty objects from CRDs without validation", async () => {
-    const at = new Tried(await start({ environment: "none" }));
+    const at = new SnapshotScenario(await start({ environment: "none" }));
     const loose = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
     await at.apply(
       ...snapshotDefinitions().map(({ spec, ...definition }: Fixture) => ({
@@ -310,7 +310,7 @@ describe("volume snapshots in other cluster setups", () => {
   });
 
   it("rejects a snapshot of an in-tree volume, such as EKS's gp2", async () => {
-    const at = new Tried(await start({ environment: "eks" }));
+    const at = new SnapshotScenario(await start({ environment: "eks" }));
     await at.apply(...snapshotDefinitions(), storage("disk", "kubernetes.io/aws-ebs"), claim("src", "1Gi"));
     await at.apply(snapshotClass("ebs", { driver: "ebs.csi.aws.com" }), snapshot("s", "src", "ebs"));
     const { volumeName } = (await at.get(CLAIMS, "src")).spec;
@@ -322,13 +322,13 @@ describe("volume snapshots in other cluster setups", () => {
 
   it("keeps snapshots across a restart", async () => {
     const state = await mkdtemp(join(tmpdir(), "mockube-snapshots-"));
-    let at = new Tried(await start({ state }));
+    let at = new SnapshotScenario(await start({ state }));
     await at.apply(storage("disk"), snapshotClass("pd"), claim("src", "1Gi"));
     await writeFile(await at.file("src"), "kept");
     await at.apply(snapshot("s", "src", "pd"));
     await at.remove(CLAIMS, "src");
     await at.cluster.stop();
-    at = new Tried(await start({ state }));
+    at = new SnapshotScenario(await start({ state }));
     await at.apply(claim("back", "1Gi", from("s")));
     expect(await readFile(await at.file("back"), "utf8")).toBe("kept");
     expect(await at.names(SNAPSHOT_CLASSES)).toEqual(["pd"]);

@@ -85,7 +85,7 @@ describe("kubelet: a container that crashes", () => {
         ({ state, restartCount }) =>
           `${state.terminated?.reason ?? state.waiting?.reason ?? "Running"} ${restartCount}`,
       )
-      .filter((one, i, all) => one !== all[i - 1]);
+      .filter((line, i, all) => line !== all[i - 1]);
   const again = (name: string): string[] => [
     "Running 0",
     `${name} 0`,

@@ -153,30 +153,30 @@ describe("Job controller", () => {
       backoffLimitPerIndex: 1,
       backoffLimit: 99,
     });
-    const [zero, one] = pods(cluster) as [Pod, Pod];
-    expect(zero.metadata.name).toMatch(/^j-0-.{5}$/);
-    expect(one.spec.hostname).toBe("j-1");
-    expect(one.metadata.annotations).toEqual({
+    const [pod0, pod1] = pods(cluster) as [Pod, Pod];
+    expect(pod0.metadata.name).toMatch(/^j-0-.{5}$/);
+    expect(pod1.spec.hostname).toBe("j-1");
+    expect(pod1.metadata.annotations).toEqual({
       "batch.kubernetes.io/job-completion-index": "1",
       "batch.kubernetes.io/job-index-failure-count": "0",
     });
-    expect(one.metadata.labels?.["batch.kubernetes.io/job-completion-index"]).toBe("1");
-    expect(one.spec.containers?.[0]?.env).toEqual([
+    expect(pod1.metadata.labels?.["batch.kubernetes.io/job-completion-index"]).toBe("1");
+    expect(pod1.spec.containers?.[0]?.env).toEqual([
       {
         name: "JOB_COMPLETION_INDEX",
         valueFrom: { fieldRef: { fieldPath: "metadata.labels['batch.kubernetes.io/job-completion-index']" } },
       },
     ]);
-    await end(cluster, one.metadata.name as string, "Failed");
+    await end(cluster, pod1.metadata.name as string, "Failed");
     // the finalizer stays until a replacement pod inherits the failure count
-    expect(cluster.get("pods", one.metadata.name as string)?.metadata.finalizers).toEqual([FINALIZER]);
-    await end(cluster, zero.metadata.name as string, "Succeeded");
+    expect(cluster.get("pods", pod1.metadata.name as string)?.metadata.finalizers).toEqual([FINALIZER]);
+    await end(cluster, pod0.metadata.name as string, "Succeeded");
     expect(open(cluster).map((name) => cluster.get("pods", name)?.spec.hostname)).toEqual(["j-2"]);
     cluster.clock.advance(10_000);
     await cluster.run();
     const again = pods(cluster).find((p) => p.spec.hostname === "j-1" && p.status?.phase === "Running") as Pod;
     expect(again.metadata.annotations?.["batch.kubernetes.io/job-index-failure-count"]).toBe("1");
-    expect(cluster.get("pods", one.metadata.name as string)?.metadata.finalizers).toBeUndefined();
+    expect(cluster.get("pods", pod1.metadata.name as string)?.metadata.finalizers).toBeUndefined();
     await end(cluster, again.metadata.name as string, "Failed");
     await end(cluster, open(cluster)[0] as string, "Succeeded");
     expect(status(cluster)).toMatchObject({ succeeded: 2, failed: 2, completedIndexes: "0,2", failedIndexes: "1" });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ResourceRef } from "../../client/client.js";
 import type { Fixture } from "../support/fixture.js";
-import { onePod, PODS, startOver, statusOf } from "./one-pod.js";
+import { onePod, PODS, restartKubelet, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const NODES: ResourceRef = { group: "", version: "v1", resource: "nodes" };
@@ -160,7 +160,7 @@ describe("container restarts", () => {
     const w = await run({ exit: "1 after 5s" });
     await w.pass(10_000);
     expect(mains(w)).toEqual(["waiting CrashLoopBackOff 1"]);
-    await startOver(w, "instant");
+    await restartKubelet(w, "instant");
     expect(mains(w)).toEqual(["running 2"]);
     expect(statusOf(w).containerStatuses[0].lastState.terminated).toMatchObject({ exitCode: 1, reason: "Error" });
   });
@@ -239,7 +239,7 @@ describe("pod deadlines and eviction", () => {
   it("clears MemoryPressure on a kubelet restart", async () => {
     const w = await run({ evict: "30s" });
     await w.pass(31_000);
-    await startOver(w, "instant");
+    await restartKubelet(w, "instant");
     expect(memory(w).status).toBe("False");
   });
 });

@@ -4,10 +4,10 @@ import { onePod, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 /** A pod with these annotations (their common prefix left out) on a node, at pace instant. */
-const run = (told: Record<string, string>, spec: object = {}): Promise<World> =>
+const run = (annotations: Record<string, string>, spec: object = {}): Promise<World> =>
   onePod("instant", spec, {
     annotations: Object.fromEntries(
-      Object.entries(told).map(([what, value]) => [`simulate.mockube.dev/${what}`, value]),
+      Object.entries(annotations).map(([what, value]) => [`simulate.mockube.dev/${what}`, value]),
     ),
   });
 
@@ -82,8 +82,8 @@ describe("pod simulation annotations", () => {
       "Error 2, 0, false",
     ],
     ["ignores malformed values", { exit: "soon", ready: "later", oom: "yes" }, {}, "Running", "running, 0, true"],
-  ])("%s", async (_what, told, spec, phase, container) => {
-    const w = await run(told, spec);
+  ])("%s", async (_what, annotations, spec, phase, container) => {
+    const w = await run(annotations, spec);
     await w.pass(2_000);
     expect([statusOf(w).phase, ...seen(w)]).toEqual([phase, container]);
   });
@@ -119,8 +119,8 @@ describe("pod simulation annotations", () => {
       /"registry\.example\/nonexistent:latest": not found$|registry\.example\/nonexistent:latest: not found$/,
     ],
     ["nginx:1.27", { "pull-error": "no basic auth credentials" }, /^no basic auth credentials$/],
-  ])("fails and retries the pull of %s", async (image, told, message) => {
-    const w = await run(told, { containers: [{ name: "c", image }] });
+  ])("fails and retries the pull of %s", async (image, annotations, message) => {
+    const w = await run(annotations, { containers: [{ name: "c", image }] });
     const waiting = () => statusOf(w).containerStatuses[0].state.waiting;
     expect(statusOf(w).phase).toBe("Pending");
     expect(["ErrImagePull", "ImagePullBackOff"]).toContain(waiting().reason);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { Pace } from "../../kubelet/index.js";
 import type { Fixture } from "../support/fixture.js";
-import { onePod, PODS, startOver, statusOf } from "./one-pod.js";
+import { onePod, PODS, restartKubelet, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const change = async (w: World, spec: (old: KubeObject["spec"]) => object): Promise<void> => {
@@ -13,7 +13,7 @@ const change = async (w: World, spec: (old: KubeObject["spec"]) => object): Prom
 };
 const setImage = (w: World, image: string): Promise<void> =>
   change(w, ({ containers: [c, ...more] }) => ({ containers: [{ ...c, image }, ...more] }));
-const one = (pace: Pace, container: object, spec: object = {}): Promise<World> =>
+const runContainer = (pace: Pace, container: object, spec: object = {}): Promise<World> =>
   onePod(pace, { containers: [{ name: "c", ...container }], ...spec }, {});
 const now = (w: World): unknown[] => {
   const { phase, containerStatuses } = statusOf(w);
@@ -23,7 +23,7 @@ const now = (w: World): unknown[] => {
 
 describe("changing a container's image", () => {
   it.each(["Always", "OnFailure", "Never"])("restarts the container with restartPolicy %s", async (restartPolicy) => {
-    const w = await one("instant", { image: "nginx:1.25" }, { restartPolicy });
+    const w = await runContainer("instant", { image: "nginx:1.25" }, { restartPolicy });
     await setImage(w, "nginx:1.27");
     expect(now(w)).toEqual(["Running", "running", 0, 1, "docker.io/library/nginx:1.27"]);
     expect(w.events.filter((e) => e.reason === "Killing").map((e) => e.message)).toEqual([
@@ -31,7 +31,7 @@ describe("changing a container's image", () => {
     ]);
   });
   it("restarts the container after a delay at the brisk pace", async () => {
-    const w = await one("brisk", { image: "nginx:1.25" });
+    const w = await runContainer("brisk", { image: "nginx:1.25" });
     await w.pass(5_000);
     await setImage(w, "nginx:1.27");
     expect(now(w)).toEqual(["Running", "running", undefined, 0, "docker.io/library/nginx:1.25"]);
@@ -40,24 +40,24 @@ describe("changing a container's image", () => {
     expect(now(w)).toEqual(["Running", "running", 0, 1, "docker.io/library/nginx:1.27"]);
   });
   it("kills a process that ignores SIGTERM with exit code 137", async () => {
-    const w = await one("instant", { image: "busybox:1.36", command: ["sleep", "600"] });
+    const w = await runContainer("instant", { image: "busybox:1.36", command: ["sleep", "600"] });
     await setImage(w, "busybox:1.37");
     expect(now(w)).toEqual(["Running", "running", 137, 1, "docker.io/library/busybox:1.37"]);
   });
   it("stops the old container even if the new image cannot be pulled", async () => {
-    const w = await one("instant", { image: "nginx:1.25" });
+    const w = await runContainer("instant", { image: "nginx:1.25" });
     await setImage(w, "nginx:1.161");
     expect(now(w)).toEqual(["Running", "ImagePullBackOff", 0, 0, "docker.io/library/nginx:1.25"]);
     await setImage(w, "nginx:1.27");
     expect(now(w)).toEqual(["Running", "running", 0, 1, "docker.io/library/nginx:1.27"]);
   });
   it("completes the pod if the pull fails with restartPolicy Never", async () => {
-    const w = await one("instant", { image: "nginx:1.25" }, { restartPolicy: "Never" });
+    const w = await runContainer("instant", { image: "nginx:1.25" }, { restartPolicy: "Never" });
     await setImage(w, "nginx:1.161");
     expect(now(w).slice(0, 4)).toEqual(["Succeeded", "terminated", undefined, 0]);
   });
   it("resets CrashLoopBackOff", async () => {
-    const w = await one("instant", { image: "mysql:8.4" });
+    const w = await runContainer("instant", { image: "mysql:8.4" });
     expect(now(w).slice(1, 4)).toEqual(["CrashLoopBackOff", 1, 1]);
     await setImage(w, "nginx:1.27");
     expect(now(w)).toEqual(["Running", "running", 1, 2, "docker.io/library/nginx:1.27"]);
@@ -69,7 +69,7 @@ describe("an ephemeral container", () => {
     change(w, ({ ephemeralContainers = [] }) => ({ ephemeralContainers: [...ephemeralContainers, container] }));
   const ephemeral = (w: World) => statusOf(w).ephemeralContainerStatuses;
   it("starts with a status and Events, and is never restarted", async () => {
-    const w = await one("brisk", { image: "nginx:1.27" });
+    const w = await runContainer("brisk", { image: "nginx:1.27" });
     await w.pass(5_000);
     const before = w.events.length;
     await debug(w, { name: "dbg", image: "busybox:1.36", command: ["sleep", "100"] });
@@ -91,20 +91,20 @@ describe("an ephemeral container", () => {
     expect(now(w).slice(0, 4)).toEqual(["Running", "running", undefined, 0]);
   });
   it("does not wait for init containers, and survives a kubelet restart", async () => {
-    const w = await one(
+    const w = await runContainer(
       "instant",
       { image: "nginx" },
       { initContainers: [{ name: "i", image: "busybox", command: ["sleep", "1000"] }] },
     );
     await debug(w, { name: "dbg", image: "busybox", stdin: true });
     expect(ephemeral(w)).toMatchObject([{ state: { running: {} } }]);
-    await startOver(w, "instant");
+    await restartKubelet(w, "instant");
     await w.pass(2_000_000);
     expect(ephemeral(w)).toMatchObject([{ state: { running: {} }, restartCount: 0 }]);
     expect(statusOf(w).phase).toBe("Running");
   });
   it("does not affect others when its pull fails, and is stopped when the pod finishes", async () => {
-    const w = await one("instant", { image: "busybox", command: ["sleep", "60"] }, { restartPolicy: "Never" });
+    const w = await runContainer("instant", { image: "busybox", command: ["sleep", "60"] }, { restartPolicy: "Never" });
     await debug(w, { name: "bad", image: "busybx" });
     await debug(w, { name: "dbg", image: "busybox", stdin: true });
     expect(ephemeral(w)).toMatchObject([

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { Pace } from "../../kubelet/index.js";
-import { onePod, PODS, startOver, statusOf } from "./one-pod.js";
+import { onePod, PODS, restartKubelet, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const OF_JOB = { ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "j", uid: "u", controller: true }] };
@@ -288,7 +288,7 @@ describe("a restarted kubelet", () => {
   it("completes a running container at its original time", async () => {
     const w = await run({ command: ["sleep", "30"] }, NEVER);
     await w.pass(10_000);
-    await startOver(w, "instant");
+    await restartKubelet(w, "instant");
     await w.pass(19_000);
     expect(now(w)).toBe("Running running 0");
     await w.pass(1_000);
@@ -301,7 +301,7 @@ describe("a restarted kubelet", () => {
       spec: { ...pod.spec, containers: [{ name: "c", image: "busybox", command: ["sleep", "30"] }] },
       status: { ...pod.status, containerStatuses: [{ ...pod.status.containerStatuses[0], containerID: id }] },
     }));
-    await startOver(w, "instant");
+    await restartKubelet(w, "instant");
     await w.pass(3_600_000);
     expect(now(w)).toBe("Running running 0");
   });
