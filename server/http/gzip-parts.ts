@@ -19,7 +19,7 @@ export const compressPart = (bytes: Buffer): Promise<GzipPart> =>
     zlib.deflateRaw(
       bytes,
       { level: 1, finishFlush: zlib.constants.Z_SYNC_FLUSH, chunkSize: Math.max(16 * 1024, bytes.length >> 2) },
-      (error, packed) => (error ? reject(error) : resolve({ packed, crc: crc32(bytes), length: bytes.length })),
+      (error, packed) => (error ? reject(error) : resolve({ packed, crc: zlib.crc32(bytes), length: bytes.length })),
     ),
   );
 
@@ -30,7 +30,7 @@ export function storedPart(bytes: Buffer, last = false): GzipPart {
   packed.writeUInt16LE(bytes.length, 1);
   packed.writeUInt16LE(bytes.length ^ 0xffff, 3);
   bytes.copy(packed, 5);
-  return { packed, crc: crc32(bytes), length: bytes.length };
+  return { packed, crc: zlib.crc32(bytes), length: bytes.length };
 }
 
 /** Magic, deflate, no flags, no time, quickest, unknown system. */
@@ -81,20 +81,4 @@ function combineCrc32(first: number, second: number, secondLength: number): numb
   for (let k = 0, rest = secondLength; rest > 0; k++, rest = Math.floor(rest / 2))
     if (rest & 1) shifted = multiply(POWERS[k], shifted);
   return (shifted ^ second) >>> 0;
-}
-
-/** Node has this function since 20.15; older versions compute it here, byte by byte. */
-const crc32: (bytes: Buffer) => number = (zlib as { crc32?: (bytes: Buffer) => number }).crc32 ?? crc32Fallback;
-
-let table: Uint32Array | undefined;
-
-function crc32Fallback(bytes: Buffer): number {
-  table ??= Uint32Array.from({ length: 256 }, (_, n) => {
-    let value = n;
-    for (let k = 0; k < 8; k++) value = value & 1 ? (value >>> 1) ^ POLYNOMIAL : value >>> 1;
-    return value;
-  });
-  let crc = 0xffffffff;
-  for (const byte of bytes) crc = table[(crc ^ byte) & 0xff] ^ (crc >>> 8);
-  return (crc ^ 0xffffffff) >>> 0;
 }
