@@ -18,9 +18,9 @@ interface BackendLookup {
 
 /** What the API server knows of aggregated API servers. */
 export interface AggregatedServers {
-  /** Whether the server is outside of the cluster, so that the service needs no pods. */
+  /** Whether the server runs outside the cluster, in which case its Service needs no pods. */
   isOutside(spec: APIServiceSpec): boolean;
-  /** Requests the server's API. Resolves to the error text, if there is one. */
+  /** Sends a discovery request to the server. Resolves to the error message if it fails. */
   check(spec: APIServiceSpec): Promise<string | undefined>;
 }
 

@@ -8,7 +8,7 @@ import { formatTime } from "../../api/kinds/time.js";
 export interface APIServiceBackend {
   readonly service: Service | undefined;
   readonly slices: readonly EndpointSlice[];
-  /** The service leads out of the cluster, so its endpoints do not matter. */
+  /** The Service points outside the cluster, so its endpoints do not matter. */
   readonly isOutside?: boolean;
 }
 
@@ -20,8 +20,8 @@ const hasEndpoint = (slices: readonly EndpointSlice[], portName: string): boolea
   );
 
 /**
- * What is wrong with the service of an aggregated API before the API server sends it a request. Source: kube-aggregator
- * pkg/controllers/status/remote sync.
+ * Checks the Service and endpoints of an aggregated API. Returns the reason and message if they are unusable. Source:
+ * kube-aggregator pkg/controllers/status/remote sync.
  */
 export function problem(
   object: APIService,
@@ -47,10 +47,7 @@ export function problem(
   return undefined;
 }
 
-/**
- * The status that an APIService should have; undefined when it has it. The condition's time changes only with its
- * status. `fault`: why the service did not answer.
- */
+/** The new status of an APIService, or undefined if it is unchanged. `fault` is the error of the discovery request. */
 export function planAvailability(
   object: APIService,
   backend: APIServiceBackend,

@@ -1,4 +1,4 @@
-/** What a certificate request waits for, as statements. Pure. */
+/** What a certificate request waits for, for `mockube why`. */
 
 import type {
   CertificateSigningRequest,

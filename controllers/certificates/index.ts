@@ -14,10 +14,10 @@ import { isOverdue, planApproval, planSigning } from "./plan.js";
 
 const REVIEWS = typedResource<SubjectAccessReview>("authorization.k8s.io", "subjectaccessreviews");
 const CLEAN_MS = 3600_000;
-/** Keys are names of requests; no name is empty. */
+/** The queue key for the cleanup pass. Other keys are CSR names, which are never empty. */
 const CLEAN = "";
 
-/** The terms of a new certificate. */
+/** The usages and lifetime of a new certificate. */
 interface CertificateRequirements {
   readonly usages: readonly string[];
   readonly seconds: number;
@@ -29,8 +29,8 @@ interface CertificateRequirements {
 export type Sign = (request: string, terms: CertificateRequirements) => Promise<string>;
 
 /**
- * Approves what nodes request for themselves, signs approved requests for the cluster's own signers, and deletes old
- * requests. Sources: pkg/controller/certificates approver, signer, cleaner.
+ * Auto-approves the CSRs of nodes, signs approved CSRs for the built-in signers, and deletes old CSRs. Sources:
+ * pkg/controller/certificates approver, signer, cleaner.
  */
 export const createCertificatesController = ({ sign }: { readonly sign: Sign }): Controller => ({
   name: "certificate-controller",
@@ -40,7 +40,7 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
     const reviews = acting.resource(REVIEWS);
     const requests = ctx.informers.informer(SIGNING_REQUESTS);
 
-    /** Whether the user who made the request has a right on requests. */
+    /** Whether the requester has permission to create this subresource of CSRs. */
     async function mayCreate({ spec }: CertificateSigningRequest, subresource: string): Promise<boolean> {
       const resourceAttributes = {
         group: SIGNING_REQUESTS.group,
@@ -89,9 +89,7 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
       await write(request, "status", { ...request.status, certificate });
     }
 
-    /**
-     * When the request has changed in between, the write fails, and the change brings the request back into the queue.
-     */
+    /** Skips the write if the CSR has changed, because that change requeues it. */
     async function write(
       request: CertificateSigningRequest,
       subresource: string,

@@ -21,16 +21,13 @@ const has = (request: CertificateSigningRequest, type: string): boolean =>
   conditionsOf(request).some((c) => c.type === type);
 const usagesOf = (request: CertificateSigningRequest): readonly string[] => request.spec?.usages ?? [];
 
-/** A right with which a request is approved automatically, and the message of that approval. */
+/** A permission that auto-approves a CSR, and the message of that approval. */
 interface SelfApproval {
   readonly subresource: "selfnodeclient" | "nodeclient";
   readonly message: string;
 }
 
-/**
- * The reasons for which a request without a decision is approved, if the requester has the right. Source:
- * approver/sarapprove.go.
- */
+/** The permissions that would auto-approve a pending CSR. Source: approver/sarapprove.go. */
 export function planApproval(request: CertificateSigningRequest): readonly SelfApproval[] {
   const { status, spec } = request;
   if (status?.certificate || has(request, "Approved") || has(request, "Denied") || spec?.signerName !== KUBELET_CLIENT)
@@ -51,7 +48,7 @@ export function planApproval(request: CertificateSigningRequest): readonly SelfA
 /** `seconds`: how long the certificate is valid. */
 type Signing = { readonly seconds: number } | { readonly fault: string };
 
-/** What the cluster's own signers do with a request. Source: signer/signer.go. */
+/** Decides whether a built-in signer signs or fails a CSR. Source: signer/signer.go. */
 export function planSigning(request: CertificateSigningRequest): Signing | undefined {
   if (request.status?.certificate || !has(request, "Approved") || has(request, "Denied")) return undefined;
   if (conditionsOf(request).some((c) => c.type === "Failed" && (c.status ?? "True") === "True")) return undefined;

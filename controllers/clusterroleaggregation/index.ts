@@ -6,13 +6,10 @@ import { planAggregation } from "./plan.js";
 
 const CLUSTER_ROLES = typedResource<ClusterRole>("rbac.authorization.k8s.io", "clusterroles");
 const MANAGER = "clusterrole-aggregation-controller";
-/**
- * One key stands for all aggregated roles: there are few, and the controller does not know beforehand which role
- * selects which.
- */
+/** All aggregated roles share one queue key: there are few, and any role may be selected by any of them. */
 const ALL = "aggregated roles";
 
-/** Keeps the rules of aggregated cluster roles. Source: pkg/controller/clusterroleaggregation. */
+/** Keeps the rules of aggregated ClusterRoles up to date. Source: pkg/controller/clusterroleaggregation. */
 export const clusterRoleAggregationController: Controller = {
   name: MANAGER,
   start(ctx: ControllerContext): RunningController {
@@ -22,8 +19,8 @@ export const clusterRoleAggregationController: Controller = {
       name: MANAGER,
       reconcile: async () => {
         for (const { name, rules } of planAggregation(roles.list())) {
-          // with its uid, or the apply would make a role again that a client has just deleted, and
-          // `helm uninstall --wait` would wait for ever
+          // without the UID, the apply would recreate a role that was just deleted, and `helm uninstall --wait` would
+          // hang
           const uid = roles.get("", name)?.metadata.uid;
           if (uid === undefined) continue;
           const patch = {

@@ -2,24 +2,21 @@ import { aggregatedRules } from "../../api/kinds/rbac/aggregate.js";
 import type { ClusterRole, PolicyRule } from "../../api/kinds/schema/api/rbac.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 
-/** A role whose rules no longer match its parts, with the right rules. */
+/** The new rules of an aggregated role that is out of date. */
 interface Correction {
   readonly name: string;
   readonly rules: readonly PolicyRule[];
 }
 
 /**
- * Aggregated roles that were right, with the roles that they were compared with. Forks have the same objects, and check
- * them when they start.
+ * Caches the roles against which an aggregated role was found up to date. Forks share these objects, so they skip the
+ * check at startup.
  */
 const right = new WeakMap<ClusterRole, readonly ClusterRole[]>();
 const areSame = (a: readonly ClusterRole[] | undefined, b: readonly ClusterRole[]): boolean =>
   a?.length === b.length && b.every((role, i) => role === a[i]);
 
-/**
- * What to correct among all cluster roles, in the order of their names. A role that aggregates another aggregated role
- * is right one round later.
- */
+/** The updates that aggregated ClusterRoles need, sorted by name. Nested aggregation takes one more sync. */
 export function planAggregation(roles: readonly ClusterRole[]): Correction[] {
   return roles.flatMap((role) => {
     if (!role.aggregationRule || role.metadata.deletionTimestamp || areSame(right.get(role), roles)) return [];

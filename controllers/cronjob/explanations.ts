@@ -1,12 +1,9 @@
-/** What a CronJob waits for, as statements. Pure. */
+/** What a CronJob waits for, for `mockube why`. */
 import type { CronJob } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 
-/**
- * `next` is when (milliseconds) its next Job starts; undefined when it never does; an error when its schedule cannot be
- * read.
- */
+/** `next` is the next start time in milliseconds, undefined if there is none, or the error of an invalid schedule. */
 export function aboutCronJob(
   { metadata, spec, status }: CronJob,
   next: number | undefined | Error,

@@ -29,7 +29,7 @@ export const cronJobController: Controller = {
       const cronJob = resolveControllerRef(cronJobs, "CronJob", job);
       if (cronJob) queue.add(keyOf(cronJob));
     };
-    /** A schedule that has changed starts no Job by itself: the next time that it names does. */
+    /** Changing the schedule starts no Job; it only requeues the CronJob for the next scheduled time. */
     const reschedule = (cronJob: CronJob): void => {
       try {
         const wait = untilNext(cronJob, cronJob.status ?? {}, scheduleOf(cronJob), ctx.clock.now());

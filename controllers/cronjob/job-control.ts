@@ -1,4 +1,4 @@
-/** What the controller does to the Jobs of a CronJob. Source: pkg/controller/cronjob/injection.go. */
+/** Creates, deletes and tracks the Jobs of a CronJob. Source: pkg/controller/cronjob/injection.go. */
 
 import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { CronJob, Job } from "../../client/api.js";
@@ -9,7 +9,7 @@ import { parseTime } from "../../client/helpers/time.js";
 import { endOf, jobName, jobOf } from "./plan.js";
 import { zoneOf } from "./schedule.js";
 
-/** Writes an Event about the CronJob. */
+/** Records an Event about the CronJob. */
 export type TellCronJobEvent = (type: "Normal" | "Warning", reason: string, message: string) => void;
 
 interface JobControl {
@@ -63,8 +63,8 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
   };
 
   /**
-   * Makes the Job of one start. Returns undefined where the name belongs to another owner's Job, or where the status
-   * has the Job already.
+   * Creates the Job for a scheduled time. Returns undefined if another owner's Job has the name, or the status already
+   * lists it.
    */
   const create = async (
     cronJob: CronJob,
@@ -91,7 +91,7 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
   return { remove, follow, create };
 }
 
-/** The status without `active` when no Job is active: the list is absent then, not empty. */
+/** Removes a Job from `status.active`. An empty list is omitted. */
 function withoutActive(status: CronJobStatus, uid: string | undefined): CronJobStatus {
   const { active = [], ...rest } = status;
   const left = active.filter((ref) => ref.uid !== uid);

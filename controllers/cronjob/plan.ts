@@ -1,6 +1,6 @@
 /**
- * When a CronJob starts its next Job, and what that Job is. Pure. Source: pkg/controller/cronjob syncCronJob, utils.go.
- * Times in milliseconds.
+ * Computes when a CronJob runs next, and builds the Job. Source: pkg/controller/cronjob syncCronJob, utils.go. Times in
+ * milliseconds.
  */
 import type { Schedule } from "../../api/kinds/batch/cronjob/schedule.js";
 import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
@@ -14,7 +14,7 @@ import { parseTime } from "../../client/helpers/time.js";
 export const CRON_JOB: Gvk = { apiVersion: "batch/v1", kind: "CronJob" };
 const SCHEDULED_AT = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
-/** Covers a clock that is a little behind, which would find that it is not time yet. */
+/** Added to the requeue delay, so that a slightly early timer does not miss the scheduled time. */
 const MARGIN = 100;
 /** With more missed starts than this, the controller writes a warning Event. */
 const MANY = 100;
@@ -23,16 +23,14 @@ const MANY = 100;
 export class UnschedulableError extends Error {}
 
 interface Missed {
-  /** Starts before this time do not count. */
+  /** Scheduled times before this are ignored. */
   readonly since: number;
-  /** The last start that is due, if one is. */
+  /** The most recent scheduled time that is due, if any. */
   readonly at?: number;
   readonly count: number;
 }
 
-/**
- * The starts that have become due since the last one. `withDeadline`: starts that are past their deadline do not count.
- */
+/** The scheduled times that have passed since the last run. `withDeadline` ignores those past the starting deadline. */
 function missed(
   cronJob: CronJob,
   status: CronJobStatus,
@@ -76,18 +74,15 @@ export function untilNext(cronJob: CronJob, status: CronJobStatus, schedule: Sch
 }
 
 interface CronJobDecision {
-  /** The start that is due; undefined when there is none. */
+  /** The scheduled time that is due, if any. */
   readonly at?: number;
-  /**
-   * What the controller does about it: nothing when the start was handled already, is too late, or has to wait for a
-   * running Job.
-   */
+  /** `none`: already handled; `late`: past the starting deadline; `blocked`: a running Job forbids it. */
   readonly action: "none" | "late" | "blocked" | "start";
   /** So many starts were missed that the controller warns the user with an Event. */
   readonly tooMany: boolean;
 }
 
-/** `status` is the latest status of the CronJob. Throws ScheduleFault. */
+/** `status` is the latest status of the CronJob. Throws if the schedule has no valid date. */
 export function decide(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): CronJobDecision {
   const { at, count } = missed(cronJob, status, schedule, now, true);
   if (at === undefined) return { action: "none", tooMany: false };
@@ -104,7 +99,7 @@ export function decide(cronJob: CronJob, status: CronJobStatus, schedule: Schedu
   };
 }
 
-/** Each start has one name, so that no Job is made twice. */
+/** The name depends on the scheduled time, so a Job is never created twice. */
 export const jobName = (cronJob: CronJob, at: number): string => `${cronJob.metadata.name}-${Math.floor(at / 60_000)}`;
 
 /** RFC 3339 in the local time of the zone. */
@@ -116,7 +111,7 @@ function localTime(at: number, zone: TimeZone): string {
   return `${local}${offset < 0 ? "-" : "+"}${two(Math.trunc(Math.abs(offset) / 60))}:${two(Math.abs(offset) % 60)}`;
 }
 
-/** The Job of one start. `zone` is the CronJob's. */
+/** Builds the Job for a scheduled time, in the CronJob's time zone. */
 export function jobOf(cronJob: CronJob, at: number, zone: TimeZone): Job {
   const { metadata = {}, spec } = cronJob.spec.jobTemplate;
   return {

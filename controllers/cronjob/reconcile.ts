@@ -1,4 +1,4 @@
-/** Reads, plans, acts: one CronJob at a time. Source: pkg/controller/cronjob/cronjob_controllerv2.go. */
+/** Reconciles one CronJob. Source: pkg/controller/cronjob/cronjob_controllerv2.go. */
 
 import { type Schedule, ScheduleError } from "../../api/kinds/batch/cronjob/schedule.js";
 import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
@@ -33,7 +33,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
   const jobClient = deps.client.resource(JOBS);
   const control = createJobControl(jobClient, jobs);
 
-  /** Starts what is due. `update` gets each intermediate status, so that none is lost when a later step fails. */
+  /** Starts the Job that is due. `update` receives each intermediate status, so none is lost if a later step fails. */
   const run = async (
     cronJob: CronJob,
     given: CronJobStatus,

@@ -7,7 +7,7 @@ import type { CronJob } from "../../client/api.js";
 export const zoneOf = (cronJob: CronJob): TimeZone =>
   cronJob.spec.timeZone === undefined ? UTC : loadLocation(cronJob.spec.timeZone);
 
-/** Throws ScheduleError. An unknown zone counts as none here: the controller has checked it before it starts Jobs. */
+/** Throws ScheduleError. An unknown time zone is ignored here, because the controller checks it earlier. */
 export function scheduleOf(cronJob: CronJob): Schedule {
   let zone = UTC;
   try {

@@ -11,25 +11,23 @@ import type { ControllerContext, ReconcileResult } from "../../client/component/
 import { aggregate, errorMessage, isConflict, isNotFound } from "../../client/errors.js";
 import { explainTerminatingDefinition } from "./explanations.js";
 
-/**
- * How often a definition that waits for its objects is checked, in case an event was missed. Source: crd_finalizer.go.
- */
+/** How often a CRD that waits for its objects is checked, in case an event was missed. Source: crd_finalizer.go. */
 const AGAIN_MS = 5000;
 
 interface CleanupDeps {
   readonly client: Client;
-  /** Writes the definition, with its status and finalizers. */
+  /** Writes the CRD, with its status and finalizers. */
   readonly change: (
     name: string,
     next: (current: CustomResourceDefinition) => CustomResourceDefinition | undefined,
   ) => Promise<CustomResourceDefinition>;
-  /** Puts the definition into the queue again. */
+  /** Requeues the CRD. */
   readonly again: (name: string) => void;
   readonly notes: DecisionNotes;
 }
 
 interface Cleanup {
-  /** Deletes the objects of a definition, and removes its finalizer when none is left. */
+  /** Deletes the objects of a CRD, and removes its finalizer when none is left. */
   run(name: string): Promise<ReconcileResult>;
   forget(name: string): void;
   stop(): void;
@@ -45,14 +43,14 @@ function versionsOf({ spec }: CustomResourceDefinition): ResourceRef[] {
 }
 
 export function createCleanup(ctx: ControllerContext, { client, change, again, notes }: CleanupDeps): Cleanup {
-  /** Definitions whose objects are watched, so that the controller learns at once when the last one is gone. */
+  /** The terminating CRDs whose objects are watched, so that the deletion of the last one is noticed immediately. */
   const followed = new Map<string, () => void>();
   const forget = (name: string): void => {
     followed.get(name)?.();
     followed.delete(name);
   };
 
-  /** The objects, and the resource that deletes them; undefined when the kind is not served. */
+  /** Lists the CRD's objects through a served version. Returns undefined if no version is served. */
   const find = async (
     definition: CustomResourceDefinition,
   ): Promise<{ ref: ResourceRef; items: readonly ApiObject[] } | undefined> => {

@@ -1,4 +1,4 @@
-/** What a definition waits for, as statements. Pure. */
+/** What a CRD waits for, for `mockube why`. */
 import { conditionOf } from "../../api/kinds/apiextensions/definition/conditions.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiextensions.v1.js";
@@ -14,14 +14,14 @@ const aboutOf = ({ metadata }: ApiObject): NamedObject => ({
 const nameOf = ({ kind, name, namespace }: NamedObject): string =>
   `${kind.toLowerCase()} ${name}${namespace ? ` in namespace ${namespace}` : ""}`;
 
-/** Why a deleted definition still exists. `left`: its objects. */
+/** Why a deleted CRD still exists. `left`: its objects. */
 export function explainTerminatingDefinition(
   definition: CustomResourceDefinition,
   left: readonly ApiObject[],
 ): DecisionStatement[] {
   if (left.length === 0) return [];
   const { kind } = definition.spec.names;
-  // one more than the statement names, to know whether there are others
+  // take one more than the message shows, to detect whether there are others
   const named = left
     .slice(0, MAX_NAMES_SHOWN + 1)
     .map(
@@ -38,7 +38,7 @@ export function explainTerminatingDefinition(
   ];
 }
 
-/** Why the kind of a definition is not served, or not by all its names. */
+/** Explains why a CRD is not served, or why some of its names were not accepted. */
 export function explainUnservedDefinition(definition: CustomResourceDefinition): DecisionStatement[] {
   const condition = conditionOf(definition, "NamesAccepted");
   if (condition?.status !== "False") return [];

@@ -14,11 +14,11 @@ import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js
 import { createCleanup } from "./cleanup.js";
 import { explainUnservedDefinition } from "./explanations.js";
 
-/** Charts install definitions by the hundred: with many workers, their status writes share commits. */
+/** Charts install CRDs by the hundred: with many workers, their status writes share commits. */
 const WORKERS = 32;
 
 /**
- * Sets names and conditions of definitions, and deletes their objects with them. Upstream has one controller for each
+ * Sets names and conditions of CRDs, and deletes their objects with them. Upstream has one controller for each
  * condition. Source: apiextensions-apiserver pkg/controller.
  */
 export const customResourceDefinitionController: Controller = {
@@ -34,8 +34,7 @@ export const customResourceDefinitionController: Controller = {
     ): Promise<CustomResourceDefinition> => client.resource(CRDS).modify("", name, next, { subresource: "status" });
 
     /**
-     * Definitions as they will be once their status is written: no other definition may take the names that one of them
-     * is about to get.
+     * CRDs with a status write in flight. Their names are reserved, so that another CRD cannot claim them meanwhile.
      */
     const planned = new Map<string, CustomResourceDefinition>();
     const othersOf = (name: string): CustomResourceDefinition[] =>
@@ -73,7 +72,7 @@ export const customResourceDefinitionController: Controller = {
     const queue = createWorkQueue(ctx, { name: "customresourcedefinition", workers: WORKERS, reconcile });
     const cleanup = createCleanup(ctx, { client, change, again: (name) => queue.add(name), notes });
     const look = ({ metadata }: CustomResourceDefinition): void => queue.add(metadata.name ?? "");
-    /** Definitions whose names another definition has. Each change of a definition may make such a name free. */
+    /** CRDs with a name conflict. Any change to another CRD may resolve it. */
     const waiting = new Map<string, string>();
     const lookAtWaiting = ({ spec, metadata }: CustomResourceDefinition): void => {
       for (const [name, group] of waiting) if (group === spec.group && name !== metadata.name) queue.add(name);
@@ -84,7 +83,7 @@ export const customResourceDefinitionController: Controller = {
         const { name = "" } = definition.metadata;
         if (conditionOf(definition, "NamesAccepted")?.status === "False") waiting.set(name, definition.spec.group);
         else waiting.delete(name);
-        // the status writes during cleanup need no further look
+        // status writes during cleanup need no resync
         if (!awaitsCleanup(old)) look(definition);
         lookAtWaiting(definition);
       },

@@ -1,4 +1,4 @@
-/** What a DaemonSet waits for, as statements. Pure. */
+/** What a DaemonSet waits for, for `mockube why`. */
 import type { DaemonSet, Pod } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
@@ -7,8 +7,7 @@ import { isPodAvailable } from "../../client/helpers/pod-util.js";
 import { adviceForRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 
 /**
- * `set` has its latest status, `pods` are its own that have not ended, `failure` is the error from making or deleting
- * pods.
+ * `set` has the latest status, `pods` are its active pods, and `failure` is the error from creating or deleting pods.
  */
 export function statementsOf(
   { metadata, spec, status }: DaemonSet,

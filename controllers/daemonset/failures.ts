@@ -1,5 +1,5 @@
 /**
- * Failed pods are replaced with a back-off: a kubelet that refuses a pod would refuse the next one too. Source:
+ * Failed pods are replaced with a backoff: a kubelet that refuses a pod would refuse the next one too. Source:
  * client-go util/flowcontrol Backoff.
  */
 const FIRST_MS = 1000;
@@ -13,10 +13,7 @@ interface FailureBackoff {
 export class Failures {
   private readonly entries = new Map<string, FailureBackoff>();
 
-  /**
-   * Milliseconds to wait before a failed pod is replaced. 0: it may be replaced now, and the call counts that
-   * replacement.
-   */
+  /** Milliseconds to wait before replacing a failed pod. Returning 0 also advances the backoff. */
   wait(key: string, now: number): number {
     for (const [k, entry] of this.entries) if (now - entry.since > 2 * MOST_MS) this.entries.delete(k);
     const entry = this.entries.get(key);

@@ -34,8 +34,8 @@ function start(ctx: ControllerContext): RunningController {
     new Set(pods.byIndex(BY_NODE, node).map((pod) => `${pod.metadata.namespace}/${controllerOf(pod)?.name}`));
 
   /**
-   * A node's change concerns the sets that must add or remove a pod there, and those whose counts are out of date.
-   * Source: syncNodeUpdate.
+   * A node change requeues the DaemonSets that must add or remove a pod there, or whose counts are outdated. Source:
+   * syncNodeUpdate.
    */
   const nodeQueue = createWorkQueue(ctx, {
     name: "daemonset-node-updates",
@@ -62,7 +62,7 @@ function start(ctx: ControllerContext): RunningController {
   const remove = [
     sets.handle({ add: look, update: look, delete: (set) => deps.notes.state(keyOf(set)) }),
     pods.handle(dependents, CHANGES_ONLY),
-    // a new revision with an owner concerns no DaemonSet. Source: addHistory
+    // a new revision that already has an owner needs no sync Source: addHistory
     revisions.handle({ ...dependents, add: (revision) => !controllerOf(revision) && dependents.add(revision) }),
     nodes.handle({
       canWait: true,

@@ -1,5 +1,5 @@
 /**
- * Which nodes get a DaemonSet's pod, and what that pod is. Pure. Source: pkg/controller/daemon/util/daemonset_util.go,
+ * Selects the nodes for a DaemonSet, and builds its pods. Source: pkg/controller/daemon/util/daemonset_util.go,
  * NodeShouldRunDaemonPod.
  */
 
@@ -21,7 +21,7 @@ const toleration = (reason: string, effect: string): Toleration => ({
   operator: "Exists",
   effect,
 });
-/** A daemon pod stays on its node whatever is wrong with the node. */
+/** Daemon pods tolerate the taints of node conditions. */
 const TOLERATIONS: readonly Toleration[] = [
   ...["not-ready", "unreachable"].map((reason) => toleration(reason, "NoExecute")),
   ...["disk-pressure", "memory-pressure", "pid-pressure", "unschedulable"].map((reason) =>
@@ -31,7 +31,7 @@ const TOLERATIONS: readonly Toleration[] = [
 const OF_HOST_NETWORK = toleration("network-unavailable", "NoSchedule");
 
 /**
- * The spec's tolerations with those of daemon pods. A toleration that differs only in its seconds is replaced. Source:
+ * Adds the daemon tolerations to the spec's, replacing any that differ only in `tolerationSeconds`. Source:
  * AddOrUpdateDaemonPodTolerations.
  */
 export function daemonTolerations(spec: PodSpec): Toleration[] {
@@ -77,14 +77,14 @@ export function podFor(set: DaemonSet, node: string, hash: string): Pod {
   return pod;
 }
 
-/** Whether the pod is of the set's present template. */
+/** Whether the pod has the DaemonSet's current template. */
 export function isUpdated(set: DaemonSet, pod: Pod, hash: string): boolean {
   const { labels } = pod.metadata;
   const generation = templateGeneration(set);
   return labels?.[REVISION_HASH] === hash || (generation !== undefined && labels?.[POD_GENERATION] === generation);
 }
 
-/** The node that a pod runs on or was made for; undefined when the pod names none. */
+/** The node that a pod runs on or was created for; undefined when the pod names none. */
 export function targetNode(pod: Pod): string | undefined {
   if (pod.spec.nodeName) return pod.spec.nodeName;
   const terms =

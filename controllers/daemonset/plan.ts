@@ -1,5 +1,5 @@
 /**
- * Which pods of a DaemonSet are made and deleted next. Pure. Source: pkg/controller/daemon podsShouldBeOnNode,
+ * Which pods of a DaemonSet are created and deleted next. Pure. Source: pkg/controller/daemon podsShouldBeOnNode,
  * rollingUpdate.
  */
 import type { DaemonSet, Node, Pod } from "../../client/api.js";
@@ -13,7 +13,7 @@ export interface DaemonSetState {
   readonly nodes: readonly Node[];
   /** The set's pods by their node, without those that have ended and are being deleted. */
   readonly pods: ReadonlyMap<string, readonly Pod[]>;
-  /** The hash of the present template. */
+  /** The hash of the current template. */
   readonly hash: string;
   /** Milliseconds since the epoch. */
   readonly now: number;
@@ -26,7 +26,7 @@ export interface DaemonSetPlan {
   readonly delete: readonly string[];
 }
 
-/** The first step of each sync: the pods that are missing, and those that must go. */
+/** The first step of each sync: the pods to create and delete, apart from a rolling update. */
 export interface DaemonSetUpkeep extends DaemonSetPlan {
   /** Pods that have ended and are replaced. */
   readonly ended: readonly { readonly pod: Pod; readonly node: string }[];
@@ -52,8 +52,8 @@ function counts(set: DaemonSet, desired: number): { surge: number; unavailable: 
 }
 
 /**
- * One pod on each selected node, none on the others. `failedWait`: how many milliseconds a failed pod of the node must
- * stay; an answer of 0 counts as a replacement.
+ * Plans one pod on each selected node and none elsewhere. `failedWait` returns the backoff for a node's failed pod in
+ * milliseconds.
  */
 export function planDaemonSetUpkeep(
   { set, nodes, pods, hash, now }: DaemonSetState,
@@ -90,7 +90,7 @@ export function planDaemonSetUpkeep(
         remove.push(...(surging ? surplus(running, set, hash, now) : running.sort(byPlaceAndAge).slice(1)).map(nameOf));
     } else if (there) remove.push(...there.filter((pod) => !isTerminating(pod)).map(nameOf));
   }
-  // A pod that was made for a removed node is never scheduled, and no other controller deletes it.
+  // A pod that was created for a removed node is never scheduled, and no other controller deletes it.
   const known = new Set(nodes.map(nameOf));
   for (const [node, stranded] of pods)
     if (!known.has(node)) remove.push(...stranded.filter((pod) => !pod.spec.nodeName).map(nameOf));
@@ -117,7 +117,7 @@ function surplus(running: Pod[], set: DaemonSet, hash: string, now: number): Pod
   return out;
 }
 
-/** The one new and the one old pod of a node; undefined when there are more: `upkeep` deletes those first. */
+/** The new and the old pod of a node. Undefined if there are duplicates, which `planDaemonSetUpkeep` deletes first. */
 function pair(set: DaemonSet, pods: readonly Pod[], hash: string): { fresh?: Pod; stale?: Pod } | undefined {
   const out: { fresh?: Pod; stale?: Pod } = {};
   for (const pod of pods) {
@@ -141,7 +141,7 @@ export function rollingUpdate(world: DaemonSetState): DaemonSetPlan {
     : replaceBySurge(world, places, surge, new Set(wanted));
 }
 
-/** Deletes old pods while at most `most` nodes are unavailable; `upkeep` makes the new pods. */
+/** Deletes old pods within the maxUnavailable limit. `planDaemonSetUpkeep` creates the replacements. */
 function replaceInPlace(
   { set, pods, hash, now }: DaemonSetState,
   places: readonly string[],
@@ -163,10 +163,7 @@ function replaceInPlace(
   return { create: [], delete: [...broken, ...working.slice(0, Math.max(0, most - down))] };
 }
 
-/**
- * Makes new pods beside old ones, at most `most` that are not available yet, and deletes each old pod when its new one
- * is available.
- */
+/** Creates new pods within the maxSurge limit, and deletes each old pod once its replacement is available. */
 function replaceBySurge(
   { set, pods, hash, now }: DaemonSetState,
   places: readonly string[],

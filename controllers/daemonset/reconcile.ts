@@ -32,7 +32,7 @@ import {
 import { DaemonRevisions } from "./revisions.js";
 import { calculateStatus } from "./status.js";
 
-/** Most pods made, and most deleted, in one sync. */
+/** The maximum number of pods created or deleted, in one sync. */
 const BURST = 250;
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
@@ -68,7 +68,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const look = async (set: DaemonSet, hash: string): Promise<DaemonSetState> => {
     const byNode = new Map<string, Pod[]>();
     for (const pod of await ownPods(set)) {
-      // A terminated pod that only a finalizer keeps does not count.
+      // Ignore a terminated pod that is only waiting for a finalizer.
       if (isPodTerminal(pod) && isTerminating(pod)) continue;
       const node = targetNode(pod);
       if (node !== undefined) byNode.set(node, [...(byNode.get(node) ?? []), pod]);
@@ -96,7 +96,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     }
   };
 
-  /** Returns when the failed pods have to be checked again. */
+  /** Returns the delay until failed pods must be checked again. */
   const manage = async (
     set: DaemonSet,
     hash: string,
@@ -107,7 +107,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const found = planDaemonSetUpkeep(world, (node) => failures.wait(key(node), world.now));
     report(set, found);
     await act(world, found);
-    // After a change, the update waits for the next sync, which the change itself causes.
+    // If pods were created or deleted, the rolling update continues in the sync that this triggers.
     const settled = found.create.length === 0 && found.delete.length === 0;
     if (settled && set.spec.updateStrategy?.type === "RollingUpdate") await act(world, rollingUpdate(world));
     await revisions.cleanUp(old, await ownPods(set), set.spec.revisionHistoryLimit ?? 10);
@@ -123,7 +123,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       canonicalJson(set.status ?? {}) === canonicalJson(status)
     )
       return;
-    // Of the fields that may have changed meanwhile, only the collision count is written by another function.
+    // Keep the latest collision count, which the revision sync writes separately.
     const next = (now: DaemonSet): DaemonSet => ({
       ...now,
       status: {
@@ -137,7 +137,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   return async (key): Promise<ReconcileResult> => {
     const { namespace, name } = splitKey(key);
     const set = sets.get(namespace, name);
-    // While the set is being deleted its revisions may go before its pods, so a statement about it could be wrong.
+    // Revisions may be deleted before the pods of a terminating DaemonSet, so an explanation could be wrong.
     if (!set || set.metadata.deletionTimestamp) return notes.state(key);
     const { hash, old } = await revisions.sync(set, () => ownPods(set));
     let retryMs: number | undefined;

@@ -17,7 +17,7 @@ import { modifyIfSameUid } from "../runtime/writes.js";
 import { DAEMON_SET, REVISION_HASH } from "./nodes.js";
 
 interface DaemonSetHistory {
-  /** The present template's label. */
+  /** The hash label of the current template. */
   readonly hash: string;
   readonly old: readonly ControllerRevision[];
 }
@@ -35,7 +35,7 @@ export class DaemonRevisions {
   }
 
   /**
-   * Finds or makes the present template's revision; an existing one gets the highest number. `pods` lists the set's
+   * Finds or creates the current template's revision; an existing one gets the highest number. `pods` lists the set's
    * pods, and is called only when some need a new label.
    */
   async sync(set: DaemonSet, pods: () => Promise<readonly Pod[]>): Promise<DaemonSetHistory> {
@@ -104,7 +104,7 @@ export class DaemonRevisions {
       if (!isAlreadyExists(error)) throw error;
       const existing = await this.deps.revisions.get(namespace, name);
       if (dataText(existing) === patchText(set.spec.template)) return existing;
-      // Another template has the name: the next try has a higher collision count, and so another hash.
+      // Hash collision: increment the collision count, so that the retry gets a different name.
       const count = set.status?.collisionCount;
       const raised = (now: DaemonSet): DaemonSet | undefined =>
         now.status?.collisionCount === count

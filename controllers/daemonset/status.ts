@@ -1,10 +1,10 @@
-/** What a DaemonSet reports. Source: pkg/controller/daemon updateDaemonSetStatus. */
+/** Computes the status of a DaemonSet. Source: pkg/controller/daemon updateDaemonSetStatus. */
 import type { DaemonSetStatus } from "../../api/kinds/schema/api/apps.v1.js";
 import { isPodAvailable, isPodReady } from "../../client/helpers/pod-util.js";
 import { isUpdated, shouldRun } from "./nodes.js";
 import { byPlaceAndAge, type DaemonSetState } from "./plan.js";
 
-/** The new counts with the rest of the old status; in Go's field order, without the zeros that Go leaves out. */
+/** The new counts with the rest of the old status; in Go's field order, without the zero values that Go omits. */
 export function calculateStatus({ set, nodes, pods, hash, now }: DaemonSetState): DaemonSetStatus {
   let desired = 0;
   let current = 0;

@@ -1,4 +1,6 @@
-/** What a Deployment writes on its ReplicaSets. Source: pkg/controller/deployment/util/deployment_util.go. */
+/**
+ * The annotations that a Deployment sets on its ReplicaSets. Source: pkg/controller/deployment/util/deployment_util.go.
+ */
 import { compareInt64, type Int64, parseInt64, successor } from "../../api/machinery/int64.js";
 import type { ApiObject, Deployment, ReplicaSet } from "../../client/api.js";
 
@@ -29,7 +31,7 @@ export function revisionOf(object: ApiObject): Int64 | undefined {
   return text === undefined ? 0 : parseInt64(text);
 }
 
-/** Every revision that can be read, the highest first. */
+/** The valid revisions, highest first. */
 const revisionsOf = (sets: readonly ReplicaSet[]): Int64[] =>
   sets.flatMap((set) => revisionOf(set) ?? []).sort((a, b) => compareInt64(b, a));
 
@@ -39,7 +41,7 @@ export function nextRevision(oldSets: readonly ReplicaSet[]): Int64 {
   return highest > 0 ? successor(highest) : 1;
 }
 
-/** The second highest revision, which an undo goes to; 0 when there is none. */
+/** The second highest revision, which is the default target of a rollback; 0 if there is none. */
 export const lastRevision = (sets: readonly ReplicaSet[]): Int64 => revisionsOf(sets)[1] ?? 0;
 
 /** A count kept in an annotation; undefined when absent or out of range. */
@@ -50,7 +52,7 @@ export function nonNegative(set: ReplicaSet, name: string): number | undefined {
   return count <= 0x7fffffff ? count : undefined;
 }
 
-/** The annotations with the counts that every scaled set has; undefined when they are there already. */
+/** Adds the desired-replicas and max-replicas annotations. Returns undefined if they are unchanged. */
 export function withReplicas(
   annotations: DeploymentAnnotations | undefined,
   desired: number,
@@ -63,7 +65,7 @@ export function withReplicas(
 
 /**
  * The annotations of the Deployment's new set: the Deployment's own, and a revision above all old ones. Undefined when
- * they are right already.
+ * they are already up to date.
  */
 export function newSetAnnotations(
   d: Deployment,
@@ -104,7 +106,7 @@ function appendRevision(history: string, revision: string): string | undefined {
   return length <= MAX_HISTORY ? [...revisions.slice(start), revision].join(",") : undefined;
 }
 
-/** The Deployment's annotations after a rollback to `set`: the set's, but for those that only the Deployment has. */
+/** The Deployment's annotations after a rollback: those of `set`, plus the ones that are never copied. */
 export function annotationsAfterRollback(d: Deployment, set: ReplicaSet): Record<string, string> {
   const own = Object.entries(d.metadata.annotations ?? {}).filter(([key]) => OWN.has(key) && key !== ROLLBACK_TO);
   const theirs = Object.entries(set.metadata.annotations ?? {}).filter(([key]) => !OWN.has(key));

@@ -1,4 +1,4 @@
-/** The progress of a rollout, and what it waits for, as statements. Pure. */
+/** The progress of a rollout, and what it waits for, for `mockube why`. */
 import type { Deployment, ReplicaSet } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
@@ -27,7 +27,7 @@ export const failed = (d: Deployment, because: string): DecisionStatement => ({
   unblocks: adviceForRejectedWrite(because),
 });
 
-/** `sets`: as the sync has left them. `hasOldPods`: for Recreate, whether pods of old sets still exist. */
+/** `sets` are the ReplicaSets after the sync. `hasOldPods` matters only for the Recreate strategy. */
 export function statementsOf(d: Deployment, sets: Sets, hasOldPods: boolean): DecisionStatement[] {
   if (d.metadata.deletionTimestamp) return [];
   const about = aboutOf(d);

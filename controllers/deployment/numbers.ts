@@ -11,7 +11,9 @@ export const desiredReplicas = (d: Deployment): number => d.spec.replicas ?? 1;
 export const sizeOf = (set: ReplicaSet): number => set.spec.replicas ?? 1;
 export const isRollingUpdate = (d: Deployment): boolean => d.spec.strategy?.type === "RollingUpdate";
 
-/** Surge and unavailability. When both are 0, one pod may be unavailable: otherwise the rollout could never start. */
+/**
+ * Resolves maxSurge and maxUnavailable. If both are 0, one pod may be unavailable, or the rollout could never start.
+ */
 function fenceposts(d: Deployment): { surge: number; unavailable: number } {
   const { maxSurge, maxUnavailable } = d.spec.strategy?.rollingUpdate ?? {};
   const surge = scaledValueFromIntOrPercent(maxSurge, desiredReplicas(d), true);
@@ -61,8 +63,8 @@ function fraction(d: Deployment, set: ReplicaSet): number {
 }
 
 /**
- * Divides `add` replicas (a negative number removes) among the active sets by their sizes; the largest set takes the
- * rest. The result is in the order of scaling.
+ * Distributes the change in replicas among the active ReplicaSets by size; the largest takes the remainder. The result
+ * is in scaling order.
  */
 export function proportionalSizes(d: Deployment, active: readonly ReplicaSet[]): { set: ReplicaSet; size: number }[] {
   const allowed = desiredReplicas(d) > 0 ? desiredReplicas(d) + maxSurge(d) : 0;

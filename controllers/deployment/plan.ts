@@ -1,6 +1,6 @@
 /**
- * What a Deployment does with its ReplicaSets next. Pure: sets in, sizes out. Sources: pkg/controller/deployment
- * rolling.go, recreate.go, sync.go.
+ * Computes the next sizes of a Deployment's ReplicaSets. Sources: pkg/controller/deployment rolling.go, recreate.go,
+ * sync.go.
  */
 import { compareInt64 } from "../../api/machinery/int64.js";
 import type { Deployment, PodTemplateSpec, ReplicaSet } from "../../client/api.js";
@@ -83,7 +83,7 @@ export function planScaling(d: Deployment, sets: Sets): Scale[] {
   return proportionalSizes(d, active).map(({ set, size }) => ({ set, to: size, force: true }));
 }
 
-/** Rolling update, first half: makes as many new pods as the surge allows. */
+/** Rolling update, first half: creates as many new pods as the surge allows. */
 export function planNewSet(d: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
   const size = sizeOf(newSet);
   const desired = desiredReplicas(d);
@@ -100,7 +100,7 @@ export function planOldSets(d: Deployment, newSet: ReplicaSet, sets: Sets): Scal
   if (old.length === 0) return [];
   const minAvailable = desiredReplicas(d) - maxUnavailable(d);
   const newUnavailable = sizeOf(newSet) - (newSet.status?.availableReplicas ?? 0);
-  // New pods that are not available reduce what may go: otherwise a broken rollout would delete the old pods.
+  // Unavailable new pods limit the scale-down; otherwise a broken rollout would delete all old pods.
   const most = totalSize(allOf(sets)) - minAvailable - newUnavailable;
   if (most <= 0) return [];
 

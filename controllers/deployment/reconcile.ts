@@ -1,7 +1,4 @@
-/**
- * Reads, plans, acts: one Deployment at a time. Source: pkg/controller/deployment/deployment_controller.go
- * syncDeployment.
- */
+/** Reconciles one Deployment. Source: pkg/controller/deployment/deployment_controller.go syncDeployment. */
 
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type { DeploymentCondition, DeploymentStatus } from "../../api/kinds/schema/api/apps.v1.js";
@@ -108,7 +105,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   };
 }
 
-/** One sync of one Deployment. `d` and `own` include what it has written, so that later steps see that. */
+/** One sync of one Deployment. Its fields are updated after each write, so that later steps see the result. */
 class Sync {
   constructor(
     private readonly r: DeploymentContext,
@@ -133,7 +130,7 @@ class Sync {
     return this.d.spec.strategy?.type === "Recreate" ? this.recreate() : this.roll();
   }
 
-  /** What this sync has not done yet, and why. */
+  /** Explains what the rollout is still waiting for. */
   held(): DecisionStatement[] {
     const sets = this.sets();
     return statementsOf(this.d, sets, this.d.spec.strategy?.type === "Recreate" && this.hasOldPods(sets));
@@ -187,8 +184,7 @@ class Sync {
   }
 
   /**
-   * Scales the sets one after the other; returns how many changed size. A set with two steps takes the second from the
-   * result of the first.
+   * Scales the ReplicaSets in order, and returns how many changed. A second step for the same one builds on the first.
    */
   private async scaleAll(steps: readonly Scale[]): Promise<number> {
     let scaled = 0;
@@ -211,7 +207,7 @@ class Sync {
   }
 
   /**
-   * Updates the new set's annotations and the Deployment's revision; makes the set when it is missing and `create`
+   * Updates the new set's annotations and the Deployment's revision; creates the set when it is missing and `create`
    * allows it.
    */
   private async syncNewSet(create: boolean): Promise<void> {
@@ -252,7 +248,7 @@ class Sync {
       if (isAlreadyExists(error)) {
         const existing = await this.r.replicaSets.get(namespace, name ?? "");
         if (controllerOf(existing)?.uid !== d.metadata.uid || !sameTemplate(existing.spec.template, d.spec.template)) {
-          // Another template has the name: a higher collision count gives the next try another hash.
+          // Hash collision: increment the collision count, so that the retry gets a different name.
           await this.writeStatus({ ...d.status, collisionCount: (d.status?.collisionCount ?? 0) + 1 });
           throw error;
         }
@@ -290,7 +286,7 @@ class Sync {
     await this.writeRevision(wanted.metadata.annotations?.[REVISION], told);
   }
 
-  /** The old rollback, by annotation. Source: pkg/controller/deployment/rollback.go. */
+  /** The deprecated rollback through an annotation. Source: pkg/controller/deployment/rollback.go. */
   private async rollback(): Promise<ReconcileResult> {
     await this.syncNewSet(true);
     const all = allOf(this.sets());

@@ -1,4 +1,7 @@
-/** What a Deployment does to its ReplicaSets, with upstream's Events. Source: pkg/controller/deployment/sync.go. */
+/**
+ * Creates, updates and scales the ReplicaSets of a Deployment, and records upstream's Events. Source:
+ * pkg/controller/deployment/sync.go.
+ */
 
 import type { Deployment, ReplicaSet } from "../../client/api.js";
 import { withGvk } from "../../client/api.js";
@@ -52,7 +55,7 @@ const annotated = (
 ): ReplicaSet["metadata"] =>
   annotations ? { ...set.metadata, annotations: { ...set.metadata.annotations, ...annotations } } : set.metadata;
 
-/** Updates the new set's annotations and minReadySeconds; undefined when they are right already. */
+/** Updates the new set's annotations and minReadySeconds; undefined when they are already up to date. */
 export function refreshNewSet(
   client: ResourceClient<ReplicaSet>,
   d: Deployment,
@@ -73,7 +76,7 @@ export function refreshNewSet(
 }
 
 /**
- * Sets size and count annotations of a set, and writes the Event. Returns the changed set, or undefined when there was
+ * Sets size and count annotations of a set, and records the Event. Returns the changed set, or undefined when there was
  * nothing to change.
  */
 export async function scaleSet(

@@ -1,6 +1,6 @@
 /**
- * What a Deployment reports. Sources: pkg/controller/deployment sync.go, progress.go, util/deployment_util.go. Times in
- * milliseconds since the epoch.
+ * Computes the status of a Deployment. Sources: pkg/controller/deployment sync.go, progress.go,
+ * util/deployment_util.go. Times in milliseconds since the epoch.
  */
 import type { DeploymentCondition, DeploymentStatus } from "../../api/kinds/schema/api/apps.v1.js";
 import type { Deployment, ReplicaSet } from "../../client/api.js";
@@ -38,10 +38,7 @@ export const findCondition = (
 const withoutCondition = (conditions: DeploymentConditions, type: string): DeploymentConditions =>
   conditions.filter((c) => c.type !== type);
 
-/**
- * Puts a condition last, unless one of its type says the same already. The transition time changes only with the
- * status.
- */
+/** Appends or replaces a condition, unless it is unchanged. The transition time changes only with the status. */
 export function withCondition(conditions: DeploymentConditions, next: DeploymentCondition): DeploymentConditions {
   const current = findCondition(conditions, next.type);
   if (current?.status === next.status && current.reason === next.reason) return conditions;
@@ -64,8 +61,8 @@ function terminating(sets: readonly ReplicaSet[]): number | undefined {
 }
 
 /**
- * Counts and the Available condition; `sets` are all sets, the new one included. In Go's field order, without the zeros
- * that Go leaves out.
+ * Counts and the Available condition; `sets` are all sets, the new one included. In Go's field order, without the zero
+ * values that Go omits.
  */
 export function calculateStatus(
   d: Deployment,
@@ -99,7 +96,7 @@ export function calculateStatus(
   });
 }
 
-/** Leaves out the fields that Go leaves out; counts behind pointers stay at 0. */
+/** Omits zero values as Go does. Pointer fields keep their 0. */
 function tidy(status: DeploymentStatus): DeploymentStatus {
   const pointers = new Set(["terminatingReplicas", "collisionCount"]);
   return Object.fromEntries(
@@ -113,7 +110,7 @@ function tidy(status: DeploymentStatus): DeploymentStatus {
 export const sameStatus = (a: DeploymentStatus | undefined, b: DeploymentStatus): boolean =>
   canonicalJson(a ?? {}) === canonicalJson(b);
 
-/** All replicas are updated and available, no old ones run, and the status is of the present generation. */
+/** All replicas are updated and available, no old ones run, and the status is of the current generation. */
 export function isComplete(d: Deployment, status: DeploymentStatus | undefined): boolean {
   const desired = desiredReplicas(d);
   return (
@@ -165,7 +162,7 @@ export function calculateRolloutStatus(
         condition("Progressing", "True", "NewReplicaSetAvailable", `${subject} has successfully progressed.`, now),
       );
     } else if (isProgressing(d, status)) {
-      // Replaces the condition even when it says the same: the deadline counts from its time.
+      // Replace the condition even if it is unchanged, because the progress deadline runs from its timestamp.
       const next = condition("Progressing", "True", "ReplicaSetUpdated", `${subject} is progressing.`, now);
       if (current?.status === "True") next.lastTransitionTime = current.lastTransitionTime;
       conditions = [...withoutCondition(conditions, "Progressing"), next];
@@ -197,7 +194,7 @@ export function nextProgressCheck(d: Deployment, status: DeploymentStatus, now: 
   // all the same.
   if (current.reason === "NewReplicaSetAvailable") return undefined;
   const after = (parseTime(current.lastUpdateTime) ?? 0) + (d.spec.progressDeadlineSeconds ?? 0) * 1000 - now;
-  // One second more than the rest, as upstream; the deadline has passed only after its last millisecond.
+  // Add a second, as upstream does, so that the deadline has passed at the next check.
   return after < 1000 ? Math.max(after, 0) + 1 : after + 1000;
 }
 

@@ -32,7 +32,7 @@ export const deviceTaintEvictionController: Controller = {
       ...new Set(status?.allocation?.devices?.results?.map(({ driver, pool }) => `${driver}/${pool}`)),
     ]);
     const slicesOf: PoolLookup = (driver, pool) => slices.byIndex(BY_POOL, `${driver}/${pool}`);
-    /** The uids of pods that will be deleted. */
+    /** The UIDs of pods that will be deleted. */
     const planned = new Set<string>();
     const tell = ({ metadata: { namespace, name, uid } }: Pod, message: string): void =>
       recorder.event(

@@ -1,5 +1,5 @@
 /**
- * When a pod has to go because of taints on its devices. Pure. Source:
+ * Computes when a pod is evicted because of taints on its devices. Source:
  * pkg/controller/devicetainteviction/device_taint_eviction.go.
  */
 import type {
@@ -40,7 +40,7 @@ function secondsFor(tolerations: readonly DeviceToleration[]): number {
     : Math.max(0, Math.min(...tolerations.map(({ tolerationSeconds }) => Number(tolerationSeconds))));
 }
 
-/** When the pods of a claim have to go, in milliseconds since the epoch; infinite when they may stay. */
+/** The eviction time for the pods of a claim, in milliseconds since the epoch; Infinity for never. */
 export function claimDeadline({ status }: ResourceClaim, slicesOf: PoolLookup): number {
   const times = (status?.allocation?.devices?.results ?? []).flatMap((result) =>
     (deviceOf(result, slicesOf)?.taints ?? [])
@@ -55,7 +55,7 @@ export function claimDeadline({ status }: ResourceClaim, slicesOf: PoolLookup): 
   return Math.min(...times);
 }
 
-/** The same for a pod with a node: the earliest of the claims that are reserved for it. */
+/** The earliest eviction time of the claims that are reserved for a scheduled pod. */
 export function podDeadline(
   pod: Pod,
   claimOf: (name: string) => ResourceClaim | undefined,

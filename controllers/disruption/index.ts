@@ -56,9 +56,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
     const tell = (budget: PodDisruptionBudget, type: "Normal" | "Warning", reason: string, message: string): void =>
       recorder.event(withGvk(budget, GVK), type, reason, message);
 
-    /**
-     * The write fails when a client has changed the budget in between, and the controller looks at the budget again.
-     */
+    /** If the budget has changed meanwhile, the write conflicts and the budget is requeued. */
     const write = async (budget: PodDisruptionBudget, status: PodDisruptionBudgetStatus): Promise<void> => {
       if (canonicalJson(status) === canonicalJson(budget.status ?? {})) return;
       await budgetClient.updateStatus(budget.metadata.namespace ?? "", { ...withGvk(budget, GVK), status });

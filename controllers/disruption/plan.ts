@@ -1,7 +1,4 @@
-/**
- * What a disruption budget reports about its pods. Pure. Source: pkg/controller/disruption trySync. Times in
- * milliseconds.
- */
+/** Computes the status of a PodDisruptionBudget. Source: pkg/controller/disruption trySync. Times in milliseconds. */
 import { disruptionNews, withDisruptionCondition } from "../../api/kinds/policy/poddisruptionbudget/condition.js";
 import type { PodDisruptionBudgetStatus } from "../../api/kinds/schema/api/policy.v1.js";
 import type { Pod, PodDisruptionBudget } from "../../client/api.js";
@@ -13,7 +10,7 @@ const DELETION_TIMEOUT = 120_000;
 /** How long a pod may have the DisruptionTarget condition without being deleted. */
 const STALE_TIMEOUT = 120_000;
 
-/** Whether the budget depends on how many pods their controllers want. */
+/** Whether the budget depends on the replica counts of the pods' controllers. */
 export const asksControllers = ({ minAvailable, maxUnavailable }: PodDisruptionBudget["spec"]): boolean =>
   maxUnavailable !== undefined || typeof minAvailable === "string";
 
@@ -30,7 +27,7 @@ interface Expectation {
   readonly desired: number;
 }
 
-/** How many pods are expected, and how many must be healthy. `scale`: how many the pods' controllers want together. */
+/** The expected and desired healthy pod counts. `scale` is the total replica count of the pods' controllers. */
 export function expectation(
   { minAvailable, maxUnavailable }: PodDisruptionBudget["spec"],
   pods: number,
@@ -48,7 +45,7 @@ interface Disrupted {
   readonly pods: Record<string, string>;
   /** Pods that were not deleted in time. */
   readonly overdue: readonly Pod[];
-  /** When to look again. */
+  /** When to sync again. */
   readonly recheckAt?: number;
 }
 

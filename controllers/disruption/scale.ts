@@ -1,6 +1,6 @@
 /**
- * How many pods the controllers of a budget's pods want. Source: pkg/controller/disruption getExpectedScale and its
- * finders.
+ * Finds the replica counts of the controllers of a budget's pods. Source: pkg/controller/disruption getExpectedScale
+ * and its finders.
  */
 
 import { groupOf } from "../../api/kinds/kind.js";
@@ -46,7 +46,7 @@ export function createScaleFinder(
       found?.metadata.uid === uid ? found : undefined,
     );
 
-  /** The Deployment above a ReplicaSet, whose replicas count instead; undefined where there is none. */
+  /** The scale of the Deployment that owns a ReplicaSet, if there is one. */
   async function deploymentAbove(ref: OwnerReference, namespace: string): Promise<ControllerScale | undefined> {
     if (ref.kind !== "ReplicaSet" || !["apps", "extensions"].includes(groupOf(ref.apiVersion))) return undefined;
     const set = await object(REPLICA_SETS, namespace, ref.name, ref.uid);

@@ -69,8 +69,8 @@ export const endpointsController: Controller = {
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
       endpoints.handle({
         canWait: true,
-        // Endpoints whose service was deleted before a restart. Records of old leader elections have no service and
-        // stay.
+        // Cleans up Endpoints whose Service was deleted before a restart. Leader election records have no Service and
+        // are kept.
         add: (o) =>
           (isStarting || ctx.isOldWork?.()) && o.metadata.annotations?.[LEADER] === undefined && queue.add(keyOf(o)),
         delete: (o) => queue.add(keyOf(o)),

@@ -21,7 +21,7 @@ import { repackSubsets } from "../runtime/endpoints/repack.js";
 const MANAGED_BY = "endpoints.kubernetes.io/managed-by";
 const CONTROLLER_NAME = "endpoint-controller";
 const OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
-/** Most addresses one Endpoints object may hold. */
+/** The maximum number of addresses one Endpoints object may hold. */
 export const MAX_ADDRESSES = 1000;
 
 function addressOf(service: Service, pod: Pod): EndpointAddress | undefined {
@@ -135,7 +135,7 @@ const said = (subsets: readonly EndpointSubset[]): string => {
 };
 
 /**
- * The Endpoints object as it should be; undefined when `current` is right. `time` is the trigger time, RFC 3339.
+ * The desired Endpoints object, or undefined if `current` is up to date. `time` is the trigger time in RFC 3339.
  * Source: syncService.
  */
 export function planEndpoints(

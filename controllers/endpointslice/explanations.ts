@@ -1,11 +1,11 @@
-/** Why a service has no endpoints, as statements. Pure. */
+/** Why a service has no endpoints, for `mockube why`. */
 
 import type { Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
 import { isReady, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 
-/** Most pods that a statement names. */
+/** The maximum number of pods named in a message. */
 const FEW = 3;
 
 /** `selected`: the pods that the service selects; `byHand`: whether a client has made endpoints for it. */

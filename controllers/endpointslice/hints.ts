@@ -1,6 +1,6 @@
 /**
- * Which hints the endpoints of a service get: by its annotation for topology, by its trafficDistribution, or none.
- * Pure. Source: k8s.io/endpointslice.
+ * Sets the hints of a Service's endpoints from its topology annotation or its trafficDistribution. Source:
+ * k8s.io/endpointslice.
  */
 
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
@@ -24,7 +24,7 @@ interface HintInput {
   readonly service: Service;
   readonly type: AddressType;
   readonly changes: SliceChanges;
-  /** Slices that would not be written. */
+  /** Slices that need no other update. */
   readonly unchanged: readonly EndpointSlice[];
   shares?(): ZoneShares | undefined;
 }
@@ -38,7 +38,7 @@ function withoutHints(endpoint: Endpoint): Endpoint {
   return rest;
 }
 
-/** Endpoints that are not ready keep what they have. Source: trafficdist preferCloseHeuristic. */
+/** Endpoints that are not ready keep their hints. Source: trafficdist preferCloseHeuristic. */
 const hintByDistribution =
   (distribution: string) =>
   (endpoint: Endpoint): Endpoint => {
@@ -65,7 +65,7 @@ function changeAll({ changes, unchanged }: HintInput, change: (endpoint: Endpoin
   };
 }
 
-/** `state`: the hints by topology that the service had, for all its address types; it is updated. */
+/** Updates `state`, which holds the Service's previous topology hints for all address types. */
 export function withHints(
   input: HintInput,
   state: HintState,

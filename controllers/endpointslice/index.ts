@@ -40,7 +40,7 @@ export const endpointSliceController: Controller = {
     const nodes: Informer<Node> = ctx.informers.informer(NODES);
     const slices: Informer<EndpointSlice> = ctx.informers.informer(ENDPOINT_SLICES);
     slices.addIndex(SERVICE_INDEX, (slice) => (mine(slice) ? [serviceOf(slice)] : []));
-    /** The services with hints by topology. */
+    /** The Services that have topology hints. */
     const hinted = new Map<string, HintState>();
     const zones = followZones(nodes, () => {
       for (const [key, state] of hinted) if (state.isOverloaded(zones.shares())) queue.add(key);
@@ -91,7 +91,7 @@ export const endpointSliceController: Controller = {
           ),
         ]);
       } catch (error) {
-        // No slices can be made in this namespace any more, and none are needed.
+        // No slices can be created in this namespace any more, and none are needed.
         if (isNamespaceTerminating(error)) return;
         throw error;
       }

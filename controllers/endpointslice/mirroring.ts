@@ -58,7 +58,7 @@ export const endpointSliceMirroringController: Controller = {
     const sliceMoved = (slice: EndpointSlice): void => {
       if (mine(slice)) queue.add(serviceOf(slice));
     };
-    // Leaves out the endpoints controller's own objects, whose service has a selector, before they cost a reconcile.
+    // Skip Endpoints of Services with a selector, which would only cost a needless reconcile.
     const endpointsMoved = (o: ApiObject): void => {
       const service = services.get(o.metadata.namespace ?? "", o.metadata.name ?? "");
       if (!service?.spec?.selector || slices.byIndex(INDEX, keyOf(o)).length > 0) queue.add(keyOf(o));

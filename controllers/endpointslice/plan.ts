@@ -29,20 +29,20 @@ interface SlicePlanInput {
   /** The service's slices of this controller that are not being deleted. */
   readonly existing: readonly EndpointSlice[];
   readonly maxEndpoints?: number;
-  /** How hints by topology are divided; undefined where the nodes do not allow them. */
+  /** Each zone's share for topology hints; undefined if the nodes do not allow hints. */
   shares?(): ZoneShares | undefined;
-  /** What is known of the hints by topology that the service has. */
+  /** The Service's current topology hints. */
   readonly hints?: HintState;
 }
 
 interface SlicePlan extends SliceChanges {
-  /** Errors in upstream's words; the controller tries the service again. */
+  /** Upstream's error messages. The Service is retried. */
   readonly errors: readonly string[];
   readonly hints: HintState;
   readonly events: readonly HintEvent[];
 }
 
-/** podToEndpoint; addresses are empty when the pod has none of the family. */
+/** Upstream's podToEndpoint. The addresses are empty if the pod has none of this IP family. */
 export function podEndpoint(pod: Pod, node: Node | undefined, service: Service, addressType: AddressType): Endpoint {
   const serving = isReady(pod);
   const terminating = pod.metadata.deletionTimestamp !== undefined;
@@ -63,7 +63,7 @@ export function podEndpoint(pod: Pod, node: Node | undefined, service: Service, 
   };
 }
 
-/** getEndpointPorts. */
+/** Source: getEndpointPorts. */
 export function podPorts(service: Service, pod: Pod): SlicePort[] {
   const ports: SlicePort[] = [];
   for (const p of service.spec?.ports ?? []) {
@@ -79,7 +79,7 @@ export function podPorts(service: Service, pod: Pod): SlicePort[] {
   return sortPorts(ports);
 }
 
-/** getAddressTypesForService. */
+/** Source: getAddressTypesForService. */
 function addressTypes(service: Service): AddressType[] {
   const families = (service.spec?.ipFamilies ?? []).filter((f): f is AddressType => f === "IPv4" || f === "IPv6");
   if (families.length > 0) return families;

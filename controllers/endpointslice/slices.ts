@@ -48,7 +48,7 @@ function sameTarget(a: Endpoint["targetRef"], b: Endpoint["targetRef"]): boolean
   return TARGET_FIELDS.every((field) => (a[field] ?? "") === (b[field] ?? ""));
 }
 
-/** EndpointsEqualBeyondHash. */
+/** Source: EndpointsEqualBeyondHash. */
 export const sameEndpoint = (a: Endpoint, b: Endpoint): boolean =>
   a.nodeName === b.nodeName &&
   a.zone === b.zone &&
@@ -114,7 +114,7 @@ export function withTriggerTime(slice: EndpointSlice, time: string | undefined):
   return { ...slice, metadata: Object.keys(annotations).length > 0 ? { ...metadata, annotations } : metadata };
 }
 
-/** The metadata with which a write updates `slice` as it was read. */
+/** The metadata for a conditional update of a slice. */
 export const identity = ({
   metadata: { name, resourceVersion },
 }: EndpointSlice): Pick<ObjectMeta, "name" | "resourceVersion"> => ({
@@ -141,8 +141,8 @@ export function recycle(changes: SliceChanges, may: (slice: EndpointSlice) => bo
 }
 
 /**
- * Whether an update concerns the slice's controller. The generation counts changes of the content and the labels, but
- * not of the owners. Source: k8s.io/endpointslice/util EndpointSliceTracker.ShouldSync.
+ * Whether an update needs a sync. The generation covers content and labels, but not owner references. Source:
+ * k8s.io/endpointslice/util EndpointSliceTracker.ShouldSync.
  */
 export const isChanged = ({ metadata }: EndpointSlice, { metadata: old }: EndpointSlice): boolean =>
   metadata.generation !== old.generation || metadata.uid !== old.uid;

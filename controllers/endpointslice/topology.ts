@@ -1,6 +1,6 @@
 /**
- * Divides the endpoints of a service among zones by the zones' processors, for
- * `service.kubernetes.io/topology-mode: Auto`. Pure. Source: k8s.io/endpointslice topologycache.
+ * Distributes a Service's endpoints among zones in proportion to their CPUs, for `service.kubernetes.io/topology-mode:
+ * Auto`. Source: k8s.io/endpointslice topologycache.
  */
 
 import { ZONE } from "../../api/kinds/core/node/labels.js";
@@ -11,7 +11,7 @@ import { quantityMilliValue } from "../../api/machinery/quantity.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { type AddressType, endpointsOf } from "./slices.js";
 
-/** The part of all processors that each zone has; at least two zones. */
+/** Each zone's fraction of the cluster's CPUs. There are at least two zones. */
 export type ZoneShares = ReadonlyMap<string, number>;
 type PerZone = Map<string, number>;
 
@@ -21,7 +21,7 @@ export interface HintEvent {
   readonly message: string;
 }
 
-/** How much more than its share a zone's endpoints may have to do. */
+/** The maximum expected overload of a zone's endpoints. */
 const OVERLOAD = 0.2;
 export const zoneOf = ({ metadata }: ApiObject): string | undefined => metadata.labels?.[ZONE];
 const CONTROL_PLANE = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
@@ -31,9 +31,9 @@ const add = (counts: PerZone, zone: string, n: number): void => {
 };
 const leastOf = (desired: number): number => Math.ceil(desired * (1 / (1 + OVERLOAD)));
 
-/** What is known of a service's hints by topology. */
+/** The cached topology hints of a Service. */
 export class HintState {
-  /** `isTold`: whether an Event has said that the service has hints. `zones`: the endpoints that each zone got. */
+  /** Holds whether an Event has announced the hints, and the number of endpoints allocated to each zone. */
   constructor(
     public isTold = false,
     private readonly zones = new Map<AddressType, ReadonlyMap<string, number>>(),
@@ -68,8 +68,7 @@ export class HintState {
 }
 
 /**
- * Undefined where a node does not say its zone or its processors, or where there are fewer than two zones. Source:
- * SetNodes.
+ * Undefined if a node has no zone label or no allocatable CPU, or if there are fewer than two zones. Source: SetNodes.
  */
 export function zoneShares(nodes: readonly Node[]): ZoneShares | undefined {
   const perZone: PerZone = new Map();
@@ -110,7 +109,7 @@ function allocate(count: number, shares: ZoneShares | undefined): ReadonlyMap<st
 const readyOf = (slice: EndpointSlice): readonly Endpoint[] =>
   endpointsOf(slice).filter(({ conditions }) => conditions?.ready);
 
-/** The hints of a slice by zone; undefined if they do not fit any more. Source: getHintsByZone. */
+/** Counts a slice's hints by zone. Returns undefined if they are no longer valid. Source: getHintsByZone. */
 function hintsOf(
   slice: EndpointSlice,
   given: ReadonlyMap<string, number>,
@@ -126,7 +125,7 @@ function hintsOf(
   return [...found].every(fits) ? found : undefined;
 }
 
-/** How many endpoints zones give to others, and get. Source: getGivingAndReceivingZones. */
+/** The number of endpoints that each zone gives away or receives. Source: getGivingAndReceivingZones. */
 function exchanges(
   allocations: ReadonlyMap<string, ZoneAllocation>,
   given: ReadonlyMap<string, number>,

@@ -3,10 +3,7 @@ import type { Informer } from "../../client/client.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { type ZoneShares, zoneOf, zoneShares } from "./topology.js";
 
-/**
- * Knows how the processors are divided among zones. `changed` is called when nodes come, go, or change their zone or
- * readiness.
- */
+/** Tracks the CPUs of each zone. Calls `changed` when a node is added or removed, or changes its zone or readiness. */
 export function followZones(nodes: Informer<Node>, changed: () => void) {
   let known: { readonly shares: ZoneShares | undefined } | undefined;
   const shares = (): ZoneShares | undefined => {

@@ -1,4 +1,4 @@
-/** What objects wait for that an external component provides in a real cluster, as statements. Pure. */
+/** Explains why a Service or Ingress is waiting for an address from an external controller. */
 
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Ingress, IngressBackend } from "../../api/kinds/schema/api/networking.v1.js";

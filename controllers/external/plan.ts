@@ -1,6 +1,6 @@
 /**
- * What the load balancers of cloud providers look like. Pure. Source: cloud-provider controllers/service/controller.go,
- * and the providers.
+ * Computes the load balancer addresses of simulated cloud providers. Source: cloud-provider
+ * controllers/service/controller.go, and the providers.
  */
 import type { LoadBalancerIngress, Node, Service, ServiceSpec } from "../../api/kinds/schema/api/core.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
@@ -17,7 +17,7 @@ export const wantsBalancer = ({ spec }: Service): boolean =>
 export const hasCleanup = ({ metadata }: Service): boolean => metadata.finalizers?.includes(CLEANUP) === true;
 export const addressesOf = ({ status }: Service): LoadBalancerIngress[] => status?.loadBalancer?.ingress ?? [];
 
-/** What a service needs: a load balancer, or the end of the one that it has. */
+/** Whether the Service's load balancer must be ensured or deleted. */
 export function neededStep(service: Service): "ensure" | "delete" | undefined {
   if (wantsBalancer(service) && !service.metadata.deletionTimestamp) return "ensure";
   return hasCleanup(service) ? "delete" : undefined;
@@ -35,7 +35,7 @@ const BALANCED: readonly (keyof ServiceSpec)[] = [
   "ipFamilies",
 ];
 
-/** Whether the load balancer must follow a change of its service. Source: needsUpdate. */
+/** Whether a change to a Service requires an update of its load balancer. Source: needsUpdate. */
 export const concernsBalancer = (now: Service, old: Service): boolean =>
   wantsBalancer(now) !== wantsBalancer(old) ||
   now.metadata.uid !== old.metadata.uid ||
@@ -48,7 +48,7 @@ export const isBalanced = ({ metadata, spec }: Node): boolean =>
   ["0", "f", "F", "false", "FALSE", "False", undefined].includes(metadata.labels?.[EXCLUDED]) &&
   !spec?.taints?.some(({ key }) => key === "ToBeDeletedByClusterAutoscaler");
 
-/** The name is made of the uid. Source: cloud.go DefaultLoadBalancerName. */
+/** Derives the host name from the Service's UID. Source: cloud.go DefaultLoadBalancerName. */
 function awsHostname({ metadata: { uid = "", annotations = {} } }: Service, region: string | undefined): string {
   const id = uid.replaceAll("-", "");
   const name = `${annotations[`${AWS}internal`] === "true" ? "internal-" : ""}a${id}`.slice(0, 32);
@@ -58,7 +58,7 @@ function awsHostname({ metadata: { uid = "", annotations = {} } }: Service, regi
   return `${name}-${1e9 + (Number.parseInt(id.slice(0, 8), 16) % 1e9)}.${place}.elb.amazonaws.com`;
 }
 
-/** Networks for documentation, where no machine answers. Source: RFC 5737. */
+/** Ranges reserved for documentation (RFC 5737), so no real host has these addresses. Source: RFC 5737. */
 const NETWORKS = ["203.0.113", "198.51.100"];
 
 interface BalancerFacts {

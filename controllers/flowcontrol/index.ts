@@ -14,7 +14,7 @@ const LEVELS = typedResource<PriorityLevelConfiguration>(GROUP, "prioritylevelco
 const PRODUCER = "api-priority-and-fairness-config-producer-v1";
 const CONSUMER = "api-priority-and-fairness-config-consumer-v1";
 const UPKEEP_MS = 60_000;
-/** Keys are names of schemas; no name is empty. */
+/** The queue key for restoring the default objects. Other keys are FlowSchema names, which are never empty. */
 const UPKEEP = "";
 
 /**

@@ -1,10 +1,10 @@
-/** Why a deleted object is still there, as statements. Pure. */
+/** Why a deleted object is still there, for `mockube why`. */
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
 import { FOREGROUND, ORPHAN } from "./plan.js";
 
-/** Finalizers whose own controllers state what they wait for. */
+/** Finalizers whose controllers provide their own explanation. */
 const TOLD = new Set([
   "customresourcecleanup.apiextensions.k8s.io",
   "kubernetes.io/pvc-protection",

@@ -1,13 +1,13 @@
 import type { OwnerReference } from "../../api/kinds/object.js";
 
-/** An object's resource, with its key there. */
+/** Identifies an object in the dependency graph. */
 export interface GraphKey {
   readonly resource: string;
   readonly namespace: string;
   readonly name: string;
 }
 
-/** The place as a queue key; neither part can contain a "|". */
+/** Formats a queue key. No part can contain "|". */
 export const placeKey = (p: GraphKey): string => `${p.resource}|${p.namespace}|${p.name}`;
 
 export function parsePlace(key: string): GraphKey {
@@ -15,7 +15,7 @@ export function parsePlace(key: string): GraphKey {
   return { resource, namespace, name };
 }
 
-/** Objects that have owners, by the uids of these owners, whether the owners exist or not. */
+/** Indexes dependents by the UIDs of their owners, whether or not these exist. */
 export class Graph {
   private readonly dependents = new Map<string, Map<string, GraphKey>>();
 

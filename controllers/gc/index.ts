@@ -74,7 +74,7 @@ class GarbageCollector implements RunningController {
       this.unmapped.clear();
       const added = new Set(this.follow().map((f) => `${f.resource.group}/${f.resource.kind}`));
       if (added.size === 0) return;
-      // The collector can now judge owners whose kind was not known before.
+      // Owners of the newly served kinds can now be resolved.
       for (const place of this.graph.all())
         if (
           this.object(place)?.metadata.ownerReferences?.some((ref) =>
@@ -101,8 +101,7 @@ class GarbageCollector implements RunningController {
       this.byKind.set(`${resource.group}/${resource.kind}`, f);
       return f;
     });
-    // All informers must be known before the first object is judged: otherwise owners of kinds later in the list would
-    // seem absent.
+    // Register all informers before processing any object, or owners of later kinds would seem absent.
     for (const f of added) {
       const id = groupResourceKey(f.resource);
       const unhandle = f.informer.handle(
@@ -111,8 +110,8 @@ class GarbageCollector implements RunningController {
           update: (o, old) => this.updated(id, o, old),
           delete: (o) => this.deleted(id, o),
         },
-        // Objects without either text need no collection. The search is faster because the texts do not begin with a
-        // quotation mark.
+        // Objects whose JSON contains neither string need no collection. Omitting the opening quote makes the search
+        // faster.
         ['ownerReferences"', 'deletionTimestamp"'],
       );
       f.stop = () => {
@@ -189,7 +188,7 @@ class GarbageCollector implements RunningController {
       this.graph.unlink(place, old.metadata.ownerReferences);
       this.graph.link(place, o.metadata.ownerReferences);
       if (!place.namespace) this.reportForeignOwners(place, o, o.metadata.ownerReferences);
-      // An owner that waited for this object may be free to go; and the new owners may not exist.
+      // A former owner may have been waiting for this object, and the new owners may not exist.
       this.wakeOwners(old);
       this.enqueue(place);
     }
@@ -265,7 +264,7 @@ class GarbageCollector implements RunningController {
     return this.client.resource((this.followed.get(place.resource) as ResourceMonitor).resource);
   }
 
-  /** Changes metadata of the object, if it still has this uid. */
+  /** Changes metadata of the object, if it still has this UID. */
   private async change(
     place: GraphKey,
     uid: string | undefined,
@@ -310,7 +309,7 @@ class GarbageCollector implements RunningController {
 
   /**
    * The resourceVersion guards the references that the decision depends on; when only other fields have changed, the
-   * deletion is tried again (operations.go deleteObject).
+   * deletion is retried (operations.go deleteObject).
    */
   private async delete(
     place: GraphKey,
@@ -334,7 +333,7 @@ class GarbageCollector implements RunningController {
   }
 
   /**
-   * Writes an Event about an owner that exists, but not in the dependent's namespace. Source: graph_builder.go
+   * Records an Event about an owner that exists, but not in the dependent's namespace. Source: graph_builder.go
    * reportInvalidNamespaceOwnerRef.
    */
   private reportForeignOwners(place: GraphKey, object: ApiObject, refs: readonly OwnerReference[] = []): void {

@@ -13,7 +13,7 @@ type Propagation = "Background" | "Foreground" | "Orphan";
 /** What the collector does about one object. */
 export type GarbageDecision =
   | { readonly do: "nothing" }
-  /** Removes its uid from its dependents' references, then its orphan finalizer. */
+  /** Removes its UID from its dependents' references, then its orphan finalizer. */
   | { readonly do: "orphan dependents" }
   /** The dependents that block its deletion are deleted first. */
   | { readonly do: "wait for dependents" }
@@ -33,7 +33,7 @@ export const blocks = (dependent: ApiObject, owner: ApiObject): boolean =>
   (dependent.metadata.ownerReferences ?? []).some((r) => r.uid === owner.metadata.uid && r.blockOwnerDeletion === true);
 
 /**
- * Decides about `object` from its present owners and dependents. Source: pkg/controller/garbagecollector
+ * Decides about `object` from its current owners and dependents. Source: pkg/controller/garbagecollector
  * attemptToDeleteItem, processDeletingDependentsItem, processTransitions.
  */
 export function decide(
@@ -53,8 +53,7 @@ export function decide(
     const rest = owners.filter((o) => !solid.includes(o));
     return rest.length === 0 ? { do: "nothing" } : { do: "drop references", uids: rest.map(([r]) => r.uid) };
   }
-  // A dependent that waits for its own dependents may form a circle with its owner, so references that block are
-  // changed.
+  // A dependent in foreground deletion may form a cycle with its owner, so its references are made non-blocking.
   if (waiting.length > 0 && dependents.length > 0)
     return { do: "delete", policy: "Foreground", unblock: dependents.some(deletingDependents) };
   return {

@@ -15,7 +15,7 @@ import { dataText, patchText, templatePatch } from "./patch.js";
 /** Label with the hash of a revision's data. */
 export const HASH_LABEL = "controller.kubernetes.io/hash";
 
-/** FNV-1 of the data and the collision count, in the alphabet of names; the same hash as in a real cluster. */
+/** The FNV-1 hash of the data and collision count, encoded as in a real cluster. */
 const revisionHash = (text: string, collisionCount: number | undefined): string =>
   safeEncode(String(fnv1(text + (collisionCount === undefined ? "" : String(collisionCount)))));
 
@@ -81,8 +81,8 @@ export class RevisionHistory {
   }
 
   /**
-   * Writes a new revision. When other data has the name, it raises the collision count and tries the next name. Returns
-   * the written revision and the new count.
+   * Creates a revision, incrementing the collision count until its name is free. Returns the revision and the new
+   * count.
    */
   async create(
     parent: ApiObject,

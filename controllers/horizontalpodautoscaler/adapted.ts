@@ -1,5 +1,5 @@
 /**
- * What metrics of type Pods, Object and External ask for. An adapter provides their values. Pure. Sources:
+ * Computes replica counts for Pods, Object and External metrics, whose values come from an adapter. Sources:
  * pkg/controller/podautoscaler/horizontal.go computeStatusFor…Metric, replica_calculator.go, metrics/client.go.
  */
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
@@ -16,20 +16,20 @@ export interface MetricReading extends AutoscalerSample {
   readonly name: string;
 }
 
-/** The adapter's values, or the error text. */
+/** The adapter's values, or the error message. */
 export type AdapterResponse = readonly MetricReading[] | string;
-/** By the metrics of the autoscaler's spec. Metrics without a registered API are left out. */
+/** Keyed by the metrics in the autoscaler's spec. Metrics without a registered API are omitted. */
 export type AdapterResponses = ReadonlyMap<MetricSpec, AdapterResponse>;
 
 type MetricOutcome = MetricProposal | MetricFailure;
 
-/** client-go's answer for a path that is not served. */
+/** client-go's response for a path that is not served. */
 export const notServed = (resource: string): string =>
   `the server could not find the requested resource (get ${resource})`;
 
 const milli = (value: number): string => formatQuantity({ unscaled: BigInt(value), scale: -3, format: "DecimalSI" });
 
-/** The values of an answer. Throws when there are none. */
+/** The values of a response. Throws when there are none. */
 function readingsOf(answer: AdapterResponse, api: "custom" | "external"): readonly MetricReading[] {
   if (typeof answer === "string") throw new Error(`unable to fetch metrics from ${api} metrics API: ${answer}`);
   if (answer.length === 0) throw new Error(`no metrics returned from ${api} metrics API`);
@@ -47,7 +47,7 @@ function within<T>(words: string, work: () => T): T {
   }
 }
 
-/** `told`: the words before the error in the summary. */
+/** Runs `propose`, and turns an error into a failure with this reason and message prefix. */
 function attempt(reason: string, told: string, propose: () => MetricProposal): MetricOutcome {
   try {
     return propose();

@@ -26,7 +26,7 @@ const EXTERNAL_VERSION = "v1beta1";
 /** The window of metrics that name none. Source: metricServerDefaultMetricWindow. */
 const WINDOW_SECONDS = 60;
 
-/** The result is JSON. Errors have client-go's words. */
+/** Resolves to the JSON response, or rejects with client-go's message. */
 export type AskServer = (question: AggregatedQuestion) => Promise<string>;
 
 interface MetricValue {
@@ -46,8 +46,8 @@ const readingOf = ({ describedObject, timestamp = "", windowSeconds, window, val
 });
 
 /**
- * `isSaid`: whether the answer must name its kind. The client of custom metrics requires it, that of external metrics
- * does not. Source: apimachinery pkg/runtime/serializer/json Decode.
+ * Parses a response. The custom metrics client requires it to have a `kind`; the external metrics client does not.
+ * Source: apimachinery pkg/runtime/serializer/json Decode.
  */
 function valuesIn(text: string, isSaid: boolean): readonly MetricReading[] {
   const {
@@ -70,7 +70,7 @@ interface AdaptersOptions {
   readonly ask: AskServer;
 }
 
-/** Reads the present values of an autoscaler's metrics. `selector`: of its pods. */
+/** Fetches the current values of an autoscaler's metrics, given the selector of its pods. */
 export type Adapters = (
   metrics: readonly MetricSpec[],
   namespace: string,

@@ -1,6 +1,6 @@
 /**
- * How many replicas a resource metric asks for. Missing and unready pods get the usage that makes the change smaller.
- * Pure. Sources: pkg/controller/podautoscaler/replica_calculator.go, metrics/utilization.go.
+ * Computes the replica count for a resource metric. Missing and unready pods are assumed to have the usage that dampens
+ * the change. Sources: pkg/controller/podautoscaler/replica_calculator.go, metrics/utilization.go.
  */
 import type { Pod } from "../../client/api.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
@@ -36,7 +36,7 @@ export interface ReplicaProposal {
   readonly replicas: number;
   /** The average over the counted pods, in thousandths. */
   readonly average: number;
-  /** The same in percent of what they request. */
+  /** The average as a percentage of the requests. */
   readonly utilization?: number;
 }
 
@@ -44,7 +44,7 @@ interface GroupedPods {
   readonly ready: number;
   readonly unready: readonly string[];
   readonly missing: readonly string[];
-  /** Of pods that count. */
+  /** The samples of the pods that are included. */
   readonly samples: Samples;
 }
 
@@ -111,7 +111,7 @@ function propose(
   if (usage !== 1) assume(missing, usage < 1 ? target.assumed : () => 0);
   if (withUnready) assume(unready, () => 0);
   const again = target.ratio(all).usage;
-  // the assumed values must not turn the direction of the change
+  // the assumed values must not reverse the scaling direction
   if (isWithin(tolerances, again) || (usage < 1 && again > 1) || (usage > 1 && again < 1)) return stay;
   const wanted = Math.ceil(again * all.size);
   return (again < 1 && wanted > replicas) || (again > 1 && wanted < replicas) ? stay : { replicas: wanted, ...status };
@@ -179,13 +179,16 @@ export function byValue(
   return Math.ceil((value / wanted) * pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod)).length);
 }
 
-/** The same with a target for each pod. `running`: how many pods there are. Source: GetExternalPerPodMetricReplicas. */
+/**
+ * For a shared value with a per-pod target. `running` is the current number of pods. Source:
+ * GetExternalPerPodMetricReplicas.
+ */
 export function byShare(running: number, tolerances: Tolerances, value: number, each: number): ReplicaProposal {
   const replicas = isWithin(tolerances, value / (each * running)) ? running : Math.ceil(value / each);
   return { replicas, average: running === 0 ? 0 : Math.ceil(value / running) };
 }
 
-/** How long after it became ready a pod may have no metrics that count. */
+/** How long after becoming ready a pod may still lack usable metrics. */
 const SETTLING_MS = 45_000;
 
 /** Whether the metrics of a pod may change with time alone. */

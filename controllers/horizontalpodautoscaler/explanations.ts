@@ -1,4 +1,4 @@
-/** Why an autoscaler does not scale, as statements. Pure: all facts are in its conditions. */
+/** Why an autoscaler does not scale, for `mockube why`. */
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import type { Autoscaler } from "./plan.js";

@@ -1,5 +1,5 @@
 /**
- * The recent recommendations and changes of an autoscaler, and the number of replicas that they allow now. Pure.
+ * Applies stabilization windows and scaling policies, based on an autoscaler's recent recommendations and scale events.
  * Source: pkg/controller/podautoscaler/horizontal.go normalizeDesiredReplicas, normalizeDesiredReplicasWithBehaviors.
  */
 import type { HorizontalPodAutoscalerBehavior, HPAScalingRules } from "../../api/kinds/schema/api/autoscaling.v2.js";
@@ -11,7 +11,7 @@ interface ScaleRecord {
 }
 
 export interface ScaleHistory {
-  /** What the metrics asked for, before any limit. */
+  /** The recommended replica counts, before limits. */
   readonly recommendations: readonly ScaleRecord[];
   /** By how many replicas the target has grown and shrunk. Only behaviors use these. */
   readonly grown: readonly ScaleRecord[];
@@ -39,7 +39,7 @@ export interface Allowed {
   readonly able: ScalingReason;
   /** For the condition ScalingLimited. */
   readonly limit: ScalingReason & { readonly isLimited: boolean };
-  /** More will be allowed with time alone. */
+  /** Whether the limit relaxes over time. */
   readonly waits: boolean;
 }
 
@@ -79,7 +79,7 @@ const TOO_FAST_DOWN: ScalingReason = {
   message: "the desired replica count is decreasing faster than the maximum scale rate",
 };
 
-/** The first recommendation of a new autoscaler is the present size. */
+/** The first recommendation of a new autoscaler is the current size. */
 export const beginHistory = (replicas: number, now: number): ScaleHistory => ({
   recommendations: [{ replicas, at: now }],
   grown: [],
@@ -87,8 +87,8 @@ export const beginHistory = (replicas: number, now: number): ScaleHistory => ({
 });
 
 /**
- * Adds an entry in the place of the last one that is older than `since`. As upstream, other old entries stay, and a
- * longer period may still count them.
+ * Records an entry, overwriting the last one older than `since`. As upstream, other old entries remain, and a longer
+ * period may still count them.
  */
 function noted(all: readonly ScaleRecord[], since: number, one: ScaleRecord): readonly ScaleRecord[] {
   const old = all.findLastIndex(({ at }) => at < since);
@@ -103,7 +103,7 @@ interface Steady {
   readonly held?: ScalingReason;
 }
 
-/** The highest recommendation of the last minutes. */
+/** The highest recommendation in the stabilization window. */
 function steady({ recommendations }: ScaleHistory, { now, desired }: ScalingRequest): Steady {
   const since = now - STABILIZATION * 1000;
   const replicas = Math.max(desired, ...recommendations.filter(({ at }) => at >= since).map(replicasOf));
@@ -114,7 +114,7 @@ function steady({ recommendations }: ScaleHistory, { now, desired }: ScalingRequ
   };
 }
 
-/** The same with a window for each direction: the size changes only where all recommendations of the window agree. */
+/** Stabilizes with a window for each direction: the size changes only if all recommendations in the window agree. */
 function steadyBy(
   { recommendations }: ScaleHistory,
   { now, current, desired }: ScalingRequest,

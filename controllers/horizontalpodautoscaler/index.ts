@@ -32,7 +32,7 @@ export const horizontalPodAutoscalerController = (served: ServedResources, askSe
     // a change takes effect at the next sync
     const later = (hpa: Autoscaler): void => queue.addAfter(keyOf(hpa), SYNC_MS, "scheduled");
     const off = autoscalers.handle({ add: later, update: later, delete: (hpa) => forget(keyOf(hpa)) });
-    // the usage of pods may have changed: a clock that skips moves on to the next sync
+    // pod usage may have changed, so let a fast-forwarding clock advance to the next sync
     const expect = (keys: readonly string[]): void => {
       for (const key of keys) queue.addAfter(key, SYNC_MS, "scheduled");
     };

@@ -1,5 +1,5 @@
 /**
- * What each metric of an autoscaler asks for, or why it is not available. Sources: pkg/controller/podautoscaler
+ * Computes the proposed replica count for each metric of an autoscaler. Sources: pkg/controller/podautoscaler
  * (computeReplicasForMetric, replica_calculator.go, metrics/client.go).
  */
 
@@ -19,7 +19,7 @@ export interface MetricFailure {
   readonly error: string;
 }
 
-/** How many replicas a metric asks for. */
+/** How many replicas a metric proposes. */
 export interface MetricProposal {
   readonly replicas: number;
   /** The metric's name in the reason of a change. */
@@ -31,12 +31,12 @@ export interface MetricProposal {
 export interface MetricsContext {
   readonly namespace: string;
   readonly replicas: number;
-  /** The replicas in its status, which may differ from `replicas` while it scales. Absent: as many. */
+  /** `status.replicas`, which differs from `replicas` during scaling. Defaults to `replicas`. */
   readonly running?: number;
   readonly pods: readonly Pod[];
-  /** A string is client-go's error text. */
+  /** A string is client-go's error message. */
   readonly metrics: readonly PodMetrics[] | string;
-  /** The adapters' answers for metrics that Kubernetes does not have itself. */
+  /** The adapters' responses for metrics that Kubernetes does not have itself. */
   readonly answers?: AdapterResponses;
   readonly tolerances: Tolerances;
   readonly now: number;
@@ -89,7 +89,7 @@ function resourceProposal(
   };
 }
 
-/** How many replicas a resource metric asks for. */
+/** How many replicas a resource metric proposes. */
 function ofResource(
   source: ResourceMetricSource,
   container: string,

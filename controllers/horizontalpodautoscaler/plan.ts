@@ -1,5 +1,5 @@
 /**
- * What an autoscaler does with its target's scale. Pure. Source: pkg/controller/podautoscaler/horizontal.go
+ * Decides whether and how an autoscaler resizes its target. Source: pkg/controller/podautoscaler/horizontal.go
  * reconcileAutoscaler.
  */
 
@@ -37,9 +37,9 @@ export interface ScaleTarget {
   readonly pods: readonly Pod[];
   /** What the pods use, or why that is not known. Read only when it matters: see `asksForMetrics`. */
   readonly metrics: MetricsContext["metrics"];
-  /** The adapters' answers. */
+  /** The adapters' responses. */
   readonly answers?: MetricsContext["answers"];
-  /** The replicas in its status. Absent: as many as in its spec. */
+  /** `status.replicas`. Defaults to `spec.replicas`. */
   readonly running?: number;
 }
 
@@ -48,7 +48,7 @@ export interface AutoscalerPlan {
   readonly events: readonly AutoscalerEvent[];
   /** The new size of the target; absent: it keeps its size. */
   readonly rescale?: { readonly replicas: number; readonly reason: string };
-  /** Absent: there is nothing to remember. */
+  /** Absent if the history is unchanged. */
   readonly history?: ScaleHistory;
   /** The result may change with time alone. */
   readonly waits?: boolean;
@@ -61,7 +61,7 @@ type ConditionUpdate = readonly [type: string, status: "True" | "False", reason:
 /** --horizontal-pod-autoscaler-tolerance. */
 const TOLERANCE = 0.1;
 
-/** The conditions with one set; its transition time changes only with its status. */
+/** Sets a condition. Its transition time changes only with its status. */
 function setCondition(
   conditions: AutoscalerConditions,
   [type, status, reason, message]: ConditionUpdate,
@@ -160,7 +160,7 @@ export function plan(hpa: Autoscaler, target: ScaleTarget, now: number, before?:
   return { history, ...(selected ?? planMetrics(hpa, target, able, now, history)) };
 }
 
-/** Keeps the present number of replicas. `status`: what is known so far. */
+/** Keeps the current number of replicas. `status`: what is known so far. */
 const failed = (
   hpa: Autoscaler,
   status: AutoscalerStatus,
@@ -205,10 +205,7 @@ function tolerancesOf({ spec }: Autoscaler): Tolerances {
   return { up: of(spec.behavior?.scaleUp?.tolerance), down: of(spec.behavior?.scaleDown?.tolerance) };
 }
 
-/**
- * The metric that asks for most replicas wins. A metric that is not available counts only where the others ask for
- * fewer than there are.
- */
+/** The highest proposal wins. An unavailable metric only prevents scaling down. */
 function planMetrics(
   hpa: Autoscaler,
   target: ScaleTarget,

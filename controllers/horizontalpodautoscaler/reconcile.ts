@@ -53,7 +53,7 @@ interface ResourceScale {
 interface Reconciling {
   reconcile(key: string): Promise<ReconcileResult>;
   forget(key: string): void;
-  /** The autoscalers that a pod may concern. */
+  /** The keys of the autoscalers that may select a pod. */
   ofPod(pod: Pod): readonly string[];
   /** The autoscalers of a namespace, or of all. */
   ofNamespace(namespace?: string): readonly string[];
@@ -64,7 +64,7 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
   const { client, adapters, autoscalers, pods, served, clock, recorder } = deps;
   /** The last seen selectors of targets, to find two autoscalers for the same pods. */
   const selectors = new Map<string, Selector>();
-  /** As upstream, these are kept in memory only: a restart begins with the present size. */
+  /** As upstream, these are kept in memory only: a restart begins with the current size. */
   const histories = new Map<string, ScaleHistory>();
 
   async function scaleOf(hpa: Autoscaler): Promise<ResourceScale> {
@@ -141,7 +141,7 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
   const ofNamespace = (namespace?: string): readonly string[] =>
     [...selectors.keys()].filter((key) => splitKey(key).namespace === namespace);
 
-  /** What the pods use, or client-go's error text. */
+  /** What the pods use, or client-go's error message. */
   async function metricsOf(namespace: string, labelSelector: string): Promise<ScaleTarget["metrics"]> {
     try {
       return (await client.resource<PodMetrics>(POD_METRICS).list(namespace, { labelSelector })).items;

@@ -10,7 +10,7 @@ import { parseDuration } from "../../api/kinds/time.js";
 import { quantityMilliValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
 
-/** Amounts by the names of pods. */
+/** Amounts by pod name. */
 export type PodAmounts = ReadonlyMap<string, number>;
 
 export interface AutoscalerSample {
@@ -56,6 +56,6 @@ function requestOf(pod: Pod, resource: string, container: string): number {
   }, 0);
 }
 
-/** Throws where a pod has no request, as there is no utilization then. */
+/** Throws if a pod has no request, as there is no utilization then. */
 export const requestsOf = (pods: readonly Pod[], resource: string, container: string): PodAmounts =>
   new Map(pods.map((pod) => [pod.metadata.name ?? "", requestOf(pod, resource, container)]));

@@ -1,5 +1,5 @@
 /**
- * What is wrong between Services and the IPAddresses of their cluster IPs. Pure. Source:
+ * Finds inconsistencies between Services and the IPAddresses of their cluster IPs. Source:
  * pkg/registry/core/service/ipallocator/controller/repairip.go.
  */
 import {
@@ -12,7 +12,7 @@ import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { IPAddress, ParentReference } from "../../api/kinds/schema/api/networking.v1.js";
 import { parseIPSloppy } from "../../api/machinery/ip.js";
 
-/** How long an address may exist without its Service: the longest time of a request. */
+/** How long an IPAddress may exist without its Service: the maximum request timeout. */
 const GRACE_MS = 60_000;
 
 interface AddressProblem {
@@ -22,7 +22,7 @@ interface AddressProblem {
 
 interface AddressFix {
   readonly address: string;
-  /** Absent: there is only a finding to report. */
+  /** Absent if the problem is only reported. */
   readonly write?: "create" | "recreate";
   readonly finding?: AddressProblem;
 }

@@ -15,7 +15,7 @@ export interface BackoffRecord {
 
 export const NO_FAILURES: BackoffRecord = { failures: 0 };
 
-/** The record with the pods that have finished since; a success resets the failures. */
+/** Updates the record with newly finished pods. A success resets the failure count. */
 export function nextRecord(record: BackoffRecord, succeeded: readonly Pod[], failed: readonly Pod[]): BackoffRecord {
   const failures = failed.map(finishTime).sort((a, b) => a - b);
   if (succeeded.length === 0)
@@ -33,6 +33,6 @@ export function remainingTime({ failures, lastFailure }: BackoffRecord, now: num
   return Math.max(0, Math.min(BASE * 2 ** Math.min(failures - 1, 20), MAX) - (now - lastFailure));
 }
 
-/** The same for one index of a Job that counts failures by index. `last`: the last failed pod of the index. */
+/** The remaining backoff for one index, given its last failed pod. */
 export const remainingTimeOfIndex = (last: Pod | undefined, now: number): number =>
   last ? remainingTime({ failures: allIndexFailures(last) + 1, lastFailure: finishTime(last) }, now) : 0;

@@ -1,4 +1,4 @@
-/** What a Job waits for, as statements. Pure. */
+/** What a Job waits for, for `mockube why`. */
 import type { Job } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
@@ -13,7 +13,7 @@ const refOf = (job: Job): NamedObject => ({
   name: job.metadata.name ?? "",
 });
 
-/** A finished Job; a successful one needs no statement. */
+/** Explains a failed Job. A successful one needs no explanation. */
 export function explainFinishedJob(job: Job): DecisionStatement[] {
   const failure = findCondition(job, "Failed");
   if (failure?.status !== "True") return [];
@@ -29,8 +29,8 @@ export function explainFinishedJob(job: Job): DecisionStatement[] {
 }
 
 /**
- * A Job that is not finished. `waitMs`: how long failures delay new pods; `failure`: the error from making or deleting
- * pods.
+ * A Job that is not finished. `waitMs`: how long failures delay new pods; `failure`: the error from creating or
+ * deleting pods.
  */
 export function explainRunningJob(
   job: Job,

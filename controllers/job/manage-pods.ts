@@ -1,5 +1,5 @@
 /**
- * What the controller does to the pods of a Job. Source: pkg/controller/job/job_controller.go manageJob,
+ * Creates, adopts and deletes the pods of a Job. Source: pkg/controller/job/job_controller.go manageJob,
  * deleteActivePods.
  */
 
@@ -18,7 +18,7 @@ import { JOB, podOf } from "./pod-of.js";
 import { FINALIZER, isTracked } from "./pods.js";
 import type { Survey } from "./survey.js";
 
-/** Removes the tracking finalizer from a pod. A pod that is gone is no error. */
+/** Removes the tracking finalizer from a pod. A pod that is gone is not an error. */
 export async function untrack(pods: ResourceClient<Pod>, pod: Pod): Promise<void> {
   if (!isTracked(pod)) return;
   const patch = { metadata: { "$deleteFromPrimitiveList/finalizers": [FINALIZER] } };

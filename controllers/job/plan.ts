@@ -1,5 +1,5 @@
 /**
- * Whether a Job is finished, and which pods it makes or deletes next. Source: pkg/controller/job syncJob, manageJob.
+ * Whether a Job is finished, and which pods it creates or deletes next. Source: pkg/controller/job syncJob, manageJob.
  * Times in milliseconds.
  */
 
@@ -15,7 +15,7 @@ import { completionIndex, isPodFailed, isValidIndex, replacesOnlyFailed } from "
 import { judgeFailure, successOf } from "./policies.js";
 import { isIndexed, type Survey } from "./survey.js";
 
-/** Most pods made or deleted in one sync. */
+/** The maximum number of pods created or deleted in one sync. */
 export const BURST = 500;
 
 export const condition = (
@@ -37,7 +37,7 @@ export const findCondition = (job: Job, type: string): JobCondition | undefined 
   job.status?.conditions?.find((c) => c.type === type);
 const holds = (c: JobCondition | undefined): c is JobCondition => c?.status === "True";
 
-/** With restartPolicy OnFailure, containers restart in place, and the back-off limit counts their restarts. */
+/** With restartPolicy OnFailure, containers restart in place, and the backoff limit counts their restarts. */
 function restartsExceedLimit(job: Job, pods: readonly Pod[]): boolean {
   if (job.spec.template.spec?.restartPolicy !== "OnFailure") return false;
   let restarts = 0;
@@ -68,8 +68,8 @@ export function deadline(job: Job): number | undefined {
 }
 
 /**
- * The condition that ends the Job, unless that is its number of completions. In upstream's order: an earlier decision,
- * failures, then success.
+ * The terminal condition of the Job, apart from reaching its completions. Checks in upstream's order: an existing
+ * condition, failure, success policy.
  */
 export function verdict(job: Job, { pods, failed, indexes }: Survey, now: number): JobCondition | undefined {
   const failure = (reason: string, message: string): JobCondition =>
@@ -110,7 +110,7 @@ export function isComplete(job: Job, succeeded: number, active: number): boolean
 
 export interface JobPlan {
   readonly delete: readonly Pod[];
-  /** How many pods to make; for Indexed Jobs `indexes` names them. */
+  /** How many pods to create; for Indexed Jobs `indexes` names them. */
   readonly create: number;
   readonly indexes?: readonly number[];
   /** Milliseconds for which earlier failures delay new pods. */
@@ -119,7 +119,7 @@ export interface JobPlan {
 
 const NOTHING: JobPlan = { delete: [], create: 0 };
 
-/** Pods to delete. Of several pods with one index one stays, and pods without a valid index go first. */
+/** The pods to delete: those without a valid index first, then duplicates of an index. */
 function surplus(job: Job, active: readonly Pod[], atLeast: number): Pod[] {
   const out: Pod[] = [];
   let left = active;

@@ -1,4 +1,4 @@
-/** The pods of a Job. Source: pkg/controller/job manageJob and the annotations of indexed_job_utils.go. */
+/** Builds the pods of a Job. Source: pkg/controller/job manageJob and the annotations of indexed_job_utils.go. */
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Gvk, Job, Pod } from "../../client/api.js";
 import { podFromTemplate } from "../../client/helpers/pod-template.js";

@@ -20,7 +20,7 @@ const MAX_INT32 = 2147483647;
 /** A pod with the finalizer has not been counted yet. */
 export const isTracked = (pod: Pod): boolean => pod.metadata.finalizers?.includes(FINALIZER) ?? false;
 
-/** The index of an Indexed Job's pod; undefined where it has no valid one. */
+/** The index of an Indexed Job's pod; undefined if it has no valid one. */
 export function completionIndex(pod: Pod): number | undefined {
   const text = pod.metadata.annotations?.[COMPLETION_INDEX];
   return text !== undefined && /^\+?\d+$/.test(text) ? Number(text) : undefined;

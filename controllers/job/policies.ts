@@ -1,5 +1,5 @@
 /**
- * How a Job's policies judge failed pods and succeeded indexes. Source:
+ * Evaluates a Job's pod failure policy and success policy. Source:
  * pkg/controller/job/{pod_failure_policy,success_policy}.go.
  */
 import type {
@@ -15,7 +15,7 @@ import { Indexes } from "./intervals.js";
 interface FailureVerdict {
   /** Why the whole Job fails. */
   readonly failsJob?: string;
-  /** Whether the failure counts for the back-off limits. */
+  /** Whether the failure counts for the backoff limits. */
   readonly counts: boolean;
   readonly failsIndex: boolean;
 }

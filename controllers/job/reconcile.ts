@@ -23,14 +23,14 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const pods = deps.informers.informer(PODS);
   const jobClient = deps.client.resource(JOBS);
   const jobPods = createJobPods(deps.client, pods, deps.recorder);
-  /** The back-off records. As upstream, a restart forgets them. */
+  /** The backoff records. As upstream, a restart forgets them. */
   const records = new Map<string, BackoffRecord>();
 
   const record = (job: Job, type: "Normal" | "Warning", reason: string, message: string): void =>
     deps.recorder.event(withGvk(job, JOB), type, reason, message);
   const trackStatus = createStatusTracker(jobClient, deps.client.resource(PODS), record);
 
-  /** Writes the Events Suspended and Resumed once each. Resuming restarts the active deadline, suspending stops it. */
+  /** Records the Events Suspended and Resumed once each. Resuming restarts the active deadline, suspending stops it. */
   const suspension = (job: Job, status: JobStatus, now: number): JobStatus => {
     const next = job.spec.suspend
       ? condition("Suspended", "True", "JobSuspended", "Job suspended", now)
@@ -67,7 +67,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     let waitMs: number | undefined;
     if (finished) {
       acted = await jobPods.remove(job, seen, seen.active, false);
-      // The Job is not finished while pods are left that should be gone.
+      // The Job is not finished until its active pods are deleted.
       if (acted.active > 0) finished = undefined;
     } else {
       const managed = !job.metadata.deletionTimestamp;

@@ -1,6 +1,6 @@
 /**
- * What a Job's pods and status add up to before the controller acts. Source: pkg/controller/job syncJob and the
- * functions that it calls.
+ * Summarizes a Job's pods and status before the controller acts. Source: pkg/controller/job syncJob and the functions
+ * that it calls.
  */
 import type { Job, Pod } from "../../client/api.js";
 import { isPodActive, isPodReady, isPodTerminating } from "../../client/helpers/pod-util.js";
@@ -25,16 +25,16 @@ export interface Survey {
   readonly terminating: number;
   /** Pods that succeeded, counted or not; for an Indexed Job, the indexes that succeeded. */
   readonly succeeded: number;
-  /** Failures that count. */
+  /** The failures that count toward the backoff limit. */
   readonly failed: number;
-  /** The back-off record, with the pods that finished since the last status. */
+  /** The backoff record, with the pods that finished since the last status. */
   readonly record: BackoffRecord;
   /** For Indexed jobs. */
   readonly indexes?: {
-    /** From the present status. */
+    /** From the current status. */
     readonly before: Indexes;
     readonly succeeded: Indexes;
-    /** Only with a back-off limit for each index. */
+    /** Only with a backoff limit for each index. */
     readonly failed?: Indexes;
     /**
      * The last failed pod of each index that has no replacement yet. It keeps its finalizer, as the replacement reads

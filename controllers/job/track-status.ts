@@ -30,9 +30,7 @@ export function createStatusTracker(
   podClient: ResourceClient<Pod>,
   tell: TellJobEvent,
 ): TrackStatus {
-  /**
-   * Writes the status of a Job. Where a client wrote in between, this fails, and the controller looks at the Job again.
-   */
+  /** Writes the status of a Job. On a conflict, the Job is requeued. */
   const write = async (job: Job, status: JobStatus): Promise<Job> => {
     const { namespace = "", name = "", uid, resourceVersion } = job.metadata;
     return jobClient.modify(

@@ -1,5 +1,5 @@
 /**
- * Counts each pod exactly once, even after a crash: first its uid goes into status.uncountedTerminatedPods, then the
+ * Counts each pod exactly once, even after a crash: first its UID goes into status.uncountedTerminatedPods, then the
  * finalizer is removed, then the counter is raised. Pure. Source: pkg/controller/job trackJobStatusAndRemoveFinalizers.
  */
 import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
@@ -10,13 +10,13 @@ import { completionIndex, isPodFailed, isPodSucceeded, isTracked, isValidIndex }
 import { judgeFailure } from "./policies.js";
 import { isIndexed, type Survey } from "./survey.js";
 
-/** Limits the size of the lists of uids. */
+/** Limits the size of the lists of UIDs. */
 const MAX_UNCOUNTED = 500;
 
 const uidOf = (pod: Pod): string => pod.metadata.uid ?? "";
 
 /**
- * Moves pods without the finalizer from the lists of uids to the counters. Returns the same status when there are none.
+ * Moves pods without the finalizer from the lists of UIDs to the counters. Returns the same status when there are none.
  */
 export function count(status: JobStatus, tracked: ReadonlySet<string>): JobStatus {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
@@ -37,7 +37,7 @@ export function count(status: JobStatus, tracked: ReadonlySet<string>): JobStatu
   };
 }
 
-/** uids of the pods that have the finalizer. */
+/** UIDs of the pods that have the finalizer. */
 export const trackedUids = (pods: readonly Pod[]): Set<string> => new Set(pods.filter(isTracked).map(uidOf));
 
 export interface Tracking {
@@ -89,7 +89,7 @@ export function track(
     const index = completionIndex(pod);
     const valid = !indexed || isValidIndex(index, job);
     if (isPodSucceeded(pod) && !known.failed.has(uid)) {
-      // The index is enough to count a success once.
+      // Recording the index already prevents counting a success twice.
       if (indexed && valid && index !== undefined && !seen.indexes?.before.has(index)) {
         doneIndexes.push(index);
         changed = true;

@@ -24,7 +24,7 @@ interface ResourcesDeleter {
   empty(resources: readonly ServedResource[], namespace: string): Promise<Content>;
   /** Writes what is left into the conditions of the namespace. */
   report(namespace: Namespace, content: Content): Promise<void>;
-  /** Removes the finalizer, so that the namespace can go. */
+  /** Removes the finalizer, which lets the namespace be deleted. */
   finalize(namespace: Namespace): Promise<void>;
   forget(namespace: string): void;
 }

@@ -35,8 +35,8 @@ export interface NamespaceOptions {
 }
 
 /**
- * Empties deleted namespaces, pods first, and then removes the "kubernetes" finalizer. Each object that goes wakes the
- * controller; upstream's estimated delay is only the fallback.
+ * Deletes the contents of terminating namespaces, pods first, then removes the "kubernetes" finalizer. Each deletion
+ * triggers a sync; upstream's estimated delay is only a fallback.
  */
 export function createNamespaceController(resources: ServedResources, options: NamespaceOptions = {}): Controller {
   return { name: "namespace-controller", start: (ctx) => start(ctx, resources, options) };

@@ -57,7 +57,9 @@ function troubles(content: Content): Map<string, { reason: string; message: stri
   return found;
 }
 
-/** The namespace's conditions after a round of deletions; undefined when they are right already. `now` is RFC 3339. */
+/**
+ * The namespace's conditions after a round of deletions; undefined when they are already up to date. `now` is RFC 3339.
+ */
 export function conditionsAfter(
   old: readonly NamespaceCondition[],
   content: Content,
@@ -98,5 +100,5 @@ export function podEstimate(pods: readonly Pod[], deletedAt: number, now: number
   return now - deletedAt >= estimate * 1000 ? 0 : estimate;
 }
 
-/** The seconds for finalizers before the next check. */
+/** Seconds to wait for finalizers before the next check. */
 export const FINALIZER_ESTIMATE = 15;

@@ -1,13 +1,12 @@
 /**
- * How many volumes drivers attach to a machine, by the machine's type. Pure. Sources: aws-ebs-csi-driver
- * pkg/cloud/limits, gcp-compute-persistent-disk-csi-driver getVolumeLimits, azuredisk-csi-driver
- * azure_dd_max_disk_count.go.
+ * The volume attach limits of CSI drivers, by instance type. Sources: aws-ebs-csi-driver pkg/cloud/limits,
+ * gcp-compute-persistent-disk-csi-driver getVolumeLimits, azuredisk-csi-driver azure_dd_max_disk_count.go.
  */
 
-/** Whether a node names no machine of a cloud, as those that mockube makes. Such nodes have no limit. */
+/** Whether a node has no cloud instance type, like mockube's own nodes. Such nodes have no limit. */
 export const isUnlimited = (machine: string): boolean => /^(mockube\..*)?$/.test(machine);
 
-/** Attachments by families of machines: of most sizes, then of the others. */
+/** Attach limits by instance family: the default first, then the sizes that differ. */
 const AWS: Readonly<Record<string, string>> = {
   "c1 c3 c4 d2 h1 i2 i3 m1 m2 m3 m4 r3 r4 t1 t2 x1 x1e": "39 metal=27",
   "a1 c5 c5n c6a c6g c6i c6in c7g c7gn m5 m5n m5zn m6a m6g m6i m6in m7g mac-m4 mac-m4pro r5 r5b r5n r6a r6g r6i r6in r7g x2iezn":
@@ -66,7 +65,7 @@ const AWS: Readonly<Record<string, string>> = {
   z1d: "26 12xlarge=25 metal=31",
 };
 
-/** The disk of the system takes one attachment. */
+/** The root disk uses one attachment. */
 export function ebsLimit(machine: string): number {
   const [family = "", size = ""] = machine.split(".");
   const [, sizes] = Object.entries(AWS).find(([families]) => families.split(" ").includes(family)) ?? [];
@@ -75,7 +74,7 @@ export function ebsLimit(machine: string): number {
   return Math.max(1, Number(other?.slice(size.length + 1) ?? most) - 1);
 }
 
-/** Newer machines of GCP: up to so many processors, so many disks. */
+/** Disk limits of newer GCP machine series, by maximum CPU count. */
 const GCP: Readonly<Record<string, readonly (readonly [processors: number, disks: number])[]>> = {
   c4: [
     [2, 7],
@@ -121,7 +120,7 @@ export function persistentDiskLimit(machine: string): number {
   return steps ? ((steps.find(([processors]) => Number(size) <= processors) ?? steps.at(-1))?.[1] ?? 127) : 127;
 }
 
-/** Where the number in the name of a machine counts its sizes, and not its processors. */
+/** Azure sizes whose name does not contain the CPU count. */
 const AZURE_SIZES: Readonly<Record<string, number>> = {
   1: 4,
   2: 8,

@@ -21,7 +21,7 @@ interface Machine {
   readonly name: string;
   readonly type: string;
   readonly zone: string;
-  /** The cloud's name for it. */
+  /** The cloud provider's ID for the node. */
   readonly id: string;
 }
 
@@ -74,7 +74,7 @@ export function csiNodeOf({ metadata, spec }: Node, environment: ClusterEnvironm
   };
 }
 
-/** Makes the CSINode of each node, and makes it again when it is deleted. */
+/** Creates the CSINode of each node, and makes it again when it is deleted. */
 export function startCSINodes(ctx: ControllerContext, environment: ClusterEnvironment): RunningController {
   const nodes: Informer<Node> = ctx.informers.informer(NODES);
   const csiNodes = ctx.informers.informer(CSI_NODES);

@@ -3,7 +3,7 @@ import { type Int64, milliseconds } from "../../api/machinery/int64.js";
 import { tolerates } from "../../client/helpers/nodes.js";
 
 /**
- * Milliseconds for which a pod may stay on a node with these taints: 0 not at all, undefined for ever. Only NoExecute
+ * Milliseconds for which a pod may stay on a node with these taints: 0 not at all, undefined forever. Only NoExecute
  * counts. Source: pkg/controller/tainteviction processPodOnNode, getMinTolerationTime.
  */
 export function getTolerationTime(pod: Pod, taints: readonly Taint[]): number | undefined {
@@ -18,6 +18,6 @@ export function getTolerationTime(pod: Pod, taints: readonly Taint[]): number | 
   }
   if (least === undefined) return undefined;
   const stay = milliseconds(least);
-  // the highest number means for ever, and so does one that overflows
+  // the maximum value means forever, and so does an overflow
   return stay < 0 ? undefined : stay;
 }

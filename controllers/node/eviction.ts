@@ -39,7 +39,7 @@ export const taintEvictionController: Controller = {
     const podsOn = indexByNode(pods);
     const work = new Map<string, TimedEviction>();
 
-    /** The pod is named without its uid: emitPodDeletionEvent. */
+    /** The pod is named without its UID: emitPodDeletionEvent. */
     const tell = (key: string, what: string): void => {
       const { namespace, name } = splitKey(key);
       recorder.event(
@@ -62,7 +62,7 @@ export const taintEvictionController: Controller = {
         if (!pod?.spec.nodeName) return undefined;
         const now = ctx.clock.now();
         const node = nodes.get("", pod.spec.nodeName);
-        // without the node, no new deadline is calculated, and a present one stays
+        // without the node, no new deadline is calculated, and a current one stays
         const stay = node ? getTolerationTime(pod, noExecute(node)) : work.get(key)?.due;
         if (stay === undefined) {
           cancel(key);

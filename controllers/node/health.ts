@@ -1,5 +1,5 @@
 /**
- * Whether a node still reports. Pure. Source: pkg/controller/nodelifecycle tryUpdateNodeHealth. Times are milliseconds
+ * Tracks the heartbeats of a node. Source: pkg/controller/nodelifecycle tryUpdateNodeHealth. Times are milliseconds
  * since the epoch.
  */
 
@@ -26,8 +26,8 @@ export interface NodeHealth {
 }
 
 /**
- * The new health of a node. `lease`: true instead of a Lease that need not be written (client/component/heartbeats.ts).
- * `saved`: its health at the last check.
+ * Updates a node's health from `saved`, its last state. `lease` is true for a heartbeat that is only kept in memory
+ * (client/component/heartbeats.ts).
  */
 export function observe(
   node: Node,

@@ -51,7 +51,7 @@ export const nodeLifecycleController: Controller = {
             })
             .catch(ignoreErrors(isNotFound));
         }
-        // while no node may be emptied, the monitor puts the nodes into the queue again
+        // while evictions are paused, the monitor requeues the nodes
         return wait && Number.isFinite(wait) ? { requeueAfterMs: wait } : undefined;
       },
     });

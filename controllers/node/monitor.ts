@@ -19,13 +19,13 @@ const PERIOD_MS = 5_000;
 
 /** Checks the health of all nodes. */
 interface Monitor extends RunningController {
-  /** Milliseconds until pods may be evicted from the node; 0 allows it now, once. */
+  /** Milliseconds until pods may be evicted from the node. Returning 0 consumes a rate limiter token. */
   leave(node: Node): number;
 }
 
 /**
- * Finds nodes that do not report any more, marks them and their pods, and limits how fast nodes are emptied. `look`
- * gets the nodes whose taints are not right. Source: pkg/controller/nodelifecycle monitorNodeHealth.
+ * Marks unresponsive nodes and their pods as not ready, and rate-limits evictions. Calls back with each node whose
+ * taints need an update. Source: pkg/controller/nodelifecycle monitorNodeHealth.
  */
 export function runMonitor(ctx: ControllerContext, look: (node: string) => void): Monitor {
   const client = controllerClient(ctx.client, "node-controller");

@@ -6,7 +6,8 @@ const UNREACHABLE = "node.kubernetes.io/unreachable";
 const UNSCHEDULABLE = "node.kubernetes.io/unschedulable";
 
 /**
- * Which condition in which status taints a node. Source: node_lifecycle_controller.go nodeConditionToTaintKeyStatusMap.
+ * The taint key for each condition type and status. Source: node_lifecycle_controller.go
+ * nodeConditionToTaintKeyStatusMap.
  */
 const BY_CONDITION: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   Ready: { False: NOT_READY, Unknown: UNREACHABLE },
@@ -23,7 +24,7 @@ const same = (a: Taint, b: Taint): boolean => a.key === b.key && a.effect === b.
 const conditionsOf = (node: Node): NodeCondition[] => node.status?.conditions ?? [];
 const taintsOf = (node: Node): Taint[] => node.spec?.taints ?? [];
 
-/** Whether the taint is one of this controller's that evict pods. */
+/** Whether this is one of the controller's NoExecute taints. */
 export const evicts = (t: Taint): boolean => t.effect === "NoExecute" && OWN_NO_EXECUTE.has(t.key);
 
 /** The taint that evicts pods for the node's Ready condition; undefined when the node has it already. */
@@ -36,8 +37,8 @@ export function missingEviction(node: Node): Taint | undefined {
 }
 
 /**
- * The node's taints for its conditions and `spec.unschedulable`; undefined when they are right already. Other taints
- * stay. `evict` allows a new NoExecute taint. `now` is RFC 3339. Sources: doNoScheduleTaintingPass,
+ * The node's taints for its conditions and `spec.unschedulable`; undefined when they are already up to date. Other
+ * taints stay. `evict` allows a new NoExecute taint. `now` is RFC 3339. Sources: doNoScheduleTaintingPass,
  * processTaintBaseEviction.
  */
 export function taintsFor(node: Node, now: string, evict: boolean): Taint[] | undefined {

@@ -1,5 +1,5 @@
 /**
- * How fast nodes may be emptied, by zone. Times in milliseconds. Source: pkg/controller/nodelifecycle handleDisruption,
+ * Rate-limits node evictions by zone. Times are in milliseconds. Source: pkg/controller/nodelifecycle handleDisruption,
  * scheduler/rate_limited_queue.go.
  */
 
@@ -7,7 +7,7 @@ import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../api/kinds/core/node/
 import type { Node } from "../../client/api.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 
-/** Nodes a second: --node-eviction-rate, --secondary-node-eviction-rate. */
+/** Nodes per second: --node-eviction-rate, --secondary-node-eviction-rate. */
 const RATE = 0.1;
 const SECONDARY_RATE = 0.01;
 /** Zones with up to this many nodes have no secondary rate: --large-cluster-size-threshold. */
@@ -62,8 +62,8 @@ export class Zones {
   private readonly zones = new Map<string, NodeZone>();
 
   /**
-   * Reads the state of the nodes. `stop`: no node is ready, so the control plane is probably at fault, and no node may
-   * be emptied; `resume`: a node is ready again.
+   * Updates the zone states. Returns `stop` if no node is ready, which suggests a control plane fault and pauses
+   * evictions, and `resume` once a node is ready again.
    */
   look(nodes: readonly Node[], now: number): "stop" | "resume" | undefined {
     const counts = new Map<string, { ready: number; unready: number }>();
@@ -94,7 +94,7 @@ export class Zones {
     return allAre ? "stop" : allWere ? "resume" : undefined;
   }
 
-  /** Milliseconds until a node of the zone may be emptied (infinity: never); 0 allows it now, once. */
+  /** Milliseconds until a node of the zone may be evicted; Infinity for never. Returning 0 consumes a token. */
   leave(node: Node, now: number): number {
     const zone = this.zones.get(zoneOf(node));
     return zone ? take(zone.bucket, now) : Number.POSITIVE_INFINITY;

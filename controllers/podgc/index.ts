@@ -1,6 +1,6 @@
 /**
- * Deletes pods that no kubelet will end: on nodes that are gone or out of service, or terminating without a node. Also
- * deletes ended pods when there are too many.
+ * Deletes pods that no kubelet will terminate: those on missing or out-of-service nodes, and unscheduled terminating
+ * ones. Also deletes terminated pods above the threshold.
  */
 import { keyOf, NODES, type Node, PODS, type Pod } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
@@ -27,7 +27,7 @@ export const podGCController: Controller = {
     const quarantine = new Map<string, number>();
     const podsOn = indexByNode(pods);
     pods.addIndex(LEAVING, (pod) => (isOnItsWayOut(pod) ? [""] : []));
-    /** Nodes that may be missing although pods are on them. */
+    /** Nodes that have pods but may not exist. */
     const missed = new Set<string>();
     const check = ({ spec: { nodeName } }: Pod): void => {
       if (nodeName && !nodes.get("", nodeName)) missed.add(nodeName);
@@ -41,7 +41,7 @@ export const podGCController: Controller = {
       nodes.handle({ delete: ({ metadata: { name = "" } }) => missed.add(name) }),
     ];
 
-    /** Upstream looks at all pods, which would stop a large cluster for a second each time. */
+    /** Upstream scans all pods, which would block a large cluster for a second each time. */
     const candidates = (): Pod[] => {
       for (const node of missed) if (nodes.get("", node) || podsOn(node).length === 0) missed.delete(node);
       const found = new Set([...pods.byIndex(LEAVING, ""), ...[...missed].flatMap((node) => podsOn(node))]);

@@ -1,5 +1,5 @@
 /**
- * Which pods no kubelet will end. Pure. Source: pkg/controller/podgc gc_controller.go. Times are milliseconds since the
+ * Selects the pods to garbage-collect. Source: pkg/controller/podgc gc_controller.go. Times are milliseconds since the
  * epoch.
  */
 import type { Node, Pod } from "../../client/api.js";
@@ -11,7 +11,7 @@ import { parseTime } from "../../client/helpers/time.js";
 const QUARANTINE_MS = 40_000;
 const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
-/** Every phase but those of living pods, even an unknown one. Source: isPodTerminated. */
+/** Whether a pod has terminated. An unrecognized phase counts as terminated. Source: isPodTerminated. */
 const isOver = (pod: Pod): boolean => !["Pending", "Running", "Unknown"].includes(pod.status?.phase ?? "");
 const isEvicted = (pod: Pod): boolean => pod.status?.phase === "Failed" && pod.status.reason === "Evicted";
 
@@ -40,7 +40,7 @@ export interface Collected {
 }
 
 export interface PodGCInput {
-  /** At least those that are on their way out, and those on missing nodes. */
+  /** Must include all terminated and terminating pods, and those on missing nodes. */
   readonly pods: readonly Pod[];
   nodeOf(name: string): Node | undefined;
   /** Missing nodes, and until when the controller waits for them. The plan updates this map. */

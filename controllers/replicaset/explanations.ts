@@ -1,4 +1,4 @@
-/** What a set of pods waits for, as statements. Pure. */
+/** What a set of pods waits for, for `mockube why`. */
 import type { Pod, ReplicaSet } from "../../client/api.js";
 import type { DecisionStatement } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
@@ -7,7 +7,8 @@ import { isPodAvailable } from "../../client/helpers/pod-util.js";
 import { adviceForRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 
 /**
- * `active`: the pods that the sync has seen; `failure`: the error from making or deleting pods; `kind`: the set's kind.
+ * `active`: the pods that the sync has seen; `failure`: the error from creating or deleting pods; `kind`: the set's
+ * kind.
  */
 export function statementsOf(
   kind: string,

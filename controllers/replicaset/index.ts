@@ -7,7 +7,7 @@ import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { type Flavour, REPLICA_SET, REPLICATION_CONTROLLER } from "./flavours.js";
 import { createReconcile } from "./reconcile.js";
 
-/** Keeps the number of a ReplicaSet's pods. plan.ts and rank.ts decide. */
+/** Maintains the replica count of ReplicaSets. plan.ts and rank.ts decide. */
 export const replicaSetController: Controller = controllerOfSets(REPLICA_SET);
 
 /** The same for ReplicationControllers, as upstream's adapter does it. */

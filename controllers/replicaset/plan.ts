@@ -1,8 +1,8 @@
-/** How many pods a ReplicaSet makes or deletes next. Source: pkg/controller/replicaset manageReplicas. */
+/** How many pods a ReplicaSet creates or deletes next. Source: pkg/controller/replicaset manageReplicas. */
 import type { Pod, ReplicaSet } from "../../client/api.js";
 import { rankForDeletion } from "./rank.js";
 
-/** Most pods made or deleted in one sync. */
+/** The maximum number of pods created or deleted in one sync. */
 export const BURST = 500;
 
 export interface ReplicaSetPlan {

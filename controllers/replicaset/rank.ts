@@ -17,7 +17,7 @@ function deletionCost(pod: Pod): number {
 /** An age on a logarithmic scale, so that pods of about the same age count as equal. */
 const ageRank = (since: number, now: number): number => (now > since ? Math.trunc(Math.log2((now - since) * 1e6)) : -1);
 
-/** Younger first; pods of about the same age by uid. A pod with an unknown time counts as the youngest. */
+/** Younger first; pods of about the same age by UID. A pod with an unknown time counts as the youngest. */
 function byAge(a: Pod, b: Pod, sinceA: number | undefined, sinceB: number | undefined, now: number): number {
   if (sinceA === sinceB) return 0;
   if (sinceA === undefined) return -1;

@@ -1,4 +1,4 @@
-/** What a ReplicaSet reports. Source: pkg/controller/replicaset/replica_set_utils.go. */
+/** Computes the status of a ReplicaSet. Source: pkg/controller/replicaset/replica_set_utils.go. */
 
 import { matchesLabelSet } from "../../api/kinds/labels.js";
 import type { ReplicaSetCondition, ReplicaSetStatus } from "../../api/kinds/schema/api/apps.v1.js";
@@ -11,8 +11,8 @@ import { canonicalJson } from "../runtime/hash.js";
 const REPLICA_FAILURE = "ReplicaFailure";
 
 /**
- * The status for the present pods, in Go's field order, without the zeros that Go leaves out. `failure`: the error from
- * making or deleting pods.
+ * The status for the current pods, in Go's field order, without the zero values that Go omits. `failure`: the error
+ * from creating or deleting pods.
  */
 export function calculateStatus(
   set: ReplicaSet,

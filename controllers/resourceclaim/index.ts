@@ -18,8 +18,8 @@ import { isDone } from "./plan.js";
 import { BY_POD, ResourceClaims } from "./reconcile.js";
 
 /**
- * Makes claims from templates, reserves them for running pods, and frees them afterwards. The scheduler allocates them.
- * plan.ts decides.
+ * Creates claims from templates, reserves them for running pods, and frees them afterwards. The scheduler allocates
+ * them. plan.ts decides.
  */
 export const resourceClaimController: Controller = {
   name: "resource-claim-controller",
@@ -50,7 +50,7 @@ export const resourceClaimController: Controller = {
       reconcile: (key) => work.syncClaim(key),
     });
 
-    // Claims of an ended pod are deleted, and not made again.
+    // Claims of an ended pod are deleted, and not created again.
     const wake = (pod: Pod): void => {
       if (!pod.metadata.deletionTimestamp && !isPodTerminal(pod)) podQueue.add(keyOf(pod));
     };
@@ -77,7 +77,7 @@ export const resourceClaimController: Controller = {
         update: (claim) => onClaim(claim, false),
         delete: (claim) => onClaim(claim, true),
       }),
-      // Fills the informer, so that a pod finds a template that was made before it.
+      // Fills the informer, so that a pod finds a template that was created before it.
       templates.handle({}),
     ];
     return stoppable(...remove, podQueue.stop, claimQueue.stop);

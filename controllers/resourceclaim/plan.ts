@@ -13,7 +13,7 @@ type Consumer = v1.ResourceClaimConsumerReference;
 
 /** Protects an allocated claim. The scheduler adds it, and the component that removes the allocation removes it too. */
 export const FINALIZER = "resource.kubernetes.io/delete-protection";
-/** On a claim: which entry of the pod's spec.resourceClaims it was made for. */
+/** On a claim: which entry of the pod's spec.resourceClaims it was created for. */
 export const POD_CLAIM_ANNOTATION = "resource.kubernetes.io/pod-claim-name";
 const MAX_BASE = 57;
 const MAX_CONSUMERS = 256;
@@ -22,7 +22,7 @@ const MAX_CONSUMERS = 256;
 export const isDone = (pod: Pod): boolean =>
   isPodTerminal(pod) || (pod.metadata.deletionTimestamp !== undefined && !pod.spec.nodeName);
 
-/** Cuts two long names in proportion, so that a part of each stays. */
+/** Truncates two long names proportionally, keeping part of each. */
 function baseName(pod: string, entry: string): string {
   const whole = `${pod}-${entry}-`;
   if (whole.length <= MAX_BASE) return whole;
@@ -61,10 +61,7 @@ export function reservation(pod: Pod, claim: ResourceClaim): Consumer | undefine
   return { resource: "pods", name: pod.metadata.name ?? "", uid: pod.metadata.uid ?? "" };
 }
 
-/**
- * The reservations that are still valid. Those of consumers that are no pods stay, as the controller does not know
- * them.
- */
+/** The reservations that are still valid. Those of consumers other than pods are always kept. */
 const filterReservations = (claim: ResourceClaim, podOf: (name: string) => Pod | undefined): Consumer[] =>
   (claim.status?.reservedFor ?? []).filter((consumer) => {
     if (!isPod(consumer)) return true;

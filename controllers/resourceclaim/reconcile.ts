@@ -1,5 +1,5 @@
 /**
- * Makes the claims of pods from templates, and keeps reservations up to date. Source:
+ * Creates the claims of pods from templates, and keeps reservations up to date. Source:
  * pkg/controller/resourceclaim/controller.go.
  */
 
@@ -18,7 +18,7 @@ import {
 } from "../../client/helpers/resource-claims.js";
 import { claimFrom, FINALIZER, POD_CLAIM_ANNOTATION, planClaim, reservation } from "./plan.js";
 
-/** The index of claims by the uid of the pod that they were made for. */
+/** The index of claims by the UID of the pod that they were made for. */
 export const BY_POD = "resourceclaim/pod";
 const FIELD_MANAGER = "ResourceClaimController";
 
@@ -37,7 +37,7 @@ export class ResourceClaims {
     this.podClient = client.resource(PODS);
   }
 
-  /** Makes missing claims, names them in the pod's status, and reserves allocated ones for a pod that has a node. */
+  /** Creates missing claims, names them in the pod's status, and reserves allocated ones for a pod that has a node. */
   async syncPod(key: string): Promise<void> {
     const { namespace, name } = splitKey(key);
     const pod = this.pods.get(namespace, name);
@@ -67,7 +67,7 @@ export class ResourceClaims {
     pod.status?.resourceClaimStatuses?.some((status) => status.name === entry && status.resourceClaimName === claim) ??
     false;
 
-  /** The name of the claim for an entry; undefined where none is needed. */
+  /** The name of the claim for an entry; undefined if none is needed. */
   private async ensure(namespace: string, pod: Pod, entry: PodResourceClaim): Promise<string | undefined> {
     const template = entry.resourceClaimTemplateName;
     const reference = resolvePodClaim(pod, entry);
@@ -122,7 +122,8 @@ export class ResourceClaims {
   }
 
   /**
-   * Removes reservations of pods that are gone or have ended, and deletes the claim where it was made for one of them.
+   * Removes reservations of pods that are gone or have ended, and deletes the claim where it was created for one of
+   * them.
    */
   async syncClaim(key: string): Promise<void> {
     const { namespace, name } = splitKey(key);

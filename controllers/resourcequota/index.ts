@@ -40,7 +40,7 @@ import { blocksReplacements, isComplete, plan } from "./plan.js";
 
 /** --resource-quota-sync-period: pods that are stuck while terminating stop counting without an event. */
 const FULL_RESYNC_MS = 5 * 60_000;
-/** One count serves all changes of this time. */
+/** Changes within this period are batched into one recount. */
 const PATIENCE_MS = 50;
 
 /** `served`: the resources that can be counted. */
@@ -57,7 +57,7 @@ class Quotas implements RunningController {
   private readonly quotas;
   private readonly client;
   private readonly queue;
-  /** For counts that cannot wait. */
+  /** For urgent recounts. */
   private readonly priorityQueue;
   /** By quota: what objects have released since its last count. */
   private readonly released = new Map<string, ResourceList>();

@@ -25,12 +25,12 @@ export function plan(
     : { hard: { ...hard }, used: { ...used } };
 }
 
-/** Whether the status has a usage for every limit, so that a new count is not urgent. */
+/** Whether the status has a usage forevery limit, so that a new count is not urgent. */
 export const isComplete = ({ spec, status }: ResourceQuota): boolean =>
   equalLists(spec?.hard, status?.hard) &&
   Object.keys(status?.hard ?? {}).every((name) => status?.used?.[name] !== undefined);
 
-/** Whether the quota lacks room for as much as was released, while its status still counts that. */
+/** Whether the quota would reject replacements for released objects that its status still counts. */
 export function blocksReplacements({ status }: ResourceQuota, released: ResourceList): boolean {
   const hard = maskList(listOf(status?.hard), Object.keys(withoutZeros(released)));
   return findExceededResources(addLists(status?.used, released), hard).length > 0;

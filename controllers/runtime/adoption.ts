@@ -13,14 +13,14 @@ const INDEX = "controller";
 const orphanIndexKey = (namespace: string): string => `orphans/${namespace}`;
 
 /**
- * Adds the index for `ownedBy` and `orphans`: by the uid of the managing controller, or by namespace for objects
+ * Adds the index for `ownedBy` and `orphans`: by the UID of the managing controller, or by namespace for objects
  * without one.
  */
 export function addControllerIndex<T extends ApiObject>(informer: Informer<T>): void {
   informer.addIndex(INDEX, (object) => [controllerOf(object)?.uid ?? orphanIndexKey(object.metadata.namespace ?? "")]);
 }
 
-/** Objects whose managing controller has this uid. */
+/** Objects whose managing controller has this UID. */
 export const ownedBy = <T extends ApiObject>(informer: Informer<T>, uid: string): readonly T[] =>
   informer.byIndex(INDEX, uid);
 
@@ -36,7 +36,7 @@ interface ClaimObjectsOptions<T extends ApiObject> {
   readonly candidates: readonly T[];
   /** Narrows the selector. */
   readonly filter?: (object: T) => boolean;
-  /** Kind of the candidates, for error texts: `Pod`. */
+  /** Kind of the candidates, for error messages: `Pod`. */
   readonly kind: string;
   readonly resource: ResourceClient<T>;
   /** A finalizer that adopted objects get and released ones lose. */
@@ -115,7 +115,7 @@ async function adopt<T extends ApiObject>(
 }
 
 /**
- * The patch that makes `owner` the managing controller; with the uid, the API server refuses it for another object of
+ * The patch that makes `owner` the managing controller; with the UID, the API server refuses it for another object of
  * the same name.
  */
 export const adoptionPatch = (owner: ApiObject, gvk: Gvk, uid: string | undefined, finalizer?: string): object => ({

@@ -1,6 +1,6 @@
 /**
- * Which owners a change of their dependents concerns. Source: addPod, updatePod, deletePod and resolveControllerRef of
- * the workload controllers.
+ * Enqueues owners when their dependents change. Source: addPod, updatePod, deletePod and resolveControllerRef of the
+ * workload controllers.
  */
 
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
@@ -9,7 +9,7 @@ import { type ApiObject, keyOf } from "../../client/api.js";
 import type { Informer, InformerHandler } from "../../client/client.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 
-/** The object that manages `dependent`, if it is of this kind and no other object has its name now. */
+/** The controller of `dependent`, if it has this kind and its UID still matches. */
 export function resolveControllerRef<T extends ApiObject>(
   owners: Informer<T>,
   kind: string,
@@ -28,7 +28,7 @@ interface EnqueueOwnersOptions<T extends ApiObject> {
   wake(key: string): void;
 }
 
-/** Wakes the owner of a dependent that has changed. An orphan wakes all owners that may adopt it. */
+/** Enqueues the owner of a changed dependent. For an orphan, enqueues all owners that could adopt it. */
 export function enqueueOwnersHandler<T extends ApiObject>({
   owners,
   kind,

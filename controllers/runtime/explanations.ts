@@ -1,11 +1,11 @@
-/** Common texts of controllers about pods that they wait for. */
+/** Messages that several controllers use to explain what they are waiting for. */
 import type { Pod } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage } from "../../client/errors.js";
 import { isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
 
-/** Most objects that one statement names. */
+/** The maximum number of objects named in a message. */
 export const MAX_NAMES_SHOWN = 3;
 
 /** What the user can do about a write that the API refused. The controller also tries it again. */
@@ -32,7 +32,7 @@ export const formatNameList = (names: readonly (string | undefined)[]): Phrase =
     ? verbatim(names.join(", "))
     : say`${names.slice(0, MAX_NAMES_SHOWN).join(", ")} and ${names.length - MAX_NAMES_SHOWN} more`;
 
-/** The text about an owner's pods of which none is available. At least one pod is given. */
+/** Explains that an owner is waiting for unavailable pods. The list must not be empty. */
 export function explainUnavailablePods(
   pods: readonly Pod[],
   minReadySeconds: number,
@@ -57,8 +57,8 @@ export function explainUnavailablePods(
 }
 
 /**
- * The text about an object that is deleted only after its dependents. `left`: the dependents, at least one; `name` and
- * `verb`: the words for them.
+ * Explains that an object's deletion is waiting for its dependents, `left`. `name` and `verb` describe them in the
+ * message.
  */
 export function explainBlockedDeletion(
   about: NamedObject,

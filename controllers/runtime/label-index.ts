@@ -1,7 +1,4 @@
-/**
- * Finds objects by their labels without a look at all objects of their namespace, which can have thousands of
- * workloads.
- */
+/** Finds objects by label without scanning their namespace, which can have thousands of workloads. */
 
 import type { ApiObject } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
@@ -46,8 +43,8 @@ const BY_SELECTOR = "selector";
 const selectorIndexKey = (namespace = "", label: readonly string[] = []): string => `${namespace}/${label.join("=")}`;
 
 /**
- * The other way round: returns a function that finds the objects whose selector may match some labels, sorted by name.
- * `wantedBy`: labels that an object's selector asks for, if any.
+ * Returns a function that finds the objects whose selector may match given labels, sorted by name. `wantedBy` returns
+ * the labels that an object's selector requires.
  */
 export function indexBySelector<T extends ApiObject>(
   informer: Informer<T>,

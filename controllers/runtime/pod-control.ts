@@ -1,5 +1,5 @@
 /**
- * Makes and deletes pods for a controller, with upstream's Events. Source: pkg/controller/controller_utils.go
+ * Creates and deletes pods for a controller, with upstream's Events. Source: pkg/controller/controller_utils.go
  * RealPodControl.
  */
 
@@ -11,7 +11,7 @@ import { errorMessage, isNamespaceTerminating, isNotFound } from "../../client/e
 interface PodControl {
   /** Throws errors, but not when the namespace is being deleted and takes no pods. */
   create(parent: ApiObject, pod: Pod): Promise<void>;
-  /** A pod that is gone already is no error. */
+  /** A pod that is gone already is not an error. */
   delete(parent: ApiObject, name: string): Promise<void>;
 }
 

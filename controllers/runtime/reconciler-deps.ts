@@ -3,7 +3,7 @@ import { controllerClient } from "../../client/component/context.js";
 import type { DecisionNotes } from "../../client/component/journal.js";
 import type { Clock, ControllerContext, EventRecorder } from "../../client/component/types.js";
 
-/** What the reconciler of a controller for workloads works with. */
+/** The dependencies of a workload reconciler. */
 export interface ReconcilerDeps {
   /** Sends its requests as the controller's service account. */
   readonly client: Client;

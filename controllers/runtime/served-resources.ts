@@ -1,6 +1,6 @@
 import type { ResourceRef } from "../../client/client.js";
 
-/** A resource that controllers for all kinds watch, in only one of its versions. */
+/** A resource that generic controllers, such as the garbage collector, watch in a single version. */
 export interface ServedResource extends ResourceRef {
   readonly kind: string;
   readonly namespaced: boolean;
@@ -27,13 +27,13 @@ export interface ServedResources {
   onChange?(listener: () => void): () => void;
 }
 
-/** What watches the objects of a resource. */
+/** A running watch of a resource. */
 export interface WatchedResource {
   readonly resource: ServedResource;
   stop(): void;
 }
 
-/** Stops what follows resources that are no longer wanted, and returns the wanted ones that nothing follows yet. */
+/** Stops the watches of resources that are no longer needed, and returns the resources that still need a watch. */
 export function syncWatchedResources(
   followed: Map<string, WatchedResource>,
   wanted: readonly ServedResource[],

@@ -1,4 +1,7 @@
-/** Most writes of one batch: pkg/controller/statefulset MaxBatchSize; the ReplicaSet's burst of 500 is the same. */
+/**
+ * The maximum number of writes of one batch: pkg/controller/statefulset MaxBatchSize; the ReplicaSet's burst of 500 is
+ * the same.
+ */
 const MAX_BATCH = 500;
 
 /**

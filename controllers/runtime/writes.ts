@@ -6,8 +6,7 @@ import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
 import { withPodCondition } from "../../client/helpers/pod-util.js";
 
 /**
- * Changes an object, unless another one has its name now. `change` returns undefined for no change. `subresource`: as
- * in `ResourceClient.modify`.
+ * Modifies an object, unless it has been replaced by one with another UID. `change` returns undefined for no change.
  */
 export function modifyIfSameUid<T extends ApiObject>(
   resource: ResourceClient<T>,
@@ -21,7 +20,7 @@ export function modifyIfSameUid<T extends ApiObject>(
 }
 
 /**
- * Deletes a pod whose status says why. A pod that is gone already is no error. `now` is RFC 3339. Source:
+ * Adds a disruption condition to a pod and deletes it, ignoring NotFound. `now` is RFC 3339. Source:
  * addConditionAndDeletePod.
  */
 export async function addConditionAndDeletePod(

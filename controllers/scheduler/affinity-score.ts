@@ -1,6 +1,5 @@
 /**
- * How well a node suits what pods prefer about each other. Pure. Source:
- * pkg/scheduler/framework/plugins/interpodaffinity scoring.go.
+ * Scores nodes by preferred inter-pod affinity. Source: pkg/scheduler/framework/plugins/interpodaffinity scoring.go.
  */
 import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
 import { affinityTerm, type NamespaceLabels } from "./pod-affinity.js";

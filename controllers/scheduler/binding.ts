@@ -42,7 +42,7 @@ export class BindingCycle {
   /** The pods that wait for a change of a claim, by its key. */
   private readonly waiters = new Map<string, Set<BindingWaiter>>();
   private readonly timers = new Set<Timer>();
-  /** Functions that cancel the wait of a pod, by its uid. */
+  /** Functions that cancel the wait of a pod, by its UID. */
   private readonly cancels = new Map<string, (error: Error) => void>();
 
   constructor(
@@ -62,10 +62,7 @@ export class BindingCycle {
     this.cancels.clear();
   }
 
-  /**
-   * The caller reports every change of a claim on a volume or on devices, of a volume that points at it, or of a pod
-   * that uses it.
-   */
+  /** Call this when a PersistentVolumeClaim or ResourceClaim changes, or a volume or pod that refers to it. */
   claimMoved(key: string): void {
     for (const waiter of this.waiters.get(key) ?? []) waiter.check();
   }
@@ -78,8 +75,8 @@ export class BindingCycle {
   }
 
   /**
-   * Resolves when the pod is bound; throws with the text for the pod's condition. Holds one count of activity, except
-   * while it waits for volumes.
+   * Resolves when the pod is bound, or rejects with the message for its condition. Counts as cluster activity, except
+   * while waiting for volumes.
    */
   async run(pod: Pod, node: string, choice: SchedulingChoice): Promise<void> {
     if (choice.bindings.length || choice.provisions.length) {
@@ -211,7 +208,7 @@ export class BindingCycle {
         throw new Error(`binding volumes: selectedNode annotation reset for PVC "${claim.metadata.name}"`);
       if (annotation(current, SELECTED_NODE) !== node)
         throw new Error(`binding volumes: provisioning failed for PVC "${claim.metadata.name}"`);
-      // a copy lies where its source does
+      // a clone has the topology of its source
       const made = current.spec.volumeName ? volumes.get("", current.spec.volumeName) : undefined;
       if (made && !volumeFitsNode(made, informers.informer(NODES).get("", node)?.metadata.labels ?? {}))
         throw new Error(
@@ -258,8 +255,7 @@ export class BindingCycle {
       this.cancels.set(uid, (error) => settle(() => reject(error)));
       timer = clock.setTimeout(() => settle(() => reject(new Error(limit.message))), limit.ms);
       this.timers.add(timer);
-      // Waiting does not count as work: a caller that waits for the control plane to rest must not wait for a missing
-      // provisioner.
+      // Waiting does not count as activity, or `settle()` would hang on a missing provisioner.
       activity.end();
       waiter.check();
     });

@@ -15,8 +15,8 @@ export interface CapacityFacts {
 }
 
 /**
- * The largest volume that a capacity object allows, in bytes; undefined where it has no limit. The maximum volume size
- * is more precise than the capacity.
+ * The largest volume that a capacity object allows, in bytes; undefined if it has no limit. The maximum volume size is
+ * more precise than the capacity.
  */
 export function volumeLimit(capacity: CSIStorageCapacity): number | undefined {
   const limit = capacity.maximumVolumeSize ?? capacity.capacity;

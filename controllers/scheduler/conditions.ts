@@ -4,7 +4,7 @@ import type { Pod } from "../volume/api.js";
 
 /**
  * The pod with PodScheduled False; undefined when nothing would change. `nominated`: the nominated node, "" for none,
- * undefined to keep the present one.
+ * undefined to keep the current one.
  */
 export function withPodScheduled(
   pod: Pod,

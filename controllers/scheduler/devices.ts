@@ -1,4 +1,7 @@
-/** Pods that claim devices. Pure. Source: pkg/scheduler/framework/plugins/dynamicresources. */
+/**
+ * The DynamicResources plugin: filters and scores nodes for pods with ResourceClaims. Source:
+ * pkg/scheduler/framework/plugins/dynamicresources.
+ */
 import type { ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
 import type { AllocationResult } from "../../api/kinds/schema/api/resource.v1.js";
 import { nodeSelectorMatches, type SelectableNode } from "../../client/helpers/nodes.js";
@@ -18,18 +21,18 @@ export interface DeviceFacts extends AllocatorFacts, ExtendedFacts {
   isPending(claim: ResourceClaim): boolean;
 }
 
-/** A pod's claims on devices. */
+/** A pod's ResourceClaims. */
 export type DeviceClaims = readonly ResourceClaim[];
 
 /** A claim of a pod that gets a node; `allocation` when the claim has none yet. */
 export interface ClaimChoice {
   readonly claim: ResourceClaim;
   readonly allocation?: AllocationResult;
-  /** The claim is for extended resources, and has to be made first. */
+  /** The claim is for extended resources, and has to be created first. */
   readonly mappings?: readonly ContainerExtendedResourceRequest[];
 }
 
-/** What a pod wants of devices. */
+/** The devices that a pod requests. */
 export interface DeviceDemand {
   readonly info: PodInfo;
   readonly devices: DeviceClaims;
@@ -76,7 +79,7 @@ export function blockedClaims(claims: DeviceClaims, facts: DeviceFacts): string 
   return undefined;
 }
 
-/** Whether the devices of an allocated claim are on other nodes, or not to be had at all. */
+/** Whether the devices of an allocated claim are unavailable on this node. */
 function isUnavailable(claim: ResourceClaim, node: SelectableNode, now: number): boolean {
   const { nodeSelector } = claim.status?.allocation ?? {};
   return (nodeSelector !== undefined && !nodeSelectorMatches(nodeSelector, node)) || hasFailed(claim, now);
@@ -103,7 +106,7 @@ export function chooseDevices(
 }
 
 /**
- * An allocated claim that keeps the pod from these nodes, and that no other pod uses: it can be allocated again.
+ * Finds an allocated claim that makes the pod unschedulable and that no other pod uses, so it can be reallocated.
  * Source: PostFilter.
  */
 export function claimToFree(

@@ -10,7 +10,7 @@ import type { PodInfo } from "./node-info.js";
 import { PREEMPTED } from "./preemption.js";
 
 export class Evictions {
-  /** The pods that wait for their victims' deletion, and whether each was to be tried again meanwhile. */
+  /** The pods that are waiting for their victims' deletion, and whether a retry was requested meanwhile. */
   private readonly running = new Map<string, boolean>();
 
   constructor(

@@ -1,4 +1,4 @@
-/** Why a pod has no node, as statements. Pure. */
+/** Why a pod has no node, for `mockube why`. */
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { formatNameList, podRef } from "../runtime/explanations.js";
@@ -122,7 +122,7 @@ export function explainWaitingClaims(pod: Pod, { cluster, volumes }: SchedulerFa
   return claims.delayed.filter((claim) => !isServed(claim)).map((claim) => unserved(claim, volumes));
 }
 
-/** Less important pods are removed for the pod. */
+/** Explains that lower-priority pods are being preempted for the pod. */
 export function preempts(pod: Pod, node: string, victims: readonly PodInfo[]): DecisionStatement {
   const names = formatNameList(victims.map((victim) => victim.pod.metadata.name));
   return {
@@ -148,7 +148,7 @@ export function waitsForClaims(pod: Pod, node: string, claims: readonly string[]
   };
 }
 
-/** A claim that waits for the scheduler, while its pods set their node themselves. `pods`: the pods that use it. */
+/** Explains a claim that waits for the scheduler although its pods bypass it with `nodeName`. */
 export function explainUnscheduledClaim(
   claim: PersistentVolumeClaim,
   pods: readonly Pod[],
@@ -181,8 +181,8 @@ export const refused = (pod: Pod, error: string): DecisionStatement => ({
 });
 
 /**
- * A pod that the scheduler does not handle yet. `ours`: this scheduler's name; `waitsForDevices`: its claims on devices
- * do not exist yet.
+ * A pod that the scheduler does not handle yet. `ours`: this scheduler's name; `waitsForDevices`: its ResourceClaims do
+ * not exist yet.
  */
 export function explainSkippedPod(pod: Pod, ours: string, waitsForDevices: boolean): DecisionStatement[] {
   if (pod.spec.nodeName || pod.metadata.deletionTimestamp) return [];

@@ -27,16 +27,16 @@ export type ExtendedResources = ReadonlyMap<string, string>;
 
 export interface ExtendedFacts {
   classFor(resource: string): DeviceClass | undefined;
-  /** The claim that the scheduler has made for the pod with this uid. */
+  /** The claim that the scheduler has made for the pod with this UID. */
   extendedClaimOf(pod: string): ResourceClaim | undefined;
   newId(): string;
 }
 
 export interface ExtendedState {
   readonly resources: ExtendedResources;
-  /** The uid of the claim until it is stored. */
+  /** The UID of the claim until it is stored. */
   readonly uid: string;
-  /** A claim from an earlier attempt. It has to go first. */
+  /** A claim from an earlier attempt, which must be deleted first. */
   readonly stale?: ResourceClaim;
 }
 

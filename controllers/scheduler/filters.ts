@@ -71,15 +71,15 @@ export interface CycleState {
   readonly claims: PodClaims | undefined;
   /** What is known about volumes, as of the beginning of the cycle. */
   readonly volumes: VolumeFacts;
-  /** It has a node selector or a node affinity. */
+  /** The pod has a node selector or node affinity. */
   readonly selectsNodes: boolean;
-  /** It has volumes that may need to be attached. */
+  /** The pod has volumes that may need to be attached. */
   readonly attaches: boolean;
-  /** It names disks that other pods may use. */
+  /** The pod refers to disks that other pods may use. */
   readonly hasDisks: boolean;
   readonly spread: SpreadState | undefined;
   readonly affinity: AffinityState | undefined;
-  /** The pod's claims on devices; none for most pods. */
+  /** The pod's ResourceClaims; none for most pods. */
   readonly devices: DeviceClaims;
   /** Its extended resources that classes of devices provide; undefined for most pods. */
   readonly extended: ExtendedState | undefined;
@@ -175,7 +175,7 @@ function fitResources({ info, extended }: CycleState, node: NodeInfo): Rejection
   return reasons.length ? { plugin: "NodeResourcesFit", reasons, unresolvable } : undefined;
 }
 
-/** What the pod gets with its node. */
+/** The volumes and devices chosen for the pod on a node. */
 export interface SchedulingChoice extends VolumeChoice {
   readonly devices?: readonly ClaimChoice[];
 }
@@ -250,8 +250,8 @@ function judge(state: CycleState, node: NodeInfo, facts: SchedulerFacts): Filter
 }
 
 /**
- * Filter. The pod must fit both with the nominated pods that are at least as important, and without them, as they may
- * never come. Source: RunFilterPluginsWithNominatedPods.
+ * Filter. The pod must fit both with and without the nominated pods of equal or higher priority, as these may never be
+ * scheduled. Source: RunFilterPluginsWithNominatedPods.
  */
 export function filterNode(state: CycleState, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
   const { cluster, nominations } = facts;
@@ -273,7 +273,7 @@ export function filterNode(state: CycleState, node: NodeInfo, facts: SchedulerFa
   return judge(state, node, facts);
 }
 
-/** The same with a new PreFilter, for a cluster that has changed since. */
+/** Runs PreFilter and Filter again, after the cluster has changed. */
 export function filterAnew(info: PodInfo, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
   const state = preFilter(info, facts);
   return "reason" in state ? rejection(state.plugin, state.reason, true) : filterNode(state, node, facts);

@@ -236,7 +236,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   DynamicResources: {
     Node: (news) => relabelled(news) || !same(news.now?.status?.allocatable, news.old?.status?.allocatable),
     DeviceClass: ({ now }) => !!now,
-    // A pod that uses the claim is tried again in any case.
+    // A pod that uses the claim is retried in any case.
     ResourceClaim: ({ now, old, waiting }) =>
       !now?.status?.allocation && !!old && (!!old.status?.allocation || (!now && isClaimForPod(waiting.pod, old))),
     ResourceSlice: ({ now }) => !!now,
@@ -246,7 +246,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   },
 };
 
-/** Whether a pod that these plugins rejected is to be tried again. An empty set: there was no node. */
+/** Whether a pod that these plugins rejected is retried. An empty set: there was no node. */
 export function shouldRequeuePod<K extends keyof HintResources>(
   what: K,
   plugins: ReadonlySet<SchedulerPlugin>,
@@ -260,7 +260,7 @@ export function shouldRequeuePod<K extends keyof HintResources>(
   return false;
 }
 
-/** Called for every change: an object was added (no `old`), changed, or deleted (no `now`). */
+/** Called forevery change: an object was added (no `old`), changed, or deleted (no `now`). */
 export type Changed = <K extends keyof HintResources>(
   what: K,
   now: HintResources[K] | undefined,

@@ -34,7 +34,7 @@ export class DeviceInventory implements DeviceFacts {
   readonly slices: SliceLister;
   private readonly deviceClasses: Informer<DeviceClass>;
   private readonly allSlices: Informer<ResourceSlice>;
-  /** Allocations that the scheduler is writing, by the uid of their claim. */
+  /** Allocations that the scheduler is writing, by the UID of their claim. */
   private readonly pending = new Map<string, AllocationResult>();
 
   constructor(
@@ -105,7 +105,7 @@ export class DeviceInventory implements DeviceFacts {
     }
   }
 
-  /** The API server reports the allocations now, or they were dropped. */
+  /** Drops assumed allocations, once they are stored or abandoned. */
   forget(choices: readonly ClaimChoice[]): void {
     for (const { claim, allocation } of choices) {
       if (!allocation) continue;

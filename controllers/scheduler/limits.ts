@@ -120,7 +120,7 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, facts: VolumeFacts
   countPod(pod, csiNode, facts, wanted);
   if (wanted.size === 0) return false;
   const attachments = facts.attachments(node.name);
-  // Far below the limits, the volumes need no names.
+  // Far below the limits, there is no need to identify the volumes.
   if (node.volumes + attachments.length + wanted.size <= Math.min(...limits.values())) return false;
   const there: CountedVolumes = new Map();
   for (const other of node.pods.values()) countPod(other.pod, csiNode, facts, there);

@@ -1,4 +1,4 @@
-/** How many pods on each node a selector matches. Counting them anew for each pod would take a look at all others. */
+/** Caches how many pods on each node match a selector, to avoid scanning all pods in each cycle. */
 import type { NodeInfo, PodInfo } from "./node-info.js";
 
 /** A selector for pods of one namespace. */
@@ -50,7 +50,7 @@ export class MatchingPods {
     return fresh;
   }
 
-  /** A pod has come to a node, or left it. */
+  /** Call this when a pod is added to or removed from a node. */
   moved(info: PodInfo, node: NodeInfo, sign: 1 | -1): void {
     for (const one of this.known.values()) {
       if (!counts(one, info)) continue;

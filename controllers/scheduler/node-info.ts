@@ -19,7 +19,7 @@ export interface HostPort {
 
 /** A pod with everything that scheduling needs, calculated once. */
 export interface PodInfo {
-  /** The object from which this was calculated, or a later one without relevant changes. */
+  /** The pod, possibly in a later version without relevant changes. */
   pod: Pod;
   readonly key: string;
   readonly priority: number;
@@ -49,7 +49,7 @@ const NONE: readonly never[] = [];
 const orNone = <T>(list: readonly T[] | undefined): readonly T[] => (list?.length ? list : NONE);
 
 const NO_SCALARS: SchedulerResources["scalars"] = new Map();
-/** The requests of the last pods. They never change, so the pods of one template can share them. */
+/** Recently computed requests. They are immutable, so pods of one template can share them. */
 let recent: readonly SchedulerResources[] = [];
 const RECENT = 16;
 
@@ -90,16 +90,16 @@ export class NodeInfo {
   allocatable: SchedulerResources = noResources();
   maxPods = 0;
   node: Node | undefined;
-  // Copies of what is asked of hundreds of nodes for each pod: in a large cluster, each step into the Node object
-  // misses the processor's cache.
+  // Copies of fields that are read on hundreds of nodes for each pod. In a large cluster, reading them from the Node
+  // object causes CPU cache misses.
   labels: Readonly<Record<string, string>> = {};
   taints: Node["spec"]["taints"];
   isUnschedulable = false;
   hasHostname = false;
   zone: string | undefined;
   podCount = 0;
-  // What was found for the last pod holds for pods with the same requests, until the node changes. Source: the idea of
-  // upstream's opportunistic batching.
+  // The requests that last fitted on this node. Valid until the node changes. Source: the idea of upstream's
+  // opportunistic batching.
   hasRoomFor: SchedulerResources | undefined;
 
   constructor(readonly name: string) {}

@@ -1,5 +1,5 @@
 /**
- * Pods without a node, with the node on which preemption makes room for them. Less important pods leave that room free.
+ * Tracks the nodes on which preemption is making room for pending pods. Lower-priority pods must leave that room free.
  * Source: pkg/scheduler/backend/queue nominator.
  */
 import type { PodInfo } from "./node-info.js";

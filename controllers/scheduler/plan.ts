@@ -22,11 +22,11 @@ export interface NoFit {
   readonly because: string;
   /** The plugins that rejected the pod; empty when there are no nodes at all. */
   readonly plugins: ReadonlySet<SchedulerPlugin>;
-  /** The new nominated node, "" for none; undefined keeps the present one. */
+  /** The new nominated node, "" for none; undefined keeps the current one. */
   readonly nominated?: string;
   /** The pods that preemption removes from that node, most important first. */
   readonly victims: readonly PodInfo[];
-  /** A claim whose devices are given back, so that the pod can get others. */
+  /** A claim to deallocate, so that the pod can get other devices. */
   readonly frees?: ResourceClaim;
 }
 type SchedulePlan = { readonly node: NodeInfo; readonly choice: SchedulingChoice } | NoFit;
@@ -51,7 +51,8 @@ function postFilter(
 }
 
 /**
- * How many nodes that fit are enough: all of a small cluster, a share of a large one. Source: numFeasibleNodesToFind.
+ * The number of feasible nodes to find: all in a small cluster, a percentage in a large one. Source:
+ * numFeasibleNodesToFind.
  */
 function enough(total: number): number {
   if (total < 100) return total;

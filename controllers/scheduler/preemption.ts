@@ -1,6 +1,6 @@
 /**
- * Which pods are removed for a pod that fits on no node. Pure, except that pods leave their node for the check and come
- * back. Source: pkg/scheduler/framework/preemption, plugins/defaultpreemption.
+ * Selects preemption victims for an unschedulable pod. Pods are removed from a node only temporarily, for the check.
+ * Source: pkg/scheduler/framework/preemption, plugins/defaultpreemption.
  */
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type { PodDisruptionBudget } from "../../client/api.js";
@@ -12,13 +12,13 @@ import type { NodeInfo, PodInfo } from "./node-info.js";
 
 /** The reason in the DisruptionTarget condition of a victim. */
 export const PREEMPTED = "PreemptionByScheduler";
-/** Of many nodes, only this share is tried, and at least this many. */
+/** The percentage of nodes to try, and the minimum number. */
 const TRIED_PERCENT = 10;
 const TRIED_LEAST = 100;
 
 /** A pod that has not started counts as the youngest. */
 const startOf = (pod: Pod): number => parseTime(pod.status?.startTime) ?? Number.POSITIVE_INFINITY;
-/** Most important first: by priority, then by age. */
+/** Highest priority first: by priority, then by age. */
 const byImportance = (a: PodInfo, b: PodInfo): number =>
   b.priority - a.priority ||
   (startOf(a.pod) === startOf(b.pod) ? 0 : startOf(a.pod) - startOf(b.pod)) ||
@@ -26,7 +26,7 @@ const byImportance = (a: PodInfo, b: PodInfo): number =>
 
 interface PreemptionCandidate {
   readonly node: NodeInfo;
-  /** Most important first; at least one. */
+  /** Highest priority first; at least one. */
   readonly victims: readonly PodInfo[];
   /** How many of them violate a disruption budget. */
   readonly violations: number;
@@ -127,10 +127,7 @@ function victimsOn(
   }
 }
 
-/**
- * What makes one node better than another; less is better, and the first difference decides. Source:
- * pickOneNodeForPreemption.
- */
+/** The criteria for choosing a node, in order. Lower is better. Source: pickOneNodeForPreemption. */
 const COSTS: readonly ((candidate: PreemptionCandidate) => number)[] = [
   ({ violations }) => violations,
   ({ victims }) => victims[0].priority,

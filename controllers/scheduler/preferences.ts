@@ -1,6 +1,6 @@
 /**
- * Which pods the placed pods like to be near, or away from. Pure. Source:
- * pkg/scheduler/framework/plugins/interpodaffinity scoring.go processExistingPod.
+ * Indexes the preferred affinity terms of scheduled pods. Source: pkg/scheduler/framework/plugins/interpodaffinity
+ * scoring.go processExistingPod.
  */
 import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../volume/api.js";
@@ -12,7 +12,7 @@ export interface WeightedTerm {
   readonly term: PodAffinityTerm;
 }
 
-/** What the required affinity of a placed pod adds for a new one: the default of `hardPodAffinityWeight`. */
+/** The score that a scheduled pod's required affinity adds: the default of `hardPodAffinityWeight`. */
 const REQUIRED_WEIGHT = 1;
 
 export function preferredTerms({ spec: { affinity } }: Pod): readonly WeightedTerm[] {
@@ -43,7 +43,7 @@ export class PlacedPreferences {
     return this.known.values();
   }
 
-  /** A pod has come to a node, or left it. */
+  /** Call this when a pod is added to or removed from a node. */
   moved({ pod, affinity }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
     if (!pod.spec.affinity) return;
     for (const { weight, term } of [

@@ -1,6 +1,6 @@
 /**
- * Which pod is next, by priority and then by waiting time, and which pods wait for a change in the cluster. Source:
- * pkg/scheduler/backend/queue.
+ * The scheduling queue: active pods ordered by priority and waiting time, and unschedulable pods waiting for a change.
+ * Source: pkg/scheduler/backend/queue.
  */
 import type { Clock, Timer } from "../../client/component/types.js";
 import type { SchedulerPlugin } from "./filters.js";
@@ -20,7 +20,7 @@ interface Parked {
 }
 
 /**
- * The back-off after an error, doubled each time. A rejected pod has no back-off, as upstream with an empty queue
+ * The backoff after an error, doubled each time. A rejected pod has no backoff, as upstream with an empty queue
  * (SchedulerPopFromBackoffQ).
  */
 const BACKOFF_MS = 1_000;
@@ -90,7 +90,7 @@ export class SchedulingQueue {
     this.parked.set(info.key, { info, plugins, since: this.clock.now() });
   }
 
-  /** Tries a pod that could not be bound again, after a back-off. */
+  /** Tries a pod that could not be bound again, after a backoff. */
   retry(key: string): void {
     if (this.backoff.has(key)) return;
     const errors = this.errors.get(key) ?? 0;
@@ -102,12 +102,12 @@ export class SchedulingQueue {
     this.backoff.set(key, this.clock.setTimeout(again, Math.min(BACKOFF_MAX_MS, BACKOFF_MS * 2 ** errors)));
   }
 
-  /** Makes the pods active that a change may help. */
+  /** Activates the unschedulable pods that a change may help. */
   moved(mayHelp: (info: PodInfo, plugins: ReadonlySet<SchedulerPlugin>) => boolean): void {
     for (const [key, { info, plugins }] of this.parked) if (mayHelp(info, plugins)) this.add(key);
   }
 
-  /** The same for a pod that has changed itself. */
+  /** Activates an unschedulable pod if a change to the pod itself may help it. */
   changed(info: PodInfo, mayHelp: (plugins: ReadonlySet<SchedulerPlugin>) => boolean): void {
     const parked = this.parked.get(info.key);
     if (!parked) return;

@@ -14,7 +14,7 @@ const waitingResults = ({ status }: ResourceClaim): readonly DeviceRequestAlloca
 
 export const hasBindingConditions = (claim: ResourceClaim): boolean => waitingResults(claim).length > 0;
 
-/** Whether all devices of the claim are ready; a text says why one never will be. */
+/** Whether all devices of the claim are ready, or an error message if one has failed. */
 export function claimReadiness(claim: ResourceClaim): boolean | string {
   for (const { driver, pool, device, bindingConditions = [], bindingFailureConditions = [] } of waitingResults(claim)) {
     const found = claim.status?.devices?.find(

@@ -42,9 +42,9 @@ import { resizeState } from "./resources.js";
 import { SchedulerCache } from "./view.js";
 
 const NAME = "default-scheduler";
-/** How long one turn may plan, in milliseconds, before other work gets its turn. */
+/** How long scheduling may run before it yields to the event loop. */
 const TURN_MS = 4;
-/** Pods that wait for longer than this are tried again without a reason, in milliseconds. */
+/** Unschedulable pods are retried after this time even if nothing has changed. */
 const LEFTOVER_MS = 5 * 60_000;
 
 const isOurs = (pod: Pod): boolean => (pod.spec.schedulerName ?? NAME) === NAME;
@@ -101,7 +101,7 @@ export class Scheduler implements RunningController {
     return this.view.pods.get(namespace, name);
   }
 
-  /** Tries the waiting pods again that the change may help. */
+  /** Retries the unschedulable pods that the change may help. */
   private readonly changed: Changed = (what, now, old) =>
     this.queue.moved((waiting, plugins) =>
       shouldRequeuePod(what, plugins, { now, old, waiting, namespaceLabels: this.view.facts.namespaceLabels }),
@@ -134,7 +134,7 @@ export class Scheduler implements RunningController {
   }
 
   private podSeen(pod: Pod, old?: Pod): void {
-    // Another pod has the name now, and there was no event for the end of the old one.
+    // The pod was replaced without a deletion event.
     if (old && old.metadata.uid !== pod.metadata.uid) this.podGone(old);
     if (isPodTerminal(pod)) this.podGone(pod);
     else if (pod.spec.nodeName) this.podPlaced(pod, old?.metadata.uid === pod.metadata.uid ? old : undefined);
@@ -146,7 +146,7 @@ export class Scheduler implements RunningController {
     this.dequeue(key);
     this.view.assumed.delete(key);
     const before = old?.spec.nodeName ? old : undefined;
-    // Most updates of a scheduled pod change only its status, where only a resize matters.
+    // The maximum number of updates of a scheduled pod change only its status, where only a resize matters.
     const unchanged =
       before !== undefined &&
       this.view.cluster.placeOf(key)?.name === pod.spec.nodeName &&
@@ -195,14 +195,12 @@ export class Scheduler implements RunningController {
     if (before) this.roomLeft(info.pod);
   }
 
-  /** A pod with a node, or with a nominated one, has given it up. */
+  /** Call this when a pod releases its assigned or nominated node. */
   private roomLeft(pod: Pod): void {
     this.changed("Pod", undefined, pod);
   }
 
-  /**
-   * Whether the pod must wait for its claims on devices before it is scheduled. Source: dynamicresources PreEnqueue.
-   */
+  /** Whether the pod must wait for its ResourceClaims before it is scheduled. Source: dynamicresources PreEnqueue. */
   private waitsForDevices = (pod: Pod): boolean =>
     pod.spec.resourceClaims !== undefined && deviceClaims(pod, this.view.facts.devices) === undefined;
 
@@ -239,7 +237,7 @@ export class Scheduler implements RunningController {
     this.notes.state(key);
   }
 
-  /** Plans pods from the first that is active until none is left. */
+  /** Schedules pods until the active queue is empty. */
   private wake(): void {
     if (this.pumping || this.stopped) return;
     this.pumping = true;
@@ -284,8 +282,8 @@ export class Scheduler implements RunningController {
   }
 
   /**
-   * The decision about a pod; undefined when its claims on devices cannot be judged. Then it is tried again, at growing
-   * intervals.
+   * Runs a scheduling cycle. Returns undefined if device allocation fails with an error; the pod is then retried with
+   * backoff.
    */
   private plan(info: PodInfo): ReturnType<typeof planPod> | undefined {
     try {
@@ -303,7 +301,7 @@ export class Scheduler implements RunningController {
 
   private rejected(info: PodInfo, { message, because, plugins, nominated, victims, frees }: NoFit): void {
     const { pod, key } = info;
-    // before the pod is queued again: the room that it gives up does not help itself
+    // do this before requeueing, so that releasing its own nomination does not reactivate the pod
     if (nominated !== undefined) this.nominate(info, nominated);
     this.queue.park(info, plugins);
     const unserved = plugins.has("VolumeBinding") ? explainWaitingClaims(pod, this.view.facts) : [];
@@ -319,7 +317,7 @@ export class Scheduler implements RunningController {
     this.background(this.evictions.run(info, nominated, victims));
   }
 
-  /** Removes the nomination of a pod whose room a more important pod takes. */
+  /** Removes the nomination of a pod whose room a higher-priority pod takes. */
   private async displace(info: PodInfo): Promise<void> {
     this.nominate(info, "");
     const drop = (now: Pod): Pod | undefined => {
@@ -368,7 +366,7 @@ export class Scheduler implements RunningController {
     );
   }
 
-  /** Writes into the pod's status and an Event why it has no node. Source: handleSchedulingFailure. */
+  /** Reports in the pod's status and in an Event why it was not scheduled. Source: handleSchedulingFailure. */
   private async failed(pod: Pod, reason: string, message: string, nominated?: string): Promise<void> {
     this.events(pod, "Warning", "FailedScheduling", "Scheduling", message);
     const unscheduled = (now: Pod): Pod | undefined =>

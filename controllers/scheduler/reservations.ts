@@ -1,5 +1,5 @@
 /**
- * Writes allocations and reservations into claims on devices. Source: dynamicresources.go bindClaim, Unreserve,
+ * Writes allocations and reservations into ResourceClaims. Source: dynamicresources.go bindClaim, Unreserve,
  * PostFilter.
  */
 
@@ -20,7 +20,7 @@ const isReservedFor = ({ status }: ResourceClaim, pod: Pod): boolean =>
   status?.reservedFor?.some(({ uid }) => uid === pod.metadata.uid) ?? false;
 
 export class DeviceReservations {
-  /** The stored claims for extended resources, by what the scheduler has planned. */
+  /** Maps each planned claim for extended resources to the created one. */
   private readonly made = new WeakMap<ResourceClaim, ResourceClaim>();
 
   constructor(
@@ -86,7 +86,7 @@ export class DeviceReservations {
     await this.client.resource(PODS).modify(namespace, name, change, { subresource: "status" });
   }
 
-  /** The pod does not get its node: its claims stay allocated, for this pod or another one. */
+  /** Removes the pod's reservations after a failed binding. Its claims stay allocated. */
   async release(pod: Pod, choices: readonly ClaimChoice[]): Promise<void> {
     for (const { claim, mappings } of choices) {
       const made = this.made.get(claim);
@@ -102,8 +102,8 @@ export class DeviceReservations {
   }
 
   /**
-   * Takes the devices from a claim that keeps its only pod from all nodes. Claims for extended resources go, as they
-   * are made anew.
+   * Deallocates a claim that makes its only pod unschedulable. A claim for extended resources is deleted, and recreated
+   * later.
    */
   async free(claim: ResourceClaim): Promise<void> {
     if (claim.metadata.annotations?.[EXTENDED_CLAIM] === "true") {

@@ -76,8 +76,8 @@ const isInfeasible = ({ status }: Pod): boolean =>
   status?.conditions?.find((c) => c.type === "PodResizePending")?.reason === "Infeasible";
 
 /**
- * The requests of a container. During a resize, the largest of its requested, allocated and actual amounts counts,
- * without what its node can never give. Source: component-helpers resource determineEffectiveRequests.
+ * The requests of a container. During a resize, this is the maximum of the desired, allocated and actual amounts,
+ * ignoring an infeasible resize. Source: component-helpers resource determineEffectiveRequests.
  */
 function effectiveRequests(container: Container, pod: Pod): SchedulerResources {
   const wanted = fromList(container.resources?.requests);
@@ -113,8 +113,7 @@ const sameStatus = (a: ContainerStatus, b: ContainerStatus): boolean =>
   a.name === b.name && a.resources === b.resources && a.allocatedResources === b.allocatedResources;
 
 /**
- * Whether all that `podRequests` reads is the very same in both pods. A large store shares these parts between the pods
- * of one template.
+ * Whether both pods share the identical objects that `podRequests` reads, as pods of one template do in a large store.
  */
 export const sharesRequests = (a: Pod, b: Pod): boolean =>
   a.spec.resources === b.spec.resources &&

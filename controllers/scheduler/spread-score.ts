@@ -16,7 +16,7 @@ const DEFAULTS = [
   { topologyKey: ZONE, maxSkew: 5 },
 ] as const;
 
-/** Their selectors match exactly the pods that they own. */
+/** Kinds whose selectors match exactly the pods that they own. */
 const SPREAD_OWNERS: ReadonlySet<string> = new Set([
   "v1 ReplicationController",
   "apps/v1 ReplicaSet",

@@ -48,7 +48,7 @@ export class SchedulerCache {
   readonly pods: Informer<Pod>;
   readonly devices: DeviceInventory;
   readonly facts: SchedulerFacts;
-  /** Pods with a chosen node, until the API server reports it: key to uid. */
+  /** Pods with a chosen node, until the API server reports it: key to UID. */
   readonly assumed = new Map<string, string>();
   private readonly claims: Informer<PersistentVolumeClaim>;
   private readonly volumes: Informer<PersistentVolume>;
@@ -95,7 +95,7 @@ export class SchedulerCache {
   }
 
   /**
-   * Watches everything but pods, nodes first; returns functions that stop this. `claimMoved` is called for every change
+   * Watches everything but pods, nodes first; returns functions that stop this. `claimMoved` is called forevery change
    * of a claim or of its volume.
    */
   watch(changed: Changed, claimMoved: (key: string) => void): (() => void)[] {
@@ -163,7 +163,7 @@ export class SchedulerCache {
     if (choice.devices) this.devices.assume(choice.devices);
   }
 
-  /** The API server reports the decisions about volumes and devices now, or they were dropped. */
+  /** Drops assumed volume and device choices, once they are stored or abandoned. */
   forgetChoice(choice: SchedulingChoice): void {
     for (const { volume } of choice.bindings) this.assumedVolumes.delete(volume.metadata.name ?? "");
     for (const claim of choice.provisions) this.assumedClaims.delete(keyOf(claim));

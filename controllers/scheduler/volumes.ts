@@ -1,6 +1,6 @@
 /**
- * On which nodes a pod's claims can be served. Pure. Source: pkg/scheduler/framework/plugins/volumebinding,
- * volumerestrictions, volumezone.
+ * Finds the nodes on which a pod's claims can be bound or provisioned. Source:
+ * pkg/scheduler/framework/plugins/volumebinding, volumerestrictions, volumezone.
  */
 
 import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
@@ -46,7 +46,7 @@ function once<Key, Value>(find: (key: Key) => Value): (key: Key) => Value {
   };
 }
 
-/** The same facts for one scheduling cycle, which asks the same for each of hundreds of nodes. */
+/** Caches the lookups for one scheduling cycle, which repeats them for hundreds of nodes. */
 export function remembered(facts: VolumeFacts): VolumeFacts {
   const claimsIn = once((namespace: string) => once((name: string) => facts.claim(namespace, name)));
   return {

@@ -11,7 +11,7 @@ const DEFAULT_ACCOUNT = "default";
 
 const isActive = (namespace: Namespace | undefined): boolean =>
   namespace?.status?.phase === "Active" && !namespace.metadata.deletionTimestamp;
-/** After these errors a new try does not help, as the namespace is gone or the object exists. */
+/** Retrying does not help if the namespace is gone or the object exists. */
 const unlessFutile = ignoreErrors(isNamespaceTerminating, isNotFound, isAlreadyExists);
 
 /**

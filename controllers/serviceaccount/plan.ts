@@ -50,7 +50,7 @@ const encoded = (text = ""): string => Buffer.from(text).toString("base64");
 export const lacks = ({ data }: Secret, caCert: string): boolean =>
   data?.["ca.crt"] !== encoded(caCert) || !data.namespace || !data.token;
 
-/** The Secret with everything that it lacks. Present values stay, except for another CA. */
+/** Fills in the missing data of a token Secret. Existing values are kept, except for an outdated CA certificate. */
 export function filled(
   secret: Secret,
   { metadata: { name = "", uid = "" } }: ApiObject,
@@ -70,7 +70,7 @@ export function filled(
   };
 }
 
-/** The account without its reference to this Secret; undefined where it has none. */
+/** The account without its reference to this Secret; undefined if it has none. */
 export function withoutSecret(account: ServiceAccount, name: string | undefined): ServiceAccount | undefined {
   const secrets = account.secrets ?? [];
   const left = secrets.filter((secret) => secret.name !== name);

@@ -40,7 +40,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
       if (!account || !belongsTo(secret, account)) return secrets.delete(namespace, name, { preconditions: { uid } });
       if (!lacks(secret, caCert)) return;
       const text = token(account, secret);
-      // a Secret that has changed in between comes back into the queue with its change
+      // if the Secret has changed meanwhile, that change requeues it
       await secrets.modify(namespace, name, (now) =>
         now.metadata.resourceVersion === resourceVersion ? filled(now, account, caCert, text) : undefined,
       );

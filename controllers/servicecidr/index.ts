@@ -1,5 +1,5 @@
 /**
- * Keeps a deleted ServiceCIDR while Services have addresses only from it, and sets the Ready condition. Source:
+ * Blocks the deletion of a ServiceCIDR while Services depend on its range, and sets the Ready condition. Source:
  * pkg/controller/servicecidrs.
  */
 
@@ -84,7 +84,7 @@ export const serviceCIDRController: Controller = {
 const INTERVAL_MS = 10_000;
 const MANAGER = "kubernetes-service-cidr-controller";
 
-/** Makes the first ServiceCIDR of a cluster, and marks it as ready unless it has a condition already. */
+/** Creates the first ServiceCIDR of a cluster, and marks it as ready unless it has a condition already. */
 export async function ensureDefaultServiceCIDR(client: Client, cidrs: readonly string[], now: number): Promise<void> {
   const resources = client.resource(SERVICE_CIDRS);
   const wanted = defaultServiceCIDR(cidrs);

@@ -18,8 +18,8 @@ export function expiry(job: Job): number | undefined {
 }
 
 /**
- * `shortestStayMs` is how long a finished Job stays at least. Upstream needs several requests to delete it. Without
- * such a gap, Helm 4 can read the deletion of a hook together with its success, and fails with NotFound.
+ * `shortestStayMs` is the minimum time for which a finished Job is kept. Upstream needs several requests to delete it.
+ * Without that gap, Helm 4 can see a hook's success and deletion together, and fails with NotFound.
  */
 export const createTtlAfterFinishedController = (shortestStayMs = 0): Controller => ({
   name: "ttl-after-finished-controller",

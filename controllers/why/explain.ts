@@ -12,13 +12,12 @@ const idOf = ({ by, about, state, because }: ControllerDecision): string =>
   [by, about.kind, about.namespace, about.name, inEnglish(state), inEnglish(because)].join("\0");
 
 /**
- * Whether a decision only waits for the objects that led to it, as when pod and claim wait for each other. It explains
- * nothing there.
+ * Whether a decision only refers back to objects already in the chain, as when a pod and its claim wait for each other.
  */
 const leadsBack = ({ waitsFor = [] }: ControllerDecision, path: readonly NamedObject[]): boolean =>
   waitsFor.length > 0 && waitsFor.every((waited) => path.some((object) => isSameObject(object, waited)));
 
-/** One decision, with the decisions that it waits for below it. Each appears once, even in a circle. */
+/** Builds the tree of decisions that one decision waits for. Each appears once, even in a cycle. */
 function linked(
   root: ControllerDecision,
   decisions: (object: NamedObject) => readonly ControllerDecision[],

@@ -1,4 +1,4 @@
-/** Says reasons in Korean. */
+/** Translates explanations into Korean. */
 import { formatPhraseValue, type Phrase } from "../../client/component/phrase.js";
 import { resolveParticles } from "./korean-particles.js";
 import { KOREAN } from "./korean-phrases.js";

@@ -1,4 +1,4 @@
-/** Decisions as text, in the language of `tell`. Pure. */
+/** Formats decisions as text in the user's language. */
 import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 
@@ -7,7 +7,7 @@ export interface DecisionChain extends ControllerDecision {
   readonly below: readonly DecisionChain[];
 }
 
-/** Says a phrase in a language. */
+/** Translates a phrase. */
 export type PhraseTeller = (phrase: Phrase) => string;
 
 const WORDS: Readonly<Record<string, string>> = { PersistentVolumeClaim: "claim", PersistentVolume: "volume" };
@@ -52,8 +52,8 @@ export const sentence = (link: DecisionChain, now: number, tell: PhraseTeller): 
     .join(". ");
 
 /**
- * The sentence, and below it what would unblock each part, with the component that states it and for how long. The same
- * text appears only once.
+ * The sentence, followed by what would unblock each part, the component that reported it, and its age. Duplicates are
+ * omitted.
  */
 export function paragraph(link: DecisionChain, now: number, tell: PhraseTeller): string[] {
   const ways = chain(link).flatMap(({ unblocks, by, since }) =>
@@ -68,7 +68,7 @@ export function paragraph(link: DecisionChain, now: number, tell: PhraseTeller):
   return [sentence(link, now, tell), ...new Set(ways.map((way) => `  ${tell(way)}`))];
 }
 
-/** The note for a user whose clock is moved by hand: steps that need time do not happen by themselves. */
+/** A reminder for clusters with a manual clock that timed steps do not happen by themselves. */
 export function explainStoppedClock(links: readonly DecisionChain[], now: number): Phrase {
   const due = links.flatMap(chain).flatMap(({ next }) => (next && next.at > now ? [next.at] : []));
   const by = due.length > 0 ? Math.ceil((Math.min(...due) - now) / 1000) : 60;

@@ -13,9 +13,9 @@ import { indexBySelector, listByLabels } from "../label-index.js";
 export const HEADLESS_SERVICE_LABEL = "service.kubernetes.io/headless";
 /** How long the endpoints of a service may lag behind changes of its pods, in real milliseconds. */
 export const ENDPOINTS_BATCH_PERIOD_MS = 50;
-/** Services with fewer endpoints are updated at once, as upstream does: a delay pays for large services only. */
+/** Services with fewer endpoints are updated immediately, as upstream does: batching only helps large ones. */
 export const MIN_ENDPOINTS_TO_BATCH = 16;
-/** Writing an endpoint takes as long as this many looks at a pod. */
+/** The cost of writing an endpoint, relative to examining a pod. */
 export const ENDPOINT_WEIGHT = 4;
 export const LAST_CHANGE_TRIGGER_TIME = "endpoints.kubernetes.io/last-change-trigger-time";
 
@@ -26,7 +26,7 @@ const readyCondition = (pod: Pod): PodCondition | undefined =>
 export const isReady = (pod: Pod): boolean => readyCondition(pod)?.status === "True";
 export const podIPs = (pod: Pod): string[] => (pod.status?.podIPs ?? []).map((p) => p.ip);
 
-/** ShouldPodBeInEndpoints. */
+/** Source: ShouldPodBeInEndpoints. */
 export const shouldPodBeInEndpoints = (pod: Pod, terminatingToo: boolean): boolean =>
   !isTerminal(pod) &&
   Boolean(pod.status?.podIP || pod.status?.podIPs?.length) &&
@@ -99,8 +99,8 @@ export function indexServices(services: Informer<Service>): (pod: Pod) => Servic
 }
 
 /**
- * Remembers the last seen times of each service, and returns which change caused an update: the earliest of the new
- * times, RFC 3339, or undefined.
+ * Computes the trigger time of an endpoints update: the earliest pod or Service change since the last sync, in RFC
+ * 3339.
  */
 export class TriggerTimeTracker {
   private readonly seen = new Map<string, { service: number; pods: Map<string, number> }>();

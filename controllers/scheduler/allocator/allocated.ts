@@ -57,7 +57,7 @@ export class AllocatedDevices {
   private readonly holders = new Map<string, number>();
   private readonly shared = new SharedDevices();
 
-  /** Replaces what the claim with this uid holds. */
+  /** Replaces what the claim with this UID holds. */
   set(uid: string, allocation: AllocationResult | undefined): void {
     const old = this.byClaim.get(uid);
     if (old === allocation) return;
@@ -67,7 +67,7 @@ export class AllocatedDevices {
     else this.byClaim.delete(uid);
   }
 
-  /** Whether a claim has the device for itself. */
+  /** Whether a claim holds the device exclusively. */
   isTaken(id: string): boolean {
     return this.holders.has(id);
   }
@@ -79,7 +79,7 @@ export class AllocatedDevices {
     { driver, pool, device, adminAccess, shareID, consumedCapacity = {} }: DeviceRequestAllocationResult,
     by: 1 | -1,
   ): void {
-    // Admin access takes no device away from others.
+    // Admin access does not reserve the device.
     if (adminAccess) return;
     const id = deviceId(driver, pool, device);
     if (shareID) {

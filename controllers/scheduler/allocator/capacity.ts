@@ -41,7 +41,7 @@ function violates(amount: string, { default: standard, validRange, validValues }
   return step !== undefined && (quantityValue(amount) - quantityValue(min)) % quantityValue(step) !== 0;
 }
 
-/** The capacities that a request uses of a device; undefined when less is left. `shares`: what others use of it. */
+/** The capacity that a request consumes on a device, or undefined if too little is left after the existing `shares`. */
 export function consumedCapacity(
   device: Device,
   wanted: CapacityRequirements | undefined,

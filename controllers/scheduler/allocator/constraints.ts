@@ -30,7 +30,7 @@ export class ConstraintState {
     return requests.length === 0 || requests.includes(parent) || requests.includes(name);
   }
 
-  /** Counts the device in; false when it violates the constraint. */
+  /** Adds the device. Returns false if it violates the constraint. */
   add(option: RequestOption, candidate: DeviceCandidate): boolean {
     if (!this.isAbout(option)) return true;
     const { matchAttribute, distinctAttribute = "" } = this.constraint;
@@ -42,7 +42,7 @@ export class ConstraintState {
     return true;
   }
 
-  /** Takes back the last device that was added. */
+  /** Removes the device that was added last. */
   remove(option: RequestOption): void {
     if (this.isAbout(option)) this.values.pop();
   }

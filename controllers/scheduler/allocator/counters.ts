@@ -1,5 +1,5 @@
 /**
- * The counters of a pool, which devices that are parts of the same hardware share. Source: allocator_incubating.go
+ * The shared counters of a pool, which partitions of the same hardware consume. Source: allocator_incubating.go
  * checkAvailableCounters.
  */
 

@@ -11,7 +11,7 @@ import { deviceId } from "./allocated.js";
 
 /** Finds slices without a search through all of them. */
 export interface SliceLister {
-  /** The slices of this node, and all that are not for one node alone. */
+  /** The slices of this node, plus those that are not node-local. */
   near(node: string): readonly ResourceSlice[];
   ofPool(driver: string, pool: string): readonly ResourceSlice[];
 }
@@ -89,7 +89,7 @@ function buildPool(near: readonly ResourceSlice[], node: SelectableNode, lister:
 
 const waits = (pool: DevicePool): boolean => pool.devices.some(({ device }) => device.bindingConditions !== undefined);
 
-/** Pools by driver and name; those with devices that must be made ready first come last. */
+/** Pools sorted by driver and name. Those with binding conditions come last. */
 export function gatherPools(node: SelectableNode, lister: SliceLister): readonly DevicePool[] {
   const found = new Map<string, ResourceSlice[]>();
   for (const slice of lister.near(node.name)) {

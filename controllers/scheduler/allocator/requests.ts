@@ -1,5 +1,5 @@
 /**
- * The requests of a claim, each with its alternatives in one form. Source: allocator_incubating.go requestAccessor,
+ * Normalizes the requests of a claim into lists of alternatives. Source: allocator_incubating.go requestAccessor,
  * validateDeviceRequest.
  */
 import type { DeviceRequest, DeviceSubRequest, ExactDeviceRequest } from "../../../api/kinds/schema/api/resource.v1.js";
@@ -14,16 +14,16 @@ export class AllocationError extends Error {}
 
 /** One way to satisfy a request: the request itself, or one of its `firstAvailable`. */
 export interface RequestOption {
-  /** As results name it: `gpu`, or `gpu/large` for an alternative. */
+  /** The name in allocation results: `gpu`, or `gpu/large` for a subrequest. */
   readonly name: string;
   /** The name of the request in the claim. */
   readonly parent: string;
-  /** The last part of the name, which errors have. */
+  /** The last part of the name, for error messages. */
   readonly own: string;
   readonly request: ExactDeviceRequest | DeviceSubRequest;
   readonly deviceClass: DeviceClass;
   readonly adminAccess: boolean;
-  /** Which devices match the selectors, as far as they were checked. */
+  /** Caches which devices match the selectors. */
   readonly matches: Map<DeviceCandidate, boolean>;
 }
 

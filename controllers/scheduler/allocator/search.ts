@@ -1,6 +1,5 @@
 /**
- * Finds devices for all claims of a pod on one node. The first solution counts: candidates are tried in their order,
- * and given back where the rest cannot be satisfied. Source:
+ * Finds devices for all claims of a pod on one node, by backtracking. The first solution wins. Source:
  * k8s.io/dynamic-resource-allocation/structured/internal/incubating/allocator_incubating.go.
  */
 import type { CelValue } from "../../../api/cel/evaluate/values.js";
@@ -44,7 +43,7 @@ export interface ChosenDevice {
   readonly share?: Record<string, string>;
 }
 
-/** A claim while the search goes on. */
+/** The search state of a claim. */
 export interface ClaimSearch {
   readonly claim: ResourceClaim;
   readonly requests: readonly (readonly RequestOption[])[];
@@ -52,9 +51,7 @@ export interface ClaimSearch {
   readonly chosen: ChosenDevice[];
 }
 
-/**
- * `full`: the claim would get more devices than it may have, so that other devices for earlier requests do not help.
- */
+/** `full`: the claim would exceed its device limit, so backtracking over earlier requests does not help. */
 type SearchOutcome = "found" | "none" | "full";
 
 interface SearchPlace {
@@ -67,7 +64,7 @@ export class DeviceSearch {
   readonly claims: readonly ClaimSearch[];
   private readonly candidates: readonly DeviceCandidate[];
   private readonly seen = new Map<DeviceCandidate, CelValue>();
-  /** The devices for options that ask for all. */
+  /** The devices for options with `allocationMode: All`. */
   private readonly all = new Map<RequestOption, readonly DeviceCandidate[]>();
   private readonly counters = new Map<DevicePool, PoolCounters>();
   /** The devices that this search has taken, with the claims that have them. */
@@ -90,7 +87,7 @@ export class DeviceSearch {
     }));
   }
 
-  /** Whether there are devices for all claims; `claims` has them then. */
+  /** Returns whether all claims can be satisfied, and stores the result in `claims`. */
   run(): boolean {
     for (const { claim, requests } of this.claims) {
       const least = requests.reduce(
@@ -148,7 +145,7 @@ export class DeviceSearch {
     if (wanted === 0) return "none";
     if (count >= wanted) return this.nextRequest(place.claim, place.request + 1);
     if (chosen.length + wanted - count > MAX_DEVICES) return "full";
-    // The order of all devices does not matter, so only one is tried.
+    // With `allocationMode: All`, order does not matter, so only one permutation is tried.
     const [first, end] = all ? [count, count + 1] : [from, this.candidates.length];
     for (let i = first; i < end; i++) {
       const candidate = (all ?? this.candidates)[i];
@@ -202,7 +199,7 @@ export class DeviceSearch {
     return counters;
   }
 
-  /** Gives the device to the request; returns how to take that back, or undefined when the device cannot be used. */
+  /** Allocates the device to the request. Returns an undo function, or undefined if the device cannot be used. */
   private take({ claim: index, option }: SearchPlace, candidate: DeviceCandidate): (() => void) | undefined {
     const { id, device, pool } = candidate;
     const { claim, constraints, chosen } = this.claims[index];
