@@ -1,4 +1,4 @@
-/** What the kubelet asks of a container runtime. The kubelet knows only this file and syntax.ts. */
+/** The container runtime's interface. The kubelet imports only this file and syntax.ts. */
 import type { Readable, Writable } from "node:stream";
 import type { CapabilityChanges } from "./files/capabilities.js";
 import type { ByteSink } from "./kernel/descriptor.js";
@@ -16,46 +16,46 @@ export type {
 } from "./kernel/wires.js";
 export type { Datagrams } from "./program.js";
 
-/** A file of a volume that comes from an object of the API. */
+/** A file in a ConfigMap, Secret, downward API or projected volume. */
 export interface VolumeFile {
-  /** `config/app.yaml` */
+  /** Relative to the volume, such as `config/app.yaml`. */
   readonly path: string;
   readonly content: string | Uint8Array;
   readonly mode: number;
-  /** Root's when absent. */
+  /** Default: root. */
   readonly uid?: number;
 }
 
-/** The first content of a disk: a file, or a folder when there is no content. Folders come before what is in them. */
+/** A file that a new disk starts with, or a folder if `content` is absent. Folders precede their contents. */
 export interface FirstFile {
   readonly path: string;
   readonly mode: number;
   readonly content?: string | Uint8Array;
 }
 
-/** A folder on the machine's disk, made when it is needed first. */
+/** A folder on the host, created on first use. */
 export interface FolderSource {
   readonly kind: "folder";
   readonly folder: string;
-  /** It is a single file instead, made empty when it is needed first. */
+  /** The source is a single file, created empty on first use. */
   readonly isFile?: boolean;
   readonly device?: string;
   readonly type?: string;
-  /** How many bytes fit into it. */
+  /** The capacity in bytes. */
   size?(): number | undefined;
   /** The folder's own mode, until a program changes it; 0777 when absent, as for an emptyDir. */
   readonly mode?: number;
   readonly group?: number;
   /**
-   * It is one folder of a whole disk, which has this content when it is new. The folder keeps the mode that it was made
-   * with.
+   * Set if the folder is part of a larger disk: returns that disk's initial files. The folder then keeps the mode that
+   * it was created with.
    */
   first?(): readonly FirstFile[];
 }
 
 /**
- * Files from objects of the API. When `files` returns another list, they are written again as by upstream's atomic
- * writer, with `..data` and links into it.
+ * Files projected from API objects. When `files` returns a new list, they are replaced in the layout of upstream's
+ * atomic writer, with `..data` and symlinks into it.
  */
 export interface FilesSource {
   readonly kind: "files";
@@ -73,7 +73,10 @@ export type VolumeSource =
   /** One file, written by the kubelet: `/etc/hosts`. */
   | { readonly kind: "file"; content(): string };
 
-/** Which later mounts a container shares with its node: it sees those of the node, or the node also sees its own. */
+/**
+ * `HostToContainer`: the container sees mounts that the node adds later. `Bidirectional`: the node also sees the
+ * container's.
+ */
 export type MountPropagation = "HostToContainer" | "Bidirectional";
 
 export interface Mount {
@@ -81,18 +84,18 @@ export interface Mount {
   readonly propagation?: MountPropagation;
   readonly source: VolumeSource;
   readonly readOnly?: boolean;
-  /** A path below the volume. What it points at does not change after the container has started. */
+  /** A path within the volume, resolved once when the container starts. */
   readonly subPath?: string;
 }
 
 export interface Limits {
-  /** The container's share of the processors when they are busy: 1024 for each requested one. */
+  /** The relative CPU weight: 1024 per requested CPU. */
   readonly cpuShares?: number;
-  /** Microseconds of processor time in each 100,000. */
+  /** Microseconds of CPU time per period of 100 ms. */
   readonly cpuQuota?: number;
   /** Bytes. */
   readonly memory?: number;
-  /** The higher, the sooner its processes are killed when the node has no memory left. */
+  /** Processes with a higher value are killed first when the node runs out of memory. */
   readonly oomScoreAdj?: number;
 }
 
@@ -103,7 +106,7 @@ export interface ContainerGPU {
   readonly memoryMiB: number;
 }
 
-/** Makes the program that runs in a container in place of its image's. */
+/** Creates a program that runs instead of the image's. */
 export type StandIn = (config: ContainerConfig) => Program;
 
 /** Called when a command is not really run. `missing`: what mockube lacks; undefined for the command as a whole. */
@@ -111,7 +114,7 @@ export type OnSkipped = (missing: string | undefined) => void;
 
 export interface ContainerConfig {
   readonly standIn?: StandIn | undefined;
-  /** The full name, as the runtime asks a registry for it: `docker.io/library/nginx:1.27`. */
+  /** The fully qualified name, such as `docker.io/library/nginx:1.27`. */
   readonly image: string;
   /** Replaces the image's entry point. */
   readonly command?: readonly string[];
@@ -120,7 +123,7 @@ export interface ContainerConfig {
   /** Takes precedence over the image's variables. */
   readonly env: ReadonlyMap<string, string>;
   readonly workingDir?: string;
-  /** The image's own when absent. */
+  /** Default: the image's user. */
   readonly uid?: number;
   readonly gid?: number;
   readonly groups?: readonly number[];
@@ -134,44 +137,44 @@ export interface ContainerConfig {
   isForeign?(mountPath: string): boolean;
   /** A placeholder runs instead of its command. One that is `resumed` has already written its log. */
   readonly placeholder?: "new" | "resumed" | undefined;
-  /** Something waits for its end, as for an init container or a Job. If its result is unknown, it succeeds at once. */
+  /**
+   * The container is expected to exit, like an init container or a Job's. If its result is unknown, it succeeds at
+   * once.
+   */
   readonly mustEnd?: boolean;
   readonly isRootReadOnly?: boolean;
   readonly isPrivileged?: boolean;
   /** A seccomp profile filters its system calls. */
   readonly isFiltered?: boolean;
   readonly capabilities?: CapabilityChanges;
-  /** No program gets more rights than the process that starts it. */
+  /** Sets no_new_privs: a program cannot gain more privileges than its parent. */
   readonly isBound?: boolean;
-  /**
-   * Containers with the same name here see each other's processes. When a whole pod shares them, the pod's own process
-   * is the first.
-   */
+  /** The PID namespace, shared by containers that use the same name. With `isPod`, the pause process is PID 1. */
   readonly processes?: { readonly name: string; readonly isPod: boolean };
-  /** The present limits. */
+  /** Returns the current resource limits. */
   limits?(): Limits;
   /** Kernel settings by name: `net.ipv4.tcp_syncookies`. */
   readonly sysctls?: ReadonlyMap<string, string>;
-  /** With them, it also gets `nvidia-smi`. */
+  /** A container with GPUs also gets `nvidia-smi`. */
   readonly gpus?: readonly ContainerGPU[];
   readonly stdin?: boolean;
   readonly stdinOnce?: boolean;
   readonly tty?: boolean;
   /** Where the container may write its termination message. */
   readonly terminationMessagePath?: string;
-  /** When the container started, in milliseconds of the clock, even if its programs were not run until now. */
+  /** The container's start time on the cluster's clock, in milliseconds. Its programs may start later, on demand. */
   readonly startedAt: number;
-  /** No caller waits for this command: a clock that moves until no work is left does not stop for its timers. */
+  /** The command is background work, so its timers do not count as pending work when the clock is advanced. */
   readonly isRoutine?: boolean;
   readonly skipped?: OnSkipped;
   /** Called when a placeholder takes over, because the result of the container's command is unknown. */
   abandoned?(): void;
-  /** Gets what the container writes, as attached clients do. */
+  /** Receives the container's output. */
   readonly stdout: ByteSink;
   readonly stderr: ByteSink;
 }
 
-/** The streams of a client that talks to a process. The client ends them, after `exited`. */
+/** A client's streams to and from a process. The client closes them after `exited`. */
 export interface ProcessStreams {
   readonly stdin?: Readable;
   readonly stdout?: Writable;
@@ -188,11 +191,11 @@ export interface Execution {
   readonly exited: Promise<number>;
   /** Sets the size of its terminal. */
   resize(size: WindowSize): void;
-  /** The client has gone. */
+  /** Called when the client disconnects. */
   end(): void;
 }
 
-/** A command that runs in a container. Without a terminal, it goes on when its client has gone. */
+/** A command that runs in a container. Without a terminal, it keeps running after its client disconnects. */
 export interface ContainerCommand extends Execution {
   kill(): void;
 }
@@ -200,21 +203,22 @@ export interface ContainerCommand extends Execution {
 export interface RunningContainer {
   /** The exit code of its program. */
   readonly exited: Promise<number>;
-  /** The OOM killer has ended it. */
   readonly isOomKilled: boolean;
   /** Its command has skipped a program, which may be a server. */
   readonly hasSkippedProgram?: boolean;
   /** Its programs have created or written files outside its volumes. */
   readonly hasWritten?: boolean;
-  /** Resolves as soon as all its programs wait or have ended. */
+  /** Resolves once all its processes are blocked or have exited. */
   rest(): Promise<void>;
-  /** Whether its program handles the signal; otherwise it goes on. TERM stands for the image's own stop signal. */
+  /**
+   * Whether the main process handles the signal, as PID 1 ignores all others. TERM stands for the image's STOPSIGNAL.
+   */
   minds(signal: Signal): boolean;
   signal(signal: Signal): void;
   kill(): void;
   /**
-   * Runs a command in the container. With `skipped` it is a probe or hook, which succeeds if its result is unknown, even
-   * when it is killed. Error: SystemError when the command cannot be started.
+   * Runs a command in the container. With `skipped` it is a probe or hook, which succeeds if its result is unknown,
+   * even when it is killed. Throws SystemError when the command cannot be started.
    */
   exec(command: readonly string[], streams: ProcessStreams, tty?: WindowSize, skipped?: OnSkipped): ContainerCommand;
   /**
@@ -222,7 +226,7 @@ export interface RunningContainer {
    * its exit code, or 0.
    */
   attach(streams: ProcessStreams): Execution;
-  /** A client has read the log, so the first one that attaches does not need that output again. */
+  /** Marks the log as read, so that it is not replayed to the first client that attaches. */
   heard(): void;
   /** The first bytes of a file; undefined when it cannot be read. */
   read(path: string, length: number): Uint8Array | undefined;
@@ -238,18 +242,18 @@ export interface RunningContainer {
 export type ProgramActivity = "none" | "waits" | "acts";
 
 export interface WriteRestriction {
-  /** The image's own when absent. */
+  /** Default: the image's user. */
   readonly uid: number | undefined;
   readonly isRootReadOnly: boolean;
-  /** Where it may write all the same: the mount paths of emptyDirs. */
+  /** Paths that stay writable: the mount paths of emptyDirs. */
   readonly open: readonly string[];
 }
 
-/** Where a command runs. */
+/** The container settings that affect how its command is classified. */
 export interface Where {
   /** The mount paths of the volumes, where they are known. */
   readonly places?: readonly { readonly mountPath: string }[] | undefined;
-  /** For a container that may not write everywhere, so that its server can fail. */
+  /** Set if the container has limited write access, which can make its server fail. */
   readonly restriction?: WriteRestriction | undefined;
 }
 
@@ -260,41 +264,42 @@ export interface Containers {
     args: readonly string[] | undefined,
     where?: Where,
   ): ProgramActivity;
-  /** Whether the image is for a program of the user's. */
+  /** Whether the user has registered a program for the image. */
   isOwn(image: string): boolean;
-  /** The ports on which the servers of an image listen, where mockube has these servers. */
+  /** The ports that an image's simulated servers listen on. */
   portsOf(image: string): readonly number[];
-  /** What an image has at a path, after links; undefined when there is nothing. */
+  /** The type of the image's file at a path, following symlinks. Undefined if it does not exist. */
   kindAt(image: string, path: string): "file" | "directory" | undefined;
   /**
-   * Starts a container. Error: SystemError when its program cannot be started; with a `place` when a volume cannot be
-   * mounted.
+   * Starts a container. Throws MountError if a volume cannot be mounted, and SystemError if its program cannot start.
    */
   start(config: ContainerConfig): RunningContainer;
-  /** How many bytes are in a folder on the machine's disk that containers have as a volume. */
+  /** The bytes used by a volume's folder on the host. */
   used(folder: string): number;
-  /** Creates such a folder or file if it is missing, as mounting it would. Error: SystemError. */
+  /** Creates a volume's folder or file if it is missing, as mounting it would. Throws SystemError. */
   create(source: FolderSource): void;
   /**
-   * The path on the machine's disk for a path below such a folder. Names that the machine cannot store are escaped.
-   * Creates nothing, and does not follow links.
+   * Maps a path within a volume's folder to a host path, escaping names that the host cannot store. Creates nothing,
+   * and does not follow links.
    */
   hostPath(folder: string, path: string): string;
-  /** Drops what is cached about such folders, because they were replaced while no container ran. */
+  /** Clears cached information about volume folders. Call it after replacing them while no container runs. */
   forgetDisks(): void;
-  /** All programs have been ended. Containers that start again under the same IDs get new PID namespaces. */
+  /**
+   * Call it after all processes have exited, so that containers restarted under the same IDs get new PID namespaces.
+   */
   forgetProcesses(): void;
   /**
    * Connects to a port of a pod. `from`: the client's address; when absent, the connection comes from within the pod.
-   * Errors: SystemError ECONNREFUSED, EHOSTUNREACH.
+   * Throws SystemError ECONNREFUSED or EHOSTUNREACH.
    */
   connect(address: string, port: number, from?: string): Promise<Connected>;
   /**
-   * Connects to the address of a pod or service, as `from` reaches it. Errors: SystemError ECONNREFUSED, EHOSTUNREACH;
-   * ETIMEDOUT at once when there is never an answer.
+   * Connects from the address `from` to a pod or Service. Throws SystemError ECONNREFUSED or EHOSTUNREACH, or ETIMEDOUT
+   * immediately if the packets would be dropped.
    */
   dial(address: string, port: number, from: string): Promise<Connected>;
-  /** Opens any free UDP port at an address that no container has. */
+  /** Binds an ephemeral UDP port at an address that belongs to no container. */
   bind(address: string, hear: (message: Uint8Array) => void): Datagrams;
   /** Whether a program listens at the address now. Starts nothing. */
   listens(address: string): boolean;

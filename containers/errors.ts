@@ -1,4 +1,4 @@
-/** The texts of errno in C libraries. */
+/** The messages of strerror. */
 const TEXTS = {
   EPERM: "Operation not permitted",
   ENODEV: "No such device",
@@ -50,7 +50,7 @@ export class SystemError extends Error {
   }
 }
 
-/** A container cannot be made, as a volume cannot be mounted at a path. */
+/** A container cannot be created because a volume cannot be mounted. */
 export class MountError extends SystemError {
   constructor(
     code: Errno,
@@ -70,7 +70,7 @@ export class OutOfMemory extends Error {
   }
 }
 
-/** Thrown through a program whose process has ended. Code that catches it must throw it again. */
+/** Unwinds a program whose process has ended. Code that catches it must rethrow it. */
 export class ProcessEnded extends Error {
   constructor() {
     super("the process has ended");

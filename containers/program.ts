@@ -1,6 +1,7 @@
 /**
- * What a container runs: a small program in this process. It sees only what its Process gives it, and nothing of the
- * host. Only `files/disk.ts` touches the machine's disk; no file of `programs` opens a socket or starts a process.
+ * The interface of the simulated programs that containers run. A program sees only what its Process gives it, and
+ * nothing of the host. Only `files/` touches the host's disk, and no file in `containers` opens a socket or starts a
+ * process.
  */
 import type { Duplex } from "node:stream";
 import type { ProcessFiles, ProcessUser } from "./files/files.js";
@@ -147,7 +148,7 @@ export interface ContainerMachine {
   /** The Linux capabilities of root in the container, as a bit mask. */
   readonly capabilities: bigint;
   processes(): readonly ProcessInfo[];
-  /** Sends a signal to a process, or with a negative number to a process group. False: it does not exist. */
+  /** Sends a signal to a process, or with a negative number to a process group. False if it does not exist. */
   signal(pid: number, signal: Signal): boolean;
   /** `/proc/1/root` for a process of another container: its files without mounts. */
   rootOf(pid: number): FolderNode | undefined;

@@ -26,13 +26,11 @@ export interface ContainersOptions extends WiresOptions {
   readonly state: string;
   /** True once the state folder was removed, moved or replaced. */
   readonly isFolderLost?: () => boolean;
-  /**
-   * Sends a question to the cluster's name server for the client at an address; question and answer are DNS messages.
-   */
+  /** Sends a DNS query to the cluster's name server on behalf of the client at `from`. */
   ask(message: Uint8Array, from: string): ReturnType<NetworkStack["ask"]>;
   /** Makes the name server of a pod that runs CoreDNS. */
   readonly serveNames?: NetworkStack["serveNames"];
-  /** Called when a container's programs begin to work, and when all of them wait. */
+  /** Called when a container becomes busy or idle. */
   readonly work?: KernelOptions["work"];
   /** How many bytes the programs of all containers may buffer together; unlimited when absent. */
   readonly memory?: number;
@@ -40,13 +38,13 @@ export interface ContainersOptions extends WiresOptions {
   readonly programs?: Programs;
   /** A command that mockube does not have fails instead of being skipped. */
   readonly strict?: boolean | undefined;
-  /** All containers are machines of learners, with these commands. */
+  /** Makes every container a learner's workstation, with these extra commands. */
   readonly laptop?: Readonly<Record<string, Program>>;
 }
 
 /**
- * The contents of files are outside the heap, so they get more than `memory`, and at least what one container can
- * write.
+ * File contents live outside the heap, so their limit is higher than `memory`, and always fits one container's writable
+ * layer.
  */
 const MIN_FILE_BYTES = 320 * 1024 * 1024;
 /** The heap that a file in memory needs, apart from its content. */
@@ -94,7 +92,7 @@ export function createContainers({
       if (nature === "waits" && settings && places.some(({ mountPath }) => `${mountPath}/`.startsWith(`${settings}/`)))
         return "acts";
       if (nature === "waits" && image.writes && restriction && !mayWrite(image, restriction)) return "acts";
-      // it fails in strict mode, and a user's own program stands for all that its image lacks
+      // it must really start: in strict mode to fail, or because the user's program handles missing commands
       return nature === "none" && (strict || main) ? "acts" : nature;
     },
     isOwn: (name) => own?.(name) !== undefined,

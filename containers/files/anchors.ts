@@ -3,7 +3,7 @@
  * removed, even if another folder gets its name.
  */
 export interface Anchor<T> {
-  /** Undefined: the folder was removed. */
+  /** Undefined if the folder was removed. */
   path: string | undefined;
   readonly of: T;
 }

@@ -16,7 +16,7 @@ export interface CapabilityChanges {
 }
 
 const ALL = (1n << BigInt(NAMES.length)) - 1n;
-/** What containerd leaves to root. */
+/** containerd's default capability set. */
 export const USUAL = 0xa80425fbn;
 
 const bitsOf = (names: readonly string[]): bigint =>
@@ -26,8 +26,8 @@ const bitsOf = (names: readonly string[]): bigint =>
   }, 0n);
 
 /**
- * `ALL` counts first, so that single ones can be added or dropped after it. Source: containerd, internal/cri/opts
- * WithCapabilities.
+ * `ALL` is applied first, so that individual capabilities can be added or dropped after it. Source: containerd,
+ * internal/cri/opts WithCapabilities.
  */
 export function capabilitiesOf(isPrivileged = false, { add = [], drop = [] }: CapabilityChanges = {}): bigint {
   if (isPrivileged) return ALL;
@@ -36,6 +36,5 @@ export function capabilitiesOf(isPrivileged = false, { add = [], drop = [] }: Ca
   return (first | bitsOf(add)) & ~bitsOf(drop);
 }
 
-/** Whether a process has a capability. */
 export const hasCapability = ({ machine, files }: Process, name: Capability): boolean =>
   files.user.uid === 0 && (machine.capabilities & bitsOf([name])) !== 0n;

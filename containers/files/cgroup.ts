@@ -9,12 +9,12 @@ import type { ContainerVolume } from "./node.js";
 
 interface ControlGroup {
   readonly machine: ContainerMachine;
-  /** Absent: there are no limits. */
+  /** Absent if there are no limits. */
   limits?(): Limits;
 }
 
 const PERIOD = 100_000;
-/** The memory that each process counts with, in bytes: mockube does not measure it. */
+/** The memory usage reported for each process, in bytes. mockube does not measure it. */
 const PROCESS = 4 * 1024 * 1024;
 
 /** Source: github.com/opencontainers/cgroups ConvertCPUSharesToCgroupV2Value. */

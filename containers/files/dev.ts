@@ -4,7 +4,7 @@ import { memoryVolume } from "./memory.js";
 import type { ContainerVolume } from "./node.js";
 import type { FileQuota } from "./quota.js";
 
-/** Most bytes that an endless device returns at once. */
+/** The maximum size of one read from a device such as /dev/zero. */
 const MOST = 1024 * 1024;
 const SIZE = 64 * 1024 * 1024;
 
@@ -15,7 +15,7 @@ const device = (read: DeviceEntry["read"], write: DeviceEntry["write"] = () => {
 });
 const nothing = (): Uint8Array => new Uint8Array();
 const zeros = (length: number): Uint8Array => new Uint8Array(Math.min(length, MOST));
-/** `getRandomValues` fills no more bytes at once. */
+/** `getRandomValues` is limited to 64 KiB per call. */
 const random = device((length) => crypto.getRandomValues(new Uint8Array(Math.min(length, 65_536))));
 const full = device(zeros, () => {
   throw new SystemError("ENOSPC");

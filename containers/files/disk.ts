@@ -1,8 +1,7 @@
 /**
- * Folders below the state folder as file systems for containers. No path leads out: each name is checked with lstat,
- * and links are followed inside the container only.
- * All calls are synchronous, so no program can put a link in the way between check and use. Only a hard link that a
- * user makes there on the machine cannot be told from its file.
+ * Exposes folders in the state folder as container file systems. Paths cannot escape: each component is checked with
+ * lstat, and symlinks are resolved within the container. All calls are synchronous, so no program can swap in a symlink
+ * between check and use. Only a hard link that a user creates on the host goes undetected.
  */
 import {
   appendFileSync,
@@ -50,14 +49,14 @@ import { isLinuxName, unescapeName } from "./stored-name.js";
 
 /** O_NONBLOCK: does not wait for the other end, if the file has become a named pipe. */
 const { O_RDONLY, O_RDWR, O_WRONLY, O_CREAT, O_EXCL, O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants;
-/** The size of a disk without a given one, the same as the nodes'. */
+/** The default capacity, equal to that of a node's disk. */
 const SIZE = 20 * 1024 ** 3;
-/** Most files that are counted before a disk is used; the others count as empty. */
+/** How many files are measured to find a disk's initial usage. Any others count as empty. */
 const MOST_COUNTED = 20_000;
-/** The deepest folder. Each name of a path is checked, and other work waits meanwhile. */
+/** Limits folder depth, because each path component is checked synchronously. */
 const DEEPEST = 256;
 
-/** Calls the machine's file system. Errors: SystemError. */
+/** Calls the host's file system, and converts its errors to SystemError. */
 function ask<T>(call: () => T): T {
   try {
     return call();
@@ -70,7 +69,7 @@ function ask<T>(call: () => T): T {
   }
 }
 
-/** The mode on the machine: mockube can always read and write, other users never write, and there is no setuid. */
+/** The mode used on the host: always readable and writable for mockube, never writable for others, and never setuid. */
 const tamed = (mode: number, isFolder: boolean): number => (mode & 0o755) | (isFolder ? 0o700 : 0o600);
 const look = (path: string): Stats | undefined => ask(() => THIS_HOST.lstat(path));
 
@@ -81,7 +80,7 @@ interface DiskPath {
   readonly at: string;
 }
 
-/** A folder with everything below it, as a disk of its own. */
+/** A host folder that acts as one disk. */
 class DiskRoot {
   readonly owners: Owners;
   /** Modes of folders that no program has changed yet. */
@@ -91,7 +90,7 @@ class DiskRoot {
 
   constructor(
     readonly folder: string,
-    /** Tells this folder from a later one with the same name. */
+    /** Distinguishes this folder from a recreated one with the same name. */
     readonly identity: Pick<Stats, "ino" | "birthtimeMs">,
     /** The file beside the folder that records owners and modes. */
     private readonly journal: string,
@@ -114,7 +113,7 @@ class DiskRoot {
     return look(this.journal) === undefined;
   }
 
-  /** A folder or a file as a volume. `size`: its own, if it has one. */
+  /** Exposes a folder or file as a volume. `size`: the volume's capacity, if it differs from the disk's. */
   volume(path: string, facts: Pick<ContainerVolume, "device" | "type">, size?: SizeLimit): ContainerVolume {
     const anchor = this.anchor(path);
     if (size) anchor.of.limit = size;
@@ -126,7 +125,7 @@ class DiskRoot {
     return anchor;
   }
 
-  /** The file or folder at a path now. Error: ENOENT, also when there is a link on the way. */
+  /** Looks up a file or folder. Throws ENOENT if it is missing, or if the path contains a symlink. */
   find(path: string | undefined, room: DiskSpace): DiskFile | DiskFolder {
     this.disks.assertAvailable();
     if (path === undefined) throw new SystemError("ENOENT");
@@ -150,7 +149,7 @@ class DiskRoot {
     }
   }
 
-  /** Sets the mode of a folder until a program changes it. This costs no write. */
+  /** Sets a folder's initial mode, without writing to disk. */
   begin(path: string, mode: number): void {
     this.first.set(path, mode);
   }
@@ -184,7 +183,7 @@ class DiskRoot {
 
   gone(path: string, stats: Stats | undefined): void {
     this.owners.forget(path);
-    // a mount of a single file shows the next file with its name
+    // a single-file mount stays attached to the name, so it shows a recreated file
     if (stats?.isDirectory()) this.anchors.gone(path);
   }
 
@@ -237,7 +236,7 @@ class DiskVolume implements ContainerVolume {
   }
 }
 
-/** How many bytes a volume holds, and may hold. */
+/** A volume's usage and capacity. */
 class DiskSpace {
   limit: SizeLimit = () => undefined;
   private counted: number | undefined;
@@ -284,7 +283,7 @@ abstract class DiskNode {
     readonly disk: DiskRoot,
     place: DiskPath,
     protected readonly room: DiskSpace,
-    /** The result of the lstat that found the file, used for the first question. */
+    /** The lstat result from the lookup, reused for the first `stat`. */
     private found?: Stats,
   ) {
     ({ path: this.path, at: this.at } = place);
@@ -417,7 +416,7 @@ class DiskFolder extends DiskNode implements FolderNode {
   move(name: string, to: FolderNode, newName: string): void {
     const [source, target] = [this.below(name), (to as DiskFolder).place(newName)];
     if (!source.stats) throw new SystemError("ENOENT");
-    // both names belong to one file, and both stay
+    // renaming between hard links of the same file is a no-op
     if (source.at === target.at || (source.stats.nlink > 1 && source.stats.ino === target.stats?.ino)) return;
     const { names } = this.disk;
     // the host would replace a file that has the new name as an alias
@@ -431,7 +430,7 @@ class DiskFolder extends DiskNode implements FolderNode {
     this.disk.touch(to as DiskFolder);
   }
 
-  /** The place of a node that is about to be created. */
+  /** The location of a file that is about to be created. */
   private place(name: string): DiskPath & HostEntry {
     const place = this.below(name);
     if (place.path.length > DEEPEST && place.path.split("/").length > DEEPEST) throw new SystemError("ENAMETOOLONG");
@@ -449,7 +448,7 @@ class DiskFolder extends DiskNode implements FolderNode {
     const place = this.place(name);
     ask(() => run(place.at));
     this.disk.names.added(place.at);
-    // the file was removed on the machine
+    // drops the stale record of a file that was removed on the host
     this.disk.owners.forget(place.path);
     this.disk.mark(place, kind, owner, mode);
     this.disk.touch(place);
@@ -476,12 +475,12 @@ function renameOnWindows(source: string, { at, stats }: HostEntry): void {
   }
 }
 
-/** The record beside a disk's folder. No volume, node or pod can have such a name. */
+/** The name of the ownership journal next to a disk's folder. It cannot collide with a volume, node or pod name. */
 const journalOf = (disk: string): string => `.${disk}.owners`;
 const JOURNAL = /^\.(.+)\.owners$/;
 
 /**
- * The disks of a cluster. Each folder two steps below the state folder is one, such as `volumes/pvc-1` or
+ * The disks of a cluster. Each folder two levels below the state folder is a disk, such as `volumes/pvc-1` or
  * `nodes/worker`. All users of a disk share one object.
  */
 export class Disks {
@@ -500,20 +499,20 @@ export class Disks {
     private readonly isFolderLost?: () => boolean,
   ) {}
 
-  /** Error: EIO once the state folder is lost, because its paths may lead to the files of another cluster. */
+  /** Throws EIO once the state folder is lost, because its paths may lead to the files of another cluster. */
   assertAvailable(): void {
     if (this.isFolderLost?.()) throw new SystemError("EIO");
   }
 
   /**
-   * The disk of a folder, made when it is missing, and the folder's path on it. Error: EACCES for a folder outside the
-   * state folder.
+   * Returns the disk that contains a folder, creating it if needed, and the folder's path on it. Throws EACCES for a
+   * folder outside the state folder.
    */
   of(folder: string): { readonly disk: DiskRoot; readonly path: string } {
     const [group, name, ...rest] = relative(this.root, folder).split(sep);
     if (!group || group === ".." || !name || folder.includes("\0")) throw new SystemError("EACCES");
     this.assertAvailable();
-    // no pod can write next to the groups, so a link there is the user's
+    // pods cannot write to the top level of the state folder, so a symlink there was created by the user
     if (!ask(() => statSync(join(this.root, group), { throwIfNoEntry: false }))?.isDirectory()) this.folder(group);
     if (!this.groups.has(group)) this.tidy(group);
     return { disk: this.disk(group, name), path: rest.map(unescapeName).join("/") };
@@ -536,7 +535,7 @@ export class Disks {
     return names;
   }
 
-  /** Called when a group is used first: removes the records of disks that are gone. */
+  /** Removes the journals of deleted disks, when their parent folder is first used. */
   private tidy(group: string): void {
     this.groups.add(group);
     const names = new Set(ask(() => readdirSync(join(this.root, group))));

@@ -50,7 +50,7 @@ export interface Handle {
   seek(position: number): void;
   /** Truncates the file to this size, or pads it with zeros. */
   truncate(size: number): void;
-  /** The file stays open when its process ends, and the new holder closes it. */
+  /** Keeps the file open after its process exits. The new owner must close it. */
   keep(): void;
   close(): void;
 }

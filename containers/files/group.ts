@@ -12,8 +12,8 @@ export function sharedMode(mode: number, isFolder: boolean, isReadOnly: boolean)
 }
 
 /**
- * Gives a volume to a pod's fsGroup. As with `fsGroupChangePolicy: OnRootMismatch`, nothing changes when the volume's
- * root is right, so a restart does not change modes again.
+ * Applies a pod's fsGroup to a volume. As with `fsGroupChangePolicy: OnRootMismatch`, nothing changes if the volume's
+ * root already matches, so a restart does not change modes again.
  */
 export function share(root: FileTreeNode, gid: number): void {
   const { mode, gid: old } = root.stat();

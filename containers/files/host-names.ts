@@ -22,7 +22,7 @@ export const fitsHost = ({ at }: HostEntry): boolean => Buffer.byteLength(basena
 
 export class HostNames {
   private known: HostNameRules | undefined;
-  /** The stored names in folders. Only a listing tells a file's own name from an alias. */
+  /** Cached directory listings. Only a listing distinguishes a file's real name from an alias. */
   private readonly listings = new Map<string, Set<string>>();
   private expires = 0;
 
@@ -32,7 +32,7 @@ export class HostNames {
     private readonly root: string,
   ) {}
 
-  /** Finds a pod's name in a folder of the host, and never another file that the host would return for it. */
+  /** Looks up a file name in a host folder by exact match, ignoring aliases such as another case. */
   entry(folder: string, name: string): HostEntry {
     const at = join(folder, name);
     const isAllowed = this.isAllowed(name) && unescapeName(name) === name;
@@ -117,7 +117,7 @@ export class HostNames {
   private isListedNow(at: string): boolean {
     const names = new Set(readdirSync(dirname(at)));
     this.listings.set(dirname(at), names);
-    // as on the way to the host, an unpaired surrogate becomes U+FFFD
+    // an unpaired surrogate becomes U+FFFD, as it does in calls to the host
     return names.has(Buffer.from(basename(at)).toString());
   }
 }

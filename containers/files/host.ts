@@ -23,8 +23,8 @@ export interface HostFileSystem {
 export const scratchPathIn = (folder: string): string => join(folder, `.${randomUUID()}.gone`);
 
 /**
- * Tries names out, because the platform does not tell: Linux has a Mac's rules in a bind mount of Docker Desktop, and
- * those of Windows below /mnt/c in WSL.
+ * Probes the file system, because the platform is not enough: on Linux, a Docker Desktop bind mount follows macOS
+ * rules, and /mnt/c in WSL follows Windows rules.
  */
 function probeNameRules(folder: string): HostNameRules | undefined {
   const probe = scratchPathIn(folder);

@@ -23,11 +23,11 @@ export interface FolderEntry {
   readonly entries: Readonly<Record<string, LayerEntry>>;
 }
 
-/** A device: it takes and gives bytes without storing them. */
+/** A character device, which stores nothing. */
 export interface DeviceEntry {
   readonly kind: "device";
   read(length: number): Uint8Array;
-  /** Error: SystemError. */
+  /** Throws SystemError. */
   write(bytes: Uint8Array): void;
 }
 
@@ -66,11 +66,11 @@ export const folder = (
   entries,
 });
 
-/** A folder within others: `usr/local/bin`. */
+/** Wraps a folder in the parents given by a path such as `usr/local/bin`. */
 export const nested = (path: string, inner = folder({})): FolderEntry =>
   path.split("/").reduceRight((below, name) => folder({ [name]: below }), inner);
 
-/** Both folders as one; entries of `above` take precedence. */
+/** Merges two folders. Entries of `above` take precedence. */
 export function merged(below: FolderEntry, above: FolderEntry): FolderEntry {
   const entries = new Map(Object.entries(below.entries));
   for (const [name, entry] of Object.entries(above.entries)) {

@@ -1,4 +1,4 @@
-/** Files whose text is made when a program opens them, as in `/proc`. */
+/** Files whose contents are generated when they are opened, as in `/proc`. */
 import { SystemError } from "../errors.js";
 import type { Stat } from "./files.js";
 import { newInode } from "./memory.js";
@@ -23,11 +23,10 @@ const fixed = { setMode: refuse, setOwner: refuse, setTime: refuse };
 interface Made {
   readonly mode?: number;
   readonly uid?: number;
-  /** Gets what a program writes. When absent, the file is read-only. */
+  /** Handles writes. Without it, the file is read-only. */
   readonly change?: ((text: string) => void) | undefined;
 }
 
-/** A file whose text is made when it is opened. */
 export function madeFile(text: () => string, { mode = 0o444, uid = 0, change }: Made = {}): FileNode {
   const stat = (): Stat => ({ kind: "file", ...owned(mode, uid) });
   return {

@@ -3,11 +3,11 @@ import { type DeviceEntry, type FileEntry, type FolderEntry, folder, type LayerE
 import type { ContainerVolume, FileNode, FileOwner, FolderNode, LinkNode, OpenNode } from "./node.js";
 import { FileQuota } from "./quota.js";
 
-/** One count for all file systems in memory, so that a number always means the same file. */
+/** One counter for all in-memory file systems, so that inode numbers are unique. */
 let inodes = 0;
 export const newInode = (): number => ++inodes;
 
-/** What the nodes of one file system share. */
+/** State shared by the nodes of one file system. */
 interface Space {
   readonly quota: FileQuota;
   now(): number;
@@ -104,14 +104,14 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
     this.free();
   }
 
-  /** Frees its space when it has no name and no process has it open. */
+  /** Releases the file's space once it is unlinked and no process has it open. */
   free(): void {
     if (!this.isOwn || this.links > 0 || this.opened > 0) return;
     this.space.quota.take(-this.size);
     this.size = 0;
   }
 
-  /** Copies the file if it is the image's, and makes it at least this long. */
+  /** Copies an image file on its first write, and grows it to at least `size`. */
   private reach(size: number): void {
     this.space.quota.take(size - (this.isOwn ? this.size : 0));
     const isMuchLess = size < this.bytes.length / 4;
@@ -151,7 +151,7 @@ class MemoryDevice extends MemoryNode implements FileNode {
   }
 }
 
-/** A named pipe. The file system has its name and owner; the processes have its bytes. */
+/** A named pipe. The file system stores only its metadata; the kernel buffers its data. */
 class MemoryPipe extends MemoryNode implements FileNode {
   readonly kind = "file";
 
@@ -191,7 +191,7 @@ const ROOT = { uid: 0, gid: 0 };
 
 class MemoryFolder extends MemoryNode implements FolderNode {
   readonly kind = "directory";
-  /** Entries that were used or made here; undefined: removed. */
+  /** Entries that were accessed or created in this layer. Undefined marks a removed entry. */
   private readonly own = new Map<string, MemoryEntry | undefined>();
 
   constructor(
@@ -286,7 +286,7 @@ function madeOf(entry: LayerEntry, space: Space): MemoryEntry {
 }
 
 interface MemoryOptions {
-  /** The first content. */
+  /** The initial contents. */
   readonly layer?: FolderEntry;
   /** How many bytes can be written. */
   readonly size: number;

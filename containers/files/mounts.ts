@@ -1,4 +1,4 @@
-/** Turns the mounts of a container's configuration into those of its tree. */
+/** Builds a container's mount table from its configuration. */
 import { posix } from "node:path";
 import type { FirstFile, FolderSource, Mount, VolumeSource } from "../container.js";
 import { MountError, SystemError } from "../errors.js";
@@ -13,7 +13,7 @@ import { FileTree, type MountedNode, mountedBelow, type TreeMount } from "./tree
 
 const ROOT: ProcessUser = { uid: 0, gid: 0, groups: [] };
 const SETGID = 0o2000;
-/** The room in a file that the kubelet writes, such as `/etc/hosts`. */
+/** The maximum size of a file that the kubelet writes, such as `/etc/hosts`. */
 const FILE_SIZE = 1024 * 1024;
 
 interface Mounting {
@@ -28,7 +28,7 @@ interface Mounting {
 }
 
 /**
- * Makes the volumes of all mounts. Errors: MountError, as from a container runtime: EROFS when a mount point is missing
+ * Makes the volumes of all mounts. Throws MountError, as from a container runtime: EROFS when a mount point is missing
  * in a read-only volume, ENOTDIR when a folder would be mounted on a file or the reverse, EACCES for a subPath that
  * leads out of its volume.
  */
@@ -59,7 +59,7 @@ export function mountsOf(
       return place.path;
     });
     done.push({ ...mount, path });
-    // a container without propagation keeps what the node has mounted when it starts
+    // without propagation, a container sees the node's mounts as of its start
     if (!mount.propagation) done.push(...mountedBelow({ ...mount, path }));
   }
   return done;
@@ -103,7 +103,7 @@ export function folderVolume(
   const { disk, path: below } = disks.of(path);
   const facts = { device, type };
   if (first && disk.isNew) begin(disk.volume("", facts), first());
-  // a pod can make links on its node's disk: they are followed on that disk only
+  // a pod can create symlinks on its node's disk, so they are resolved within that disk
   const { path: at } = reach(new FileTree(disk.volume("", facts)), `/${below}`, 0o755, isFile ? "file" : "directory");
   if (!isFile && !first) disk.begin(at.slice(1), mode);
   const volume = disk.volume(at.slice(1), facts, size);
@@ -111,7 +111,7 @@ export function folderVolume(
   return volume;
 }
 
-/** Writes the first content of a disk; existing files stay. */
+/** Writes a disk's initial files, keeping existing ones. */
 function begin(disk: ContainerVolume, files: readonly FirstFile[]): void {
   const tree = new FileTree(disk);
   for (const { path, mode, content } of files) {
@@ -125,8 +125,8 @@ function begin(disk: ContainerVolume, files: readonly FirstFile[]): void {
 }
 
 /**
- * The part of a volume for a subPath. Missing folders get the volume's mode. Links may lead on within the volume only.
- * Source: pkg/volume/util/subpath.
+ * Resolves a subPath. Missing folders get the volume's mode, and symlinks cannot leave the volume. Source:
+ * pkg/volume/util/subpath.
  */
 function partAt(volume: ContainerVolume, subPath: string): ContainerVolume {
   const node = memoryVolume({ size: 0, now: () => 0 });
@@ -146,8 +146,8 @@ function isThere(tree: FileTree, path: string): boolean {
 }
 
 /**
- * The place at a path. Missing folders on the way are made, and at the end a `kind`. A binary search finds the first
- * missing name, as each check walks the whole path above it.
+ * Resolves a path, creating missing parents and a final file or directory. A binary search finds the first missing
+ * component, because each check walks the whole path above it.
  */
 function reach(tree: FileTree, path: string, mode: number, kind: "file" | "directory"): MountedNode {
   const words = path.split("/").filter((word) => word !== "");

@@ -1,4 +1,4 @@
-/** The nodes of file systems. `tree.ts` connects the file systems, follows links and checks rights. */
+/** File system nodes. `tree.ts` handles mounts, symlinks and permission checks. */
 import type { ProcessUser, Stat } from "./files.js";
 
 export type FileOwner = Pick<ProcessUser, "uid" | "gid">;
@@ -10,7 +10,7 @@ interface BaseFileNode {
   setTime(modified: number): void;
 }
 
-/** An open file. It stays the same when its name is removed or given to another file. */
+/** An open file. It stays valid after it is unlinked or replaced. */
 export interface OpenNode {
   stat(): Stat;
   read(position: number, length: number): Uint8Array;
@@ -58,22 +58,22 @@ export const DISK: Device = { device: "/dev/sda1", type: "ext4" };
 export const MEMORY: Device = { device: "tmpfs", type: "tmpfs" };
 
 export interface DiskPlace {
-  /** What containers have mounted on the disk for the whole node, by its path there: `/var/lib/data`. */
+  /** Mounts that containers have propagated to the node, by their path on the disk, such as `/var/lib/data`. */
   readonly mounts: Map<string, ContainerVolume>;
-  /** `/var/lib` */
+  /** The path on the disk, such as `/var/lib`. */
   readonly path: string;
 }
 
 /** A file system, or a part of one, that can be mounted. */
 export interface ContainerVolume {
-  /** Read again for each path that leads here. */
+  /** Read on every path lookup, because it can change. */
   readonly root: FileNode | FolderNode;
   readonly device: string;
   readonly type: string;
   space(): { readonly size: number; readonly used: number };
-  /** Its place on a disk, for mounts that containers share. */
+  /** Its location on a disk, for mount propagation. */
   readonly onDisk?: DiskPlace | undefined;
-  /** One of its nodes as a volume of its own. When absent, the present node is used. */
+  /** Exposes one of its nodes as a separate volume. By default, the node is used as it is. */
   part?(node: FileTreeNode): ContainerVolume;
 }
 

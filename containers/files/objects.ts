@@ -1,6 +1,6 @@
 /**
- * Volumes from objects of the API, laid out as by the kubelet's atomic writer: a folder with a timestamp, a link
- * `..data` to it, and links into `..data` for the visible names. Source: pkg/volume/util/atomic_writer.go.
+ * Volumes projected from API objects, in the layout of the kubelet's atomic writer: a timestamped folder, a `..data`
+ * symlink to it, and a symlink into `..data` for each visible name. Source: pkg/volume/util/atomic_writer.go.
  */
 import type { FilesSource, VolumeFile } from "../container.js";
 import { sharedMode } from "./group.js";
@@ -10,7 +10,7 @@ import { type ContainerVolume, DISK, MEMORY } from "./node.js";
 
 /** The mode of a tmpfs by default. */
 const TMPFS = 0o1777;
-/** More than an object can contain. */
+/** Larger than any API object. */
 const SIZE = 64 * 1024 * 1024;
 
 const bytesOf = (content: string | Uint8Array): Uint8Array =>
@@ -18,7 +18,7 @@ const bytesOf = (content: string | Uint8Array): Uint8Array =>
 const isSame = (one: VolumeFile, other: VolumeFile): boolean =>
   one.content === other.content || Buffer.compare(bytesOf(one.content), bytesOf(other.content)) === 0;
 
-/** Whether the volume must be written again. As upstream, a changed mode alone is no reason. */
+/** Whether the volume must be rewritten. As upstream, a change of mode alone does not count. */
 function isChanged(old: readonly VolumeFile[], now: readonly VolumeFile[]): boolean {
   if (old === now) return false;
   const before = new Map(old.map((one) => [one.path, one]));
@@ -75,8 +75,8 @@ function layerOf(
 }
 
 /**
- * Reads its objects whenever a path leads into it; open files keep their content. `within`: mount points that must
- * exist, as containers cannot make them. Source: pkg/volume/util/nested_volumes.go.
+ * A volume that rereads its API objects on every path lookup. Open files keep their contents. `within`: nested mount
+ * points to create, because the volume is read-only. Source: pkg/volume/util/nested_volumes.go.
  */
 export function objectsVolume(source: FilesSource, within: readonly string[], now: () => number): ContainerVolume {
   let files: readonly VolumeFile[] | undefined;

@@ -1,7 +1,7 @@
 /**
- * Owner and mode of files as containers see them. The machine's disk cannot have them: mockube may not run as root, and
- * no user of the machine may get a setuid or world-writable file from a container. Kept by path, so that a copy of the
- * state folder includes them.
+ * A file's owner and mode as containers see them. They are not applied on the host, because mockube may not run as
+ * root, and containers must not create setuid or world-writable host files. They are stored by path, so that a copy of
+ * the state folder includes them.
  */
 export interface Rights {
   readonly uid: number;
@@ -17,7 +17,7 @@ interface LineJournal {
   replace(text: string): void;
 }
 
-/** All names of one file share an entry. */
+/** Hard links to one file share a record. */
 interface OwnerRecord {
   rights: Rights;
   isShared?: boolean;
@@ -36,7 +36,7 @@ const join = (path: string, other: string): string => line(path, other, "join");
 export class Owners {
   private known: OwnerRecords | undefined;
   private length = 0;
-  /** At this length, the file is written again with only the present entries. */
+  /** The journal is compacted when it reaches this length. */
   private tidyAt = 65_536;
 
   constructor(private readonly journal: LineJournal) {}
@@ -45,7 +45,7 @@ export class Owners {
     return this.all().get(path)?.rights;
   }
 
-  /** Whether other names may lead to the same file. */
+  /** Whether the file may have other hard links. */
   isShared(path: string): boolean {
     return this.all().get(path)?.isShared === true;
   }
@@ -144,7 +144,7 @@ function replay(text: string): OwnerRecords {
   return all;
 }
 
-/** The parts of a line; empty for a line that a crash has cut off. */
+/** Parses a journal line. Returns no fields for a line truncated by a crash. */
 function partsOf(text: string): readonly unknown[] {
   try {
     const parts: unknown = JSON.parse(text);

@@ -7,7 +7,7 @@ import { SystemError } from "../errors.js";
 /** Counts bytes and directory entries against limits, and against those of its parent. */
 export class FileQuota {
   bytes = 0;
-  /** How often space was taken or given back. */
+  /** How many times the usage has changed. */
   changes = 0;
   private entries = 0;
 
@@ -16,7 +16,7 @@ export class FileQuota {
     private parent?: FileQuota,
   ) {}
 
-  /** Negative numbers give space back. Error: SystemError ENOSPC, and then nothing has changed. */
+  /** Reserves space, or releases it for negative numbers. Throws ENOSPC without changing anything. */
   take(bytes: number, entries = 0): void {
     const { bytes: maxBytes = Number.POSITIVE_INFINITY, entries: maxEntries = Number.POSITIVE_INFINITY } = this.limits;
     if ((bytes > 0 && this.bytes + bytes > maxBytes) || (entries > 0 && this.entries + entries > maxEntries))
@@ -27,14 +27,14 @@ export class FileQuota {
     this.changes++;
   }
 
-  /** From now on it also counts against `parent`, even if that is full already. */
+  /** Adds this quota's usage to `parent`, even if that exceeds the parent's limit. */
   attach(parent: FileQuota): void {
     this.parent = parent;
     parent.bytes += this.bytes;
     parent.entries += this.entries;
   }
 
-  /** Gives everything back to the parent. */
+  /** Removes this quota's usage from its parent. */
   detach(): void {
     this.parent?.take(-this.bytes, -this.entries);
     this.parent = undefined;

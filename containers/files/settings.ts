@@ -5,7 +5,7 @@ import type { FolderNode } from "./node.js";
 /** The kernel version that the nodes report. */
 export const KERNEL_RELEASE = "6.12.0";
 
-/** By their names in `sysctl`, with the values in a container of a new containerd node. */
+/** Default sysctl values, as in a container on a new containerd node. */
 const SETTINGS: Readonly<Record<string, string>> = {
   "fs.file-max": "9223372036854775807",
   "fs.inotify.max_user_instances": "8192",

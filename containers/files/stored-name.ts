@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 
-/** Windows takes these names for devices, with any extension. */
+/** Windows treats these names as devices, with any extension. */
 const DEVICE = /^(?:con|prn|aux|nul|conin\$|conout\$|(?:com|lpt)[\d\xb9\xb2\xb3]) *(?:\.|$)/i;
 const ESCAPED = /^(.+)~[0-9a-f]{16}$/;
 

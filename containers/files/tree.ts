@@ -23,7 +23,7 @@ export interface TreeMount {
   readonly config?: Mount;
 }
 
-/** The node at the end of a path. */
+/** The result of resolving a path. */
 export interface MountedNode {
   readonly path: string;
   readonly node: FileTreeNode;
@@ -32,14 +32,14 @@ export interface MountedNode {
 
 export type FolderPlace = MountedNode & { readonly node: FolderNode };
 
-/** A name in a folder, whether or not an entry has it. */
+/** A name in a folder. The file need not exist. */
 export interface DirectoryEntry {
   readonly folder: FolderPlace;
   readonly name: string;
   readonly place: MountedNode | undefined;
 }
 
-/** The end of a path. Without a folder, the last part was no name: `.`, `..` or the root. */
+/** The last component of a resolved path. `folder` is absent for `.`, `..` and the root. */
 interface PathEnd {
   readonly folder?: FolderPlace;
   readonly name: string;
@@ -51,10 +51,10 @@ const MOST_LINKS = 40;
 const LONGEST_NAME = 255;
 const LONGEST_PATH = 4095;
 
-/** A user of one process. */
+/** The credentials of the process that resolves a path. */
 export interface Viewer extends ProcessUser {
   readonly pid?: number;
-  /** Called when a path ends at a missing name in this folder. `rest`: the parts after it, the last one first. */
+  /** Called when a path component is missing in this folder. `rest`: the remaining components, in reverse order. */
   onMiss?(folder: FolderPlace, name: string, rest: readonly string[]): void;
 }
 
@@ -69,13 +69,13 @@ export function may(user: ProcessUser, { node }: Pick<MountedNode, "node">, what
   return (mode & (BITS[what] << shift)) !== 0;
 }
 
-/** A place in a mount as a place on its disk. */
+/** Maps a path within a mount to its location on the disk. */
 function onDisk({ path, volume }: TreeMount, at: string): DiskPlace | undefined {
   const place = volume.onDisk;
   return place && { mounts: place.mounts, path: posix.join(place.path, path === "/" ? at : at.slice(path.length)) };
 }
 
-/** What containers have mounted on the node below the root of a mount. */
+/** The propagated mounts below a mount's root. */
 export function mountedBelow(mount: TreeMount): readonly TreeMount[] {
   const place = onDisk(mount, mount.path);
   if (!place || place.mounts.size === 0) return [];
@@ -92,10 +92,7 @@ export const targetOf = (link: LinkNode, { pid = 0 }: Viewer): string => link.po
 const placeOf = (mount: TreeMount): MountedNode => ({ path: mount.path, node: mount.volume.root, mount });
 const isFolder = (place: MountedNode): place is FolderPlace => place.node.kind === "directory";
 
-/**
- * The parts of a path, the last one first. A path with a slash at its end has a `.` there, so that it can only be a
- * folder.
- */
+/** Splits a path into components, in reverse order. A trailing slash becomes `.`, so that only a folder matches. */
 function wordsOf(path: string): string[] {
   const words = path.split("/").filter((word) => word !== "");
   if (path.endsWith("/")) words.push(".");
@@ -103,13 +100,13 @@ function wordsOf(path: string): string[] {
 }
 
 /**
- * The file systems of a container as one tree. Links are followed within it, and `..` stops at its root, so no path
- * leads out.
+ * Combines a container's file systems into one tree. Symlinks resolve within it and `..` stops at its root, so paths
+ * cannot escape.
  */
 export class FileTree {
   private readonly mounted: Map<string, TreeMount>;
   private readonly rootMount: TreeMount;
-  /** Mounts that came from the node, as this tree has shown them. */
+  /** A cache of the mounts propagated from the node. */
   private readonly received = new Map<string, TreeMount>();
 
   constructor(
@@ -122,7 +119,7 @@ export class FileTree {
     this.mounted = new Map(mounts.map((mount) => [mount.path, mount]));
   }
 
-  /** Errors: ENOENT, ENOTDIR, EACCES, ELOOP, ENAMETOOLONG. `follow`: whether a link at the end is followed. */
+  /** Throws ENOENT, ENOTDIR, EACCES, ELOOP or ENAMETOOLONG. `follow`: whether a link at the end is followed. */
   find(user: Viewer, from: string, path: string, follow = true): MountedNode {
     const { place } = this.walk(user, from, path, follow);
     if (!place) throw new SystemError("ENOENT");
@@ -130,8 +127,8 @@ export class FileTree {
   }
 
   /**
-   * The last name of a path, and its folder. Errors: as for `find`, but the last name may be missing; `none`: the error
-   * for a path without a last name.
+   * Resolves a path to its parent folder and last component, which need not exist. Throws like `find`. `none`: the
+   * error for a path that ends in `.`, `..` or the root.
    */
   name(
     user: Viewer,
@@ -155,11 +152,14 @@ export class FileTree {
     }));
   }
 
-  /** The tree for processes whose root is this folder. `isNode`: it is the disk of the node, and they work there. */
+  /**
+   * The tree after a chroot to this folder. `isNode`: the folder is the node's root, and processes see the node's
+   * mounts.
+   */
   within({ path, node, mount: { volume, readOnly } }: FolderPlace, isNode = false): FileTree {
     if (path === "/") return this;
     const mounts = [...this.mounted.values()].flatMap((mount) =>
-      // on the node, its present mounts count
+      // on the node, its current mounts replace those copied at container start
       mount.path.startsWith(`${path}/`) && !(isNode && mount.isNodes)
         ? [{ ...mount, path: mount.path.slice(path.length) }]
         : [],
@@ -171,14 +171,14 @@ export class FileTree {
     return path === "/" || this.all().some(({ path: at }) => at === path || at.startsWith(`${path}/`));
   }
 
-  /** Mounts a volume on a folder, for the whole node if the folder is in a mount that shares what is mounted there. */
+  /** Mounts a volume on a folder. Under a Bidirectional mount, it propagates to the node. */
   mount({ path, mount }: FolderPlace, volume: ContainerVolume): void {
     const place = mount.propagation === "Bidirectional" ? onDisk(mount, path) : undefined;
     if (place) place.mounts.set(place.path, volume);
     else this.mounted.set(path, { path, volume });
   }
 
-  /** Error: EINVAL when nothing is mounted there, or only the node can unmount it. */
+  /** Throws EINVAL when nothing is mounted there, or only the node can unmount it. */
   unmount(path: string): void {
     if (this.mounted.delete(path)) return;
     const parent = this.wayTo(posix.dirname(path))?.at(-1)?.mount;
@@ -196,7 +196,7 @@ export class FileTree {
     ];
   }
 
-  /** Errors: as for `find`; the last name may be missing. */
+  /** Throws like `find`; the last name may be missing. */
   walk(user: Viewer, from: string, path: string, follow: boolean): PathEnd {
     const end = this.look(user, from, path, follow);
     if (typeof end === "string") throw new SystemError(end);
@@ -204,8 +204,8 @@ export class FileTree {
   }
 
   /**
-   * As `walk`, but returns errors. Shells look for each command in six folders, and exceptions would take longer than
-   * the search.
+   * Like `walk`, but returns errors instead of throwing them, because a PATH search misses often and exceptions are
+   * slow.
    */
   look(user: Viewer, from: string, path: string, follow: boolean): PathEnd | Errno {
     if (path === "") return "ENOENT";
@@ -245,7 +245,7 @@ export class FileTree {
     return end;
   }
 
-  /** The folders from the root to a working directory. The process may be in one that it could not enter now. */
+  /** The folders from the root to a working directory, without permission checks: the process is already in it. */
   private wayTo(folder: string): MountedNode[] | undefined {
     const way = [placeOf(this.rootMount)];
     for (const name of folder.split("/").filter((word) => word !== "")) {

@@ -14,7 +14,7 @@ import {
   type Viewer,
 } from "./tree.js";
 
-/** Most bytes that are read into memory at once. */
+/** The maximum number of bytes read into memory at once. */
 const LARGEST = 256 * 1024 * 1024;
 /** The limit of `ulimit -n`. */
 const MOST_OPEN = 1024;
@@ -22,7 +22,7 @@ const MOST_OPEN = 1024;
 const SETGID = 0o2000;
 const STICKY = 0o1000;
 
-/** The path without a slash at its end. */
+/** Removes trailing slashes. */
 const named = (path: string): string => path.replace(/(?<=[^/])\/+$/, "");
 const isSaidFolder = (path: string): boolean => path.endsWith("/");
 
@@ -32,12 +32,12 @@ const accessOf = (path: string, { path: at, config }: MountedNode["mount"]): Fil
   mount: config,
 });
 
-/** A tree's files as one process sees them. Checks come in the order of Linux. */
+/** One process's view of a file tree. Errors are checked in the same order as on Linux. */
 export class FileTreeView implements ProcessFiles {
   umask = 0o022;
   pid = 0;
   observer: FileObserver | undefined;
-  /** The user for the tree, made once, as every path needs it. */
+  /** Cached, because every path lookup needs it. */
   private seen: Viewer | undefined;
   private readonly opened = new Set<OpenFile>();
 
@@ -288,7 +288,7 @@ export class FileTreeView implements ProcessFiles {
     return { node, mount: folder.mount, isNew: true };
   }
 
-  /** An unused name in a folder that the user may change. */
+  /** Resolves a path to create. It must not exist, and its folder must be writable. */
   private free(path: string): DirectoryEntry {
     const name = this.tree.name(this.viewer, this.folder, path, false, "EEXIST");
     if (name.place) throw new SystemError("EEXIST");
@@ -296,7 +296,7 @@ export class FileTreeView implements ProcessFiles {
     return name;
   }
 
-  /** A name that the user may remove. */
+  /** Resolves a path that the user must be allowed to remove. */
   private taken(path: string, none: "EBUSY" | "EINVAL" | "EISDIR"): DirectoryEntry & { readonly place: MountedNode } {
     const { folder, name, place } = this.tree.name(this.viewer, this.folder, named(path), false, none);
     if (!place) throw new SystemError("ENOENT");
@@ -305,7 +305,9 @@ export class FileTreeView implements ProcessFiles {
     return { folder, name, place };
   }
 
-  /** Checks whether the user may change a folder's names. In a sticky folder, users may remove only their own. */
+  /**
+   * Checks that the user may add or remove entries in a folder. In a sticky folder, users may remove only their own.
+   */
   private checkInto(folder: FolderPlace, taken?: MountedNode): void {
     if (folder.mount.readOnly) throw new SystemError("EROFS");
     if (!may(this.user, folder, "write")) throw new SystemError("EACCES");

@@ -23,7 +23,7 @@ const GROUPS = [
   "nobody:x:65534:",
 ];
 
-/** Docker's image has busybox's default commands, and these are not among them. */
+/** Commands that mockube has, but the busybox image does not. */
 const LACKS =
   "b2sum column curl dig dircolors file fmt getent groupadd groupdel host join jq nano sha224sum sha384sum useradd userdel usermod vim";
 
@@ -54,7 +54,7 @@ const byTag = (tag: string): Image => (/^1\.(?:1?\d|2[0-8])(?!\d)/.test(tag) ? o
 
 export const BUSYBOX: ImageCatalogue = {
   busybox: byTag,
-  // the latest images there are from 2014
+  // these registries were last updated in 2014
   ...Object.fromEntries(
     ["registry.k8s.io", "k8s.gcr.io", "google-containers", "google_containers"].map((place) => [
       `${place}/busybox`,

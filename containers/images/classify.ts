@@ -1,6 +1,6 @@
 /**
- * Recognizes idle containers, whose programs need not start before a client looks into them. This only saves work: any
- * other command starts at once, and containers/supervision decides what becomes of it.
+ * Recognizes idle containers, whose programs need not start until a client interacts with them. This is only an
+ * optimization: any other command starts at once, under containers/supervision.
  */
 import { posix } from "node:path";
 import type { ProgramActivity } from "../container.js";
@@ -32,7 +32,7 @@ interface ProgramNames {
   /** Includes the commands of packages that are not installed. */
   readonly known: ReadonlySet<string>;
   readonly installed: ReadonlySet<string>;
-  /** Those that only say that mockube lacks them. */
+  /** Stubs that only report that the program is not simulated. */
   readonly lacking: ReadonlySet<string>;
 }
 

@@ -1,4 +1,4 @@
-/** CoreDNS with a Corefile of its own, in a pod. The cluster makes the server: here are its ports. */
+/** Runs CoreDNS in a pod with a custom Corefile. The cluster provides the DNS server; this file binds its ports. */
 import type { PodNames, Process, Program } from "../program.js";
 import { acceptConnections } from "./listener.js";
 import { stop } from "./signals.js";
@@ -40,7 +40,7 @@ export const coredns: Program = async (process) => {
   const corefile = readTextFile(process, corefileOf(process.args));
   const { serveNames } = process.machine.network;
   if (corefile === "" || !serveNames) return simulated(process);
-  // the process may have ended when a question is logged
+  // the process may have exited by the time a query is logged
   const print = (line: string): void => void process.stdout.write(`${line}\n`).catch(() => {});
   // without `until` this counts as work, so that clients wait until the ports are open
   const names = await serveNames({
@@ -50,7 +50,7 @@ export const coredns: Program = async (process) => {
     print,
   });
   await process.turn();
-  // a plugin that only mockube lacks is no mistake of the user
+  // a plugin that mockube does not support is not a configuration error
   if (names === undefined || (typeof names === "string" && names.includes("is not supported")))
     return simulated(process);
   if (typeof names === "string") {

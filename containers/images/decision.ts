@@ -1,6 +1,6 @@
 import type { Process } from "../program.js";
 
-/** Calls a server when its next decision is due that needs no news from its peers. */
+/** A timer for a server's next time-based decision, such as an election timeout. */
 export class NextDecision {
   private due: { readonly at: number; readonly stop: () => void } | undefined;
 
@@ -9,7 +9,7 @@ export class NextDecision {
     private readonly decide: () => void,
   ) {}
 
-  /** `at`: in milliseconds of the clock; it replaces the earlier time. Infinity: none is due. */
+  /** Reschedules the timer for the clock time `at`, in milliseconds. Infinity cancels it. */
   plan(at: number): void {
     if (this.due?.at === at) return;
     this.due?.stop();

@@ -17,7 +17,7 @@ import { finish } from "./write.js";
 const say = (process: Process, text: string): Promise<void> =>
   process.stderr.write(`${logTime(process.now())} ${text}\n`);
 
-/** Go's names of headers: `User-Agent`. */
+/** Returns the headers with Go's canonical names, such as `User-Agent`. */
 const headersOf = ({ headers }: WebRequest): (readonly [string, string])[] =>
   Object.entries(headers).map(([name, value]) => [
     name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()),

@@ -80,7 +80,7 @@ function lookUp({ files }: Process, { root, identity }: Listener, path: string, 
   }
 }
 
-/** Writes down the process number. Returns why that failed. Source: server/log.c ap_log_pid. */
+/** Returns the error messages if the file cannot be written. Source: server/log.c ap_log_pid. */
 function writePidFile(process: Process): readonly string[] | undefined {
   try {
     process.files.write(PID_FILE, `${process.pid}\n`);
@@ -88,7 +88,7 @@ function writePidFile(process: Process): readonly string[] | undefined {
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     const why = `(${error.code === "EROFS" ? 30 : 13})${error.message}`;
-    // the name has a random end
+    // the temporary file has a random suffix
     const temporary = `${PID_FILE}.${Math.floor(process.now()).toString(36).slice(-6)}`;
     return [
       `${why}: AH00099: could not create ${temporary}`,

@@ -44,7 +44,7 @@ const ALL: ImageCatalogue = {
   },
 };
 
-/** Programs after which images are named. Common words are not listed: `example.com/echo` is some server. */
+/** Tools that an image can be named after. Ambiguous words are omitted: `example.com/echo` is probably a server. */
 const TOOLS_OF_SYSTEM = /^(?:curl|dig|jq|nc|nslookup|telnet|wget)$/;
 const CLIENTS: Readonly<Record<string, string>> = {
   mongosh: "library/mongo",
@@ -59,7 +59,7 @@ const systemOf = memoize((kind): FolderEntry => {
   return kind === "debian" ? debian : layers(debian, installed({ sh: COMMANDS.ash }, "bin"));
 });
 
-/** An image without a description. Its program has the image's name. */
+/** The fallback for an unknown image. Its program is named after the image. */
 function other(name: string): Image {
   const [program = ""] = /[^/:@]+(?=(?::[^/]*)?$)/.exec(name.replace(/@.*/, "")) ?? [];
   const isDebian = /debian|ubuntu|buster|bullseye|bookworm|trixie/.test(name);
@@ -71,8 +71,8 @@ function other(name: string): Image {
 }
 
 /**
- * Finds an image by its full name, `docker.io/library/nginx:1.27`, or by the end of it. Undefined: mockube has no
- * description.
+ * Finds an image by its full name, such as `docker.io/library/nginx:1.27`, or by a suffix of it. Undefined if it is
+ * unknown.
  */
 function lookUp(full: string): Image | undefined {
   const [, path = "", tag = "latest"] = /^(.*?)(?::(\w[\w.-]*))?(?:@.*)?$/.exec(full) ?? [];
@@ -85,7 +85,7 @@ function lookUp(full: string): Image | undefined {
 const MOST = 500;
 const known = new Map<string, Image>();
 
-/** Remembers its results: all containers of an image, in any cluster, share its files, which are never written to. */
+/** Memoized: all containers of an image share its immutable files, across clusters. */
 export function imageOf(name: string): Image {
   let image = known.get(name);
   if (!image) {

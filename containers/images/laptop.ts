@@ -1,7 +1,4 @@
-/**
- * The machine on which a learner works: a Debian with its usual tools, and commands that come from outside of
- * `programs`.
- */
+/** A learner's workstation: Debian with common tools, plus commands supplied by the caller. */
 import type { Program } from "../program.js";
 import { debianSystem } from "./debian.js";
 import type { Image } from "./image.js";

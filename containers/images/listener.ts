@@ -4,7 +4,7 @@ import type { Process } from "../program.js";
 import { dialHost, NameError, Unreachable } from "../shell/system/connection.js";
 
 /**
- * Accepts connections until the returned function is called, which also closes the open ones. Error: SystemError
+ * Accepts connections until the returned function is called, which also closes the open ones. Throws SystemError
  * EADDRINUSE.
  */
 export function acceptConnections(
@@ -38,11 +38,11 @@ export async function listening<T>(
 
 interface SoleListener<T> {
   accept(connection: Duplex): void;
-  /** Another program of the pod has the port. */
+  /** Called if the port is already in use in the pod. */
   isTaken(): Promise<T>;
 }
 
-/** The same for a server that says why it ends when its port is in use. */
+/** Listens until the work has ended, and lets the server report a port conflict in its own way. */
 export async function listeningAlone<T>(
   process: Process,
   port: number,

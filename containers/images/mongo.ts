@@ -17,7 +17,7 @@ import { filesIn, finish } from "./write.js";
 
 const RELEASES = ["8.2.2", "8.0.16", "7.0.26", "6.0.26", "5.0.31", "4.4.29", "4.2.24", "4.0.28", "3.6.23", "3.4.24"];
 
-/** The settings in a file: `replSetName: rs0`. Error: SystemError. */
+/** Returns a lookup for the configuration file's settings, such as `replSetName: rs0`. Throws SystemError. */
 function fileOf({ args, files }: Process): (name: string) => string | undefined {
   const path = optionOf(args, "f", "config");
   const text = path === undefined ? "" : Buffer.from(files.read(path)).toString();
@@ -54,7 +54,7 @@ const ignoredSettings = (process: Process): string[] => [
 
 type MongoLog = (c: string, id: number, ctx: string, msg: string, attr?: object) => void;
 
-/** Some fields have a fixed width. Callers do not wait for the write; the order stays. */
+/** Creates a logger in mongod's padded JSON format. Writes are not awaited, but stay in order. */
 function logOf(process: Process): MongoLog {
   const sink = process.descriptors.get(1)?.sink;
   return (c, id, ctx, msg, attr) => {

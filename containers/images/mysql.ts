@@ -19,7 +19,7 @@ const RELEASES = {
   MariaDB: ["12.1.2", "12.0.2", "11.8.5", "11.4.9", "10.11.15", "10.6.24", "10.5.29", "10.4.34", "10.3.39", "5.5.64"],
 };
 
-/** The process number of the server that the entry point starts while it makes the database. */
+/** The PID of the temporary server that the entry point starts to initialize the database. */
 const TEMPORARY = 82;
 
 /** Whether `mysqld --initialize` refuses the data directory. MySQL 8 ignores lost+found, and MariaDB all files. */

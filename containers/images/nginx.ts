@@ -47,7 +47,7 @@ const RELEASES = [
 const CONFIG_FILE = "/etc/nginx/nginx.conf";
 const ERROR_LOG = "/var/log/nginx/error.log";
 
-/** What a server must know of its configuration before it starts. */
+/** The parsed configuration that the server needs to start. */
 interface NginxSetup {
   readonly config: readonly NginxDirective[];
   readonly sites: readonly NginxSite[];
@@ -56,7 +56,7 @@ interface NginxSetup {
   readonly upstreams: Upstreams;
 }
 
-/** Error: ConfigError. */
+/** Throws NginxConfigError. */
 async function readSetup(process: Process, path: string): Promise<NginxSetup> {
   const { files } = process;
   const config = readConfig(files, path);
@@ -94,7 +94,7 @@ const answering = ({ sites, identities, upstreams }: NginxSetup, port: number, s
     const [log] = settingOf(site, locationFor(site, request.path), "access_log");
     const size = Buffer.byteLength(body);
     const dash = (name: string): string => String(request.headers[name] ?? "-");
-    // the format `main` in the configuration of the package
+    // the `main` log format of the default configuration
     const asker = `${dash("referer")}" "${dash("user-agent")}" "${dash("x-forwarded-for")}`;
     const entry = `${accessLine(request, process.now(), status, request.method === "HEAD" ? 0 : size)} "${asker}"\n`;
     if (log?.args[0] !== "off") await append(process, log?.args[0] ?? "/var/log/nginx/access.log", entry);
@@ -109,7 +109,7 @@ const answering = ({ sites, identities, upstreams }: NginxSetup, port: number, s
   };
 };
 
-/** Listens on all ports of the configuration. The returned function stops it. Error: AddressesTaken. */
+/** Listens on all ports of the configuration. The returned function stops it. Throws AddressesTaken. */
 function listen(process: Process, setup: NginxSetup, server: string): () => void {
   const closing: (() => void)[] = [];
   const close = (): void => {
@@ -130,7 +130,7 @@ function listen(process: Process, setup: NginxSetup, server: string): () => void
   return close;
 }
 
-/** The process number of the first worker in Docker's image; there is one for each processor. */
+/** The PID of the first worker in the Docker image. There is one worker per CPU. */
 const WORKER = 29;
 
 interface NginxBuild {
@@ -190,7 +190,7 @@ async function serve(process: Process, path: string, { version, isAlpine }: Ngin
 
 const SIGNALS = { stop: "TERM", quit: "QUIT", reload: "HUP", reopen: "USR1" } as const;
 
-/** `nginx -s reload` */
+/** Signals the master process, as in `nginx -s reload`. */
 async function send(process: Process, what: string, path: string): Promise<number> {
   if (!Object.hasOwn(SIGNALS, what)) return finish(process.stderr, `nginx: invalid option: "-s ${what}"\n`, 1);
   const file = pidFile(readConfig(process.files, path));
@@ -290,11 +290,11 @@ const entrypoint =
 const isOlder = (tag: string, minor: number): boolean => Number(/^1\.(\d+)/.exec(tag)?.[1] ?? minor) < minor;
 const USER = { users: ["nginx:x:101:101:nginx user:/nonexistent:/bin/false"], groups: ["nginx:x:101:"] };
 
-/** Any user of root's group may write there. */
+/** Writable for any user in the root group. */
 const OWNER = { uid: 101, gid: 0 };
 const OPEN = { file: { ...OWNER, mode: 0o664 }, folder: { ...OWNER, mode: 0o775 } };
 
-/** The configuration for any user. Source: github.com/nginx/docker-nginx-unprivileged. */
+/** The configuration for running as a non-root user. Source: github.com/nginx/docker-nginx-unprivileged. */
 const OPEN_CONFIG = CONFIG.replace("user  nginx;\n", "")
   .replace("/run/nginx.pid", "/tmp/nginx.pid")
   .replace(
@@ -358,10 +358,7 @@ function image(tag: string, { isOpen, ownSite, isPlain = isOlder(tag, 19) }: Var
   };
 }
 
-/**
- * The configuration in front of the service `hello` in "Connect a Frontend to a Backend Using Services" of
- * kubernetes.io.
- */
+/** The reverse proxy for the `hello` Service in "Connect a Frontend to a Backend Using Services" on kubernetes.io. */
 const FRONTEND =
   "upstream Backend {\n    server hello;\n}\n\nserver {\n    listen 80;\n\n    location / {\n        proxy_pass http://Backend;\n    }\n}\n";
 

@@ -1,6 +1,6 @@
 /** One-line programs that print a known value: `perl -e 'print "hello"'`. */
 
-/** 1/x as an arc tangent, times `one`. */
+/** Computes arctan(1/x) in fixed point, multiplied by `scale`. */
 function arcTangent(x: bigint, one: bigint): bigint {
   let [sum, power] = [0n, one / x];
   for (let i = 1n, sign = 1n; power !== 0n; i += 2n, sign = -sign) {
@@ -10,7 +10,7 @@ function arcTangent(x: bigint, one: bigint): bigint {
   return sum;
 }
 
-/** Most digits that are calculated at once, so that other work does not wait too long. */
+/** Limits how long the calculation blocks the event loop. */
 const MOST_DIGITS = 10_000;
 
 /** Pi as perl's bignum prints it, with this many digits in total. Source: John Machin's formula. */
@@ -26,7 +26,7 @@ const FLAG = /^-\w*[ec]$|^--eval$/;
 const PRINTS =
   /^\s*(print|puts|say|console\.log|echo)\b\s*\(?\s*(?:"([^"\\$@#{}]*)(\\n)?"|'([^'\\]*)'|(-?\d+)|bpi\((\d+)\))\s*\)?\s*;?\s*$/;
 
-/** What such a line prints; undefined when it would have to run. `command`: the whole command line. */
+/** The output of a recognized one-liner, or undefined if it needs a real interpreter. */
 export function printedBy(command: readonly string[]): string | undefined {
   const at = command.findIndex((word) => FLAG.test(word));
   const [, verb, double, end = "", single, number, digits] = PRINTS.exec(at < 1 ? "" : (command[at + 1] ?? "")) ?? [];

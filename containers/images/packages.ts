@@ -15,7 +15,7 @@ import { finish } from "./write.js";
 
 const names = (text: string): readonly string[] => text.split(" ");
 
-/** By their names in Debian and Alpine. */
+/** The commands of each package, by its Debian or Alpine name. */
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   bash: ["bash"],
   bc: ["bc"],
@@ -48,9 +48,9 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   xxd: ["xxd"],
 };
 export const ALL_PACKAGES = Object.keys(PACKAGES);
-/** The packages of images for building programs. */
+/** Packages that are preinstalled in build images. */
 export const BUILD_TOOLS = ["curl", "file", "procps", "wget"];
-/** Commands for which the package has another version than busybox. */
+/** Commands whose packaged implementation differs from busybox's. */
 const OWN: Readonly<Record<string, Program>> = { nc: openNetcat, nslookup: bindNslookup };
 /** Packages that add nothing that a simulated container needs. */
 const NOT_NEEDED = /^(?:ca-certificates|tzdata|locales|coreutils|findutils|grep|sed|tar|gzip|apt-transport-https)$/;
@@ -63,7 +63,7 @@ export function packages(present: readonly string[] = []): FolderEntry {
   return folder({ usr: folder({ bin: folder(Object.fromEntries(own)), lib: folder({ mockube: folder(kept) }) }) });
 }
 
-/** False: mockube does not have the package. */
+/** False if mockube does not have the package. */
 function install({ files }: Process, name: string): boolean {
   const wanted = name.replace(/[=~<>/].*$/s, "");
   if (NOT_NEEDED.test(wanted)) return true;
@@ -81,7 +81,7 @@ function install({ files }: Process, name: string): boolean {
 
 const LOCK = "/var/lib/dpkg/lock-frontend";
 
-/** The message for a user without the right to install, and the exit code. */
+/** The error message and exit code for a user who may not install packages. */
 const refusal = (isAlpine: boolean, { message, code }: SystemError): readonly [text: string, code: number] =>
   isAlpine
     ? [`ERROR: Unable to lock database: ${message}\nERROR: Failed to open apk database: ${message}\n`, 99]

@@ -1,4 +1,4 @@
-/** How servers of one kind talk to each other: with JSON values, one a line. */
+/** The protocol between replicas of a server: one JSON value per line. */
 import type { Duplex } from "node:stream";
 import type { Process } from "../program.js";
 import { dialHost, NameError, Unreachable } from "../shell/system/connection.js";
@@ -7,7 +7,7 @@ import { dialHost, NameError, Unreachable } from "../shell/system/connection.js"
 const LONGEST = 64 * 1024 * 1024;
 const [FIRST_MS, LAST_MS] = [1000, 10_000];
 
-/** Runs `work` so that an unexpected error ends this server, and not the one that has written. */
+/** Runs `work` so that an unexpected error ends this server, not the sender. */
 function guarded(process: Process, work: () => void): void {
   try {
     work();
@@ -42,7 +42,7 @@ function exchange(process: Process, connection: Duplex, hear: (value: unknown) =
     const lines = text.split("\n");
     text = lines.pop() ?? "";
     for (const line of lines) if (!connection.destroyed) read(line);
-    // other protocols have no object at their beginning
+    // input that does not start with a JSON object belongs to another protocol
     if (text.length > LONGEST || (text !== "" && !text.startsWith("{"))) connection.destroy();
   });
   return (value) => {
@@ -52,15 +52,15 @@ function exchange(process: Process, connection: Duplex, hear: (value: unknown) =
 
 interface CalledPlace {
   joined(connection: Duplex): void;
-  /** Calls again. Set while there is no connection. */
+  /** Triggers a reconnect. Set while there is no connection. */
   wake?: (() => void) | undefined;
-  /** The time until the next call is over. */
+  /** The backoff has elapsed. */
   isRested: boolean;
 }
 
 /**
- * Connects to other servers. After a failure, or at the end of a connection, `again` is called: soon at first, then at
- * longer and longer intervals. Calls never end, as a process without a wait would seem to be at work.
+ * Connects to other servers. After a failure or disconnect, `again` is called with increasing backoff. The dialing
+ * processes always wait for something, so that they do not count as busy.
  */
 class PeerCalls {
   private readonly places = new Map<string, CalledPlace>();
@@ -70,7 +70,7 @@ class PeerCalls {
     private readonly again: () => void,
   ) {}
 
-  /** Does nothing when the place is already called. `isUrgent`: does not wait after a failure. */
+  /** Does nothing if the address is already being dialed. `isUrgent` skips the backoff. */
   call(host: string, port: number, joined: (connection: Duplex) => void, isUrgent: boolean): void {
     const name = `${host}:${port}`;
     const known = this.places.get(name);
@@ -113,17 +113,17 @@ class PeerCalls {
   }
 }
 
-/** What a server does with its peers. */
+/** The callbacks through which a server handles its peers. */
 export interface PeerTalk {
-  /** Returns the sender's name. Undefined: it does not belong here, and its connection ends. */
+  /** Handles a message and returns the sender's name. Undefined rejects the sender and closes its connection. */
   hear(message: unknown): string | undefined;
-  /** What the other server needs to know. `to`: its name, if it is known. */
+  /** Builds the state message for a peer. `to`: its name, if known. */
   tell(to: string | undefined): unknown;
   /** The last connection to this peer has ended. */
   lose(name: string): void;
-  /** Something has changed, or a server can be called again. */
+  /** Called after a change, and when a peer can be dialed again. */
   settle(): void;
-  /** Answers a client that uses the same port. False: the message is a peer's. */
+  /** Answers a client that uses the same port. False if the message is a peer's. */
   serve?(message: unknown, send: SendValue): boolean;
 }
 
@@ -181,7 +181,7 @@ export class PeerLinks {
     this.calls.call(host, port, (connection) => this.greet(this.accept(connection), name), name === undefined);
   }
 
-  /** Tells all peers the news. */
+  /** Sends the current state to all peers. */
   tellAll(): void {
     for (const name of new Set([...this.links.values()].map((link) => link.name)))
       if (name !== undefined) this.to(name)?.send(this.talk.tell(name));

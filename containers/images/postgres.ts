@@ -38,7 +38,7 @@ const RELEASES = [
 ];
 const HOME = "/var/lib/postgresql";
 
-/** The process number of the server that the entry point starts while it makes the database. */
+/** The PID of the temporary server that the entry point starts to initialize the database. */
 const TEMPORARY = 48;
 
 /** The last releases whose images required no password, from November 2019. */
@@ -58,7 +58,7 @@ function findOldData({ files }: Process, { version }: PostgresBuild, data: strin
   return found.length === 0 && isMounted ? [`${HOME}/data (unused mount/volume)`] : found;
 }
 
-/** Makes the database, and runs the scripts with a temporary server. */
+/** Initializes the database, and runs the init scripts against a temporary server. */
 async function setUp(
   process: Process,
   build: PostgresBuild,

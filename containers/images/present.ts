@@ -1,4 +1,6 @@
-/** Which programs images have that mockube does not. They say so, and any other name is not found. */
+/**
+ * Programs that real images have, but mockube does not simulate. Running one reports that; any other name is not found.
+ */
 import { executable, type FolderEntry, file, folder, merged, nested } from "../files/layer.js";
 import { PACKAGE_FOLDER } from "../kernel/find.js";
 import { lacking } from "../kernel/unsimulated.js";
@@ -6,10 +8,7 @@ import { COMMANDS } from "../shell/commands.js";
 import { programsIn } from "./classify.js";
 import type { Image } from "./image.js";
 
-/**
- * Sources: the required packages of Debian 12, and the settings of busybox in Alpine. Shells are there as well, because
- * a script may need more.
- */
+/** Sources: the required packages of Debian 12, and Alpine's busybox configuration. */
 const DEBIAN = `\
 sh bash dash \
 add-shell addgroup addpart adduser agetty apt apt-cache apt-cdrom apt-config apt-get apt-key apt-mark badblocks base32 basenc blkdiscard blkid blkzone \
@@ -39,7 +38,7 @@ mysql_migrate_keyring mysql_secure_installation mysql_ssl_rsa_setup mysql_tzinfo
 mysqldump mysqldumpslow mysqlimport mysqlpump mysqlsh mysqlshow mysqlslap openssl perror replace resolveip rpm xz yum zstd`;
 
 /**
- * What servers' images have besides their system, by their names in the catalogue. No other image lists its programs.
+ * The programs that each image adds to its base system, by catalogue name. The programs of other images are unknown.
  */
 const OWN: Readonly<Record<string, string>> = {
   "e2e-test-images/nginx": NGINX,
@@ -69,7 +68,7 @@ const isAlpine = ({ entries: { etc } }: FolderEntry): boolean =>
   etc?.kind === "directory" && Object.hasOwn(etc.entries, "alpine-release");
 
 const sets = new Map<string, ReadonlySet<string>>();
-/** The words as a set, which all images share that have them. */
+/** Splits a list of names into a set, which is cached and shared between images. */
 function setOf(words: string): ReadonlySet<string> {
   let found = sets.get(words);
   if (!found) {

@@ -121,7 +121,10 @@ const redisServer =
 
 const entrypoint = entrypointOf("redis-server", (word) => word.startsWith("-") || word.endsWith(".conf"));
 
-/** Whether the server talks to others, or a file may say so: then it works before any client connects. */
+/**
+ * Whether the arguments or a configuration file may make the server contact others, so that it is active without
+ * clients.
+ */
 const follows = (words: readonly string[]): boolean =>
   words.some((word) => /^--(?:(?:replica|slave)of|include|cluster-enabled)$|\.conf$/.test(word));
 

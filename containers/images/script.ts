@@ -4,10 +4,7 @@ import type { CommandList, Redirection, ShellCommand, ShellWord } from "../shell
 import { parseScript } from "../syntax.js";
 
 export interface Script {
-  /**
-   * In the order of the text, with commands that may never run. `$` stands for words that are known only when the
-   * script runs.
-   */
+  /** In source order, including commands that may never run. `$` replaces words that are known only at run time. */
   readonly commands: readonly (readonly string[])[];
   /** Some commands run only if another one fails. */
   readonly hasBranches: boolean;
@@ -78,7 +75,7 @@ class Outline implements Script {
   }
 }
 
-/** Undefined: the script cannot be parsed. */
+/** Undefined if the script cannot be parsed. */
 export function readScript(text: string, isBash: boolean): Script | undefined {
   const list = parseScript(text, isBash);
   if (!list) return undefined;

@@ -16,8 +16,5 @@ export function waitForSignals(process: Process, ...names: readonly Signal[]): (
   };
 }
 
-/**
- * Handles the signals that stop a program from now on. The returned function waits for one, so a program can do other
- * work before it calls that.
- */
+/** Installs handlers for the termination signals, and returns a function that waits for one. */
 export const stop = (process: Process): (() => Promise<Signal>) => waitForSignals(process, "TERM", "INT", "QUIT");

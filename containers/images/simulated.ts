@@ -6,7 +6,7 @@ import { markPlaceholder } from "../kernel/wires.js";
 import type { NetworkStack, Process, Program } from "../program.js";
 import { finish } from "./write.js";
 
-/** How much of a command line the output repeats. */
+/** Longer command lines are truncated in the output. */
 const LONGEST = 200;
 /** Longer than the header of any request. */
 const LONGEST_REQUEST = 65_536;
@@ -15,7 +15,7 @@ export const lineOf = ({ args }: Pick<Process, "args">): string =>
   args.join(" ").replace(/\s+/g, " ").slice(0, LONGEST);
 const greetingOf = (args: readonly string[]): string => `mockube simulates this container: ${lineOf({ args })}\n`;
 
-/** Stands for a command that mockube does not have. It succeeds at once, unless `Process.skip` forbids that. */
+/** Replaces an unsimulated command. It succeeds at once, unless `Process.skip` forbids that. */
 export const skipped = (process: Process, what = lineOf(process)): Promise<number> =>
   process.skip(process.args[0])
     ? finish(process.stderr, `${unsimulated(what)}, and was skipped\n`)
@@ -60,11 +60,11 @@ export function answerOtherPorts(network: NetworkStack, args: readonly string[])
 }
 
 interface PlaceholderOptions {
-  /** It fails instead. */
+  /** Fail instead of simulating. */
   readonly isStrict?: boolean;
   /** It succeeds at once, instead of running until it is stopped. */
   readonly ends?: boolean;
-  /** It stands for a command of the pod's spec, and says so. */
+  /** Print a note that the pod's command was not run. */
   readonly hasNote?: boolean;
   readonly isSilent?: boolean;
 }
@@ -82,10 +82,10 @@ export const createPlaceholder =
     return process.descriptors.get(0) === NULL ? stopped : Promise.race([stopped, left(process)]);
   };
 
-/** Stands for a program of an image that mockube does not have. */
+/** Replaces an image's unsimulated program. */
 export const simulated = (process: Process): Promise<number> => skipSupervised(process) ?? skipped(process);
 
-/** The same for an image without a description. With a terminal it continues as a shell, as its user wants to type. */
+/** Replaces the program of an unknown image. With a terminal, it starts a shell so that the user can type. */
 export const simulatedImage: Program = async (process) => {
   const isTyped = process.pid === process.machine.first && process.descriptors.get(0)?.terminal;
   if (!isTyped || !process.skip()) return simulated(process);

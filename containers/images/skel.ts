@@ -1,4 +1,4 @@
-/** The `~/.bashrc` of new users, with what shows in a terminal. */
+/** The `~/.bashrc` of new users, reduced to the settings that are visible in a terminal. */
 import { type FolderEntry, file, folder } from "../files/layer.js";
 
 const DEBIAN = `\

@@ -18,7 +18,7 @@ interface SystemOptions extends Accounts {
   readonly lacks: string;
   /** Additional empty folders. */
   readonly folders: readonly string[];
-  /** `/bin` is a folder of its own, and no link to `/usr/bin`. */
+  /** `/bin` is a real folder, not a symlink to `/usr/bin`. */
   readonly isSplit?: boolean;
 }
 
@@ -52,7 +52,7 @@ export const installed = (
     folder(Object.fromEntries(Object.entries(programs).map(([name, program]) => [name, executable(program)]))),
   );
 
-/** The entry point of most images: arguments that begin with a flag are those of its server. */
+/** The usual entry point script: if the first argument is a flag, it prepends the server's name. */
 export const entrypointOf =
   (server: string, isArgument = (word: string): boolean => word.startsWith("-")): Program =>
   (process) => {

@@ -1,4 +1,4 @@
-/** Images with which users look around in a cluster. */
+/** Images for debugging a cluster. */
 import { alpineSystem } from "./alpine.js";
 import type { ImageCatalogue } from "./image.js";
 import { ALL_PACKAGES } from "./packages.js";

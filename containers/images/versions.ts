@@ -1,6 +1,6 @@
 /**
- * The full version for a tag: its own three numbers, else the last listed release of its line, else `.0`. `latest` and
- * other words mean the first listed release.
+ * Expands a tag to a full version. A partial tag gets the newest listed release of its series, or else `.0`. `latest`
+ * and other words get the first listed release.
  */
 export function versionOf(tag: string, releases: readonly string[]): string {
   const [asked] = /^v?\d+(?:\.\d+)*/.exec(tag) ?? [];

@@ -2,13 +2,13 @@ import type { ProcessFiles } from "../files/files.js";
 import { open } from "../kernel/open.js";
 import type { Process, ProgramOutput } from "../program.js";
 
-/** Prints a program's last words, and returns its exit code. */
+/** Writes a program's final output, and returns the given exit code. */
 export async function finish(output: ProgramOutput, text: string | Uint8Array, code = 0): Promise<number> {
   await output.write(text);
   return code;
 }
 
-/** Adds to a log file, which may be a link to standard output. Error: SystemError. */
+/** Adds to a log file, which may be a link to standard output. Throws SystemError. */
 export async function append(process: Process, path: string, text: string): Promise<void> {
   const log = open(process, path, { write: true, append: true, create: true });
   log.hold();
@@ -33,7 +33,7 @@ export function makeFolders(files: ProcessFiles, path: string, mode = 0o755): vo
   }
 }
 
-/** Writes a whole file. After a crash, it has the old or the new content. Error: SystemError. */
+/** Writes a whole file. After a crash, it has the old or the new content. Throws SystemError. */
 export function replaceFile({ files, pid }: Process, path: string, text: string): void {
   const temporary = `${path}.tmp-${pid}`;
   files.write(temporary, Buffer.from(text), { mode: 0o644 });

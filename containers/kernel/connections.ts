@@ -10,7 +10,7 @@ export class ContainerConnections {
     return connection;
   }
 
-  /** Ends the connections. The other sides still get what was written, and their later writes are refused. */
+  /** Closes all connections. Peers still receive buffered data, and their later writes fail. */
   end(): void {
     for (const connection of this.open) {
       if (connection.destroyed) continue;

@@ -9,8 +9,8 @@ type Hear = (bytes: Uint8Array, from: NetworkAddress) => void;
 interface Box {
   readonly hear: Hear;
   /**
-   * The addresses that it has written to, by the endpoints behind them: answers from these are accepted whatever the
-   * policies say, as by the kernel's connection tracking.
+   * Connection tracking: maps each endpoint to the address that was sent to. Replies from these endpoints bypass
+   * NetworkPolicies.
    */
   readonly asked: Map<string, NetworkAddress>;
 }
@@ -28,7 +28,7 @@ export class DatagramWires {
 
   constructor(private readonly options: WiresOptions) {}
 
-  /** Error: SystemError EADDRINUSE. */
+  /** Throws SystemError EADDRINUSE. */
   bind(address: string, wanted: number, hear: Hear): Datagrams {
     const own = { address, port: wanted || this.freePort(address) };
     const key = keyOf(own);
@@ -85,12 +85,12 @@ export class DatagramWires {
     }
     if (!this.boxes.has(keyOf(place)) && (await this.options.wake?.(place.address)) === false) return true;
     const box = this.boxes.get(keyOf(place));
-    // the program sees the address that it has written to, even if a service led elsewhere
+    // replies appear to come from the address that the program sent to, such as a Service's
     box?.hear(bytes, box.asked.get(keyOf(own)) ?? { address: isInner ? LOOPBACK : own.address, port: own.port });
     return box !== undefined;
   }
 
-  /** The endpoint for an address: for a service the same as before, as long as it exists. */
+  /** Picks the endpoint for an address. A Service keeps its previous endpoint while that exists. */
   private placeFor(
     own: NetworkAddress,
     asked: ReadonlyMap<string, NetworkAddress>,

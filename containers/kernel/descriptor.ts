@@ -1,21 +1,21 @@
-/** Open streams of processes, which children can inherit. */
+/** File descriptors, which child processes can inherit. */
 
 import type { OpenedFile } from "./locks.js";
 
 export interface ByteSource {
   /**
-   * Calls back once, perhaps at once, with the next bytes, or undefined at the end. The returned function cancels the
-   * call.
+   * Calls `done` once, possibly synchronously, with the next bytes, or with undefined at EOF. The returned function
+   * cancels the read.
    */
   take(done: (bytes: Uint8Array | undefined) => void): () => void;
-  /** Puts bytes back to the front. */
+  /** Pushes bytes back, to be read again. */
   untake(bytes: Uint8Array): void;
 }
 
 export interface ByteSink {
   /**
-   * Calls back once, perhaps at once: true when there is room for more, false when the reader has gone. The returned
-   * function cancels the call.
+   * Calls `done` once, possibly synchronously: with true when more can be written, or false if the reader has closed.
+   * The returned function cancels the wait.
    */
   put(bytes: Uint8Array, done: (isRead: boolean) => void): () => void;
 }
@@ -23,11 +23,11 @@ export interface ByteSink {
 export interface Descriptor {
   readonly source?: ByteSource;
   readonly sink?: ByteSink;
-  /** Both directions belong to this terminal. */
+  /** Set if the descriptor is a terminal. */
   readonly terminal?: Terminal;
   /** The file that it reads or writes. */
   readonly file?: OpenedFile;
-  /** A process holds its descriptors from start to end. A descriptor that no process holds is closed. */
+  /** Increments the reference count. The descriptor is closed when the last process releases it. */
   hold(): void;
   release(): void;
 }
@@ -39,11 +39,11 @@ export interface Terminal {
   raw: boolean;
   /** Shows what the user types, unless the terminal is raw. */
   echo: boolean;
-  /** A line editor draws its line again when the size has changed. */
+  /** Called on resize, so that a line editor can redraw. */
   redraw: (() => void) | undefined;
   /** The process group that gets the signals of ^C and ^\. */
   foreground: number;
-  /** Further groups that get them: the programs that a shell waits for. */
+  /** Other process groups that get those signals: the programs that a shell waits for. */
   readonly groups: Set<number>;
   /** ^Z: stops what runs in the foreground. Without it, the key only sends its signal. */
   stop: (() => void) | undefined;
@@ -51,7 +51,7 @@ export interface Terminal {
 
 const nothing = (): void => {};
 
-/** Counts the holders, and closes after the last one. */
+/** A reference count that calls `close` when it drops to zero. */
 export function held(close: () => void): Pick<Descriptor, "hold" | "release"> {
   let holders = 0;
   return {

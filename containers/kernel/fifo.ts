@@ -27,7 +27,7 @@ class Fifo {
   }
 }
 
-/** By the file system's object for each pipe, so that a pipe is freed with its file. */
+/** A WeakMap, so that a pipe is freed with its file. */
 const fifos = new WeakMap<object, Fifo>();
 
 export function openFifo(pipe: object, how: Opening): Descriptor {

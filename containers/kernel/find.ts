@@ -13,7 +13,7 @@ export interface Executable {
 
 export const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const SETUID = 0o4000;
-/** How deep scripts can name scripts as interpreters. */
+/** The maximum depth of nested `#!` interpreters. */
 const MOST_INTERPRETERS = 4;
 
 /** Loads a program, or the interpreter in the first line of a script. */
@@ -30,8 +30,8 @@ function load(files: ProcessFiles, path: string, args: readonly string[], depth 
 }
 
 /**
- * Finds a program: the name itself when it is a path, else the first match in PATH. Errors: ENOENT, EACCES when the
- * user may not run it.
+ * Finds a program: the name itself when it is a path, else the first match in PATH. Throws ENOENT, EACCES when the user
+ * may not run it.
  */
 export function locate(files: ProcessFiles, name: string, path = PATH): string {
   const candidates = name.includes("/") ? [name] : path.split(":").map((folder) => `${folder || "."}/${name}`);
@@ -44,9 +44,9 @@ export function locate(files: ProcessFiles, name: string, path = PATH): string {
   throw new SystemError(code);
 }
 
-/** Has the commands of the packages that are not installed. */
+/** Holds the commands of packages that are not installed yet. */
 export const PACKAGE_FOLDER = "/usr/lib/mockube";
-/** This file exists where mockube does not know all programs of the container. */
+/** A marker file in containers whose programs are not all known. */
 export const INCOMPLETE = `${PACKAGE_FOLDER}/incomplete`;
 
 /** Whether a real container may have a program that this one lacks. */
@@ -58,7 +58,7 @@ export function mayExist(files: ProcessFiles, name: string): boolean {
   return Boolean(isElsewhere || files.kind(INCOMPLETE));
 }
 
-/** Finds the program of a command line. Errors: those of `locate`, and ENOEXEC for a file that is no program. */
+/** Finds the program of a command line. Throws like `locate`, and ENOEXEC for a file that is not a program. */
 export const findFile = (files: ProcessFiles, env: ReadonlyMap<string, string>, args: readonly string[]): Executable =>
   load(files, locate(files, args[0] ?? "", env.get("PATH")), args);
 

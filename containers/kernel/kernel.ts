@@ -17,7 +17,7 @@ import type { ProgramTurns } from "./turns.js";
 /** The parts of the cluster's clock that programs need. */
 export interface Time {
   now(): number;
-  /** `periodic`: a clock that moves until no work is left does not stop for this timer. */
+  /** A `periodic` timer does not count as pending work when the clock is advanced. */
   setTimeout(run: () => void, ms: number, periodic?: "periodic"): unknown;
   clearTimeout(timer: unknown): void;
 }
@@ -33,36 +33,39 @@ export interface KernelOptions {
   memoryLimit?(): number | undefined;
   /** The OOM killer ends only one process, as on an ordinary machine. */
   readonly killsSingleProcess?: boolean;
-  /** The process numbers that the container shares; its own when absent. */
+  /** A shared PID namespace. By default, the container gets its own. */
   readonly numbers?: PidAllocator | undefined;
-  /** No program gets more rights than the process that starts it. */
+  /** Sets no_new_privs: a program cannot gain more privileges than its parent. */
   readonly isBound?: boolean | undefined;
   readonly capabilities?: bigint;
   /** Errors are printed with their stack traces, as the programs are the user's own. */
   readonly isTracing?: boolean | undefined;
-  /** Called when programs begin to work, and when all of them wait or have ended. */
+  /** Called when the container becomes busy, and when all its processes are blocked or have exited. */
   readonly work: { begin(): void; end(): void };
 }
 
-/** The first process of a container. */
+/** The initial state of a process that has no parent. */
 export interface Boot {
   readonly env: ReadonlyMap<string, string>;
   readonly files: ProcessFiles;
   readonly descriptors: ReadonlyMap<number, Descriptor>;
-  /** Its children inherit this. Absent: a skipped command fails, and is not reported. */
+  /** Its children inherit this. Without it, a skipped command fails, and is not reported. */
   readonly skip?: Task["skip"] | undefined;
   readonly supervisor?: Supervisor | undefined;
 }
 
-/** More processes than a container needs: this stops scripts that start themselves. */
+/** Stops fork bombs. */
 const MOST_PROCESSES = 1000;
-/** The heap that a process needs. A container's first processes are free: they are part of what a pod costs. */
+/**
+ * The estimated heap usage of a process. A container's first few processes are not charged, as they are part of a pod's
+ * base cost.
+ */
 const PROCESS_BYTES = 32 * 1024;
 const FREE_PROCESSES = 16;
 /** Below this usage the memory limit is not checked. */
 const NEGLIGIBLE_BYTES = 1024 * 1024;
 
-/** The processes of one container. The others end with the first. */
+/** The processes of one container. When the main process exits, the others are killed. */
 export class Kernel implements ContainerMachine {
   private readonly tasks = new Map<number, Task>();
   private readonly numbers: PidAllocator;
@@ -144,7 +147,7 @@ export class Kernel implements ContainerMachine {
     return () => time.clearTimeout(timer);
   }
 
-  /** Starts a process: the child of another one, or the container's first. Errors: see Process.run, and EAGAIN. */
+  /** Starts a process: the child of another one, or the container's first. Throws like Process.run, and EAGAIN. */
   start(start: ProcessStart, from: Task | Boot): Task {
     if (this.tasks.size >= MOST_PROCESSES) throw new SystemError("EAGAIN");
     return this.spawn(start, from);
@@ -220,7 +223,7 @@ export class Kernel implements ContainerMachine {
     return this.numbers.processes();
   }
 
-  /** The container's own processes, without those of other containers that share its numbers. */
+  /** This container's processes, excluding those of other containers in its PID namespace. */
   own(): readonly ProcessInfo[] {
     return [...this.tasks.values()].map(({ pid, parent, group, args, title, env, files, startedAt }) => ({
       pid,
@@ -267,7 +270,7 @@ export class Kernel implements ContainerMachine {
     this.connections.end();
   }
 
-  /** Resolves in the next turn in which every process waits or has ended. */
+  /** Resolves once every process is blocked or has exited. */
   rest(): Promise<void> {
     return new Promise((resolve) => {
       this.resting.push(resolve);
@@ -285,7 +288,10 @@ export class Kernel implements ContainerMachine {
     this.judge();
   }
 
-  /** A process has ended: the first process takes over its children, or they end with it. */
+  /**
+   * Removes a process that has exited. Its children are reparented to the main process, or killed if it was the main
+   * process.
+   */
   forget(task: Task): void {
     const isReplaced = this.tasks.get(task.pid) !== task;
     if (!isReplaced) this.tasks.delete(task.pid);

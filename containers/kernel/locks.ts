@@ -1,7 +1,7 @@
 /** Locks on open files, as by flock(2). A lock ends when its file is closed. */
 import type { Stat } from "../files/files.js";
 
-/** An open file, which several numbers and processes can share. */
+/** An open file description, which several descriptors and processes can share. */
 export interface OpenedFile {
   stat(): Stat;
   /** Called when no process holds the file any more. */
@@ -11,11 +11,11 @@ export interface OpenedFile {
 interface FileLock {
   readonly owners: Set<OpenedFile>;
   isShared: boolean;
-  /** Those that wait for a change. */
+  /** Callbacks that wait for the lock to change. */
   readonly waiting: Set<() => void>;
 }
 
-/** By the number of the file, which no other file of this process has. */
+/** Keyed by inode number, which is unique within the Node process. */
 const locks = new Map<number, FileLock>();
 
 const keyOf = (file: OpenedFile): number => file.stat().inode;
@@ -40,7 +40,7 @@ export function unlock(file: OpenedFile, key = keyOf(file)): void {
   for (const tell of lock.waiting) tell();
 }
 
-/** Resolves when the lock on this file has changed. The second function ends the wait. */
+/** Returns a promise that resolves when the file's lock changes, and a function that cancels the wait. */
 export function change(file: OpenedFile): readonly [changed: Promise<void>, stop: () => void] {
   const lock = locks.get(keyOf(file));
   let tell = (): void => {};

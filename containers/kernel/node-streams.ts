@@ -1,4 +1,4 @@
-/** Node's streams as streams of programs, for a container's connections to the outside. */
+/** Adapts Node streams to the byte sources and sinks that programs use. */
 import type { Readable, Writable } from "node:stream";
 import type { ByteSink, ByteSource } from "./descriptor.js";
 

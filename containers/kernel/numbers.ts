@@ -1,13 +1,13 @@
-/** Process numbers. Each container has its own, unless the containers of its pod see each other's processes. */
+/** PID namespaces. Each container has its own, unless its pod shares one. */
 import type { ProcessInfo } from "../program.js";
 import type { Kernel } from "./kernel.js";
 
 export class PidAllocator {
   private last = 0;
-  /** The kernels whose processes have these numbers. */
+  /** The kernels of the containers in this namespace. */
   readonly kernels = new Set<Kernel>();
 
-  /** `first`: the pod's own process, which exists before its containers and runs no program. */
+  /** `first`: the pod's pause process, which runs no program. */
   constructor(readonly first?: ProcessInfo) {
     if (first) this.last = first.pid;
   }
@@ -27,14 +27,14 @@ export class PidAllocator {
 
 const PAUSE = { uid: 65535, gid: 65535, groups: [] };
 
-/** Shared process numbers, by a common name. */
+/** Shared PID namespaces, by name. */
 export class SharedNumbers {
   private readonly known = new Map<string, PidAllocator>();
   private most = 100;
 
   constructor(private readonly now: () => number) {}
 
-  /** `isPod`: a whole pod shares the numbers, and its own process comes first. */
+  /** `isPod`: the whole pod shares the namespace, with the pause process as PID 1. */
   of({ name, isPod }: { readonly name: string; readonly isPod: boolean }): PidAllocator {
     if (this.known.size >= this.most) {
       for (const [one, { kernels }] of this.known) if (kernels.size === 0) this.known.delete(one);

@@ -1,4 +1,4 @@
-/** Opens paths as streams: files, and names for a process's own streams. */
+/** Opens paths as descriptors: regular files, and paths such as `/dev/stdout`. */
 import { SystemError } from "../errors.js";
 import type { Handle, Opening } from "../files/files.js";
 import type { Process } from "../program.js";
@@ -70,7 +70,7 @@ const STREAMS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"];
 /** Linux's limit. */
 const MOST_LINKS = 40;
 
-/** An open stream of a process, by its path. */
+/** The descriptor that a path such as `/dev/stdout` refers to. */
 function known(process: Process, path: string): Descriptor | undefined {
   if (Object.hasOwn(DEVICES, path)) return DEVICES[path]();
   const [, pid, number] = /^\/(?:dev|proc\/(self|\d+))\/fd\/(\d+)$/.exec(path) ?? [];
@@ -107,7 +107,7 @@ function streamBehind(process: Process, path: string): Descriptor | undefined {
   return undefined;
 }
 
-/** Opens a path for a process. Errors: SystemError. */
+/** Opens a path for a process. Throws SystemError. */
 export function open(process: Process, path: string, how: Opening): Descriptor {
   const stream = streamBehind(process, path);
   if (stream) return stream;

@@ -51,7 +51,7 @@ export class Pipe implements ByteSource, ByteSink {
     for (const done of waiting) done(isRead);
   }
 
-  /** One of its ends is in use again. */
+  /** Reopens both ends, for a named pipe that is opened again. */
   reopen(): void {
     this.isRead = true;
     this.isWritten = true;
@@ -75,7 +75,7 @@ export class Pipe implements ByteSource, ByteSink {
   };
 }
 
-/** What is written to one end is read from the other, in chunks as they come. */
+/** Creates an anonymous pipe. */
 export function pipe(): { readonly reader: Descriptor; readonly writer: Descriptor } {
   const both = new Pipe();
   return { reader: reading(both, both.closeReading), writer: writing(both, both.closeWriting) };

@@ -1,6 +1,6 @@
 /**
- * TLS for connections between programs. Only this file of `programs` uses Node's TLS: without a given connection, that
- * opens a socket of the machine.
+ * TLS for connections between programs. No other file in `containers` may use node:tls, which opens a host socket
+ * unless it is given a connection.
  */
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
@@ -38,7 +38,7 @@ function errorOf(error: NodeJS.ErrnoException): TlsError {
   return new TlsError(number === undefined ? message : `error:${number}:SSL routines::${why}`);
 }
 
-/** Starts TLS on a connection to `host`. Error: TlsError. */
+/** Starts TLS on a connection to `host`. Throws TlsError. */
 export function secure(
   stream: Duplex,
   host: string,
@@ -79,11 +79,11 @@ export interface TlsIdentity {
   /** The server's certificate, then the chain up to the CA. */
   readonly cert: string | Uint8Array;
   readonly key: string | Uint8Array;
-  /** The identity for clients that ask for this name; always the same object for one name. */
+  /** Selects the identity for an SNI name. It must return the same object for the same name. */
   readonly named?: (name: string) => TlsIdentity | undefined;
 }
 
-/** Reads certificate and key. Error: TlsError when one is invalid, or they do not belong together. */
+/** Reads certificate and key. Throws TlsError when one is invalid, or they do not belong together. */
 export function contextOf({ cert, key }: Partial<TlsIdentity>): SecureContext {
   try {
     return createSecureContext({ cert: cert as string, key: key as string });
@@ -109,7 +109,7 @@ function peek(connection: Duplex, then: (byte: number) => void): void {
 
 /**
  * Returns a function that starts TLS on a server's connections. `ready` gets each one after the handshake. `plain` gets
- * connections without TLS; when absent, they get the error of Go's servers. Error: TlsError, as for `contextOf`.
+ * connections without TLS; when absent, they get the error of Go's servers. Throws TlsError, as for `contextOf`.
  */
 export function securing(
   identity: TlsIdentity,

@@ -27,7 +27,7 @@ export const SIGNALS = {
 
 export type Signal = keyof typeof SIGNALS;
 
-/** The texts of C libraries for signals that end programs. */
+/** The messages of strsignal for fatal signals. */
 const TEXTS: Partial<Readonly<Record<Signal, string>>> = {
   HUP: "Hangup",
   QUIT: "Quit",
@@ -46,7 +46,7 @@ const TEXTS: Partial<Readonly<Record<Signal, string>>> = {
 /** Undefined for signals that a shell does not report. */
 export const describeSignal = (signal: Signal): string | undefined => TEXTS[signal];
 
-/** Signals that do not end a process without a handler. */
+/** Signals whose default action does not terminate the process. */
 export const HARMLESS: ReadonlySet<Signal> = new Set(["CHLD", "CONT", "STOP", "TSTP", "TTIN", "TTOU", "URG", "WINCH"]);
 
 /** Reads `TERM`, `SIGTERM`, `15`. */

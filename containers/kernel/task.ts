@@ -209,7 +209,7 @@ export class Task implements Process, Child {
     }
   }
 
-  /** The program ends by itself. The supervisor of a command can still replace its result. */
+  /** Handles a normal exit. The command's supervisor can still override the result. */
   private finish(code: number): void {
     if (this.isOver) return;
     this.trace?.settle(code);
@@ -260,8 +260,11 @@ export class Task implements Process, Child {
     throw new SystemError("EPIPE");
   }
 
-  /** Waits for a callback. `ask` may call it at once; its result cancels the wait. */
-  // biome-ignore lint/suspicious/noConfusingVoidType: what cannot be taken back returns nothing
+  /**
+   * Blocks the process until `ask` calls back, which it may do synchronously. `ask` can return a function that cancels
+   * the wait.
+   */
+  // biome-ignore lint/suspicious/noConfusingVoidType: a wait that cannot be cancelled returns nothing
   private wait<T>(ask: (done: (value: T) => void, fail: (error: unknown) => void) => (() => void) | void): Promise<T> {
     if (this.isOver) return markHandled(Promise.reject(new ProcessEnded()));
     const waiting = new Promise<T>((resolve, reject) => {

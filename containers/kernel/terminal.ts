@@ -19,17 +19,17 @@ export interface OpenTerminal {
    */
   readonly descriptor: Descriptor & { readonly terminal: Terminal };
   resize(size: WindowSize): void;
-  /** The client has gone. */
+  /** Called when the client disconnects. */
   hangUp(): void;
 }
 
-/** Most bytes that wait for a reader; then the client has to wait. */
+/** The size of the input buffer. When it is full, the client is blocked. */
 const ROOM = 65_536;
 const nothing = (): void => {};
 const SIGNALS: Readonly<Record<number, Signal>> = { 3: "INT", 28: "QUIT", 26: "TSTP" };
 const [END, BACKSPACE, NEWLINE, RETURN, KILL_LINE, KILL_WORD, DELETE] = [4, 8, 10, 13, 21, 23, 127];
 
-/** Adds a carriage return to each newline, which only moves the cursor down. */
+/** Converts LF to CRLF, like the ONLCR flag. */
 function withReturns(bytes: Uint8Array): Uint8Array {
   let count = 0;
   for (const byte of bytes) if (byte === NEWLINE) count++;
@@ -75,10 +75,7 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
     return this.isRaw;
   }
 
-  /**
-   * Input that no program has read yet is handled again in the new mode. It is not shown for this, as a program in raw
-   * mode shows it itself.
-   */
+  /** Unread input is reprocessed in the new mode, without echo, because a program in raw mode echoes it itself. */
   set raw(raw: boolean) {
     if (raw === this.isRaw) return;
     const ahead = this.ready;

@@ -1,11 +1,11 @@
-/** How long programs may block this process, in milliseconds of real time. */
+/** How long programs may block the event loop, in real milliseconds. */
 const SLICE = 8;
-/** After this many slices in a row, other work gets as much time, if it needs it. */
+/** After this many consecutive slices, other work gets an equal share of the time. */
 const PATIENCE = 25;
 /** A turn of the event loop without other work takes less than this, in milliseconds. */
 const QUIET = 0.2;
 
-/** Calls back after a turn without other work, or after one slice for it. */
+/** Calls `done` once the event loop is idle, or after other work has had one time slice. */
 function afterOthers(done: () => void, since = performance.now(), last = since): void {
   setImmediate(() => {
     const now = performance.now();
@@ -15,15 +15,14 @@ function afterOthers(done: () => void, since = performance.now(), last = since):
 }
 
 /**
- * Programs share one thread with the whole cluster, so a program that works for long must let other work run. All
- * containers of a cluster share one object.
+ * Time slicing for all containers of a cluster. Programs share the cluster's thread, so a long-running one must yield.
  */
 export class ProgramTurns {
   private from = 0;
   private streak = 0;
   private pause: Promise<void> | undefined;
 
-  /** Undefined while the program has time left. */
+  /** Returns a promise to await if the time slice is used up, and otherwise undefined. */
   next(): Promise<void> | undefined {
     if (this.pause) return this.pause;
     const now = performance.now();

@@ -11,12 +11,12 @@ const REFUSAL = /not simulated by mockube(?!, and (?:is |was )?(?:ignored|skippe
 /** Whether a program's message refuses something as unsimulated. Warnings about ignored settings do not. */
 export const isRefusal = (text: string): boolean => REFUSAL.test(text) && !text.startsWith("mockube skipped");
 
-/** As for a command that is not found. */
+/** The exit code of "command not found". */
 export const UNSIMULATED_CODE = 127;
 
 /**
  * Skips a missing program that is part of a container's command, a probe or a hook, and counts it as successful.
- * Undefined: the process has no supervisor.
+ * Undefined if the process has no supervisor.
  */
 export function skipSupervised(process: Process): Promise<number> | undefined {
   const supervisor = process.trace?.supervisor;
@@ -38,9 +38,9 @@ const failing =
     return UNSIMULATED_CODE;
   };
 
-/** Stands for a command that the real image has. */
+/** A stub for a command that the real image has. */
 export const lacking = failing(unsimulated);
-/** Stands for a command that the real image may have. */
+/** A stub for a command that the real image may have. */
 export const possiblyLacking = failing(unsimulatedOrUnknown);
 
 /** Warns of settings that have no effect. Servers start all the same, because charts depend on that. */

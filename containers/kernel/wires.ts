@@ -4,7 +4,7 @@ import { SystemError } from "../errors.js";
 import type { Datagrams, NetworkStack } from "../program.js";
 import { DatagramWires } from "./datagrams.js";
 
-/** What servers read of their connections, as of sockets. */
+/** The net.Socket properties that servers read from a connection. */
 export interface SocketPeer {
   readonly remoteAddress: string;
   readonly remotePort: number;
@@ -21,10 +21,7 @@ class WireEnd extends Duplex {
     super(CAPTURE_REJECTIONS);
   }
 
-  /**
-   * Node's HTTP servers call `end` again after their client, which would only cause an unused error, and takes longer
-   * than all else here.
-   */
+  /** Ignores the second `end` of Node's HTTP server, which would create an expensive, unused error. */
   override end(...said: unknown[]): this {
     return this.writableEnded && said.length === 0 ? this : (super.end as (...said: unknown[]) => this)(...said);
   }
@@ -87,7 +84,7 @@ export interface NetworkAddress {
 export type TransportProtocol = "TCP" | "UDP";
 
 export interface ServiceRoute {
-  /** In the order of the attempts. */
+  /** Endpoints, in the order in which they are tried. */
   readonly places: readonly NetworkAddress[];
   /** The client's address as the endpoints see it, when it differs. */
   readonly as?: string | undefined;
@@ -95,17 +92,20 @@ export interface ServiceRoute {
 
 export interface WiresOptions {
   /**
-   * Starts a container whose program waits to be used, before a client's connection is refused; false: there is none at
-   * the address.
+   * Starts a lazily started container at the address, so that the connection is not refused. Resolves to false if there
+   * is none.
    */
   wake?(address: string): Promise<boolean>;
   /** The server at an address outside of pods, such as the API server. `from`: the client's address. */
   host?(address: string, port: number, from: string): ((connection: Duplex & SocketPeer) => void) | undefined;
-  /** Connects to a program outside of this process, when no other one listens; undefined: it does not listen either. */
+  /**
+   * The fallback when no simulated program listens: connects to a program outside this process. Undefined if that does
+   * not listen either.
+   */
   beyond?(address: string, port: number): Promise<Duplex | undefined>;
   /** The UDP server at an address outside of pods: the name server. */
   answers?(to: NetworkAddress): ((message: Uint8Array, from: string) => Promise<Uint8Array | undefined>) | undefined;
-  /** Where an address leads. `lost`: there is never an answer. Undefined: to the address itself. */
+  /** Resolves a destination to endpoints. `lost`: the packets are dropped. Undefined: the address is not translated. */
   route?(to: NetworkAddress, from: string, protocol: TransportProtocol): ServiceRoute | "lost" | undefined;
   /** Whether network policies allow the connection. */
   lets?(from: string, to: NetworkAddress, protocol: TransportProtocol, as?: string): boolean;
@@ -169,14 +169,13 @@ export class Wires {
     };
   }
 
-  /** Opens any free UDP port, for a client that is no container. */
+  /** Binds an ephemeral UDP port for a client outside any container. */
   bind(address: string, hear: (message: Uint8Array) => void): Datagrams {
     return this.datagrams.bind(address, 0, hear);
   }
 
   /**
-   * Connects to the address of a pod or service, as `from` reaches it. Errors: SystemError ECONNREFUSED, EHOSTUNREACH,
-   * ETIMEDOUT.
+   * Connects from the address `from` to a pod or Service. Throws SystemError ECONNREFUSED, EHOSTUNREACH or ETIMEDOUT.
    */
   async dial(to: string, port: number, from: string): Promise<Connected> {
     const place = { address: to, port };
@@ -199,8 +198,8 @@ export class Wires {
   }
 
   /**
-   * Connects to a pod. `from`: the client's address; by default it is within the pod. Errors: SystemError ECONNREFUSED,
-   * EHOSTUNREACH.
+   * Connects to a pod. `from`: the client's address; by default it is within the pod. Throws SystemError ECONNREFUSED
+   * or EHOSTUNREACH.
    */
   connect(address: string, port: number, from = LOOPBACK): Promise<Connected> {
     return this.reach({ places: [{ address, port }] }, from);
@@ -212,8 +211,8 @@ export class Wires {
     lets = (_: NetworkAddress): boolean => true,
   ): Promise<Connected> {
     let isThere = true;
-    // in a service, the next endpoint answers for a pod without a listener: mockube's version of its program may have
-    // fewer ports than the real one
+    // if a Service's pod has no listener, try the next endpoint: a simulated program may open fewer ports than the real
+    // one
     for (const place of places) {
       if (!lets(place)) throw new SystemError("ETIMEDOUT");
       const listens = (): Accept | undefined =>

@@ -1,4 +1,4 @@
-/** Runs a user's own programs. Their errors end only their container, or one answer. */
+/** Runs a user's own programs. An error fails only their container, or one request. */
 import { ProcessEnded } from "../errors.js";
 import { serveHttp } from "../images/web/http.js";
 import type { Program } from "../program.js";

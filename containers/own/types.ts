@@ -21,7 +21,7 @@ export interface ProgramContext {
  * A container's main program. It returns the exit code, 0 by default. If it throws, the exit code is 1 and the stack
  * trace goes to the container's log. SIGTERM ends the program unless it has set a handler with `process.on`.
  */
-// biome-ignore lint/suspicious/noConfusingVoidType: a function that returns nothing is one of these
+// biome-ignore lint/suspicious/noConfusingVoidType: a program may return nothing
 export type PodProgram = (process: Process, pod: ProgramContext) => number | void | Promise<number | void>;
 
 /** A program that serves HTTP. */

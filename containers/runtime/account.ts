@@ -21,7 +21,7 @@ export function accountOf(
   const [name = "", , , main = "0", , home = "/"] = usersOf(files).find(({ id }) => id === number)?.fields ?? [];
   const first = gid ?? Number(main);
   const further = name === "" ? [] : groupsWith(files, name);
-  // the kernel keeps them in order
+  // Linux sorts supplementary groups
   const all = [...new Set([first, ...further, ...groups])].sort((a, b) => a - b);
   return { user: { uid: number, gid: first, groups: all }, home };
 }

@@ -1,6 +1,6 @@
 import type { Time } from "../kernel/kernel.js";
 
-/** How much real time a container may use to catch up with its past, if its programs never wait. */
+/** How long the clock stays at the start time if the programs never block, in real milliseconds. */
 const PATIENCE_MS = 200;
 
 /** The clock of a container whose programs start late: it shows the container's start time until they first wait. */

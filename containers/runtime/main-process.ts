@@ -24,7 +24,7 @@ export class MainProcess {
   private isPlaceholder: boolean;
   private closePorts: (() => void) | undefined;
 
-  /** Error: SystemError when the program cannot be started. */
+  /** Throws SystemError when the program cannot be started. */
   constructor(
     private readonly kernel: Kernel,
     private readonly config: ContainerConfig,
@@ -69,7 +69,7 @@ export class MainProcess {
     return signal === "TERM" && !this.isPlaceholder ? (this.image.stopSignal ?? signal) : signal;
   }
 
-  /** Undefined: the container has the program. */
+  /** The replacement for a missing program, or undefined if the container has the program. */
   private findSubstitute(): Program | undefined {
     const { image, args } = this;
     const { files, env } = this.boot;

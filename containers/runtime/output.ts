@@ -36,7 +36,7 @@ export class ContainerOutput implements ByteSink {
     return () => this.readers.delete(reader);
   }
 
-  /** A client has read the log, which contains all complete lines. */
+  /** Drops the complete lines from the replay buffer, because a client has read them in the log. */
   heard(): void {
     if (this.unheard) this.unheard = this.unheard.subarray(this.unheard.lastIndexOf(NEWLINE) + 1);
   }

@@ -2,17 +2,17 @@ import type { KernelOptions } from "../kernel/kernel.js";
 
 type KernelWork = KernelOptions["work"];
 
-/** How long callers wait for a container's programs at a stretch, in real time: some programs never rest. */
+/** The longest that a container counts as busy without a break, in real time. Some programs never block. */
 const MOST_MS = 2000;
-/** A shorter pause does not count: a loop that writes waits for its reader again and again. */
+/** A shorter pause does not count as idle, because a loop that writes keeps blocking briefly on its reader. */
 const REST_MS = 20;
 
-/** The work of one container, with a limit on how long callers wait for it. */
+/** Wraps a container's busy notifications, so that it cannot keep callers waiting forever. */
 export function patient(work: KernelWork): KernelWork {
   let since = 0;
   let rested = Number.NEGATIVE_INFINITY;
   let isAwaited = false;
-  /** One timer for many short stretches of work, as programs wait and continue very often. */
+  /** One timer serves many busy periods, because programs block and resume very often. */
   let timer: NodeJS.Timeout | undefined;
   const over = (): void => {
     if (!isAwaited) return;

@@ -1,4 +1,4 @@
-/** Whether a container may write where its server must, known from its image and settings alone. */
+/** Predicts from the image and the container's settings whether its server can write the paths that it needs. */
 import type { WriteRestriction } from "../container.js";
 import { memoryVolume } from "../files/memory.js";
 import { FileTree } from "../files/tree.js";
@@ -20,7 +20,7 @@ function decide({ layer, uid: own = 0, writes = [] }: Image, { uid, isRootReadOn
 /** The last answer for each image, as the pods of one workload have the same settings. */
 const last = new WeakMap<Image, { readonly key: string; readonly may: boolean }>();
 
-/** False also where it is not known, as for a claim that is mounted there: then the server must start to know it. */
+/** Also false if it cannot be predicted, as with a claim mounted there. The server must then be started to find out. */
 export function mayWrite(image: Image, restriction: WriteRestriction): boolean {
   const key = `${restriction.uid} ${restriction.isRootReadOnly} ${restriction.open.join(" ")}`;
   const known = last.get(image);

@@ -46,7 +46,7 @@ export interface ContainerStorage {
   readonly quota: FileQuota;
 }
 
-/** The container's files for root. Errors: those of `mountsOf`. */
+/** Builds the container's file system, as seen by root. Throws like `mountsOf`. */
 export function rootOf(
   config: ContainerConfig,
   layerOf: (image: string) => FolderEntry,

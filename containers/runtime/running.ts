@@ -23,13 +23,13 @@ interface ContainerParts {
   readonly kernel: Kernel;
   readonly main: MainProcess;
   readonly boot: Boot;
-  /** The container's files for root. */
+  /** The container's file system, as seen by root. */
   readonly root: ProcessFiles;
   hasWritten(): boolean;
   readonly stdout: ContainerOutput;
   readonly stderr: ContainerOutput;
   readonly input: ContainerInput | undefined;
-  /** The input ends with the first client that attaches. */
+  /** Stdin closes when the first attached client disconnects (`stdinOnce`). */
   readonly isOnce: boolean;
   readonly terminal: OpenTerminal | undefined;
 }
@@ -107,8 +107,8 @@ export class KernelContainer implements RunningContainer {
     const detached = new Promise<number>((resolve) => {
       detach = () => resolve(0);
     });
-    // the end of a client's input also ends its output, once the programs rest; with `isOnce`, the container's own
-    // input has ended, and the output goes on
+    // a client that closes its stdin is detached once the programs are idle, except with `stdinOnce`, where it keeps
+    // receiving output
     const over = (): void => void (isOnce || kernel.rest().then(detach));
     const leave = [
       stdin && input?.join(stdin, over),

@@ -30,7 +30,7 @@ const variablesOf = ({ env, hostname, tty }: ContainerConfig, image: Image, home
     ...env,
   ]);
 
-/** Makes a container and starts its program. Error: SystemError when the program does not exist. */
+/** Makes a container and starts its program. Throws SystemError when the program does not exist. */
 export function startContainer(
   config: ContainerConfig,
   imageOf: (name: string) => Image,

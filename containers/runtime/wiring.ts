@@ -1,4 +1,4 @@
-/** The connections between a container's programs and clients outside. */
+/** Connects a process's standard streams to a client or terminal. */
 import type { ProcessStreams, WindowSize } from "../container.js";
 import { type ByteSink, type ByteSource, type Descriptor, NULL, reading, writing } from "../kernel/descriptor.js";
 import type { Kernel } from "../kernel/kernel.js";
@@ -10,7 +10,7 @@ interface Wiring {
   readonly terminal?: OpenTerminal;
 }
 
-/** An input without a user. */
+/** An input that never produces data. */
 const SILENCE: ByteSource = { take: () => () => {}, untake: () => {} };
 const NOWHERE = NULL.sink as ByteSink;
 
@@ -18,7 +18,7 @@ export const joined = (stdin: Descriptor, stdout: Descriptor, stderr: Descriptor
   descriptors: new Map([stdin, stdout, stderr].entries()),
 });
 
-/** The caller must pass the process that it starts next to `lead`. */
+/** Creates streams on a new terminal. The caller must then make its process the foreground process. */
 export function onTerminal(
   kernel: Kernel,
   size: WindowSize,

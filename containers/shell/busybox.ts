@@ -1,4 +1,4 @@
-/** The one program behind all of busybox's commands. */
+/** The busybox multi-call binary. */
 import { SystemError } from "../errors.js";
 import type { Program } from "../program.js";
 import { lastName } from "./files/copying.js";

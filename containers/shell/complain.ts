@@ -8,7 +8,7 @@ import { isGnu } from "./users.js";
 /** The command's name in messages, without the path that it was called with. */
 export const nameOf = (process: Process): string => (process.args[0] ?? "").replace(/^.*\//s, "");
 
-/** `text`: in busybox's words. */
+/** Prints an error with the command's name. `text` uses busybox's wording, which is translated for GNU systems. */
 export function complain(process: Process, text: string, more = ""): Promise<void> {
   const name = nameOf(process);
   return process.stderr.write(`${name}: ${isGnu(process.files) ? inGnuWords(name, text) : text}\n${more}`);
@@ -35,7 +35,7 @@ export const speaking =
     }
   };
 
-/** A program that only prints a text. */
+/** A program that only prints a string. */
 export const printing =
   (textOf: (process: Process) => string | Promise<string>): Program =>
   async (process) => {

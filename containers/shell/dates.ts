@@ -25,10 +25,7 @@ export interface DateZone {
 
 export const UTC: DateZone = { name: "UTC", offset: 0 };
 
-/**
- * The time zone in TZ. Names of cities need files that small images do not have: as in real containers, they mean UTC
- * then.
- */
+/** Parses TZ. Names such as `Europe/Paris` fall back to UTC, as in real images without tzdata. */
 export function zoneOf(text: string | undefined): DateZone {
   const [, name, sign, hours, minutes = "0"] =
     /^([A-Za-z]{3,}|<[^>]+>)([-+]?)(\d{1,2})(?::(\d{2}))?/.exec(text ?? "") ?? [];

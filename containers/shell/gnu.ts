@@ -1,7 +1,4 @@
-/**
- * Translates messages from busybox's words to GNU's. Commands use busybox's words, and `complain` calls this in Debian
- * and systems based on it.
- */
+/** Translates error messages from busybox's wording, which commands use, to GNU's for Debian-based images. */
 
 type GnuWording = readonly [busybox: RegExp, gnu: string];
 
@@ -103,7 +100,7 @@ export function inGnuWords(command: string, text: string): string {
   return text;
 }
 
-/** The text after an error in the command line. */
+/** The "Try --help" line after a usage error. */
 export const hint = (command: string, text: string): string =>
   /^(?:missing|extra|option|you must|must specify|expected a list|empty archive)/.test(text)
     ? `Try '${command} --help'${command === "tar" ? " or 'tar --usage'" : ""} for more information.\n`

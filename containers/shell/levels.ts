@@ -5,10 +5,7 @@ interface OperatorReader<T> {
   join(operator: string, left: T, right: T): T;
 }
 
-/**
- * Parses operands with operators between them. `levels`: the operators, the weakest first; those of one level are
- * joined from the left.
- */
+/** Parses left-associative binary operators. `levels` lists them from the lowest precedence to the highest. */
 export function parseLevels<T>(levels: readonly (readonly string[])[], reader: OperatorReader<T>, level = 0): T {
   if (level === levels.length) return reader.operand();
   let left = parseLevels(levels, reader, level + 1);

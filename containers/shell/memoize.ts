@@ -1,7 +1,7 @@
 const MOST = 500;
 const LONGEST = 1000;
 
-/** Keeps the latest results of a function, as programs use the same patterns and expressions again and again. */
+/** Keeps the latest results of a function, as programs use the same patterns and expressions repeatedly. */
 export function memoize<T>(make: (text: string) => T): (text: string) => T {
   const known = new Map<string, T>();
   return (text) => {

@@ -3,7 +3,7 @@ import type { Process } from "../program.js";
 
 /** What V8 needs for a short string and the reference to it, in addition to its characters. */
 export const STRING_OVERHEAD = 40;
-/** The same for an entry of a Map, with its key and value. */
+/** The overhead of a Map entry, including its key and value. */
 export const ENTRY_OVERHEAD = 120;
 
 /**

@@ -21,7 +21,7 @@ export function modeText({ kind, mode, pipe, isDevice }: Pick<Stat, "kind" | "mo
 const WHO: Readonly<Record<string, number>> = { u: 0o4700, g: 0o2070, o: 0o1007, a: 0o7777 };
 const WHAT: Readonly<Record<string, number>> = { r: 0o444, w: 0o222, x: 0o111, s: 0o6000, t: 0o1000 };
 
-/** The bits of one class (`u`, `g` or `o`) for all three. */
+/** Copies the permission bits of one class (`u`, `g` or `o`) to all three. */
 function copied(mode: number, from: string): number {
   const bits = (mode >> { u: 6, g: 3, o: 0 }[from as "u" | "g" | "o"]) & 7;
   return bits * 0o111;

@@ -8,19 +8,19 @@ export class CommandError extends Error {}
 /** An error in the command line. */
 export class UsageError extends CommandError {}
 
-/** `--help`: the options that a command has here. */
+/** Thrown for `--help`, with the options that the simulated command supports. */
 export class HelpWanted extends UsageError {
   constructor(readonly lines: readonly string[]) {
     super(unsimulated("option --help"));
   }
 }
 
-/** By the first name of each option. */
+/** Parsed options, looked up by the first name in their specification. */
 export interface CommandOptions {
   has(name: string): boolean;
   /** The last value given. */
   value(name: string): string | undefined;
-  /** All of them, in order. */
+  /** All values given, in order. */
   values(name: string): readonly string[];
   readonly rest: readonly string[];
 }
@@ -31,7 +31,7 @@ export interface CommandOptionRule {
   readonly takes: string;
 }
 
-/** The options in a text such as that for `readOptions`, by each of their names. */
+/** Parses an option specification (see `readOptions`) into rules, keyed by each name. */
 export const rulesOf = memoize((known): ReadonlyMap<string, CommandOptionRule> => {
   const rules = new Map<string, CommandOptionRule>();
   for (const [, names, takes] of known.matchAll(/([^\s:+]+)(:*)/g)) {
@@ -59,7 +59,7 @@ function helpFor(rules: ReadonlyMap<string, CommandOptionRule>): readonly string
 /**
  * `known` has each option with its names, as in `n,lines: q,quiet,silent --color:: ab`: `-n` and `--lines` have a
  * value, `--color` an optional one, and `-a` and `-b` are letters without a long name. A leading `+` stops at the first
- * argument that is no option. Error: UsageError.
+ * argument that is not an option. Throws UsageError.
  */
 export function readOptions(args: readonly string[], known: string): CommandOptions {
   const rules = rulesOf(known);

@@ -12,7 +12,7 @@ const UNITS: Readonly<Record<string, number>> = {
   fortnight: 1_209_600,
 };
 
-/** Moves a time by a text such as `2 days ago` or `+1 hour`; undefined when the text contains anything else. */
+/** Applies a relative date such as `2 days ago` or `+1 hour`. Returns undefined for any other text. */
 function moved(from: number, text: string): number | undefined {
   let ms = from;
   const left = text.replace(
@@ -44,7 +44,7 @@ function digitsOnly(text: string, year: number): number | undefined {
   return Date.UTC(full, Number(month) - 1, Number(day), Number(hour), Number(minute), Number(seconds));
 }
 
-/** Milliseconds; undefined when the text is no date. `zone`: for texts without their own. */
+/** Returns milliseconds since the epoch, or undefined for an invalid date. `zone` is the default time zone. */
 export function parseDate(text: string, now: number, zone: DateZone): number | undefined {
   const trimmed = text.trim();
   const shift = zone.offset * 60_000;
@@ -63,7 +63,7 @@ export function parseDate(text: string, now: number, zone: DateZone): number | u
     const [, year, month, day, hour = "0", minute = "0", second = "0", own, rest = ""] = iso;
     const ms = Date.UTC(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute), Number(second));
     const date = new Date(ms);
-    // 31 February is no date
+    // rejects dates such as 31 February
     if (date.getUTCMonth() !== Number(month) - 1 || date.getUTCDate() !== Number(day)) return undefined;
     return moved(ms - (own === undefined ? shift : offsetOf(own)), rest);
   }

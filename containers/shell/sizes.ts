@@ -43,7 +43,7 @@ const FACTORS: Readonly<Record<string, number>> = {
   t: 1024 ** 4,
 };
 
-/** Reads `10`, `4k`, `2M`, `1MB`; undefined when the text is no size. */
+/** Reads `10`, `4k`, `2M`, `1MB`; undefined when the text is not a size. */
 export function sizeOf(text: string): number | undefined {
   const [, digits, unit = ""] = /^(\d+)([a-z]*)$/i.exec(text) ?? [];
   const factor = FACTORS[unit.toLowerCase().replace(/ib$/, "")];

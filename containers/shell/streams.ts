@@ -14,7 +14,10 @@ function letGo(stream: Descriptor): void {
   stream.release();
 }
 
-/** Waits for the next bytes. If the process ends meanwhile, they are for the next one: a shell goes on after ^C. */
+/**
+ * Waits for the next bytes. If the process ends meanwhile, they stay available for the next reader, such as the shell
+ * after ^C.
+ */
 export async function takeNext(process: Process, source: ByteSource): Promise<Uint8Array | undefined> {
   let cancel = (): void => {};
   const taken = new Promise<Uint8Array | undefined>((resolve) => {
@@ -28,14 +31,14 @@ export async function takeNext(process: Process, source: ByteSource): Promise<Ui
   }
 }
 
-/** A source as the input of a program. */
+/** Adapts a byte source to a program's input. */
 export const readerOf = (process: Process, source: ByteSource): ProgramInput => ({
   read: () => takeNext(process, source),
   // an empty piece would mean the end
   unread: (bytes) => void (bytes.length > 0 && source.untake(bytes)),
 });
 
-/** The reverse. `broken`: the error when the other side has gone. */
+/** Adapts a byte sink to a program's output. `broken`: the error if the reader has closed it. */
 export const writerOf = (process: Process, sink: ByteSink, broken: Errno = "EPIPE"): ProgramOutput => ({
   async write(data) {
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
@@ -43,7 +46,7 @@ export const writerOf = (process: Process, sink: ByteSink, broken: Errno = "EPIP
   },
 });
 
-/** Opens a path for reading; `-` is standard input. Errors: SystemError. */
+/** Opens a path for reading; `-` is standard input. Throws SystemError. */
 export function inputOf(process: Process, path: string): ProgramInput & { close(): void } {
   const stream = path === "-" ? process.descriptors.get(0) : open(process, path, { read: true });
   if (!stream?.source) throw new SystemError(path === "-" ? "EBADF" : "EINVAL");
@@ -59,7 +62,7 @@ export function inputOf(process: Process, path: string): ProgramInput & { close(
 }
 
 /**
- * Opens a path for writing, and empties the file unless `append` is set; `-` is standard output. Errors: SystemError.
+ * Opens a path for writing, and empties the file unless `append` is set; `-` is standard output. Throws SystemError.
  */
 export function outputOf(process: Process, path: string, append = false): ProgramOutput & { close(): void } {
   if (path === "-") return { ...process.stdout, close: () => {} };
@@ -75,13 +78,13 @@ export function outputOf(process: Process, path: string, append = false): Progra
   };
 }
 
-/** The bytes of an input, in pieces as they arrive. */
+/** The bytes of an input, in chunks as they arrive. */
 export async function* chunksOf(input: ProgramInput): AsyncGenerator<Uint8Array, void> {
   for (let bytes = await input.read(); bytes; bytes = await input.read()) yield bytes;
 }
 
 /**
- * The next `length` bytes, in pieces as they arrive. The rest stays in the input. `early` is called when the input ends
+ * The next `length` bytes, in chunks as they arrive. The rest stays in the input. `early` is called when the input ends
  * before.
  */
 export async function* take(
@@ -115,7 +118,7 @@ export async function takeLine(input: ProgramInput, longest: number): Promise<Bu
   return size === 0 ? undefined : Buffer.concat(chunks);
 }
 
-/** The same for a line of any length, which counts as memory of the process while it is read. */
+/** Reads a line of any length, which counts toward the process's memory while it is read. */
 export async function readLine(process: Process, input: ProgramInput): Promise<Buffer | undefined> {
   const memory = new Allocation(process);
   const read = async (): Promise<Uint8Array | undefined> => {
@@ -128,7 +131,7 @@ export async function readLine(process: Process, input: ProgramInput): Promise<B
   );
 }
 
-/** The reverse: an input from pieces. */
+/** Adapts a generator of chunks to a program's input. */
 export function inputFromChunks(chunks: AsyncGenerator<Uint8Array, void>): ProgramInput {
   const back: Uint8Array[] = [];
   return {
@@ -157,7 +160,7 @@ export async function allOf(process: Process, input: ProgramInput): Promise<Buff
   }
 }
 
-/** The error for a file that cannot be read, in busybox's words. */
+/** The error for a file that cannot be read, in busybox's wording. */
 export const readingError = ({ files }: Process, path: string, { code, message }: SystemError): string =>
   `${code === "EISDIR" && !isGnu(files) ? "read error" : `can't open '${path}'`}: ${message}`;
 

@@ -27,7 +27,7 @@ export const groupsWith = (files: ProcessFiles, name: string): readonly number[]
 export const nameIn = (list: readonly AccountLine[], id: number): string | undefined =>
   list.find((one) => one.id === id)?.name;
 
-/** The number for a name; a number stays as it is. Undefined for an unknown name. */
+/** Resolves a name or numeric ID. Returns undefined for an unknown name. */
 export function idIn(list: readonly AccountLine[], word: string): number | undefined {
   return list.find((one) => one.name === word)?.id ?? (/^\d+$/.test(word) ? Number(word) : undefined);
 }

@@ -14,13 +14,13 @@ const FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 const read = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString().trim();
 
-/** Sends a request with the pod's present token and CA, as tokens are renewed while it runs. */
+/** Sends a request with the pod's token and CA. They are read each time, because tokens are rotated. */
 function ask(process: Process, url: string, token = read(process, `${FOLDER}/token`)): Promise<WebPage> {
   const trust = { ca: process.files.read(`${FOLDER}/ca.crt`) };
   return textAt(process, new URL(url), { trust, headers: [["Authorization", `Bearer ${token}`]] });
 }
 
-/** The same with the API server's address from the pod's environment. */
+/** Sends an authenticated request to the API server named in the pod's environment. */
 export function askApi(process: Process, path: string, token?: string): Promise<WebPage> {
   return ask(
     process,
@@ -57,7 +57,7 @@ interface AccountClaims {
 
 const decoded = <T>(part = ""): T => JSON.parse(Buffer.from(part, "base64url").toString()) as T;
 
-/** Checks a token as go-oidc does, with the documents of its issuer. Error: a sentence with the reason. */
+/** Verifies a token against its issuer's discovery documents, as go-oidc does. Throws an error with the reason. */
 async function validate(process: Process, token: string, audience: string): Promise<void> {
   const [head, body, signature] = token.split(".");
   const { iss, aud, exp } = decoded<AccountClaims>(body);

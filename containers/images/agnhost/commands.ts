@@ -1,4 +1,4 @@
-/** Commands of agnhost that do one thing and end. Source: the folders of test/images/agnhost with their names. */
+/** agnhost's one-shot commands. Source: test/images/agnhost/<command>. */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { dial, Late, withTimeout } from "../../shell/system/connection.js";
@@ -25,7 +25,7 @@ export const pause: AgnhostCommand = async (process) => {
   return isTerm ? 2 : 1;
 };
 
-/** Prints the whole command line, with its own name. */
+/** Prints the command line, including argv[0]. */
 export const entrypointTester: AgnhostCommand = (process) => finish(process.stdout, `[${process.args.join(" ")}]\n`);
 
 const METHODS = ["GET", "POST", "PUT"];
@@ -66,7 +66,7 @@ export const logsGenerator: AgnhostCommand = async (process, words) => {
 
 const read = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
 
-/** The words after the first one of a line. */
+/** Prints the values of a resolv.conf directive. */
 const resolverLine =
   (key: string): AgnhostCommand =>
   async (process) => {

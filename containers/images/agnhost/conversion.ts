@@ -24,7 +24,7 @@ class AgnhostConversionError extends Error {}
 
 type Custom = ApiObject & { readonly hostPort?: string; readonly host?: string; readonly port?: string };
 
-/** `hostPort` of v1 is `host` and `port` of v2. Error: Failure. */
+/** Converts between `hostPort` in v1, and `host` and `port` in v2. Throws AgnhostConversionError. */
 function converted(object: Custom, to: string): Custom {
   const { apiVersion: from = "", hostPort, host, port, ...rest } = object;
   if (to === from)
@@ -48,7 +48,7 @@ interface ConversionReview {
   readonly request?: { readonly uid: string; readonly desiredAPIVersion: string; readonly objects: readonly Custom[] };
 }
 
-/** Fields in Go's order, with an empty request. */
+/** Builds the response, with fields in Go's order and an empty request. */
 function answered({ kind, apiVersion, request }: ConversionReview): WebResponse {
   if (!request) return CUT;
   let [objects, result]: [string, object] = ["null", { metadata: {}, status: "Success" }];

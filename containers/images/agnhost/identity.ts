@@ -13,7 +13,8 @@ export const LOG_FLAGS = { v: 0, vmodule: "", "log-flush-frequency": "5s", "logg
 export const FATAL = 255;
 
 /**
- * Reads certificate and key. Undefined: that failed, and was logged. `from`: the source file in upstream's log line.
+ * Reads the certificate and key. On failure, logs it and returns undefined. `from`: the source file in upstream's log
+ * line.
  */
 export async function identityOf(
   process: Process,

@@ -22,7 +22,7 @@ const FLAGS = {
 const INITIAL = "mount-tester new file\n";
 const PAUSE = 2000;
 
-/** The numbers of file systems in statfs; unknown ones have ext4's. */
+/** File system magic numbers for statfs. Unknown types get that of ext4. */
 const MAGIC: Readonly<Record<string, string>> = {
   tmpfs: "tmpfs",
   overlay: "2035054128",
@@ -46,7 +46,7 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
   const { flags } = readFlags(words, FLAGS);
   const { files, stdout } = process;
   let code = 0;
-  /** Prints the result of `look`; `fault` words its error. */
+  /** Prints the result of `look`, or its error as formatted by `fault`. */
   const step = async (path: string, look: () => string, fault: (error: SystemError) => string): Promise<void> => {
     if (path === "") return;
     let text: string;

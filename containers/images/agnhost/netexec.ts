@@ -28,7 +28,7 @@ const FLAGS = {
   "delay-shutdown": 0,
 };
 
-/** The first value of a name, in the body or the query. */
+/** The first value of a form field in the body or the query. */
 const formValue = ({ query, body, headers }: WebRequest, name: string): string => {
   const isForm = headers["content-type"]?.startsWith("application/x-www-form-urlencoded");
   return (isForm ? new URLSearchParams(body.toString()).get(name) : null) ?? query.get(name) ?? "";
@@ -114,7 +114,7 @@ export async function netexec(process: Process, words: readonly string[]): Promi
   const port = flags["http-port"];
   const isReady = flags["udp-port"] !== -1 || flags["sctp-port"] !== -1;
   let isStopping = false;
-  /** Undefined: a signal has stopped the server. */
+  /** Undefined if a signal has stopped the server. */
   let exit: (code: number | undefined) => void = () => {};
   const over = new Promise<number | undefined>((resolve) => (exit = resolve));
 

@@ -1,8 +1,8 @@
 import { kindText } from "../../../api/kinds/reviews.js";
 
 /**
- * Reads what the API server sends to a webhook: an object of this kind, in one of these versions. Returns the reason
- * when there is none; `undecoded` words it for a text that is no object.
+ * Parses a review request of the given kind and versions, or returns an error message. `undecoded` formats the message
+ * for a body that is not a JSON object.
  */
 export function readReview<T extends { readonly kind?: string; readonly apiVersion?: string }>(
   text: string,

@@ -1,4 +1,4 @@
-/** Small servers of agnhost. Source: the folders of test/images/agnhost with their names. */
+/** agnhost's small servers. Source: test/images/agnhost/<command>. */
 import { formatDuration } from "../../../api/kinds/time.js";
 import type { TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
@@ -36,7 +36,7 @@ export const liveness: AgnhostCommand = (process) => {
 export const fakeGitServer: AgnhostCommand = (process) =>
   serve(process, [[8000, () => createTextResponse("I am a fake git server")]]);
 
-/** http.FileServer */
+/** Like Go's http.FileServer. */
 function fileReply({ files }: Process, path: string): WebResponse {
   const kind = files.kind(path);
   if (kind === undefined) return notFound();

@@ -1,4 +1,4 @@
-/** How the servers of agnhost run. */
+/** The server loop shared by agnhost's commands. */
 import { SystemError } from "../../errors.js";
 import type { TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";

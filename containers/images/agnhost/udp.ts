@@ -38,7 +38,7 @@ export class UdpError extends Error {}
 
 const LIMIT_MS = 5000;
 
-/** The answer to a message; undefined when no program listens there. Errors: Late, SystemError. */
+/** Sends a datagram and returns the reply, or undefined if nothing listens. Throws on a timeout or a SystemError. */
 export async function exchangeByUdp(
   process: Process,
   address: string,
@@ -56,7 +56,7 @@ export async function exchangeByUdp(
   }
 }
 
-/** Errors: NameError, UdpError. */
+/** Throws NameError or UdpError. */
 export async function askByUdp(process: Process, host: string, port: number, text: string): Promise<string> {
   const [address] = await addressesOf(process, host);
   if (address === undefined) throw new NameError(host);

@@ -12,7 +12,7 @@ type GoFlags<T extends Defaults> = {
 const readBoolean = (text: string): boolean | undefined =>
   /^(?:1|t|true|True|TRUE)$/.test(text) || (/^(?:0|f|false|False|FALSE)$/.test(text) ? false : undefined);
 
-/** `short`: the short letters of long names. Error: FlagError. */
+/** Parses flags. `short` maps shorthand letters to long names. Throws FlagError. */
 export function readFlags<T extends Defaults>(
   words: readonly string[],
   defaults: T,

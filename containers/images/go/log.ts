@@ -1,9 +1,6 @@
 import type { Process } from "../../program.js";
 
-/**
- * Writes a line as klog does. `from`: the place in the sources; `log.go:245` when a program's standard log goes through
- * klog.
- */
+/** Writes a line in klog's format. `from`: the source location, which is `log.go:245` for Go's standard logger. */
 export function log(
   process: Process,
   text: string,

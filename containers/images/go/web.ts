@@ -1,9 +1,9 @@
-/** Answers in the format of Go's net/http. */
+/** HTTP responses in the format of Go's net/http. */
 import type { WebResponse } from "../web/http.js";
 
 const TEXT = "text/plain; charset=utf-8";
 
-/** Source: http.DetectContentType, for the content of mockube's programs. */
+/** The subset of Go's http.DetectContentType that simulated programs need. */
 function sniffed(body: string): string {
   if (/^\s*<(?:!doctype html|html|head|body|h1|div|p|a|br|table|script|style|title|!--)[\s>]/i.test(body))
     return "text/html; charset=utf-8";
@@ -20,13 +20,13 @@ export const createTextResponse = (
   body,
 });
 
-/** http.Error */
+/** Like Go's http.Error. */
 export const failed = (text: string, status: number): WebResponse =>
   createTextResponse(`${text}\n`, status, { "Content-Type": TEXT, "X-Content-Type-Options": "nosniff" });
 
 export const notFound = (): WebResponse => failed("404 page not found", 404);
 
-/** http.Redirect */
+/** Like Go's http.Redirect. */
 export const redirected = (location: string, status: number): WebResponse => ({
   status,
   headers: { "Content-Type": "text/html; charset=utf-8", Location: location },

@@ -1,6 +1,6 @@
 /**
- * How mockube's server and clients of MongoDB talk: a line of JSON for each command, and for each answer. Programs with
- * a real driver are not understood.
+ * The protocol between mockube's MongoDB server and clients: one line of JSON per command and reply. Real drivers are
+ * not supported.
  */
 import type { Process } from "../../program.js";
 import { takeLine } from "../../shell/streams.js";
@@ -18,12 +18,12 @@ export class MongoNetworkError extends Error {}
 export class MongoClient {
   private constructor(private readonly connection: ClientConnection) {}
 
-  /** Errors: NameError, Unreachable. */
+  /** Throws NameError or MongoNetworkError. */
   static async connect(process: Process, host: string, port: number): Promise<MongoClient> {
     return new MongoClient(await connect(process, host, port));
   }
 
-  /** The answer, which may be an error. Error: MongoNetworkError. */
+  /** Returns the reply, which may be an error document. Throws MongoNetworkError. */
   async ask(db: string, command: MongoDocument): Promise<MongoDocument> {
     const { input, output } = this.connection;
     await output.write(`${JSON.stringify({ db, command } satisfies MongoRequest)}\n`);

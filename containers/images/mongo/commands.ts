@@ -1,4 +1,4 @@
-/** Commands on data. */
+/** MongoDB's CRUD commands. */
 import { unsimulated } from "../../kernel/unsimulated.js";
 import { matches, sorted, updated } from "./documents.js";
 import { MongoError } from "./errors.js";
@@ -9,7 +9,7 @@ import { isDocument, type MongoDocument, type MongoValue, objectId } from "./val
 export interface MongoCall {
   readonly server: MongoServer;
   readonly db: string;
-  /** `insert: "users"` */
+  /** The command's first value, such as the collection in `insert: "users"`. */
   readonly target: MongoValue;
   readonly command: MongoDocument;
 }

@@ -54,7 +54,7 @@ function readMember(value: unknown): MongoMember {
   };
 }
 
-/** Completes what a client has sent. Error: MongoError. */
+/** Validates a client's configuration and applies defaults. Throws MongoError. */
 export function readConfig(value: unknown, set: string, now: number): MongoSetConfig {
   if (!isDocument(value) || typeof value._id !== "string") throw missing("ReplSetConfig._id");
   if (value._id !== set)

@@ -3,7 +3,7 @@ import { unsimulated } from "../../kernel/unsimulated.js";
 import { MongoError } from "./errors.js";
 import { compare, isDocument, isSame, type MongoDocument, type MongoValue, specialType } from "./values.js";
 
-/** `address.city`, also through the elements of arrays. */
+/** The values at a dotted path such as `address.city`, traversing arrays. */
 function valuesAt(value: MongoValue, [name, ...rest]: readonly string[]): readonly MongoValue[] {
   if (name === undefined) return Array.isArray(value) ? [value, ...value] : [value];
   if (Array.isArray(value)) return value.flatMap((one) => valuesAt(one, [name, ...rest]));
@@ -34,7 +34,7 @@ const TESTS: Readonly<Record<string, (found: readonly MongoValue[], wanted: Mong
   $exists: (found, wanted) => found.length > 0 === Boolean(wanted),
 };
 
-/** Error: MongoError for an operator that mockube does not have. */
+/** Throws MongoError for an operator that mockube does not have. */
 export function matches(document: MongoDocument, filter: MongoDocument): boolean {
   return Object.entries(filter).every(([name, wanted]) => {
     if (name === "$and" || name === "$or") {
@@ -54,7 +54,7 @@ export function matches(document: MongoDocument, filter: MongoDocument): boolean
   });
 }
 
-/** The document with another value at a path. `undefined` removes it. */
+/** Returns a copy of the document with the value at a path changed. `undefined` removes it. */
 function withValue(
   document: MongoDocument,
   [name, ...rest]: readonly string[],
@@ -77,7 +77,10 @@ const CHANGES: Readonly<Record<string, (old: MongoValue, value: MongoValue) => M
   $push: (old, value) => [...(Array.isArray(old) ? old : []), value],
 };
 
-/** `{ $set: { a: 1 } }`, or a whole new document. Error: MongoError for an operator that mockube does not have. */
+/**
+ * Applies an update such as `{ $set: { a: 1 } }`, or a replacement document. Throws MongoError for an unsupported
+ * operator.
+ */
 export function updated(document: MongoDocument, change: MongoDocument): MongoDocument {
   if (!Object.keys(change).some((key) => key.startsWith("$"))) return { _id: document._id, ...change };
   let result = document;
@@ -90,7 +93,7 @@ export function updated(document: MongoDocument, change: MongoDocument): MongoDo
   return result;
 }
 
-/** By `{ name: 1, age: -1 }`. */
+/** Sorts by a specification such as `{ name: 1, age: -1 }`. */
 export function sorted(documents: readonly MongoDocument[], order: MongoDocument): readonly MongoDocument[] {
   const keys = Object.entries(order).map(([name, direction]) => ({
     path: name.split("."),

@@ -13,7 +13,7 @@ const CODES = {
   NotPrimaryOrSecondary: 13_436,
 } as const;
 
-/** The answer to a command that fails. Source: error_codes.yml. */
+/** The reply to a command that fails. Source: error_codes.yml. */
 export class MongoError extends Error {
   readonly code: number;
 

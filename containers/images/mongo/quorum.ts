@@ -1,4 +1,4 @@
-/** Asks the members of a new configuration before it counts. Source: check_quorum_for_config_change.cpp. */
+/** The quorum check before a new configuration takes effect. Source: check_quorum_for_config_change.cpp. */
 import type { Process } from "../../program.js";
 import { NameError, Unreachable } from "../../shell/system/connection.js";
 import { MongoClient, reasonOf } from "./client.js";
@@ -32,8 +32,8 @@ async function ask(process: Process, host: string, set: string): Promise<QuorumA
 }
 
 /**
- * Returns the name of the server with this id. Error: MongoError. `isFirst`: all members must answer, and not only most
- * of them.
+ * Returns the host name of the server with this ID. `isFirst`: all members must respond, not just a majority. Throws
+ * MongoError.
  */
 export async function checkQuorum(
   parent: Process,
@@ -42,7 +42,7 @@ export async function checkQuorum(
   isFirst: boolean,
 ): Promise<string> {
   let answers: readonly QuorumAnswer[] = [];
-  // in a process of its own, as the server itself only waits for its clients
+  // runs in a child process, because the server's own process counts as idle
   const child = parent.run({
     args: ["mongod"],
     async program(process) {

@@ -1,6 +1,6 @@
 /**
- * What a member of a replica set knows of all members, and what follows from it: which one is the primary. Members tell
- * each other their news when it has changed. Source: topology_coordinator.cpp.
+ * A member's view of its replica set, and the election of the primary. Members send each other their state when it
+ * changes. Source: topology_coordinator.cpp.
  */
 import type { MongoMember, MongoSetConfig } from "./config.js";
 
@@ -8,13 +8,13 @@ export type MongoRole = "PRIMARY" | "SECONDARY" | "ARBITER" | "REMOVED";
 
 export interface MongoMemberNews {
   readonly host: string;
-  /** Raised by each election. */
+  /** Incremented by each election. */
   readonly term: number;
   readonly role: MongoRole;
   readonly config: MongoSetConfig;
-  /** How many changes it has. */
+  /** The length of its oplog. */
   readonly position: number;
-  /** It asks for votes in this term. */
+  /** The term in which it is a candidate. */
   readonly candidacy?: number | undefined;
   readonly vote?: { readonly term: number; readonly host: string } | undefined;
 }
@@ -24,7 +24,7 @@ interface KnownMember {
   readonly since: number;
 }
 
-/** Members do not stand at the same time. Real ones wait for random times. */
+/** Staggers elections between members. Real members use random delays. */
 const STEP_MS = 200;
 const RETRY_MS = 1000;
 
@@ -43,10 +43,10 @@ export class ReplicaSetView {
   /** The members that are connected. */
   readonly linked = new Map<string, KnownMember>();
   private candidacy: { readonly term: number; readonly at: number } | undefined;
-  /** Since when there is no primary, and how long this member waits before it stands. */
+  /** When the primary was lost, and how long this member waits before it calls an election. */
   private alone: { readonly since: number; readonly wait: number } | undefined;
   private frozenUntil = 0;
-  /** Since when this primary does not reach most members. */
+  /** When this primary lost contact with the majority. */
   private cutOff: number | undefined;
 
   constructor(private readonly log: (text: string) => void) {}
@@ -75,7 +75,7 @@ export class ReplicaSetView {
     return config && { host, term, role, config, position, candidacy: candidacy?.term, vote };
   }
 
-  /** Takes a configuration. `host`: this member's name in it. */
+  /** Installs a configuration. `host`: this member's name in it. */
   adopt(config: MongoSetConfig, host: string): void {
     this.config = config;
     this.host = host;
@@ -115,7 +115,7 @@ export class ReplicaSetView {
     this.frozenUntil = now + seconds * 1000;
   }
 
-  /** Decides what follows from the present view. `position`: how many changes this member has. */
+  /** Updates this member's role and vote from the current view. `position`: the length of its oplog. */
   judge(now: number, position: number): void {
     const { me } = this;
     if (!me) return;
@@ -133,7 +133,7 @@ export class ReplicaSetView {
     this.become("SECONDARY");
   }
 
-  /** Votes once in each term, for a member that has all changes. */
+  /** Votes once per term, for a candidate that is up to date. */
   private support({ votes, host }: MongoMember, position: number): void {
     for (const { news } of this.linked.values()) {
       const { candidacy = 0 } = news;
@@ -172,7 +172,7 @@ export class ReplicaSetView {
     }
   }
 
-  /** When this member stands for election; undefined: it has no reason to. */
+  /** The time at which this member calls an election, or undefined if it has no reason to. */
   private standsAt(me: MongoMember, now: number): number | undefined {
     if (me.priority === 0) return undefined;
     const ranks = [...this.members].sort((a, b) => b.priority - a.priority || a._id - b._id);
@@ -188,7 +188,7 @@ export class ReplicaSetView {
     return me.priority > primary.priority ? Math.max(since + this.timeout, this.frozenUntil) + step : undefined;
   }
 
-  /** When `judge` can come to another result without any news. */
+  /** The next time at which a timeout can change this member's role. */
   next(now: number): number {
     const { me, cutOff } = this;
     if (me && this.role === "PRIMARY" && cutOff !== undefined) return cutOff + this.timeout;

@@ -1,4 +1,4 @@
-/** One MongoDB server: its data, and its place in a replica set. */
+/** One MongoDB server: its data and its replica set membership. */
 
 import { randomBytes } from "node:crypto";
 import { SystemError } from "../../errors.js";
@@ -16,7 +16,7 @@ import { SET_COMMANDS } from "./set-commands.js";
 import { type MongoChange, MongoStore } from "./store.js";
 import { isDocument, type MongoDocument } from "./values.js";
 
-/** What members send each other: their news, or the primary's changes. */
+/** A message between members: the sender's state, or the primary's oplog entries. */
 interface MemberMessage {
   readonly host: string;
   readonly to: string;
@@ -47,7 +47,7 @@ const isMessage = (value: unknown): value is MemberMessage =>
   isDocument(value) && typeof value.host === "string" && typeof value.to === "string";
 
 export class MongoServer implements PeerTalk {
-  /** Tells servers apart that have several names. */
+  /** Identifies a server that is reachable under several names. */
   readonly id = randomBytes(12).toString("hex");
   readonly startedAt: number;
   writtenAt: number;
@@ -99,7 +99,7 @@ export class MongoServer implements PeerTalk {
     this.settle();
   }
 
-  /** Error: MongoError when this server is not the primary. */
+  /** Throws MongoError when this server is not the primary. */
   write(changes: readonly Omit<MongoChange, "id">[]): void {
     if (changes.length === 0) return;
     const from = this.store.length;
@@ -110,7 +110,7 @@ export class MongoServer implements PeerTalk {
       this.links.send(to, { host: this.view.host, to, from, changes: all } satisfies MemberMessage);
   }
 
-  /** A client's command. */
+  /** Handles a client's command. */
   serve(message: unknown, send: SendValue): boolean {
     const { db, command } = (message ?? {}) as Partial<MongoRequest>;
     if (typeof db !== "string" || !isDocument(command)) return false;
@@ -165,7 +165,7 @@ export class MongoServer implements PeerTalk {
     if (news.position === store.length && last === store.last) return host;
     if (view.role === "PRIMARY" && news.role !== "ARBITER")
       links.send(host, { host: view.host, to: host, ...store.since(news.position, last) } satisfies MemberMessage);
-    // the primary answers with what is missing
+    // the primary replies with the missing oplog entries
     if (view.role === "SECONDARY" && news.role === "PRIMARY") links.send(host, this.tell(host));
     return host;
   }
@@ -174,7 +174,7 @@ export class MongoServer implements PeerTalk {
     this.view.lose(host, this.process.now());
   }
 
-  /** The view may have changed: acts on it. */
+  /** Reacts to a possible change in the replica set view. */
   settle(): void {
     const { view, links, process, store } = this;
     if (this.isOver || !view.config) return;
@@ -199,7 +199,7 @@ export class MongoServer implements PeerTalk {
     replaceFile(this.process, this.file, text);
   }
 
-  /** Before it ends, a primary waits until another member has taken over. `ms`: not longer than this. */
+  /** On shutdown, a primary waits up to `ms` for another member to take over. */
   async leave(ms: number): Promise<void> {
     const { view, process } = this;
     if (view.role === "PRIMARY" && view.linked.size > 0) {

@@ -1,22 +1,20 @@
-/**
- * The data of a server: a log of changes, from which the collections follow. It lies in a file of the server's folder.
- */
+/** A server's data: an oplog in its data directory, from which the collections are rebuilt. */
 import type { Handle, ProcessFiles } from "../../files/files.js";
 import { MongoError } from "./errors.js";
 import type { MongoDocument } from "./values.js";
 
 export interface MongoChange {
-  /** Differs from that of every other change, also on other members. */
+  /** Unique across all members. */
   readonly id: string;
   /** `shop.orders` */
   readonly collection: string;
-  /** The `_id` as JSON. Absent: the whole collection is dropped. */
+  /** The `_id` as JSON. Absent if the whole collection is dropped. */
   readonly key?: string;
-  /** The new document. Absent: it is deleted. */
+  /** The new document. Absent if it is deleted. */
   readonly document?: MongoDocument;
 }
 
-/** Most bytes that one server may hold. */
+/** The maximum data size of one server, in bytes. */
 const ROOM = 64 * 1024 * 1024;
 
 export const keyOf = ({ _id }: MongoDocument): string => JSON.stringify(_id);
@@ -64,7 +62,7 @@ export class MongoStore {
     else documents.delete(key);
   }
 
-  /** Errors: MongoError when there is no room; SystemError when the folder is not writable. */
+  /** Throws MongoError if the size limit is reached, and SystemError if the folder is not writable. */
   add(changes: readonly MongoChange[]): void {
     const lines = changes.map((change) => `${JSON.stringify(change)}\n`);
     const size = lines.reduce((sum, { length }) => sum + length, 0);
@@ -76,15 +74,15 @@ export class MongoStore {
   }
 
   /**
-   * What another member misses whose log has `length` changes and ends with `last`. `from` is 0 when the two logs
-   * differ.
+   * The entries missing from a member whose log has `length` entries and ends with `last`. `from` is 0 if the logs have
+   * diverged.
    */
   since(length: number, last: string): { readonly from: number; readonly changes: readonly MongoChange[] } {
     const from = length > 0 && this.log[length - 1]?.id === last ? length : 0;
     return { from, changes: this.log.slice(from) };
   }
 
-  /** Follows the log of another member. False: something is missing in between. */
+  /** Applies another member's log entries. Returns false if there is a gap. */
   follow(from: number, changes: readonly MongoChange[]): boolean {
     if (from > this.length) return false;
     if (from === 0 && this.length > 0) this.clear();

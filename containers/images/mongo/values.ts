@@ -12,7 +12,7 @@ export interface MongoDocument {
 export const isDocument = (value: unknown): value is MongoDocument =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** The name of the type when it is one that JSON does not have. */
+/** The Extended JSON type of a value, if it has one. */
 export const specialType = (value: MongoValue): string | undefined => {
   const [name = "", ...more] = isDocument(value) ? Object.keys(value) : [];
   return more.length === 0 && /^\$(?:oid|date|numberLong|timestamp)$/.test(name) ? name : undefined;
@@ -27,7 +27,7 @@ export const objectId = (now: number): MongoDocument => ({
       .padStart(8, "0") + randomBytes(8).toString("hex"),
 });
 
-/** The inner text or number, by which values of one type are compared. */
+/** The wrapped string or number, used to compare values of the same type. */
 const keyOf = (value: MongoValue): MongoValue =>
   specialType(value) ? Object.values(value as MongoDocument)[0] : value;
 

@@ -12,12 +12,12 @@ import { finish } from "../write.js";
 import { MYSQL_SOCKET, parsePort, readClientOptions } from "./settings.js";
 import { versionLine } from "./texts.js";
 
-/** Those after `V` make no difference here. */
+/** The options after `V` are accepted and ignored. */
 export const CONNECTION_OPTIONS = `h,host: P,port: u,user: p,password:: --protocol: --connect-timeout,connect_timeout: V,version S,socket: C,compress
   --ssl:: --skip-ssl --ssl-mode: --ssl-verify-server-cert:: --get-server-public-key --default-character-set,default_character_set: --max-allowed-packet,max_allowed_packet: w,wait::`;
 const CLIENT_OPTIONS = `${CONNECTION_OPTIONS} e,execute: D,database: t,table B,batch N,skip-column-names s,silent r,raw E,vertical f,force A,no-auto-rehash n,unbuffered --comments`;
 
-/** Connects and logs in. Without a channel, the reply has the error. */
+/** Connects and logs in. On failure there is no channel, and the reply has the error. */
 export async function connectMysql(
   process: Process,
   options: CommandOptions,

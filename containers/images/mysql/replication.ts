@@ -19,7 +19,7 @@ interface MysqlSource {
   readonly USER?: string;
   readonly PASSWORD?: string;
   readonly LOG_FILE?: string;
-  /** Absent: continue behind what this server's data contains, as with GTIDs. */
+  /** If absent, replication resumes after the last applied transaction, as with GTIDs. */
   readonly LOG_POS?: string;
 }
 
@@ -41,7 +41,7 @@ const HEARTBEAT_MS = 30_000;
 const OPTIONS =
   /^(?:MASTER|SOURCE)_(HOST|PORT|USER|PASSWORD|LOG_FILE|LOG_POS|CONNECT_RETRY|RETRY_COUNT|AUTO_POSITION|USE_GTID|SSL)$|^GET_\w+_PUBLIC_KEY$/;
 
-/** Responds to a replica. Without a position, it only learns who its source is. */
+/** Responds to a replica. A request without a position returns only the source's identity. */
 export async function sendBinlog(
   { server, process, user }: SqlSession,
   channel: SqlChannel,
@@ -162,7 +162,7 @@ export class MysqlReplica {
       );
   }
 
-  /** Applies one batch, or waits until the source has one. False: the connection was lost too early. */
+  /** Applies one batch, or waits until the source has one. False if the connection was lost too early. */
   private async fetch(process: Process, channel: SqlChannel): Promise<boolean> {
     const { store, variables } = this.server;
     const identity = await channel.request<BinlogBatch>({});
@@ -182,7 +182,7 @@ export class MysqlReplica {
         await store.lock(process, process);
         await throttled(() => {
           store.begin();
-          // what was just in time on the source must not fail here
+          // a larger time budget, so that a statement that barely finished on the source does not time out here
           for (const event of events) store.writer.run(event, 4);
           store.writer.query(
             `${setEntry(this.key, { ...this.source, LOG_FILE: batch.file, LOG_POS: String(end) })}; ${setEntry(applied, end)}`,

@@ -23,7 +23,7 @@ const MYSQL_ACCOUNTS = { "mysql.infoschema": "8", "mysql.session": "5.7", "mysql
 export const imageSetting = (process: Process, { product }: SqlDialect, name: string): string | undefined =>
   settingOf(process, ...(product === "MariaDB" ? [`MARIADB_${name}`] : []), `MYSQL_${name}`);
 
-/** The server's own accounts. No password has their hash. */
+/** The built-in system accounts. No password matches their hash. */
 function lockedAccounts({ product, version }: SqlDialect): SqlUser[] {
   const since = product === "MariaDB" ? { "mariadb.sys": "10.4" } : MYSQL_ACCOUNTS;
   return Object.entries(since)
@@ -59,7 +59,10 @@ export function initialize(process: Process, dialect: SqlDialect, folder: string
   return seed;
 }
 
-/** Why a server refuses the files of an earlier one. MySQL upgrades one series at a time, and nothing downgrades. */
+/**
+ * Returns the error if the data directory's version is incompatible. MySQL upgrades one series at a time, and neither
+ * product downgrades.
+ */
 function checkRelease(release: string, { product, version }: SqlDialect): string | undefined {
   const [oldProduct, old] = release.split(" ");
   const series = (one: string): string =>
@@ -161,7 +164,7 @@ function setVariables(server: SqlServer, settings: ReadonlyMap<string, string>):
   variables.set("version()", all.version).set("last_insert_id()", 0).set("binlog file", `${base}.000001`);
 }
 
-/** Runs a server. With `initializing`, it is the entry point's, which ends after that work. */
+/** Runs a server. With `initializing`, it is the entry point's temporary server, which exits after that callback. */
 export async function runServer(
   process: Process,
   dialect: SqlDialect,
@@ -186,7 +189,7 @@ export async function runServer(
     if (!isMariadb || left === 30) await stderr.write(voice.errors(process.now(), [text]));
     await process.sleep(1000);
   }
-  // earlier releases of mockube have left no seed
+  // data directories from earlier mockube releases have no seed
   const seed = readSeed(process, folder) ?? initialize(process, dialect, folder);
   const refusal = checkRelease(seed.release, dialect);
   if (refusal) return abort(refusal);

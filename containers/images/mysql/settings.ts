@@ -28,7 +28,7 @@ function withOptionFiles(process: Process, groups: readonly string[], args = pro
   return [args[0], ...options, ...args.slice(kind ? 2 : 1)];
 }
 
-/** Reads a client's options. Of those in files, which other clients share, it ignores the ones that it does not know. */
+/** Parses a client's options. Unknown options in option files are ignored, because other clients share those files. */
 export function readClientOptions(process: Process, group: string, known: string): CommandOptions {
   const isKnown = (word: string): boolean =>
     process.args.includes(word) || rulesOf(known).has(word.replace(/^--|=.*/gs, ""));

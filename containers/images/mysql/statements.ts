@@ -29,7 +29,7 @@ export const parseSetting = (text: string): SqlScalar =>
 /** The session variables that have an effect here, or whose effect would not be visible. Dumps set the latter. */
 const SESSION_VARIABLES =
   /^(?:autocommit|foreign_key_checks|sql_log_bin|sql_notes|note_verbosity|unique_checks|character_set_\w+|collation_connection|\w+_timeout)$/;
-/** Others, with the values that they may have. */
+/** Other variables, with the only values that are accepted for them. */
 const HARMLESS_VALUES =
   /^(?:time_zone=(?:\+00:00|UTC|SYSTEM)|sql_mode=(?:NO_AUTO_VALUE_ON_ZERO|.*STRICT_.*|TRADITIONAL))$/i;
 

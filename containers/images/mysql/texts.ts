@@ -4,12 +4,12 @@
  */
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 
-/** One start or end of a server. */
+/** The values that appear in a server's startup and shutdown logs. */
 interface MysqlRun {
   readonly version: string;
   readonly ms: number;
   readonly pid: number;
-  /** 0: the server that the entry point starts while it makes the database. */
+  /** 0 for the entry point's temporary server. */
   readonly port: number;
 }
 
@@ -19,9 +19,9 @@ interface Voice {
   initialized(run: MysqlRun): string;
   started(run: MysqlRun): string;
   stopped(run: MysqlRun): string;
-  /** Another server listens on the port. */
+  /** The log lines for a port that is already in use. */
   portTaken(run: MysqlRun): string;
-  /** Other lines of the log. */
+  /** Formats arbitrary log messages. */
   errors(ms: number, texts: readonly string[], level?: string): string;
 }
 
@@ -38,7 +38,7 @@ const takenTexts = (port: number): readonly [string, string, string] => [
   "Aborting",
 ];
 
-/** The other format of versions up to 5.7. */
+/** The log format of MySQL 5.7 and earlier. */
 const OLD: Voice = {
   packageOf: (version) => `${version}-1.el7`,
   initialized: ({ ms }) => `${stamp(ms)} 1 [Warning] ${EMPTY_PASSWORD}\n`,

@@ -18,24 +18,24 @@ export interface NginxRequest {
 
 interface NginxResponse extends WebResponse {
   readonly status: number;
-  /** For the error log. */
+  /** The message for the error log. */
   readonly fault?: string;
 }
 
 export interface Located extends NginxResponse {
   readonly location?: NginxLocation | undefined;
-  /** The `proxy_pass` directive, when another server must answer. */
+  /** The `proxy_pass` directive, if the request must be proxied. */
   readonly pass?: NginxDirective;
   /** The other server's URL, for the error log. */
   readonly upstream?: string;
-  /** The answer comes from another server, and is not changed. */
+  /** The response comes from an upstream server, and is passed on unchanged. */
   readonly isPassed?: true;
 }
 
 const hostOf = ({ request, process }: NginxRequest): string =>
   (request.headers.host ?? process.machine.network.address).replace(/:\d+$/, "");
 
-/** nginx's own variables. Each is calculated on use, as most answers need none. */
+/** Built-in variables. They are computed lazily, because most responses need none. */
 const VARIABLES: Readonly<Record<string, (asked: NginxRequest) => string>> = {
   uri: ({ request }) => request.path,
   document_uri: ({ request }) => request.path,
@@ -110,7 +110,7 @@ function fileReply(process: Process, path: string, type: string): NginxResponse 
 const reason = (error: SystemError): string =>
   `(${error.code === "ENOENT" ? 2 : error.code === "ENOTDIR" ? 20 : 13}: ${error.message})`;
 
-/** The file or the folder's index for a path, or the error. */
+/** Serves the file or directory index for a path, or an error. */
 function served(asked: NginxRequest, location: NginxLocation | undefined, uri: string, type: string): NginxResponse {
   const { site, process } = asked;
   const [alias] = settingOf({ ...site, around: [] }, location, "alias");
@@ -183,7 +183,7 @@ export function answerFromLocation(asked: NginxRequest): Located {
 }
 
 /**
- * The answer of `error_page 404 /missing.html`, or `error_page 497 https://$host$request_uri`. Source:
+ * The response of `error_page 404 /missing.html`, or `error_page 497 https://$host$request_uri`. Source:
  * ngx_http_send_error_page.
  */
 function errorPage(
@@ -201,7 +201,7 @@ function errorPage(
   return own?.status === 200 && own.body !== undefined ? { status, body: own.body } : undefined;
 }
 
-/** nginx's whole answer, with its error pages. */
+/** Builds the final response, applying error pages. */
 export function answerOf(asked: NginxRequest, { location, isPassed, ...found }: Located): NginxResponse {
   const { site, server } = asked;
   const answered = { ...found, ...(isPassed ? {} : errorPage(asked, location, found.status)) };

@@ -1,6 +1,4 @@
-/**
- * The compilers of nginx, by the first minor version of 1.x that each has built. Source: logs of nginx:1.21 to 1.29.
- */
+/** The compiler that built nginx, by the first 1.x minor version that used it. Source: logs of nginx:1.21 to 1.29. */
 const DEBIAN = [
   [29, "gcc 14.2.0 (Debian 14.2.0-19) "],
   [25, "gcc 12.2.0 (Debian 12.2.0-14) "],

@@ -7,7 +7,7 @@ import { DIRECTIVES } from "./directives.js";
 
 interface DirectiveRule {
   readonly blocks: ReadonlySet<string>;
-  /** A key of the table. */
+  /** The argument syntax, as a key in DIRECTIVES. */
   readonly form: string;
 }
 
@@ -17,7 +17,7 @@ for (const [blocks, forms] of Object.entries(DIRECTIVES))
     for (const name of names.split(" "))
       rules.set(name, [...(rules.get(name) ?? []), { blocks: new Set(blocks.split(" ")), form }]);
 
-/** Blocks with lines that are no directives, or are not listed. */
+/** Blocks whose contents are not validated. */
 const FREE = new Set(["types", "map", "geo", "split_clients", "charset_map", "mail", "stream"]);
 
 /** Source: ngx_conf_file.c ngx_conf_handler, ngx_conf_set_flag_slot. */
@@ -41,7 +41,7 @@ function validateDirective({ name, args, block }: NginxDirective, around: string
     : `invalid value "${args[0]}" in "${name}" directive, it must be "on" or "off"`;
 }
 
-/** Error: ConfigError. */
+/** Throws NginxConfigError. */
 export function checkDirectives(directives: readonly NginxDirective[], around = "main"): void {
   // the directives of loaded modules are not listed
   if (directives.some(({ name }) => name === "load_module")) return;

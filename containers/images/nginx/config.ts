@@ -35,10 +35,10 @@ function* tokensOf(text: string): Generator<NginxToken> {
   }
 }
 
-/** More nested files than any configuration has. */
+/** The maximum depth of nested includes. */
 const DEEPEST = 20;
 
-/** The files for a pattern with `*` in its last part only, as in most configurations. */
+/** Expands a glob. `*` is supported only in the last path component. */
 function matching(files: ProcessFiles, pattern: string): readonly string[] {
   const slash = pattern.lastIndexOf("/");
   const last = pattern.slice(slash + 1);
@@ -58,7 +58,7 @@ function matching(files: ProcessFiles, pattern: string): readonly string[] {
     .map((name) => `${folder}/${name}`);
 }
 
-/** A file with everything that it includes. Error: ConfigError. */
+/** Parses a file and its includes. Throws NginxConfigError. */
 export function readConfig(files: ProcessFiles, path: string, depth = 0): readonly NginxDirective[] {
   let text: string;
   try {

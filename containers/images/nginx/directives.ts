@@ -1,12 +1,11 @@
 /**
- * nginx's directives: where they can stand, and with how many arguments. Source: the tables ngx_command_t in
- * github.com/nginx/nginx, version 1.31, and those that older versions have besides. What is in `mail` and `stream` is
- * not listed.
+ * The allowed contexts and argument counts of nginx's directives, except those in `mail` and `stream`. Source: the
+ * ngx_command_t tables in github.com/nginx/nginx 1.31, plus directives of older versions.
  */
 
 /**
- * The first key has the blocks; `if-in-location` is an `if` there. The second one has the possible numbers of
- * arguments: `12` is one or two, `1+` at least one, `flag` stands for `on` or `off`, and `{` for a block.
+ * The outer key lists the contexts (`if-in-location` is an `if` inside a location). The inner key is the argument
+ * syntax: `12` is one or two arguments, `1+` at least one, `flag` is `on` or `off`, and `{` a block.
  */
 export const DIRECTIVES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   main: {

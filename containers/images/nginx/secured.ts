@@ -8,7 +8,7 @@ import { contextOf, TlsError, type TlsIdentity } from "../../kernel/secure.js";
 import { NginxConfigError } from "./config.js";
 import { defaultSite, type NginxSite, namedSite, settingOf } from "./sites.js";
 
-/** OpenSSL 3's error for a file that cannot be opened, by the code of the system. */
+/** OpenSSL 3's error for a file that cannot be opened, by errno. */
 const NOT_OPENED: Readonly<Record<string, readonly [number: string, fault: string]>> = {
   ENOENT: ["80000002", "error:10000080:BIO routines::no such file"],
   EACCES: ["8000000D", "error:10080002:BIO routines::system lib"],
@@ -51,7 +51,7 @@ function load(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Arr
   return text;
 }
 
-/** Relative paths begin at the folder of the configuration. */
+/** Relative paths are resolved against the configuration folder. */
 const full = (path: string): string => (path.startsWith("/") ? path : `/etc/nginx/${path}`);
 
 /** The first certificate of a server. All of them are checked. */
@@ -69,7 +69,7 @@ function identityOf(files: ProcessFiles, site: NginxSite): TlsIdentity | undefin
   return identities[0];
 }
 
-/** The certificates by port, for ports with TLS. Error: ConfigError. */
+/** The certificate of each TLS port. Throws NginxConfigError. */
 export function identitiesOf(files: ProcessFiles, sites: readonly NginxSite[]): ReadonlyMap<number, TlsIdentity> {
   const known = new Map(sites.map((site) => [site, identityOf(files, site)] as const));
   const ports = new Set(sites.flatMap((site) => site.securePorts));

@@ -1,4 +1,4 @@
-/** Which server and which location of the configuration answer a request. */
+/** Selects the `server` and `location` blocks for a request. */
 import { NginxConfigError, type NginxDirective } from "./config.js";
 
 export interface NginxLocation {

@@ -1,4 +1,4 @@
-/** What nginx does before it serves: it makes its folders, opens its ports, and writes down its process number. */
+/** nginx's startup: creates its folders, binds its ports and writes its PID file. */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
@@ -7,7 +7,7 @@ import { logTime } from "./texts.js";
 export const notice = (process: Process, text: string, level = "notice"): Promise<void> =>
   process.stderr.write(`${logTime(process.now())} [${level}] ${process.pid}#${process.pid}: ${text}\n`);
 
-/** Until nginx has started, it prints its faults besides logging them. Source: ngx_log.c ngx_log_error_core. */
+/** During startup, nginx writes errors to stderr as well as to its log. Source: ngx_log.c ngx_log_error_core. */
 export async function complain(process: Process, text: string, level = "emerg"): Promise<void> {
   await notice(process, text, level);
   await process.stderr.write(`nginx: [${level}] ${text}\n`);
@@ -21,7 +21,7 @@ const TEMPORARY = {
 const CACHE = "/var/cache/nginx";
 const NUMBERS: Readonly<Record<string, number>> = { ENOENT: 2, EACCES: 13, ENOTDIR: 20, EROFS: 30 };
 
-/** Error: ConfigError. */
+/** Converts a failed system call to NginxConfigError. */
 function attempt(call: string, path: string, work: () => void): void {
   try {
     work();
@@ -31,7 +31,7 @@ function attempt(call: string, path: string, work: () => void): void {
   }
 }
 
-/** Error: ConfigError where the user may not write there. Source: ngx_file.c ngx_create_paths. */
+/** Throws NginxConfigError if a folder cannot be created. Source: ngx_file.c ngx_create_paths. */
 export function makeTemporaryFolders({ files }: Process, config: readonly NginxDirective[]): void {
   const http = config.flatMap(({ name, block = [] }) => (name === "http" ? block : []));
   for (const [directive, folder] of Object.entries(TEMPORARY)) {
@@ -43,7 +43,7 @@ export function makeTemporaryFolders({ files }: Process, config: readonly NginxD
 export const pidFile = (config: readonly NginxDirective[]): string =>
   config.find(({ name }) => name === "pid")?.args[0] ?? "/run/nginx.pid";
 
-/** Error: ConfigError. */
+/** Throws NginxConfigError. */
 export function writePid({ files, pid }: Process, config: readonly NginxDirective[]): void {
   attempt("open", pidFile(config), () => files.write(pidFile(config), `${pid}\n`));
 }
@@ -59,7 +59,7 @@ const TRIES = 5;
 const PAUSE_MS = 500;
 
 /**
- * Opens the ports, and tries again for a while where they are in use. Error: ConfigError. Source: ngx_connection.c
+ * Binds the ports, retrying for a while if they are in use. Throws NginxConfigError. Source: ngx_connection.c
  * ngx_open_listening_sockets.
  */
 export async function openPorts(process: Process, open: () => () => void, isAlpine: boolean): Promise<() => void> {

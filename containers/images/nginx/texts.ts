@@ -55,7 +55,7 @@ export function accessLine(
   return `${client} - - [${at.slice(5, 16).replaceAll(" ", "/")}:${at.slice(17, 25)} +0000] "${method} ${target} HTTP/${version}" ${status} ${size}`;
 }
 
-/** A page of the package. */
+/** The template of the HTML pages that ship with nginx. */
 const pageWith = (title: string, body: string): string => `<!DOCTYPE html>
 <html>
 <head>

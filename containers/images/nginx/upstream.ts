@@ -13,13 +13,13 @@ import { expand, type Located, type NginxRequest } from "./answer.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
 import { type NginxLocation, settingOf } from "./sites.js";
 
-/** Servers that are used in turn. */
+/** Servers that are selected round-robin. */
 interface UpstreamGroup {
   readonly places: readonly NetworkAddress[];
   turn: number;
 }
 
-/** By the names in `proxy_pass`, which are resolved once before nginx starts. */
+/** Upstream groups by their name in `proxy_pass`. Names are resolved once, at startup. */
 export type Upstreams = ReadonlyMap<string, UpstreamGroup>;
 
 interface ProxyPass {
@@ -30,7 +30,7 @@ interface ProxyPass {
   readonly uri: string;
 }
 
-/** Undefined: it is no URL. */
+/** Returns undefined for an invalid URL. */
 function targetOf(url: string): ProxyPass | undefined {
   const [, scheme, host, uri = ""] = /^(https?):\/\/([^/?]+)(.*)$/s.exec(url) ?? [];
   return scheme === undefined || host === undefined ? undefined : { scheme, host, uri };
@@ -44,7 +44,7 @@ function placesOf(host: string, scheme: string): { readonly name: string; readon
 const all = (config: readonly NginxDirective[]): readonly NginxDirective[] =>
   config.flatMap((one) => [one, ...all(one.block ?? [])]);
 
-/** Error: ConfigError where a name has no address. */
+/** Throws NginxConfigError if a host name does not resolve. */
 export async function upstreamsOf(process: Process, config: readonly NginxDirective[]): Promise<Upstreams> {
   const groups = new Map<string, UpstreamGroup>();
   const places = async (
@@ -99,7 +99,7 @@ async function found(
     : `${name} could not be resolved (3: Host not found)`;
 }
 
-/** Headers that belong to the connection, or that nginx sets itself. */
+/** Hop-by-hop headers, and those that nginx sets itself. */
 const OWN = new Set([
   "host",
   "connection",
@@ -164,7 +164,7 @@ function classifyUpstreamError(error: unknown): Pick<Located, "status" | "fault"
   return { status: 502, fault: "upstream prematurely closed connection while reading response header from upstream" };
 }
 
-/** The other server's answer, as the client gets it. */
+/** Forwards a request upstream, and returns the response for the client. */
 export async function proxyRequest(
   asked: NginxRequest,
   { args }: NginxDirective,
@@ -215,7 +215,7 @@ function answered(
   body: Buffer,
 ): Located {
   const headers: Record<string, string | string[]> = {};
-  // redirects of the other server are translated to this location
+  // rewrites upstream redirects to this location, as `proxy_redirect default` does
   const there = `${target.scheme}://${target.host}${target.uri || (location?.path ?? "/")}`;
   const isRewritten = location !== undefined && settingOf(site, location, "proxy_redirect")[0]?.args[0] !== "off";
   for (const [name, value] of reply.headers) {

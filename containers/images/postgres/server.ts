@@ -73,7 +73,7 @@ function describeTable(context: SqlContext): SqlReply {
   };
 }
 
-/** psql sends its commands as they are, because there are no system tables that it could query. */
+/** Runs a backslash command on the server, because there are no system tables for psql to query. */
 function describe(context: SqlContext): SqlReply {
   const { tokens, catalog, database } = context;
   const command = tokens.next().text;
@@ -98,7 +98,7 @@ function describe(context: SqlContext): SqlReply {
     : { notice: "Did not find any relations." };
 }
 
-/** The settings that dumps make, with the values that change nothing here. */
+/** SET statements in dumps that are safe to ignore. */
 const HARMLESS =
   /^SET (?:\w+_timeout|client_(?:encoding|min_messages)|default_(?:table\w+|with_oids|transaction_read_only\W+(?:TO\W+)?off)|check_function_bodies|row_security|xmloption|(?:standard_conforming_strings|search_path|time ?zone)\W+(?:TO\W+)?(?:on|public|UTC)\W*$)/i;
 
@@ -142,7 +142,7 @@ const FLAVOR: SqlFlavor = {
   },
 };
 
-/** Runs a server. With `initializing`, it is the entry point's, which ends after that work. */
+/** Runs a server. With `initializing`, it is the entry point's temporary server, which exits after that callback. */
 export async function runServer(
   process: Process,
   build: PostgresBuild,

@@ -28,7 +28,7 @@ export const NO_PASSWORD = `Error: Database is uninitialized and superuser passw
 `;
 export const FOUND = "\nPostgreSQL Database directory appears to contain a database; Skipping initialization\n\n";
 
-/** `initdb` */
+/** The output of `initdb`. */
 export function initialized(data: string, build: PostgresBuild): string {
   const quote = majorOf(build) >= 17 ? '"' : "";
   return `The files belonging to this database system will be owned by user "postgres".
@@ -97,7 +97,7 @@ export const fatal = (ms: number, pid: number, text: string, level: string, more
 
 const seconds = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 
-/** The log from the first line until the server accepts connections. Its helpers have the next process numbers. */
+/** The startup log, up to accepting connections. Helper processes get consecutive PIDs. */
 export function started(ms: number, pid: number, build: PostgresBuild, listens: readonly string[]): string {
   const first = [`starting ${fullVersion(build)}`, ...listens.map((place) => `listening on ${place}`)];
   const helper = pid === 1 ? 62 : pid + 3;
@@ -119,7 +119,7 @@ export function stopped(ms: number, pid: number, isFast: boolean): string {
   ].join("");
 }
 
-/** Another server listens on the port. Source: pqcomm.c ListenServerPort, postmaster.c. */
+/** The log lines for a port that is already in use. Source: pqcomm.c ListenServerPort, postmaster.c. */
 export function portTaken(ms: number, pid: number, build: PostgresBuild, port: number): string {
   const why = build.isAlpine ? "Address in use" : "Address already in use";
   const places = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'];

@@ -4,7 +4,7 @@
  */
 import type { Handle, ProcessFiles } from "../../files/files.js";
 
-/** A longer file is written again. Source: auto-aof-rewrite-min-size. */
+/** The file is rewritten when it exceeds this size. Source: auto-aof-rewrite-min-size. */
 const LONGEST = 64 * 1024 * 1024;
 
 interface AppendOnlyPath {
@@ -44,7 +44,7 @@ export class AppendOnlyFile {
     return this.size > LONGEST;
   }
 
-  /** The base data and the later commands. Undefined: there is no file. Error: SystemError. */
+  /** The base data and the later commands. Undefined if there is no file. Throws SystemError. */
   read(): string | undefined {
     const { files } = this;
     const index = this.at(this.place.folder ? ".manifest" : "");
@@ -67,7 +67,7 @@ export class AppendOnlyFile {
   }
 
   /**
-   * Starts again with these data: in a file of their own, or before Redis 7 at the beginning of the file. Returns the
+   * Rewrites the AOF with this snapshot as its base: a separate file since Redis 7, a preamble before. Returns the
    * names of new files.
    */
   begin(data: string): readonly string[] {

@@ -13,7 +13,7 @@ import { isUnsimulated } from "./unsimulated.js";
 
 const bytes = (text: string): string => Buffer.from(text).toString("latin1");
 
-/** Whether the answer is a text with several lines, and not a value. */
+/** Whether the reply is a multi-line report, which is printed unquoted. */
 const isReport = ([name = "", word = ""]: readonly string[]): boolean =>
   /^info$/i.test(name) ||
   (/^cluster$/i.test(name) && /^(?:info|nodes)$/i.test(word)) ||
@@ -49,7 +49,7 @@ class RedisConsole {
     }
   }
 
-  /** Returns its exit code. Error: Refused. */
+  /** Returns the command's exit code. Throws RedisConnectionError. */
   async run(words: readonly string[]): Promise<number> {
     const { client, options, process } = this;
     let code = 0;
@@ -65,7 +65,7 @@ class RedisConsole {
     return code;
   }
 
-  /** Runs a line that the user has typed; false: it was the last one. */
+  /** Runs an input line. Returns false if it ends the session. */
   async line(text: string): Promise<boolean> {
     const words = wordsOf(bytes(text));
     if (!words) await this.process.stdout.write("Invalid argument(s)\n");

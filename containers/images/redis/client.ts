@@ -28,7 +28,7 @@ export class RedisClient {
     return this.connection !== undefined;
   }
 
-  /** Error: Refused. */
+  /** Connects if necessary. Throws RedisConnectionError. */
   async reach(): Promise<void> {
     if (this.connection) return;
     const { host, port } = this;
@@ -55,7 +55,7 @@ export class RedisClient {
     if (this.db !== 0) await this.ask(["SELECT", String(this.db)]);
   }
 
-  /** Where a node of a Redis Cluster sends the client with its answer; undefined for all other answers. */
+  /** Follows a MOVED or ASK redirection. Returns undefined for any other reply. */
   async follow(reply: RedisReply): Promise<{ readonly slot: string } | undefined> {
     const [, word, slot, host, port] =
       (reply instanceof RedisError && /^(MOVED|ASK) (\d+) (.*):(\d+)$/.exec(reply.message)) || [];
@@ -67,7 +67,7 @@ export class RedisClient {
     return { slot };
   }
 
-  /** Error: Refused. */
+  /** Throws RedisConnectionError. */
   async next(): Promise<RedisReply> {
     const reply = this.connection && (await this.reader.next(this.connection.input));
     if (reply !== undefined) return reply;
@@ -75,7 +75,7 @@ export class RedisClient {
     throw new RedisConnectionError("Error: Server closed the connection\n");
   }
 
-  /** Error: Refused. */
+  /** Throws RedisConnectionError. */
   async ask(words: readonly string[]): Promise<RedisReply> {
     await this.connection?.output.write(Buffer.from(encode(words), "latin1"));
     const reply = await this.next();

@@ -11,14 +11,11 @@ export interface RedisCall {
   readonly db: RedisKeyspace;
   readonly server: RedisServer;
   readonly session: RedisSession;
-  /**
-   * The command for replicas and the append-only file, when it differs: with times and random choices replaced by their
-   * results.
-   */
+  /** A deterministic form of the command for replicas and the AOF, with relative times and random choices resolved. */
   instead?: readonly string[];
 }
 
-/** Undefined: the command has no answer. */
+/** Undefined if the command has no reply. */
 export type RedisResult = RedisReply | undefined | Promise<RedisReply>;
 export type RedisHandler = (call: RedisCall, ...words: string[]) => RedisResult;
 
@@ -27,7 +24,7 @@ type RedisHandlers = Readonly<Record<string, RedisHandler>>;
 
 export interface CommandGroup {
   readonly reads?: RedisHandlers;
-  /** Commands that change data. Replicas refuse them from clients, and get them from their main server. */
+  /** Commands that change data. Replicas accept them only from their master. */
   readonly writes?: RedisHandlers;
   /** Commands that need no password. */
   readonly open?: RedisHandlers;
@@ -96,7 +93,7 @@ export function span(length: number, first: string, last: string): [from: number
 }
 
 /**
- * The options after a command's fixed arguments: `known` has the number of values of each. Error: a syntax error for an
+ * The options after a command's fixed arguments: `known` has the number of values of each. Throws a syntax error for an
  * unknown option.
  */
 export function optionsOf(
@@ -116,14 +113,14 @@ export function optionsOf(
 }
 
 /**
- * `SCAN` and similar commands: the names that are meant. The first answer has all of them, which the protocol allows.
+ * Returns the name filter of a `SCAN`-style command. The first reply contains all matches, which the protocol allows.
  */
 export function scanned(cursor: string, words: readonly string[]): (name: string) => boolean {
   whole(cursor, "ERR invalid cursor");
   return wildcard(optionsOf(words, { MATCH: 1, COUNT: 1 }).get("MATCH")?.[0] ?? "*");
 }
 
-/** `field value field value`. */
+/** Splits `field value field value` into pairs. */
 export function pairsOf(words: readonly string[], command: string): [string, string][] {
   if (words.length % 2 !== 0) throw new RedisError(`ERR wrong number of arguments for '${command}' command`);
   return Array.from({ length: words.length / 2 }, (_, i) => [words[2 * i], words[2 * i + 1]]);

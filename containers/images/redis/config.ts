@@ -42,7 +42,7 @@ const DEFAULTS: Readonly<Record<string, string>> = {
   "tcp-keepalive": "300",
   timeout: "0",
 };
-/** Settings that are only stored, with the values that describe what the server does anyway. */
+/** Settings that have no effect, with the values that match the simulated behavior. */
 const ONLY_STORED: Readonly<Record<string, RegExp>> = {
   bind: /\*|0\.0\.0\.0/,
   maxclients: /^10000$/,
@@ -60,13 +60,13 @@ const UNITS: Readonly<Record<string, number>> = {
   gb: 1024 ** 3,
 };
 const SIZES = new Set(["maxmemory", "repl-backlog-size"]);
-/** Settings whose lines add up. */
+/** Settings that accumulate when repeated. */
 const ADDED = new Set(["save"]);
 
 /** Older names have "slave" instead of "replica". */
 const nameOf = (word: string): string => word.toLowerCase().replace("slave", "replica");
 
-/** `2mb` is stored as bytes. */
+/** Normalizes a value: a size such as `2mb` becomes bytes. */
 function stored(name: string, text: string): string {
   const [, number, unit = ""] = SIZES.has(name) ? (/^(\d+)([a-z]*)$/i.exec(text) ?? []) : [];
   return number === undefined ? text : String(Number(number) * (UNITS[unit.toLowerCase()] ?? 1));
@@ -116,7 +116,7 @@ export class RedisConfig {
     this.set(name, before + text);
   }
 
-  /** Error: SystemError when the file, or one that it includes, cannot be read. */
+  /** Throws SystemError when the file, or one that it includes, cannot be read. */
   readFile(files: ProcessFiles, path: string, depth = 0): void {
     for (const line of Buffer.from(files.read(path)).toString().split("\n")) {
       const [name = "", ...words] = line.trim().match(/"[^"]*"|'[^']*'|\S+/g) ?? [];
@@ -137,7 +137,7 @@ export class RedisConfig {
   }
 }
 
-/** `args`: `/etc/redis.conf --maxmemory 2mb`. Error: SystemError when the file cannot be read. */
+/** `args`: `/etc/redis.conf --maxmemory 2mb`. Throws SystemError when the file cannot be read. */
 export function readConfig(files: ProcessFiles, args: readonly string[]): RedisConfig {
   const config = new RedisConfig();
   const [first = "--"] = args;

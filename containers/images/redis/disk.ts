@@ -10,7 +10,7 @@ import type { RedisServer } from "./server.js";
 const COPIED = "Fork CoW for RDB: current 0 MB, peak 0 MB, average 0 MB";
 
 export class RedisDisk {
-  /** In seconds, the unit for clients. */
+  /** In seconds, as LASTSAVE reports it. */
   savedAt: number;
   saves = 0;
   isSaving = false;
@@ -51,7 +51,7 @@ export class RedisDisk {
     return write(entries, new Map(Object.entries(facts)));
   }
 
-  /** Replaces all data. Error: Unreadable. */
+  /** Replaces all data with a snapshot. Throws RdbError. */
   take(snapshot: string): ReturnType<typeof read> {
     const { databases, log, process } = this.server;
     for (const db of databases) db.clear();
@@ -72,7 +72,7 @@ export class RedisDisk {
     return found;
   }
 
-  /** Loads the data of an earlier server. False: they cannot be read. */
+  /** Loads persisted data at startup. Returns false if it is unreadable. */
   load(): boolean {
     const { log, process, stream, config } = this.server;
     try {
@@ -127,7 +127,7 @@ export class RedisDisk {
     this.server.stream.reselect();
   }
 
-  /** Records a change. The change stays when the write fails. */
+  /** Appends a change to the AOF. A failed write does not undo the change. */
   add(text: string): void {
     try {
       if (this.aof.isOpen) this.aof.add(text);
@@ -139,7 +139,7 @@ export class RedisDisk {
     this.plan();
   }
 
-  /** The next snapshot rule that can be met: enough changes, and enough seconds. Source: serverCron. */
+  /** The next `save` rule that will trigger a snapshot, and when. Source: serverCron. */
   private get due(): { readonly at: number; readonly rule: string } | undefined {
     const numbers = this.server.config.get("save").split(" ").filter(Boolean).map(Number);
     const rules = Array.from({ length: Math.floor(numbers.length / 2) }, (_, i) => ({
@@ -172,7 +172,7 @@ export class RedisDisk {
     this.timer = { at: due.at, stop: process.after(Math.max(0, due.at - process.now()), run) };
   }
 
-  /** False: the folder is not writable, which is logged. */
+  /** False if the folder is not writable, which is logged. */
   save(): boolean {
     const { log, process } = this.server;
     this.isWell = this.put(process, this.snapshot());
@@ -205,7 +205,7 @@ export class RedisDisk {
     }
   }
 
-  /** `BGSAVE`: a child process writes the present data. */
+  /** `BGSAVE`: a child process writes the current data. */
   saveLater(): void {
     const { log, changes } = this.server;
     const text = this.snapshot();

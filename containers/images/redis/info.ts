@@ -1,4 +1,4 @@
-/** The answer to `INFO`. Source: server.c, genRedisInfoString. */
+/** The reply to `INFO`. Source: server.c, genRedisInfoString. */
 import type { RedisServer } from "./server.js";
 import { BACKLOG_SIZE } from "./stream.js";
 
@@ -12,7 +12,7 @@ export function human(bytes: number): string {
   return unit === 0 ? `${bytes}B` : `${(bytes / 1024 ** unit).toFixed(2)}${" KMG"[unit]}`;
 }
 
-/** How often a main server pings its replicas; here only a number in the report. Source: repl-ping-replica-period. */
+/** How often a master pings its replicas. Only used in the report. Source: repl-ping-replica-period. */
 const PING_SECONDS = 10;
 
 function replication({ link, stream, replicas, process, config }: RedisServer): InfoSection {

@@ -1,4 +1,4 @@
-/** One database: values by their keys. It always knows its size, so that it stays within the server's memory. */
+/** One Redis database. It tracks its size, so that memory limits can be enforced. */
 import { RedisError } from "./protocol.js";
 
 export class Hash extends Map<string, string> {}
@@ -7,7 +7,7 @@ export type RedisData = string | string[] | Set<string> | Hash | Scores;
 
 export interface RedisEntry {
   data: RedisData;
-  /** Milliseconds of the clock. */
+  /** The expiry time, in milliseconds. */
   until?: number | undefined;
 }
 
@@ -24,10 +24,10 @@ export const typeOf = (data: RedisData): string =>
           ? "hash"
           : "zset";
 
-/** What each value needs besides its text. */
+/** The estimated overhead per value, in bytes. */
 const OVERHEAD = 16;
 
-/** About how many bytes these texts need. */
+/** Estimates the memory that the values use, in bytes. */
 export function weightOf(words: Iterable<string | number>): number {
   let weight = 0;
   for (const word of words) weight += OVERHEAD + (typeof word === "string" ? word.length : 0);
@@ -47,7 +47,7 @@ export class RedisKeyspace {
   private readonly items = new Map<string, RedisEntry>();
   private expiring = 0;
   size = 0;
-  /** Raised by every change. */
+  /** Incremented by every change. */
   changes = 0;
 
   constructor(readonly now: () => number) {}
@@ -65,7 +65,7 @@ export class RedisKeyspace {
     return this.items;
   }
 
-  /** How many present items can expire. */
+  /** The number of keys with an expiry. */
   get withExpiry(): number {
     this.entries();
     return this.expiring;
@@ -88,7 +88,7 @@ export class RedisKeyspace {
   hash = (key: string): Hash | undefined => this.as(key, Hash);
   scores = (key: string): Scores | undefined => this.as(key, Scores);
 
-  /** Replaces the present value. */
+  /** Replaces any existing value. */
   put(key: string, data: RedisData, until?: number): void {
     this.drop(key);
     this.items.set(key, { data, until });
@@ -97,13 +97,13 @@ export class RedisKeyspace {
     this.changes++;
   }
 
-  /** The same for a new collection, which the caller fills. */
+  /** Stores a new, empty collection for the caller to fill. */
   make<T extends RedisData>(key: string, data: T): T {
     this.put(key, data);
     return data;
   }
 
-  /** The data of a key have changed in place, and their size by `more`. Removes an empty collection. */
+  /** Records an in-place change of `more` bytes, and removes the key if its collection is now empty. */
   changed(key: string, more: number): void {
     const item = this.items.get(key);
     this.size += more;

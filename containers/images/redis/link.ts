@@ -1,4 +1,4 @@
-/** The connection of a replica to its main server. Source: replication.c, syncWithMaster. */
+/** The connection of a replica to its master. Source: replication.c, syncWithMaster. */
 import { SystemError } from "../../errors.js";
 import { type ClientConnection, connect, NameError, Unreachable } from "../../shell/system/connection.js";
 import { encode, RedisError, RedisReader, type RedisReply, StatusReply } from "./protocol.js";
@@ -10,18 +10,18 @@ interface Main {
   readonly port: number;
 }
 
-/** The names in `ROLE`. */
+/** The states that `ROLE` reports. */
 type LinkState = "connect" | "connecting" | "sync" | "connected";
 
 const AGAIN_MS = 1000;
 
-/** The connection has ended, or the main server refuses it. */
+/** The connection has ended, or the master refuses it. */
 class Lost extends Error {}
 
 export class ReplicationLink {
   main: Main | undefined;
   state: LinkState = "connect";
-  /** Milliseconds of the clock. */
+  /** When the master last sent data, in milliseconds. */
   heardAt = 0;
   downSince: number | undefined;
   private connection: ClientConnection | undefined;
@@ -32,7 +32,7 @@ export class ReplicationLink {
     if (host) this.main = { host, port: Number(port) };
   }
 
-  /** `main`: undefined when the server becomes a main server itself. */
+  /** Sets the master to replicate. Undefined promotes this server to master. */
   follow(main: Main | undefined): void {
     this.main = main;
     this.state = "connect";
@@ -129,7 +129,7 @@ export class ReplicationLink {
     const main = new RedisSession(this.server, 0);
     main.isMain = true;
     for (;;) {
-      // the main server waits for the first acknowledgement
+      // the master waits for the first acknowledgement
       await output.write(encode(["REPLCONF", "ACK", String(stream.offset)]));
       do this.apply(main, await next());
       while (reader.arrived.length > 0);

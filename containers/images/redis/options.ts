@@ -22,11 +22,11 @@ export interface RedisOptions {
   readonly isScan?: true;
   readonly pattern?: string;
   readonly asks?: "version" | "help";
-  /** `-c`: goes where a Redis Cluster sends it. */
+  /** `-c`: follows cluster redirections. */
   readonly isFollowing?: true;
   /** The words after `--cluster`. */
   readonly cluster?: readonly string[];
-  /** `--cluster-replicas 1` and others, by the ends of their names; those without a value are empty. */
+  /** Options such as `--cluster-replicas 1`, keyed without the `--cluster-` prefix. Flags have an empty value. */
   readonly clusterOptions: ReadonlyMap<string, string>;
   readonly command: readonly string[];
 }
@@ -76,7 +76,7 @@ const CLUSTER_VALUES = clusterNames("replicas master-id from to slots timeout pi
 const CLUSTER_FLAGS = clusterNames("yes simulate replace slave use-empty-masters only-masters only-replicas");
 const QUIET = "--no-auth-warning";
 
-/** Error: redis-cli's text for options that it does not know. */
+/** Throws with redis-cli's message for an unknown option. */
 export function readOptions(args: readonly string[], env: ReadonlyMap<string, string>): RedisOptions {
   const password = env.get("REDISCLI_AUTH");
   const clusterOptions = new Map<string, string>();
@@ -99,7 +99,7 @@ export function readOptions(args: readonly string[], env: ReadonlyMap<string, st
     else if (word === CLUSTER || !word.startsWith("-")) {
       const next = args.findIndex((one, at) => at > i && one.startsWith("-"));
       const words = args.slice(word === CLUSTER ? i + 1 : i, next < 0 ? args.length : next);
-      // the addresses can stand after other options
+      // addresses can follow other options
       if ((options.cluster?.length ?? 0) < 2) options = { ...options, cluster: [...(options.cluster ?? []), ...words] };
       i += words.length - (word === CLUSTER ? 0 : 1);
     } else if (CLUSTER_FLAGS.has(word)) clusterOptions.set(word.slice(CLUSTER.length + 1), "");

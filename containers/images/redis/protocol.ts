@@ -1,10 +1,10 @@
-/** Redis' protocol, RESP 2. Each character of a text stands for one byte. */
+/** The RESP2 protocol. Strings are binary: one character per byte. */
 import type { ProgramInput } from "../../program.js";
 
 export class RedisError extends Error {
   constructor(message: string) {
     const { stackTraceLimit } = Error;
-    // the error is only an answer, and needs no stack trace
+    // the error is only a reply, and needs no stack trace
     Error.stackTraceLimit = 0;
     super(message);
     Error.stackTraceLimit = stackTraceLimit;
@@ -29,7 +29,7 @@ export function encode(value: RedisReply): string {
   return `*${value.length}\r\n${value.map(encode).join("")}`;
 }
 
-/** The longest request or answer that is accepted. */
+/** The longest request or reply that is accepted. */
 const LONGEST = 64 * 1024 * 1024;
 const LONGEST_LINE = 64 * 1024;
 const MOST_VALUES = 1024 * 1024;
@@ -55,7 +55,7 @@ const unescaped = (text: string): string =>
     hex ? String.fromCharCode(Number.parseInt(hex, 16)) : (ESCAPED[letter] ?? letter),
   );
 
-/** The words of a typed line; quotes keep spaces. Undefined: a quote is not closed. */
+/** The words of a typed line; quotes keep spaces. Undefined if a quote is not closed. */
 export function wordsOf(line: string): string[] | undefined {
   const text = line.trim();
   const word = /(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"']\S*))(?:\s+|$)/sy;
@@ -72,7 +72,7 @@ export function wordsOf(line: string): string[] | undefined {
 export class RedisReader {
   private chunks: string[] = [];
   private held = 0;
-  /** With fewer characters than this, no further value can be complete. */
+  /** The minimum buffer length at which another value can be complete. */
   private wanted = 0;
   /** The arrays that are not complete yet, the inner ones last. */
   private readonly open: { readonly values: RedisReply[]; left: number }[] = [];
@@ -90,7 +90,7 @@ export class RedisReader {
     return this.arrived.shift();
   }
 
-  /** The complete values, in order. Error: RedisError for bytes that do not follow the protocol. */
+  /** The complete values, in order. Throws RedisError for bytes that do not follow the protocol. */
   push(bytes: Uint8Array): RedisReply[] {
     this.chunks.push(Buffer.from(bytes).toString("latin1"));
     this.held += bytes.length;

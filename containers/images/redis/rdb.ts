@@ -1,4 +1,4 @@
-/** All data as one text, in Redis' own file format, which real servers can read. Source: rdb.h, rdb.c. */
+/** Reads and writes RDB snapshots, which real servers can load. Source: rdb.h, rdb.c. */
 import { Hash, type RedisData, type RedisEntry, Scores } from "./keyspace.js";
 
 /** Every Redis since version 5 reads this format. */
@@ -10,7 +10,7 @@ const SELECT = 0xfe;
 const END = 0xff;
 const TYPES = { string: 0, list: 1, set: 2, hash: 4, scores: 5 } as const;
 
-/** The fields of a file besides the data. */
+/** The auxiliary fields of an RDB file. */
 type RdbHeader = ReadonlyMap<string, string>;
 
 const packed = (size: number, write: (buffer: Buffer) => void): string => {
@@ -30,7 +30,7 @@ const code = (byte: number): string => String.fromCharCode(byte);
 const double = (value: number): string => packed(8, (buffer) => buffer.writeDoubleLE(value));
 const moment = (value: number): string => packed(8, (buffer) => buffer.writeBigInt64LE(BigInt(value)));
 
-/** The type, and the content after the key. */
+/** Encodes a value as its RDB type and payload. */
 function written(data: RedisData): [type: number, content: string] {
   if (typeof data === "string") return [TYPES.string, text(data)];
   if (Array.isArray(data)) return [TYPES.list, length(data.length) + data.map(text).join("")];
@@ -110,8 +110,8 @@ class RdbReader {
 }
 
 /**
- * Passes each value to `put`. Returns the file's own fields and its end, after which commands can follow. Error:
- * Unreadable.
+ * Passes each record to `put`. Returns the auxiliary fields and the end offset, after which AOF commands can follow.
+ * Throws RdbError.
  */
 export function read(
   whole: string,

@@ -18,7 +18,7 @@ export class RedisReplicas {
 
   constructor(private readonly server: RedisServer) {}
 
-  /** The replicas that have all data. */
+  /** The replicas that have completed their sync. */
   list(): readonly RedisReplica[] {
     return [...this.all.values()];
   }
@@ -94,7 +94,7 @@ export class RedisReplicas {
     this.server.waiting.look();
   }
 
-  /** Sends a part of the stream. */
+  /** Appends to the replication stream, and sends it to the replicas. */
   tell(text: string): void {
     this.server.stream.add(text);
     for (const session of this.all.keys()) session.send(text);
@@ -105,7 +105,7 @@ export class RedisReplicas {
     for (const session of this.all.keys()) session.close();
   }
 
-  /** `WAIT`: waits until `count` replicas have all present changes; answers how many have them. */
+  /** `WAIT`: blocks until `count` replicas have acknowledged the current offset, and returns how many have. */
   inStep(session: RedisSession, count: number, ms: number): RedisReply | Promise<RedisReply> {
     const { offset } = this.server.stream;
     const there = (): number => this.list().filter(({ acknowledged }) => acknowledged >= offset).length;

@@ -44,7 +44,7 @@ const COMMANDS = commandsOf([
   CLUSTER,
 ]);
 
-/** Most bytes that one server may hold, whatever its settings. */
+/** The maximum data size of one server in bytes, regardless of `maxmemory`. */
 const ROOM = 64 * 1024 * 1024;
 /** The memory of a server without data. */
 const EMPTY = 1_000_000;
@@ -64,7 +64,7 @@ export class RedisServer {
   readonly link: ReplicationLink;
   readonly disk: RedisDisk;
   readonly sessions = new Set<RedisSession>();
-  /** The session that runs the commands in the server's own files. */
+  /** The session that replays the AOF. */
   readonly loader: RedisSession;
   /** Counts connections and commands. */
   connections = 0;
@@ -109,7 +109,7 @@ export class RedisServer {
     return this.databases.reduce((sum, db) => sum + db.size, 0);
   }
 
-  /** The data with the server's own memory. */
+  /** The data size plus the server's base memory. */
   get used(): number {
     return EMPTY + this.memory;
   }
@@ -120,7 +120,7 @@ export class RedisServer {
     session.closed(() => this.sessions.delete(session));
   }
 
-  /** The answer for a client, which may be an error. */
+  /** The reply for a client, which may be an error. */
   answer(session: RedisSession, words: readonly string[]): RedisResult {
     this.commands++;
     try {
@@ -139,7 +139,7 @@ export class RedisServer {
     if (reply instanceof Promise) this.process.background(reply);
   }
 
-  /** Error: RedisError. */
+  /** Throws RedisError. */
   run(session: RedisSession, words: readonly string[]): RedisResult {
     const [name, ...args] = words;
     const command = COMMANDS.get(name.toUpperCase());
@@ -162,7 +162,7 @@ export class RedisServer {
     return command.kind === "writes" ? this.write(command, call, words) : command.run(call, ...args);
   }
 
-  /** Error: RedisError when another node has the keys. */
+  /** Throws RedisError when another node has the keys. */
   private route({ view }: ClusterBus, command: RedisCommand, session: RedisSession, args: readonly string[]): void {
     const { isAsking, isReading } = session;
     session.isAsking = false;
@@ -185,7 +185,7 @@ export class RedisServer {
     const before = this.changes;
     const reply = run(call, ...words.slice(1));
     if (this.changes === before) return reply;
-    // commands from the main server are passed on unchanged
+    // commands from the master are passed on unchanged
     if (!session.isMain) this.tell(this.stream.textOf(session.db, call.instead ?? words));
     this.waiting.look();
     return reply;
@@ -197,7 +197,7 @@ export class RedisServer {
     this.disk.add(text);
   }
 
-  /** Removes keys for `maxmemory-policy`. Error: RedisError when there is still no room. */
+  /** Removes keys for `maxmemory-policy`. Throws RedisError when there is still no room. */
   private makeRoom(): void {
     const most = Math.min(Number(this.config.get("maxmemory")) || ROOM, ROOM);
     if (this.memory <= most) return;

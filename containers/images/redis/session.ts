@@ -6,20 +6,20 @@ import type { RedisServer } from "./server.js";
 
 export class RedisSession {
   db = 0;
-  /** The client has given the password, or needs none. */
+  /** The client is authenticated, or no password is required. */
   isKnown = false;
-  /** The connection to this server's main server, whose commands are always accepted. */
+  /** The connection to this server's master, whose commands are always accepted. */
   isMain = false;
   name = "";
   /** The port that the replica has reported before `PSYNC`. */
   replicaPort = 0;
-  /** `ASKING`: the next command may use a slot that is on its way to this server. */
+  /** `ASKING`: the next command may use a slot that this server is importing. */
   isAsking = false;
   /** `READONLY`: a replica may answer instead of its master. */
   isReading = false;
   /** Commands after `MULTI`. */
   queue: (readonly string[])[] | undefined;
-  /** One of these commands was invalid. */
+  /** A queued command was invalid, so EXEC will abort. */
   isSpoilt = false;
   isInTransaction = false;
   readonly channels = new Set<string>();
@@ -30,7 +30,7 @@ export class RedisSession {
   lastCommand = "NULL";
   private readonly requests: (readonly string[])[] = [];
   private isBusy = false;
-  /** `QUIT`: the connection ends after the last answer. */
+  /** `QUIT`: the connection ends after the last reply. */
   isLeaving = false;
 
   constructor(
@@ -86,7 +86,7 @@ export class RedisSession {
     this.connection?.end();
   }
 
-  /** Answers one command after the other: a client that waits gets no other answer before. */
+  /** Processes requests in order. A blocking command delays the following ones. */
   private answer(): void {
     if (this.isBusy) return;
     let text = "";

@@ -15,7 +15,7 @@ const LETTERS: Readonly<Record<string, string>> = {
 const quoted = (text: string): string =>
   `"${text.replace(/[^ !#-[\]-~]/g, (letter) => LETTERS[letter] ?? `\\x${letter.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;
 
-/** The format for people. `indent`: the prefix of all lines but the first. */
+/** The human-readable format. `indent`: the prefix of all lines but the first. */
 export function formatted(reply: RedisReply, indent = ""): string {
   if (reply instanceof StatusReply) return `${reply.text}\n`;
   if (reply instanceof RedisError) return `(error) ${reply.message}\n`;

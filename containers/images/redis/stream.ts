@@ -1,4 +1,4 @@
-/** The stream of commands for replicas. Its end is remembered, so that a replica can continue after a short break. */
+/** The replication stream. Its backlog lets a replica resume after a short disconnect. */
 import { randomBytes } from "node:crypto";
 import { encode } from "./protocol.js";
 
@@ -15,10 +15,10 @@ export class ReplicationStream {
   formerEnd = -1;
   /** How many characters were written in total. */
   offset = 0;
-  /** The end is remembered, as there is or was a replica. */
+  /** The backlog is active, because a replica has connected. */
   isKept = false;
   private chunks: string[] = [];
-  /** How many characters are remembered. */
+  /** The length of the backlog. */
   length = 0;
   private db: number | undefined;
 
@@ -28,7 +28,7 @@ export class ReplicationStream {
     this.id = newId();
   }
 
-  /** Continues another stream at this position, without its text. */
+  /** Adopts another stream's ID and offset, with an empty backlog. */
   take(id: string, offset: number): void {
     this.id = id;
     this.offset = offset;
@@ -38,7 +38,7 @@ export class ReplicationStream {
     this.reselect();
   }
 
-  /** New replicas have selected no database yet. */
+  /** Forces a SELECT before the next command, for new replicas. */
   reselect(): void {
     this.db = undefined;
   }
@@ -60,7 +60,10 @@ export class ReplicationStream {
     this.length = end.length;
   }
 
-  /** The text from a position on. Undefined: the id is another stream's, or the text is forgotten. */
+  /**
+   * The backlog from an offset. Undefined if the ID belongs to another stream, or the offset is no longer in the
+   * backlog.
+   */
   since(id: string, position: number): string | undefined {
     const isOurs = id === this.id || (id === this.formerId && position <= this.formerEnd);
     const back = this.offset + 1 - position;

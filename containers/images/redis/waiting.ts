@@ -5,7 +5,7 @@ import type { RedisSession } from "./session.js";
 
 interface BlockedClient {
   readonly session: RedisSession;
-  /** Undefined: the client must wait. */
+  /** Undefined if the client must wait. */
   attempt(): RedisReply | undefined;
   resolve(reply: RedisReply): void;
 }
@@ -21,7 +21,7 @@ export class BlockedClients {
     return this.waiters.size;
   }
 
-  /** The first result of `attempt`. After `ms` milliseconds (0: never) it is `otherwise`. */
+  /** Retries `attempt` until it has a result. After `ms` milliseconds (0: no timeout), returns `otherwise()`. */
   until(
     session: RedisSession,
     ms: number,

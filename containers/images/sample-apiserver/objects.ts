@@ -35,7 +35,7 @@ export interface SampleApiPath {
   readonly name: string;
 }
 
-/** RFC 7386. */
+/** Applies a JSON merge patch (RFC 7386). */
 function patched(value: unknown, patch: unknown): unknown {
   if (!isObject(patch)) return patch;
   const result = isObject(value) ? { ...value } : {};

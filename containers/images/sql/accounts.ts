@@ -10,7 +10,7 @@ export interface SqlUser {
   readonly name: string;
   /** A pattern for the client's address. In PostgreSQL it is always `%`. */
   readonly host: string;
-  /** Its hash. */
+  /** The password's hash. */
   readonly password: string;
   /** Privileges by `*.*`, `shop.*` or `shop.orders`. */
   readonly grants: Readonly<Record<string, readonly string[]>>;

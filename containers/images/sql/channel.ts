@@ -59,7 +59,7 @@ export class SqlChannel {
   readonly connection: ClientConnection;
   /** The port is open, but its program is not one of these servers: perhaps it stands in for an unknown image. */
   isForeign = false;
-  /** The last message, which its sender or receiver still holds. */
+  /** Accounts for the memory of the last message. */
   private readonly memory: Allocation;
 
   constructor(
@@ -101,7 +101,7 @@ export class SqlChannel {
     return this.isForeign ? {} : ((await this.receive<SqlReply>()) ?? lost);
   }
 
-  /** Undefined: the connection is lost. */
+  /** Undefined if the connection is lost. */
   async query(sql: string, isPostgres: boolean): Promise<SqlReply | undefined> {
     if (!this.isForeign) return this.request({ sql });
     const error = new SqlError("notSimulated", "the server at this address").describe(isPostgres);

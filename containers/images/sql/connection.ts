@@ -14,7 +14,7 @@ const MAX_DATABASE = 64 * MIB;
 /** SQLite blocks the cluster's thread. A statement gets this much CPU time, and 1 ms more for each kB of its text. */
 const CPU_MS = 500;
 
-/** A change, with all that a replica needs to repeat it exactly. */
+/** A change, with everything that a replica needs to replay it deterministically. */
 export interface SqlEvent {
   readonly statements: readonly string[];
   readonly now: number;
@@ -22,7 +22,10 @@ export interface SqlEvent {
   readonly checksForeignKeys: boolean;
 }
 
-/** Measures the milliseconds that this thread works. A busy machine inflates real time, and other threads CPU time. */
+/**
+ * Estimates this thread's CPU time in milliseconds. Wall time is inflated by a busy machine, and process CPU time by
+ * other threads.
+ */
 export function stopwatch(): () => number {
   const [start, usage] = [performance.now(), process.cpuUsage()];
   return () => {
@@ -43,7 +46,7 @@ export class SqlConnection {
   private event: SqlEvent | undefined;
   private draws = 0;
   private isLate = (): boolean => false;
-  /** What a function has thrown. SQLite passes on only a text. */
+  /** The error thrown by a user-defined function, because SQLite passes on only its message. */
   private thrown: unknown;
 
   constructor(
@@ -119,7 +122,7 @@ export class SqlConnection {
     return this.file.sqlite.capi.sqlite3_txn_state(this.database, "main") > 0;
   }
 
-  /** Runs one statement of SQLite. Error: SqlError. */
+  /** Runs one statement of SQLite. Throws SqlError. */
   query(sql: string, ...values: readonly SqlScalar[]): SqlScalar[][] {
     const rows: SqlScalar[][] = [];
     let size = 0;

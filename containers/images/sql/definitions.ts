@@ -54,7 +54,7 @@ class TableBuilder {
       );
   }
 
-  /** Reads a constraint of the table, or of a column. False: there is none. */
+  /** Reads a constraint of the table, or of a column. False if there is none. */
   readConstraint(column?: SqlColumn): boolean {
     const { context, table } = this;
     const { tokens } = context;
@@ -139,7 +139,7 @@ class TableBuilder {
   }
 }
 
-/** Skips an option of a column, table or database that changes nothing here. False: there is none. */
+/** Skips an option of a column, table or database that changes nothing here. False if there is none. */
 export function readOption({ tokens }: SqlContext): boolean {
   const words = ["ENGINE", "COMMENT", "CHARACTER SET", "CHARSET", "COLLATE", "ENCODING", "ENCRYPTION"];
   const word = tokens.take(...words, ...words.map((one) => `DEFAULT ${one}`));

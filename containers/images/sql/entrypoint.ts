@@ -21,7 +21,7 @@ export function settingOf(process: Process, ...names: readonly string[]): string
 export const listScripts = ({ files }: Process): string[] => filesIn(files, "/docker-entrypoint-initdb.d");
 
 /**
- * Runs a script under its own supervisor, so that the server outlives what the script lacks. Undefined: its result is
+ * Runs a script under its own supervisor, so that the server outlives what the script lacks. Undefined if its result is
  * unknown.
  */
 async function runScript(process: Process, start: ProcessStart, onGap: () => void): Promise<number | undefined> {

@@ -60,7 +60,7 @@ export interface SqlContext {
   scope: SqlScope;
   /** A value that is fixed during a statement, such as `@@hostname` or `version()`. */
   constant(name: string): SqlScalar | undefined;
-  /** Error: the user lacks the privilege. */
+  /** Throws if the user lacks the privilege. */
   authorize(privilege: string, database: string, table?: string): void;
 }
 
@@ -302,12 +302,12 @@ function predicate(context: SqlContext, operator: string, left: SqlValue): strin
   return `${sqls[0]}${collation(context, type, true)} BETWEEN ${sqls[1]} AND ${sqls[2]}`;
 }
 
-/** The infix operators, from the weakest binding to the strongest. */
+/** The infix operators, from the lowest precedence to the highest. */
 const LEVELS = ["", "OR", "AND", "= <> != < <= > >= IS IN NOT LIKE ILIKE BETWEEN", "||", "+ -", "* / %", "::"];
 const PRECEDENCE = new Map(
   LEVELS.flatMap((line, level) => line.split(" ").map((operator) => [operator, level] as const)),
 );
-/** Some expressions repeat an operand, so that nesting could double the translation again and again. */
+/** Some translations duplicate an operand, so nesting could make them grow exponentially. */
 const MAX_TRANSLATION = 4 * 1024 * 1024;
 
 /** Reads an expression whose operators bind more strongly than `weakest`. */

@@ -8,7 +8,7 @@ import { MAX_STATEMENT } from "./connection.js";
 import { tokenize } from "./tokens.js";
 
 export interface SqlInput {
-  /** A statement, or nothing. */
+  /** Empty if there is only a client command. */
   readonly sql: string;
   /** The client's command that follows it: `\G`, `\dt`, `use shop`. */
   readonly command?: string;
@@ -45,7 +45,7 @@ class StatementSplitter {
     if (word && /^delimiter\b/i.test(word)) this.delimiter = line.trim().split(/\s+/)[1] ?? ";";
     else if (word) yield this.flush(word.trim());
     if (word) return;
-    // each line is scanned once, behind the quote that is still open
+    // prepending the open quote avoids rescanning earlier lines
     const text = this.open + line;
     let from = this.open.length;
     this.open = "";

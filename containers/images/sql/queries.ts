@@ -22,7 +22,7 @@ export interface SqlQuery {
   readonly columns: readonly (SqlValue & { readonly name: string })[];
 }
 
-/** The system tables that scripts commonly ask: the prefix of their catalog entries, and the field of each column. */
+/** Commonly queried system tables: the prefix of their catalog entries, and the field behind each column. */
 const SYSTEM_TABLES: Readonly<Record<string, readonly [string, Readonly<Record<string, string>>]>> = {
   pg_database: ["database:", { datname: "name" }],
   pg_roles: ["user:", { rolname: "name" }],

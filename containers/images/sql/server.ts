@@ -13,13 +13,13 @@ import { type SqlSeed, SqlStore } from "./store.js";
 import type { SqlDialect, SqlTokens } from "./tokens.js";
 import type { SqlScalar } from "./types.js";
 
-/** What differs between them. */
+/** The behavior that differs between MySQL and PostgreSQL. */
 export interface SqlFlavor {
-  /** Sends the greeting. False: the client is a real one. */
+  /** Sends the greeting. Returns false if the client speaks the real wire protocol. */
   greet(channel: SqlChannel): Promise<boolean>;
-  /** `host` is `localhost` for the Unix socket. Error: SqlError. */
+  /** `host` is `localhost` for the Unix socket. Throws SqlError. */
   authenticate(server: SqlServer, login: SqlLogin, host: string): SqlUser;
-  /** Runs a statement that only this server has. Undefined: it is not one. */
+  /** Runs a dialect-specific statement. Returns undefined for any other. */
   execute(session: SqlSession, tokens: SqlTokens): Promise<SqlReply | undefined>;
   /** Serves a request without a statement. */
   serve?(session: SqlSession, channel: SqlChannel, request: object): Promise<void>;

@@ -15,7 +15,7 @@ import { type SqlPlan, tableKey } from "./tables.js";
 import { isAtLeast, SqlTokens } from "./tokens.js";
 import { formatValue, isNumeric, type SqlScalar } from "./types.js";
 
-/** innodb_lock_wait_timeout */
+/** The default of innodb_lock_wait_timeout. */
 const LOCK_WAIT_MS = 50_000;
 
 /** After a slow statement, all servers of this thread pause for as long, so that the cluster keeps responding. */
@@ -103,7 +103,7 @@ export class SqlSession {
     return { tokens, isPostgres, database, catalog, scope: new SqlScope(), constant, authorize };
   }
 
-  /** Error: SqlError. */
+  /** Throws SqlError. */
   async execute(sql: string): Promise<SqlReply> {
     const { server } = this;
     const { isPostgres } = server.dialect;

@@ -15,7 +15,7 @@ export interface SqliteFile {
 }
 
 const VFS = "container";
-/** For all databases of this thread together. */
+/** The heap limit shared by all databases in this thread. */
 const HEAP_BYTES = 256 * 1024 * 1024;
 
 /** By the number that starts a file's name in SQLite: `7/var/lib/mysql/…`. */

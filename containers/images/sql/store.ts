@@ -52,7 +52,7 @@ export const setEntry = (key: string, value?: unknown): string =>
 export class SqlStore {
   /** Sees committed data only. */
   reader!: SqlConnection;
-  /** For the one holder of the lock. */
+  /** Used only by the session that holds the write lock. */
   writer!: SqlConnection;
   /** Called after each commit and when the lock becomes free. */
   readonly listeners = new Set<() => void>();

@@ -27,7 +27,7 @@ const lexer = (...own: readonly string[]): RegExp => {
   ];
   return new RegExp([...own, ...common].map((pattern, i) => `(?<${KINDS[i]}>${pattern})`).join("|"), "gu");
 };
-// MySQL runs what is inside /*! … */
+// MySQL executes the contents of comments that start with `/*!`.
 const MYSQL = lexer(
   String.raw`#.*|--(?!\S).*|/\*!\d*|\*/|/\*[^]*?\*/`,
   `${escaped("'")}|${escaped('"')}`,

@@ -75,7 +75,7 @@ export const round = (value: number, scale: number): number =>
 const NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const MOMENT = /^(\d{4})-(\d\d?)-(\d\d?)(?:[ T](\d\d?):(\d\d)(?::(\d\d)(\.\d+)?)?)? ?(?:Z|UTC|([+-]\d\d):?(\d\d)?)?$/;
 
-/** Dates and times are stored as text that sorts in their order. Undefined: there is no such moment. */
+/** Normalizes a date or time to sortable text. Returns undefined if it is invalid. */
 function parseMoment(text: string, type: SqlType, digits: number): string | undefined {
   const parts = MOMENT.exec(type.kind === "time" ? text.replace(/^(?=\d+:)/, "2000-01-01 ") : text);
   if (!parts)
@@ -164,7 +164,7 @@ export function formatValue(
   return isPostgres && name === TIMESTAMP.name ? `${value}+00` : String(value);
 }
 
-/** Whether a text matches a pattern of LIKE. */
+/** Whether a string matches a pattern of LIKE. */
 export function isLike(text: string, pattern: string): boolean {
   if (text.length * pattern.length > 1e7) fail("limit", "the length of a LIKE pattern for so long a text");
   const parts = [""];
@@ -172,7 +172,7 @@ export function isLike(text: string, pattern: string): boolean {
     if (wild === "%") parts.push("");
     else parts[parts.length - 1] += wild ? "." : `\\u{${char.codePointAt(0)?.toString(16)}}`;
   let at = 0;
-  // the earliest match of each part is the best one, so nothing is tried twice
+  // matching each part as early as possible needs no backtracking
   return parts.every((part, i) => {
     const search = new RegExp(i === parts.length - 1 ? `${part}$` : part, i === 0 ? "ysu" : "gsu");
     search.lastIndex = at;

@@ -3,10 +3,10 @@ import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { ask, type HttpRequest, type HttpResponse } from "../../shell/system/http.js";
 
-/** The longest answer that is read. */
+/** The longest response that is read. */
 const MOST = 64 * 1024 * 1024;
 
-/** The whole body of an answer. Error: SystemError EFBIG. */
+/** The whole body of a response. Throws SystemError EFBIG. */
 export async function bodyOf({ body }: HttpResponse): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let size = 0;
@@ -18,7 +18,7 @@ export async function bodyOf({ body }: HttpResponse): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** The text of a server's answer. Errors: NameError, SystemError, ProtocolError. */
+/** Fetches a response body as text. Throws NameError, SystemError or ProtocolError. */
 export async function textFrom(process: Process, host: string, port: number, target: string): Promise<string> {
   const name = host.includes(":") ? `[${host}]` : host;
   return (await textAt(process, new URL(`http://${name}:${port}${target}`))).text;
@@ -29,7 +29,7 @@ export interface WebPage {
   readonly text: string;
 }
 
-/** The same for any URL. Also throws TlsError. */
+/** Fetches a URL. Throws NameError, SystemError, ProtocolError or TlsError. */
 export async function textAt(
   process: Process,
   url: URL,

@@ -20,7 +20,7 @@ export interface WebRequest {
   readonly version: string;
   /** The client's address: `10.244.1.3`. */
   readonly client: string;
-  /** The same with its port: `10.244.1.3:41000`. */
+  /** The client's address and port: `10.244.1.3:41000`. */
   readonly from: string;
   readonly isSecure: boolean;
   readonly body: Buffer;
@@ -33,10 +33,10 @@ export interface WebResponse {
   readonly body?: string | Uint8Array;
 }
 
-/** Closes the connection instead of an answer. */
+/** Closes the connection without a response. */
 export const CUT: WebResponse = {};
 
-/** Runs in its own process, so that a slow answer does not delay others. */
+/** Runs in its own process, so that a slow response does not delay others. */
 export type WebHandler = (request: WebRequest, process: Process) => WebResponse | Promise<WebResponse>;
 
 /** The largest body of a request. */
@@ -52,7 +52,7 @@ const decoded = (text: string): string => {
 
 const NOTHING = Buffer.alloc(0);
 
-/** Undefined: the body is too large. */
+/** Undefined if the body is too large. */
 function bodyOf(message: IncomingMessage): Promise<Buffer | undefined> | Buffer {
   const { "content-length": length = "0", "transfer-encoding": encoding } = message.headers;
   if (encoding === undefined && length === "0") {
@@ -108,7 +108,7 @@ interface WebServerOptions {
 }
 
 /**
- * Serves until the returned function is called, which also closes open connections. Errors: SystemError EADDRINUSE,
+ * Serves until the returned function is called, which also closes open connections. Throws SystemError EADDRINUSE or
  * TlsError.
  */
 export function serveHttp(

@@ -15,7 +15,7 @@ export const base64: Program = async (process) => {
     let left: Uint8Array = Buffer.alloc(0);
     for await (const bytes of chunksOf(input)) {
       if (options.has("d")) {
-        // four letters stand for three bytes; the remaining letters wait for the next piece
+        // decodes in groups of four characters, and keeps the remainder for the next chunk
         text += Buffer.from(bytes)
           .toString("latin1")
           .replace(options.has("i") ? /[^A-Za-z\d+/=]/g : /\s/g, "");

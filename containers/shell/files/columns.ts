@@ -9,7 +9,7 @@ interface ColumnsOptions {
 
 const GAP = 2;
 
-/** Texts in columns; `lengths`: their visible lengths. */
+/** Lays strings out in columns. `lengths`: their visible widths. */
 export function inColumns(
   texts: readonly string[],
   lengths: readonly number[],

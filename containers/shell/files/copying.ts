@@ -15,7 +15,7 @@ export const parentOf = (path: string): string => {
 };
 export const lastName = (path: string): string => path.replace(/\/+$/, "").replace(/^.*\//s, "") || "/";
 
-/** The file at a path, without following links; undefined when there is none. Errors: all except ENOENT. */
+/** The file at a path, without following links; undefined when there is none. Throws any error except ENOENT. */
 export function findFile(files: ProcessFiles, path: string): Stat | undefined {
   try {
     return files.lstat(path);
@@ -59,7 +59,7 @@ function keepAll(files: ProcessFiles, path: string, { mode, uid, gid, modified }
   files.setTime(path, modified);
 }
 
-/** Opens a file for writing. Errors: SystemError. */
+/** Opens a file for writing. Throws SystemError. */
 function writable(files: ProcessFiles, path: string, mode: number, force: boolean): Handle {
   const how = { write: true, create: true, truncate: true, mode };
   try {
@@ -171,7 +171,7 @@ export interface Removing {
   readonly emptyFolders?: boolean;
   /** Prints no error for missing files. */
   readonly force?: boolean;
-  /** Asks before each removal; false: the file stays. */
+  /** Asks before each removal; false if the file stays. */
   readonly ask?: (question: string) => Promise<boolean>;
   readonly told?: (path: string, isFolder: boolean) => Promise<void>;
 }
@@ -182,7 +182,7 @@ async function removeFolder(process: Process, path: string, how: Removing): Prom
   if (how.ask && !(await how.ask(`descend into directory '${path}'? `))) return 0;
   for (const name of files.names(path)) code = Math.max(code, await remove(process, join(path, name), how));
   if (how.ask && !(await how.ask(`remove directory '${path}'? `))) return code;
-  // the error for what stays in it was printed already
+  // the errors for the remaining entries were already printed
   if (code !== 0 && files.names(path).length > 0) return code;
   files.removeFolder(path);
   await how.told?.(path, true);

@@ -21,7 +21,7 @@ function operands(args: readonly string[]): ReadonlyMap<string, string> {
   return found;
 }
 
-/** Full blocks from a stream that arrives in pieces; the last one can be shorter. */
+/** Full blocks from a stream that arrives in chunks; the last one can be shorter. */
 async function* blocks(process: Process, path: string, size: number): AsyncGenerator<Uint8Array, void> {
   const input = inputOf(process, path);
   let held: Uint8Array[] = [];
@@ -45,10 +45,7 @@ async function* blocks(process: Process, path: string, size: number): AsyncGener
   }
 }
 
-/**
- * Opens the output at its start position. A file keeps what is before that, and with `conv=notrunc` also what is after
- * the written part.
- */
+/** Opens the output at the seek offset. The file is truncated there, unless `conv=notrunc` is given. */
 function target(
   process: Process,
   path: string | undefined,
@@ -95,7 +92,7 @@ export const dd: Program = async (process) => {
   return 0;
 };
 
-/** Reserves space for a file: here the file gets this length, filled with zeros. */
+/** Extends a file with zeros to the given length. */
 export const fallocate: Program = async (process) => {
   const options = readOptions(process.args, "l,length: o,offset:");
   const [path] = options.rest;

@@ -1,4 +1,4 @@
-/** The commands for single system calls behind `ln` and `rm`. */
+/** `link` and `unlink`. */
 
 import { SystemError } from "../../errors.js";
 import type { Program } from "../../program.js";

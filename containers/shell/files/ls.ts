@@ -29,7 +29,7 @@ const DEVICES: Readonly<Record<string, readonly [major: number, minor: number]>>
   ...{ full: [1, 7], null: [1, 3], random: [1, 8], tty: [5, 0], urandom: [1, 9], zero: [1, 5] },
 };
 
-/** A text before a name, with busybox's width; GNU makes each column as wide as needed. */
+/** A column before the file name. `width` is busybox's fixed width; GNU sizes columns to fit. */
 interface LsColumn {
   readonly text: string;
   readonly width: number;
@@ -66,7 +66,7 @@ function mark({ kind, mode }: Stat, options: CommandOptions): string {
   return kind === "link" ? "@" : mode & 0o111 ? "*" : "";
 }
 
-/** Sources: coreutils, ls.c, and busybox, ls.c. Undefined: GNU leaves the name as it is. */
+/** Sources: coreutils, ls.c, and busybox, ls.c. Undefined if GNU leaves the name as it is. */
 function colourOf({ kind, mode, pipe }: Stat, isGnu: boolean): string | undefined {
   if (kind === "link") return isGnu ? "01;36" : "1;36";
   if (!isGnu) return kind === "directory" ? "1;34" : mode & 0o111 ? "1;32" : "0;0";

@@ -6,7 +6,7 @@ import { changedMode } from "../modes.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 
-/** Makes a folder with its missing parents, and returns the new ones. Error: SystemError. */
+/** Makes a folder with its missing parents, and returns the new ones. Throws SystemError. */
 export function makeFolders(files: ProcessFiles, path: string, mode?: number): readonly string[] {
   const made: string[] = [];
   const names = path.split("/");

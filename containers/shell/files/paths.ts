@@ -30,7 +30,7 @@ export const dirname = printing((process) => {
 
 type MissingNames = "none" | "last" | "any";
 
-/** The path without links. `missing`: which of its names need not exist. Error: SystemError. */
+/** Resolves symlinks. `missing`: which components need not exist. Throws SystemError. */
 export function realPath(files: ProcessFiles, path: string, missing: MissingNames = "last"): string {
   if (files.kind(path) || missing === "none") return files.real(path);
   const stat = findFile(files, path);

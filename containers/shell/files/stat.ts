@@ -12,10 +12,10 @@ import { groupsOf, nameIn, usersOf } from "../users.js";
 
 const KINDS = { file: "regular file", directory: "directory", link: "symbolic link" } as const;
 const TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000 } as const;
-/** The device number of all files; no other file system could have the same files. */
+/** The device number reported for all files. Inode numbers are unique across file systems. */
 const DEVICE = 0x39;
 
-/** The mount that contains a path: the one with the longest path above it. */
+/** The innermost mount that contains a path. */
 export function mountOf(mounts: readonly MountInfo[], real: string): MountInfo {
   const above = mounts.filter(({ path }) => path === "/" || real === path || real.startsWith(`${path}/`));
   return above.reduce((best, one) => (one.path.length >= best.path.length ? one : best));

@@ -39,7 +39,7 @@ function listed(member: Member, isLong: boolean, text: (ms: number) => string): 
   return `${modeText({ kind, mode: member.mode })} ${owner} ${String(member.size).padStart(9)} ${text(member.modified)} ${member.name}${target}\n`;
 }
 
-/** The lines of the files for an option. */
+/** Reads the lines of the files that an option names. */
 async function linesIn(process: Process, options: CommandOptions, letter: string): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const path of options.values(letter))
@@ -47,7 +47,7 @@ async function linesIn(process: Process, options: CommandOptions, letter: string
   return lines;
 }
 
-/** Whether a pattern matches a path, its end after a slash, or a folder above it. */
+/** Whether a pattern matches a path, a suffix of its components, or a parent folder. */
 function exclusion(patterns: readonly string[]): (path: string) => boolean {
   const tests = patterns.map((pattern) => wildcard(pattern.replace(/(?<=.)\/+$/, "")));
   return (path) => {
@@ -63,7 +63,7 @@ interface TarTask {
   readonly process: Process;
   readonly options: CommandOptions;
   readonly isLeftOut: (path: string) => boolean;
-  /** Prints a member when an option asks for that. */
+  /** Prints a member in verbose mode. */
   readonly told: (member: Member) => Promise<void>;
 }
 

@@ -2,7 +2,7 @@
 import type { Gunzip, Gzip } from "node:zlib";
 import type { Process } from "../../program.js";
 
-/** Bytes that go into zlib at once: the result can be a thousand times as long. */
+/** The input chunk size. It is small because decompression can expand it a thousandfold. */
 const PIECE = 8192;
 
 /** The input is not compressed, or is broken. */

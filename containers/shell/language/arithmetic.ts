@@ -92,9 +92,9 @@ function power(base: bigint, exponent: bigint): bigint {
   return result;
 }
 
-/** `10`, `0x1f`, `017`, `2#101`; undefined when it is no number. */
+/** `10`, `0x1f`, `017`, `2#101`; undefined when it is not a number. */
 function literal(text: string): bigint | undefined {
-  // a fast check for characters after the digits, as most expressions begin with a name
+  // a fast path: most expressions begin with a name, not a digit
   if (text.charCodeAt(0) > 57) return undefined;
   const [, base, digits] = /^(\d+)#(\w+)$/.exec(text) ?? [];
   if (base === undefined) {
@@ -305,5 +305,5 @@ function evaluated(text: string, numbers: ArithmeticContext, lookups: number): b
   }
 }
 
-/** Errors: Fault. */
+/** Throws ShellError. */
 export const calculate = (text: string, numbers: ArithmeticContext): bigint => numberIn(text, numbers, 0);

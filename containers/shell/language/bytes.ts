@@ -1,6 +1,6 @@
 /**
- * The text of scripts may contain bytes that are no UTF-8. Each such byte becomes a lone surrogate from U+DC80 on, and
- * is written as the same byte again.
+ * Scripts may contain invalid UTF-8. Each invalid byte is decoded to a lone surrogate from U+DC80 up, and encoded back
+ * to the same byte.
  */
 
 const OFFSET = 0xdc00;
@@ -50,6 +50,6 @@ export function encode(text: string): Uint8Array {
   );
 }
 
-/** A byte as text; `whole` joins several of them into characters. */
+/** Represents one byte as a character, escaping non-ASCII bytes as lone surrogates. */
 export const byteText = (byte: number): string => String.fromCharCode(byte < 0x80 ? byte : OFFSET + (byte & 0xff));
 export const whole = (text: string): string => (text.isWellFormed() ? text : decode(encode(text)));

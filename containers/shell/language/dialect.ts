@@ -1,6 +1,6 @@
 /**
- * The shells of images: `sh` is dash on Debian and busybox's ash on Alpine. Each has its own error texts, and dash has
- * the fewest features.
+ * The shells of images: `sh` is dash on Debian and busybox's ash on Alpine. Each has its own error strings, and dash
+ * has the fewest features.
  */
 export type Dialect = "dash" | "ash" | "bash";
 

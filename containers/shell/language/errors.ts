@@ -32,13 +32,13 @@ export class ShellError extends Error {
   }
 }
 
-/** Bash's status for an unset variable that must be set. */
+/** Bash's exit status for an unbound variable. */
 export const FATAL = 127;
 
-/** Ends the script, so that it does not go on without what the command should have done. */
+/** Ends the script, so that it does not continue as if the unsimulated feature had worked. */
 export const unsimulatedError = (what: string): ShellError => new ShellError(unsimulated(what), FATAL);
 
-/** `exit` */
+/** Thrown by `exit`. */
 export class ShellExit extends Error {
   constructor(readonly status: number) {
     super("exit");
@@ -48,7 +48,7 @@ export class ShellExit extends Error {
 /** ^C has interrupted an interactive shell. */
 export class Interrupted extends Error {}
 
-/** Ends a shell that continues as another program. */
+/** Thrown by `exec`, to replace the shell with another program. */
 export class Replaced extends Error {
   constructor(
     readonly args: readonly string[],

@@ -11,7 +11,7 @@ import type { Parameter, ShellWord, WordPart } from "./tree.js";
 
 const DEFAULT_SEPARATORS = " \t\n";
 
-/** Words after all expansions, with splitting and path names. */
+/** Fully expands words, including field splitting and globbing. */
 export function* fieldsOf(shell: Shell, words: readonly ShellWord[]): Steps<string[]> {
   const result: string[] = [];
   for (const word of words) {

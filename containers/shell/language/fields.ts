@@ -7,15 +7,15 @@ import { OutOfMemory } from "../../errors.js";
 import { quoted, unquoted } from "./pattern.js";
 
 export interface FieldCollector {
-  /** Text of the script, or between quotes. */
+  /** Adds literal or quoted text, which is not split. */
   add(text: string, isQuoted: boolean): void;
-  /** A value without quotes around it. */
+  /** Adds the result of an unquoted expansion, which is split at IFS. */
   split(text: string): void;
-  /** Between the values of `"$@"`. */
+  /** Starts a new field, between the values of `"$@"`. */
   next(): void;
 }
 
-/** The most words, and characters, in one command line. */
+/** Limits on the fields and characters of one command line. */
 const MOST_FIELDS = 1_000_000;
 const MOST_TEXT = 64 * 1024 * 1024;
 const BLANK = /[ \t\n]/;
@@ -25,7 +25,7 @@ export class FieldSplitter implements FieldCollector {
   private text = "";
   /** There is a field, even if it is empty. */
   private isThere = false;
-  /** Spaces have just ended a field; a separator after them belongs to the same gap. */
+  /** Whitespace has just ended a field, so a following separator does not start another. */
   private isInGap = false;
   private size = 0;
 

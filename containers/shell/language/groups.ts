@@ -11,7 +11,7 @@ type PatternNode =
 
 type Places = ReadonlySet<number>;
 
-/** The most places that one search visits, as groups in groups could take for ever. */
+/** Limits a search, because nested groups can take exponential time. */
 const MOST_STEPS = 5_000_000;
 
 const hasGroup = (text: string): boolean => /(?:^|[^\\])[?*+@!]\(/.test(text);
@@ -47,7 +47,7 @@ function nodesIn(text: string, from: number, isInner: boolean): PatternChoices |
   return isInner && at >= text.length ? undefined : { choices, end: at };
 }
 
-/** Follows a pattern through a text from many places at once, so that no way is tried twice. */
+/** Matches from a set of positions at once, which avoids backtracking. */
 class GroupSearch {
   private steps = 0;
 
@@ -111,7 +111,7 @@ const groupedPatternOf = memoize((text): GlobPattern => {
   return { segments: [], ends: (searched, from) => new GroupSearch(searched).after(nodes, new Set([from])) };
 });
 
-/** The pattern as the shell's options want it. `isTest`: within `[[ ]]`, groups always count. */
+/** Compiles a pattern according to the shell's options. `isTest`: extglob is always on within `[[ ]]`. */
 export const patternIn = ({ extras }: Shell, text: string, isTest = false): GlobPattern =>
   (isTest || extras.has("extglob")) && hasGroup(text) ? groupedPatternOf(text) : patternOf(text);
 

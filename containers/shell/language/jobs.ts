@@ -14,7 +14,7 @@ export interface ShellJob {
   readonly gate?: TerminalGate | undefined;
 }
 
-/** Most ended jobs that are remembered when a script never waits. */
+/** How many finished jobs are kept if a script never calls `wait`. */
 const MOST_ENDED = 1000;
 
 /** The background jobs of a shell. */

@@ -9,7 +9,7 @@ import type { Steps } from "./steps.js";
 import type { Parameter, ShellWord } from "./tree.js";
 import { keysOf } from "./variables.js";
 
-/** One text, or the texts of `$@` and arrays; undefined: not set. */
+/** A string, or a list for `$@` and arrays. Undefined means unset. */
 type ParameterValue = string | readonly string[] | undefined;
 
 /** The error for an unset variable with `set -u`. */

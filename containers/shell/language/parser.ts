@@ -27,7 +27,7 @@ const CLOSERS = new Set(["then", "else", "elif", "fi", "do", "done", "esac", "}"
 const DECLARES = new Set(["export", "readonly", "local", "declare", "typeset"]);
 
 export class ShellParser extends ShellLexer {
-  /** The next line of commands; undefined at the end. Error: SyntaxFault. */
+  /** Parses the next line of commands, or returns undefined at the end. Throws ShellSyntaxError. */
   next(): CommandList | undefined {
     while (this.isSign("newline")) this.advanceToken();
     if (this.isSign("end")) return undefined;
@@ -182,7 +182,7 @@ export class ShellParser extends ShellLexer {
     return { kind: "while", isUntil: word === "until", test: this.filled("do"), body: this.body("done"), ...common };
   }
 
-  /** A list that must not be empty, and the word after it. */
+  /** Parses a non-empty list and its closing keyword. */
   private filled(end: string): CommandList {
     const list = this.list(false);
     if (list.length === 0) throw this.unexpected(this.isSign("end") ? end : undefined);
@@ -304,7 +304,7 @@ export class ShellParser extends ShellLexer {
     return { kind: "simple", assignments, words, redirections, line };
   }
 
-  /** `name() …` */
+  /** Parses a function definition: `name() …`. */
   private declared(word: ShellWord, line: number): ShellCommand {
     if (word.plain === undefined) throw this.fault("Bad function name");
     this.token = undefined;

@@ -6,7 +6,7 @@ import type { Shell } from "./shell.js";
 
 const MOST = 1_000_000;
 
-/** Whether a word stands for the names of files. */
+/** Whether a word needs pathname expansion. */
 export const isGlob = (shell: Shell, text: string): boolean =>
   !shell.options.has("noglob") && (isPattern(text) || isGrouped(shell, text));
 

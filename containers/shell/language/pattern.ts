@@ -1,6 +1,6 @@
 /**
- * Patterns of the shell: `*`, `?`, `[a-z]`. A backslash quotes. The first match between two stars is always enough, so
- * no pattern takes long.
+ * Shell patterns: `*`, `?`, `[a-z]` and backslash escapes. Matching needs no backtracking, because the first match of a
+ * segment between stars is enough.
  */
 import { memoize } from "../memoize.js";
 
@@ -16,7 +16,7 @@ interface Segment {
 export interface GlobPattern {
   /** The parts between the stars. */
   readonly segments: readonly Segment[];
-  /** Where matches end that begin at a place, for patterns with groups. */
+  /** For extglob patterns: the end positions of all matches that start at `from`. */
   readonly ends?: (text: string, from: number) => ReadonlySet<number>;
 }
 
@@ -69,7 +69,7 @@ function setAt(text: string, from: number): { readonly unit: PatternCharacter; r
   return { unit: (char) => tests.some((test) => test(char)) !== isNegated, end: at + 1 };
 }
 
-/** Reads what stands for one character. */
+/** Parses a pattern element that matches one character. */
 export function characterAt(text: string, at: number): { readonly unit: PatternCharacter; readonly end: number } {
   const char = text[at];
   if (char === "?") return { unit: undefined, end: at + 1 };
@@ -112,7 +112,7 @@ function fits(segment: Segment, text: string, at: number): number {
   return end;
 }
 
-/** The first or the last match from a place on. */
+/** Finds the first or last match at or after `from`. */
 function search(
   segment: Segment,
   text: string,
@@ -131,7 +131,7 @@ function search(
   return undefined;
 }
 
-/** The end of a match that begins here. -1: there is none; -2: nor at any later place. */
+/** The end of a match that starts at `from`. Returns -1 if there is none, and -2 if no later start can match either. */
 export function prefixEnd({ segments, ends }: GlobPattern, text: string, from: number, isLongest: boolean): number {
   if (ends) {
     const all = [...ends(text, from)];

@@ -23,7 +23,7 @@ const WAYS: Readonly<Record<string, Opening>> = {
   "&>>": { write: true, create: true, append: true },
 };
 
-/** A text as a stream. */
+/** A string as a stream. */
 function textStream(text: string): Descriptor {
   const left = text === "" ? [] : [encode(text)];
   return reading({
@@ -87,7 +87,7 @@ function* assigned(
 }
 
 /**
- * Redirects the shell's own streams. The returned function restores them; without `isUndone` they stay. Error: Fault.
+ * Redirects the shell's own streams. The returned function restores them; without `isUndone` they stay. Throws Fault.
  */
 export function* redirect(shell: Shell, redirections: readonly Redirection[], isUndone = true): Steps<() => void> {
   const { process } = shell;

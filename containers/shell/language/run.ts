@@ -16,7 +16,7 @@ import { holds } from "./tests.js";
 import { trace } from "./trace.js";
 import type { Chain, CommandList, Pipeline, ShellCommand } from "./tree.js";
 
-/** `isLast`: no command follows in this process, so it can continue as its last command. */
+/** `isLast`: nothing follows in this process, so the shell can exec the last command. */
 export function* runList(shell: Shell, list: CommandList, isLast = false): Steps<number> {
   shell.status = list.length === 0 ? 0 : shell.status;
   for (const [i, chain] of list.entries()) {
@@ -58,7 +58,7 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
     if (!isInteractive) for (const signal of ["INT", "QUIT"] as const) one.process.on(signal, "ignore");
   };
   const gated = gateFor(shell);
-  // a job does not take what the user types for the shell
+  // a background job must not consume the shell's input
   gated?.gate.set("background");
   const stdin =
     gated?.descriptors ?? (isInteractive ? process.descriptors : new Map([...process.descriptors, [0, NULL] as const]));
@@ -143,7 +143,7 @@ export function* report(shell: Shell, { endedBy, pid }: Child): Steps<void> {
   yield* wait(isShort ? shell.print(`${text}\n`) : shell.say(`${pid} ${text.padEnd(23)} ${shell.running}`));
 }
 
-/** With `-e`, a shell ends only when one of these commands fails; in other ones, an inner command decides. */
+/** The kinds of command whose failure triggers `set -e`. For compound commands, an inner command triggers it. */
 const DECIDES = new Set<ShellCommand["kind"]>(["simple", "subshell", "number", "test"]);
 
 function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, isLast: boolean): Steps<void> {

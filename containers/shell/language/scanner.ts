@@ -25,7 +25,7 @@ interface QuoteContext {
   readonly isQuoted: boolean;
 }
 
-/** Collects the parts of a word. Characters become texts, with or without quotes. */
+/** Collects the parts of a word, merging adjacent characters into quoted or unquoted text. */
 export class PartCollector {
   private readonly parts: WordPart[] = [];
   private text = "";
@@ -76,7 +76,7 @@ export abstract class ShellScanner {
   protected abstract inner(): CommandList;
   protected abstract parse(text: string): CommandList;
 
-  /** `message`: in dash's words. */
+  /** `message` uses dash's wording. */
   fault(message: string, isUnfinished = false, bash = `syntax error: ${message}`): ShellSyntaxError {
     const words = [
       `Syntax error: ${message}`,

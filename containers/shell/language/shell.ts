@@ -36,7 +36,7 @@ export type Option =
   | "vi"
   | "xtrace";
 
-/** What `break`, `continue` and `return` leave. */
+/** A pending `break`, `continue` or `return`. */
 interface ControlTransfer {
   readonly kind: "break" | "continue" | "return";
   levels: number;
@@ -83,20 +83,20 @@ export class Shell {
   /** The shell runs a file or has a name, so errors include the line number. */
   isNamed = false;
   isInteractive = false;
-  /** The same for its subshells: errors name no line. */
+  /** Set in an interactive shell and its subshells, whose errors have no line number. */
   isTyped = false;
   /** The text of the running command line. */
   running = "";
-  /** Bash's name for a text that is no script: `-c`, `eval`. */
+  /** The source name in bash's errors for code that is not a file: `-c` or `eval`. */
   textName: string | undefined;
   /** The file that `.` runs, which bash names in errors. */
   fileName: string | undefined;
   isInFile = false;
   /** `$?` */
   status = 0;
-  /** The status of the last `$(…)`, for commands without another one. */
+  /** The status of the last `$(…)`, which becomes that of a command with only assignments. */
   substituted = 0;
-  /** `$$`: the first shell's number, even in its subshells. */
+  /** `$$`: the top-level shell's PID, even in subshells. */
   readonly pid: number;
   line = 0;
   skip: ControlTransfer | undefined;
@@ -107,7 +107,7 @@ export class Shell {
   pipeline: readonly number[] = [];
   /** The position of `getopts` within a word. */
   optionPlace = { index: 1, offset: 1 };
-  /** Above 0, a condition runs, and a failed command does not end the script. */
+  /** Greater than 0 while a condition runs, which suspends `set -e`. */
   tested = 0;
   /** The running built-in command, for errors. */
   command: string | undefined;
@@ -118,7 +118,7 @@ export class Shell {
   history: CommandHistory | undefined;
   /** How TAB completes the arguments of commands, by their names. */
   readonly completions: Map<string, CompletionRule>;
-  /** Where `popd` goes back to, the latest first. */
+  /** The directory stack, most recent first. */
   folders: readonly string[] = [];
   readonly startedAt: number;
 
@@ -167,7 +167,7 @@ export class Shell {
     return this.dialect === "dash";
   }
 
-  /** The value of a parameter with a single text. */
+  /** The value of a scalar parameter. */
   get(name: string): string | undefined {
     const variable = this.variables.find(name);
     if (variable) return variable.items ? variable.items.get("0") : variable.value;
@@ -178,7 +178,7 @@ export class Shell {
   /** The running functions, the innermost first; bash also counts files and the script. */
   calls: readonly string[] = [];
 
-  /** Prints an error with its place. */
+  /** Prints an error with the script name and line. */
   async say(message: Each<string>, line = this.line, name = this.command): Promise<void> {
     const command = name === undefined ? "" : `${name}: `;
     const place = this.isTyped ? "" : `line ${line}: `;
@@ -207,7 +207,7 @@ export class Shell {
     return error instanceof ShellSyntaxError ? 2 : of(error.status, this.dialect);
   }
 
-  /** Prints an error of a command that busybox also has outside of its shell. */
+  /** Prints an error of a builtin that busybox implements as an applet. */
   async sayAsCommand(words: Each<string>): Promise<void> {
     if (this.dialect === "ash")
       await this.print(`${this.name.slice(this.name.lastIndexOf("/") + 1)}: ${of(words, "ash")}\n`);
@@ -223,7 +223,7 @@ export class Shell {
     }
   }
 
-  /** Runs something as the whole process, and returns its exit code. */
+  /** Runs the shell's main body, and returns the process's exit code. */
   async main(run: () => Promise<number>): Promise<number> {
     try {
       await this.settle(run);
@@ -237,7 +237,7 @@ export class Shell {
     }
   }
 
-  /** Runs something up to its end or `exit`, which both set the status. */
+  /** Runs `run` until it returns or calls `exit`, and stores the status. */
   private async settle(run: () => Promise<number>): Promise<void> {
     try {
       this.status = await this.guarded(run);
@@ -257,7 +257,7 @@ export class Shell {
     }
   }
 
-  /** Runs a text in this shell, and restores the status afterwards. For traps. */
+  /** Runs a string in this shell, and restores the status afterwards. For traps. */
   async evaluate(text: string): Promise<number> {
     const { status } = this;
     this.process.trace?.supervisor.branch();
@@ -273,10 +273,7 @@ export class Shell {
     this.opened = [];
   }
 
-  /**
-   * Runs a function, a file or `eval`, with a limit on the depth. A promise now and then keeps the stack of this
-   * process short.
-   */
+  /** Runs a function, a file or `eval` under a depth limit. It yields periodically to unwind the JavaScript stack. */
   *deeper<T>(run: () => Steps<T>): Steps<T> {
     if (++this.depth > DEEPEST) {
       this.depth = 0;
@@ -293,7 +290,7 @@ export class Shell {
 
   /** Starts a subshell. Its exit code is the result of `run`. */
   fork(run: (shell: Shell) => Steps<number>, descriptors?: ReadonlyMap<number, Descriptor>, leads?: true): Child {
-    // copied now, as this shell continues before the other one begins
+    // copied now, because the parent continues before the subshell starts
     const shell = new Shell(this.process, this.dialect, this);
     return this.start({
       args: this.process.args,
@@ -317,7 +314,7 @@ export class Shell {
     });
   }
 
-  /** Errors: SystemError when the program does not exist any more, Fault when there are too many processes. */
+  /** Throws SystemError if the program no longer exists, and ShellError if there are too many processes. */
   start(start: ProcessStart): Child {
     try {
       return this.process.run(start);
@@ -327,7 +324,7 @@ export class Shell {
     }
   }
 
-  /** `$(…)` */
+  /** Runs a command substitution, `$(…)`. */
   async outputOf(list: CommandList): Promise<string> {
     const body = this.isBash ? withCat(list) : list;
     const { reader, writer } = pipe();
@@ -362,7 +359,7 @@ export class Shell {
     return takeNext(this.process, source);
   }
 
-  /** `<(…)`: a path through which a command writes or reads. */
+  /** Starts a process substitution, `<(…)` or `>(…)`, and returns its path. */
   streamOf({ isRead, body }: WordPart & { readonly kind: "stream" }): string {
     const { reader, writer } = pipe();
     let number = 63;
@@ -376,6 +373,6 @@ export class Shell {
     return `/dev/fd/${number}`;
   }
 
-  /** The numbers of streams that are open for only one command. */
+  /** Descriptors of process substitutions, closed after the current command. */
   opened: number[] = [];
 }

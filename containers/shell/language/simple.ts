@@ -61,7 +61,7 @@ export function* runSimple(shell: Shell, command: Simple, isLast: boolean): Step
   }
 }
 
-/** Runs one of bash's traps for commands, unless that trap is running. */
+/** Runs the DEBUG or RETURN trap, unless one is already running. */
 function* runHook(shell: Shell, event: "DEBUG" | "RETURN"): Steps<void> {
   const text = shell.traps.get(event);
   if (!text || shell.isInHook) return;
@@ -101,14 +101,14 @@ function* assignedText(shell: Shell, { name, value, isAdded }: Assignment): Step
   return isAdded ? (shell.get(name) ?? "") + text : text;
 }
 
-/** Errors: Fault. */
+/** Throws ShellError. */
 export function* assign(shell: Shell, assignment: Assignment): Steps<void> {
   const { name, index, items, isAdded } = assignment;
   const { variables } = shell;
   if (items) {
     const old = variables.find(name);
     const all = new Map(isAdded ? (old?.items ?? (old?.value === undefined ? [] : [["0", old.value]])) : []);
-    // `declare -A m=(a 1 b 2)` has keys and values in turn
+    // `declare -A m=(a 1 b 2)` alternates keys and values
     if (
       old?.hasKeys &&
       !items[0]?.parts.some((part, i) => i === 0 && part.kind === "text" && part.text.startsWith("["))
@@ -236,7 +236,7 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
   }
 }
 
-/** `exec`: the redirections stay, and the shell continues as the program. */
+/** `exec`: makes the redirections permanent, and replaces the shell with the program, if one is given. */
 function* execute(shell: Shell, command: Simple, args: readonly string[]): Steps<number> {
   let rest = args.slice(1);
   // the options of `exec` have no effect on mockube's programs

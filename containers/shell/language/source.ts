@@ -45,7 +45,7 @@ export async function runText(shell: Shell, text: string, isLast = false, line =
   return status;
 }
 
-/** Defines the functions that bash as the parent has exported. */
+/** Defines the functions that a parent bash has exported. */
 export async function importFunctions(shell: Shell): Promise<void> {
   for (const [variable, text] of shell.process.env) {
     const [, name] = /^BASH_FUNC_(.+)%%$/.exec(variable) ?? [];
@@ -58,7 +58,7 @@ async function readText(process: Process, input: ProgramInput): Promise<string |
   return line && decode(line);
 }
 
-/** As many complete lines as arrive at once. */
+/** Reads all complete lines that are available. */
 async function readLoosely(process: Process, input: ProgramInput): Promise<string | undefined> {
   const bytes = await input.read();
   if (!bytes || bytes.at(-1) === 10) return bytes && decode(bytes);

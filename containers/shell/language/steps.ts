@@ -1,8 +1,8 @@
 /**
- * Work that seldom waits, as a generator that yields a promise only when it has to. With `async` functions, each call
- * would make promises, and loops of a script would take ten times as long.
+ * A coroutine that yields a promise only when it has to wait. `async` functions allocate promises on every call, which
+ * makes script loops ten times slower.
  */
-// biome-ignore lint/suspicious/noExplicitAny: what a promise comes to is known where it is given away
+// biome-ignore lint/suspicious/noExplicitAny: each yield has its own result type
 export type Steps<T> = Generator<Promise<unknown>, T, any>;
 
 export function* wait<T>(value: T | Promise<T>): Steps<T> {
@@ -22,7 +22,7 @@ async function goOn<T>(steps: Steps<T>, first: Promise<unknown>): Promise<T> {
       const result = await promise;
       next = steps.next(result);
     } catch (error) {
-      // an error of the steps themselves ends them, and is thrown here
+      // if the generator does not catch the error, it is rethrown here
       next = steps.throw(error);
     }
     if (next.done) return next.value;

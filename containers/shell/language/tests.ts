@@ -23,7 +23,7 @@ const hasBit =
   (process: Process, path: string): boolean =>
     ((statOf(process, path)?.mode ?? 0) & bit) !== 0;
 
-/** Tests of one text or file. */
+/** Unary tests of a string or file. */
 export const TESTS: Readonly<Record<string, (process: Process, text: string) => boolean>> = {
   "-n": (_, text) => text !== "",
   "-z": (_, text) => text === "",
@@ -54,7 +54,7 @@ const isNewer = (process: Process, path: string, old: string, isBash: boolean): 
   (statOf(process, path)?.modified ?? -1) > (statOf(process, old)?.modified ?? -1) &&
   (isBash || process.files.kind(old) !== undefined);
 
-/** Comparisons of two texts or files. */
+/** Comparisons of two strings or files. */
 export const COMPARISONS: Readonly<
   Record<string, (process: Process, left: string, right: string, isBash: boolean) => boolean>
 > = {

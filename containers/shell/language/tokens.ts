@@ -1,4 +1,4 @@
-/** Splits the text of a script into tokens, one at a time, as the meaning of a character depends on its place. */
+/** The shell's lexer. It reads one token at a time, because a character's meaning depends on the parser's context. */
 
 import { unsimulated } from "../../kernel/unsimulated.js";
 import type { Dialect } from "./dialect.js";
@@ -36,7 +36,7 @@ const RESERVED: ReadonlySet<string> = new Set([
   "!",
   "in",
 ]);
-/** Not in dash. */
+/** Reserved words that dash does not have. */
 const MORE_RESERVED: ReadonlySet<string> = new Set(["[[", "function", "time"]);
 /** Words of bash's grammar that mockube lacks. */
 const UNSIMULATED: ReadonlySet<string> = new Set(["coproc", "select"]);
@@ -203,7 +203,7 @@ export abstract class ShellLexer extends ShellScanner {
     while (this.isSign("newline")) this.token = undefined;
   }
 
-  /** Reads the texts of here-documents, which begin after the present line. */
+  /** Reads the strings of here-documents, which begin after the current line. */
   protected documents(): void {
     for (const { redirection, isIndented } of this.awaited.splice(0)) {
       const isQuoted = redirection.target.parts.some((part) => part.kind !== "text" || part.isQuoted);

@@ -32,7 +32,7 @@ export class Traps {
   }
   private catches = false;
 
-  /** Error: Interrupted. */
+  /** Throws Interrupted. */
   check(): void {
     if (!this.isInterrupted) return;
     this.isInterrupted = false;

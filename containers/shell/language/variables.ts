@@ -3,7 +3,7 @@ import { ShellError } from "./errors.js";
 
 export interface Variable {
   value?: string;
-  /** The elements of an array. Without keys of its own, they are numbers. */
+  /** The elements of an array. An indexed array uses numbers as keys. */
   items?: Map<string, string>;
   hasKeys?: boolean;
   isExported?: boolean;
@@ -32,7 +32,7 @@ const recased = ({ recase }: Variable, text: string): string =>
 
 export class ShellVariables {
   private readonly all = new Map<string, Variable>();
-  /** The variables that running functions have hidden, the innermost last. */
+  /** Variables shadowed by the locals of running functions, innermost last. */
   private readonly scopes: Map<string, Variable | undefined>[] = [];
   /** Charges the shell's process for the variables. */
   allocate = (_bytes: number): void => {};
@@ -71,12 +71,12 @@ export class ShellVariables {
     return at;
   }
 
-  /** Sorted. */
+  /** Returns the variable names, sorted. */
   names(): string[] {
     return [...this.all.keys()].sort();
   }
 
-  /** The variable to change. Error: Fault when it is read-only. */
+  /** Returns a variable for modification. Throws ShellError if it is read-only. */
   change(name: string): Variable {
     let variable = this.find(name);
     if (variable?.isReadOnly)
@@ -155,7 +155,7 @@ export class ShellVariables {
     this.exported = undefined;
   }
 
-  /** Hides a variable until the function returns. */
+  /** Makes a variable local until the function returns. */
   hide(name: string, keepsValue = false): void {
     const scope = this.scopes.at(-1);
     if (!scope || scope.has(name)) return;

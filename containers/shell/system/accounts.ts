@@ -7,7 +7,7 @@ import { groupsOf, idIn, usersOf } from "../users.js";
 const PASSWD = "/etc/passwd";
 const GROUP = "/etc/group";
 const LAST = 60_000;
-/** The numbers for system accounts; others follow. */
+/** The ID range of system accounts. Regular accounts start above it. */
 const SYSTEM = [100, 999] as const;
 
 type List = ReturnType<typeof usersOf>;
@@ -36,7 +36,7 @@ interface Numbers {
   readonly isLast?: boolean;
 }
 
-/** The wanted number, or the first free one. */
+/** Returns the requested ID, or the first free one. */
 export function freeId(lists: readonly List[], { kind, wanted, isSystem, isLast = false }: Numbers): number {
   const isTaken = (id: number): boolean => lists.some((list) => list.some((one) => one.id === id));
   if (wanted !== undefined) {

@@ -11,7 +11,7 @@ export interface ClientConnection {
   readonly input: ProgramInput;
   readonly output: ProgramOutput;
   readonly stream: Duplex;
-  /** Ends the sending direction. */
+  /** Half-closes the connection. */
   end(): void;
 }
 
@@ -26,10 +26,10 @@ export class Unreachable extends Error {
     super(cause.message, { cause });
   }
 }
-/** A step has taken too long. */
+/** An operation has timed out. */
 export class Late extends Error {}
 
-/** The result of `work`, if it comes in time. Error: Late. */
+/** The result of `work`, if it comes in time. Throws Late. */
 export async function withTimeout<T>(process: Process, ms: number | undefined, work: Promise<T>): Promise<T> {
   if (ms === undefined) return work;
   const late = process.sleep(ms).then(() => {
@@ -65,7 +65,7 @@ export async function openConnection(process: Process, address: string, port: nu
   }
 }
 
-/** Errors: SystemError ECONNREFUSED, EHOSTUNREACH, ETIMEDOUT. */
+/** Throws SystemError ECONNREFUSED, EHOSTUNREACH or ETIMEDOUT. */
 export async function dial(process: Process, address: string, port: number): Promise<Duplex> {
   try {
     return await openConnection(process, address, port);
@@ -80,7 +80,7 @@ interface DialResult {
   readonly address: string;
 }
 
-/** Connects to the first address of a host that answers. Errors: NameError, Unreachable. */
+/** Connects to the first address of a host that answers. Throws NameError or Unreachable. */
 export async function dialHost(
   process: Process,
   host: string,
@@ -101,7 +101,7 @@ export async function dialHost(
   throw problem;
 }
 
-/** The same, with the streams of a program. */
+/** Like `dialHost`, but returns program streams. */
 export async function connect(...place: Parameters<typeof dialHost>): Promise<ClientConnection> {
   const { stream, address } = await dialHost(...place);
   return connected(place[0], stream, address);

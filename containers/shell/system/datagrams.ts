@@ -1,4 +1,4 @@
-/** UDP with a single other side, as a stream. */
+/** A connected UDP socket as a stream. */
 import { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import type { Datagrams, Process } from "../../program.js";
@@ -33,7 +33,7 @@ export function call({ machine }: Process, address: string, port: number): Duple
   return stream;
 }
 
-/** Waits for the first message to a port, and returns a stream to its sender. Error: SystemError EADDRINUSE. */
+/** Waits for the first message to a port, and returns a stream to its sender. Throws SystemError EADDRINUSE. */
 export function answer(process: Process, port: number): Promise<Duplex> {
   let stream: Duplex | undefined;
   let other: Other | undefined;

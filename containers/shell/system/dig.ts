@@ -36,7 +36,7 @@ const lineOf = (record: DnsRecord): string =>
 
 const isType = (word: string): word is RecordType => Object.hasOwn(TYPES, word.toUpperCase());
 
-/** The first answer with records, by the search list. Error: DnsError. */
+/** Tries the search list, and returns the first response with records. Throws DnsError. */
 async function searched(
   process: Process,
   name: string,

@@ -3,7 +3,7 @@ import type { Process, Program } from "../../program.js";
 import { complain } from "../complain.js";
 import { readOptions } from "../options.js";
 
-/** Continues as another command, or prints why that is not possible, in the format of `env` and `nohup`. */
+/** Execs another command, or prints the error as `env` and `nohup` do. */
 export async function runInstead(
   process: Process,
   args: readonly string[],

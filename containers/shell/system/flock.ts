@@ -7,7 +7,7 @@ import { CommandError, readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 import { durationOf } from "./sleep.js";
 
-/** Opens the file under a free number, so that the command inherits it, and the lock with it. */
+/** Opens the file on a free descriptor, so that the command inherits it and its lock. */
 function openHere(process: Process, path: string): OpenedFile | undefined {
   let number = 3;
   while (process.descriptors.has(number)) number++;
@@ -57,7 +57,7 @@ export const flock: Program = async (process) => {
     if (!stream) throw new CommandError(`${target}: Bad file descriptor`);
     file = stream.file;
   }
-  // what is no file is locked by no other process
+  // a descriptor that is not a file never has a conflicting lock
   if (file && options.has("u")) unlock(file);
   else if (file) {
     const seconds = options.value("w");

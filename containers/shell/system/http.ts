@@ -28,13 +28,13 @@ export interface HttpResponse {
   readonly body: AsyncGenerator<Uint8Array, void>;
 }
 
-/** A URL without a scheme is one of HTTP; undefined when the text is no URL. */
+/** Parses a URL, with `http` as the default scheme. Returns undefined if it is invalid. */
 export function urlOf(text: string): URL | undefined {
   const full = /^[a-z][a-z\d+.-]*:\/\//i.test(text) ? text : `http://${text}`;
   return URL.canParse(full) ? new URL(full) : undefined;
 }
 
-/** The headers of a command, without those that the user has given, and then the user's. */
+/** Merges a command's default headers with the user's, which override them. */
 export function joinHeaders(
   own: Readonly<Record<string, string | undefined>>,
   given: HttpRequest["headers"],
@@ -50,7 +50,7 @@ export function joinHeaders(
 
 export const portOf = (url: URL): number => Number(url.port) || (url.protocol === "https:" ? 443 : 80);
 
-/** An answer that is no HTTP. */
+/** The response is not valid HTTP. */
 export class HttpProtocolError extends Error {}
 
 const broken = (): never => {
@@ -61,7 +61,7 @@ const broken = (): never => {
 const LONGEST_LINE = 65_536;
 const MOST_HEADERS = 1000;
 
-/** Reads a line. Errors: ProtocolError, SystemError when the connection breaks off. */
+/** Reads a line. Throws HttpProtocolError, SystemError when the connection breaks off. */
 async function lineOf(input: ProgramInput): Promise<string> {
   const line = (await takeLine(input, LONGEST_LINE)) ?? broken();
   if (line.length > LONGEST_LINE) throw new HttpProtocolError("a line without end");
@@ -91,8 +91,8 @@ async function* chunked(input: ProgramInput): AsyncGenerator<Uint8Array, void> {
 }
 
 /**
- * Errors: NameError, Unreachable, TlsError, ProtocolError, SystemError when the connection breaks off. `told` is called
- * before the connection attempt, `met` after it.
+ * Throws NameError, Unreachable, TlsError, HttpProtocolError, SystemError when the connection breaks off. `told` is
+ * called before the connection attempt, `met` after it.
  */
 export async function ask(
   process: Process,

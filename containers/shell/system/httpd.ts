@@ -44,7 +44,7 @@ interface Settings {
   readonly types: Readonly<Record<string, string>>;
 }
 
-/** Reads the lines of httpd.conf that change which files are sent. Error: CommandError for the others. */
+/** Reads the lines of httpd.conf that change which files are sent. Throws CommandError for the others. */
 function settingsOf({ files }: Process, path: string, home: string): Settings {
   let settings: Settings = { home, index: "index.html", types: TYPES };
   if (files.kind(path) !== "file") return settings;
@@ -194,7 +194,7 @@ export const httpd: Program = async (process) => {
     }
   };
   if (options.has("f")) return forEver(process, serve(process));
-  // a server in the background: this process ends when the other one listens
+  // daemonizes: this process exits once the child is listening
   return process.until(
     new Promise<number>((resolve, reject) => {
       const program: Program = (own) => {

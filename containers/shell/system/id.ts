@@ -19,7 +19,7 @@ function show(process: Process, args: readonly string[]): string {
   if (wanted !== undefined && !other) throw new CommandError(`unknown user ${wanted}`);
   const own = other ? Number(other.fields[3]) : files.user.gid;
   const further = other ? groupsWith(files, other.name) : files.user.groups;
-  // the kernel's list has an order; that of /etc/group has its own
+  // the process's own groups are sorted; another user's keep the order of /etc/group
   const others = other ? further : [...further].sort((a, b) => a - b);
   const who: UserGroups = { uid: other?.id ?? files.user.uid, groups: [...new Set([own, ...others])] };
   // busybox leaves the primary group at its place

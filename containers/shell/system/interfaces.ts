@@ -14,7 +14,7 @@ export interface Card {
   readonly hardware: string;
 }
 
-/** Each node has a network of 256 addresses, and CNI plugins derive hardware addresses from these. */
+/** Each node has a /24 network, and CNI plugins derive the MAC address from the IP address. */
 export function cardOf({ machine }: Process): Card {
   const { address } = machine.network;
   const numbers = address.split(".").map(Number);

@@ -39,7 +39,7 @@ interface IpOptions {
   readonly words: readonly string[];
 }
 
-/** Error: UsageError for an option that the simulated `ip` lacks. */
+/** Throws UsageError for an option that the simulated `ip` lacks. */
 function optionsOf(args: readonly string[]): IpOptions {
   let [isOneLine, isBrief] = [false, false];
   let family: string | undefined;

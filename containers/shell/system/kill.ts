@@ -22,7 +22,7 @@ export function splitSignal(words: readonly string[]): { readonly name: string; 
   return { name: isNamed ? second : isGiven ? first.slice(1) : "TERM", rest: rest[0] === "--" ? rest.slice(1) : rest };
 }
 
-/** Error: UsageError. */
+/** Throws UsageError. */
 function signalIn(words: readonly string[]): Sending {
   const { name, rest } = splitSignal(words);
   const signal = signalOf(name);
@@ -91,7 +91,7 @@ export const killall: Program = async (process) => {
   return code;
 };
 
-/** The processes of a node, as its `/proc` names them to commands that work there. */
+/** Finds processes by name in the node's `/proc`, for commands that run on the node. */
 function onNode({ files }: Process, names: readonly string[]): number[] | undefined {
   if (files.kind("/proc/self") || !files.kind("/proc/1/comm")) return undefined;
   const nameOf = (pid: string): string =>

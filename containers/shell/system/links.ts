@@ -2,7 +2,7 @@
 import { hasCapability } from "../../files/capabilities.js";
 import type { NetworkLink, Process } from "../../program.js";
 
-/** What the kernel says of each type, while it is down and while it is up. */
+/** The flags and state that the kernel reports for each link type, when down and when up. */
 const TYPES: Readonly<Record<string, Readonly<Record<"down" | "up", string>>>> = {
   bridge: {
     down: "<BROADCAST,MULTICAST> mtu 1500 qdisc noop state DOWN qlen 1000",
@@ -49,7 +49,7 @@ function set(links: Map<string, NetworkLink>, words: readonly string[]): string 
   return undefined;
 }
 
-/** Runs `ip link add`, `del` or `set`. Returns what is wrong. */
+/** Runs `ip link add`, `del` or `set`. Returns an error message on failure. */
 export function changeLinks(process: Process, command: string, words: readonly string[]): string | undefined {
   if (!hasCapability(process, "NET_ADMIN")) return answered("Operation not permitted");
   const { links } = process.machine.network;

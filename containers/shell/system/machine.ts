@@ -1,4 +1,4 @@
-/** Facts about the simulated machine below a container. */
+/** Commands that describe the simulated machine. */
 import { KERNEL_RELEASE } from "../../files/settings.js";
 import type { Process, Program } from "../../program.js";
 import { printing } from "../complain.js";

@@ -12,10 +12,7 @@ import { answer, call } from "./datagrams.js";
 import { addressesOf } from "./dns/resolver.js";
 import { durationOf } from "./sleep.js";
 
-/**
- * Sends standard input and prints what comes, until the other side has finished or was silent for `limit`. `sent` is
- * called after standard input.
- */
+/** Relays stdin and stdout until the peer closes, or is idle for `limit`. `sent` is called at the end of stdin. */
 export async function exchange(
   process: Process,
   { input, output }: ClientConnection,

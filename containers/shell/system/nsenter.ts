@@ -4,10 +4,7 @@ import type { Program } from "../../program.js";
 import { complain } from "../complain.js";
 import { start } from "./running.js";
 
-/**
- * Options with a namespace: `-m`, `--mount=/rootfs/proc/1/ns/mnt`. The others of a pod are the node's, or do not matter
- * here.
- */
+/** Namespace options, such as `-m` or `--mount=/rootfs/proc/1/ns/mnt`. Only the mount namespace has an effect. */
 const NAMESPACE = /^(?:-[muinpUCTrwFa]+|--(?:all|mount|uts|ipc|net|pid|user|cgroup|time|root|wd|no-fork)(?:=(.*))?)$/s;
 
 interface Entering {

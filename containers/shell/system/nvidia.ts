@@ -57,7 +57,7 @@ const UNITS: Readonly<Record<string, string>> = {
   "utilization.gpu": " [%]",
 };
 
-/** The lines for `--query-gpu=NAMES --format=csv[,noheader][,nounits]`; a text is the error. */
+/** Returns the lines for `--query-gpu=NAMES --format=csv[,noheader][,nounits]`, or an error message. */
 function queried(
   gpus: readonly ContainerGPU[],
   names: readonly string[],

@@ -6,7 +6,7 @@ import { durationOf } from "./sleep.js";
 
 /** No program listens at this port, so a refused connection shows that the host exists. */
 const NO_PORT = 0;
-/** The time in the output: packets within this process need almost none. */
+/** The reported round-trip time, in milliseconds. */
 const MS = "0.050";
 
 async function isThere(process: Process, address: string): Promise<boolean> {

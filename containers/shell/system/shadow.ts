@@ -1,4 +1,4 @@
-/** Debian's commands for accounts, which ask nothing and print nothing. */
+/** The non-interactive account commands of shadow-utils, such as `useradd`. */
 import type { Process, Program } from "../../program.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
 import { groupsOf, idIn, usersOf } from "../users.js";

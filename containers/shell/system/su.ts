@@ -24,7 +24,7 @@ export function accountNamed({ files }: Process, name: string): Account | undefi
   };
 }
 
-/** Starts a command as another user. `folder`: where, if the user may go there. */
+/** Starts a command as another user, in `folder` if that user may enter it. */
 export function runAs(
   process: Process,
   account: Account,

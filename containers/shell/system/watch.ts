@@ -1,4 +1,4 @@
-/** `watch`: runs a command again and again, and shows its latest output. */
+/** `watch`: runs a command repeatedly, and shows its latest output. */
 import type { WindowSize } from "../../container.js";
 import { type ByteSource, NULL } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
@@ -24,7 +24,7 @@ class WatchScreen implements FullScreen {
   private date = "";
   private draw = (): void => {};
 
-  /** `marks`: what has changed since the last time is shown in reverse colours. */
+  /** `marks`: what has changed since the last time is shown in reverse video. */
   constructor(
     private readonly title: string | undefined,
     private readonly marks: boolean,

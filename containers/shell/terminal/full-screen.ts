@@ -19,17 +19,17 @@ export interface FullScreen {
   /** `text`: what the user has pasted, for the key `paste`. */
   press(key: string, text?: string): void;
   picture(size: WindowSize): Picture;
-  /** Gets a function that shows the picture again, for changes that no key has made. */
+  /** Receives a redraw function, for changes that are not caused by a key. */
   attach?(show: () => void): void;
 }
 
-/** The output that turns one picture into the next. */
+/** The escape sequences and text that update the screen from one frame to the next. */
 export function difference(old: Picture | undefined, next: Picture, height: number): string {
   let text = "";
   for (let row = 0; row < height; row++) {
     const [before, now] = [old?.rows[row] ?? "", next.rows[row] ?? ""];
     if (old && before === now) continue;
-    // what the user types at the end of a row is sent alone
+    // if text was only appended to a row, send just that
     const isLonger = old !== undefined && before !== "" && now.startsWith(before) && /^[ -~]*$/.test(now);
     text += isLonger
       ? `\x1b[${row + 1};${before.length + 1}H${now.slice(before.length)}`
@@ -39,13 +39,13 @@ export function difference(old: Picture | undefined, next: Picture, height: numb
   return `${text}\x1b[${row + 1};${column + 1}H`;
 }
 
-/** The terminal of a program, even when one of its streams leads elsewhere. */
+/** Finds a program's terminal, even if some of its streams are redirected. */
 export const terminalIn = ({ descriptors }: Process): (Descriptor & { readonly terminal: Terminal }) | undefined =>
   [0, 1, 2]
     .map((number) => descriptors.get(number))
     .find((one): one is Descriptor & { readonly terminal: Terminal } => one?.terminal !== undefined);
 
-/** `hasAlt`: Escape and another key belong together. */
+/** `hasAlt`: Escape followed by a key means Alt plus that key. */
 export async function runFullScreen(
   process: Process,
   stream: Descriptor & { readonly terminal: Terminal },

@@ -31,7 +31,7 @@ const NAMES: Readonly<Record<string, string>> = {
   "[Z": "backtab",
 };
 
-/** A terminal marks what its user pastes, when a program has asked for that with `PASTES`. */
+/** The markers of bracketed paste. */
 const [PASTE, PASTED] = ["\x1b[200~", "\x1b[201~"];
 export const PASTES = { on: "\x1b[?2004h", off: "\x1b[?2004l" } as const;
 const MOST_PASTED = 1024 * 1024;
@@ -40,7 +40,7 @@ interface TerminalKey {
   /** The key's length in bytes. */
   readonly length: number;
   readonly name: string;
-  /** What the user has pasted, where that is the key's name. */
+  /** The pasted text, for the key `paste`. */
   readonly text?: string;
 }
 

@@ -1,8 +1,8 @@
-/** A typed line, with the output that shows its changes. The line can have newlines that the user has pasted. */
+/** An editable input line. Its methods return the terminal output for each change. Pasted text can add newlines. */
 import { shownChar, widthOf } from "./width.js";
 
 /** The prompt without escape sequences for colours. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: that is what terminals are sent
+// biome-ignore lint/suspicious/noControlCharactersInRegex: terminal escape sequences
 const visible = (text: string): string => text.replace(/\x1b\[[0-9;?]*[A-Za-z]|\x1b\][^\x07]*\x07/g, "");
 
 /** Rows count from the first row of the prompt's last line. */
@@ -86,7 +86,7 @@ export class LineEditor {
     return this.move(this.chars.length);
   }
 
-  /** The characters behind the cursor, or with a negative number those before it. */
+  /** Returns `count` characters after the cursor, or before it if `count` is negative. */
   near(count: number): string {
     return this.chars.slice(...this.range(count)).join("");
   }

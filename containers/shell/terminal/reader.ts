@@ -42,7 +42,7 @@ export class KeyReader {
     return key;
   }
 
-  /** Leaves what has been typed to the next program. */
+  /** Pushes unread input back for the next program. */
   giveBack(): void {
     this.source.untake(this.left);
     this.left = new Uint8Array();

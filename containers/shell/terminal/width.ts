@@ -16,7 +16,7 @@ export function textWidth(text: string): number {
   return width;
 }
 
-/** The text's beginning that fits into so many columns. */
+/** The longest prefix that fits into the given width. */
 export function fitting(text: string, columns: number): string {
   let [width, length] = [0, 0];
   for (const char of text) {
@@ -27,7 +27,7 @@ export function fitting(text: string, columns: number): string {
   return text.slice(0, length);
 }
 
-/** The text's end that fits into so many columns. */
+/** The longest suffix that fits into the given width. */
 export function endFitting(text: string, columns: number): string {
   const chars = [...text];
   let width = 0;
@@ -42,7 +42,7 @@ const TAB = 8;
 export function shownChar(char: string, column: number, tab = TAB): string {
   if (char === "\t") return " ".repeat(tab - (column % tab));
   if (char === "\x7f") return "^?";
-  // a byte that is no UTF-8. Source: language/bytes.ts
+  // a byte that is not valid UTF-8. Source: language/bytes.ts
   if (char >= "\udc80" && char <= "\udcff") return "?";
   return char < " " ? `^${String.fromCharCode(char.charCodeAt(0) + 64)}` : char;
 }

@@ -1,6 +1,6 @@
 /**
- * Text with one character for each byte, as in the C locale of containers, so that commands keep all bytes. Names of
- * files are normal strings.
+ * Binary strings, with one character per byte as in the C locale, so that commands preserve all bytes. File names are
+ * normal strings.
  */
 import { OutOfMemory, SystemError } from "../../errors.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../program.js";
@@ -11,7 +11,7 @@ import { eachInput, inputOf } from "../streams.js";
 export const toBytes = (text: string): Buffer => Buffer.from(text, "latin1");
 export const fromBytes = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
-/** Converts a normal string, such as a word of the command line, to this text and back. */
+/** Converts a normal string, such as an argument, to a binary string. */
 export const fromWord = (word: string): string => fromBytes(Buffer.from(word));
 export const toWord = (text: string): string => toBytes(text).toString();
 
@@ -57,7 +57,7 @@ export function countLines(bytes: Uint8Array): number {
   return lines;
 }
 
-/** One line after the other, for commands that need no speed. */
+/** Yields lines one at a time. It is simpler, but slower than reading batches. */
 export async function* eachLine(process: Process, input: ProgramInput, end?: string): AsyncGenerator<string> {
   for await (const { lines } of groupsOf(process, input, end))
     for (const line of lines) {
@@ -118,7 +118,7 @@ export class BufferedOutput {
   }
 }
 
-/** Opens an input that the command cannot do without. Error: UsageError with the path. */
+/** Opens an input that the command cannot do without. Throws UsageError with the path. */
 export function inputNeeded(process: Process, path: string): ReturnType<typeof inputOf> {
   try {
     return inputOf(process, path);
@@ -128,8 +128,8 @@ export function inputNeeded(process: Process, path: string): ReturnType<typeof i
 }
 
 /**
- * The lines of a program or of patterns: from `-e` and `-f`, or else from the first of the other words, which are
- * returned too. Errors: UsageError.
+ * Reads a script or patterns from `-e` and `-f`, or else from the first operand. Also returns the remaining operands.
+ * Throws UsageError.
  */
 export async function readProgram(
   process: Process,

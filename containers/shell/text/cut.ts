@@ -4,7 +4,7 @@ import { BufferedOutput, eachFile, fromWord, groupsOf } from "./bytes.js";
 
 type CutRange = readonly [first: number, last: number];
 
-/** Parses `1,3-5,7-`. Error: UsageError. */
+/** Parses `1,3-5,7-`. Throws UsageError. */
 function readList(text: string): readonly CutRange[] {
   return text.split(",").map((part): CutRange => {
     const [, first, dash, last] = /^(\d*)(-?)(\d*)$/.exec(part) ?? [];
@@ -18,7 +18,7 @@ function readList(text: string): readonly CutRange[] {
   });
 }
 
-/** The indexes of the chosen parts of `count`, in their own order or in that of the list. */
+/** The indexes that the ranges select among `count` items, in input order or in list order. */
 function chosen(ranges: readonly CutRange[], count: number, isOrdered: boolean, isInverse: boolean): number[] {
   const all = Array.from({ length: count }, (_, i) => i);
   const isIn = (i: number): boolean => ranges.some(([first, last]) => i + 1 >= first && i < last);

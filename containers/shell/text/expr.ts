@@ -7,7 +7,7 @@ import { fromWord, toWord } from "./bytes.js";
 import { compareValues, RELATIONS } from "./order.js";
 import { Regex } from "./regex.js";
 
-/** Operators, from the weakest to the strongest. */
+/** Operators, from the lowest precedence to the highest. */
 const LEVELS: readonly (readonly string[])[] = [
   ["|"],
   ["&"],

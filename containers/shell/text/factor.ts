@@ -2,7 +2,7 @@ import type { Process, Program } from "../../program.js";
 import { complain } from "../complain.js";
 import { eachLine } from "./bytes.js";
 
-/** How many divisors are tried before other work gets its turn. */
+/** How many divisors are tried before yielding to the event loop. */
 const AT_ONCE = 1_000_000;
 
 async function factors(process: Process, number: number): Promise<readonly number[]> {

@@ -57,7 +57,7 @@ export function formatNumber(format: string, value: number | bigint): string {
     if (isWhole) {
       const number = typeof value === "bigint" ? value : BigInt(Number.isFinite(value) ? Math.trunc(value) : 0);
       isNegative = isSigned && number < 0n;
-      // a negative number without a sign appears as a large one
+      // unsigned formats show a negative number in two's complement
       text = whole(isNegative ? -number : number < 0n ? BigInt.asUintN(64, number) : number, type, places, isFull);
       if (places !== undefined) marks = flags.replaceAll("0", "");
     } else {

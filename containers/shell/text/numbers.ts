@@ -1,7 +1,7 @@
 import { UsageError } from "../options.js";
 import { sizeOf } from "../sizes.js";
 
-/** Parses `10`, `4k`, `1M`. Error: UsageError. */
+/** Parses `10`, `4k`, `1M`. Throws UsageError. */
 export function count(text: string): number {
   const size = sizeOf(text);
   if (size === undefined) throw new UsageError(`invalid number '${text}'`);
@@ -11,7 +11,7 @@ export function count(text: string): number {
 /** Wider fields are refused, because every line of output would be at least that long. */
 const MAX_WIDTH = 10_000;
 
-/** Error: UsageError. */
+/** Throws UsageError. */
 export function checkedWidth(width: number): number {
   if (width > MAX_WIDTH) throw new UsageError(`number ${width} is not in 0..${MAX_WIDTH} range`);
   return width;

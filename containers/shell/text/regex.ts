@@ -1,7 +1,7 @@
 /**
- * POSIX regular expressions for texts with one character for each byte (see bytes.ts). JavaScript's engine can need
- * exponential time, so it is used only when the possible ways are few; otherwise `Linear` searches. Back references
- * need JavaScript's engine, so an expression with them is refused when it could take too long.
+ * POSIX regular expressions for binary strings (see bytes.ts). JavaScript's engine can take exponential time, so it is
+ * used only when backtracking is bounded, and a linear-time matcher otherwise. Back references need JavaScript's
+ * engine, so an expression with them is refused if it could take too long.
  */
 import { getTextLimit, isAmbiguous, partsOf, size } from "./regex/cost.js";
 import { javascript } from "./regex/javascript.js";
@@ -14,11 +14,11 @@ export { RegexError, type Syntax } from "./regex/parse.js";
 export interface RegexMatch {
   readonly start: number;
   readonly end: number;
-  /** The text of the match, and then of each group; undefined for groups without a part in it. */
+  /** The whole match, then each group. Undefined for a group that did not participate. */
   readonly groups: readonly (string | undefined)[];
 }
 
-/** How many ways JavaScript's engine can try without a noticeable delay. */
+/** How many backtracking attempts JavaScript's engine can make without a noticeable delay. */
 const MOST_WAYS = 10_000_000;
 /** Larger than a useful expression. */
 const LARGEST = 20_000;
@@ -48,7 +48,7 @@ export class Regex {
   private readonly hasBack: boolean;
   private linear: Linear | undefined;
 
-  /** Error: RegexError. */
+  /** Throws RegexError. */
   constructor(source: string, syntax: Syntax = {}) {
     if (source.length > LARGEST) throw new RegexError("Regular expression too big");
     const parser = new RegexParser(source, syntax);

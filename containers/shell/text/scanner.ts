@@ -1,4 +1,4 @@
-/** Reads a text from its beginning to its end. */
+/** Reads a string from its beginning to its end. */
 export class TextScanner {
   protected at = 0;
 
@@ -13,11 +13,11 @@ export class TextScanner {
   }
 }
 
-/** Reads a text token by token. The token is empty at the end. */
+/** Reads a string token by token. The token is empty at the end. */
 export abstract class TokenScanner extends TextScanner {
   protected token = "";
 
-  /** Moves to the next token, and returns the present one. */
+  /** Moves to the next token, and returns the current one. */
   protected abstract advance(): string;
   protected abstract fail(): never;
 

@@ -88,7 +88,7 @@ const reading = (process: Process, file: TailFile): ProgramInput => ({
   unread: () => {},
 });
 
-/** `-F`: opens the file again when another one has its name. */
+/** `-F`: reopens the file if it has been replaced. */
 async function renew(process: Process, file: TailFile): Promise<void> {
   let handle: Handle | undefined;
   try {

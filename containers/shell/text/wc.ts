@@ -39,7 +39,7 @@ async function measure(input: ProgramInput, needsMore: boolean): Promise<WordCou
 }
 
 /**
- * Busybox's columns have a fixed width; GNU's fit the total size of all files, or are 7 wide when one is no regular
+ * Busybox's columns have a fixed width; GNU's fit the total size of all files, or are 7 wide when one is not a regular
  * file.
  */
 function widthOf({ files }: Process, paths: readonly string[], columns: number): number {

@@ -36,7 +36,7 @@ export interface AgnhostVerdict {
   readonly patchType?: "JSONPatch";
 }
 
-/** Undefined: upstream does not expect this request, and does not answer. */
+/** Undefined if upstream does not expect this request, and does not answer. */
 type AgnhostRule = (request: AdmissionRequest) => AgnhostVerdict | undefined;
 
 const because = (allowed: boolean, message: string): AgnhostVerdict => ({ allowed, status: { metadata: {}, message } });
@@ -47,7 +47,7 @@ const patched = (text: string | undefined): AgnhostVerdict =>
     ? { allowed: true }
     : { allowed: true, patch: Buffer.from(text).toString("base64"), patchType: "JSONPatch" };
 
-/** The patch in upstream's own white space. */
+/** Formats a JSON patch operation with upstream's whitespace. */
 const step = (path: string, value: string, op = "add"): string =>
   `[\n         { "op": "${op}", "path": "${path}", "value": ${value} }\n     ]`;
 const FIRST_LABEL = '[\n         { "op": "add", "path": "/metadata/labels", "value": {"added-label": "yes"}}\n     ]';
@@ -58,7 +58,7 @@ const sidecar = (image: string): string =>
 
 const isOf = ({ resource: { group, version, resource } }: AdmissionRequest, wanted: string): boolean =>
   group === "" && version === "v1" && resource === wanted;
-/** `%v` */
+/** Formats like Go's `%v`. */
 const formatResource = ({ group, version, resource }: GroupVersionResource): string =>
   `{${group} ${version} ${resource}}`;
 const PODS = "{ v1 pods}";
@@ -76,7 +76,10 @@ export const addLabel: AgnhostRule = ({ object }) => {
   return patched(label === "yes" ? undefined : step("/metadata/labels/added-label", '"yes"', "replace"));
 };
 
-/** Judges by the data that tests put into an object. `noun`: the object's name in the message, with the reason. */
+/**
+ * Admits or denies an object by the marker that tests put in its data. `noun` and `unwanted` go into the denial
+ * message.
+ */
 const byData =
   (noun: string, unwanted: string): AgnhostRule =>
   ({ operation, object, oldObject }) => {
@@ -90,7 +93,7 @@ const byData =
     return { allowed: true };
   };
 
-/** The second of two stages needs the result of the first, which may come from another webhook. */
+/** A two-stage mutation: stage 2 applies only after stage 1, which may come from another webhook. */
 const stages: AgnhostRule = ({ object }) => {
   const data = object?.data ?? {};
   if (data["mutation-stage-1"] === "yes") return patched(step("/data/mutation-stage-2", '"yes"'));
@@ -125,7 +128,7 @@ const containersOf = (
 const has = (object: ReviewedObject | null | undefined, list: ContainerList, name: string): boolean =>
   containersOf(object, list).some((one) => one.name === name);
 
-/** `forever`: there is never an answer. */
+/** `forever`: the webhook hangs. */
 export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
   if (!isOf(request, "pods")) return failed(`expect resource to be ${PODS}`);
   const label = request.object?.metadata?.labels?.["webhook-e2e-test"];

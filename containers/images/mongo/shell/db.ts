@@ -61,7 +61,7 @@ class Collection extends ShellObject {
   override text = this.value;
 
   protected override other(name: string): ScriptValue {
-    // names of collections can have dots; methods that are called say that they are missing
+    // collection names can contain dots, so only names that look like methods are reported as unsupported
     return /^[a-z]+[A-Z]|^(?:aggregate|distinct|explain|remove|save|update|validate|watch)$/.test(name)
       ? super.other(name)
       : new Collection(this.server, this.db, `${this.name}.${name}`);
@@ -131,7 +131,7 @@ class Collection extends ShellObject {
 export class MongoshDatabase extends ShellObject {
   protected readonly title = "db";
 
-  /** `name`: the present database when absent. */
+  /** `name` defaults to the current database. */
   constructor(
     private readonly server: ShellServer,
     private readonly name?: string,
@@ -145,7 +145,7 @@ export class MongoshDatabase extends ShellObject {
   value = (): string => this.present;
   override text = this.value;
 
-  /** A method of the real `db` that is missing here says so; other names are collections. */
+  /** Reports unsupported methods of the real `db`. Any other name is a collection. */
   protected override other(name: string): ScriptValue {
     return /^(?:create|drop|grant|revoke|update|change|get|set|aggregate|auth|watch|fsync|kill|current)[A-Z]|^(?:aggregate|auth|watch|logout)$/.test(
       name,

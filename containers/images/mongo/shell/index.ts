@@ -22,7 +22,7 @@ import { shown } from "./shown.js";
 import { ScriptSyntaxError } from "./tokens.js";
 import { ScriptError, ScriptObject, type ScriptValue } from "./values.js";
 
-/** `quit(2)` */
+/** Thrown by `quit(code)`. */
 class Quit extends Error {
   constructor(readonly exitCode: number) {
     super();
@@ -32,7 +32,7 @@ class Quit extends Error {
 /** How often the shell looks for a primary, and how long it waits in between. */
 const [LOOKS, LOOK_MS] = [20, 100];
 
-/** A connection to a server: with a replica set, to its primary. Errors: NameError, Unreachable. */
+/** Connects to a server, or to the primary of a replica set. Throws NameError or MongoNetworkError. */
 async function reach(process: Process, { hosts, isSet }: MongoshOptions): Promise<MongoClient> {
   let problem: unknown;
   for (const host of hosts)
@@ -112,7 +112,7 @@ class Mongosh implements ShellServer {
   private text = async (value: ScriptValue): Promise<string> =>
     shown(value instanceof ScriptObject ? await value.value() : value);
 
-  /** The part of the shell's own commands that has no brackets. */
+  /** Runs a shell command that is not JavaScript, such as `use` or `show`. */
   private async command(line: string): Promise<string | undefined> {
     const [, word, name = ""] = /^\s*(use|show)\s+([\w-]+)\s*;?\s*$/.exec(line) ?? [];
     if (word === "use") {
@@ -130,7 +130,7 @@ class Mongosh implements ShellServer {
     return found.map((one) => String(one.name)).join("\n");
   }
 
-  /** Runs a script, and shows its last value. Errors: ScriptError, ScriptSyntaxError, Quit. */
+  /** Runs a script, and shows its last value. Throws ScriptError, ScriptSyntaxError or Quit. */
   async run(text: string): Promise<void> {
     const value = (await this.command(text)) ?? (await this.runner.run(parseScript(text)));
     if (value !== undefined) await this.process.stdout.write(`${await this.text(value)}\n`);
@@ -142,7 +142,7 @@ class Mongosh implements ShellServer {
     else throw error;
   }
 
-  /** The exit code. */
+  /** Runs a script and returns the exit code. */
   async script(text: string): Promise<number> {
     try {
       await this.run(text);
@@ -153,7 +153,7 @@ class Mongosh implements ShellServer {
     }
   }
 
-  /** Runs lines one after the other. What is not complete goes on in the next line. */
+  /** Runs input line by line. An incomplete statement continues on the next line. */
   async lines(next: (isOpen: boolean) => Promise<string | undefined>): Promise<void> {
     let text = "";
     for (let line = await next(false); line !== undefined; line = await next(text !== "")) {

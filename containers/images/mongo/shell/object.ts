@@ -3,10 +3,10 @@ import { isDocument, type MongoDocument } from "../values.js";
 import { type MongoshFunction, ScriptError, ScriptObject, type ScriptValue } from "./values.js";
 
 export interface ShellServer {
-  /** The present database. */
+  /** The current database. */
   db: string;
   now(): number;
-  /** Error: ScriptError when the answer is an error. */
+  /** Throws ScriptError when the reply is an error. */
   ask(db: string, command: MongoDocument): Promise<MongoDocument>;
 }
 

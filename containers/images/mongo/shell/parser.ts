@@ -1,4 +1,4 @@
-/** Reads the part of JavaScript that scripts for mongosh use. Nothing of it is run by Node. */
+/** Parses the JavaScript subset that mongosh scripts use. Node never evaluates it. */
 import { unsimulated } from "../../../kernel/unsimulated.js";
 import { type MongoshToken, ScriptSyntaxError, tokensOf, unescaped } from "./tokens.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
@@ -18,9 +18,9 @@ const WORDS: Readonly<Record<string, boolean | null | undefined>> = {
   null: null,
   undefined: undefined,
 };
-/** What starts parts of the language that are not read here. */
+/** Keywords of unsupported language features. */
 const UNKNOWN = /^(?:do|break|continue|switch|class|async|await|yield|import|export|delete|void|instanceof)$/;
-/** How deep expressions can be. */
+/** The maximum nesting depth of expressions. */
 const DEEPEST = 100;
 
 class MongoshParser {
@@ -90,7 +90,7 @@ class MongoshParser {
     return statement;
   }
 
-  /** `for (const one of all)`, or the form with three parts. */
+  /** Parses `for (const item of items)` or a C-style for loop. */
   private loop(): ScriptStatement {
     this.want("(");
     const [, name, word] = this.tokens.slice(this.at, this.at + 3);
@@ -258,7 +258,7 @@ class MongoshParser {
   }
 }
 
-/** `${name}: ${state}` */
+/** Parses a template literal. */
 function templateOf(text: string): ScriptNode {
   const parts = text
     .split(/\$\{([^}]*)\}/)
@@ -269,5 +269,5 @@ function templateOf(text: string): ScriptNode {
   return parts.reduce((left, right) => ({ kind: "binary", sign: "+", left, right }));
 }
 
-/** Error: ScriptSyntaxError. */
+/** Throws ScriptSyntaxError. */
 export const parseScript = (text: string): readonly ScriptStatement[] => new MongoshParser(tokensOf(text)).script();

@@ -2,7 +2,7 @@ import { isDocument, type MongoDocument } from "../values.js";
 import { documentOf, ShellObject, type ShellServer } from "./object.js";
 import { type MongoshFunction, ScriptError, type ScriptValue } from "./values.js";
 
-/** `rs`. Source: mongosh's replica-set.ts. */
+/** The shell's `rs` object. Source: mongosh's replica-set.ts. */
 export class ReplicaSetHelper extends ShellObject {
   protected readonly title = "rs";
 

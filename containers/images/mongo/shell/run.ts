@@ -21,7 +21,7 @@ interface ReturnedValue {
 
 type Scope = Map<string, { value: ScriptValue }>;
 
-/** The longest list or text, and the most functions that call each other. */
+/** The maximum length of an array or string, and the maximum call depth. */
 const [LONGEST, DEEPEST] = [1_000_000, 500];
 
 function bounded(value: ScriptValue): ScriptValue {
@@ -42,7 +42,7 @@ export class ScriptRunner {
     this.globals = new Map(Object.entries(globals).map(([name, value]) => [name, { value }]));
   }
 
-  /** The value of the last expression. Error: ScriptError. */
+  /** The value of the last expression. Throws ScriptError. */
   async run(statements: readonly ScriptStatement[]): Promise<ScriptValue> {
     let last: ScriptValue;
     const show = (value: ScriptValue): void => {

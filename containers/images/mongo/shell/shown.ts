@@ -6,7 +6,7 @@ import { isDocument, specialType } from "../values.js";
 import { ScriptObject, type ScriptValue } from "./values.js";
 
 const WIDTH = 80;
-/** An object with more levels than this inside has several lines. */
+/** An object nested deeper than this is printed on several lines. */
 const LEVELS = 3;
 const DEEPEST = 6;
 const LETTERS: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", "\\": "\\\\" };
@@ -19,7 +19,7 @@ const TYPES: Readonly<Record<string, (inner: ScriptValue) => string>> = {
 
 interface FormattedValue {
   readonly text: string;
-  /** How many levels of objects it has, counted along the last ones, as Node does. */
+  /** The nesting depth, measured along the last property, as Node does. */
   readonly levels: number;
 }
 
@@ -54,5 +54,5 @@ function format(value: ScriptValue, depth: number, indent: number): FormattedVal
   return { text: `${open}${line}  ${texts.join(`,${line}  `)}${line}${close}`, levels };
 }
 
-/** Texts stand without quotes. */
+/** Top-level strings are printed without quotes. */
 export const shown = (value: ScriptValue): string => (typeof value === "string" ? value : format(value, 0, 0).text);

@@ -1,4 +1,4 @@
-/** Splits scripts into words, signs, texts and numbers. */
+/** The tokenizer for mongosh scripts. */
 
 /** `isOpen`: the text ends too early, and more lines can complete it. */
 export class ScriptSyntaxError extends Error {
@@ -13,7 +13,7 @@ export class ScriptSyntaxError extends Error {
 export interface MongoshToken {
   readonly kind: "number" | "text" | "template" | "name" | "sign" | "end";
   readonly text: string;
-  /** A line ends before it. */
+  /** The token is the first on its line. */
   readonly isFirst: boolean;
 }
 

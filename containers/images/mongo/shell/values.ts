@@ -1,14 +1,14 @@
-/** Values of scripts, and what scripts can do with them. They see nothing of Node. */
+/** The values of mongosh scripts and their methods. Scripts have no access to Node's objects. */
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import { isDocument, type MongoDocument, specialType } from "../values.js";
 
 export type MongoshFunction = (...args: readonly ScriptValue[]) => ScriptValue | Promise<ScriptValue>;
-/** An object with properties that are made when a script asks for them, such as the collections of `db`. */
+/** An object whose properties are created on access, such as the collections of `db`. */
 export abstract class ScriptObject {
   abstract get(name: string): ScriptValue;
   /** What is shown when it is the result of a script. */
   abstract value(): ScriptValue | Promise<ScriptValue>;
-  /** As a part of a text. */
+  /** Its string conversion. */
   text(): string {
     return "[object Object]";
   }
@@ -29,7 +29,7 @@ export class ScriptError extends Error {
   constructor(
     readonly title: string,
     message: string,
-    /** What `catch` gives to the script. */
+    /** Properties of the error object that a script catches. */
     readonly facts: MongoDocument = {},
   ) {
     super(message);
@@ -53,7 +53,7 @@ export const call = (value: ScriptValue, name: string): MongoshFunction => {
 
 type Method = (...args: readonly ScriptValue[]) => ScriptValue | Promise<ScriptValue>;
 
-/** What lists can do in scripts. Each step may ask the server. */
+/** Array methods. They are asynchronous, because a callback may query the server. */
 function listMethods(list: readonly ScriptValue[]): Readonly<Record<string, Method>> {
   const each = async (
     run: ScriptValue,

@@ -1,6 +1,6 @@
 /**
- * Connects the nodes of a Redis Cluster, and does what follows from their view: it is written to `nodes.conf`, and a
- * replica follows its master.
+ * The Redis Cluster bus. It connects the nodes, saves the cluster state to `nodes.conf`, and points replicas at their
+ * masters.
  */
 import { SystemError } from "../../../errors.js";
 import { NextDecision } from "../../decision.js";
@@ -18,7 +18,7 @@ const PORT_STEP = 10_000;
 
 const isSlot = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0 && Number(value) < SLOTS;
 
-/** Whether another node has sent this, and not another program. */
+/** Whether the value is a cluster bus message. */
 function isMessage(value: unknown): value is ClusterMessage {
   const { epoch, nodes } = (value ?? {}) as Partial<ClusterMessage>;
   if (!Number.isSafeInteger(epoch) || !Array.isArray(nodes) || nodes.length === 0) return false;
@@ -38,7 +38,7 @@ export class ClusterBus implements PeerTalk {
   /** Counts messages. */
   sent = 0;
   received = 0;
-  /** What the others know, and what is in the file. */
+  /** The state as last broadcast, and as last saved. */
   private told = "";
   private saved = "";
   private readonly next: NextDecision;
@@ -96,7 +96,7 @@ export class ClusterBus implements PeerTalk {
     throw new SystemError("EINVAL");
   }
 
-  /** Works until the returned function is called. Error: SystemError EADDRINUSE. */
+  /** Listens until the returned function is called. Throws SystemError EADDRINUSE. */
   open(): () => void {
     const close = acceptConnections(this.server.process, this.port, (connection) => this.links.accept(connection));
     this.settle();
@@ -134,7 +134,7 @@ export class ClusterBus implements PeerTalk {
     this.view.lose(id, this.server.process.now());
   }
 
-  /** The view may have changed: acts on it. */
+  /** Reacts to a possible change in the cluster view. */
   settle(): void {
     const { view, links } = this;
     const { process, stream } = this.server;
@@ -144,7 +144,7 @@ export class ClusterBus implements PeerTalk {
     this.follow(view.main);
     for (const { id, host, busPort, isLinked } of view.others) if (!isLinked) links.call(host, busPort, id);
     const message = view.tell();
-    // each master tells of its own slots; a node that was away gets those of all
+    // each master announces only its own slot changes; a rejoining node gets all slots
     const text = JSON.stringify({
       ...message,
       nodes: message.nodes.map((node, i) => (i === 0 ? node : { ...node, slots: undefined })),

@@ -1,16 +1,16 @@
-/** What the nodes of a Redis Cluster know of each other, and send each other. */
+/** The node state and gossip messages of Redis Cluster. */
 import type { SlotRange } from "./slots.js";
 
-/** What a node says of itself. */
+/** The properties that a node announces. */
 export interface RedisNodeFacts {
   readonly id: string;
   readonly host: string;
   readonly port: number;
   readonly busPort: number;
   readonly hostname: string;
-  /** The id of the master that it follows. */
+  /** The ID of its master. */
   readonly main?: string | undefined;
-  /** Of two masters that claim a slot, the one with the higher number has it. */
+  /** The config epoch. If two masters claim a slot, the higher epoch wins. */
   readonly epoch: number;
 }
 
@@ -23,12 +23,12 @@ export interface RedisNode extends RedisNodeFacts {
   /** `fail?`: this node cannot reach it; `fail`: most masters cannot. */
   readonly health: "" | "fail?" | "fail";
   readonly isLinked: boolean;
-  /** When the link came or went. */
+  /** When the link last went up or down. */
   readonly since: number;
   readonly offset: number;
   /** The nodes that it cannot reach. */
   readonly missing: readonly string[];
-  /** It asks for votes. */
+  /** Set while it requests failover votes. */
   readonly candidacy?: Ballot | undefined;
   /** Its last vote. */
   readonly vote?: { readonly epoch: number; readonly id: string } | undefined;
@@ -41,9 +41,9 @@ export interface RedisNodeReport extends RedisNodeFacts {
 }
 
 export interface ClusterMessage extends Pick<RedisNode, "candidacy" | "vote" | "offset"> {
-  /** The node that is meant. Absent: any node, which joins the sender's cluster. */
+  /** The recipient's ID. Absent for MEET, which makes any recipient join the sender's cluster. */
   readonly to?: string | undefined;
   readonly epoch: number;
-  /** The sender is the first. */
+  /** The first entry describes the sender. */
   readonly nodes: readonly RedisNodeReport[];
 }

@@ -40,7 +40,7 @@ export const writeNodesFile = (view: ClusterView, now: number): string =>
 export interface StoredNode extends RedisNodeFacts {
   readonly isMe: boolean;
   readonly flags: readonly string[];
-  /** `[42->-id]`: slots on their way. */
+  /** Migrating and importing slots, such as `[42->-id]`. */
   readonly moves: readonly string[];
   readonly slots: readonly SlotRange[];
 }
@@ -51,7 +51,7 @@ interface StoredCluster {
   readonly lastVote: number;
 }
 
-/** Undefined: the file is damaged. */
+/** Undefined if the file is damaged. */
 export function readNodesFile(text: string): StoredCluster | undefined {
   const nodes: StoredNode[] = [];
   let [epoch, lastVote] = [0, 0];

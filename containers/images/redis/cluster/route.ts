@@ -34,7 +34,7 @@ interface RoutedRequest {
   has(key: string): boolean;
 }
 
-/** The error that sends the client to another node; undefined: this node answers. */
+/** The error that sends the client to another node; undefined if this node answers. */
 export function redirection(
   view: ClusterView,
   { keys, isWrite, isAsking, isReading, has }: RoutedRequest,

@@ -56,7 +56,7 @@ export class SlotOwners {
     this.ranges = undefined;
   }
 
-  /** All slots of one node go to another one, or to none. */
+  /** Reassigns all slots of a node, or unassigns them. */
   pass(from: string, to: string | undefined): void {
     for (const [slot, owner] of this.owners.entries()) if (owner === from) this.give(slot, to);
   }

@@ -1,7 +1,6 @@
 /**
- * What a node of a Redis Cluster knows of all nodes, and what follows from it: who has which slot, which nodes fail,
- * and when a replica takes the place of its master. Nodes send each other their whole view when it has changed. Source:
- * cluster_legacy.c.
+ * A node's view of a Redis Cluster: slot ownership, failure detection and failover. Nodes send each other their whole
+ * view when it changes. Source: cluster_legacy.c.
  */
 import type { Ballot, ClusterMessage, RedisNode, RedisNodeFacts, RedisNodeReport } from "./messages.js";
 import { SLOTS, SlotOwners, sizeOfRanges } from "./slots.js";
@@ -71,7 +70,7 @@ export class ClusterView {
 
   ownerOf = (slot: number): RedisNode | undefined => this.nodes.get(this.slots.ownerOf(slot) ?? "");
 
-  /** A node that is known from a file or from another node. */
+  /** Adds a node from `nodes.conf` or from gossip. */
   add(facts: RedisNodeFacts, now: number, health: RedisNode["health"] = ""): void {
     this.nodes.set(facts.id, { ...factsOf(facts), health, isLinked: false, since: now, offset: 0, missing: [] });
   }
@@ -93,7 +92,7 @@ export class ClusterView {
     for (const map of [this.migrating, this.importing, this.forgotten]) map.clear();
   }
 
-  /** What this node tells the others. */
+  /** Builds this node's gossip message. */
   tell(): Omit<ClusterMessage, "to" | "offset"> {
     const report = (node: RedisNode): RedisNodeReport => ({
       ...factsOf(node),
@@ -112,7 +111,7 @@ export class ClusterView {
     return to === this.myId && id !== to && (this.nodes.has(id) || (this.forgotten.get(id) ?? 0) <= now);
   }
 
-  /** Another node has sent its view. */
+  /** Merges the view that another node has sent. */
   hear({ epoch, nodes: [sender, ...others], candidacy, vote, offset }: ClusterMessage, now: number): void {
     this.epoch = Math.max(this.epoch, epoch, sender.epoch);
     const known = this.nodes.get(sender.id);
@@ -136,12 +135,12 @@ export class ClusterView {
     });
     this.claim(sender);
     for (const report of others) this.learn(report, now);
-    // two masters with the same epoch could not settle who has a slot
+    // resolves epoch collisions, which would leave slot conflicts undecided
     const { me } = this;
     if (!me.main && !sender.main && sender.epoch === me.epoch && me.id < sender.id) this.raise();
   }
 
-  /** What another node knows of a third one. */
+  /** Applies gossip about a third node. */
   private learn(report: RedisNodeReport, now: number): void {
     const { id, isLinked, health } = report;
     if (id === this.myId) return;
@@ -157,7 +156,7 @@ export class ClusterView {
     this.claim(report);
   }
 
-  /** Takes over the slots that a master claims. Source: clusterUpdateSlotsConfigWith. */
+  /** Records the slots that a master claims. Source: clusterUpdateSlotsConfigWith. */
   private claim({ id, main, epoch, slots }: RedisNodeReport): void {
     if (main) return;
     const ours = this.me.main ?? this.myId;
@@ -180,7 +179,7 @@ export class ClusterView {
     this.change(this.myId, { main: id });
   }
 
-  /** Gives this node an epoch of its own, higher than all others. False: it has that already. */
+  /** Bumps this node's epoch above all others. Returns false if it is already the highest. */
   raise(): boolean {
     const highest = Math.max(this.epoch, ...[...this.nodes.values()].map(({ epoch }) => epoch));
     const { epoch } = this.me;
@@ -195,7 +194,7 @@ export class ClusterView {
     this.change(id, { isLinked: false, since: now });
   }
 
-  /** Decides what follows from the present view. */
+  /** Runs failure detection and elections on the current view. */
   judge(now: number): void {
     const { timeout, log } = this.rules;
     const { voters } = this;
@@ -275,7 +274,7 @@ export class ClusterView {
     this.election = { at: now, isForced: true };
   }
 
-  /** Takes the place of this node's master. */
+  /** Promotes this replica to master. */
   replaceMain(epoch: number): void {
     const { main } = this;
     this.election = undefined;
@@ -283,7 +282,7 @@ export class ClusterView {
     if (main) this.slots.pass(main.id, this.myId);
   }
 
-  /** When `judge` can come to another result without any news. */
+  /** The next time at which a timeout can change the view. */
   next(): number {
     const waits = this.others
       .filter(({ isLinked, health }) => !isLinked && health === "")

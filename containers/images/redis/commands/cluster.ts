@@ -159,7 +159,7 @@ const replicas: ClusterHandler = ({ view, now }, id) => {
   return [...view.nodes.values()].filter(({ main }) => main === id).map((node) => describeNode(view, node, now));
 };
 
-/** By their usage, as in `CommandGroup`; a word with a question mark can be absent. */
+/** Subcommands by their usage string. A word with a question mark is optional. */
 const SUBCOMMANDS: Readonly<Record<string, ClusterHandler>> = {
   "ADDSLOTS ...": assign(true),
   "ADDSLOTSRANGE ...": assign(true, true),

@@ -54,7 +54,7 @@ function client(call: RedisCall, word: string, ...words: string[]): RedisReply {
 export const CONNECTION: CommandGroup = {
   open: {
     "AUTH password ...": auth,
-    // clients that ask for the newer protocol accept this one
+    // clients that ask for RESP3 fall back to RESP2
     "HELLO ...": (call, version = "2", ...words) => {
       if (version !== "2")
         throw new RedisError(

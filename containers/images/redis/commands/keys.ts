@@ -28,7 +28,7 @@ const expire =
     return 1;
   };
 
-/** -2: the key does not exist; -1: it does not expire. */
+/** `TTL` and similar commands. They return -2 if the key does not exist, and -1 if it does not expire. */
 const left =
   (unit: number, isMoment = false): RedisHandler =>
   ({ db }, key) => {
@@ -60,7 +60,7 @@ export const KEYS: CommandGroup = {
       const keys = [...db.entries().keys()];
       return keys[Math.floor(Math.random() * keys.length)] ?? null;
     },
-    // the first answer has all keys, which the protocol allows
+    // the first reply has all keys, which the protocol allows
     "SCAN cursor ...": ({ db }, cursor, ...words) => {
       if (!/^\d+$/.test(cursor)) throw new RedisError("ERR invalid cursor");
       const options = optionsOf(words, { MATCH: 1, COUNT: 1, TYPE: 1 });

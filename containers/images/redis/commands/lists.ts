@@ -4,7 +4,7 @@ import { OK, RedisError, type RedisReply } from "../protocol.js";
 
 type ListEnd = "LEFT" | "RIGHT";
 
-/** The limit for the arguments of a JavaScript function. */
+/** Stays below JavaScript's limit on function arguments. */
 const MOST_AT_ONCE = 10_000;
 
 function endOf(word: string): ListEnd {
@@ -56,7 +56,7 @@ function move({ db }: RedisCall, from: string, to: string, out: ListEnd, into: L
   return value;
 }
 
-/** Waits until one of the lists has a value, at most this many seconds; 0: for ever. */
+/** A blocking pop. Its timeout is in seconds, and 0 waits forever. */
 const waiting =
   (end: ListEnd): RedisHandler =>
   ({ db, server, session }, ...words) => {

@@ -16,7 +16,7 @@ interface MigrationTarget {
   readonly isReplacing: boolean;
 }
 
-/** Sends the keys; returns the first error of the other server. Error: RedisConnectionError. */
+/** Sends the keys; returns the first error of the other server. Throws RedisConnectionError. */
 async function send(
   process: Process,
   { db, server }: RedisCall,
@@ -46,7 +46,7 @@ async function send(
   }
 }
 
-/** The same in a process of its own, as the server itself only waits for its clients. */
+/** Sends the keys from a child process, because the server's own process counts as idle. */
 async function sendApart(
   call: RedisCall,
   keys: readonly string[],

@@ -2,7 +2,7 @@ import { wildcard } from "../../../shell/wildcard.js";
 import type { CommandGroup, RedisCall, RedisHandler } from "../command.js";
 import { encode, type RedisReply } from "../protocol.js";
 
-/** Each channel has its own answer; the last one is the command's. */
+/** Subscribes or unsubscribes. Each channel gets its own reply, and the last one is the command's result. */
 const changing =
   (word: string, list: "channels" | "patterns", isIn: boolean): RedisHandler =>
   ({ session }, ...names) => {

@@ -37,7 +37,7 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
   return OK;
 }
 
-/** `REPLCONF`: a replica reports its port and position. Acknowledgements get no answer. */
+/** `REPLCONF`: a replica reports its port and position. Acknowledgements get no reply. */
 function replconf({ server, session }: RedisCall, ...words: string[]): RedisReply | undefined {
   for (let i = 0; i + 1 < words.length; i += 2) {
     const name = words[i].toLowerCase();

@@ -59,7 +59,7 @@ function add({ db }: RedisCall, key: string, ...words: string[]): RedisReply {
   return options.has("CH") ? fresh + other : fresh;
 }
 
-/** `(5` excludes 5 itself. */
+/** Parses a score bound. `(5` is exclusive. */
 function limit(word: string): (score: number) => number {
   const isOpen = word.startsWith("(");
   const at = float(word.slice(Number(isOpen)), "ERR min or max is not a float");

@@ -5,7 +5,7 @@ import { check } from "./check.js";
 import { type ClusterManager, type ManagedNode, ManagerError, placeOf } from "./nodes.js";
 import { placeIn } from "./place.js";
 
-/** How masters share the slots. */
+/** Divides the slots evenly between the masters. */
 export function shareSlots(masters: number): readonly (readonly [from: number, to: number])[] {
   const each = SLOTS / masters;
   let first = 0;
@@ -17,7 +17,7 @@ export function shareSlots(masters: number): readonly (readonly [from: number, t
   });
 }
 
-/** Nodes of different hosts take turns. */
+/** Orders the nodes so that their hosts alternate. */
 function interleaved(nodes: readonly ManagedNode[]): ManagedNode[] {
   const byHost = new Map<string, ManagedNode[]>();
   for (const node of nodes) byHost.set(node.host, [...(byHost.get(node.host) ?? []), node]);

@@ -18,7 +18,7 @@ export interface ManagedNode {
   /** As in `CLUSTER NODES`, without `myself`. */
   readonly flags: readonly string[];
   readonly slots: Set<number>;
-  /** Slots on their way, as `CLUSTER NODES` shows them. */
+  /** Migrating and importing slots, as `CLUSTER NODES` shows them. */
   readonly moves: readonly string[];
   main: string | undefined;
 }
@@ -65,7 +65,7 @@ export class ClusterManager {
     await this.log("error", text);
   }
 
-  /** The next line of standard input. */
+  /** Prints a prompt, and reads a line from stdin. */
   async question(text: string): Promise<string> {
     await this.print(text);
     const line = await readLine(this.process, this.process.stdin);
@@ -73,7 +73,7 @@ export class ClusterManager {
     return line.toString().trimEnd();
   }
 
-  /** The answer of a node. Error: ManagerError when it is an error. */
+  /** Sends a command to a node. Throws ManagerError for an error reply. */
   async ask(
     node: Pick<ManagedNode, "client" | "host" | "port">,
     ...words: readonly (string | number)[]
@@ -84,7 +84,7 @@ export class ClusterManager {
     throw new ManagerError("");
   }
 
-  /** A node without those that it knows. */
+  /** Connects to one node and lists its peers, without connecting to them. */
   async connect(
     host: string,
     port: number,
@@ -123,7 +123,7 @@ export class ClusterManager {
         await this.log("warning", `*** WARNING: ${placeOf(one)} claims to be slave of unknown node ID ${main}.`);
   }
 
-  /** A node without data that knows no other node. */
+  /** Loads a node that must have no data and no peers. */
   async loadEmpty(host: string, port: number): Promise<ManagedNode> {
     const { node, friends } = await this.connect(host, port);
     if (friends.length === 0 && (await this.ask(node, "DBSIZE")) === 0) return node;
@@ -170,7 +170,7 @@ export class ClusterManager {
 
   /** Source: clusterManagerWaitForClusterJoin. */
   async join(): Promise<void> {
-    // before the first second, the nodes agree as none knows of any slot
+    // at first the nodes agree trivially, because none knows any slot
     await this.process.sleep(1000);
     await this.print("Waiting for the cluster to join\n");
     while (!(await this.agree())) {

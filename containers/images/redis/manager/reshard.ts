@@ -17,7 +17,7 @@ interface SlotMove {
   readonly slot: number;
 }
 
-/** Which slots move: more from nodes that have more. Source: clusterManagerComputeReshardTable. */
+/** Chooses the slots to move, in proportion to how many each source has. Source: clusterManagerComputeReshardTable. */
 export function planMoves(sources: readonly ManagedNode[], count: number): SlotMove[] {
   const total = sources.reduce((sum, { slots }) => sum + slots.size, 0);
   const moves = [...sources]

@@ -16,16 +16,14 @@ const CHUNK = 65_536;
 /** The size of a tape record: the length of an archive is a multiple of it. */
 const RECORD = 20 * BLOCK;
 
-/** The name without parts that would lead out of the folder where the archive is unpacked. */
+/** Strips the leading components that would escape the extraction folder. */
 function safeName(path: string): string {
   const parts = path.split("/");
   const from = parts.lastIndexOf("..") + 1;
   return parts.slice(from).join("/").replace(/^\/+/, "");
 }
 
-/**
- * An archive of the paths with everything below them, in pieces. `failed` is called when something could not be read.
- */
+/** Archives the paths recursively, yielding chunks. `failed` is called if a file cannot be read. */
 export async function* createArchive(
   process: Process,
   paths: readonly string[],
@@ -65,7 +63,7 @@ export async function* createArchive(
     await how.told(member);
     yield headerOf(member);
     try {
-      // a file whose size changes meanwhile gets the length in its header
+      // if the file's size changes meanwhile, the size in the header is still written
       for (let left = member.size; handle && left > 0; ) {
         const bytes = handle.read(Math.min(left, CHUNK));
         yield bytes.length > 0 ? bytes : new Uint8Array(Math.min(left, CHUNK));

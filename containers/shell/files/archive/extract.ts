@@ -33,7 +33,7 @@ async function make(files: ProcessFiles, path: string, member: Member, bytes: By
     return;
   }
   if (old?.kind === "directory") throw new SystemError("EISDIR");
-  // removed first, as a write could go through a link, or change other names of the file
+  // unlink first, so that the write does not follow a symlink or change other hard links
   if (old) files.remove(path);
   if (member.kind === "link") return files.makeLink(path, member.target);
   const handle = files.open(path, { write: true, create: true, exclusive: true, mode: member.mode & 0o777 });

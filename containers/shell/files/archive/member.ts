@@ -13,7 +13,7 @@ export interface Member {
   readonly size: number;
   /** Milliseconds. */
   readonly modified: number;
-  /** The target of a link, or the earlier member with the same content. */
+  /** The target of a symlink or hard link. */
   readonly target: string;
 }
 
@@ -95,7 +95,7 @@ function numberAt(header: Buffer, at: number, length: number): number {
   return Number.parseInt(textAt(header, at, length).trim() || "0", 8);
 }
 
-/** Undefined when the block is no header. */
+/** Returns undefined if the block is not a valid header. */
 export function readHeader(header: Buffer): MemberHeader | undefined {
   if (numberAt(header, 148, 8) !== sumOf(header)) return undefined;
   const prefix = header.toString("latin1", 257, 263) === "ustar\0" ? textAt(header, 345, 155) : "";

@@ -2,7 +2,7 @@ import type { ProgramInput } from "../../../program.js";
 import { take } from "../../streams.js";
 import { BLOCK, kindOf, type Member, type MemberHeader, paddingOf, readHeader } from "./member.js";
 
-/** The input is no tar file, or ends too early. */
+/** The input is not a tar file, or is truncated. */
 export class ArchiveError extends Error {}
 
 /** The longest extra header that is accepted. */
@@ -60,7 +60,7 @@ function memberOf(header: MemberHeader, { name, target, pax }: ArchiveExtension)
   };
 }
 
-/** Passes each member with its bytes to `use`, and skips bytes that are not read. Error: ArchiveError. */
+/** Passes each member with its bytes to `use`, and skips bytes that are not read. Throws ArchiveError. */
 export async function readArchive(
   input: ProgramInput,
   use: (member: Member, bytes: AsyncGenerator<Uint8Array, void>) => Promise<void>,

@@ -14,7 +14,7 @@ export interface FindWalk {
   leastDepth: number;
   /** Visits the content of a folder before the folder itself. */
   isDeepFirst: boolean;
-  /** Does not enter the present folder. */
+  /** Set by `-prune`: the current folder is not entered. */
   isPruned: boolean;
   isOver: boolean;
   isOneDevice: boolean;
@@ -25,7 +25,7 @@ export interface FindWalk {
 
 export type FindPredicate = (file: FindEntry) => boolean | Promise<boolean>;
 
-/** Most paths in one command line of `-exec … +`. */
+/** The maximum number of paths in one command line of `-exec … +`. */
 const MOST_PATHS = 5000;
 
 async function runCommand(process: Process, args: readonly string[]): Promise<number> {
@@ -201,6 +201,6 @@ class FindParser {
   }
 }
 
-/** Error: UsageError. */
+/** Throws UsageError. */
 export const readExpression = (process: Process, words: readonly string[], walk: FindWalk): FindPredicate =>
   new FindParser(process, [...words], walk).whole();

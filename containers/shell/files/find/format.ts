@@ -24,7 +24,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 
 const blocks = ({ kind, size }: Stat): number => (kind === "link" ? 0 : onDisk(size) / 1024);
-/** With ten decimal places, as the file system counts. */
+/** Formats a time as seconds with ten decimal places. */
 const seconds = (ms: number): string =>
   `${Math.floor(ms / 1000)}.${String(Math.floor(ms % 1000)).padStart(3, "0")}0000000`;
 

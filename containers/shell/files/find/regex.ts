@@ -17,7 +17,7 @@ interface RegexOptions {
   readonly isGnu: boolean;
 }
 
-/** Whether an expression matches a whole path. Error: RegexError. */
+/** Whether an expression matches a whole path. Throws RegexError. */
 export function wholePath(source: string, { ignoreCase, type, isGnu }: RegexOptions): (path: string) => boolean {
   const isEmacs = isGnu && (type === undefined || type === "emacs" || type === "findutils-default");
   const regex = new Regex(isEmacs ? extended(fromWord(source)) : fromWord(source), {

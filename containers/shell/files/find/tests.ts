@@ -13,7 +13,7 @@ export interface FindEntry {
   readonly path: string;
   readonly stat: Stat;
   readonly depth: number;
-  /** The path on the command line. */
+  /** The starting point given on the command line. */
   readonly top: string;
 }
 

@@ -7,14 +7,14 @@ import type { ShellBuiltin } from "./index.js";
 export interface CompletionRule {
   /** A program that knows cobra's protocol. */
   readonly cobra?: string;
-  /** A program that prints what fits: `complete -C`. */
+  /** A program that prints the completions: `complete -C`. */
   readonly program?: string;
   readonly words?: readonly string[];
   readonly hasFiles?: boolean;
   readonly hasFolders?: boolean;
-  /** No space follows. */
+  /** No space is appended after a completion. */
   readonly isOpen?: boolean;
-  /** The command that has made the rule. */
+  /** The `complete` command that defined the rule. */
   readonly text: string;
 }
 
@@ -33,10 +33,7 @@ async function list(shell: Shell, names: readonly string[]): Promise<number> {
   return status;
 }
 
-/**
- * Of functions, only those that cobra makes have an effect: `__start_kubectl` asks the program `kubectl`, which the
- * shell does itself.
- */
+/** Only cobra's completion functions are supported: for `__start_kubectl`, the shell queries `kubectl` directly. */
 export const complete: ShellBuiltin = (shell, args) => {
   const options = readOptions(args, "abcdefgjksuvprDEIo:A:G:W:F:C:X:P:S:");
   const names = options.rest;

@@ -54,7 +54,7 @@ const leave =
 export const broken = leave("break");
 export const continued = leave("continue");
 
-/** Runs a text within a script. Bash continues after a syntax error in it. */
+/** Runs the code of `eval` or `source`. Bash continues after a syntax error in it. */
 async function runInner(shell: Shell, text: string, line = 1): Promise<number> {
   try {
     return await drive(shell.deeper(() => wait(runText(shell, text, false, line))));
@@ -107,7 +107,7 @@ export const source: ShellBuiltin = async (shell, args) => {
   shell.isInFile = true;
   const { calls } = shell;
   shell.calls = ["source", ...calls];
-  // dash and busybox name the file like a command in errors, bash like the script
+  // in errors, dash and busybox show the file as the command name, and bash as the script name
   shell.command = shell.isBash ? undefined : name;
   if (shell.isBash) Object.assign(shell, { textName: undefined, fileName: name });
   try {

@@ -4,7 +4,7 @@ import { ShellError } from "../errors.js";
 import type { Shell } from "../shell.js";
 import type { ShellBuiltin } from "./index.js";
 
-/** The path without `.` and `..`; links stay. */
+/** Removes `.` and `..` without resolving symlinks. */
 function tidy(path: string): string {
   const steps: string[] = [];
   for (const step of path.split("/")) {
@@ -14,7 +14,7 @@ function tidy(path: string): string {
   return `/${steps.join("/")}`;
 }
 
-/** The shell's working directory, with the links that led there. */
+/** The logical working directory, with symlinks unresolved. */
 export function folderOf({ process, variables }: Shell): string {
   const { files } = process;
   const known = variables.find("PWD")?.value;

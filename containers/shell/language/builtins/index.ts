@@ -22,7 +22,7 @@ import { test } from "./test.js";
 import { calculated, declare, exported, readonly, setElement, unset } from "./variables.js";
 
 /**
- * The first word is the command's name. Returns the status. Errors: a Fault ends a script, a SystemError is printed.
+ * `args[0]` is the command's name. Returns the exit status. A ShellError ends the script, and a SystemError is printed.
  */
 export type ShellBuiltin = (shell: Shell, args: readonly string[]) => number | Promise<number>;
 
@@ -59,7 +59,7 @@ const help: ShellBuiltin = async ({ process, dialect }, args) => {
 const lacking: ShellBuiltin = (_, [name]) => {
   throw unsimulatedError(name);
 };
-/** For users who type. */
+/** Interactive builtins that have no effect here. */
 const silent: ShellBuiltin = () => 0;
 
 const BUILTINS: Readonly<Record<string, ShellBuiltin>> = {

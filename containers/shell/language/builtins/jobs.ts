@@ -75,7 +75,7 @@ export const foreground: ShellBuiltin = async (shell, args) => {
   return status;
 };
 
-/** A stopped job goes on, but gets no input. */
+/** `bg`: resumes a stopped job without giving it input. */
 export const background: ShellBuiltin = async (shell, args) => {
   const job = jobNamed(shell, args);
   await shell.process.stdout.write(`[${job.number}]+ ${job.text} &\n`);

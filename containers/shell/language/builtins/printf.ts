@@ -111,7 +111,7 @@ function padded(text: string, flags: string, width = 0): string {
   return flags.includes("-") || width < 0 ? text + gap : gap + text;
 }
 
-/** The word with bash's quotes, so that a shell can read it again. */
+/** Quotes a word like bash's `%q`. */
 const shellWord = (text: string): string => {
   if (text === "") return "''";
   if (/\p{Cc}/u.test(text))

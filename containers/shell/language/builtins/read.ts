@@ -21,14 +21,14 @@ interface InputLine {
 }
 
 interface ReadLimits {
-  /** The byte after the text. */
+  /** The delimiter byte. */
   readonly end: number;
   /** In bytes. */
   readonly most: number;
   readonly timer?: Child | undefined;
 }
 
-/** Reads up to a byte, or this many bytes, and leaves the rest for other readers. */
+/** Reads up to the delimiter or the byte limit, and leaves the rest for other readers. */
 export async function readUpTo(shell: Shell, source: ByteSource, { end, most, timer }: ReadLimits): Promise<InputLine> {
   const chunks: Uint8Array[] = [];
   const memory = new Allocation(shell.process);
@@ -130,7 +130,7 @@ export const read: ShellBuiltin = async (shell, args) => {
     for (let goesOn = true; goesOn; ) {
       const next = await readUpTo(shell, source, { end: options.has("N") ? -1 : end, most, timer });
       line = { text: line.text + next.text, status: next.status };
-      // with a backslash at its end, the next line belongs to it
+      // a trailing backslash continues the line
       goesOn = !options.has("r") && next.status === 0 && /(?:^|[^\\])(?:\\\\)*\\$/.test(line.text) && end === 10;
       if (goesOn) line = { ...line, text: line.text.slice(0, -1) };
     }

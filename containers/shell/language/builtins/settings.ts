@@ -18,7 +18,7 @@ export const LETTERS: Readonly<Record<string, Option>> = {
 };
 const NAMES: readonly Option[] = [...Object.values(LETTERS), "pipefail", "vi"].sort() as Option[];
 
-/** Reads `-eu`, `+x` and `-o NAME`. Returns the number of words that it has read. Errors: Fault. */
+/** Parses `-eu`, `+x` and `-o NAME`, and returns where the options end. Throws ShellError. */
 export function setOptions(
   shell: Shell,
   args: readonly string[],

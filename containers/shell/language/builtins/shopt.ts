@@ -4,14 +4,14 @@ import type { ShellBuiltin } from "./index.js";
 import { setOptions } from "./settings.js";
 
 const set = (words: string): ReadonlySet<string> => new Set(words.split(" "));
-/** Options that scripts can set, with or without an effect here: those for users who type have none. */
+/** The accepted options. Interactive ones have no effect. */
 const KNOWN = set(
   "assoc_expand_once autocd cdspell checkhash checkjobs checkwinsize cmdhist complete_fullquote direxpand dirspell dotglob execfail expand_aliases extglob \
 extquote failglob force_fignore globasciiranges globskipdots globstar gnu_errfmt histappend histreedit histverify hostcomplete huponexit inherit_errexit \
 interactive_comments lastpipe lithist login_shell mailwarn no_empty_cmd_completion nocaseglob nocasematch nullglob patsub_replacement progcomp progcomp_alias \
 promptvars shift_verbose sourcepath",
 );
-/** Bash sets them when it starts. */
+/** Options that are on by default. */
 const FIRST = set(
   "checkwinsize cmdhist complete_fullquote extquote force_fignore globasciiranges globskipdots hostcomplete interactive_comments patsub_replacement progcomp \
 promptvars sourcepath",
@@ -19,7 +19,7 @@ promptvars sourcepath",
 const UNSIMULATED =
   /^(?:cdable_vars|compat\d\d|extdebug|localvar_inherit|localvar_unset|noexpand_translation|restricted_shell|varredir_close|xpg_echo)$/;
 
-/** `extras` has the options that differ from what they are first. */
+/** The shell stores only the options that differ from their defaults. */
 const isOn = ({ extras }: Shell, name: string): boolean => extras.has(name) !== FIRST.has(name);
 
 function put(shell: Shell, name: string, wanted: boolean): void {

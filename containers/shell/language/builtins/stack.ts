@@ -1,4 +1,4 @@
-/** The stack of folders that bash has. */
+/** Bash's directory stack. */
 import { ShellError } from "../errors.js";
 import type { Shell } from "../shell.js";
 import { cd, folderOf } from "./folders.js";

@@ -3,7 +3,7 @@ import { parseLevels } from "../../levels.js";
 import type { Dialect, Each } from "../dialect.js";
 import { COMPARISONS, NUMBER_COMPARISONS, TESTS } from "../tests.js";
 
-/** Words that are no valid test. */
+/** An invalid `test` expression. */
 class Misuse extends Error {
   constructor(readonly words: Each<string>) {
     super("misuse");
@@ -99,7 +99,7 @@ class TestEvaluator {
   }
 }
 
-/** `test` and `[`. `isSet`: for bash, which can ask for variables. */
+/** `test` and `[`. `isSet` implements bash's `-v`. */
 export function test(process: Process, args: readonly string[], dialect: Dialect, isSet?: IsSet): number | Misuse {
   try {
     const isBracket = args[0].endsWith("[");

@@ -7,7 +7,7 @@ import type { ShellBuiltin } from "./index.js";
 
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
-/** `x`, `x=1`, `x+=1`. Error: Fault. */
+/** Parses `x`, `x=1` or `x+=1`. Throws ShellError. */
 function split(word: string): { readonly name: string; readonly value?: string; readonly isAdded: boolean } {
   const [, name = word, plus, value] = /^([^=+]*)(\+?)=(.*)$/s.exec(word) ?? [];
   if (!isName(name))

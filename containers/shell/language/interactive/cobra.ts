@@ -5,7 +5,7 @@
 
 export interface Suggestion {
   readonly text: string;
-  /** What it means, in a few words. */
+  /** A short description. */
   readonly about?: string;
 }
 
@@ -15,7 +15,7 @@ export interface Suggestions {
   readonly isOpen?: boolean;
   readonly hasFiles?: boolean;
   readonly hasFolders?: boolean;
-  /** Only files whose names end so. */
+  /** Completes only files with these extensions. */
   readonly extensions?: readonly string[];
 }
 

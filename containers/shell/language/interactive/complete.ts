@@ -1,4 +1,4 @@
-/** TAB: completes the word at the cursor, or lists what can stand there. */
+/** TAB: completes the word at the cursor, or lists the candidates. */
 import { inColumns } from "../../files/columns.js";
 import type { LineEditor } from "../../terminal/line.js";
 import { fitting, textWidth } from "../../terminal/width.js";
@@ -8,7 +8,7 @@ import type { CompletionDesk } from "./editor.js";
 import { suggest } from "./suggest.js";
 import { typedWords } from "./words.js";
 
-/** From so many on, the shell asks before it lists them. Source: readline, completion-query-items */
+/** With this many candidates, the shell asks before listing them. Source: readline's completion-query-items. */
 const MANY = 100;
 
 const escaped = (text: string): string => text.replace(/[\s'"\\$&;|<>()`*?[\]#~!{}]/g, "\\$&");
@@ -38,7 +38,7 @@ export async function complete(shell: Shell, line: LineEditor, desk: CompletionD
   const typed = typedWords(before);
   const { quote } = typed;
   const word = typed.words.at(-1) ?? "";
-  // as in bash, a value is completed by itself: --file=x, A=x, a:x
+  // as in bash, only the part after `=` or `:` is completed: --file=x, A=x, a:x
   const start = quote === "" ? word.slice(word.search(/[^=:]*$/)) : word;
   const { all, isOpen } = await suggest(shell, typed, start, before, desk);
   if (all.length === 0) return "\x07";

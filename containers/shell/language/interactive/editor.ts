@@ -31,7 +31,7 @@ const KEYS: Readonly<Record<string, (line: LineEditor) => string>> = {
   "Alt+l": (line) => recase(line, (word) => word.toLowerCase()),
   "Alt+c": (line) => recase(line, (word) => word.toLowerCase().replace(/\p{L}/u, (letter) => letter.toUpperCase())),
 };
-/** Keys that remove text, which ^Y inserts again: how many characters behind the cursor, or before it. */
+/** Kill keys, whose text ^Y yanks back. Each returns how many characters to remove after or before the cursor. */
 const CUTS: Readonly<Record<string, (line: LineEditor) => number>> = {
   "^K": () => Number.MAX_SAFE_INTEGER,
   "^U": () => -Number.MAX_SAFE_INTEGER,
@@ -48,11 +48,11 @@ function recase(line: LineEditor, change: (word: string) => string): string {
 /** What completion can do besides changing the line. */
 export interface CompletionDesk {
   readonly columns: number;
-  /** The key before was TAB as well, and has changed nothing. */
+  /** The previous key was also TAB, and changed nothing. */
   readonly isAgain: boolean;
   /** Asks a question that `y` or `n` answers. */
   ask(question: string): Promise<boolean>;
-  /** Undefined: the user does not want to wait for this any longer. */
+  /** Resolves to undefined if the user interrupts the wait. */
   interruptible<T>(promise: Promise<T>): Promise<T | undefined>;
 }
 
@@ -62,21 +62,21 @@ interface LineEditorOptions {
   complete?(line: LineEditor, desk: CompletionDesk): Promise<string>;
   /** ^X^E: changes the text in an editor. */
   compose?(text: string): Promise<string>;
-  /** Asks the terminal to mark what is pasted: then newlines in it do not end the line. */
+  /** Whether to enable bracketed paste, in which newlines do not end the line. */
   marksPastes?(): boolean;
 }
 
-/** A line that is being typed, with the keys before. */
+/** The state of the line being edited. */
 interface Typing {
   readonly line: LineEditor;
   readonly keys: KeyReader;
-  /** The history with the changes to its lines, and the new line at its end. */
+  /** An editable copy of the history, with the new line at the end. */
   readonly entries: string[];
   entry: number;
-  /** The key before; empty after a completion. */
+  /** The previous key; empty after a completion. */
   last: string;
   hasCompleted: boolean;
-  /** What the line was before each change, for ^_. */
+  /** The undo stack, for ^_. */
   readonly changes: string[];
   /** How often Alt+. has been typed, and the length of what it has inserted. */
   argument: { readonly back: number; readonly length: number };
@@ -144,7 +144,7 @@ export class Editor {
         await this.show(`${line.isAtEnd ? "" : line.toEnd()}${name === "^C" ? "^C" : ""}\n`);
         return name === "^C" ? "interrupted" : line.text;
       }
-      // what is typed in a row is undone together
+      // consecutive typed characters are one undo step
       const before = isTyped(key) && isTyped({ name: typing.last }) ? undefined : line.text;
       if (name === "^_") {
         const old = typing.changes.pop();
@@ -179,7 +179,7 @@ export class Editor {
     if (Object.hasOwn(KEYS, name)) return KEYS[name](line);
     if (!isTyped({ name })) return "";
     let text = name;
-    // what has arrived together is shown together
+    // buffered characters are echoed in one write
     for (let next = keys.ahead; next && isTyped(next); next = keys.ahead) {
       text += next.name;
       keys.skip(next);
@@ -195,7 +195,7 @@ export class Editor {
     return line.set(entries[to]);
   }
 
-  /** Alt+.: inserts the last word of the line before, and then of those before that one. */
+  /** Alt+.: inserts the last word of the previous line. Repeating it goes further back. */
   private lastArgument(typing: Typing): string {
     const { line, last, argument } = typing;
     const isAgain = last === "Alt+." || last === "Alt+_";

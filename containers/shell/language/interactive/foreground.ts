@@ -5,10 +5,10 @@ import { jobLine, stateOf } from "../jobs.js";
 import type { Shell } from "../shell.js";
 import { TerminalGate } from "./gate.js";
 
-/** 128 and the number of SIGTSTP. */
+/** 128 + SIGTSTP. */
 const STOPPED = 148;
 
-/** The streams for a program that the user can stop. Undefined: the shell has no terminal. */
+/** The streams for a program that the user can stop. Undefined if the shell has no terminal. */
 export function gateFor({
   process,
   isInteractive,

@@ -1,6 +1,6 @@
 /**
- * A terminal as one job sees it. Programs here cannot be halted, so a stopped job gets no input, and its output waits:
- * it goes on only as far as it needs neither.
+ * A job's access to the terminal. Simulated programs cannot be suspended, so a stopped job runs until it blocks on
+ * input or output.
  */
 import type { ByteSink, ByteSource, Descriptor, Terminal } from "../../../kernel/descriptor.js";
 
@@ -9,7 +9,7 @@ export type OpenedTerminal = Descriptor & { readonly terminal: Terminal };
 interface GateCall {
   readonly isRead: boolean;
   begin(): void;
-  /** Takes back what has begun; undefined while it waits. */
+  /** Cancels the call in progress. Undefined while the call is held back. */
   cancel: (() => void) | undefined;
 }
 
@@ -47,7 +47,7 @@ export class TerminalGate {
     this.writes = state !== "stopped";
     for (const call of [...this.calls]) {
       if (!call.cancel && this.allows(call)) call.begin();
-      // what is being written cannot be taken back
+      // only reads can be cancelled
       else if (call.cancel && call.isRead && !this.reads) {
         call.cancel();
         call.cancel = undefined;
@@ -59,7 +59,7 @@ export class TerminalGate {
     return isRead ? this.reads : this.writes;
   }
 
-  /** `run` starts the real call, which ends with its argument, and returns what cancels it. */
+  /** `run` starts the underlying call, passes its completion to `finish`, and returns a function that cancels it. */
   private call(isRead: boolean, run: (finish: (tell: () => void) => void) => () => void): () => void {
     const call: GateCall = {
       isRead,

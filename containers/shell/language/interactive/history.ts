@@ -5,7 +5,7 @@ import type { Shell } from "../shell.js";
 
 /** Bash's HISTSIZE. */
 const MOST_REMEMBERED = 500;
-/** A file that is longer by so much is cut when a shell reads it. */
+/** The history file is truncated on load if it exceeds the limit by this many lines. */
 const SPARE = 500;
 
 export class CommandHistory {
@@ -13,7 +13,7 @@ export class CommandHistory {
   /** The number of the first line. */
   first = 1;
 
-  /** `drops`: which lines it leaves out, in the words of HISTCONTROL. False: the line is one of these. */
+  /** Returns false if the line is ignored. `drops`: the value of HISTCONTROL. */
   add(text: string, drops = "ignoredups", most = MOST_REMEMBERED): boolean {
     if (text.trim() === "") return false;
     if (/ignoredups|ignoreboth/.test(drops) && text === this.lines.at(-1)) return false;
@@ -48,7 +48,7 @@ export function recallHistory(shell: Shell, history: CommandHistory): void {
   for (const line of kept) history.add(line, "", sizeOf(shell, "HISTSIZE"));
 }
 
-/** A command of several lines as one line, where that is the same command, as bash's `cmdhist` has it. */
+/** Joins a multi-line command into one line if that keeps its meaning, like bash's `cmdhist`. */
 export function onOneLine(text: string): string {
   const lines = text.split("\n").map((line) => line.trim());
   const isOpen = (line: string): boolean =>
@@ -63,8 +63,7 @@ export function onOneLine(text: string): string {
 }
 
 /**
- * Remembers a line, also in the file: a terminal can go away without a word, so bash's way of writing it at the end
- * would lose it.
+ * Adds a line to the history and its file. Bash writes the file on exit, but a terminal can disconnect without notice.
  */
 export function rememberLine(shell: Shell, history: CommandHistory, text: string): void {
   if (

@@ -16,7 +16,7 @@ import { CommandHistory, onOneLine, recallHistory, rememberLine } from "./histor
 import { promptOf } from "./prompt.js";
 import { runStartupFiles, type StartupOptions } from "./startup.js";
 
-/** Prepares an interactive shell: its history, and the files that the user has written for it. */
+/** Loads an interactive shell's history and startup files. */
 async function begin(shell: Shell, options: StartupOptions): Promise<CommandHistory> {
   const history = new CommandHistory();
   shell.isInteractive = true;
@@ -34,7 +34,7 @@ async function begin(shell: Shell, options: StartupOptions): Promise<CommandHist
   return history;
 }
 
-/** ^X^E: the user changes a text in an editor. Empty when the editor has failed. */
+/** ^X^E: the user edits the line in an editor. Empty when the editor has failed. */
 async function compose(shell: Shell, text: string): Promise<string> {
   const { files, pid } = shell.process;
   const path = `/tmp/bash-fc.${pid}`;
@@ -49,7 +49,7 @@ async function compose(shell: Shell, text: string): Promise<string> {
   return (changed ?? text).trimEnd();
 }
 
-/** Runs the user's input until `exit` or ^D. Then no stopped job is left, as nothing could bring it back. */
+/** Runs the user's input until `exit` or ^D, then ends any stopped jobs. */
 export async function converse(shell: Shell, stream: OpenedTerminal, options: StartupOptions = {}): Promise<number> {
   try {
     return await readCommands(shell, stream, options);
@@ -65,7 +65,7 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     history,
     complete: (line, desk) => complete(shell, line, desk),
     compose: (text) => compose(shell, text),
-    // as readline does, which takes a terminal without a name for a dumb one
+    // like readline, treats an unset TERM as a dumb terminal
     marksPastes: () => shell.isBash && (shell.get("TERM") ?? "dumb") !== "dumb",
   });
   let text = "";
@@ -89,14 +89,14 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     text += `${line}\n`;
     typed += line.split("\n").length;
     const command = text;
-    // it is in the history while it runs, as `history` shows itself
+    // added before it runs, because `history` lists itself
     const remember = (): void =>
       rememberLine(shell, history, shell.isBash ? onOneLine(command.trimEnd()) : command.trimEnd());
     if (await attempt(shell, text, typed + 2 - text.split("\n").length, remember)) text = "";
   }
 }
 
-/** The line with what `!!` stands for, which bash shows. Undefined: the line does not run. */
+/** Applies history expansion, and echoes the result as bash does. Returns undefined if the line must not run. */
 async function expanded(shell: Shell, history: CommandHistory, line: string): Promise<string | undefined> {
   const result = shell.extras.has("histexpand") ? expandEvents(line, history.lines, history.first) : undefined;
   if (!result) return line;
@@ -118,7 +118,7 @@ async function runPromptCommand(shell: Shell): Promise<void> {
   shell.status = status;
 }
 
-/** False: the text is not complete. `begin` is called when it is. */
+/** Runs the text, calling `begin` first. Returns false if it is an incomplete command. */
 async function attempt(shell: Shell, text: string, line: number, begin = (): void => {}): Promise<boolean> {
   let hasBegun = false;
   const once = (): void => {

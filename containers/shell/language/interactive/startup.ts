@@ -1,4 +1,4 @@
-/** The files that bash runs before a user types. */
+/** Bash's startup files. */
 import { source } from "../builtins/flow.js";
 import { Interrupted, ShellError, ShellSyntaxError } from "../errors.js";
 import type { Shell } from "../shell.js";

@@ -1,4 +1,4 @@
-/** What can stand at the cursor: names of commands, files, variables, or what a program suggests. */
+/** Completion candidates: commands, files, variables, or a program's own suggestions. */
 
 import { NULL } from "../../../kernel/descriptor.js";
 import { find } from "../../../kernel/find.js";
@@ -59,7 +59,7 @@ async function ask(
     shell.process.run({ ...find(shell.process.files, env, args), env, descriptors, leads: true }),
   );
   if (!child) return "";
-  // the wait below counts for the process, which may end it before the program has ended
+  // reads outside the process's own waits, because the wait below can be interrupted before the program exits
   const take = (): Promise<Uint8Array | undefined> => new Promise((resolve) => reader.source?.take(resolve));
   const read = async (): Promise<string> => {
     const chunks: Uint8Array[] = [];
@@ -80,7 +80,7 @@ async function ask(
   }
 }
 
-/** What `complete` has said about the command. Undefined: nothing. */
+/** The candidates from the command's `complete` rule, or undefined if it has none. */
 async function declared(
   shell: Shell,
   typed: readonly string[],

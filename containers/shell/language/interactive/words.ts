@@ -37,7 +37,7 @@ export function typedWords(text: string): TypedWords {
       words = [];
       isTarget = false;
     } else if (char === "<" || char === ">") {
-      // `2>` has no word before it
+      // the digit in `2>` is not a word
       if (!/^\d$/.test(word ?? "")) finish();
       word = undefined;
       isTarget = true;

@@ -11,7 +11,7 @@ import { type Crontab, type CrontabJob, isDue, readCrontab } from "./schedule.js
 
 const FOLDER = "/var/spool/cron/crontabs";
 const MINUTE = 60_000;
-/** From this level on, fewer messages are printed than by default. */
+/** The default log level. Higher levels print less. */
 const USUAL_LEVEL = 8;
 
 interface UserJob extends CrontabJob {
@@ -30,7 +30,7 @@ class Crond {
     this.shell = process.env.get("SHELL") || "/bin/sh";
   }
 
-  /** The present jobs of all users. */
+  /** The current jobs of all users. */
   async read(): Promise<readonly UserJob[]> {
     const { files } = this.process;
     const users = new Set(usersOf(files).map(({ name }) => name));
@@ -105,7 +105,7 @@ export const crond: Program = async (process) => {
     await log(`crond (busybox 1.37.0) started, log level ${level}`);
     return new Crond(own, folder, log).run();
   };
-  // what a job lacks must not end the daemon
+  // an unsimulated command in a job must not end the daemon
   if (options.has("f")) {
     process.trace?.supervisor.release();
     return serve(process);

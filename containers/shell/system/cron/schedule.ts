@@ -18,7 +18,7 @@ interface CronTimes {
 
 export interface Crontab {
   readonly jobs: readonly CrontabJob[];
-  /** Fields that are no times. */
+  /** Invalid time fields. */
   readonly wrong: readonly string[];
 }
 
@@ -35,8 +35,8 @@ const NAMED: Readonly<Record<string, string>> = {
 };
 
 /**
- * Reads `1-5`, `0-59/15`, `mon,wed`; undefined when the text is no such field. `count`: how many values there are, from
- * `first` on.
+ * Reads `1-5`, `0-59/15`, `mon,wed`; undefined when the text is not a valid field. `count`: how many values there are,
+ * from `first` on.
  */
 function valuesOf(
   text: string,
@@ -52,14 +52,14 @@ function valuesOf(
       /^\d+$/.test(word) ? Number(word) - first : names.indexOf(word.slice(0, 3).toLowerCase());
     const [start, end] = all ? [0, count - 1] : [numberOf(from), numberOf(to ?? from)];
     if ((!all && from === "") || start < 0 || end < 0) return undefined;
-    // a range can go over the end: `fri-mon`; 7 is Sunday, too
+    // a range can wrap around, as in `fri-mon`; 7 is also Sunday
     const length = all ? count : ((end - start + count) % count) + 1;
     for (let i = 0; i < length; i += Number(step) || length) values.add(((start + i) % count) + first);
   }
   return values;
 }
 
-/** With both kinds of days, one of them is enough; with one kind, only that one counts. */
+/** If both day of month and day of week are restricted, either may match. Otherwise only the restricted one applies. */
 function daysOf(days: ReadonlySet<number>, weekdays: ReadonlySet<number>): Pick<CronTimes, "days" | "weekdays"> {
   const [hasDays, hasWeekdays] = [days.size < 32, weekdays.size < 7];
   if (hasDays === hasWeekdays) return { days, weekdays };

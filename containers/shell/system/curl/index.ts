@@ -11,7 +11,7 @@ import { CurlError, questionOf, readCurl } from "./options.js";
 import { type Transfer, writeOut } from "./write-out.js";
 
 const MOST_REDIRECTS = 50;
-/** The exit codes for which `--retry` tries again: no name, no connection, no answer in time. */
+/** The exit codes that `--retry` retries: DNS failure, connection failure and timeout. */
 const AGAIN: ReadonlySet<number> = new Set([6, 7, 28]);
 
 const UNTRUSTED = `
@@ -29,7 +29,7 @@ function doubtOf({ doubt, message }: TlsError, host: string): CurlError {
   return new CurlError(60, `SSL: no alternative certificate subject name matches target ${what} '${host}'${UNTRUSTED}`);
 }
 
-/** The step that has timed out, in curl's words. */
+/** The step that has timed out, in curl's wording. */
 type CurlStage = "Resolving" | "Connection" | "Operation";
 
 function failureOf(error: unknown, { url }: HttpRequest, stage: CurlStage, ms: number): CurlError | undefined {
@@ -123,7 +123,7 @@ class Curl {
     return outputOf(process, this.path ?? "-");
   }
 
-  /** Sends the request, follows redirects and writes the answer. Errors: Failure, and those of the network. */
+  /** Sends the request, follows redirects and writes the response. Throws CurlError or a network error. */
   async transfer(): Promise<void> {
     const { options, process } = this;
     const output = this.output();
@@ -158,7 +158,7 @@ class Curl {
   }
 }
 
-/** curl's progress table, for an output that is no terminal. */
+/** curl's progress table, for an output that is not a terminal. */
 function meter(size: number): string {
   const text = String(size).padStart(5);
   return [

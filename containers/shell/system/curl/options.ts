@@ -41,7 +41,7 @@ export class CurlError extends Error {
 /** The file with the public CAs, in images that have it. */
 const BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
 
-/** Errors: Failure 58 and 77 for files that cannot be read. */
+/** Throws CurlError 58 or 77 if a file cannot be read. */
 function trustOf({ files, env }: Process, options: CommandOptions): TlsTrust {
   const given = options.value("cacert") ?? env.get("CURL_CA_BUNDLE") ?? env.get("SSL_CERT_FILE");
   const isThere = (path: string): boolean => files.kind(path) === "file" && files.may(path, "read");
@@ -76,7 +76,7 @@ function checkInterface({ machine }: Process, options: CommandOptions): void {
   );
 }
 
-/** The request for a URL. Error: Failure. */
+/** Builds the request for a URL. Throws CurlError. */
 export async function questionOf(process: Process, options: CommandOptions, text: string): Promise<HttpRequest> {
   const url = urlOf(text);
   if (!url) throw new CurlError(3, "URL rejected: Malformed input to a URL function");

@@ -20,7 +20,7 @@ export interface DnsRecord {
   /** `A`; `TYPE65` for an unknown type. */
   readonly type: string;
   readonly ttl: number;
-  /** As in a zone file: `0 50 80 web-0.nginx.default.svc.cluster.local` has four. */
+  /** The record's data fields, as in a zone file: `0 50 80 web-0.nginx.default.svc.cluster.local`. */
   readonly fields: readonly string[];
 }
 
@@ -64,7 +64,7 @@ export function encodeQuestion(id: number, name: string, type: RecordType): Uint
   ]);
 }
 
-/** The text of an IPv6 address by RFC 5952, which URLs have too. */
+/** Formats an IPv6 address according to RFC 5952, which URL serialization also follows. */
 export function ipv6Text(bytes: Uint8Array): string {
   const groups = Array.from({ length: 8 }, (_, i) => ((bytes[2 * i] << 8) | bytes[2 * i + 1]).toString(16));
   return new URL(`http://[${groups.join(":")}]`).hostname.slice(1, -1);
@@ -86,7 +86,7 @@ class AnswerReader {
     return part;
   }
 
-  /** Reads a name, which can continue at an earlier place. */
+  /** Reads a name, following compression pointers. */
   name(): string {
     const labels: string[] = [];
     let end: number | undefined;
@@ -139,7 +139,7 @@ class AnswerReader {
 
 const FLAGS = { qr: 0x8000, aa: 0x0400, tc: 0x0200, rd: 0x0100, ra: 0x0080, ad: 0x0020, cd: 0x0010 };
 
-/** Error: DnsError. */
+/** Throws DnsError. */
 export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
   const reader = new AnswerReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
   const [id, bits, questions, ...counts] = Array.from({ length: 6 }, () => reader.number(2));
@@ -164,7 +164,7 @@ export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
 
 export const isIPv4 = (text: string): boolean => /^\d{1,3}(\.\d{1,3}){3}$/.test(text);
 
-/** The reverse name of an address: `1.2.244.10.in-addr.arpa`; undefined when the text is no address. */
+/** The reverse name of an address: `1.2.244.10.in-addr.arpa`; undefined when the text is not an address. */
 export function reverseName(address: string): string | undefined {
   if (isIPv4(address)) return `${address.split(".").reverse().join(".")}.in-addr.arpa`;
   if (!/^[\da-f:]+$/i.test(address) || !address.includes(":")) return undefined;

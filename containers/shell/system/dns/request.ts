@@ -28,7 +28,7 @@ export interface LookupRequest {
   readonly types: readonly RecordType[];
 }
 
-/** Reads `-type=srv`, `-q=a,aaaa`; the other accepted options do not change the answer. Error: UsageError. */
+/** Reads `-type=srv`, `-q=a,aaaa`; the other accepted options do not change the answer. Throws UsageError. */
 export function readRequest(args: readonly string[]): LookupRequest {
   const types: RecordType[] = [];
   const words: string[] = [];

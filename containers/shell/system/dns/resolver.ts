@@ -78,7 +78,7 @@ async function askPod(process: Process, server: string, question: Uint8Array): P
 }
 
 /**
- * Sends one query to a name server, by default to the pod's first one; undefined when no answer comes. Error: DnsError
+ * Sends one query to a name server, by default to the pod's first one; undefined when no answer comes. Throws DnsError
  * for an invalid name.
  */
 export async function ask(
@@ -112,7 +112,7 @@ async function exchange(
   }
 }
 
-/** The records for a name, by the search list. When the server does not answer, it is not asked again. */
+/** Looks a name up using the search list. Gives up if the server does not respond. */
 export async function find(
   process: Process,
   name: string,

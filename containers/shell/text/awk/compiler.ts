@@ -15,7 +15,7 @@ import {
   Untyped,
 } from "./values.js";
 
-/** A position in the steps that is set later. */
+/** A jump target whose address is filled in later. */
 export interface Label {
   at: number;
 }
@@ -33,7 +33,7 @@ export class ExpressionCompiler {
   readonly steps: AwkInstruction[] = [];
   /** The first step of each function. */
   readonly entries = new Map<string, Label & { readonly size: Label }>();
-  /** The local names of the present function, and how many cells it needs; undefined outside of functions. */
+  /** The local names of the current function, and how many cells it needs; undefined outside of functions. */
   protected locals: string[] = [];
   protected size: Label | undefined;
 
@@ -51,7 +51,7 @@ export class ExpressionCompiler {
     });
   }
 
-  /** Jumps when the value on the stack is true, or when it is false. */
+  /** Emits a jump that is taken if the truth of the popped value equals `is`. */
   jumpIf(is: boolean, to: Label): void {
     this.emit((machine) => {
       if (isTrue(machine.pop()) === is) machine.at = to.at;

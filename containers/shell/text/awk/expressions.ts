@@ -11,7 +11,7 @@ const SUMS = [
 ];
 const DEEPEST = 500;
 
-/** Parses expressions, from the weakest operator to the strongest. */
+/** Parses expressions, from the lowest precedence to the highest. */
 export class ExpressionParser {
   protected token: AwkToken;
   private readonly tokens: AwkLexer;
@@ -37,7 +37,7 @@ export class ExpressionParser {
     return token;
   }
 
-  /** Whether the text after the present token matches. */
+  /** Whether the text after the current token matches. */
   protected follows(pattern: RegExp): boolean {
     return this.tokens.follows(pattern);
   }

@@ -1,11 +1,11 @@
-/** awk's functions that need only their values. */
+/** awk's built-in functions that take only scalar arguments. */
 import { strftime } from "../../dates.js";
 import type { AwkMachine } from "./machine.js";
 import { formatValues } from "./printf.js";
 import { type AwkValue, toNumber } from "./values.js";
 
 interface AwkBuiltin {
-  /** The smallest number of values. */
+  /** The minimum number of arguments. */
   readonly least: number;
   readonly most: number;
   run(machine: AwkMachine, values: readonly AwkValue[]): AwkValue | Promise<AwkValue>;

@@ -49,7 +49,7 @@ class Operands implements MainInput {
     }
   }
 
-  /** Skips the rest of the present file. */
+  /** Skips the rest of the current file. */
   skip(): void {
     this.close();
     this.reader = undefined;

@@ -3,7 +3,7 @@ import type { AwkExpression, AwkFunction, AwkProgram, AwkRule, AwkStatement } fr
 
 const PRINT: AwkStatement = { kind: "print", items: [] };
 
-/** Parses a program. Error: CommandError. */
+/** Parses a program. Throws CommandError. */
 export class AwkParser extends ExpressionParser {
   private readonly begin: AwkStatement[] = [];
   private readonly rules: AwkRule[] = [];

@@ -4,7 +4,7 @@ import { Allocation } from "../../memory.js";
 import { fromBytes, LARGEST } from "../bytes.js";
 import { toRegex } from "./values.js";
 
-/** Splits an input into records, by the present value of RS. */
+/** Splits an input into records, by the current value of RS. */
 export class RecordReader {
   private text = "";
   private at = 0;
@@ -29,7 +29,7 @@ export class RecordReader {
       if (isParagraph) while (this.text[this.at] === "\n") this.at++;
       const rest = this.text.slice(this.at);
       const match = toRegex(isParagraph ? "\n\n+" : separator).find(rest);
-      // at the end of the present text, the separator may continue
+      // at the end of the current text, the separator may continue
       if (match && match.end > match.start && (match.end < rest.length || this.isOver))
         return this.cut(this.at + match.start, this.at + match.end);
     }

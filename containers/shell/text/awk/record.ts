@@ -6,7 +6,7 @@ import { type AwkValue, type AwkVariable, InputText, toNumber, toRegex, toText }
 /** More fields than any line has. */
 const MOST_FIELDS = 1_000_000;
 
-/** Splits a text by FS, or by the third argument of `split`. */
+/** Splits a string by FS, or by the third argument of `split`. */
 export function partsOf(
   text: string,
   separator: string | { find(text: string, from?: number): { start: number; end: number } | undefined },

@@ -186,7 +186,7 @@ export class Compiler extends ExpressionCompiler {
     this.mark(out);
   }
 
-  /** A variable without a name, local to the function or the program. */
+  /** Allocates an anonymous temporary variable. */
   private hidden(): (machine: AwkMachine) => AwkVariable {
     if (this.size === undefined) return this.cellOf(`keys ${this.ranges++}`);
     const index = this.size.at++;

@@ -31,7 +31,7 @@ export type AwkExpression =
       readonly from?: { readonly kind: "file" | "command"; readonly source: AwkExpression };
       readonly to?: AwkTarget;
     }
-  /** `(a, b)`: of `in` or of `print` */
+  /** `(a, b)`, as used with `in` or `print`. */
   | { readonly kind: "list"; readonly items: readonly AwkExpression[] };
 
 export type AwkStatement =

@@ -5,7 +5,7 @@ import { formatNumber } from "../format.js";
 import { compareValues } from "../order.js";
 import { Regex } from "../regex.js";
 
-/** A text from outside the program: it is compared as a number when it looks like one. */
+/** A string from outside the program: it is compared as a number when it looks like one. */
 export class InputText {
   constructor(readonly text: string) {}
 }
@@ -76,5 +76,5 @@ export function sizeOf(value: AwkVariable["value"]): number {
   return size;
 }
 
-/** A text as a regular expression. */
+/** A string as a regular expression. */
 export const toRegex = memoize((source) => new Regex(source, { extended: true, escapes: "awk" }));

@@ -1,6 +1,6 @@
 /**
- * The functions of `bc -l`, by their series. They calculate with integers: the value times `one`, which has more
- * decimal places than the result.
+ * The functions of `bc -l`, computed as power series in fixed point: values are multiplied by `unit`, which has more
+ * digits than the result.
  */
 import { type Decimal, integerRoot, rescaled, whole } from "./number.js";
 
@@ -22,7 +22,7 @@ function sum(
   return total;
 }
 
-/** Every second term of a series, each divided by its power. */
+/** Sums the odd terms of a power series, each divided by its exponent. */
 const oddSum = (x: bigint, square: bigint, one: bigint): bigint =>
   sum(
     x,

@@ -45,7 +45,7 @@ export type BcStatement =
 
 const TOKEN =
   /(?:[ \t\r]|\\\n|#[^\n]*|\/\*[\s\S]*?\*\/)*("[^"]*"|[0-9A-F]*\.?[0-9A-F]+|[0-9A-F]+\.?|[a-z][a-z0-9_]*|[-+*/%^]=|\+\+|--|==|<=|>=|!=|&&|\|\||[\s\S]|$)/y;
-/** Operators, from the weakest to the strongest. */
+/** Operators, from the lowest precedence to the highest. */
 const LEVELS: readonly (readonly string[])[] = [
   ["||"],
   ["&&"],
@@ -63,7 +63,7 @@ export class BcParser extends TokenScanner {
     this.advance();
   }
 
-  /** The next statement; undefined at the end. Error: CommandError. */
+  /** The next statement; undefined at the end. Throws CommandError. */
   next(): BcStatement | undefined {
     while (this.takes("\n", ";"));
     if (this.token === "") return undefined;

@@ -12,7 +12,7 @@ import { normal } from "./normal.js";
 import { changes } from "./script.js";
 import { unified } from "./unified.js";
 
-/** How many lines are handled before other work gets its turn. */
+/** How many lines are handled before yielding to the event loop. */
 const AT_ONCE = 16_384;
 const NOTHING: Lines = { lines: [], isWhole: true };
 

@@ -12,7 +12,7 @@ export interface LineChange {
  * number.
  */
 const MOST_EDITS = 2000;
-/** How many lines are handled before other work gets its turn. */
+/** How many lines are handled before yielding to the event loop. */
 const AT_ONCE = 16_384;
 
 /** Myers' algorithm: the fewest changes between the two lists. `turn`: lets other work run. */
@@ -34,7 +34,7 @@ export async function changes(
   const traces: Int32Array[] = [];
   let reached = new Int32Array(3);
   for (let edits = 0; edits <= Math.min(n + m, MOST_EDITS); edits++) {
-    // the furthest line after this many edits, for each difference of the two positions
+    // the furthest point on each diagonal after this many edits
     const next = new Int32Array(2 * edits + 3);
     traces.push(reached);
     for (let k = -edits; k <= edits; k += 2) {

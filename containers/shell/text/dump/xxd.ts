@@ -5,7 +5,7 @@ import { count } from "../numbers.js";
 import { dump } from "./lines.js";
 import { visible } from "./units.js";
 
-/** `-r`: turns the output of `xxd` into bytes again. */
+/** `-r`: converts a hex dump back to bytes. */
 function back(process: Process, paths: readonly string[], isPlain: boolean): Promise<number> {
   return eachFile(process, paths.slice(0, 1), async (input) => {
     for await (const { lines } of groupsOf(process, input))

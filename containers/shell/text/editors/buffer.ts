@@ -1,6 +1,6 @@
-/** The text in an editor, with what it takes to undo changes. */
+/** An editor's text buffer, with its undo history. */
 
-/** Between two characters: the column counts UTF-16 units. */
+/** A position between two characters. The column is in UTF-16 code units. */
 export interface TextPlace {
   readonly line: number;
   readonly column: number;
@@ -15,9 +15,9 @@ interface TextChange {
 /** Changes that are undone together. */
 interface UndoStep {
   readonly changes: TextChange[];
-  /** The cursor before. */
+  /** The cursor position before the step. */
   readonly cursor: TextPlace;
-  /** Which text it was before, and which it is then. */
+  /** The buffer's version before and after the step. */
   readonly before: number;
   after: number;
 }
@@ -79,7 +79,7 @@ export class EditBuffer {
     this.saved = this.version;
   }
 
-  /** Ends a step: later changes are undone by themselves. */
+  /** Ends the current undo step. */
   step(): void {
     this.isOpen = false;
   }
@@ -94,7 +94,7 @@ export class EditBuffer {
   }
 
   /**
-   * Replaces a part of the text, and returns the place after the new text. The cursor stays where it is. Error:
+   * Replaces a part of the text, and returns the place after the new text. The cursor stays where it is. Throws
    * TextTooLong.
    */
   replace(from: TextPlace, to: TextPlace, added: string): TextPlace {
@@ -109,7 +109,7 @@ export class EditBuffer {
     this.undone = [];
     const step = this.done[this.done.length - 1];
     const last = step.changes.at(-1);
-    // what is typed one by one is a single change
+    // consecutive typed characters merge into one change
     if (
       last &&
       removed === "" &&
@@ -126,7 +126,7 @@ export class EditBuffer {
     return this.put(from, removed, added);
   }
 
-  /** False: there is nothing to undo. */
+  /** False if there is nothing to undo. */
   undo(): boolean {
     const step = this.done.pop();
     if (!step) return false;
@@ -163,14 +163,14 @@ export class EditBuffer {
     const text = this.lines[from.line].slice(0, from.column) + added + this.lines[to.line].slice(to.column);
     const fresh = text.split("\n");
     const gone = to.line - from.line + 1;
-    // a call cannot have any number of arguments
+    // spreading a huge array would exceed the limit on arguments
     if (fresh.length < 10_000) this.lines.splice(from.line, gone, ...fresh);
     else this.lines = [...this.lines.slice(0, from.line), ...fresh, ...this.lines.slice(from.line + gone)];
     return endOf(from, added);
   }
 }
 
-/** Where a user sees the change: lines at the end come and go with the newline before them. */
+/** The cursor position for a change. A change that starts with a newline is shown on the following line. */
 const placeOf = ({ from, removed, added }: TextChange): TextPlace =>
   from.column > 0 && /^\n/.test(removed + added) ? { line: from.line + 1, column: 0 } : from;
 const isSame = (a: TextPlace, b: TextPlace): boolean => a.line === b.line && a.column === b.column;

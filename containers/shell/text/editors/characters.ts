@@ -25,7 +25,7 @@ export function before(line: string, column: number): number {
 /** Whether each character is one column. */
 export const isPlain = (line: string): boolean => /^[ -~]*$/.test(line);
 
-/** How far right a place of the line is on the terminal. */
+/** Converts an index in the line to a screen column. */
 export function columnsTo(line: string, column: number, tab: number): number {
   const before = line.slice(0, column);
   if (isPlain(before)) return before.length;
@@ -39,7 +39,7 @@ export function columnsTo(line: string, column: number, tab: number): number {
   return width;
 }
 
-/** The character that is shown there, at most the line's end. */
+/** Converts a screen column to an index in the line, clamped to its end. */
 export function columnAt(line: string, columns: number, tab: number): number {
   let width = 0;
   let at = 0;
@@ -52,13 +52,13 @@ export function columnAt(line: string, columns: number, tab: number): number {
 }
 
 interface RowOptions {
-  /** The first column of the terminal that the row shows, and how many. */
+  /** The first screen column that the row shows. */
   readonly from: number;
   readonly width: number;
   readonly tab: number;
-  /** A place before the row, with its column: what comes before need not be read. */
+  /** A known index and screen column before the row, to avoid scanning from the start of the line. */
   readonly start?: { readonly column: number; readonly index: number };
-  /** Whether the character at this place of the line is shown in reverse colours; at the line's end, its newline. */
+  /** Whether the character at this place of the line is shown in reverse video; at the line's end, its newline. */
   isMarked?(column: number): boolean;
 }
 

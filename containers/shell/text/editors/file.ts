@@ -4,7 +4,7 @@ import type { ProcessFiles } from "../../../files/files.js";
 import { decode, encode } from "../../language/bytes.js";
 import { LONGEST_TEXT } from "./buffer.js";
 
-/** What an editor can do with files. All of it throws SystemError. */
+/** An editor's file operations. All of them can throw SystemError. */
 export interface EditorFiles {
   /** Undefined when there is no such file. */
   read(path: string): string | undefined;

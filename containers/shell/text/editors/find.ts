@@ -4,14 +4,14 @@ import { fromBytes, toBytes } from "../bytes.js";
 import type { Regex, RegexMatch } from "../regex.js";
 import type { EditBuffer, TextPlace } from "./buffer.js";
 
-/** A line as regular expressions read it, and back. */
+/** Converts a line to the binary string that regular expressions work on. */
 export const toRegexText = (line: string): string => (/^[\0-\x7f]*$/.test(line) ? line : fromBytes(encode(line)));
 export const fromRegexText = (text: string): string => (/^[\0-\x7f]*$/.test(text) ? text : decode(toBytes(text)));
 
 export interface FoundText {
   readonly from: TextPlace;
   readonly to: TextPlace;
-  /** The search has gone on at the other end of the text. */
+  /** The search has wrapped around. */
   readonly isWrapped: boolean;
 }
 
@@ -50,7 +50,7 @@ export const regexSearch =
     return found;
   };
 
-/** The next match after the place, or the last one before it, around the ends of the text. */
+/** Finds the next or previous match, wrapping around the ends of the text. */
 export function findFrom(
   { lines }: EditBuffer,
   search: LineSearch,

@@ -12,7 +12,7 @@ export class VerticalMoves {
     private readonly tab: () => number,
   ) {}
 
-  /** The place so many lines further down. */
+  /** The position `by` lines further down. */
   to(by: number): TextPlace {
     const { lines, cursor } = this.buffer;
     const line = Math.max(0, Math.min(lines.length - 1, cursor.line + by));
@@ -23,12 +23,12 @@ export class VerticalMoves {
     return at;
   }
 
-  /** The cursor has been put somewhere else on its line, and keeps its goal. */
+  /** Records an adjusted cursor position, keeping the goal column. */
   correct(at: TextPlace): void {
     if (this.goal) this.goal = { at, columns: this.goal.columns };
   }
 
-  /** The cursor goes up and down at the ends of lines. */
+  /** Makes vertical moves stick to the ends of lines. */
   stayAtEnd(): void {
     this.goal = { at: this.buffer.cursor, columns: Number.POSITIVE_INFINITY };
   }

@@ -1,4 +1,4 @@
-/** Long lines go on in the next rows of the terminal. */
+/** Wraps long lines onto several screen rows. */
 import { widthOf } from "../../terminal/width.js";
 import { isPlain } from "./characters.js";
 
@@ -8,7 +8,7 @@ export interface TextRow {
   readonly row: number;
 }
 
-/** A column of the terminal, if it had no end, and the place in the line. */
+/** Where a row starts: its unwrapped screen column, and its index in the line. */
 interface RowStart {
   readonly column: number;
   readonly index: number;
@@ -38,7 +38,7 @@ function startsOf(text: string, width: number, tab: number): readonly RowStart[]
   return starts;
 }
 
-/** The rows of a text as it is now. */
+/** The wrapped rows of a text. It is valid until the text changes. */
 export class TextRows {
   private readonly known = new Map<number, readonly RowStart[]>();
 
@@ -63,7 +63,7 @@ export class TextRows {
     return { line, row: this.starts(line).length - 1 };
   }
 
-  /** The row so many further up, or the first one. */
+  /** The row `count` rows up, clamped to the first. */
   up(from: TextRow, count: number): TextRow {
     let [{ line, row }, left] = [from, count];
     while (left > row && line > 0) {

@@ -12,7 +12,7 @@ const STDIN = "(standard input)";
 /** The deepest folder that is searched. */
 const DEEPEST = 200;
 
-/** The first match from a place on, and the longest one there. */
+/** The leftmost-longest match at or after `from`. */
 function next(search: GrepSearch, line: string, from: number): RegexMatch | undefined {
   let best: RegexMatch | undefined;
   for (const pattern of search.patterns) {

@@ -31,8 +31,7 @@ function glob(pattern: string): (name: string) => boolean {
 }
 
 /**
- * Translates Perl's expressions into POSIX' where both can say the same. Error: UsageError, in the words of a grep
- * without `-P`.
+ * Translates the subset of PCRE that POSIX can express. Otherwise throws the UsageError of a grep built without `-P`.
  */
 function fromPerl(source: string): string {
   if (/\(\?(?!:)|\\[KbBGQAZz1-9]|[*+?}][?+]/.test(source))
@@ -55,7 +54,7 @@ const OPTIONS = `
   --exclude-dir: yI
 `;
 
-/** Parses the command line. Errors: UsageError, RegexError, SystemError for a file of patterns. */
+/** Parses the command line. Throws UsageError, RegexError, SystemError for a file of patterns. */
 export async function readSearch(process: Process, name: string): Promise<GrepSearch> {
   // `-2` means `-C 2`
   const args = process.args.map((word, i) => (i > 0 ? word.replace(/^-(\d+)$/, "-C$1") : word));

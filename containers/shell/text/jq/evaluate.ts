@@ -9,7 +9,7 @@ import { deletePaths, getKey, getPath, type JqPath, setPath, sliceKey } from "./
 import { prelude } from "./prelude.js";
 import type { JqDefinition, JqFilter, JqPattern } from "./tree.js";
 
-/** A value, with its path in the value that the path began with. */
+/** A value, with its path from the root when a path expression is evaluated. */
 interface LocatedValue {
   readonly value: JqJson;
   readonly path?: JqPath;
@@ -19,7 +19,7 @@ interface LocatedValue {
 interface Closure {
   readonly parameters: readonly string[];
   readonly body: JqFilter;
-  /** Undefined: the function's own scope, so that it can call itself. */
+  /** Undefined stands for the function's own scope, so that it can call itself. */
   readonly scope: JqScope | undefined;
 }
 interface JqScope {
@@ -34,7 +34,7 @@ class Break extends Error {
   }
 }
 
-/** After this many steps without a result, the filter ends, as other work has to wait for it. */
+/** A filter is aborted after this many steps without a result, because it blocks the event loop. */
 const MOST_STEPS = 5_000_000;
 
 const isClosure = (value: JqScope["value"]): value is Closure =>

@@ -19,7 +19,7 @@ class Jq {
   private reader = new JsonReader("");
   /** `-R`: lines instead of values. */
   private lines: string[] = [];
-  /** How many lines earlier pieces had. */
+  /** The number of lines in earlier chunks. */
   private before = 0;
   private path = "<stdin>";
   private readonly evaluator: JqEvaluator;

@@ -3,7 +3,7 @@ import type { Process, ProgramInput } from "../../../program.js";
 import { Allocation } from "../../memory.js";
 import { LARGEST } from "../bytes.js";
 
-/** Splits a stream of values after complete ones, so that each is handled as soon as it arrives. */
+/** Splits the input at the boundaries of JSON values, so that each is handled as soon as it arrives. */
 export async function* pieces(process: Process, input: ProgramInput): AsyncGenerator<string> {
   const decoder = new TextDecoder("utf-8", { ignoreBOM: false });
   let [text, at, depth, isInString]: [string, number, number, boolean] = ["", 0, 0, false];

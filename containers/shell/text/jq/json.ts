@@ -6,7 +6,7 @@ export type JqJson = null | boolean | number | string | readonly JqJson[] | Json
 export type JsonObject = ReadonlyMap<string, JqJson>;
 export const objectOf = (values: Readonly<Record<string, JqJson>>): JsonObject => new Map(Object.entries(values));
 
-/** The text is no JSON. */
+/** The text is not JSON. */
 export class JsonError extends Error {}
 
 const DEEPEST = 500;
@@ -25,9 +25,9 @@ const NUMBER = /-?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?|nan|NaN/y;
 const WORD = /[^\s,:"[\]{}]*[\s\S]?/y;
 const PLAIN = /[^"\\]*/y;
 
-/** Reads the values of a text, one after the other. */
+/** Reads the values of a string, one after the other. */
 export class JsonReader extends TextScanner {
-  /** The next value; undefined at the end. Error: JsonError. */
+  /** The next value; undefined at the end. Throws JsonError. */
   next(): JqJson | undefined {
     this.match(SPACES);
     return this.at >= this.source.length ? undefined : this.value(0);

@@ -28,7 +28,7 @@ function parse(text: string, name: string): JqJson[] {
   }
 }
 
-/** Parses the command line: some options have two values, and options may follow the filter. Error: UsageError. */
+/** Parses the command line: some options have two values, and options may follow the filter. Throws UsageError. */
 export async function readJqOptions(process: Process): Promise<JqOptions> {
   const found = new Set<string>();
   const rest: string[] = [];

@@ -19,13 +19,13 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '"': '"',
 };
 const COMPARISONS = ["==", "!=", "<", "<=", ">", ">="];
-/** Operators between two terms, from the weakest to the strongest. */
+/** Operators between two terms, from the lowest precedence to the highest. */
 const LEVELS: readonly (readonly string[])[] = [["or"], ["and"], COMPARISONS, ["+", "-"], ["*", "/", "%"]];
 const UPDATES = ["=", "|=", "+=", "-=", "*=", "/=", "%=", "//="];
 const DEEPEST = 300;
 const IDENTITY: JqFilter = { kind: "identity" };
 
-/** Parses a filter, from the weakest operator to the strongest. */
+/** Parses a filter, from the lowest precedence to the highest. */
 export class FilterParser extends TokenScanner {
   private depth = 0;
   private start = 0;
@@ -35,7 +35,7 @@ export class FilterParser extends TokenScanner {
     this.advance();
   }
 
-  /** Error: FilterError. */
+  /** Throws FilterError. */
   parse(): JqFilter {
     const filter = this.token === "" ? IDENTITY : this.pipe();
     if (this.token !== "") this.fail();

@@ -23,7 +23,7 @@ async function load(process: Process, inputs: readonly ReturnType<typeof inputOf
         size += added;
         const isEnough = pager.add(lines.map(fromRegexText));
         if (isEnough) await process.until(isEnough);
-        // no more fits
+        // the pager's size limit
         if (size > LARGEST) break;
       }
     } catch (error) {
@@ -35,7 +35,7 @@ async function load(process: Process, inputs: readonly ReturnType<typeof inputOf
   return process.until(new Promise<never>(() => {}));
 }
 
-/** More prints everything at once, as the user's terminal can scroll. */
+/** `more` prints everything at once, because the user's terminal can scroll. */
 export const more: Program = (process) => printFiles(process, readOptions(process.args, OPTIONS).rest);
 
 export const less: Program = async (process: Process) => {

@@ -1,4 +1,4 @@
-/** Less: shows a text page by page, while it still arrives. */
+/** The pager of `less`. It shows input while that is still arriving. */
 import type { WindowSize } from "../../../container.js";
 import type { FullScreen, Picture } from "../../terminal/full-screen.js";
 import { endFitting, textWidth } from "../../terminal/width.js";
@@ -8,7 +8,7 @@ import { isAbove, type TextRow, TextRows } from "../editors/rows.js";
 import { Regex, RegexError } from "../regex.js";
 
 const TAB = 8;
-/** How many lines are read before the user gets there. */
+/** How many lines are read ahead. */
 const AHEAD = 1000;
 
 interface LessOptions {
@@ -25,11 +25,11 @@ export class LessPager implements FullScreen {
   private isComplete = false;
   private top: TextRow = { line: 0, row: 0 };
   private message = "";
-  /** A search or a number, as far as it is typed. */
+  /** A search or a number, as typed so far. */
   private typed = "";
   private search: { readonly find: LineSearch; readonly text: string; readonly isBackward: boolean } | undefined;
   private size: WindowSize = { columns: 80, rows: 24 };
-  /** What waits for the rest of the text. */
+  /** An action deferred until the end of the input. */
   private awaited: (() => void) | undefined;
   private wake = (): void => {};
   private begin = (): void => {};
@@ -49,7 +49,7 @@ export class LessPager implements FullScreen {
     show();
   }
 
-  /** More of the text has arrived. Returns a promise when the user does not need the rest yet. */
+  /** Appends input lines. Returns a promise to await if enough has been read ahead. */
   add(lines: readonly string[]): Promise<void> | undefined {
     const isShort = this.lines.length < this.top.line + this.height;
     // biome-ignore lint/suspicious/noControlCharactersInRegex: colours
@@ -62,7 +62,7 @@ export class LessPager implements FullScreen {
     });
   }
 
-  /** The text is whole. */
+  /** Marks the end of the input. */
   finish(): void {
     this.isComplete = true;
     const { awaited } = this;
@@ -183,7 +183,7 @@ export class LessPager implements FullScreen {
     else this.awaited = run;
   }
 
-  /** True: the key belongs to what is being typed. */
+  /** Returns true if the prompt consumed the key. */
   private type(key: string): boolean {
     const isNumber = /^\d/.test(this.typed);
     if (key === "backspace") this.typed = this.typed.slice(0, -1);

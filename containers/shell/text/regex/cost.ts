@@ -35,7 +35,7 @@ export function isAmbiguous(node: RegexNode): boolean {
   return (node.kind === "either" && !exclusive(node.nodes)) || partsOf(node).some(isAmbiguous);
 }
 
-/** The largest number of ways that a backtracking engine tries for `length` bytes from one place. */
+/** An upper bound on the backtracking attempts for `length` bytes from one start position. */
 function countMatchAttempts(node: RegexNode, length: number): number {
   if (node.kind === "group") return countMatchAttempts(node.node, length);
   if (node.kind === "either") {
@@ -57,7 +57,7 @@ const chained = (node: RegexNode): number => {
   return node.kind === "repeat" && node.most === Number.POSITIVE_INFINITY ? 1 : 0;
 };
 
-/** The longest text for which a backtracking engine tries at most `most` ways. */
+/** The longest text that stays within the given number of backtracking attempts. */
 export function getTextLimit(node: RegexNode, isAnchored: boolean, most: number): number {
   const share = factorial(chained(node) + (isAnchored ? 0 : 1));
   const isFast = (length: number): boolean =>

@@ -24,10 +24,7 @@ interface RegexThread {
 /** About half a second of work. */
 const MOST_WORK = 20_000_000;
 
-/**
- * Tries all matches at the same time, byte by byte, so its time grows only with the text. Finds the leftmost match, and
- * the longest one there. It has no back references.
- */
+/** A Pike VM: finds the leftmost-longest match in linear time. It does not support back references. */
 export class Linear {
   private readonly steps: RegexInstruction[] = [];
 
@@ -39,7 +36,7 @@ export class Linear {
     this.add({ kind: "found" });
   }
 
-  /** Start and end of the match and of each group, from `from` on; -1 for groups without a part in it. */
+  /** Returns the start and end of the match and of each group, or -1 for a group that did not participate. */
   find(text: string, from: number): number[] | undefined {
     const seen = new Int32Array(this.steps.length).fill(-1);
     let best: { readonly start: number; readonly end: number; readonly notes: CaptureMark | undefined } | undefined;

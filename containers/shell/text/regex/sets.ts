@@ -42,6 +42,6 @@ export const WORD = setOf(isWord);
 export const SPACE = setOf(space);
 export const ANY = setOf(() => true);
 
-/** The set without a difference between upper and lower case. */
+/** Makes a set case-insensitive. */
 export const folded = (set: ByteSet): ByteSet =>
   setOf((code) => set[code] === 1 || (alpha(code) && set[code ^ 32] === 1));

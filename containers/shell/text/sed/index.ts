@@ -11,7 +11,7 @@ import { ScriptParser } from "./parse.js";
 import { Sed } from "./run.js";
 import type { SedCommand } from "./script.js";
 
-/** `-i.bak` has its value in the same word, or none. */
+/** Extracts the optional suffix of `-i`, which must be attached, as in `-i.bak`. */
 function withoutSuffix(args: readonly string[]): { readonly args: readonly string[]; readonly suffix: string } {
   let suffix = "";
   const take = (word: string, i: number): string => {

@@ -5,8 +5,7 @@ import { inputOf } from "../../streams.js";
 import { groupsOf, type Lines } from "../bytes.js";
 
 /**
- * The lines of several files, one after the other. It looks for a next line only when a command needs to know, as that
- * may wait for input.
+ * Reads the lines of several files in order. It looks ahead only when a command needs that, because reading may block.
  */
 export class LineSource {
   /** The file of the last line. */

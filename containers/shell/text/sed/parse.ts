@@ -96,7 +96,7 @@ export class ScriptParser extends TextScanner {
       if (char === mark) return text;
       if (char === "\\") {
         const next = this.source[this.at++] ?? "";
-        // a mark with a meaning in regular expressions is a plain character here
+        // an escaped delimiter that is also a metacharacter stays escaped
         text += next === mark && !(isRegex && /[.*[\]^$]/.test(mark)) ? mark : char + next;
       } else if (char === "[" && isRegex) text += char + this.match(/\^?\]?(?:\[([:.=])[^\]]*\1\]|[^\]])*\]/y);
       else if (char === "\n" && isRegex) break;

@@ -31,7 +31,7 @@ const CHANGES: Readonly<
 export class Sed {
   private pattern = "";
   private hold = "";
-  /** The length of both before the last command. */
+  /** The combined length of the pattern and hold spaces before the last command. */
   private length = 0;
   private readonly memory: VariableMemory;
   /** Output for the end of the cycle, from `a` and `r`. */

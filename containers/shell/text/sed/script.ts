@@ -4,7 +4,7 @@ import type { Regex } from "../regex.js";
 export type SedAddress =
   | { readonly kind: "line"; readonly line: number }
   | { readonly kind: "last" }
-  /** Without an expression, the last used one applies. */
+  /** Undefined reuses the last regular expression. */
   | { readonly kind: "regex"; readonly regex: Regex | undefined }
   /** `FIRST~STEP` */
   | { readonly kind: "step"; readonly first: number; readonly step: number }

@@ -20,7 +20,7 @@ interface SortKey {
 
 const KEY = /^(\d+)(?:\.(\d+))?([bdfghiMnrV]*)(?:,(\d+)(?:\.(\d+))?([bdfghiMnrV]*))?$/;
 
-/** Parses `2,2n`, `1.3,1.5r`. Error: UsageError. */
+/** Parses `2,2n`, `1.3,1.5r`. Throws UsageError. */
 export function readKey(text: string): SortKey {
   const [, field, char, flags, lastField, lastChar, lastFlags = ""] = KEY.exec(text) ?? [];
   if (field === undefined || field === "0") throw new UsageError("bad field specification");
@@ -79,14 +79,14 @@ function human(text: string): number {
     1e15 ** (UNITS.indexOf(unit.toUpperCase()) + (unit === "" ? 0 : 1))
   );
 }
-/** Texts that are no number come first. */
+/** Texts that are not a number come first. */
 function general(text: string): number {
   const found = Number.parseFloat(text);
   return Number.isNaN(found) ? Number.NEGATIVE_INFINITY : found;
 }
 
 /**
- * Returns a function that gives the sort value of a text. `flags`: the comparison options. The values can be compared
+ * Returns a function that gives the sort value of a string. `flags`: the comparison options. The values can be compared
  * directly.
  */
 export function valueBy(flags: string): (text: string) => SortValue {

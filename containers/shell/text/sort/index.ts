@@ -10,7 +10,7 @@ import { keyOf, readKey, type SortValue, valueBy } from "./compare.js";
 /** Lines are sorted by their indexes, which needs the least memory. */
 type LineComparison = (one: number, other: number) => number;
 
-/** How many lines are sorted before other work gets its turn. */
+/** How many lines are sorted before yielding to the event loop. */
 const RUN = 8192;
 
 /** Merges sorted runs, and lets other work run in between. */

@@ -8,7 +8,7 @@ export interface XargsWord {
   readonly endsLine: boolean;
 }
 
-/** Splits the input into words at spaces, with quotes and backslashes. Error: UsageError. */
+/** Splits the input into words at spaces, with quotes and backslashes. Throws UsageError. */
 export async function* wordsOf(process: Process, input: ProgramInput): AsyncGenerator<XargsWord> {
   let [text, isWord, quote]: [string, boolean, string] = ["", false, ""];
   for await (const { lines } of groupsOf(process, input))

@@ -1,4 +1,4 @@
-/** GNU nano: its files and questions. The text itself is in text.ts. */
+/** GNU nano's file handling and prompts. Editing is in text.ts. */
 import type { WindowSize } from "../../../../container.js";
 import { SystemError } from "../../../../errors.js";
 import type { FullScreen, Picture } from "../../../terminal/full-screen.js";
@@ -27,7 +27,7 @@ export class NanoEditor implements FullScreen {
   private question: OpenQuestion | undefined;
   private wanted = "";
   private hasNumbers: boolean;
-  /** The help, instead of the text. */
+  /** Set while the help screen is shown. */
   private help: NanoText | undefined;
   private top = 0;
 

@@ -9,7 +9,7 @@ import { NanoEditor } from "./editor.js";
 const OPTIONS =
   "i,autoindent E,tabstospaces l,linenumbers v,view T,tabsize: w,nowrap S,softwrap m,mouse c,constantshow x,nohelp B,backup L,nonewlines t Y,syntax:";
 
-/** What `set` says in the settings of the machine and of the user. */
+/** Reads the `set` lines of the system's and the user's nanorc. */
 function settingsIn({ files, env }: Process): ReadonlyMap<string, string> {
   const settings = new Map<string, string>();
   for (const path of ["/etc/nanorc", `${env.get("HOME") ?? ""}/.nanorc`])

@@ -13,7 +13,7 @@ interface NanoView {
   readonly name: string;
   readonly message: string;
   readonly question: OpenQuestion | undefined;
-  /** The lines in reverse colours. */
+  /** The highlighted selection. */
   readonly marked: readonly [from: TextPlace, to: TextPlace] | undefined;
   readonly hasNumbers: boolean;
   readonly tab: number;
@@ -22,7 +22,7 @@ interface NanoView {
 }
 
 type KeyHelp = readonly [key: string, meaning: string];
-/** In columns of two. */
+/** The shortcuts, shown two per column. */
 const HELP: readonly KeyHelp[] = [
   ["^G", "Help"],
   ["^X", "Exit"],

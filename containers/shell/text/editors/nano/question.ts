@@ -1,15 +1,15 @@
-/** What nano asks on the line above its help. */
+/** The prompt above nano's shortcut list. */
 import { after, before } from "../characters.js";
 
 export interface NanoQuestion {
   readonly label: string;
-  /** Keys that answer, with their meaning; without them, the answer is a text. */
+  /** The accepted keys and their labels. Without them, the prompt takes free text. */
   readonly keys?: Readonly<Record<string, string>>;
   /** Gets the text, or the key. */
   answer(text: string): void;
 }
 
-/** A question with the answer as far as it is typed. */
+/** An active prompt and its input so far. */
 export class OpenQuestion {
   private at: number;
 
@@ -25,7 +25,7 @@ export class OpenQuestion {
     return this.at;
   }
 
-  /** True: the question is over. */
+  /** Returns true if the prompt is finished. */
   press(key: string, pasted?: string): boolean {
     const { keys, answer } = this.question;
     if (key === "^C") return true;

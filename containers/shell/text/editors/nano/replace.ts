@@ -1,4 +1,4 @@
-/** ^\: replaces a text, and asks for each place. */
+/** ^\: search and replace, with a prompt for each match. */
 import { type EditBuffer, isBefore, type TextPlace } from "../buffer.js";
 import { type FoundText, findFrom, plainSearch } from "../find.js";
 import type { NanoQuestion } from "./question.js";
@@ -11,7 +11,7 @@ interface Replacing {
   say(message: string): void;
 }
 
-/** A search goes on behind its place, so that it must begin before. */
+/** A search starts after its position, so step back one column to include it. */
 const just = ({ line, column }: TextPlace): TextPlace => ({ line, column: column - 1 });
 
 function nextIn({ buffer, wanted }: Replacing, from: TextPlace): FoundText | undefined {
@@ -19,7 +19,7 @@ function nextIn({ buffer, wanted }: Replacing, from: TextPlace): FoundText | und
   return found && !found.isWrapped && !isBefore(found.from, from) ? found : undefined;
 }
 
-/** Replaces everything from a place on, each line at once. Returns how many places there were. */
+/** Replaces all remaining matches, a line at a time, and returns their number. */
 function replaceRest({ buffer, wanted, text }: Replacing, from: TextPlace): number {
   let count = 0;
   // lines that the new text adds are not searched
@@ -39,7 +39,7 @@ function replaceRest({ buffer, wanted, text }: Replacing, from: TextPlace): numb
   return count;
 }
 
-/** From here to the end of the text. `count`: how many places have been replaced. */
+/** Prompts for each match up to the end of the text. `count`: the replacements so far. */
 export function replaceFrom(work: Replacing, from: TextPlace, count = 0): void {
   const { buffer, text, wanted } = work;
   const finish = (all: number): void => {

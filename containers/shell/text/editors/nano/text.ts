@@ -6,7 +6,7 @@ import { backward, forward, nextWord, previousWord, VerticalMoves } from "../mov
 export interface NanoOptions {
   readonly tab: number;
   readonly hasNumbers: boolean;
-  /** A new line begins as the one before. */
+  /** Auto-indent: a new line copies the previous line's indentation. */
   readonly isIndented: boolean;
   readonly hasSpaces: boolean;
   readonly isReadOnly: boolean;
@@ -15,12 +15,12 @@ export interface NanoOptions {
 export class NanoText {
   readonly buffer: EditBuffer;
   mark: TextPlace | undefined;
-  /** For the user, about the last key. */
+  /** The status message for the last key. */
   message = "";
   private last = "";
   private readonly moves: VerticalMoves;
 
-  /** `clip`: what has been cut, for all files. */
+  /** `clip`: the cut buffer, shared by all files. */
   constructor(
     text: string,
     private readonly options: NanoOptions,
@@ -35,7 +35,7 @@ export class NanoText {
     return this.mark && inOrder(this.mark, this.buffer.cursor);
   }
 
-  /** False: the key has another meaning. */
+  /** Returns false if the key is not an editing key. */
   press(key: string, pasted?: string): boolean {
     const isTyped = key === "paste" || [...key].length === 1;
     if (!isTyped && !Object.hasOwn(KEYS, key)) {
@@ -118,7 +118,7 @@ export class NanoText {
     this.mark = undefined;
   }
 
-  /** Cuts or copies what is marked, or the line. Lines that follow each other are kept together. */
+  /** Cuts or copies the selection, or the current line. Consecutive cuts accumulate. */
   take(key: "^K" | "Alt+6"): void {
     const { buffer, marked, clip } = this;
     const { line } = buffer.cursor;

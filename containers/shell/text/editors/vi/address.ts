@@ -1,10 +1,10 @@
-/** The lines before a `:` command: `%`, `1,5`, `.,$`, `/web/,+3`, `'<,'>`. */
+/** The line range of a `:` command: `%`, `1,5`, `.,$`, `/web/,+3`, `'<,'>`. */
 import { findFrom, regexSearch } from "../find.js";
 import { viRegex } from "./search.js";
 import { ViError, type ViSession } from "./session.js";
 
 export interface ViAddresses {
-  /** Lines from 0; undefined where the command names none. */
+  /** Zero-based. Undefined if the command has no range. */
   readonly first: number | undefined;
   readonly last: number | undefined;
   readonly rest: string;
@@ -34,7 +34,7 @@ function addressAt(vi: ViSession, text: string): { readonly line: number; readon
   return { line, rest: text.slice(base.length + offsets.length) };
 }
 
-/** Errors: ViError, RegexError. */
+/** Throws ViError or RegexError. */
 export function readAddresses(vi: ViSession, text: string): ViAddresses {
   const trimmed = text.replace(/^[\s:]+/, "");
   const end = vi.lines.length - 1;
@@ -47,7 +47,7 @@ export function readAddresses(vi: ViSession, text: string): ViAddresses {
   const last = isPair ? (stop?.line ?? vi.cursor.line) : first;
   const after = isPair ? (stop?.rest ?? rest.slice(1)).trimStart() : rest;
   if (first === undefined || last === undefined) return { first, last, rest: after };
-  // a single number leads to the last line when there is no such line
+  // a bare line number beyond the end jumps to the last line
   if (after !== "" && (first < -1 || last > end)) throw new ViError("E16: Invalid range");
   if (first > last) return { first: last, last: first, rest: after };
   return { first, last, rest: after };

@@ -12,7 +12,7 @@ import { substitute } from "./substitute.js";
 interface ExCommand {
   readonly first: number;
   readonly last: number;
-  /** The command names its lines. */
+  /** The command has an explicit range. */
   readonly hasLines: boolean;
   readonly isForced: boolean;
   readonly text: string;
@@ -162,7 +162,7 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
   ],
 ];
 
-/** Runs a command line. Errors: ViError, RegexError. */
+/** Runs a command line. Throws ViError or RegexError. */
 export function* runCommandLine(vi: ViSession, typed: string): ViSteps<void> {
   const { first, last, rest }: ViAddresses = readAddresses(vi, typed);
   if (rest === "" || rest.startsWith('"')) {
@@ -183,7 +183,7 @@ export function* runCommandLine(vi: ViSession, typed: string): ViSteps<void> {
   if (steps) yield* steps;
 }
 
-/** `:`, with a text that stands there already. Errors: ViError, RegexError. */
+/** Prompts for a `:` command, prefilled with `start`. Throws ViError or RegexError. */
 export function* readCommandLine(vi: ViSession, start = ""): ViSteps<void> {
   const typed = yield* readLine(vi, ":", start);
   if (typed !== undefined) yield* runCommandLine(vi, typed);

@@ -1,6 +1,6 @@
 import type { ViKey, ViSteps } from "./session.js";
 
-/** More than a text has lines. */
+/** Larger than any text's line count. */
 const MOST = 1_000_000;
 
 /** Reads a count before a key. */

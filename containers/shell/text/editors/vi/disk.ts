@@ -42,7 +42,7 @@ interface WritingOptions {
   readonly isAppended: boolean;
 }
 
-/** Error: ViError when the file cannot be written. */
+/** Throws ViError when the file cannot be written. */
 export function writeFile(vi: ViSession, path: string, { first, last, isForced, isAppended }: WritingOptions): void {
   if (path === "") throw new ViError("E32: No file name");
   const isOwn = path === vi.name;
@@ -50,7 +50,7 @@ export function writeFile(vi: ViSession, path: string, { first, last, isForced, 
     throw new ViError("E45: 'readonly' option is set (add ! to override)");
   const isWhole = first === 0 && last === vi.lines.length - 1;
   const lines = vi.lines.slice(first, last + 1);
-  // a text without lines has one here
+  // an empty buffer holds a single empty line
   const isEmpty = isWhole && lines.length === 1 && lines[0] === "";
   const text = isEmpty ? "" : lines.map((line) => `${line}${vi.isDos ? "\r" : ""}\n`).join("");
   let isNew = false;

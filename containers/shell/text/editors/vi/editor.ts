@@ -23,7 +23,7 @@ export class ViEditor implements FullScreen {
   private readonly steps: ViSteps<void>;
   /** Keys that `.` repeats. */
   private again: ViKey[] = [];
-  /** The keys of the present command. */
+  /** The keys of the current command. */
   private keys: ViKey[] = [];
   private last: LastChange | undefined;
 
@@ -41,7 +41,7 @@ export class ViEditor implements FullScreen {
     openFile(this.vi, path);
   }
 
-  /** For a text without a file. */
+  /** Loads text that has no file. */
   show(text: string): void {
     this.vi.load(text.replace(/\n$/, ""));
   }
@@ -54,7 +54,7 @@ export class ViEditor implements FullScreen {
   press(name: string, text?: string): void {
     this.vi.message = "";
     const { mode, typed } = this.vi;
-    // what is pasted is a text, and no commands
+    // pasted text is inserted, not run as commands
     const isAlone = name === "paste" && mode === "" && typed === undefined;
     for (const key of isAlone ? [{ name: "i" }, { name, text }, { name: "escape" }] : [{ name, text }]) this.pass(key);
     for (let key = this.again.shift(); key && this.status === undefined; key = this.again.shift()) this.pass(key);
@@ -95,7 +95,7 @@ export class ViEditor implements FullScreen {
         vi.anchor = undefined;
         vi.message = error.message;
       }
-      // a command that has failed leaves keys that were meant for it
+      // drops the remaining keys of a failed command
       this.again = [];
       vi.cursor = vi.onCharacter(vi.cursor);
     }

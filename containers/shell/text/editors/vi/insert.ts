@@ -33,7 +33,7 @@ const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
   backspace(vi) {
     const [blanks] = /^ +$/.exec(vi.line.slice(0, vi.cursor.column)) ?? [""];
     const { softtabstop, expandtab } = vi.settings;
-    // an indent goes as it has come
+    // backspace removes a whole soft tab
     const by = softtabstop > 0 && expandtab && blanks !== "" ? blanks.length % softtabstop || softtabstop : 0;
     remove(vi, by > 0 ? { line: vi.cursor.line, column: vi.cursor.column - by } : backward(vi.buffer, vi.cursor));
   },
@@ -41,7 +41,7 @@ const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
   "^T": (vi) => indent(vi, 1),
   "^D": (vi) => indent(vi, -1),
 };
-/** ^W and ^U stop where the typed text begins, and go on only when there is none. */
+/** ^W and ^U stop at the start of the insertion, unless the cursor is already there. */
 function removeBack(vi: ViSession, name: string, start: TextPlace): void {
   const { line, column } = vi.cursor;
   const to =
@@ -71,7 +71,7 @@ function indent(vi: ViSession, by: number): void {
   vi.cursor = { line, column: vi.lines[line].length - left };
 }
 
-/** `count`: how often the text is there at the end. `lead`: what stands before each further one. */
+/** `count`: how many times the text is inserted. `lead`: the prefix of each repetition. */
 export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> {
   vi.mode = "INSERT";
   let typed = "";
@@ -107,14 +107,14 @@ export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> 
   if (count > 1 && typed !== "") type(vi, more.repeat(count - 1));
   vi.mode = "";
   const { line, column } = vi.cursor;
-  // an indent without text goes
+  // removes an auto-indent if nothing was typed after it
   if (vi.settings.autoindent && /^[ \t]+$/.test(vi.line) && typed.trim() === "") {
     vi.buffer.replace({ line, column: 0 }, { line, column: vi.line.length }, "");
     vi.cursor = { line, column: 0 };
   } else vi.cursor = { line, column: before(vi.line, column) };
 }
 
-/** `R`: what is typed replaces what is there. Backspace brings it back. */
+/** `R`: replace mode. Backspace restores the original characters. */
 export function* overwrite(vi: ViSession): ViSteps<void> {
   vi.mode = "REPLACE";
   const replaced: string[] = [];

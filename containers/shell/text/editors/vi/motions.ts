@@ -7,7 +7,7 @@ import { paragraph, partner, wordBack, wordEnd, wordForward } from "./words.js";
 
 export interface ViMotion {
   readonly to: TextPlace;
-  /** What an operator takes: whole lines, or characters up to the place, with the one there or without it. */
+  /** Whether the motion is linewise, inclusive (`with`) or exclusive (`without`). */
   readonly kind: "lines" | "with" | "without";
 }
 
@@ -18,7 +18,7 @@ const lines = (to: TextPlace): ViMotion => ({ to, kind: "lines" });
 const upTo = (to: TextPlace): ViMotion => ({ to, kind: "without" });
 const onto = (to: TextPlace): ViMotion => ({ to, kind: "with" });
 
-/** More would take long. */
+/** Limits the time that a large count takes. */
 const MOST_STEPS = 100_000;
 
 function repeated(count: number | undefined, from: TextPlace, next: (at: TextPlace) => TextPlace): TextPlace {
@@ -57,7 +57,7 @@ const toLine = (vi: ViSession, line: number): ViMotion => {
   return lines(vi.firstCharacter(line));
 };
 
-/** `f`, `F`, `t` and `T`. `isAgain`: a `t` goes on behind the character that it has stopped at. */
+/** `f`, `F`, `t` and `T`. `isAgain`: a repeated `t` skips the character that it stopped at. */
 function toCharacter(vi: ViSession, key: string, char: string, count = 1, isAgain = false): ViMotion | undefined {
   const { line, cursor } = vi;
   const isBack = key === "F" || key === "T";
@@ -155,7 +155,10 @@ function jump(vi: ViSession, find: () => TextPlace): ViMotion {
   return upTo(to);
 }
 
-/** The motion that begins with this key. Undefined: there is none, or it leads nowhere. Errors: ViError, RegexError. */
+/**
+ * Reads the motion that starts with this key. Returns undefined if there is none, or it fails. Throws ViError or
+ * RegexError.
+ */
 export function* readMotion(vi: ViSession, key: string, count: number | undefined): ViSteps<ViMotion | undefined> {
   if (Object.hasOwn(MOVES, key)) return MOVES[key](vi, count);
   if (/^[fFtT]$/.test(key)) {

@@ -12,14 +12,14 @@ import { scrollBy, scrollTo } from "./scroll.js";
 import type { ViSession, ViSteps } from "./session.js";
 import { selectText } from "./visual.js";
 
-/** A command as far as it is typed. */
+/** The part of a command typed so far. */
 interface ViCommand {
   readonly key: string;
   readonly count: number | undefined;
   readonly register: string | undefined;
 }
 
-/** True: it has changed the text, and `.` repeats it. */
+/** True if it has changed the text, and `.` repeats it. */
 type CommandRun = (vi: ViSession, command: ViCommand) => ViSteps<boolean>;
 
 interface ViOperand {
@@ -28,7 +28,7 @@ interface ViOperand {
   readonly start: TextPlace;
 }
 
-/** What an operator takes: `w` in `dw`, `y` in `yy`, `i"` in `ci"`. */
+/** Reads an operator's motion or text object: `w` in `dw`, `y` in `yy`, `i"` in `ci"`. */
 function* operand(vi: ViSession, key: string, count: number | undefined): ViSteps<ViOperand | undefined> {
   const from = vi.cursor;
   const next = yield* readCount(yield);
@@ -67,7 +67,7 @@ function* runOperator(vi: ViSession, { key, count, register }: ViCommand): ViSte
   return changed;
 }
 
-/** A command that is another one for short: `x` is `dl`, and `S` is `cc`. */
+/** Defines a shorthand: `x` is `dl`, and `S` is `cc`. */
 const short = (key: string, motion: string): CommandRun =>
   function* (vi, { count, register }) {
     const { cursor } = vi;
@@ -116,9 +116,9 @@ const openLine = (isAbove: boolean): CommandRun =>
     return true;
   };
 
-/** A command without more keys. */
+/** Defines a command that reads no further keys. */
 const simply = (run: (vi: ViSession, command: ViCommand) => unknown): CommandRun =>
-  // biome-ignore lint/correctness/useYield: it is one of those that could
+  // biome-ignore lint/correctness/useYield: all commands are generators, even those that read no key
   function* (vi, command) {
     return run(vi, command) === true;
   };
@@ -219,8 +219,8 @@ function* move(vi: ViSession, { key, count }: ViCommand, typed: string[] = []): 
 }
 
 /**
- * Runs a whole command that begins with this key. True: it has changed the text, and `.` repeats it. Errors: ViError,
- * RegexError.
+ * Runs a whole command that begins with this key. True if it has changed the text, and `.` repeats it. Throws ViError
+ * or RegexError.
  */
 export function* runCommand(vi: ViSession, command: ViCommand): ViSteps<boolean> {
   const { key, count } = command;

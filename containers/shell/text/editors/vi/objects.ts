@@ -1,4 +1,4 @@
-/** Parts of the text around the cursor: `ciw`, `di"`, `da(`, `dip`. */
+/** Text objects: `ciw`, `di"`, `da(`, `dip`. */
 import type { TextPlace } from "../buffer.js";
 import type { ViRange } from "./operators.js";
 import type { ViSession } from "./session.js";
@@ -43,7 +43,7 @@ function quotes(vi: ViSession, isWhole: boolean, quote: string): ViRange | undef
   return undefined;
 }
 
-/** Outside of brackets, the next ones are meant. */
+/** If the cursor is outside any brackets, the next pair is used. */
 function nextOpen({ lines, cursor }: ViSession, open: string): TextPlace | undefined {
   for (let line = cursor.line; line < lines.length; line++) {
     const column = lines[line].indexOf(open, line === cursor.line ? cursor.column : 0);
@@ -61,7 +61,7 @@ function brackets(vi: ViSession, isWhole: boolean, open: string): ViRange | unde
     from.column + 1 === vi.lines[from.line].length &&
     /^\s*$/.test(vi.lines[to.line].slice(0, to.column)) &&
     to.line > from.line + 1;
-  // a block keeps the lines of its brackets
+  // brackets on their own lines stay on their own lines
   if (isAlone)
     return {
       from: { line: from.line + 1, column: 0 },

@@ -1,9 +1,9 @@
-/** Does what an operator does, which can mean that the user types. */
+/** Applies an operator, which may enter insert mode. */
 import { indentOf, insertText } from "./insert.js";
 import { cut, recase, shift, type ViRange, yank } from "./operators.js";
 import type { ViSession, ViSteps } from "./session.js";
 
-/** `key`: `d`, `c`, `y`, `<`, `>`, `g~`, `gu` or `gU`. True: the text has changed. */
+/** `key`: `d`, `c`, `y`, `<`, `>`, `g~`, `gu` or `gU`. True if the text has changed. */
 export function* operate(
   vi: ViSession,
   key: string,

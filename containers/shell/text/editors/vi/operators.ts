@@ -7,7 +7,7 @@ import { shiftOf } from "./settings.js";
 
 export interface ViRange {
   readonly from: TextPlace;
-  /** The first place that does not belong to it; of lines, the end of the last one. */
+  /** The exclusive end. For a linewise range, the end of its last line. */
   readonly to: TextPlace;
   readonly isLinewise: boolean;
 }

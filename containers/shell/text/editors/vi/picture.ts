@@ -1,4 +1,4 @@
-/** What vi shows: the text, whose long lines go on in the next row, and a line for messages. */
+/** Renders vi's screen: the wrapped text and the status line. */
 import type { WindowSize } from "../../../../container.js";
 import type { Picture } from "../../../terminal/full-screen.js";
 import { endFitting, fitting, textWidth } from "../../../terminal/width.js";
@@ -8,7 +8,7 @@ import { isAbove, type TextRow, TextRows } from "../rows.js";
 import type { ViSession } from "./session.js";
 import { selected } from "./visual.js";
 
-/** How many columns the place of the cursor takes at the end of the last line. */
+/** The width of the cursor position in the status line. */
 const RULER = 18;
 
 /** Where the screen begins, so that it shows the row of the cursor. */

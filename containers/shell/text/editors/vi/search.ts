@@ -4,7 +4,7 @@ import type { TextPlace } from "../buffer.js";
 import { findFrom, regexSearch, toRegexText } from "../find.js";
 import { ViError, type ViSession, type ViSteps } from "./session.js";
 
-/** Vim's expressions are those of grep with some letters more. */
+/** Vim's regular expressions are basic ones with extra escapes. */
 export function viRegex({ settings }: ViSession, source: string): Regex {
   const isExtended = source.startsWith("\\v");
   const text = source.replace(/^\\[vmM]/, "").replace(/\\[cC]/g, "");
@@ -17,7 +17,7 @@ export function viRegex({ settings }: ViSession, source: string): Regex {
   return new Regex(toRegexText(digits), { extended: isExtended, ignoreCase });
 }
 
-/** Reads a line after `:`, `/` or `?`. Undefined: the user has left it. */
+/** Reads a line after `:`, `/` or `?`. Returns undefined if the user cancels. */
 export function* readLine(vi: ViSession, mark: string, text = ""): ViSteps<string | undefined> {
   const history = vi.history[mark === ":" ? ":" : "/"];
   const entries = [...history, text];
@@ -47,7 +47,7 @@ export function* readLine(vi: ViSession, mark: string, text = ""): ViSteps<strin
 
 const MOST_STEPS = 100;
 
-/** The match so many further. Error: ViError. */
+/** Finds the `count`th next match. Throws ViError. */
 export function searchNext(vi: ViSession, count: number, isReversed = false): TextPlace {
   const { search } = vi;
   if (!search) throw new ViError("E35: No previous regular expression");
@@ -67,7 +67,7 @@ export function searchNext(vi: ViSession, count: number, isReversed = false): Te
   return at;
 }
 
-/** `/` and `?`. Errors: ViError, RegexError. */
+/** `/` and `?`. Throws ViError or RegexError. */
 export function* searchTyped(vi: ViSession, mark: string, count: number): ViSteps<TextPlace | undefined> {
   const typed = yield* readLine(vi, mark);
   if (typed === undefined) return undefined;

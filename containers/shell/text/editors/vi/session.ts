@@ -12,11 +12,11 @@ export interface ViKey {
   readonly text?: string | undefined;
 }
 
-/** Work that waits for the next key wherever it needs one. */
+/** A coroutine that yields whenever it needs the next key. */
 export type ViSteps<T> = Generator<undefined, T, ViKey>;
 
 interface ViRegister {
-  /** Lines have no newline after the last one. */
+  /** Linewise text has no trailing newline. */
   readonly text: string;
   readonly isLinewise: boolean;
 }
@@ -34,7 +34,7 @@ export class ViSession {
   status: number | undefined;
   message = "";
   mode: "" | "INSERT" | "REPLACE" | "VISUAL" | "VISUAL LINE" = "";
-  /** The line of a `:` command or a search, as far as it is typed. */
+  /** The line of a `:` command or a search, as typed so far. */
   typed: string | undefined;
   /** Where the visual mode has begun. */
   anchor: TextPlace | undefined;
@@ -80,7 +80,7 @@ export class ViSession {
     return this.buffer.lines[this.cursor.line];
   }
 
-  /** The place on the line's last character instead of behind it. */
+  /** Clamps a position to the line's last character. */
   onCharacter({ line, column }: TextPlace): TextPlace {
     const text = this.buffer.lines[line];
     return { line, column: column >= text.length ? before(text, text.length) : column };
@@ -93,7 +93,7 @@ export class ViSession {
     return column < 0 ? this.onCharacter({ line: at, column: text.length }) : { line: at, column };
   }
 
-  /** Before a jump, for `''`. */
+  /** Records the position before a jump, for `''`. */
   markJump(): void {
     this.marks.set("'", this.cursor);
   }

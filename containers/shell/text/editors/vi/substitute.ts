@@ -12,7 +12,7 @@ interface ViSubstitution {
   readonly parts: ReturnType<typeof readParts>;
 }
 
-/** The last one, which `:s` repeats. */
+/** The last substitution, which a bare `:s` repeats. */
 const last = new WeakMap<ViSession, ViSubstitution>();
 
 function readSubstitution(vi: ViSession, text: string): { readonly what: ViSubstitution; readonly flags: string } {
@@ -32,7 +32,7 @@ function readSubstitution(vi: ViSession, text: string): { readonly what: ViSubst
   return { what: { regex, pattern, parts }, flags };
 }
 
-/** `c`: asks for each match of a line. Undefined: the user wants no more. */
+/** The `c` flag: prompts for each match in a line. Returns undefined if the user quits. */
 function* confirmed(
   vi: ViSession,
   line: number,
@@ -65,7 +65,7 @@ function* confirmed(
   }
 }
 
-/** `text`: what stands behind the `s`. Errors: ViError, RegexError. */
+/** `text`: the rest of the command after `s`. Throws ViError or RegexError. */
 export function* substitute(vi: ViSession, text: string, lines: readonly number[]): ViSteps<void> {
   const { what, flags } = readSubstitution(vi, text);
   if (!/^[&gciIne ]*$/.test(flags)) throw new ViError("E488: Trailing characters");

@@ -10,7 +10,7 @@ import { operate } from "./operate.js";
 import { cut, joinLines, linesOf, type ViRange, yank } from "./operators.js";
 import { ViError, type ViSession, type ViSteps } from "./session.js";
 
-/** What keys mean here, as operators; capital letters take whole lines. */
+/** The operator for each key in visual mode. Capital letters work linewise. */
 const OPERATORS: Readonly<Record<string, string>> = {
   ...{
     d: "d",
@@ -75,7 +75,7 @@ function putOver(vi: ViSession, range: ViRange, name: string | undefined): void 
       isLinewise || end.line > from.line ? from : { line: end.line, column: Math.max(from.column, end.column - 1) };
 }
 
-/** Acts on the selection. Undefined: the key does not. */
+/** Applies a key to the selection. Returns undefined if it is not a selection command. */
 function* act(
   vi: ViSession,
   key: string,
@@ -131,7 +131,7 @@ function* guardedMotion(vi: ViSession, key: string, count: number | undefined): 
   }
 }
 
-/** True: the text has changed. */
+/** True if the text has changed. */
 export function* selectText(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSteps<boolean> {
   vi.mode = mode;
   vi.anchor = vi.cursor;

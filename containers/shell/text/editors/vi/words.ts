@@ -83,7 +83,7 @@ export function paragraph(lines: TextLines, line: number, by: 1 | -1): TextPlace
 
 const PAIRS = "()[]{}";
 
-/** The bracket that belongs to the one at this place. */
+/** Finds the matching bracket. */
 export function partner(lines: TextLines, { line, column }: TextPlace): TextPlace | undefined {
   const own = lines[line][column];
   const index = PAIRS.indexOf(own);
