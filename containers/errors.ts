@@ -1,5 +1,5 @@
 /** The messages of strerror. */
-const TEXTS = {
+const MESSAGES = {
   EPERM: "Operation not permitted",
   ENODEV: "No such device",
   ENOENT: "No such file or directory",
@@ -30,8 +30,8 @@ const TEXTS = {
   ETIMEDOUT: "Connection timed out",
 } as const;
 
-export type Errno = keyof typeof TEXTS;
-export const isErrno = (code: unknown): code is Errno => typeof code === "string" && Object.hasOwn(TEXTS, code);
+export type Errno = keyof typeof MESSAGES;
+export const isErrno = (code: unknown): code is Errno => typeof code === "string" && Object.hasOwn(MESSAGES, code);
 
 /**
  * The error of a failed system call. Its message is errno's text alone; commands add their names and the path. It has
@@ -45,7 +45,7 @@ export class SystemError extends Error {
   ) {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;
-    super(reason === undefined ? TEXTS[code] : `${TEXTS[code]} (${reason})`);
+    super(reason === undefined ? MESSAGES[code] : `${MESSAGES[code]} (${reason})`);
     Error.stackTraceLimit = stackTraceLimit;
   }
 }

@@ -4,18 +4,18 @@ import { Disks } from "./files/disk.js";
 import { folderVolume } from "./files/mounts.js";
 import { FileQuota } from "./files/quota.js";
 import { classifyCommand } from "./images/classify.js";
-import { type Image, wordsOf } from "./images/image.js";
+import { type Image, resolveCommand } from "./images/image.js";
 import { imageOf as ourImageOf } from "./images/index.js";
 import { laptopImage } from "./images/laptop.js";
 import type { KernelOptions, Time } from "./kernel/kernel.js";
 import { MemoryPool } from "./kernel/memory.js";
-import { SharedNumbers } from "./kernel/numbers.js";
+import { PidNamespaces } from "./kernel/pids.js";
 import { ProgramTurns } from "./kernel/turns.js";
 import { Wires, type WiresOptions } from "./kernel/wires.js";
 import { ownImages } from "./own/index.js";
 import type { Programs } from "./own/types.js";
 import type { NetworkStack, Program } from "./program.js";
-import { patient } from "./runtime/patience.js";
+import { limitBusyTime } from "./runtime/busy-limit.js";
 import { mayWrite } from "./runtime/rights.js";
 import { kindAt } from "./runtime/root.js";
 import { startContainer } from "./runtime/start.js";
@@ -50,7 +50,7 @@ const MIN_FILE_BYTES = 320 * 1024 * 1024;
 /** The heap that a file in memory needs, apart from its content. */
 const ENTRY_BYTES = 512;
 
-const nobody: KernelOptions["work"] = { begin() {}, end() {} };
+const noopTracker: KernelOptions["work"] = { begin() {}, end() {} };
 
 /** Makes the one runtime for all containers of a cluster. */
 export function createContainers({
@@ -59,14 +59,14 @@ export function createContainers({
   isFolderLost,
   ask,
   serveNames,
-  work = nobody,
+  work = noopTracker,
   programs,
   laptop,
   strict = false,
   memory = Number.POSITIVE_INFINITY,
   ...network
 }: ContainersOptions): Containers {
-  const wires = new Wires(network);
+  const podNetwork = new Wires(network);
   const shared = {
     time,
     turns: new ProgramTurns(),
@@ -75,7 +75,7 @@ export function createContainers({
   };
   const openDisks = (): Disks => new Disks(state, () => time.now(), undefined, isFolderLost);
   let disks = openDisks();
-  let numbers = new SharedNumbers(() => time.now());
+  let pidNamespaces = new PidNamespaces(() => time.now());
   const quota = new FileQuota({ bytes: Math.max(MIN_FILE_BYTES, 4 * memory), entries: memory / ENTRY_BYTES });
   const own = programs && ownImages(programs);
   const machine = laptop && laptopImage(laptop);
@@ -83,17 +83,21 @@ export function createContainers({
   return {
     classifyCommand(name, command, args, { places = [], restriction } = {}) {
       const image = imageOf(name);
-      const nature = classifyCommand(
+      const activity = classifyCommand(
         image,
-        wordsOf(image, command, args),
+        resolveCommand(image, command, args),
         places.map(({ mountPath }) => mountPath),
       );
       const { settings, main } = image;
-      if (nature === "waits" && settings && places.some(({ mountPath }) => `${mountPath}/`.startsWith(`${settings}/`)))
+      if (
+        activity === "waits" &&
+        settings &&
+        places.some(({ mountPath }) => `${mountPath}/`.startsWith(`${settings}/`))
+      )
         return "acts";
-      if (nature === "waits" && image.writes && restriction && !mayWrite(image, restriction)) return "acts";
+      if (activity === "waits" && image.writes && restriction && !mayWrite(image, restriction)) return "acts";
       // it must really start: in strict mode to fail, or because the user's program handles missing commands
-      return nature === "none" && (strict || main) ? "acts" : nature;
+      return activity === "none" && (strict || main) ? "acts" : activity;
     },
     isOwn: (name) => own?.(name) !== undefined,
     portsOf: (name) => imageOf(name).ports ?? [],
@@ -101,15 +105,15 @@ export function createContainers({
     start(config) {
       const { address, ports } = config;
       const own = {
-        ...wires.at(address, (message) => ask(message, address), ports),
+        ...podNetwork.at(address, (message) => ask(message, address), ports),
         ...(serveNames ? { serveNames } : {}),
       };
       return startContainer(
         config,
         imageOf,
-        { ...shared, work: patient(work), network: own, isStrict: strict },
+        { ...shared, work: limitBusyTime(work), network: own, isStrict: strict },
         { disks, quota },
-        numbers,
+        pidNamespaces,
       );
     },
     used: (folder) => disks.used(folder),
@@ -119,11 +123,11 @@ export function createContainers({
       disks = openDisks();
     },
     forgetProcesses() {
-      numbers = new SharedNumbers(() => time.now());
+      pidNamespaces = new PidNamespaces(() => time.now());
     },
-    connect: (address, port, from) => wires.connect(address, port, from),
-    dial: (address, port, from) => wires.dial(address, port, from),
-    bind: (address, hear) => wires.bind(address, hear),
-    listens: (address) => wires.listens(address),
+    connect: (address, port, from) => podNetwork.connect(address, port, from),
+    dial: (address, port, from) => podNetwork.dial(address, port, from),
+    bind: (address, onMessage) => podNetwork.bind(address, onMessage),
+    listens: (address) => podNetwork.listens(address),
   };
 }

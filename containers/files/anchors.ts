@@ -17,7 +17,7 @@ export class Anchors<T> {
     return anchor;
   }
 
-  gone(path: string): void {
+  markRemoved(path: string): void {
     const anchor = this.known.get(path);
     if (anchor) anchor.path = undefined;
     this.known.delete(path);

@@ -17,7 +17,7 @@ export interface CapabilityChanges {
 
 const ALL = (1n << BigInt(NAMES.length)) - 1n;
 /** containerd's default capability set. */
-export const USUAL = 0xa80425fbn;
+export const DEFAULT_CAPABILITIES = 0xa80425fbn;
 
 const bitsOf = (names: readonly string[]): bigint =>
   names.reduce((bits, name) => {
@@ -32,7 +32,7 @@ const bitsOf = (names: readonly string[]): bigint =>
 export function capabilitiesOf(isPrivileged = false, { add = [], drop = [] }: CapabilityChanges = {}): bigint {
   if (isPrivileged) return ALL;
   const isAll = (name: string): boolean => name.toUpperCase() === "ALL";
-  const first = drop.some(isAll) ? 0n : add.some(isAll) ? ALL : USUAL;
+  const first = drop.some(isAll) ? 0n : add.some(isAll) ? ALL : DEFAULT_CAPABILITIES;
   return (first | bitsOf(add)) & ~bitsOf(drop);
 }
 

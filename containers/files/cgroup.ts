@@ -4,7 +4,7 @@
  */
 import type { Limits } from "../container.js";
 import type { ContainerMachine } from "../program.js";
-import { madeFile, madeFolder } from "./made.js";
+import { generatedFile, generatedFolder } from "./generated.js";
 import type { ContainerVolume } from "./node.js";
 
 interface ControlGroup {
@@ -15,7 +15,7 @@ interface ControlGroup {
 
 const PERIOD = 100_000;
 /** The memory usage reported for each process, in bytes. mockube does not measure it. */
-const PROCESS = 4 * 1024 * 1024;
+const BYTES_PER_PROCESS = 4 * 1024 * 1024;
 
 /** Source: github.com/opencontainers/cgroups ConvertCPUSharesToCgroupV2Value. */
 function weightOf(shares: number): number {
@@ -39,21 +39,21 @@ export function cgroupVolume({ machine, limits = () => ({}) }: ControlGroup): Co
     "cpu.max": () => `${limits().cpuQuota ?? "max"} ${PERIOD}`,
     "cpu.stat": () => "usage_usec 0\nuser_usec 0\nsystem_usec 0\nnr_periods 0\nnr_throttled 0\nthrottled_usec 0",
     "cpu.weight": () => weightOf(limits().cpuShares ?? 2),
-    "memory.current": () => count() * PROCESS,
+    "memory.current": () => count() * BYTES_PER_PROCESS,
     "memory.events": () => events,
     "memory.high": () => "max",
     "memory.low": () => 0,
     "memory.max": () => limits().memory ?? "max",
     "memory.min": () => 0,
-    "memory.stat": () => `anon ${count() * PROCESS}\nfile 0\nkernel 0\ninactive_file 0`,
+    "memory.stat": () => `anon ${count() * BYTES_PER_PROCESS}\nfile 0\nkernel 0\ninactive_file 0`,
     "memory.swap.current": () => 0,
     "memory.swap.max": () => 0,
     "pids.current": count,
     "pids.max": () => "max",
   };
-  const root = madeFolder(() =>
+  const root = generatedFolder(() =>
     Object.fromEntries(
-      Object.entries(files).map(([name, text]) => [name, madeFile(() => `${text()}\n`, { mode: 0o644 })]),
+      Object.entries(files).map(([name, text]) => [name, generatedFile(() => `${text()}\n`, { mode: 0o644 })]),
     ),
   );
   return { root, device: "cgroup", type: "cgroup2", space: () => ({ size: 0, used: 0 }) };

@@ -5,7 +5,7 @@ import type { ContainerVolume } from "./node.js";
 import type { FileQuota } from "./quota.js";
 
 /** The maximum size of one read from a device such as /dev/zero. */
-const MOST = 1024 * 1024;
+const MAX_READ_BYTES = 1024 * 1024;
 const SIZE = 64 * 1024 * 1024;
 
 const device = (read: DeviceEntry["read"], write: DeviceEntry["write"] = () => {}): DeviceEntry => ({
@@ -14,7 +14,7 @@ const device = (read: DeviceEntry["read"], write: DeviceEntry["write"] = () => {
   write,
 });
 const nothing = (): Uint8Array => new Uint8Array();
-const zeros = (length: number): Uint8Array => new Uint8Array(Math.min(length, MOST));
+const zeros = (length: number): Uint8Array => new Uint8Array(Math.min(length, MAX_READ_BYTES));
 /** `getRandomValues` is limited to 64 KiB per call. */
 const random = device((length) => crypto.getRandomValues(new Uint8Array(Math.min(length, 65_536))));
 const full = device(zeros, () => {

@@ -44,20 +44,20 @@ import type {
   LinkNode,
   OpenNode,
 } from "./node.js";
-import { Owners, type Rights } from "./owners.js";
+import { Owners, type Ownership } from "./owners.js";
 import { isLinuxName, unescapeName } from "./stored-name.js";
 
 /** O_NONBLOCK: does not wait for the other end, if the file has become a named pipe. */
 const { O_RDONLY, O_RDWR, O_WRONLY, O_CREAT, O_EXCL, O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants;
 /** The default capacity, equal to that of a node's disk. */
-const SIZE = 20 * 1024 ** 3;
+const DEFAULT_CAPACITY = 20 * 1024 ** 3;
 /** How many files are measured to find a disk's initial usage. Any others count as empty. */
-const MOST_COUNTED = 20_000;
+const MAX_COUNTED_FILES = 20_000;
 /** Limits folder depth, because each path component is checked synchronously. */
-const DEEPEST = 256;
+const MAX_DEPTH = 256;
 
 /** Calls the host's file system, and converts its errors to SystemError. */
-function ask<T>(call: () => T): T {
+function callHost<T>(call: () => T): T {
   try {
     return call();
   } catch (error) {
@@ -70,8 +70,8 @@ function ask<T>(call: () => T): T {
 }
 
 /** The mode used on the host: always readable and writable for mockube, never writable for others, and never setuid. */
-const tamed = (mode: number, isFolder: boolean): number => (mode & 0o755) | (isFolder ? 0o700 : 0o600);
-const look = (path: string): Stats | undefined => ask(() => THIS_HOST.lstat(path));
+const hostMode = (mode: number, isFolder: boolean): number => (mode & 0o755) | (isFolder ? 0o700 : 0o600);
+const lstatIfExists = (path: string): Stats | undefined => callHost(() => THIS_HOST.lstat(path));
 
 interface DiskPath {
   /** The path on the disk as pods see it, with slashes. */
@@ -84,7 +84,7 @@ interface DiskPath {
 class DiskRoot {
   readonly owners: Owners;
   /** Modes of folders that no program has changed yet. */
-  private readonly first = new Map<string, number>();
+  private readonly initialModes = new Map<string, number>();
   private readonly anchors = new Anchors<DiskSpace>();
   readonly mounts: DiskPlace["mounts"] = new Map();
 
@@ -98,10 +98,10 @@ class DiskRoot {
     readonly names: HostNames,
   ) {
     this.owners = new Owners({
-      read: () => (look(journal)?.isFile() ? ask(() => readFileSync(journal, "utf8")) : ""),
-      append: (text) => ask(() => appendFileSync(journal, text, { mode: 0o600 })),
+      read: () => (lstatIfExists(journal)?.isFile() ? callHost(() => readFileSync(journal, "utf8")) : ""),
+      append: (text) => callHost(() => appendFileSync(journal, text, { mode: 0o600 })),
       replace: (text) =>
-        ask(() => {
+        callHost(() => {
           writeFileSync(`${journal}.new`, text, { mode: 0o600 });
           renameSync(`${journal}.new`, journal);
         }),
@@ -110,7 +110,7 @@ class DiskRoot {
 
   /** Whether no owner or mode was ever recorded. */
   get isNew(): boolean {
-    return look(this.journal) === undefined;
+    return lstatIfExists(this.journal) === undefined;
   }
 
   /** Exposes a folder or file as a volume. `size`: the volume's capacity, if it differs from the disk's. */
@@ -126,23 +126,23 @@ class DiskRoot {
   }
 
   /** Looks up a file or folder. Throws ENOENT if it is missing, or if the path contains a symlink. */
-  find(path: string | undefined, room: DiskSpace): DiskFile | DiskFolder {
+  find(path: string | undefined, diskSpace: DiskSpace): DiskFile | DiskFolder {
     this.disks.assertAvailable();
     if (path === undefined) throw new SystemError("ENOENT");
-    let entry: HostEntry = { at: this.folder, stats: look(this.folder) };
+    let entry: HostEntry = { at: this.folder, stats: lstatIfExists(this.folder) };
     for (const name of path.split("/").filter((word) => word !== "")) {
       if (!entry.stats?.isDirectory()) throw new SystemError("ENOENT");
-      entry = ask(() => this.names.entry(entry.at, name));
+      entry = callHost(() => this.names.entry(entry.at, name));
     }
     const { at, stats } = entry;
-    if (stats?.isDirectory()) return new DiskFolder(this, { path, at }, room, stats);
-    if (stats?.isFile()) return new DiskFile(this, { path, at }, room, stats);
+    if (stats?.isDirectory()) return new DiskFolder(this, { path, at }, diskSpace, stats);
+    if (stats?.isFile()) return new DiskFile(this, { path, at }, diskSpace, stats);
     throw new SystemError("ENOENT");
   }
 
   private sizeOf(path: string | undefined): number {
     try {
-      return sizeOf(this.find(path, NO_ROOM).at);
+      return sizeOf(this.find(path, NO_SPACE).at);
     } catch (error) {
       if (error instanceof SystemError) return 0;
       throw error;
@@ -150,13 +150,13 @@ class DiskRoot {
   }
 
   /** Sets a folder's initial mode, without writing to disk. */
-  begin(path: string, mode: number): void {
-    this.first.set(path, mode);
+  setInitialMode(path: string, mode: number): void {
+    this.initialModes.set(path, mode);
   }
 
-  rights(path: string, stats: Stats): Rights {
+  ownership(path: string, stats: Stats): Ownership {
     // files without a recorded owner belong to mockube's user, who is root inside, as in rootless containers
-    return this.owners.of(path) ?? { uid: 0, gid: 0, mode: this.first.get(path) ?? this.modeOf(stats) };
+    return this.owners.of(path) ?? { uid: 0, gid: 0, mode: this.initialModes.get(path) ?? this.modeOf(stats) };
   }
 
   /** The mode of a file for which none is recorded. */
@@ -166,10 +166,11 @@ class DiskRoot {
   }
 
   /** Records a new owner or mode. */
-  mark({ path, at }: DiskPath, kind: Stat["kind"], { uid, gid }: FileOwner, mode: number): void {
-    if (kind !== "link") ask(() => chmodSync(at, tamed(mode, kind === "directory")));
+  recordOwner({ path, at }: DiskPath, kind: Stat["kind"], { uid, gid }: FileOwner, mode: number): void {
+    if (kind !== "link") callHost(() => chmodSync(at, hostMode(mode, kind === "directory")));
     // some file systems ignore chmod
-    const stats = uid === 0 && gid === 0 && !this.first.has(path) && !this.owners.isShared(path) && look(at);
+    const stats =
+      uid === 0 && gid === 0 && !this.initialModes.has(path) && !this.owners.isShared(path) && lstatIfExists(at);
     if (stats && this.modeOf(stats) === mode) this.owners.forget(path);
     else this.owners.set(path, { uid, gid, mode });
   }
@@ -181,10 +182,10 @@ class DiskRoot {
     unlinkSync(last);
   }
 
-  gone(path: string, stats: Stats | undefined): void {
+  markRemoved(path: string, stats: Stats | undefined): void {
     this.owners.forget(path);
     // a single-file mount stays attached to the name, so it shows a recreated file
-    if (stats?.isDirectory()) this.anchors.gone(path);
+    if (stats?.isDirectory()) this.anchors.markRemoved(path);
   }
 
   moved(from: string, to: string): void {
@@ -193,13 +194,13 @@ class DiskRoot {
   }
 
   /** The cluster's time, when it differs from the machine's. */
-  ownTime(): number | undefined {
+  clusterTime(): number | undefined {
     const now = this.disks.now();
     return Math.abs(now - Date.now()) < 1000 ? undefined : now;
   }
 
-  touch({ at }: DiskPath, modified = this.ownTime()): void {
-    if (modified !== undefined) ask(() => lutimesSync(at, modified / 1000, modified / 1000));
+  touch({ at }: DiskPath, modified = this.clusterTime()): void {
+    if (modified !== undefined) callHost(() => lutimesSync(at, modified / 1000, modified / 1000));
   }
 }
 
@@ -212,14 +213,14 @@ class DiskVolume implements ContainerVolume {
   constructor(
     private readonly disk: DiskRoot,
     private readonly anchor: Anchor<DiskSpace>,
-    private readonly room: DiskSpace,
+    private readonly diskSpace: DiskSpace,
     facts: Pick<ContainerVolume, "device" | "type">,
   ) {
     ({ device: this.device, type: this.type } = facts);
   }
 
   get root(): FileNode | FolderNode {
-    return this.disk.find(this.anchor.path, this.room);
+    return this.disk.find(this.anchor.path, this.diskSpace);
   }
 
   get onDisk(): DiskPlace | undefined {
@@ -228,11 +229,11 @@ class DiskVolume implements ContainerVolume {
   }
 
   space(): { readonly size: number; readonly used: number } {
-    return this.room.space();
+    return this.diskSpace.space();
   }
 
   part(node: FileTreeNode): ContainerVolume {
-    return new DiskVolume(this.disk, this.disk.anchor((node as DiskFolder).path), this.room, this);
+    return new DiskVolume(this.disk, this.disk.anchor((node as DiskFolder).path), this.diskSpace, this);
   }
 }
 
@@ -245,7 +246,7 @@ class DiskSpace {
 
   space(): { readonly size: number; readonly used: number } {
     this.counted ??= this.count();
-    return { size: this.limit() ?? SIZE, used: this.counted };
+    return { size: this.limit() ?? DEFAULT_CAPACITY, used: this.counted };
   }
 
   take(bytes: number): void {
@@ -255,11 +256,11 @@ class DiskSpace {
   }
 }
 
-const NO_ROOM = new DiskSpace(() => 0);
+const NO_SPACE = new DiskSpace(() => 0);
 
 /** The size in bytes; files that cannot be read count as empty. */
-function sizeOf(path: string, count = { left: MOST_COUNTED }): number {
-  const stats = look(path);
+function sizeOf(path: string, count = { left: MAX_COUNTED_FILES }): number {
+  const stats = lstatIfExists(path);
   if (!stats?.isDirectory()) return stats?.isFile() ? stats.size : 0;
   let bytes = 0;
   for (const name of readable(path)) if (count.left-- > 0) bytes += sizeOf(join(path, name), count);
@@ -282,7 +283,7 @@ abstract class DiskNode {
   constructor(
     readonly disk: DiskRoot,
     place: DiskPath,
-    protected readonly room: DiskSpace,
+    protected readonly diskSpace: DiskSpace,
     /** The lstat result from the lookup, reused for the first `stat`. */
     private found?: Stats,
   ) {
@@ -290,18 +291,18 @@ abstract class DiskNode {
   }
 
   stat(): Stat {
-    const stats = this.found ?? look(this.at);
+    const stats = this.found ?? lstatIfExists(this.at);
     this.found = undefined;
     if (!stats) throw new SystemError("ENOENT");
     return this.seen(stats);
   }
 
   setMode(mode: number): void {
-    if (this.kind !== "link") this.disk.mark(this, this.kind, this.stat(), mode);
+    if (this.kind !== "link") this.disk.recordOwner(this, this.kind, this.stat(), mode);
   }
 
   setOwner(uid: number, gid: number): void {
-    this.disk.mark(this, this.kind, { uid, gid }, this.stat().mode);
+    this.disk.recordOwner(this, this.kind, { uid, gid }, this.stat().mode);
   }
 
   setTime(modified: number): void {
@@ -310,7 +311,7 @@ abstract class DiskNode {
 
   protected seen(stats: Stats): Stat {
     const { size, mtimeMs, ino, nlink } = stats;
-    const { uid, gid, mode } = this.disk.rights(this.path, stats);
+    const { uid, gid, mode } = this.disk.ownership(this.path, stats);
     // a range that the inodes of files in memory never reach
     return { kind: this.kind, mode, uid, gid, size, modified: mtimeMs, inode: 2 ** 40 + ino, links: nlink };
   }
@@ -320,37 +321,37 @@ class DiskFile extends DiskNode implements FileNode {
   readonly kind = "file";
 
   open(toWrite: boolean): OpenNode {
-    const file = ask(() => openSync(this.at, (toWrite ? O_RDWR : O_RDONLY) | O_NOFOLLOW | O_NONBLOCK));
-    const { disk, room } = this;
-    const size = (): number => ask(() => fstatSync(file)).size;
+    const file = callHost(() => openSync(this.at, (toWrite ? O_RDWR : O_RDONLY) | O_NOFOLLOW | O_NONBLOCK));
+    const { disk, diskSpace } = this;
+    const size = (): number => callHost(() => fstatSync(file)).size;
     let isChanged = false;
     return {
-      stat: () => this.seen(ask(() => withExactInode(fstatSync(file), () => fstatSync(file, { bigint: true })))),
+      stat: () => this.seen(callHost(() => withExactInode(fstatSync(file), () => fstatSync(file, { bigint: true })))),
       read(position, length) {
         const bytes = new Uint8Array(Math.max(0, Math.min(length, size() - position)));
         let read = 0;
         for (let more = 1; more > 0 && read < bytes.length; read += more)
-          more = ask(() => readSync(file, bytes, read, bytes.length - read, position + read));
+          more = callHost(() => readSync(file, bytes, read, bytes.length - read, position + read));
         return read < bytes.length ? bytes.subarray(0, read) : bytes;
       },
       write(position, bytes) {
         const end = size();
         const from = position === "end" ? end : position;
-        room.take(Math.max(0, from + bytes.length - end));
+        diskSpace.take(Math.max(0, from + bytes.length - end));
         isChanged = true;
         for (let written = 0; written < bytes.length; )
-          written += ask(() => writeSync(file, bytes, written, bytes.length - written, from + written));
+          written += callHost(() => writeSync(file, bytes, written, bytes.length - written, from + written));
         return from + bytes.length;
       },
       truncate(length) {
-        room.take(length - size());
+        diskSpace.take(length - size());
         isChanged = true;
-        ask(() => ftruncateSync(file, length));
+        callHost(() => ftruncateSync(file, length));
       },
       close() {
-        const now = isChanged ? disk.ownTime() : undefined;
-        if (now !== undefined) ask(() => futimesSync(file, now / 1000, now / 1000));
-        ask(() => closeSync(file));
+        const now = isChanged ? disk.clusterTime() : undefined;
+        if (now !== undefined) callHost(() => futimesSync(file, now / 1000, now / 1000));
+        callHost(() => closeSync(file));
       },
     };
   }
@@ -360,7 +361,7 @@ class DiskLink extends DiskNode implements LinkNode {
   readonly kind = "link";
 
   get target(): string {
-    return ask(() => readlinkSync(this.at)).replaceAll(sep, "/");
+    return callHost(() => readlinkSync(this.at)).replaceAll(sep, "/");
   }
 }
 
@@ -369,25 +370,25 @@ class DiskFolder extends DiskNode implements FolderNode {
 
   child(name: string): FileTreeNode | undefined {
     const { stats, ...place } = this.below(name);
-    if (stats?.isFile()) return new DiskFile(this.disk, place, this.room, stats);
-    if (stats?.isDirectory()) return new DiskFolder(this.disk, place, this.room, stats);
-    return stats?.isSymbolicLink() ? new DiskLink(this.disk, place, this.room, stats) : undefined;
+    if (stats?.isFile()) return new DiskFile(this.disk, place, this.diskSpace, stats);
+    if (stats?.isDirectory()) return new DiskFolder(this.disk, place, this.diskSpace, stats);
+    return stats?.isSymbolicLink() ? new DiskLink(this.disk, place, this.diskSpace, stats) : undefined;
   }
 
   names(): readonly string[] {
-    return ask(() => this.disk.names.list(this.at));
+    return callHost(() => this.disk.names.list(this.at));
   }
 
   makeFile(name: string, mode: number, owner: FileOwner): FileNode {
     const place = this.make(name, "file", mode, owner, (at) =>
       closeSync(openSync(at, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600)),
     );
-    return new DiskFile(this.disk, place, this.room);
+    return new DiskFile(this.disk, place, this.diskSpace);
   }
 
   makeFolder(name: string, mode: number, owner: FileOwner): FolderNode {
     const place = this.make(name, "directory", mode, owner, (at) => mkdirSync(at, 0o700));
-    return new DiskFolder(this.disk, place, this.room);
+    return new DiskFolder(this.disk, place, this.diskSpace);
   }
 
   makeLink(name: string, target: string, owner: FileOwner): void {
@@ -398,19 +399,19 @@ class DiskFolder extends DiskNode implements FolderNode {
 
   join(name: string, file: FileNode): void {
     const [from, to] = [file as DiskFile, this.place(name)];
-    ask(() => linkSync(from.at, to.at));
+    callHost(() => linkSync(from.at, to.at));
     this.disk.names.added(to.at);
     const { uid, gid, mode } = file.stat();
-    this.disk.owners.join(from.path, to.path, { uid, gid, mode });
+    this.disk.owners.addHardLink(from.path, to.path, { uid, gid, mode });
     this.disk.touch(this);
   }
 
   drop(name: string): void {
     const { path, at, stats } = this.below(name);
     if (!stats) throw new SystemError("ENOENT");
-    ask(() => (stats.isDirectory() ? rmdirSync(at) : this.disk.unlink(at)));
+    callHost(() => (stats.isDirectory() ? rmdirSync(at) : this.disk.unlink(at)));
     this.disk.names.removed(at);
-    this.gone(path, stats);
+    this.markRemoved(path, stats);
   }
 
   move(name: string, to: FolderNode, newName: string): void {
@@ -420,12 +421,12 @@ class DiskFolder extends DiskNode implements FolderNode {
     if (source.at === target.at || (source.stats.nlink > 1 && source.stats.ino === target.stats?.ino)) return;
     const { names } = this.disk;
     // the host would replace a file that has the new name as an alias
-    if (!target.stats && ask(() => names.host.lstat(target.at))) throw new SystemError("EEXIST");
-    ask(() => (names.host.isWindows ? renameOnWindows(source.at, target) : renameSync(source.at, target.at)));
+    if (!target.stats && callHost(() => names.host.lstat(target.at))) throw new SystemError("EEXIST");
+    callHost(() => (names.host.isWindows ? renameOnWindows(source.at, target) : renameSync(source.at, target.at)));
     if (source.stats.isDirectory()) names.forget();
     names.removed(source.at);
     names.added(target.at);
-    this.gone(target.path, target.stats);
+    this.markRemoved(target.path, target.stats);
     this.disk.moved(source.path, target.path);
     this.disk.touch(to as DiskFolder);
   }
@@ -433,32 +434,33 @@ class DiskFolder extends DiskNode implements FolderNode {
   /** The location of a file that is about to be created. */
   private place(name: string): DiskPath & HostEntry {
     const place = this.below(name);
-    if (place.path.length > DEEPEST && place.path.split("/").length > DEEPEST) throw new SystemError("ENAMETOOLONG");
+    if (place.path.length > MAX_DEPTH && place.path.split("/").length > MAX_DEPTH)
+      throw new SystemError("ENAMETOOLONG");
     if (!fitsHost(place)) throw new SystemError("ENAMETOOLONG", "once escaped for the host's file system");
     return place;
   }
 
   private below(name: string): DiskPath & HostEntry {
     if (!isLinuxName(name)) throw new SystemError("EINVAL");
-    const entry = ask(() => this.disk.names.entry(this.at, name));
+    const entry = callHost(() => this.disk.names.entry(this.at, name));
     return { path: this.path === "" ? name : `${this.path}/${name}`, ...entry };
   }
 
   private make(name: string, kind: Stat["kind"], mode: number, owner: FileOwner, run: (at: string) => void): DiskPath {
     const place = this.place(name);
-    ask(() => run(place.at));
+    callHost(() => run(place.at));
     this.disk.names.added(place.at);
     // drops the stale record of a file that was removed on the host
     this.disk.owners.forget(place.path);
-    this.disk.mark(place, kind, owner, mode);
+    this.disk.recordOwner(place, kind, owner, mode);
     this.disk.touch(place);
     this.disk.touch(this);
     return place;
   }
 
-  private gone(path: string, stats: Stats | undefined): void {
-    if (stats?.isFile() && stats.nlink === 1) this.room.take(-stats.size);
-    this.disk.gone(path, stats);
+  private markRemoved(path: string, stats: Stats | undefined): void {
+    if (stats?.isFile() && stats.nlink === 1) this.diskSpace.take(-stats.size);
+    this.disk.markRemoved(path, stats);
     this.disk.touch(this);
   }
 }
@@ -513,8 +515,8 @@ export class Disks {
     if (!group || group === ".." || !name || folder.includes("\0")) throw new SystemError("EACCES");
     this.assertAvailable();
     // pods cannot write to the top level of the state folder, so a symlink there was created by the user
-    if (!ask(() => statSync(join(this.root, group), { throwIfNoEntry: false }))?.isDirectory()) this.folder(group);
-    if (!this.groups.has(group)) this.tidy(group);
+    if (!callHost(() => statSync(join(this.root, group), { throwIfNoEntry: false }))?.isDirectory()) this.folder(group);
+    if (!this.groups.has(group)) this.removeStaleJournals(group);
     return { disk: this.disk(group, name), path: rest.map(unescapeName).join("/") };
   }
 
@@ -536,12 +538,12 @@ export class Disks {
   }
 
   /** Removes the journals of deleted disks, when their parent folder is first used. */
-  private tidy(group: string): void {
+  private removeStaleJournals(group: string): void {
     this.groups.add(group);
-    const names = new Set(ask(() => readdirSync(join(this.root, group))));
+    const names = new Set(callHost(() => readdirSync(join(this.root, group))));
     for (const name of names) {
       const [, disk] = JOURNAL.exec(name) ?? [];
-      if (disk !== undefined && !names.has(disk)) ask(() => unlinkSync(join(this.root, group, name)));
+      if (disk !== undefined && !names.has(disk)) callHost(() => unlinkSync(join(this.root, group, name)));
     }
   }
 
@@ -565,16 +567,16 @@ export class Disks {
     if (before.birthtimeMs === now.birthtimeMs) return true;
     // A new folder can get the inode of the last one. But some file systems have no birth time, and report the time of
     // the last change instead.
-    const root = look(this.root);
+    const root = lstatIfExists(this.root);
     return root?.birthtimeMs === root?.ctimeMs;
   }
 
   private folder(path: string): { readonly stats: Stats; readonly isNew: boolean } {
     const at = join(this.root, path);
-    const found = look(at);
+    const found = lstatIfExists(at);
     // Recursive, because the state folder of a fork does not exist until it is first used.
-    if (!found) ask(() => mkdirSync(at, { recursive: true, mode: 0o755 }));
-    const stats = found ?? look(at);
+    if (!found) callHost(() => mkdirSync(at, { recursive: true, mode: 0o755 }));
+    const stats = found ?? lstatIfExists(at);
     if (!stats?.isDirectory()) throw new SystemError("ENOTDIR");
     return { stats, isNew: !found };
   }

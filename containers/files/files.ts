@@ -107,6 +107,8 @@ export interface ProcessFiles {
   /** Creates a named pipe. Throws EPERM in volumes on disk. */
   makePipe(path: string, mode?: number): void;
   /** Creates a hard link to a file. */
+  hardLink(path: string, existing: string): void;
+  /** An alias of `hardLink`. */
   join(path: string, existing: string): void;
   /** Removes a file or a link. */
   remove(path: string): void;

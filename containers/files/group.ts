@@ -6,7 +6,7 @@ const SETGID = 0o2000;
  * The mode of a file in a volume that belongs to a pod's fsGroup. Source: pkg/volume/volume_linux.go,
  * changeFilePermission.
  */
-export function sharedMode(mode: number, isFolder: boolean, isReadOnly: boolean): number {
+export function fsGroupMode(mode: number, isFolder: boolean, isReadOnly: boolean): number {
   const bits = isReadOnly ? 0o440 : 0o660;
   return mode | bits | (isFolder ? SETGID | 0o110 : 0);
 }
@@ -15,16 +15,16 @@ export function sharedMode(mode: number, isFolder: boolean, isReadOnly: boolean)
  * Applies a pod's fsGroup to a volume. As with `fsGroupChangePolicy: OnRootMismatch`, nothing changes if the volume's
  * root already matches, so a restart does not change modes again.
  */
-export function share(root: FileTreeNode, gid: number): void {
+export function applyFsGroup(root: FileTreeNode, gid: number): void {
   const { mode, gid: old } = root.stat();
-  if (old === gid && sharedMode(mode, true, false) === mode) return;
-  give(root, gid);
+  if (old === gid && fsGroupMode(mode, true, false) === mode) return;
+  setGroupRecursively(root, gid);
 }
 
-function give(node: FileTreeNode, gid: number): void {
+function setGroupRecursively(node: FileTreeNode, gid: number): void {
   // the volume's root comes last: after an error, the next start tries again
-  if (node.kind === "directory") for (const name of node.names()) give(node.child(name) ?? node, gid);
+  if (node.kind === "directory") for (const name of node.names()) setGroupRecursively(node.child(name) ?? node, gid);
   const { uid, mode } = node.stat();
   node.setOwner(uid, gid);
-  if (node.kind !== "link") node.setMode(sharedMode(mode, node.kind === "directory", false));
+  if (node.kind !== "link") node.setMode(fsGroupMode(mode, node.kind === "directory", false));
 }

@@ -7,11 +7,11 @@ export class OpenFile implements Handle {
   private position = 0;
   private isClosed = false;
 
-  /** `leave`: called when the process closes the file. */
+  /** `onClose`: called when the process closes the file. */
   constructor(
     private readonly node: OpenNode,
-    private readonly how: Opening,
-    private readonly leave: (file: OpenFile) => void,
+    private readonly flags: Opening,
+    private readonly onClose: (file: OpenFile) => void,
   ) {}
 
   stat(): Stat {
@@ -19,15 +19,15 @@ export class OpenFile implements Handle {
   }
 
   read(length: number): Uint8Array {
-    this.check(this.how.read);
+    this.check(this.flags.read);
     const bytes = this.node.read(this.position, length);
     this.position += bytes.length;
     return bytes;
   }
 
   write(bytes: Uint8Array): void {
-    this.check(this.how.write);
-    this.position = this.node.write(this.how.append ? "end" : this.position, bytes);
+    this.check(this.flags.write);
+    this.position = this.node.write(this.flags.append ? "end" : this.position, bytes);
   }
 
   seek(position: number): void {
@@ -36,19 +36,19 @@ export class OpenFile implements Handle {
   }
 
   truncate(size: number): void {
-    this.check(this.how.write);
+    this.check(this.flags.write);
     if (!Number.isSafeInteger(size) || size < 0) throw new SystemError("EINVAL");
     this.node.truncate(size);
   }
 
   keep(): void {
-    this.leave(this);
+    this.onClose(this);
   }
 
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;
-    this.leave(this);
+    this.onClose(this);
     this.node.close();
   }
 

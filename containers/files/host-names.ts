@@ -58,8 +58,10 @@ export class HostNames {
   /** The names that pods see in a folder. */
   list(folder: string): readonly string[] {
     const names = readdirSync(folder, { withFileTypes: true })
-      .filter((one) => (one.isFile() || one.isDirectory() || one.isSymbolicLink()) && this.isAllowed(one.name))
-      .map((one) => unescapeName(one.name));
+      .filter(
+        (entry) => (entry.isFile() || entry.isDirectory() || entry.isSymbolicLink()) && this.isAllowed(entry.name),
+      )
+      .map((entry) => unescapeName(entry.name));
     return [...new Set(names)];
   }
 

@@ -27,7 +27,7 @@ abstract class MemoryNode {
     this.modified = space.now();
   }
 
-  protected facts() {
+  protected metadata() {
     const { mode, uid, gid, modified, inode, links } = this;
     return { mode, uid, gid, modified, inode, links };
   }
@@ -72,7 +72,7 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
 
   stat(): Stat {
     const program = this.isOwn ? undefined : this.entry?.program;
-    return { kind: "file", ...this.facts(), size: this.size, ...(program ? { program } : {}) };
+    return { kind: "file", ...this.metadata(), size: this.size, ...(program ? { program } : {}) };
   }
 
   read(position: number, length: number): Uint8Array {
@@ -83,14 +83,14 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
     const from = position === "end" ? this.size : position;
     const to = from + bytes.length;
     if (bytes.length === 0) return to;
-    this.reach(Math.max(this.size, to));
+    this.ensureWritable(Math.max(this.size, to));
     this.bytes.set(bytes, from);
     this.touch();
     return to;
   }
 
   truncate(size: number): void {
-    this.reach(size);
+    this.ensureWritable(size);
     this.touch();
   }
 
@@ -112,7 +112,7 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
   }
 
   /** Copies an image file on its first write, and grows it to at least `size`. */
-  private reach(size: number): void {
+  private ensureWritable(size: number): void {
     this.space.quota.take(size - (this.isOwn ? this.size : 0));
     const isMuchLess = size < this.bytes.length / 4;
     if (!this.isOwn || size > this.bytes.length || isMuchLess) {
@@ -138,7 +138,7 @@ class MemoryDevice extends MemoryNode implements FileNode {
   }
 
   stat(): Stat {
-    return { kind: "file", ...this.facts(), size: 0, isDevice: true };
+    return { kind: "file", ...this.metadata(), size: 0, isDevice: true };
   }
 
   open(): OpenNode {
@@ -156,7 +156,7 @@ class MemoryPipe extends MemoryNode implements FileNode {
   readonly kind = "file";
 
   stat(): Stat {
-    return { kind: "file", ...this.facts(), size: 0, pipe: this };
+    return { kind: "file", ...this.metadata(), size: 0, pipe: this };
   }
 
   open(): OpenNode {
@@ -182,7 +182,7 @@ class MemoryLink extends MemoryNode implements LinkNode {
   }
 
   stat(): Stat {
-    return { kind: "link", ...this.facts(), size: Buffer.byteLength(this.target) };
+    return { kind: "link", ...this.metadata(), size: Buffer.byteLength(this.target) };
   }
 }
 
@@ -192,32 +192,32 @@ const ROOT = { uid: 0, gid: 0 };
 class MemoryFolder extends MemoryNode implements FolderNode {
   readonly kind = "directory";
   /** Entries that were accessed or created in this layer. Undefined marks a removed entry. */
-  private readonly own = new Map<string, MemoryEntry | undefined>();
+  private readonly upperLayer = new Map<string, MemoryEntry | undefined>();
 
   constructor(
     space: Space,
     mode: number,
     owner: FileOwner,
-    private readonly below: Readonly<Record<string, LayerEntry>> = {},
+    private readonly lowerLayer: Readonly<Record<string, LayerEntry>> = {},
   ) {
     super(space, mode, owner.uid, owner.gid);
   }
 
   stat(): Stat {
-    return { kind: "directory", ...this.facts(), size: 4096 };
+    return { kind: "directory", ...this.metadata(), size: 4096 };
   }
 
   child(name: string): MemoryEntry | undefined {
-    if (this.own.has(name)) return this.own.get(name);
+    if (this.upperLayer.has(name)) return this.upperLayer.get(name);
     if (!this.isInLayer(name)) return undefined;
-    const node = madeOf(this.below[name], this.space);
-    this.own.set(name, node);
+    const node = nodeFromLayer(this.lowerLayer[name], this.space);
+    this.upperLayer.set(name, node);
     return node;
   }
 
   names(): readonly string[] {
-    const names = new Set(Object.keys(this.below));
-    for (const [name, node] of this.own) {
+    const names = new Set(Object.keys(this.lowerLayer));
+    for (const [name, node] of this.upperLayer) {
       if (node) names.add(name);
       else names.delete(name);
     }
@@ -261,24 +261,24 @@ class MemoryFolder extends MemoryNode implements FolderNode {
   }
 
   private isInLayer(name: string): boolean {
-    return Object.hasOwn(this.below, name);
+    return Object.hasOwn(this.lowerLayer, name);
   }
 
   private remove(name: string): void {
-    if (this.isInLayer(name)) this.own.set(name, undefined);
-    else if (this.own.delete(name)) this.space.quota.take(0, -1);
+    if (this.isInLayer(name)) this.upperLayer.set(name, undefined);
+    else if (this.upperLayer.delete(name)) this.space.quota.take(0, -1);
     this.touch();
   }
 
   private put<T extends MemoryEntry>(name: string, node: T): T {
-    if (!this.isInLayer(name) && !this.own.has(name)) this.space.quota.take(0, 1);
-    this.own.set(name, node);
+    if (!this.isInLayer(name) && !this.upperLayer.has(name)) this.space.quota.take(0, 1);
+    this.upperLayer.set(name, node);
     this.touch();
     return node;
   }
 }
 
-function madeOf(entry: LayerEntry, space: Space): MemoryEntry {
+function nodeFromLayer(entry: LayerEntry, space: Space): MemoryEntry {
   if (entry.kind === "link") return new MemoryLink(space, entry.target, ROOT);
   if (entry.kind === "device") return new MemoryDevice(space, entry);
   if (entry.kind === "file") return new MemoryFile(space, entry.mode, entry, entry);
@@ -306,5 +306,10 @@ export function memoryVolume({
   now,
 }: MemoryOptions): ContainerVolume & { readonly root: FolderNode } {
   const space = { quota: new FileQuota({ bytes: size }, quota), now };
-  return { root: madeOf(layer, space) as MemoryFolder, device, type, space: () => ({ size, used: space.quota.bytes }) };
+  return {
+    root: nodeFromLayer(layer, space) as MemoryFolder,
+    device,
+    type,
+    space: () => ({ size, used: space.quota.bytes }),
+  };
 }

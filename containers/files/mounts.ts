@@ -4,11 +4,11 @@ import type { FirstFile, FolderSource, Mount, VolumeSource } from "../container.
 import { MountError, SystemError } from "../errors.js";
 import type { Disks } from "./disk.js";
 import type { ProcessUser } from "./files.js";
-import { share } from "./group.js";
+import { applyFsGroup } from "./group.js";
 import { type FolderEntry, file, folder } from "./layer.js";
 import { memoryVolume } from "./memory.js";
 import { type ContainerVolume, DISK, partOf } from "./node.js";
-import { objectsVolume } from "./objects.js";
+import { projectedVolume } from "./projected.js";
 import { FileTree, type MountedNode, mountedBelow, type TreeMount } from "./tree.js";
 
 const ROOT: ProcessUser = { uid: 0, gid: 0, groups: [] };
@@ -16,7 +16,7 @@ const SETGID = 0o2000;
 /** The maximum size of a file that the kubelet writes, such as `/etc/hosts`. */
 const FILE_SIZE = 1024 * 1024;
 
-interface Mounting {
+interface MountOptions {
   /** The container's own layer, where missing mount points are made. */
   readonly root: ContainerVolume;
   /** The disks of the whole cluster. */
@@ -34,15 +34,17 @@ interface Mounting {
  */
 export function mountsOf(
   mounts: readonly Mount[],
-  { root, disks, now, system = [], layerOf = () => folder({}) }: Mounting,
+  { root, disks, now, system = [], layerOf = () => folder({}) }: MountOptions,
 ): readonly TreeMount[] {
   const paths = mounts.map(({ path }) => posix.resolve("/", path));
   const wanted = mounts.map(({ source, subPath, readOnly, propagation }, i): TreeMount => {
-    const within = paths.flatMap((one) => (one.startsWith(`${paths[i]}/`) ? one.slice(paths[i].length + 1) : []));
+    const within = paths.flatMap((otherPath) =>
+      otherPath.startsWith(`${paths[i]}/`) ? otherPath.slice(paths[i].length + 1) : [],
+    );
     const volume = (): ContainerVolume => volumeOf(source, disks, now, layerOf, within);
     return {
       path: paths[i],
-      volume: mounting(paths[i], () => (subPath ? partAt(volume(), subPath) : volume())),
+      volume: mounting(paths[i], () => (subPath ? resolveSubPath(volume(), subPath) : volume())),
       readOnly: readOnly || source.kind === "files" || source.kind === "image",
       propagation,
       config: mounts[i],
@@ -50,10 +52,10 @@ export function mountsOf(
   });
   const done: TreeMount[] = [];
   // outer mounts come first
-  for (const mount of [...system, ...wanted].sort((one, other) => depth(one.path) - depth(other.path))) {
+  for (const mount of [...system, ...wanted].sort((a, b) => depth(a.path) - depth(b.path))) {
     const path = mounting(mount.path, () => {
       const { kind } = mount.volume.root;
-      const place = reach(new FileTree(root, done), mount.path, 0o755, kind);
+      const place = ensurePath(new FileTree(root, done), mount.path, 0o755, kind);
       if (place.path === "/") throw new SystemError("EINVAL");
       if (place.node.kind !== kind) throw new SystemError("ENOTDIR");
       return place.path;
@@ -84,7 +86,7 @@ function volumeOf(
   within: readonly string[],
 ): ContainerVolume {
   if (source.kind === "folder") return folderVolume(source, disks);
-  if (source.kind === "files") return objectsVolume(source, within, now);
+  if (source.kind === "files") return projectedVolume(source, within, now);
   if (source.kind === "image")
     return memoryVolume({ layer: layerOf(source.image), size: 0, device: "overlay", type: "overlay", now });
   const { root, ...volume } = memoryVolume({
@@ -102,21 +104,26 @@ export function folderVolume(
 ): ContainerVolume {
   const { disk, path: below } = disks.of(path);
   const facts = { device, type };
-  if (first && disk.isNew) begin(disk.volume("", facts), first());
+  if (first && disk.isNew) writeInitialFiles(disk.volume("", facts), first());
   // a pod can create symlinks on its node's disk, so they are resolved within that disk
-  const { path: at } = reach(new FileTree(disk.volume("", facts)), `/${below}`, 0o755, isFile ? "file" : "directory");
-  if (!isFile && !first) disk.begin(at.slice(1), mode);
+  const { path: at } = ensurePath(
+    new FileTree(disk.volume("", facts)),
+    `/${below}`,
+    0o755,
+    isFile ? "file" : "directory",
+  );
+  if (!isFile && !first) disk.setInitialMode(at.slice(1), mode);
   const volume = disk.volume(at.slice(1), facts, size);
-  if (group !== undefined) share(volume.root, group);
+  if (group !== undefined) applyFsGroup(volume.root, group);
   return volume;
 }
 
 /** Writes a disk's initial files, keeping existing ones. */
-function begin(disk: ContainerVolume, files: readonly FirstFile[]): void {
+function writeInitialFiles(disk: ContainerVolume, files: readonly FirstFile[]): void {
   const tree = new FileTree(disk);
   for (const { path, mode, content } of files) {
     if (tree.walk(ROOT, "/", `/${path}`, false).place) continue;
-    const { node } = reach(tree, `/${path}`, mode, content === undefined ? "directory" : "file");
+    const { node } = ensurePath(tree, `/${path}`, mode, content === undefined ? "directory" : "file");
     if (content === undefined || node.kind !== "file") continue;
     const file = node.open(true);
     file.write(0, Buffer.from(content));
@@ -128,15 +135,15 @@ function begin(disk: ContainerVolume, files: readonly FirstFile[]): void {
  * Resolves a subPath. Missing folders get the volume's mode, and symlinks cannot leave the volume. Source:
  * pkg/volume/util/subpath.
  */
-function partAt(volume: ContainerVolume, subPath: string): ContainerVolume {
+function resolveSubPath(volume: ContainerVolume, subPath: string): ContainerVolume {
   const node = memoryVolume({ size: 0, now: () => 0 });
   const tree = new FileTree(node, [{ path: "/volume", volume }]);
-  const part = reach(tree, `/volume/${subPath}`, volume.root.stat().mode, "directory");
+  const part = ensurePath(tree, `/volume/${subPath}`, volume.root.stat().mode, "directory");
   if (part.mount.volume !== volume) throw new SystemError("EACCES");
   return partOf(volume, part.node);
 }
 
-function isThere(tree: FileTree, path: string): boolean {
+function exists(tree: FileTree, path: string): boolean {
   try {
     return tree.walk(ROOT, "/", path, true).place !== undefined;
   } catch (error) {
@@ -149,13 +156,13 @@ function isThere(tree: FileTree, path: string): boolean {
  * Resolves a path, creating missing parents and a final file or directory. A binary search finds the first missing
  * component, because each check walks the whole path above it.
  */
-function reach(tree: FileTree, path: string, mode: number, kind: "file" | "directory"): MountedNode {
+function ensurePath(tree: FileTree, path: string, mode: number, kind: "file" | "directory"): MountedNode {
   const words = path.split("/").filter((word) => word !== "");
   const at = (count: number): string => `/${words.slice(0, count).join("/")}`;
-  let [found, missing] = isThere(tree, path) ? [words.length, words.length + 1] : [0, words.length];
+  let [found, missing] = exists(tree, path) ? [words.length, words.length + 1] : [0, words.length];
   while (missing - found > 1) {
     const middle = (found + missing) >> 1;
-    if (isThere(tree, at(middle))) found = middle;
+    if (exists(tree, at(middle))) found = middle;
     else missing = middle;
   }
   if (found === words.length) return tree.find(ROOT, "/", path);

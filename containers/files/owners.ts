@@ -3,7 +3,7 @@
  * root, and containers must not create setuid or world-writable host files. They are stored by path, so that a copy of
  * the state folder includes them.
  */
-export interface Rights {
+export interface Ownership {
   readonly uid: number;
   readonly gid: number;
   readonly mode: number;
@@ -19,14 +19,14 @@ interface LineJournal {
 
 /** Hard links to one file share a record. */
 interface OwnerRecord {
-  rights: Rights;
+  rights: Ownership;
   isShared?: boolean;
 }
 type OwnerRecords = Map<string, OwnerRecord>;
 
 const isNumber = (value: unknown): value is number => Number.isSafeInteger(value);
 const line = (...parts: readonly (string | number)[]): string => `${JSON.stringify(parts)}\n`;
-const set = (path: string, { uid, gid, mode }: Rights): string => line(path, uid, gid, mode);
+const set = (path: string, { uid, gid, mode }: Ownership): string => line(path, uid, gid, mode);
 const join = (path: string, other: string): string => line(path, other, "join");
 
 /**
@@ -37,11 +37,11 @@ export class Owners {
   private known: OwnerRecords | undefined;
   private length = 0;
   /** The journal is compacted when it reaches this length. */
-  private tidyAt = 65_536;
+  private compactAt = 65_536;
 
   constructor(private readonly journal: LineJournal) {}
 
-  of(path: string): Rights | undefined {
+  of(path: string): Ownership | undefined {
     return this.all().get(path)?.rights;
   }
 
@@ -50,14 +50,14 @@ export class Owners {
     return this.all().get(path)?.isShared === true;
   }
 
-  set(path: string, rights: Rights): void {
+  set(path: string, rights: Ownership): void {
     const old = this.of(path);
     if (old?.uid === rights.uid && old.gid === rights.gid && old.mode === rights.mode) return;
     this.append(set(path, rights), (all) => put(all, path, rights));
   }
 
   /** A file has a new hard link: later changes apply to both names. */
-  join(path: string, other: string, rights: Rights): void {
+  addHardLink(path: string, other: string, rights: Ownership): void {
     this.set(path, rights);
     this.append(join(path, other), (all) => share(all, path, other));
   }
@@ -82,11 +82,11 @@ export class Owners {
     this.journal.append(text);
     change(this.all());
     this.length += text.length;
-    if (this.length < this.tidyAt) return;
+    if (this.length < this.compactAt) return;
     const left = written(this.all());
     this.journal.replace(left);
     this.length = left.length;
-    this.tidyAt = 2 * left.length + 65_536;
+    this.compactAt = 2 * left.length + 65_536;
   }
 
   private all(): OwnerRecords {
@@ -110,7 +110,7 @@ function written(all: OwnerRecords): string {
     .join("");
 }
 
-function put(all: OwnerRecords, path: string, rights: Rights): void {
+function put(all: OwnerRecords, path: string, rights: Ownership): void {
   const entry = all.get(path);
   if (entry) entry.rights = rights;
   else all.set(path, { rights });
@@ -134,8 +134,8 @@ function rename(all: OwnerRecords, from: string, to: string): void {
 
 function replay(text: string): OwnerRecords {
   const all: OwnerRecords = new Map();
-  for (const one of text.split("\n")) {
-    const [path, second, gid, mode] = partsOf(one);
+  for (const entry of text.split("\n")) {
+    const [path, second, gid, mode] = parseLine(entry);
     if (typeof path !== "string") continue;
     if (typeof second === "string") (gid === "join" ? share : rename)(all, path, second);
     else if (isNumber(second) && isNumber(gid) && isNumber(mode)) put(all, path, { uid: second, gid, mode });
@@ -145,7 +145,7 @@ function replay(text: string): OwnerRecords {
 }
 
 /** Parses a journal line. Returns no fields for a line truncated by a crash. */
-function partsOf(text: string): readonly unknown[] {
+function parseLine(text: string): readonly unknown[] {
   try {
     const parts: unknown = JSON.parse(text);
     return Array.isArray(parts) ? parts : [];

@@ -4,9 +4,9 @@
 import type { Limits } from "../container.js";
 import type { ContainerMachine, ProcessInfo } from "../program.js";
 import type { MountInfo } from "./files.js";
-import { type FolderContents, madeFile, madeFolder, madeLink } from "./made.js";
+import { type FolderContents, generatedFile, generatedFolder, generatedLink } from "./generated.js";
 import type { ContainerVolume, FolderNode } from "./node.js";
-import { KERNEL_RELEASE, settingsFolder } from "./settings.js";
+import { KERNEL_RELEASE, settingsFolder } from "./sysctl.js";
 
 const TICKS_PER_SECOND = 100;
 const KIB = 1024;
@@ -42,13 +42,13 @@ const mountLines = (mounts: readonly MountInfo[]): string =>
         `${device} ${path.replace(/[ \t\n\\]/g, octal)} ${type} ${readOnly ? "ro" : "rw"},relatime 0 0`,
     ),
   );
-const octal = (one: string): string => `\\${one.charCodeAt(0).toString(8).padStart(3, "0")}`;
+const octal = (char: string): string => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`;
 
 function statusOf(info: ProcessInfo, { machine, isFiltered, isBound }: ProcFacts): string {
   const { pid, parent, user } = info;
   const four = (id: number): string => Array(4).fill(id).join("\t");
-  const most = machine.capabilities.toString(16).padStart(16, "0");
-  const capabilities = user.uid === 0 ? most : "0000000000000000";
+  const max = machine.capabilities.toString(16).padStart(16, "0");
+  const capabilities = user.uid === 0 ? max : "0000000000000000";
   return table({
     Name: nameOf(info),
     Umask: "0022",
@@ -67,7 +67,7 @@ function statusOf(info: ProcessInfo, { machine, isFiltered, isBound }: ProcFacts
     Threads: 1,
     CapPrm: capabilities,
     CapEff: capabilities,
-    CapBnd: most,
+    CapBnd: max,
     NoNewPrivs: isBound ? 1 : 0,
     Cpus_allowed: ((1 << CPUS) - 1).toString(16),
     Cpus_allowed_list: `0-${CPUS - 1}`,
@@ -83,10 +83,11 @@ function statOf(info: ProcessInfo, bootedAt: number): string {
 }
 
 function streamsOf({ machine }: ProcFacts, pid: number): FolderContents {
-  const links: [string, ReturnType<typeof madeLink>][] = [];
+  const links: [string, ReturnType<typeof generatedLink>][] = [];
   for (let number = 0; number < 256; number++) {
     const stream = machine.descriptor(pid, number);
-    if (stream) links.push([`${number}`, madeLink(stream.terminal ? "/dev/pts/0" : `pipe:[${pid * 1000 + number}]`)]);
+    if (stream)
+      links.push([`${number}`, generatedLink(stream.terminal ? "/dev/pts/0" : `pipe:[${pid * 1000 + number}]`)]);
   }
   return Object.fromEntries(links);
 }
@@ -94,22 +95,22 @@ function streamsOf({ machine }: ProcFacts, pid: number): FolderContents {
 function processFolder(facts: ProcFacts, info: ProcessInfo): FolderNode {
   const { args, env, folder, pid, user } = info;
   const { uid } = user;
-  const mounts = madeFile(() => mountLines(facts.mounts()));
+  const mounts = generatedFile(() => mountLines(facts.mounts()));
   const [first = ""] = args;
-  return madeFolder(
+  return generatedFolder(
     () => ({
-      cgroup: madeFile(() => "0::/\n"),
-      cmdline: madeFile(() => info.title ?? ended(args)),
-      comm: madeFile(() => `${nameOf(info)}\n`),
-      cwd: madeLink(folder),
-      environ: madeFile(() => ended([...env].map(([name, value]) => `${name}=${value}`)), { mode: 0o400, uid }),
-      exe: madeLink(first.startsWith("/") ? first : `/bin/${nameOf(info)}`),
-      fd: madeFolder(() => streamsOf(facts, pid), uid),
+      cgroup: generatedFile(() => "0::/\n"),
+      cmdline: generatedFile(() => info.title ?? ended(args)),
+      comm: generatedFile(() => `${nameOf(info)}\n`),
+      cwd: generatedLink(folder),
+      environ: generatedFile(() => ended([...env].map(([name, value]) => `${name}=${value}`)), { mode: 0o400, uid }),
+      exe: generatedLink(first.startsWith("/") ? first : `/bin/${nameOf(info)}`),
+      fd: generatedFolder(() => streamsOf(facts, pid), uid),
       mounts,
-      oom_score_adj: madeFile(() => `${facts.limits?.().oomScoreAdj ?? 0}\n`, { mode: 0o644 }),
-      root: facts.machine.rootOf(pid) ?? madeLink("/"),
-      stat: madeFile(() => statOf(info, facts.startedAt)),
-      status: madeFile(() => statusOf(info, facts)),
+      oom_score_adj: generatedFile(() => `${facts.limits?.().oomScoreAdj ?? 0}\n`, { mode: 0o644 }),
+      root: facts.machine.rootOf(pid) ?? generatedLink("/"),
+      stat: generatedFile(() => statOf(info, facts.startedAt)),
+      status: generatedFile(() => statusOf(info, facts)),
     }),
     uid,
   );
@@ -136,8 +137,9 @@ const cpuText = (cpus: number): string =>
     (_, i) => `processor\t: ${i}\nvendor_id\t: mockube\nmodel name\t: simulated\ncpu cores\t: ${cpus}\n\n`,
   ).join("");
 
-const text = (value: string | number): ReturnType<typeof madeFile> => madeFile(() => `${value}\n`, { mode: 0o644 });
-const fixedFolder = (entries: FolderContents): FolderNode => madeFolder(() => entries);
+const text = (value: string | number): ReturnType<typeof generatedFile> =>
+  generatedFile(() => `${value}\n`, { mode: 0o644 });
+const fixedFolder = (entries: FolderContents): FolderNode => generatedFolder(() => entries);
 
 function procEntries(facts: ProcFacts): FolderContents {
   const { machine, cpus = CPUS, memory = 16 * 1024 ** 3 } = facts;
@@ -145,14 +147,14 @@ function procEntries(facts: ProcFacts): FolderContents {
   const seconds = (): string => Math.max(0, (facts.now() - facts.startedAt) / 1000).toFixed(2);
   return {
     ...Object.fromEntries(processes.map((info) => [`${info.pid}`, processFolder(facts, info)])),
-    cpuinfo: madeFile(() => cpuText(cpus)),
-    loadavg: madeFile(() => `0.00 0.00 0.00 1/${processes.length} ${processes.at(-1)?.pid ?? 0}\n`),
-    meminfo: madeFile(() => memoryText(memory)),
-    mounts: madeLink("self/mounts"),
-    self: madeLink("", (pid) => `${pid}`),
+    cpuinfo: generatedFile(() => cpuText(cpus)),
+    loadavg: generatedFile(() => `0.00 0.00 0.00 1/${processes.length} ${processes.at(-1)?.pid ?? 0}\n`),
+    meminfo: generatedFile(() => memoryText(memory)),
+    mounts: generatedLink("self/mounts"),
+    self: generatedLink("", (pid) => `${pid}`),
     sys: settingsFolder({ hostname: machine.hostname, settings: facts.settings, isPrivileged: facts.isPrivileged }),
-    uptime: madeFile(() => `${seconds()} ${seconds()}\n`),
-    version: madeFile(() => `Linux version ${KERNEL_RELEASE} (mockube) #1 SMP\n`),
+    uptime: generatedFile(() => `${seconds()} ${seconds()}\n`),
+    version: generatedFile(() => `Linux version ${KERNEL_RELEASE} (mockube) #1 SMP\n`),
   };
 }
 
@@ -172,13 +174,13 @@ function sysEntries({ machine, cpus = CPUS }: ProcFacts): FolderContents {
 
 const nothing = { space: () => ({ size: 0, used: 0 }) };
 export const procVolume = (facts: ProcFacts): ContainerVolume => ({
-  root: madeFolder(() => procEntries(facts)),
+  root: generatedFolder(() => procEntries(facts)),
   device: "proc",
   type: "proc",
   ...nothing,
 });
 export const sysVolume = (facts: ProcFacts): ContainerVolume => ({
-  root: madeFolder(() => sysEntries(facts)),
+  root: generatedFolder(() => sysEntries(facts)),
   device: "sysfs",
   type: "sysfs",
   ...nothing,

@@ -47,9 +47,9 @@ interface PathEnd {
 }
 
 /** Linux's limits; lengths in bytes. */
-const MOST_LINKS = 40;
-const LONGEST_NAME = 255;
-const LONGEST_PATH = 4095;
+const MAX_LINKS = 40;
+const NAME_MAX = 255;
+const PATH_MAX = 4095;
 
 /** The credentials of the process that resolves a path. */
 export interface Viewer extends ProcessUser {
@@ -93,7 +93,7 @@ const placeOf = (mount: TreeMount): MountedNode => ({ path: mount.path, node: mo
 const isFolder = (place: MountedNode): place is FolderPlace => place.node.kind === "directory";
 
 /** Splits a path into components, in reverse order. A trailing slash becomes `.`, so that only a folder matches. */
-function wordsOf(path: string): string[] {
+function splitPath(path: string): string[] {
   const words = path.split("/").filter((word) => word !== "");
   if (path.endsWith("/")) words.push(".");
   return words.reverse();
@@ -107,7 +107,7 @@ export class FileTree {
   private readonly mounted: Map<string, TreeMount>;
   private readonly rootMount: TreeMount;
   /** A cache of the mounts propagated from the node. */
-  private readonly received = new Map<string, TreeMount>();
+  private readonly propagated = new Map<string, TreeMount>();
 
   constructor(
     root: ContainerVolume,
@@ -156,7 +156,7 @@ export class FileTree {
    * The tree after a chroot to this folder. `isNode`: the folder is the node's root, and processes see the node's
    * mounts.
    */
-  within({ path, node, mount: { volume, readOnly } }: FolderPlace, isNode = false): FileTree {
+  chroot({ path, node, mount: { volume, readOnly } }: FolderPlace, isNode = false): FileTree {
     if (path === "/") return this;
     const mounts = [...this.mounted.values()].flatMap((mount) =>
       // on the node, its current mounts replace those copied at container start
@@ -181,7 +181,7 @@ export class FileTree {
   /** Throws EINVAL when nothing is mounted there, or only the node can unmount it. */
   unmount(path: string): void {
     if (this.mounted.delete(path)) return;
-    const parent = this.wayTo(posix.dirname(path))?.at(-1)?.mount;
+    const parent = this.ancestorsOf(posix.dirname(path))?.at(-1)?.mount;
     const place = parent?.propagation === "Bidirectional" ? onDisk(parent, path) : undefined;
     if (!place?.mounts.delete(place.path)) throw new SystemError("EINVAL");
   }
@@ -198,7 +198,7 @@ export class FileTree {
 
   /** Throws like `find`; the last name may be missing. */
   walk(user: Viewer, from: string, path: string, follow: boolean): PathEnd {
-    const end = this.look(user, from, path, follow);
+    const end = this.tryWalk(user, from, path, follow);
     if (typeof end === "string") throw new SystemError(end);
     return end;
   }
@@ -207,13 +207,13 @@ export class FileTree {
    * Like `walk`, but returns errors instead of throwing them, because a PATH search misses often and exceptions are
    * slow.
    */
-  look(user: Viewer, from: string, path: string, follow: boolean): PathEnd | Errno {
+  tryWalk(user: Viewer, from: string, path: string, follow: boolean): PathEnd | Errno {
     if (path === "") return "ENOENT";
     if (path.includes("\0")) return "EINVAL";
-    if (Buffer.byteLength(path) > LONGEST_PATH) return "ENAMETOOLONG";
-    const way = path.startsWith("/") ? [placeOf(this.rootMount)] : this.wayTo(from);
+    if (Buffer.byteLength(path) > PATH_MAX) return "ENAMETOOLONG";
+    const way = path.startsWith("/") ? [placeOf(this.rootMount)] : this.ancestorsOf(from);
     if (!way) return "ENOENT";
-    const left = wordsOf(path);
+    const left = splitPath(path);
     let end: PathEnd = { name: "", place: way[way.length - 1] };
     let links = 0;
     for (let name = left.pop(); name !== undefined; name = left.pop()) {
@@ -225,7 +225,7 @@ export class FileTree {
         end = { name, place: way[way.length - 1] };
         continue;
       }
-      if (Buffer.byteLength(name) > LONGEST_NAME) return "ENAMETOOLONG";
+      if (Buffer.byteLength(name) > NAME_MAX) return "ENAMETOOLONG";
       const place = this.step(here, name);
       end = { folder: here, name, place };
       if (!place) {
@@ -236,17 +236,17 @@ export class FileTree {
       }
       if (place.node.kind !== "link") way.push(place);
       else if (left.length > 0 || follow) {
-        if (++links > MOST_LINKS) return "ELOOP";
+        if (++links > MAX_LINKS) return "ELOOP";
         const target = targetOf(place.node, user);
         if (target.startsWith("/")) way.length = 1;
-        left.push(...wordsOf(target));
+        left.push(...splitPath(target));
       }
     }
     return end;
   }
 
   /** The folders from the root to a working directory, without permission checks: the process is already in it. */
-  private wayTo(folder: string): MountedNode[] | undefined {
+  private ancestorsOf(folder: string): MountedNode[] | undefined {
     const way = [placeOf(this.rootMount)];
     for (const name of folder.split("/").filter((word) => word !== "")) {
       const here = way[way.length - 1];
@@ -261,19 +261,19 @@ export class FileTree {
     const at = below(path, name);
     const mounted = this.mounted.get(at);
     if (mounted) return placeOf(mounted);
-    const received = mount.propagation && this.receivedAt(mount, at);
+    const received = mount.propagation && this.propagatedAt(mount, at);
     if (received) return placeOf(received);
     const child = node.child(name);
     return child && { path: at, node: child, mount };
   }
 
-  private receivedAt(mount: TreeMount, at: string): TreeMount | undefined {
+  private propagatedAt(mount: TreeMount, at: string): TreeMount | undefined {
     const place = onDisk(mount, at);
     const volume = place?.mounts.get(place.path);
-    const known = this.received.get(at);
+    const known = this.propagated.get(at);
     if (!volume || known?.volume === volume) return volume && known;
     const received = { path: at, volume };
-    this.received.set(at, received);
+    this.propagated.set(at, received);
     return received;
   }
 }

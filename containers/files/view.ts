@@ -15,16 +15,16 @@ import {
 } from "./tree.js";
 
 /** The maximum number of bytes read into memory at once. */
-const LARGEST = 256 * 1024 * 1024;
+const MAX_READ_BYTES = 256 * 1024 * 1024;
 /** The limit of `ulimit -n`. */
-const MOST_OPEN = 1024;
+const MAX_OPEN_FILES = 1024;
 
 const SETGID = 0o2000;
 const STICKY = 0o1000;
 
 /** Removes trailing slashes. */
-const named = (path: string): string => path.replace(/(?<=[^/])\/+$/, "");
-const isSaidFolder = (path: string): boolean => path.endsWith("/");
+const stripTrailingSlash = (path: string): string => path.replace(/(?<=[^/])\/+$/, "");
+const hasDirectorySuffix = (path: string): boolean => path.endsWith("/");
 
 const accessOf = (path: string, { path: at, config }: MountedNode["mount"]): FileAccess => ({
   path,
@@ -38,7 +38,7 @@ export class FileTreeView implements ProcessFiles {
   pid = 0;
   observer: FileObserver | undefined;
   /** Cached, because every path lookup needs it. */
-  private seen: Viewer | undefined;
+  private cachedViewer: Viewer | undefined;
   private readonly opened = new Set<OpenFile>();
 
   constructor(
@@ -88,7 +88,7 @@ export class FileTreeView implements ProcessFiles {
   }
 
   open(path: string, how: Opening): Handle {
-    if (this.opened.size >= MOST_OPEN) throw new SystemError("EMFILE");
+    if (this.opened.size >= MAX_OPEN_FILES) throw new SystemError("EMFILE");
     const { node, mount, isNew } = how.create ? this.findOrMake(path, how) : { ...this.find(path), isNew: false };
     if (node.kind !== "file") throw new SystemError("EISDIR");
     if (!isNew) {
@@ -96,7 +96,7 @@ export class FileTreeView implements ProcessFiles {
         throw new SystemError("EACCES");
       if (how.write && mount.readOnly) throw new SystemError("EROFS");
     }
-    const file = new OpenFile(node.open(how.write === true), how, (one) => this.opened.delete(one));
+    const file = new OpenFile(node.open(how.write === true), how, (closed) => this.opened.delete(closed));
     this.opened.add(file);
     this.observer?.opened(accessOf(posix.resolve(this.folder, path), mount), how.write === true);
     if (how.truncate && how.write && !isNew) file.truncate(0);
@@ -106,8 +106,8 @@ export class FileTreeView implements ProcessFiles {
   read(path: string, length = Number.POSITIVE_INFINITY): Uint8Array {
     const handle = this.open(path, { read: true });
     try {
-      if (Math.min(length, handle.stat().size) > LARGEST) throw new SystemError("EFBIG");
-      return handle.read(Math.min(length, LARGEST));
+      if (Math.min(length, handle.stat().size) > MAX_READ_BYTES) throw new SystemError("EFBIG");
+      return handle.read(Math.min(length, MAX_READ_BYTES));
     } finally {
       handle.close();
     }
@@ -127,35 +127,39 @@ export class FileTreeView implements ProcessFiles {
   }
 
   makeFolder(path: string, mode = 0o777): void {
-    const { folder, name } = this.free(path);
+    const { folder, name } = this.resolveForCreate(path);
     const isShared = (folder.node.stat().mode & SETGID) !== 0;
     folder.node.makeFolder(name, (mode & ~this.umask) | (isShared ? SETGID : 0), this.ownerIn(folder));
   }
 
   makeLink(path: string, target: string): void {
-    if (target === "" || isSaidFolder(path)) throw new SystemError("ENOENT");
+    if (target === "" || hasDirectorySuffix(path)) throw new SystemError("ENOENT");
     if (target.includes("\0")) throw new SystemError("EINVAL");
-    const { folder, name } = this.free(path);
+    const { folder, name } = this.resolveForCreate(path);
     folder.node.makeLink(name, target, this.ownerIn(folder));
   }
 
   makePipe(path: string, mode = 0o666): void {
-    const { folder, name } = this.free(path);
+    const { folder, name } = this.resolveForCreate(path);
     if (!folder.node.makePipe) throw new SystemError("EPERM");
     folder.node.makePipe(name, mode & ~this.umask, this.ownerIn(folder));
   }
 
   join(path: string, existing: string): void {
+    this.hardLink(path, existing);
+  }
+
+  hardLink(path: string, existing: string): void {
     const { node, mount } = this.find(existing, false);
-    if (isSaidFolder(path)) throw new SystemError("ENOENT");
-    const { folder, name } = this.free(path);
+    if (hasDirectorySuffix(path)) throw new SystemError("ENOENT");
+    const { folder, name } = this.resolveForCreate(path);
     if (folder.mount !== mount) throw new SystemError("EXDEV");
     if (node.kind !== "file") throw new SystemError("EPERM");
     folder.node.join(name, node);
   }
 
   remove(path: string): void {
-    const { folder, name, place } = this.taken(path, "EISDIR");
+    const { folder, name, place } = this.resolveForRemove(path, "EISDIR");
     if (place.node.kind === "directory") throw new SystemError("EISDIR");
     if (this.tree.holdsMount(place.path)) throw new SystemError("EBUSY");
     folder.node.drop(name);
@@ -163,7 +167,7 @@ export class FileTreeView implements ProcessFiles {
   }
 
   removeFolder(path: string): void {
-    const { folder, name, place } = this.taken(path, "EINVAL");
+    const { folder, name, place } = this.resolveForRemove(path, "EINVAL");
     if (place.node.kind !== "directory") throw new SystemError("ENOTDIR");
     if (this.tree.holdsMount(place.path)) throw new SystemError("EBUSY");
     if (place.node.names().length > 0) throw new SystemError("ENOTEMPTY");
@@ -171,12 +175,12 @@ export class FileTreeView implements ProcessFiles {
   }
 
   rename(from: string, to: string): void {
-    const old = this.taken(from, "EBUSY");
-    const target = this.tree.name(this.viewer, this.folder, named(to), false, "EBUSY");
+    const old = this.resolveForRemove(from, "EBUSY");
+    const target = this.tree.name(this.viewer, this.folder, stripTrailingSlash(to), false, "EBUSY");
     if (old.folder.mount !== target.folder.mount) throw new SystemError("EXDEV");
-    this.checkInto(target.folder, target.place);
+    this.checkFolderWritable(target.folder, target.place);
     const isFolder = old.place.node.kind === "directory";
-    if (!isFolder && isSaidFolder(to)) throw new SystemError("ENOTDIR");
+    if (!isFolder && hasDirectorySuffix(to)) throw new SystemError("ENOTDIR");
     if (isFolder && `${target.folder.path}/`.startsWith(`${old.place.path}/`)) throw new SystemError("EINVAL");
     if (target.place?.path === old.place.path) return;
     if (target.place) this.checkReplaces(isFolder, target.place);
@@ -186,16 +190,16 @@ export class FileTreeView implements ProcessFiles {
   }
 
   setMode(path: string, mode: number): void {
-    const node = this.owned(path);
+    const node = this.resolveOwned(path);
     const { gid } = node.stat();
     // a user may not set setgid for a group that they are not in
-    node.setMode(mode & (this.isIn(gid) ? 0o7777 : 0o5777));
+    node.setMode(mode & (this.isInGroup(gid) ? 0o7777 : 0o5777));
   }
 
   setOwner(path: string, uid: number, gid: number): void {
-    const node = this.owned(path);
+    const node = this.resolveOwned(path);
     const old = node.stat();
-    if (this.user.uid !== 0 && (uid !== old.uid || (gid !== old.gid && !this.isIn(gid))))
+    if (this.user.uid !== 0 && (uid !== old.uid || (gid !== old.gid && !this.isInGroup(gid))))
       throw new SystemError("EPERM");
     node.setOwner(uid, gid);
     if (node.kind === "file" && old.mode > 0o1777) node.setMode(old.mode & 0o1777);
@@ -236,7 +240,7 @@ export class FileTreeView implements ProcessFiles {
   below(path: string, isNode = false): ProcessFiles {
     const place = this.folderAt(path);
     if (this.user.uid !== 0) throw new SystemError("EPERM");
-    const child = new FileTreeView(this.tree.within(place, isNode), this.user);
+    const child = new FileTreeView(this.tree.chroot(place, isNode), this.user);
     child.umask = this.umask;
     return child;
   }
@@ -246,14 +250,14 @@ export class FileTreeView implements ProcessFiles {
   }
 
   private get viewer(): Viewer {
-    if (this.seen?.pid !== this.pid)
-      this.seen = {
+    if (this.cachedViewer?.pid !== this.pid)
+      this.cachedViewer = {
         ...this.user,
         pid: this.pid,
         onMiss: ({ path, mount }, name, rest) =>
           this.observer?.missed(accessOf(posix.resolve(path, name, ...rest.toReversed()), mount)),
       };
-    return this.seen as Viewer;
+    return this.cachedViewer as Viewer;
   }
 
   private find(path: string, follow = true): MountedNode {
@@ -262,7 +266,7 @@ export class FileTreeView implements ProcessFiles {
 
   private found(path: string): MountedNode | undefined {
     try {
-      const end = this.tree.look(this.viewer, this.folder, path, true);
+      const end = this.tree.tryWalk(this.viewer, this.folder, path, true);
       return typeof end === "string" ? undefined : end.place;
     } catch (error) {
       if (error instanceof SystemError) return undefined;
@@ -280,35 +284,38 @@ export class FileTreeView implements ProcessFiles {
     const { folder, name, place } = this.tree.name(this.viewer, this.folder, path, !how.exclusive, "EISDIR");
     if (place && how.exclusive) throw new SystemError("EEXIST");
     if (place) return { ...place, isNew: false };
-    if (isSaidFolder(path)) throw new SystemError("EISDIR");
+    if (hasDirectorySuffix(path)) throw new SystemError("EISDIR");
     // a relative path depends on the image's WORKDIR, which may be in a volume
     if (folder.mount.readOnly && path.startsWith("/")) this.observer?.refusedWrite();
-    this.checkInto(folder);
+    this.checkFolderWritable(folder);
     const node = folder.node.makeFile(name, (how.mode ?? 0o666) & ~this.umask, this.ownerIn(folder));
     return { node, mount: folder.mount, isNew: true };
   }
 
   /** Resolves a path to create. It must not exist, and its folder must be writable. */
-  private free(path: string): DirectoryEntry {
+  private resolveForCreate(path: string): DirectoryEntry {
     const name = this.tree.name(this.viewer, this.folder, path, false, "EEXIST");
     if (name.place) throw new SystemError("EEXIST");
-    this.checkInto(name.folder);
+    this.checkFolderWritable(name.folder);
     return name;
   }
 
   /** Resolves a path that the user must be allowed to remove. */
-  private taken(path: string, none: "EBUSY" | "EINVAL" | "EISDIR"): DirectoryEntry & { readonly place: MountedNode } {
-    const { folder, name, place } = this.tree.name(this.viewer, this.folder, named(path), false, none);
+  private resolveForRemove(
+    path: string,
+    none: "EBUSY" | "EINVAL" | "EISDIR",
+  ): DirectoryEntry & { readonly place: MountedNode } {
+    const { folder, name, place } = this.tree.name(this.viewer, this.folder, stripTrailingSlash(path), false, none);
     if (!place) throw new SystemError("ENOENT");
-    if (isSaidFolder(path) && place.node.kind !== "directory") throw new SystemError("ENOTDIR");
-    this.checkInto(folder, place);
+    if (hasDirectorySuffix(path) && place.node.kind !== "directory") throw new SystemError("ENOTDIR");
+    this.checkFolderWritable(folder, place);
     return { folder, name, place };
   }
 
   /**
    * Checks that the user may add or remove entries in a folder. In a sticky folder, users may remove only their own.
    */
-  private checkInto(folder: FolderPlace, taken?: MountedNode): void {
+  private checkFolderWritable(folder: FolderPlace, taken?: MountedNode): void {
     if (folder.mount.readOnly) throw new SystemError("EROFS");
     if (!may(this.user, folder, "write")) throw new SystemError("EACCES");
     const { mode, uid } = folder.node.stat();
@@ -329,12 +336,12 @@ export class FileTreeView implements ProcessFiles {
     return { uid: this.user.uid, gid: (mode & SETGID) !== 0 ? gid : this.user.gid };
   }
 
-  private isIn(gid: number): boolean {
+  private isInGroup(gid: number): boolean {
     return this.user.uid === 0 || this.user.gid === gid || this.user.groups.includes(gid);
   }
 
   /** A node whose mode and owner the user may change. */
-  private owned(path: string): FileTreeNode {
+  private resolveOwned(path: string): FileTreeNode {
     const { node, mount } = this.find(path);
     if (mount.readOnly) throw new SystemError("EROFS");
     if (this.user.uid !== 0 && this.user.uid !== node.stat().uid) throw new SystemError("EPERM");

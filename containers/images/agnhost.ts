@@ -3,7 +3,6 @@
 import { ProcessEnded } from "../errors.js";
 import { executable, file, folder, link } from "../files/layer.js";
 import type { Program } from "../program.js";
-import { inClusterClient, issuerDiscovery } from "./agnhost/account.js";
 import { LOCALHOST } from "./agnhost/certificate.js";
 import {
   connect,
@@ -29,6 +28,7 @@ import {
   serveHostname,
   testWebserver,
 } from "./agnhost/servers.js";
+import { inClusterClient, issuerDiscovery } from "./agnhost/service-account.js";
 import { webhook } from "./agnhost/webhook/index.js";
 import { alpineSystem } from "./alpine.js";
 import { coredns } from "./coredns.js";
@@ -69,7 +69,7 @@ const COMMANDS: Readonly<Record<string, AgnhostCommand>> = {
   webhook,
 };
 /** Commands that need the API server, or something that mockube's containers do not have. */
-const OTHERS = new Set(
+const UNSIMULATED_COMMANDS = new Set(
   "audit-proxy external-metrics-server fake-registry-server mtls-client mtls-server net no-snat-test no-snat-test-proxy podcertificatesigner resource-consumer-controller stress".split(
     " ",
   ),
@@ -77,7 +77,7 @@ const OTHERS = new Set(
 
 const agnhost: Program = async (process) => {
   const [, name = "", ...words] = process.args;
-  if (OTHERS.has(name)) return simulated(process);
+  if (UNSIMULATED_COMMANDS.has(name)) return simulated(process);
   try {
     if (Object.hasOwn(COMMANDS, name)) return await COMMANDS[name](process, words);
     await process.stderr.write(`Error: unknown command "${name}" for "app"\nRun 'app --help' for usage.\n`);

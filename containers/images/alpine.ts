@@ -46,7 +46,7 @@ const GROUPS = [
   "nobody:x:65534:",
 ];
 
-const LACKS =
+const MISSING_COMMANDS =
   "b2sum column curl dig dircolors file fmt groupadd groupdel host httpd join jq nano sha224sum sha384sum telnet useradd userdel usermod vim";
 
 const PERIODS = ["15min", "hourly", "daily", "weekly", "monthly"];
@@ -72,7 +72,7 @@ export function alpineSystem(
   const version = versionOf(tag, RELEASES);
   const own = system({
     shells,
-    lacks: LACKS,
+    lacks: MISSING_COMMANDS,
     folders: ["media", "mnt", "opt", "run", "sbin", "srv"],
     isSplit: true,
     users: [...USERS, ...users],

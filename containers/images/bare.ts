@@ -22,7 +22,7 @@ const bare = (name: string): Image => ({
     tmp: folder({}, { mode: 0o1777 }),
     [name]: executable(simulated),
   }),
-  strangers: new Set([name]),
+  unsimulatedPrograms: new Set([name]),
   isUnknown: true,
 });
 

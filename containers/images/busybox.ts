@@ -24,7 +24,7 @@ const GROUPS = [
 ];
 
 /** Commands that mockube has, but the busybox image does not. */
-const LACKS =
+const MISSING_COMMANDS =
   "b2sum column curl dig dircolors file fmt getent groupadd groupdel host join jq nano sha224sum sha384sum useradd userdel usermod vim";
 
 const busybox = (): Image => ({
@@ -32,7 +32,7 @@ const busybox = (): Image => ({
   layer: layers(
     system({
       shells: ["sh", "ash"],
-      lacks: LACKS,
+      lacks: MISSING_COMMANDS,
       folders: ["lib64"],
       isSplit: true,
       users: USERS,
@@ -41,7 +41,7 @@ const busybox = (): Image => ({
     }),
     BUSYBOX_APPLETS,
   ),
-  isWhole: true,
+  isComplete: true,
 });
 
 /** Up to 1.28, nslookup uses the search list as all programs do. So tutorials ask for `busybox:1.28`. */

@@ -23,9 +23,9 @@ const PREAMBLE = set("echo export set trap");
 /** Signal handlers without a visible effect. */
 const WITHOUT_EFFECT = /^(?:-|:|exit(?: \d+)?)?$/;
 /** With these arguments, a server only prints something. */
-const ASKS = /^(?:-v|-V|-t|-T|-h|-{0,2}version|--help)$/;
+const INFO_FLAGS = /^(?:-v|-V|-t|-T|-h|-{0,2}version|--help)$/;
 /** In seconds. A shorter sleep must run, as its container ends soon. */
-const LONG = 600;
+const LONG_SLEEP_SECONDS = 600;
 const UNITS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
 
 interface ProgramNames {
@@ -36,11 +36,11 @@ interface ProgramNames {
   readonly lacking: ReadonlySet<string>;
 }
 
-const named = new WeakMap<FolderEntry, ProgramNames>();
+const programNamesCache = new WeakMap<FolderEntry, ProgramNames>();
 
 /** The names of mockube's programs in an image. */
 export function programsIn(layer: FolderEntry): ProgramNames {
-  const known = named.get(layer);
+  const known = programNamesCache.get(layer);
   if (known) return known;
   const [found, missing, installed] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const links: [name: string, target: string][] = [];
@@ -58,14 +58,14 @@ export function programsIn(layer: FolderEntry): ProgramNames {
   for (const [name, target] of links) if (found.has(target)) for (const names of [found, installed]) names.add(name);
   for (const name of found) missing.delete(name);
   const names = { known: found, installed, lacking: missing };
-  named.set(layer, names);
+  programNamesCache.set(layer, names);
   return names;
 }
 
 const base = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
 /** Whether the command is a long sleep. */
-function isLong([name = "", ...args]: readonly string[]): boolean {
+function isLongSleep([name = "", ...args]: readonly string[]): boolean {
   if (base(name) === "tail") return args.some((word) => /^-[a-zA-Z0-9]*[fF]/.test(word)) && args.at(-1) === "/dev/null";
   if (base(name) !== "sleep") return false;
   const seconds = args.map((word) => {
@@ -76,7 +76,7 @@ function isLong([name = "", ...args]: readonly string[]): boolean {
         : 0
       : Number(number) * UNITS[unit];
   });
-  return seconds.reduce((sum, one) => sum + one, 0) >= LONG;
+  return seconds.reduce((sum, duration) => sum + duration, 0) >= LONG_SLEEP_SECONDS;
 }
 
 /** Whether the command is certain to be skipped. `mountPaths`: where volumes are, which may contain the program. */
@@ -90,9 +90,9 @@ function isSkipped(image: Image, words: readonly string[], mountPaths: readonly 
         /\/s?bin\/?$/.test(mountPath) ||
         (name !== path && !mountPath.startsWith("/var/run/"));
   if (name === "$" || name === "nvidia-smi" || isBuiltin(name) || mountPaths.some(isInVolume)) return false;
-  if (image.strangers?.has(name)) return !image.knows?.(words);
+  if (image.unsimulatedPrograms?.has(name)) return !image.canRun?.(words);
   const { known, lacking: unsimulated } = programsIn(image.layer);
-  return image.isWhole || image.hasBesides
+  return image.isComplete || image.hasUnsimulated
     ? /^(?:\/usr\/.*bin\/)?[^/]+$/.test(path) && unsimulated.has(name)
     : !known.has(name);
 }
@@ -105,7 +105,7 @@ function classifyScript(image: Image, text: string, isBash: boolean, mountPaths:
   const names = commands.map(([name]) => base(name));
   if (hasLoops) return names.every((name) => SILENT.has(name)) && names.includes("sleep") ? "waits" : "acts";
   const last = commands.at(-1) ?? [];
-  if (isLong(last)) return names.every((name) => SILENT.has(name) || WRITING.has(name)) ? "waits" : "acts";
+  if (isLongSleep(last)) return names.every((name) => SILENT.has(name) || WRITING.has(name)) ? "waits" : "acts";
   const isReached = names.length > 0 && !hasBranches && names.slice(0, -1).every((name) => PREAMBLE.has(name));
   return isReached && isSkipped(image, last, mountPaths) ? "none" : "acts";
 }
@@ -121,8 +121,8 @@ export function classifyCommand(
   const isServer = (word = ""): boolean => image.servers?.has(base(word)) === true;
   // the server can be the word after the entry point
   if (isServer(name) || (isServer(words[1]) && known.has(name) && !SHELLS.has(name)))
-    return words.some((word) => ASKS.test(word)) || image.isBusy?.(words) ? "acts" : "waits";
-  if (isLong(words)) return "waits";
+    return words.some((word) => INFO_FLAGS.test(word)) || image.isBusy?.(words) ? "acts" : "waits";
+  if (isLongSleep(words)) return "waits";
   const script = SHELLS.has(name) && installed.has(name) && inlineScriptOf(words.slice(1));
   if (script) return classifyScript(image, script.text, name === "bash", mountPaths);
   return isSkipped(image, words, mountPaths) ? "none" : "acts";

@@ -26,7 +26,7 @@ function listen(process: Process, { answer, accept, pages }: PodNames): () => vo
     acceptConnections(process, PORT, accept),
     ...[...ports].map(([port, here]) =>
       serveHttp(process, port, ({ path }) => {
-        const page = here.find((one) => one.path === path);
+        const page = here.find((candidate) => candidate.path === path);
         return page ? { body: page.text() } : { status: 404, body: "404 page not found\n" };
       }),
     ),

@@ -43,7 +43,8 @@ export function debianSystem(
   const names = Object.keys(RELEASES) as (keyof typeof RELEASES)[];
   const name =
     names.find(
-      (one) => tag.includes(one) || RELEASES[one] === tag || tag.split("-")[0] === RELEASES[one].split(".")[0],
+      (codename) =>
+        tag.includes(codename) || RELEASES[codename] === tag || tag.split("-")[0] === RELEASES[codename].split(".")[0],
     ) ?? names[0];
   const version = RELEASES[name].split(".")[0];
   const own = system({

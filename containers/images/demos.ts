@@ -14,7 +14,7 @@ import { serveUntilStopped, type WebHandler, type WebRequest } from "./web/http.
 import { finish } from "./write.js";
 
 /** A line of Go's log: `2026/01/02 03:04:05 text`. */
-const say = (process: Process, text: string): Promise<void> =>
+const logLine = (process: Process, text: string): Promise<void> =>
   process.stderr.write(`${logTime(process.now())} ${text}\n`);
 
 /** Returns the headers with Go's canonical names, such as `User-Agent`. */
@@ -38,10 +38,10 @@ const httpEcho: Program = async (process) => {
   });
   if (flags.text === "") return finish(process.stderr, "Missing -text option!\n", 127);
   const port = Number(flags.listen.slice(flags.listen.lastIndexOf(":") + 1));
-  await say(process, `[INFO] server is listening on ${flags.listen}`);
+  await logLine(process, `[INFO] server is listening on ${flags.listen}`);
   return serveUntilStopped(process, port, async ({ method, target, version, from, headers }, child) => {
     const line = `"${method} ${target} HTTP/${version}" ${flags["status-code"]} ${Buffer.byteLength(flags.text) + 1} "${headers["user-agent"] ?? ""}"`;
-    await say(child, `${headers.host ?? ""} ${from} ${line}`);
+    await logLine(child, `${headers.host ?? ""} ${from} ${line}`);
     return createTextResponse(`${flags.text}\n`, flags["status-code"], {
       "X-App-Name": "http-echo",
       "X-App-Version": "1.0.0",
@@ -57,7 +57,7 @@ const whoami: Program = async (process) => {
     name: process.env.get("WHOAMI_NAME") ?? "",
     verbose: false,
   });
-  await say(process, `Starting up on port ${flags.port}`);
+  await logLine(process, `Starting up on port ${flags.port}`);
   const answer: WebHandler = (request, { machine }) => {
     const { method, target, version, from, headers } = request;
     const named = flags.name ? [`Name: ${flags.name}`] : [];
@@ -149,9 +149,9 @@ const helloApp =
   (version: string): Program =>
   async (process) => {
     const port = process.env.get("PORT") ?? "8080";
-    await say(process, `Server listening on port ${port}`);
+    await logLine(process, `Server listening on port ${port}`);
     const answer: WebHandler = async ({ path }, child) => {
-      await say(child, `Serving request: ${path}`);
+      await logLine(child, `Serving request: ${path}`);
       return createTextResponse(`Hello, world!\nVersion: ${version}\nHostname: ${child.machine.hostname}\n`);
     };
     return serveUntilStopped(process, Number(port), answer, GO_STOPPED);
@@ -174,11 +174,11 @@ const hpaExample: Program = (process) =>
   serveUntilStopped(process, 80, () => ({ headers: { "Content-Type": "text/html; charset=UTF-8" }, body: "OK!" }));
 
 /** An image with only one program. */
-const alone = (name: string, program: Program, port = name): Image => ({
+const singleProgramImage = (name: string, program: Program, port = name): Image => ({
   entrypoint: [`/${name}`],
   layer: folder({ [name]: executable(program) }),
   servers: new Set([port]),
-  isWhole: true,
+  isComplete: true,
 });
 
 const within = (system: Image["layer"], name: string, program: Program): Image => ({
@@ -193,13 +193,13 @@ const serveHostname: Program = (process) =>
 
 export const DEMOS: ImageCatalogue = {
   echoserver: () => within(alpineSystem(), "echoserver", echoserver),
-  "hashicorp/http-echo": () => alone("http-echo", httpEcho),
+  "hashicorp/http-echo": () => singleProgramImage("http-echo", httpEcho),
   "hello-app": (tag) => within(alpineSystem(), "hello-app", helloApp(versionOf(tag, ["2.0.0", "1.0.0"]))),
   "hello-go-gke": () => within(debianSystem("", {}, BUILD_TOOLS), "hello", helloGo),
   "hpa-example": () => within(debianSystem("", {}, BUILD_TOOLS), "apache2-foreground", hpaExample),
   "kubernetes-bootcamp": (tag) =>
     within(debianSystem("", {}, BUILD_TOOLS), "server.js", bootcamp(tag.replace(/^v/, "") || "1")),
   "node-hello": () => within(debianSystem("", {}, BUILD_TOOLS), "server.js", nodeHello),
-  serve_hostname: () => alone("serve_hostname", serveHostname),
-  "traefik/whoami": () => alone("whoami", whoami),
+  serve_hostname: () => singleProgramImage("serve_hostname", serveHostname),
+  "traefik/whoami": () => singleProgramImage("whoami", whoami),
 };

@@ -29,6 +29,6 @@ For more examples and ideas, visit:
 
 const hello: Program = (process) => finish(process.stdout, TEXT);
 
-const image: Image = { command: ["/hello"], layer: folder({ hello: executable(hello) }), isWhole: true };
+const image: Image = { command: ["/hello"], layer: folder({ hello: executable(hello) }), isComplete: true };
 
 export const HELLO_WORLD: ImageCatalogue = { "library/hello-world": () => image };

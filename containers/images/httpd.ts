@@ -2,7 +2,7 @@ import { SystemError } from "../errors.js";
 import { file, folder } from "../files/layer.js";
 import { unsimulated, warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
-import { speaking } from "../shell/complain.js";
+import { withErrorReporting } from "../shell/complain.js";
 import { CommandError, readOptions } from "../shell/options.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
@@ -87,20 +87,20 @@ function writePidFile(process: Process): readonly string[] | undefined {
     return undefined;
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    const why = `(${error.code === "EROFS" ? 30 : 13})${error.message}`;
+    const reason = `(${error.code === "EROFS" ? 30 : 13})${error.message}`;
     // the temporary file has a random suffix
     const temporary = `${PID_FILE}.${Math.floor(process.now()).toString(36).slice(-6)}`;
     return [
-      `${why}: AH00099: could not create ${temporary}`,
-      `${why}: AH00100: httpd: could not log pid to file ${PID_FILE}`,
+      `${reason}: AH00099: could not create ${temporary}`,
+      `${reason}: AH00100: httpd: could not log pid to file ${PID_FILE}`,
     ];
   }
 }
 
 /** Source: server/listen.c make_sock, ap_setup_listeners. */
 function portTaken(port: number, isAlpine: boolean): string {
-  const why = `(98)${isAlpine ? "Address in use" : "Address already in use"}: AH00072: make_sock: could not bind to address`;
-  return `${why} [::]:${port}\n${why} 0.0.0.0:${port}\nno listening sockets available, shutting down\nAH00015: Unable to open logs\n`;
+  const reason = `(98)${isAlpine ? "Address in use" : "Address already in use"}: AH00072: make_sock: could not bind to address`;
+  return `${reason} [::]:${port}\n${reason} 0.0.0.0:${port}\nno listening sockets available, shutting down\nAH00015: Unable to open logs\n`;
 }
 
 const httpd =
@@ -135,9 +135,11 @@ const httpd =
         const own = { Date: new Date(child.now()).toUTCString(), Server: server };
         return { status, headers: { ...own, ...reply.headers, "Content-Length": String(size) }, body };
       };
-    const open = (one: Listener): boolean => {
+    const open = (listener: Listener): boolean => {
       try {
-        closing.push(serveHttp(process, one.port, answering(one), { identity: one.identity, isMixed: true }));
+        closing.push(
+          serveHttp(process, listener.port, answering(listener), { identity: listener.identity, isMixed: true }),
+        );
         return true;
       } catch (error) {
         if (error instanceof SystemError && error.code === "EADDRINUSE") return false;
@@ -152,8 +154,8 @@ const httpd =
     await process.stderr.write(name + name);
     const closing: (() => void)[] = [];
     try {
-      for (const one of listeners)
-        if (!open(one)) return await finish(process.stderr, portTaken(one.port, isAlpine), 1);
+      for (const listener of listeners)
+        if (!open(listener)) return await finish(process.stderr, portTaken(listener.port, isAlpine), 1);
       const next = waitForSignals(process, "TERM", "INT", "WINCH");
       const fault = writePidFile(process);
       if (fault) {
@@ -192,7 +194,7 @@ function image(tag: string): Image {
     settings: `${ROOT}/conf`,
     layer: layers(
       isAlpine ? alpineSystem() : debianSystem(tag),
-      installed({ httpd: speaking(httpd(version, isAlpine)), "httpd-foreground": foreground }),
+      installed({ httpd: withErrorReporting(httpd(version, isAlpine)), "httpd-foreground": foreground }),
       folder({ usr: folder({ local: folder({ apache2: apache }) }) }),
     ),
   };

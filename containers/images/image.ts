@@ -34,21 +34,21 @@ export interface Image {
   /** The user's program, which handles every command that the image does not have. */
   readonly main?: Program;
   /** Programs that exist in the image, but are not simulated. */
-  readonly strangers?: ReadonlySet<string>;
+  readonly unsimulatedPrograms?: ReadonlySet<string>;
   /**
    * Whether the real image has this program, although it is not simulated. Without this function, any program may
    * exist.
    */
-  hasBesides?(program: string): boolean;
+  hasUnsimulated?(program: string): boolean;
   /** Whether mockube can run this particular command line of an otherwise unsimulated program. */
-  knows?(command: readonly string[]): boolean;
+  canRun?(command: readonly string[]): boolean;
   /** If the arguments start with a system command, it runs instead of the entry point, as with `exec "$@"`. */
-  readonly isOpen?: true;
+  readonly runsArguments?: true;
   /**
    * All programs of the image are known, so any other name is not found. In other images, an unknown program is assumed
    * to exist.
    */
-  readonly isWhole?: true;
+  readonly isComplete?: true;
   /** mockube has no description of the image, so the real one may have any file, account or variable. */
   readonly isUnknown?: true;
 }
@@ -57,22 +57,23 @@ export interface Image {
 export type ImageCatalogue = Readonly<Record<string, (tag: string) => Image>>;
 
 /** The suffixes of an image name, used to match mirrors: `docker.io/library/nginx`, `library/nginx`, `nginx`. */
-export const endsOf = (path: string): readonly string[] =>
+export const nameSuffixes = (path: string): readonly string[] =>
   path.split("/").map((_, from, parts) => parts.slice(from).join("/"));
 
 /** Commands that cannot be mistaken for a subcommand, unlike `install` or `test`. */
-const PLAIN =
+const SYSTEM_COMMAND =
   /^(?:\/\S*\/)?(?:sh|ash|bash|dash|cat|curl|date|dig|echo|env|false|getent|hostname|id|ls|nslookup|ping|printenv|printf|ps|sleep|tail|true|wget|whoami)$/;
 
 /**
  * Combines a container's command and args with the image's. As in Docker, `command` overrides both ENTRYPOINT and CMD.
  */
-export function wordsOf(
-  { entrypoint = [], command = [], isOpen }: Image,
+export function resolveCommand(
+  { entrypoint = [], command = [], runsArguments }: Image,
   own: readonly string[] = [],
   args: readonly string[] = [],
 ): readonly string[] {
   if (own.length > 0) return [...own, ...args];
-  if (isOpen && (PLAIN.test(args[0] ?? "") || (args.length > 0 && args[0] === entrypoint[0]))) return args;
+  if (runsArguments && (SYSTEM_COMMAND.test(args[0] ?? "") || (args.length > 0 && args[0] === entrypoint[0])))
+    return args;
   return [...entrypoint, ...(args.length > 0 ? args : command)];
 }

@@ -10,7 +10,7 @@ import { DEBIAN, debianSystem } from "./debian.js";
 import { DEMOS } from "./demos.js";
 import { HELLO_WORLD } from "./hello-world.js";
 import { HTTPD } from "./httpd.js";
-import { endsOf, type Image, type ImageCatalogue } from "./image.js";
+import { type Image, type ImageCatalogue, nameSuffixes } from "./image.js";
 import { LANGUAGE } from "./languages.js";
 import { MONGO } from "./mongo.js";
 import { MYSQL } from "./mysql.js";
@@ -18,7 +18,7 @@ import { NGINX } from "./nginx.js";
 import { ALL_PACKAGES } from "./packages.js";
 import { PAUSE } from "./pause.js";
 import { POSTGRES } from "./postgres.js";
-import { incomplete, withPresent } from "./present.js";
+import { incomplete, withUnsimulatedPrograms } from "./present.js";
 import { REDIS } from "./redis.js";
 import { SAMPLE_API_SERVER } from "./sample-apiserver/index.js";
 import { simulatedImage } from "./simulated.js";
@@ -60,14 +60,18 @@ const systemOf = memoize((kind): FolderEntry => {
 });
 
 /** The fallback for an unknown image. Its program is named after the image. */
-function other(name: string): Image {
+function unknownImage(name: string): Image {
   const [program = ""] = /[^/:@]+(?=(?::[^/]*)?$)/.exec(name.replace(/@.*/, "")) ?? [];
   const isDebian = /debian|ubuntu|buster|bullseye|bookworm|trixie/.test(name);
   const system = systemOf(name.includes("alpine") ? "alpine" : isDebian ? "debian" : "unknown");
-  const image = { entrypoint: [program], isOpen: true, isUnknown: true } as const;
+  const image = { entrypoint: [program], runsArguments: true, isUnknown: true } as const;
   if (TOOLS_OF_SYSTEM.test(program)) return { ...image, layer: system };
   if (Object.hasOwn(CLIENTS, program)) return { ...image, layer: ALL[CLIENTS[program]]("latest").layer };
-  return { ...image, layer: layers(system, installed({ [program]: simulatedImage })), strangers: new Set([program]) };
+  return {
+    ...image,
+    layer: layers(system, installed({ [program]: simulatedImage })),
+    unsimulatedPrograms: new Set([program]),
+  };
 }
 
 /**
@@ -76,22 +80,22 @@ function other(name: string): Image {
  */
 function lookUp(full: string): Image | undefined {
   const [, path = "", tag = "latest"] = /^(.*?)(?::(\w[\w.-]*))?(?:@.*)?$/.exec(full) ?? [];
-  const name = endsOf(path).find((end) => Object.hasOwn(ALL, end));
-  if (name !== undefined) return withPresent(ALL[name](tag), name);
+  const name = nameSuffixes(path).find((end) => Object.hasOwn(ALL, end));
+  if (name !== undefined) return withUnsimulatedPrograms(ALL[name](tag), name);
   return path.includes("/distroless/") ? DISTROLESS : undefined;
 }
 
 /** More images than a cluster uses at a time. */
-const MOST = 500;
-const known = new Map<string, Image>();
+const MAX_CACHED_IMAGES = 500;
+const cache = new Map<string, Image>();
 
 /** Memoized: all containers of an image share its immutable files, across clusters. */
 export function imageOf(name: string): Image {
-  let image = known.get(name);
+  let image = cache.get(name);
   if (!image) {
-    if (known.size === MOST) known.clear();
-    image = lookUp(name) ?? incomplete(other(name));
-    known.set(name, image);
+    if (cache.size === MAX_CACHED_IMAGES) cache.clear();
+    image = lookUp(name) ?? incomplete(unknownImage(name));
+    cache.set(name, image);
   }
   return image;
 }

@@ -17,7 +17,7 @@ interface LanguageImage {
   readonly variable?: string;
   /** The flag that asks for the version. */
   readonly flag: RegExp;
-  says(version: string, program: string): string;
+  versionText(version: string, program: string): string;
 }
 
 const LANGUAGES: Readonly<Record<string, LanguageImage>> = {
@@ -26,26 +26,26 @@ const LANGUAGES: Readonly<Record<string, LanguageImage>> = {
     programs: ["go"],
     variable: "GOLANG_VERSION",
     flag: /^version$/,
-    says: (version) => `go version go${version} linux/amd64`,
+    versionText: (version) => `go version go${version} linux/amd64`,
   },
   node: {
     releases: ["25.2.1", "24.12.0", "22.21.1", "20.19.6", "18.20.8", "16.20.2", "14.21.3"],
     programs: ["node", "nodejs", "npm", "npx", "yarn"],
     variable: "NODE_VERSION",
     flag: /^(?:-v|--version)$/,
-    says: (version, program) => (program.startsWith("node") ? `v${version}` : "10.9.4"),
+    versionText: (version, program) => (program.startsWith("node") ? `v${version}` : "10.9.4"),
   },
   openjdk: {
     releases: ["21.0.9", "17.0.17", "11.0.29", "8.0.472"],
     programs: ["java", "javac"],
     flag: /^--?version$/,
-    says: (version) => `openjdk version "${version}"`,
+    versionText: (version) => `openjdk version "${version}"`,
   },
   perl: {
     releases: ["5.42.0", "5.40.3", "5.38.5", "5.36.3", "5.34.3"],
     programs: ["perl"],
     flag: /^(?:-v|--version)$/,
-    says: (version) =>
+    versionText: (version) =>
       `\nThis is perl 5, version ${version.split(".")[1]}, subversion ${version.split(".")[2]} (v${version}) built for x86_64-linux-gnu\n`,
   },
   php: {
@@ -53,14 +53,14 @@ const LANGUAGES: Readonly<Record<string, LanguageImage>> = {
     programs: ["php"],
     variable: "PHP_VERSION",
     flag: /^(?:-v|--version)$/,
-    says: (version) => `PHP ${version} (cli) (NTS)`,
+    versionText: (version) => `PHP ${version} (cli) (NTS)`,
   },
   python: {
     releases: ["3.14.2", "3.13.11", "3.12.12", "3.11.14", "3.10.19", "3.9.25", "3.8.20", "3.7.17", "2.7.18"],
     programs: ["python3", "python", "pip", "pip3"],
     variable: "PYTHON_VERSION",
     flag: /^(?:-V|--version)$/,
-    says: (version, program) =>
+    versionText: (version, program) =>
       program.startsWith("python")
         ? `Python ${version}`
         : `pip 25.3 (python ${version.split(".").slice(0, 2).join(".")})`,
@@ -70,14 +70,14 @@ const LANGUAGES: Readonly<Record<string, LanguageImage>> = {
     programs: ["irb", "ruby"],
     variable: "RUBY_VERSION",
     flag: /^(?:-v|--version)$/,
-    says: (version) => `ruby ${version} [x86_64-linux]`,
+    versionText: (version) => `ruby ${version} [x86_64-linux]`,
   },
   rust: {
     releases: ["1.92.0", "1.91.1", "1.90.0"],
     programs: ["cargo", "rustc"],
     variable: "RUST_VERSION",
     flag: /^(?:-V|--version)$/,
-    says: (version, program) => `${program} ${version}`,
+    versionText: (version, program) => `${program} ${version}`,
   },
 };
 /** Other names of the same image. */
@@ -86,9 +86,9 @@ const ALIASES: Readonly<Record<string, string>> = { amazoncorretto: "openjdk", "
 const SHELLS = new Set(["golang", "openjdk", "rust"]);
 
 const runner =
-  ({ flag, says }: LanguageImage, version: string, name: string): Program =>
+  ({ flag, versionText }: LanguageImage, version: string, name: string): Program =>
   (process) => {
-    const text = flag.test(process.args[1] ?? "") ? `${says(version, name)}\n` : printedBy(process.args);
+    const text = flag.test(process.args[1] ?? "") ? `${versionText(version, name)}\n` : printedBy(process.args);
     return text === undefined ? simulated(process) : finish(process.stdout, text);
   };
 
@@ -101,8 +101,8 @@ function imageOf(name: string, tag: string): Image {
   return {
     command: SHELLS.has(name) ? ["bash"] : [language.programs[0]],
     env: language.variable ? { [language.variable]: version } : {},
-    strangers: new Set(language.programs),
-    knows: (command) => language.flag.test(command[1] ?? "") || printedBy(command) !== undefined,
+    unsimulatedPrograms: new Set(language.programs),
+    canRun: (command) => language.flag.test(command[1] ?? "") || printedBy(command) !== undefined,
     layer: layers(
       tag.includes("alpine")
         ? alpineSystem("", {}, ["sh", "ash", "bash"])

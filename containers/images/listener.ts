@@ -26,7 +26,7 @@ export function acceptConnections(
 }
 
 /** Listens until `work` has ended. */
-export async function listening<T>(
+export async function listenWhile<T>(
   process: Process,
   port: number | "others",
   accept: (connection: Duplex) => void,
@@ -43,7 +43,7 @@ interface SoleListener<T> {
 }
 
 /** Listens until the work has ended, and lets the server report a port conflict in its own way. */
-export async function listeningAlone<T>(
+export async function listenOrReport<T>(
   process: Process,
   port: number,
   { accept, isTaken }: SoleListener<T>,

@@ -3,11 +3,11 @@ import { open } from "../kernel/open.js";
 import type { Process } from "../program.js";
 
 /** The descriptor that holds the lock. */
-const NUMBER = 19;
+const LOCK_FD = 19;
 
 /** Locks a server's data directory until the process ends. False if another server has it, perhaps in another pod. */
 export function lockFile(process: Process, path: string): boolean {
   const stream = open(process, path, { read: true, write: true, create: true, mode: 0o600 });
-  process.assign(NUMBER, stream);
+  process.assign(LOCK_FD, stream);
   return !stream.file || tryLock(stream.file, false);
 }

@@ -4,7 +4,7 @@ import { warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
 import { debianSystem } from "./debian.js";
 import type { ImageCatalogue } from "./image.js";
-import { listening } from "./listener.js";
+import { listenWhile } from "./listener.js";
 import { lockFile } from "./lock.js";
 import { DEFAULT_PORT } from "./mongo/config.js";
 import { MongoServer } from "./mongo/server.js";
@@ -18,7 +18,7 @@ import { filesIn, finish } from "./write.js";
 const RELEASES = ["8.2.2", "8.0.16", "7.0.26", "6.0.26", "5.0.31", "4.4.29", "4.2.24", "4.0.28", "3.6.23", "3.4.24"];
 
 /** Returns a lookup for the configuration file's settings, such as `replSetName: rs0`. Throws SystemError. */
-function fileOf({ args, files }: Process): (name: string) => string | undefined {
+function readConfigFile({ args, files }: Process): (name: string) => string | undefined {
   const path = optionOf(args, "f", "config");
   const text = path === undefined ? "" : Buffer.from(files.read(path)).toString();
   return (name) => new RegExp(`^\\s*${name}:\\s*["']?([^\\s"']+)`, "m").exec(text)?.[1];
@@ -31,7 +31,7 @@ interface MongodOptions {
 }
 
 function optionsOf(process: Process): MongodOptions {
-  const setting = fileOf(process);
+  const setting = readConfigFile(process);
   const option = (name: string, inFile: string): string | undefined =>
     optionOf(process.args, `-${name}`, name) ?? setting(inFile);
   return {
@@ -47,7 +47,7 @@ const ACCEPTED =
 
 const ignoredSettings = (process: Process): string[] => [
   ...process.args.map((word) => word.split("=")[0]).filter((name) => name.startsWith("--") && !ACCEPTED.test(name)),
-  ...["authorization", "keyFile", "certificateKeyFile", "clusterRole"].filter(fileOf(process)),
+  ...["authorization", "keyFile", "certificateKeyFile", "clusterRole"].filter(readConfigFile(process)),
   ...[...process.env.keys()].filter((name) => name.startsWith("MONGO_INITDB_ROOT_")),
   ...filesIn(process.files, "/docker-entrypoint-initdb.d"),
 ];
@@ -68,7 +68,7 @@ function logOf(process: Process): MongoLog {
 }
 
 /** How long a primary waits for its successor. Source: shutdownTimeoutMillisForSignaledShutdown. */
-const LEAVE_MS = 15_000;
+const STEP_DOWN_TIMEOUT_MS = 15_000;
 
 async function serve(process: Process, server: MongoServer, say: MongoLog): Promise<number> {
   const { port, version, set } = server;
@@ -97,10 +97,10 @@ async function serve(process: Process, server: MongoServer, say: MongoLog): Prom
   for (const address of [`/tmp/mongodb-${port}.sock`, "0.0.0.0"])
     say("NETWORK", 23015, "listener", "Listening on", { address });
   say("NETWORK", 23016, "listener", "Waiting for connections", { port, ssl: "off" });
-  server.settle();
+  server.onChange();
   await stopped();
   say("CONTROL", 23377, "SignalHandler", "Received signal", { signal: 15, error: "Terminated" });
-  await server.leave(LEAVE_MS);
+  await server.handOver(STEP_DOWN_TIMEOUT_MS);
   say("CONTROL", 23138, "SignalHandler", "Shutting down", { exitCode: 0 });
   return 0;
 }
@@ -135,7 +135,7 @@ const mongod =
     };
     const server = new MongoServer(process, { ...options, version, log });
     try {
-      return await listening(
+      return await listenWhile(
         process,
         port,
         (connection) => void server.links.accept(connection),

@@ -5,9 +5,9 @@ import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { isOpen } from "./listener.js";
 import { mysqladmin, mysqlClient } from "./mysql/client.js";
+import { logFormatOf } from "./mysql/messages.js";
 import { imageSetting, initialize, mysqld, runServer } from "./mysql/server.js";
 import { parsePort, readServerSettings } from "./mysql/settings.js";
-import { voiceOf } from "./mysql/texts.js";
 import { listScripts, runScripts } from "./sql/entrypoint.js";
 import { isAtLeast, type SqlDialect } from "./sql/tokens.js";
 import { installed, layers } from "./system.js";
@@ -20,7 +20,7 @@ const RELEASES = {
 };
 
 /** The PID of the temporary server that the entry point starts to initialize the database. */
-const TEMPORARY = 82;
+const TEMPORARY_SERVER_PID = 82;
 
 /** Whether `mysqld --initialize` refuses the data directory. MySQL 8 ignores lost+found, and MariaDB all files. */
 function hasFiles(
@@ -49,8 +49,8 @@ const entrypoint =
       );
     const { files, stdout, stderr } = process;
     const { product, version } = dialect;
-    const voice = voiceOf(dialect);
-    const opening = `Entrypoint script for ${product} Server ${voice.packageOf(version)} started.`;
+    const logFormat = logFormatOf(dialect);
+    const opening = `Entrypoint script for ${product} Server ${logFormat.packageOf(version)} started.`;
     await say(opening);
     if (files.user.uid === 0) {
       await say("Switching to dedicated user 'mysql'");
@@ -71,17 +71,17 @@ const entrypoint =
       return finish(stdout, `    You need to specify one of the following as an environment variable:${wanted}\n`, 1);
     }
     await say("Initializing database files");
-    const run = { version, ms: process.now(), pid: TEMPORARY, port: 0 };
+    const run = { version, ms: process.now(), pid: TEMPORARY_SERVER_PID, port: 0 };
     const refusal = ["--initialize specified but the data directory has files in it. Aborting.", "Aborting"];
-    if (hasFiles(process, dialect, settings)) return finish(stderr, voice.errors(run.ms, refusal), 1);
+    if (hasFiles(process, dialect, settings)) return finish(stderr, logFormat.errors(run.ms, refusal), 1);
     const isRandom = setting("RANDOM_ROOT_PASSWORD");
     const password = isRandom ? randomBytes(24).toString("base64") : (setting("ROOT_PASSWORD") ?? "");
 
     initialize(process, dialect, data, password);
-    await stderr.write(voice.initialized(run));
+    await stderr.write(logFormat.initialized(run));
     await say("Database files initialized");
     await say("Starting temporary server");
-    await stderr.write(voice.started(run));
+    await stderr.write(logFormat.started(run));
     await say("Temporary server started.");
     if (isRandom) await say(`GENERATED ROOT PASSWORD: ${password}`);
     const [database, user] = [setting("DATABASE"), setting("PASSWORD") && setting("USER")];
@@ -92,13 +92,16 @@ const entrypoint =
     if (listScripts(process).length > 0) {
       const client = ["mysql", "-uroot", "-hlocalhost", ...(database ? [database] : [])];
       const env = new Map([...process.env, ["MYSQL_PWD", password]]);
-      const code = await runServer(process, dialect, [...command, "--read-only=0", "--super-read-only=0"], (one) =>
-        runScripts(one, client, env, say),
+      const code = await runServer(
+        process,
+        dialect,
+        [...command, "--read-only=0", "--super-read-only=0"],
+        (temporaryServer) => runScripts(temporaryServer, client, env, say),
       );
       if (code !== 0) return code;
     }
     await say("Stopping temporary server");
-    await stderr.write(voice.stopped(run));
+    await stderr.write(logFormat.stopped(run));
     await say("Temporary server stopped");
     await stdout.write("\n");
     await say(`${product} init process done. Ready for start up.`);

@@ -1,24 +1,24 @@
 import { SystemError } from "../errors.js";
 import { executable, file, folder, link, merged } from "../files/layer.js";
-import { KERNEL_RELEASE } from "../files/settings.js";
+import { KERNEL_RELEASE } from "../files/sysctl.js";
 import type { TlsIdentity } from "../kernel/secure.js";
 import { warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
-import { speaking } from "../shell/complain.js";
+import { withErrorReporting } from "../shell/complain.js";
 import { readOptions } from "../shell/options.js";
 import { PROCESSORS } from "../shell/system/machine.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { answerFromLocation, answerOf, type NginxRequest } from "./nginx/answer.js";
 import { compilerOf, minorOf } from "./nginx/builds.js";
 import { checkDirectives } from "./nginx/check.js";
 import { NginxConfigError, type NginxDirective, readConfig } from "./nginx/config.js";
 import { ignoredDirectives } from "./nginx/ignored.js";
-import { identitiesOf } from "./nginx/secured.js";
+import { finalResponse, handleLocation, type NginxRequest } from "./nginx/response.js";
 import { addressesOf, locationFor, type NginxSite, settingOf, siteFor, sitesOf } from "./nginx/sites.js";
 import { AddressesTaken, complain, makeTemporaryFolders, notice, openPorts, pidFile, writePid } from "./nginx/start.js";
 import { accessLine, CONFIG, ERROR_PAGE, logTime, SITE, WELCOME } from "./nginx/texts.js";
+import { identitiesOf } from "./nginx/tls.js";
 import { proxyRequest, type Upstreams, upstreamsOf } from "./nginx/upstream.js";
 import { waitForSignals } from "./signals.js";
 import { versionOf } from "./versions.js";
@@ -75,16 +75,16 @@ async function readSetup(process: Process, path: string): Promise<NginxSetup> {
   return { config, sites, identities: identitiesOf(files, sites), upstreams: await upstreamsOf(process, http) };
 }
 
-const answering = ({ sites, identities, upstreams }: NginxSetup, port: number, server: string): WebHandler => {
+const createHandler = ({ sites, identities, upstreams }: NginxSetup, port: number, server: string): WebHandler => {
   // most clients open a connection for each request
   let connections = 0;
   return async (request, process) => {
     connections++;
     const site = siteFor(sites, port, (request.headers.host ?? "").replace(/:\d+$/, "")) as NginxSite;
     const asked: NginxRequest = { site, port, isSecure: identities.has(port), request, process, server };
-    const own = answerFromLocation(asked);
+    const own = handleLocation(asked);
     const found = own.pass ? await proxyRequest(asked, own.pass, own.location, upstreams) : own;
-    const { fault, headers, status, body = "" } = answerOf(asked, found);
+    const { fault, headers, status, body = "" } = finalResponse(asked, found);
     if (fault)
       await append(
         process,
@@ -95,17 +95,17 @@ const answering = ({ sites, identities, upstreams }: NginxSetup, port: number, s
     const size = Buffer.byteLength(body);
     const dash = (name: string): string => String(request.headers[name] ?? "-");
     // the `main` log format of the default configuration
-    const asker = `${dash("referer")}" "${dash("user-agent")}" "${dash("x-forwarded-for")}`;
-    const entry = `${accessLine(request, process.now(), status, request.method === "HEAD" ? 0 : size)} "${asker}"\n`;
+    const clientFields = `${dash("referer")}" "${dash("user-agent")}" "${dash("x-forwarded-for")}`;
+    const entry = `${accessLine(request, process.now(), status, request.method === "HEAD" ? 0 : size)} "${clientFields}"\n`;
     if (log?.args[0] !== "off") await append(process, log?.args[0] ?? "/var/log/nginx/access.log", entry);
     const { "Content-Type": type, ...others } = headers ?? {};
-    const usual = {
+    const fallback = {
       Server: server,
       Date: new Date(process.now()).toUTCString(),
       "Content-Type": type ?? "text/html",
       "Content-Length": String(size),
     };
-    return { status, headers: { ...usual, ...others }, body };
+    return { status, headers: { ...fallback, ...others }, body };
   };
 };
 
@@ -113,12 +113,12 @@ const answering = ({ sites, identities, upstreams }: NginxSetup, port: number, s
 function listen(process: Process, setup: NginxSetup, server: string): () => void {
   const closing: (() => void)[] = [];
   const close = (): void => {
-    for (const one of closing.splice(0)) one();
+    for (const closeListener of closing.splice(0)) closeListener();
   };
   for (const port of new Set(setup.sites.flatMap((site) => site.ports)))
     try {
       closing.push(
-        serveHttp(process, port, answering(setup, port, server), {
+        serveHttp(process, port, createHandler(setup, port, server), {
           identity: setup.identities.get(port),
           isMixed: true,
         }),
@@ -131,7 +131,7 @@ function listen(process: Process, setup: NginxSetup, server: string): () => void
 }
 
 /** The PID of the first worker in the Docker image. There is one worker per CPU. */
-const WORKER = 29;
+const FIRST_WORKER_PID = 29;
 
 interface NginxBuild {
   readonly version: string;
@@ -140,7 +140,7 @@ interface NginxBuild {
 
 async function serve(process: Process, path: string, { version, isAlpine }: NginxBuild): Promise<number> {
   const server = `nginx/${version}`;
-  const workers = Array.from({ length: PROCESSORS }, (_, i) => WORKER + i);
+  const workers = Array.from({ length: PROCESSORS }, (_, i) => FIRST_WORKER_PID + i);
   process.title = `nginx: master process ${process.args.join(" ")}`;
   const setup = await readSetup(process, path);
   makeTemporaryFolders(process, setup.config);
@@ -191,7 +191,7 @@ async function serve(process: Process, path: string, { version, isAlpine }: Ngin
 const SIGNALS = { stop: "TERM", quit: "QUIT", reload: "HUP", reopen: "USR1" } as const;
 
 /** Signals the master process, as in `nginx -s reload`. */
-async function send(process: Process, what: string, path: string): Promise<number> {
+async function sendSignal(process: Process, what: string, path: string): Promise<number> {
   if (!Object.hasOwn(SIGNALS, what)) return finish(process.stderr, `nginx: invalid option: "-s ${what}"\n`, 1);
   const file = pidFile(readConfig(process.files, path));
   if (process.files.kind(file) !== "file")
@@ -202,7 +202,7 @@ async function send(process: Process, what: string, path: string): Promise<numbe
 }
 
 /** Whether it stays in the foreground, by its arguments or its configuration. */
-const stays = (process: Process, path: string, more = ""): boolean =>
+const runsInForeground = (process: Process, path: string, more = ""): boolean =>
   /\bdaemon\s+off\b/.test(more) ||
   readConfig(process.files, path).some(({ name, args }) => name === "daemon" && args[0] === "off");
 
@@ -222,9 +222,9 @@ const nginx =
     }
     const signal = value("s");
     try {
-      if (signal !== undefined) return await send(process, signal, path);
+      if (signal !== undefined) return await sendSignal(process, signal, path);
       if (!has("t")) {
-        if (stays(process, path, value("g"))) return await serve(process, path, build);
+        if (runsInForeground(process, path, value("g"))) return await serve(process, path, build);
         process.run({ args, program: (child) => serve(child, path, build), leads: true });
         return 0;
       }
@@ -295,7 +295,7 @@ const OWNER = { uid: 101, gid: 0 };
 const OPEN = { file: { ...OWNER, mode: 0o664 }, folder: { ...OWNER, mode: 0o775 } };
 
 /** The configuration for running as a non-root user. Source: github.com/nginx/docker-nginx-unprivileged. */
-const OPEN_CONFIG = CONFIG.replace("user  nginx;\n", "")
+const UNPRIVILEGED_CONFIG = CONFIG.replace("user  nginx;\n", "")
   .replace("/run/nginx.pid", "/tmp/nginx.pid")
   .replace(
     "http {\n",
@@ -305,17 +305,17 @@ const OPEN_CONFIG = CONFIG.replace("user  nginx;\n", "")
 
 interface Variant {
   /** The server may run as any user. */
-  readonly isOpen?: true;
+  readonly isUnprivileged?: true;
   /** The image has the script that checks the configuration first. */
   readonly isPlain?: boolean;
   /** Its own `default.conf`, when it differs. */
   readonly ownSite?: string;
 }
 
-function image(tag: string, { isOpen, ownSite, isPlain = isOlder(tag, 19) }: Variant = {}): Image {
+function image(tag: string, { isUnprivileged, ownSite, isPlain = isOlder(tag, 19) }: Variant = {}): Image {
   const version = versionOf(tag, RELEASES);
-  const site = ownSite ?? (isOpen ? SITE.replaceAll("80;", "8080;") : SITE);
-  const own = isOpen ? OPEN : { file: undefined, folder: undefined };
+  const site = ownSite ?? (isUnprivileged ? SITE.replaceAll("80;", "8080;") : SITE);
+  const own = isUnprivileged ? OPEN : { file: undefined, folder: undefined };
   const conf = folder({ "default.conf": file(site, own.file) }, own.folder);
   const layer = folder({
     "docker-entrypoint.d": folder({}),
@@ -325,13 +325,13 @@ function image(tag: string, { isOpen, ownSite, isPlain = isOlder(tag, 19) }: Var
         {
           "conf.d": conf,
           "mime.types": file("", own.file),
-          "nginx.conf": file(isOpen ? OPEN_CONFIG : CONFIG, own.file),
+          "nginx.conf": file(isUnprivileged ? UNPRIVILEGED_CONFIG : CONFIG, own.file),
         },
         own.folder,
       ),
     }),
     usr: folder({
-      sbin: folder({ nginx: executable(speaking(nginx({ version, isAlpine: tag.includes("alpine") }))) }),
+      sbin: folder({ nginx: executable(withErrorReporting(nginx({ version, isAlpine: tag.includes("alpine") }))) }),
       share: folder({ nginx: folder({ html: folder({ "50x.html": file(ERROR_PAGE), "index.html": file(WELCOME) }) }) }),
     }),
     var: folder({
@@ -345,8 +345,8 @@ function image(tag: string, { isOpen, ownSite, isPlain = isOlder(tag, 19) }: Var
     env: { NGINX_VERSION: version },
     stopSignal: "QUIT",
     servers: new Set(["nginx"]),
-    ports: [isOpen ? 8080 : 80],
-    writes: isOpen ? ["/tmp"] : ["/var/cache/nginx", "/run"],
+    ports: [isUnprivileged ? 8080 : 80],
+    writes: isUnprivileged ? ["/tmp"] : ["/var/cache/nginx", "/run"],
     settings: "/etc/nginx",
     layer: merged(
       tag.includes("alpine")
@@ -354,7 +354,7 @@ function image(tag: string, { isOpen, ownSite, isPlain = isOlder(tag, 19) }: Var
         : debianSystem(tag, USER, ["curl"]),
       layer,
     ),
-    ...(isOpen ? { uid: OWNER.uid } : {}),
+    ...(isUnprivileged ? { uid: OWNER.uid } : {}),
   };
 }
 
@@ -368,5 +368,5 @@ export const NGINX: ImageCatalogue = {
   "google-samples/hello-frontend": () => ({ ...image("1.14", { ownSite: FRONTEND }), isBusy: () => true }),
   "library/nginx": (tag) => image(tag),
   "nginx-slim": (tag) => image(tag.replace(/^0\./, "1."), { isPlain: true }),
-  "nginxinc/nginx-unprivileged": (tag) => image(tag, { isOpen: true }),
+  "nginxinc/nginx-unprivileged": (tag) => image(tag, { isUnprivileged: true }),
 };

@@ -1,8 +1,8 @@
 /** One-line programs that print a known value: `perl -e 'print "hello"'`. */
 
 /** Computes arctan(1/x) in fixed point, multiplied by `scale`. */
-function arcTangent(x: bigint, one: bigint): bigint {
-  let [sum, power] = [0n, one / x];
+function arcTangent(x: bigint, scale: bigint): bigint {
+  let [sum, power] = [0n, scale / x];
   for (let i = 1n, sign = 1n; power !== 0n; i += 2n, sign = -sign) {
     sum += (sign * power) / i;
     power /= x * x;
@@ -11,13 +11,13 @@ function arcTangent(x: bigint, one: bigint): bigint {
 }
 
 /** Limits how long the calculation blocks the event loop. */
-const MOST_DIGITS = 10_000;
+const MAX_DIGITS = 10_000;
 
 /** Pi as perl's bignum prints it, with this many digits in total. Source: John Machin's formula. */
 export function pi(digits: number): string {
   const spare = 10;
-  const one = 10n ** BigInt(digits - 1 + spare);
-  const value = 4n * (4n * arcTangent(5n, one) - arcTangent(239n, one));
+  const scale = 10n ** BigInt(digits - 1 + spare);
+  const value = 4n * (4n * arcTangent(5n, scale) - arcTangent(239n, scale));
   const rounded = String((value + 5n * 10n ** BigInt(spare - 1)) / 10n ** BigInt(spare));
   return digits === 1 ? rounded : `${rounded[0]}.${rounded.slice(1)}`;
 }
@@ -30,7 +30,7 @@ const PRINTS =
 export function printedBy(command: readonly string[]): string | undefined {
   const at = command.findIndex((word) => FLAG.test(word));
   const [, verb, double, end = "", single, number, digits] = PRINTS.exec(at < 1 ? "" : (command[at + 1] ?? "")) ?? [];
-  if (verb === undefined || Number(digits) > MOST_DIGITS || Number(digits) === 0) return undefined;
+  if (verb === undefined || Number(digits) > MAX_DIGITS || Number(digits) === 0) return undefined;
   const text = double ?? single ?? number ?? pi(Number(digits));
   // perl and php print no newline by themselves
   const isPlain =

@@ -15,7 +15,7 @@ const image: Image = {
   uid: 65535,
   layer: folder({ pause: executable(pause) }),
   servers: new Set(["pause"]),
-  isWhole: true,
+  isComplete: true,
 };
 
 /** The image contains only its program. */

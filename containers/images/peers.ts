@@ -4,8 +4,8 @@ import type { Process } from "../program.js";
 import { dialHost, NameError, Unreachable } from "../shell/system/connection.js";
 
 /** The longest line that is accepted. */
-const LONGEST = 64 * 1024 * 1024;
-const [FIRST_MS, LAST_MS] = [1000, 10_000];
+const MAX_LINE_LENGTH = 64 * 1024 * 1024;
+const [MIN_BACKOFF_MS, MAX_BACKOFF_MS] = [1000, 10_000];
 
 /** Runs `work` so that an unexpected error ends this server, not the sender. */
 function guarded(process: Process, work: () => void): void {
@@ -23,7 +23,7 @@ export type SendValue = (value: unknown) => void;
 /**
  * Reads values from a connection, and returns a function that writes one. A line that is not JSON ends the connection.
  */
-function exchange(process: Process, connection: Duplex, hear: (value: unknown) => void): SendValue {
+function exchange(process: Process, connection: Duplex, onMessage: (value: unknown) => void): SendValue {
   let text = "";
   const read = (line: string): void => {
     let value: unknown;
@@ -33,7 +33,7 @@ function exchange(process: Process, connection: Duplex, hear: (value: unknown) =
       connection.destroy();
       return;
     }
-    guarded(process, () => hear(value));
+    guarded(process, () => onMessage(value));
   };
   connection.setEncoding("utf8");
   connection.on("error", () => connection.destroy());
@@ -43,86 +43,86 @@ function exchange(process: Process, connection: Duplex, hear: (value: unknown) =
     text = lines.pop() ?? "";
     for (const line of lines) if (!connection.destroyed) read(line);
     // input that does not start with a JSON object belongs to another protocol
-    if (text.length > LONGEST || (text !== "" && !text.startsWith("{"))) connection.destroy();
+    if (text.length > MAX_LINE_LENGTH || (text !== "" && !text.startsWith("{"))) connection.destroy();
   });
   return (value) => {
     if (!connection.destroyed && !connection.writableEnded) connection.write(`${JSON.stringify(value)}\n`);
   };
 }
 
-interface CalledPlace {
-  joined(connection: Duplex): void;
+interface DialTarget {
+  onConnect(connection: Duplex): void;
   /** Triggers a reconnect. Set while there is no connection. */
   wake?: (() => void) | undefined;
   /** The backoff has elapsed. */
-  isRested: boolean;
+  isBackoffOver: boolean;
 }
 
 /**
- * Connects to other servers. After a failure or disconnect, `again` is called with increasing backoff. The dialing
+ * Connects to other servers. After a failure or disconnect, `onRetry` is called with increasing backoff. The dialing
  * processes always wait for something, so that they do not count as busy.
  */
-class PeerCalls {
-  private readonly places = new Map<string, CalledPlace>();
+class PeerDialer {
+  private readonly targets = new Map<string, DialTarget>();
 
   constructor(
     private readonly process: Process,
-    private readonly again: () => void,
+    private readonly onRetry: () => void,
   ) {}
 
   /** Does nothing if the address is already being dialed. `isUrgent` skips the backoff. */
-  call(host: string, port: number, joined: (connection: Duplex) => void, isUrgent: boolean): void {
+  dial(host: string, port: number, onConnect: (connection: Duplex) => void, isUrgent: boolean): void {
     const name = `${host}:${port}`;
-    const known = this.places.get(name);
+    const known = this.targets.get(name);
     if (known) {
-      known.joined = joined;
-      if (known.isRested || isUrgent) known.wake?.();
+      known.onConnect = onConnect;
+      if (known.isBackoffOver || isUrgent) known.wake?.();
       return;
     }
-    const place: CalledPlace = { joined, isRested: false };
-    this.places.set(name, place);
-    this.run(host, port, place).catch((error: unknown) =>
+    const target: DialTarget = { onConnect, isBackoffOver: false };
+    this.targets.set(name, target);
+    this.run(host, port, target).catch((error: unknown) =>
       guarded(this.process, () => {
         throw error;
       }),
     );
   }
 
-  private async run(host: string, port: number, place: CalledPlace): Promise<never> {
+  private async run(host: string, port: number, target: DialTarget): Promise<never> {
     const { process } = this;
-    for (let wait = FIRST_MS; ; wait = Math.min(2 * wait, LAST_MS)) {
+    for (let wait = MIN_BACKOFF_MS; ; wait = Math.min(2 * wait, MAX_BACKOFF_MS)) {
       try {
         const { stream } = await dialHost(process, host, port);
         const closed = new Promise<void>((resolve) => stream.once("close", resolve));
-        place.joined(stream);
+        target.onConnect(stream);
         await process.until(closed);
-        wait = FIRST_MS;
+        wait = MIN_BACKOFF_MS;
       } catch (error) {
         if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
       }
-      const called = new Promise<void>((resolve) => (place.wake = resolve));
+      const called = new Promise<void>((resolve) => (target.wake = resolve));
       const stop = process.after(wait, () => {
-        place.isRested = true;
-        this.again();
+        target.isBackoffOver = true;
+        this.onRetry();
       });
       await process.until(called);
       stop();
-      place.wake = undefined;
-      place.isRested = false;
+      target.wake = undefined;
+      target.isBackoffOver = false;
     }
   }
 }
 
 /** The callbacks through which a server handles its peers. */
-export interface PeerTalk {
+export interface PeerHandler {
   /** Handles a message and returns the sender's name. Undefined rejects the sender and closes its connection. */
-  hear(message: unknown): string | undefined;
+  onMessage(message: unknown): string | undefined;
   /** Builds the state message for a peer. `to`: its name, if known. */
-  tell(to: string | undefined): unknown;
+  stateFor(to: string | undefined): unknown;
   /** The last connection to this peer has ended. */
-  lose(name: string): void;
+  onDisconnect(name: string): void;
   /** Called after a change, and when a peer can be dialed again. */
-  settle(): void;
+  onChange(): void;
   /** Answers a client that uses the same port. False if the message is a peer's. */
   serve?(message: unknown, send: SendValue): boolean;
 }
@@ -136,25 +136,25 @@ interface PeerLink {
 /** The connections between a server and its peers. Either side can make them, and both use them. */
 export class PeerLinks {
   private readonly links = new Map<Duplex, PeerLink>();
-  private readonly calls: PeerCalls;
+  private readonly dialer: PeerDialer;
   private isOver = false;
 
   constructor(
     private readonly process: Process,
-    private readonly talk: PeerTalk,
+    private readonly handler: PeerHandler,
   ) {
-    this.calls = new PeerCalls(process, () => talk.settle());
+    this.dialer = new PeerDialer(process, () => handler.onChange());
   }
 
   accept(connection: Duplex): PeerLink {
-    const { talk, links } = this;
+    const { handler, links } = this;
     const send = exchange(this.process, connection, (message) => {
-      if (talk.serve?.(message, send)) return;
-      link.name = talk.hear(message);
+      if (handler.serve?.(message, send)) return;
+      link.name = handler.onMessage(message);
       if (link.name === undefined) connection.destroy();
       else {
         if (!link.isGreeted) this.greet(link);
-        talk.settle();
+        handler.onChange();
       }
     });
     const link: PeerLink = { send, isGreeted: false };
@@ -163,28 +163,28 @@ export class PeerLinks {
       links.delete(connection);
       const { name } = link;
       if (this.isOver || name === undefined || this.to(name)) return;
-      talk.lose(name);
-      talk.settle();
+      handler.onDisconnect(name);
+      handler.onChange();
     });
     return link;
   }
 
   private greet(link: PeerLink, to = link.name): void {
     link.isGreeted = true;
-    link.send(this.talk.tell(to));
+    link.send(this.handler.stateFor(to));
   }
 
   private to = (name: string): PeerLink | undefined => [...this.links.values()].find((link) => link.name === name);
 
   /** Connects to a server, unless that is being tried already. `name`: absent when it is not known yet. */
-  call(host: string, port: number, name?: string): void {
-    this.calls.call(host, port, (connection) => this.greet(this.accept(connection), name), name === undefined);
+  dial(host: string, port: number, name?: string): void {
+    this.dialer.dial(host, port, (connection) => this.greet(this.accept(connection), name), name === undefined);
   }
 
   /** Sends the current state to all peers. */
-  tellAll(): void {
+  broadcast(): void {
     for (const name of new Set([...this.links.values()].map((link) => link.name)))
-      if (name !== undefined) this.to(name)?.send(this.talk.tell(name));
+      if (name !== undefined) this.to(name)?.send(this.handler.stateFor(name));
   }
 
   /** Sends something to one peer. */
@@ -193,7 +193,7 @@ export class PeerLinks {
   }
 
   /** Ends the connections to a peer. */
-  part(name: string): void {
+  disconnect(name: string): void {
     for (const [connection, link] of this.links) if (link.name === name) connection.destroy();
   }
 

@@ -4,7 +4,6 @@ import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
 import type { ImageCatalogue } from "./image.js";
 import { isReady, psql } from "./postgres/client.js";
-import { dataFolderOf, initialize, POSTGRES_PORT, POSTGRES_SOCKETS, runServer } from "./postgres/server.js";
 import {
   FOUND,
   initialized,
@@ -15,7 +14,8 @@ import {
   started,
   stopped,
   TRUST,
-} from "./postgres/texts.js";
+} from "./postgres/messages.js";
+import { dataFolderOf, initialize, POSTGRES_PORT, POSTGRES_SOCKETS, runServer } from "./postgres/server.js";
 import { listScripts, runScripts, settingOf } from "./sql/entrypoint.js";
 import { isAtLeast } from "./sql/tokens.js";
 import { installed, layers } from "./system.js";
@@ -39,13 +39,13 @@ const RELEASES = [
 const HOME = "/var/lib/postgresql";
 
 /** The PID of the temporary server that the entry point starts to initialize the database. */
-const TEMPORARY = 48;
+const TEMPORARY_SERVER_PID = 48;
 
 /** The last releases whose images required no password, from November 2019. */
-const LAST_OPEN = ["12.1", "11.6", "10.11", "9.6.16", "9.5.20", "9.4.25"];
+const LAST_PASSWORDLESS_RELEASES = ["12.1", "11.6", "10.11", "9.6.16", "9.5.20", "9.4.25"];
 
 function isOld(version: string): boolean {
-  const last = LAST_OPEN.find((one) => version.startsWith(one.replace(/\d+$/, "")));
+  const last = LAST_PASSWORDLESS_RELEASES.find((release) => version.startsWith(release.replace(/\d+$/, "")));
   return last === undefined ? !isAtLeast(version, "10") : isAtLeast(last, version);
 }
 
@@ -53,7 +53,7 @@ function isOld(version: string): boolean {
 function findOldData({ files }: Process, { version }: PostgresBuild, data: string): string[] {
   if (data !== `${HOME}/${Number.parseInt(version, 10)}/docker`) return [];
   const folders = [HOME, `${HOME}/data`, ...files.names(HOME).map((name) => `${HOME}/${name}/docker`)];
-  const found = folders.filter((one) => files.kind(`${one}/PG_VERSION`));
+  const found = folders.filter((candidate) => files.kind(`${candidate}/PG_VERSION`));
   const isMounted = files.mounts().some(({ path }) => path === `${HOME}/data`);
   return found.length === 0 && isMounted ? [`${HOME}/data (unused mount/volume)`] : found;
 }
@@ -81,7 +81,9 @@ async function setUp(
   await stdout.write(initialized(data, build));
   await stderr.write(TRUST);
   await stdout.write("waiting for server to start....");
-  await stderr.write(started(at, TEMPORARY, build, [`Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${POSTGRES_PORT}"`]));
+  await stderr.write(
+    started(at, TEMPORARY_SERVER_PID, build, [`Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${POSTGRES_PORT}"`]),
+  );
   const user = settingOf(process, "POSTGRES_USER") ?? "postgres";
   const database = settingOf(process, "POSTGRES_DB") ?? user;
   await stdout.write(` done\nserver started\n${database === "postgres" ? "" : "CREATE DATABASE\n\n"}\n`);
@@ -99,7 +101,7 @@ async function setUp(
     if (code !== 0) return code;
   }
   await stdout.write("waiting for server to shut down....");
-  await stderr.write(stopped(at, TEMPORARY, true));
+  await stderr.write(stopped(at, TEMPORARY_SERVER_PID, true));
   return finish(stdout, " done\nserver stopped\n\nPostgreSQL init process complete; ready for start up.\n\n");
 }
 

@@ -40,7 +40,7 @@ mysqldump mysqldumpslow mysqlimport mysqlpump mysqlsh mysqlshow mysqlslap openss
 /**
  * The programs that each image adds to its base system, by catalogue name. The programs of other images are unknown.
  */
-const OWN: Readonly<Record<string, string>> = {
+const IMAGE_PROGRAMS: Readonly<Record<string, string>> = {
   "e2e-test-images/nginx": NGINX,
   "library/alpine": "",
   "library/debian": "",
@@ -82,21 +82,24 @@ const INCOMPLETE_LAYER = nested(PACKAGE_FOLDER.slice(1), folder({ incomplete: fi
 
 /** Marks an image whose programs are not all known, so that any name may be one (`mayExist` in kernel/find.ts). */
 export const incomplete = (image: Image): Image =>
-  image.isWhole || !image.layer.entries.usr ? image : { ...image, layer: merged(image.layer, INCOMPLETE_LAYER) };
+  image.isComplete || !image.layer.entries.usr ? image : { ...image, layer: merged(image.layer, INCOMPLETE_LAYER) };
 
 const LACKING = executable(lacking);
 
 /** Adds the other programs of the real image. `name`: its name in the catalogue. */
-export function withPresent(image: Image, name: string): Image {
-  if (!Object.hasOwn(OWN, name)) return incomplete(image);
-  const [own, system] = [setOf(OWN[name]), setOf(isAlpine(image.layer) ? ALPINE : DEBIAN)];
+export function withUnsimulatedPrograms(image: Image, name: string): Image {
+  if (!Object.hasOwn(IMAGE_PROGRAMS, name)) return incomplete(image);
+  const [own, system] = [setOf(IMAGE_PROGRAMS[name]), setOf(isAlpine(image.layer) ? ALPINE : DEBIAN)];
   const { installed } = programsIn(image.layer);
   const others = [...own, ...system]
-    .filter((one) => one !== "" && !installed.has(one))
-    .map((one) => [one, own.has(one) && Object.hasOwn(COMMANDS, one) ? executable(COMMANDS[one]) : LACKING]);
+    .filter((program) => program !== "" && !installed.has(program))
+    .map((program) => [
+      program,
+      own.has(program) && Object.hasOwn(COMMANDS, program) ? executable(COMMANDS[program]) : LACKING,
+    ]);
   return {
     ...image,
     layer: merged(nested(isAlpine(image.layer) ? "bin" : "usr/bin", folder(Object.fromEntries(others))), image.layer),
-    hasBesides: (program) => own.has(program) || system.has(program),
+    hasUnsimulated: (program) => own.has(program) || system.has(program),
   };
 }

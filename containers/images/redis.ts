@@ -6,7 +6,7 @@ import type { Process, Program } from "../program.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { listening } from "./listener.js";
+import { listenWhile } from "./listener.js";
 import { folders, run } from "./redis/bitnami.js";
 import { redisCli } from "./redis/cli.js";
 import { ClusterBus } from "./redis/cluster/bus.js";
@@ -33,7 +33,7 @@ const RELEASES = [
 ];
 
 /** Waits until a signal or a command ends the server. */
-const asked = (process: Process, server: RedisServer): Promise<Signal | undefined> =>
+const waitForShutdown = (process: Process, server: RedisServer): Promise<Signal | undefined> =>
   new Promise((resolve) => {
     for (const signal of ["TERM", "INT"] as const) process.on(signal, () => resolve(signal));
     server.shutDown = () => resolve(undefined);
@@ -63,7 +63,7 @@ async function shutDown(server: RedisServer, signal: Signal | undefined, level: 
 async function serve(server: RedisServer, level: RedisLogLevel): Promise<number> {
   const { process, log, config, isSince } = server;
   const port = Number(config.get("port"));
-  const stopped = asked(process, server);
+  const stopped = waitForShutdown(process, server);
   if (isSince(6, 2)) log("*", "monotonic clock: POSIX clock_gettime");
   const isCluster = config.get("cluster-enabled") === "yes";
   log("*", `Running mode=${isCluster ? "cluster" : "standalone"}, port=${port}.`);
@@ -80,7 +80,7 @@ async function serve(server: RedisServer, level: RedisLogLevel): Promise<number>
     }
   };
   try {
-    return await listening(process, port, (connection) => server.serve(connection), work);
+    return await listenWhile(process, port, (connection) => server.serve(connection), work);
   } catch (error) {
     if (!(error instanceof SystemError) || error.code !== "EADDRINUSE") throw error;
     log("#", `Warning: Could not create server TCP listening socket *:${port}: bind: Address already in use`);
@@ -125,7 +125,7 @@ const entrypoint = entrypointOf("redis-server", (word) => word.startsWith("-") |
  * Whether the arguments or a configuration file may make the server contact others, so that it is active without
  * clients.
  */
-const follows = (words: readonly string[]): boolean =>
+const mayContactPeers = (words: readonly string[]): boolean =>
   words.some((word) => /^--(?:(?:replica|slave)of|include|cluster-enabled)$|\.conf$/.test(word));
 
 function image(tag: string): Image {
@@ -143,7 +143,7 @@ function image(tag: string): Image {
     env: { REDIS_VERSION: version },
     workingDir: "/data",
     servers: new Set(["redis-server"]),
-    isBusy: follows,
+    isBusy: mayContactPeers,
     layer: layers(
       tag.includes("alpine") ? alpineSystem("", user) : debianSystem(tag, user),
       installed(programs),

@@ -27,7 +27,7 @@ class Outline implements Script {
     this.hasBranches ||= list.some(({ rest }) => rest.some(({ isAnd }) => !isAnd));
     for (const { first, rest } of list)
       for (const { commands } of [first, ...rest.map(({ pipeline }) => pipeline)])
-        for (const one of commands) this.command(one);
+        for (const command of commands) this.command(command);
   }
 
   private word(word: ShellWord | undefined): void {
@@ -61,7 +61,7 @@ class Outline implements Script {
   }
 
   private command(command: ShellCommand): void {
-    for (const one of command.redirections) this.redirection(one);
+    for (const redirection of command.redirections) this.redirection(redirection);
     if (command.kind === "simple") {
       for (const { value, items = [] } of command.assignments) for (const word of [value, ...items]) this.word(word);
       this.simple(command.words);

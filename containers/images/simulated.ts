@@ -7,12 +7,12 @@ import type { NetworkStack, Process, Program } from "../program.js";
 import { finish } from "./write.js";
 
 /** Longer command lines are truncated in the output. */
-const LONGEST = 200;
+const MAX_COMMAND_LENGTH = 200;
 /** Longer than the header of any request. */
-const LONGEST_REQUEST = 65_536;
+const MAX_REQUEST_LENGTH = 65_536;
 
 export const lineOf = ({ args }: Pick<Process, "args">): string =>
-  args.join(" ").replace(/\s+/g, " ").slice(0, LONGEST);
+  args.join(" ").replace(/\s+/g, " ").slice(0, MAX_COMMAND_LENGTH);
 const greetingOf = (args: readonly string[]): string => `mockube simulates this container: ${lineOf({ args })}\n`;
 
 /** Replaces an unsimulated command. It succeeds at once, unless `Process.skip` forbids that. */
@@ -30,7 +30,7 @@ function answer(connection: Duplex, text: string): void {
     if (connection.writableEnded) return;
     asked += Buffer.from(bytes).toString("latin1");
     const [, method] = /^([A-Z]{1,10})(?: |$)/.exec(asked) ?? [];
-    if (method === undefined || asked.length > LONGEST_REQUEST) connection.destroy();
+    if (method === undefined || asked.length > MAX_REQUEST_LENGTH) connection.destroy();
     else if (asked.includes("\r\n\r\n"))
       connection.end(
         `HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: ${Buffer.byteLength(text)}\r\nConnection: close\r\n\r\n${method === "HEAD" ? "" : text}`,
@@ -39,7 +39,7 @@ function answer(connection: Duplex, text: string): void {
 }
 
 /** Waits until the user ends the session with ^C, or the input ends. */
-async function left(process: Process): Promise<number> {
+async function waitForDetach(process: Process): Promise<number> {
   const interrupted = process.until(new Promise<number>((resolve) => process.on("INT", () => resolve(130))));
   const read = async (): Promise<number> => {
     while (await process.stdin.read());
@@ -79,7 +79,7 @@ export const createPlaceholder =
     if (hasNote) await process.stderr.write(`${unsimulated("the command")}, and was skipped\n`);
     if (ends) return 0;
     const stopped = process.until(new Promise<number>((resolve) => process.on("TERM", () => resolve(0))));
-    return process.descriptors.get(0) === NULL ? stopped : Promise.race([stopped, left(process)]);
+    return process.descriptors.get(0) === NULL ? stopped : Promise.race([stopped, waitForDetach(process)]);
   };
 
 /** Replaces an image's unsimulated program. */

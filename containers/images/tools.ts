@@ -9,7 +9,7 @@ export const TOOLS: ImageCatalogue = {
   "curlimages/curl": () => ({
     entrypoint: ["curl"],
     command: ["--help"],
-    isOpen: true,
+    runsArguments: true,
     uid: 100,
     layer: alpineSystem(
       "",

@@ -24,7 +24,7 @@ const codename = (name: string): string => name.split(" ")[0].toLowerCase();
 export const UBUNTU: ImageCatalogue = {
   "library/ubuntu": (tag) => {
     const found = RELEASES.find(([version, , name]) => tag.startsWith(version) || tag.startsWith(codename(name)));
-    const [version, full, name, debian] = found ?? RELEASES.find(([one]) => one === LATEST) ?? RELEASES[0];
+    const [version, full, name, debian] = found ?? RELEASES.find(([candidate]) => candidate === LATEST) ?? RELEASES[0];
     const values = {
       PRETTY_NAME: `Ubuntu ${full}`,
       NAME: "Ubuntu",

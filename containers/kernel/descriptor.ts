@@ -49,10 +49,10 @@ export interface Terminal {
   stop: (() => void) | undefined;
 }
 
-const nothing = (): void => {};
+const noop = (): void => {};
 
 /** A reference count that calls `close` when it drops to zero. */
-export function held(close: () => void): Pick<Descriptor, "hold" | "release"> {
+export function refCounted(close: () => void): Pick<Descriptor, "hold" | "release"> {
   let holders = 0;
   return {
     hold: () => void holders++,
@@ -62,24 +62,24 @@ export function held(close: () => void): Pick<Descriptor, "hold" | "release"> {
   };
 }
 
-export const reading = (source: ByteSource, close: () => void = nothing): Descriptor => ({ source, ...held(close) });
-export const writing = (sink: ByteSink, close: () => void = nothing): Descriptor => ({ sink, ...held(close) });
+export const reading = (source: ByteSource, close: () => void = noop): Descriptor => ({ source, ...refCounted(close) });
+export const writing = (sink: ByteSink, close: () => void = noop): Descriptor => ({ sink, ...refCounted(close) });
 
 /** `/dev/null`. */
 export const NULL: Descriptor = {
   source: {
     take(done) {
       done(undefined);
-      return nothing;
+      return noop;
     },
-    untake: nothing,
+    untake: noop,
   },
   sink: {
     put(_, done) {
       done(true);
-      return nothing;
+      return noop;
     },
   },
-  hold: nothing,
-  release: nothing,
+  hold: noop,
+  release: noop,
 };

@@ -14,7 +14,7 @@ export interface Executable {
 export const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const SETUID = 0o4000;
 /** The maximum depth of nested `#!` interpreters. */
-const MOST_INTERPRETERS = 4;
+const MAX_INTERPRETERS = 4;
 
 /** Loads a program, or the interpreter in the first line of a script. */
 function load(files: ProcessFiles, path: string, args: readonly string[], depth = 0): Executable {
@@ -25,7 +25,7 @@ function load(files: ProcessFiles, path: string, args: readonly string[], depth 
   if (head.startsWith("\x7fELF")) return { program: lacking, args };
   const [, interpreter, argument] = /^#![ \t]*(\S+)(?:[ \t]+(.*?))?[ \t]*\n/.exec(head) ?? [];
   if (interpreter === undefined) throw new SystemError("ENOEXEC");
-  if (depth === MOST_INTERPRETERS) throw new SystemError("ELOOP");
+  if (depth === MAX_INTERPRETERS) throw new SystemError("ELOOP");
   return load(files, interpreter, [interpreter, ...(argument ? [argument] : []), path, ...args.slice(1)], depth + 1);
 }
 
@@ -54,7 +54,8 @@ export function mayExist(files: ProcessFiles, name: string): boolean {
   if (name === "" || files.kind(`${PACKAGE_FOLDER}/${name}`)) return false;
   // such as /usr/lib/postgresql/17/bin/pg_dump
   const [, folder, last] = /^(\/.+\/s?bin)\/([^/]+)$/.exec(name) ?? [];
-  const isElsewhere = folder && !files.kind(folder) && PATH.split(":").some((one) => files.kind(`${one}/${last}`));
+  const isElsewhere =
+    folder && !files.kind(folder) && PATH.split(":").some((directory) => files.kind(`${directory}/${last}`));
   return Boolean(isElsewhere || files.kind(INCOMPLETE));
 }
 

@@ -1,5 +1,5 @@
 import { ProcessEnded, SystemError } from "../errors.js";
-import { USUAL } from "../files/capabilities.js";
+import { DEFAULT_CAPABILITIES } from "../files/capabilities.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FolderNode } from "../files/node.js";
 import type { Child, ContainerMachine, NetworkStack, ProcessInfo, ProcessStart } from "../program.js";
@@ -9,7 +9,7 @@ import type { Descriptor } from "./descriptor.js";
 import { type Executable, find } from "./find.js";
 import { guardNetwork } from "./guard.js";
 import type { MemoryPool } from "./memory.js";
-import { PidAllocator } from "./numbers.js";
+import { PidAllocator } from "./pids.js";
 import type { Signal } from "./signals.js";
 import { Task } from "./task.js";
 import type { ProgramTurns } from "./turns.js";
@@ -34,7 +34,7 @@ export interface KernelOptions {
   /** The OOM killer ends only one process, as on an ordinary machine. */
   readonly killsSingleProcess?: boolean;
   /** A shared PID namespace. By default, the container gets its own. */
-  readonly numbers?: PidAllocator | undefined;
+  readonly pids?: PidAllocator | undefined;
   /** Sets no_new_privs: a program cannot gain more privileges than its parent. */
   readonly isBound?: boolean | undefined;
   readonly capabilities?: bigint;
@@ -55,7 +55,7 @@ export interface Boot {
 }
 
 /** Stops fork bombs. */
-const MOST_PROCESSES = 1000;
+const MAX_PROCESSES = 1000;
 /**
  * The estimated heap usage of a process. A container's first few processes are not charged, as they are part of a pod's
  * base cost.
@@ -68,15 +68,15 @@ const NEGLIGIBLE_BYTES = 1024 * 1024;
 /** The processes of one container. When the main process exits, the others are killed. */
 export class Kernel implements ContainerMachine {
   private readonly tasks = new Map<number, Task>();
-  private readonly numbers: PidAllocator;
+  private readonly pids: PidAllocator;
   /** The root folder of the container's own files. */
   root: FolderNode | undefined;
   isOomKilled = false;
   /** The bytes that all processes have declared. */
   private allocated = 0;
   private firstPid: number | undefined;
-  private atWork = 0;
-  private resting: (() => void)[] = [];
+  private busyCount = 0;
+  private idleWaiters: (() => void)[] = [];
   readonly network: NetworkStack;
   /** Functions that close the ports on which programs listen. */
   private readonly ports = new Set<() => void>();
@@ -93,8 +93,8 @@ export class Kernel implements ContainerMachine {
         stop();
       };
     };
-    const bind: NetworkStack["bind"] = (port, hear) => {
-      const open = network.bind(port, hear);
+    const bind: NetworkStack["bind"] = (port, onMessage) => {
+      const open = network.bind(port, onMessage);
       this.ports.add(open.close);
       const close = (): void => {
         this.ports.delete(open.close);
@@ -109,7 +109,7 @@ export class Kernel implements ContainerMachine {
       return connection;
     };
     this.network = { ...network, listen, bind, connect };
-    this.numbers = options.numbers ?? new PidAllocator();
+    this.pids = options.pids ?? new PidAllocator();
   }
 
   get hostname(): string {
@@ -117,7 +117,7 @@ export class Kernel implements ContainerMachine {
   }
 
   get capabilities(): bigint {
-    return this.options.capabilities ?? USUAL;
+    return this.options.capabilities ?? DEFAULT_CAPABILITIES;
   }
 
   get first(): number {
@@ -149,7 +149,7 @@ export class Kernel implements ContainerMachine {
 
   /** Starts a process: the child of another one, or the container's first. Throws like Process.run, and EAGAIN. */
   start(start: ProcessStart, from: Task | Boot): Task {
-    if (this.tasks.size >= MOST_PROCESSES) throw new SystemError("EAGAIN");
+    if (this.tasks.size >= MAX_PROCESSES) throw new SystemError("EAGAIN");
     return this.spawn(start, from);
   }
 
@@ -174,9 +174,9 @@ export class Kernel implements ContainerMachine {
       ? { program: start.program, args: start.args }
       : find(own, env, start.args);
     const files = owner === undefined || this.options.isBound ? own : own.fork({ ...own.user, uid: owner });
-    const pid = reusedPid ?? this.numbers.next();
+    const pid = reusedPid ?? this.pids.next();
     this.firstPid ??= pid;
-    this.numbers.kernels.add(this);
+    this.pids.kernels.add(this);
     files.pid = pid;
     const descriptors = start.descriptors ?? from.descriptors;
     const inherited = from instanceof Task ? from.trace?.supervisor : from.supervisor;
@@ -220,11 +220,11 @@ export class Kernel implements ContainerMachine {
   }
 
   processes(): readonly ProcessInfo[] {
-    return this.numbers.processes();
+    return this.pids.processes();
   }
 
   /** This container's processes, excluding those of other containers in its PID namespace. */
-  own(): readonly ProcessInfo[] {
+  ownProcesses(): readonly ProcessInfo[] {
     return [...this.tasks.values()].map(({ pid, parent, group, args, title, env, files, startedAt }) => ({
       pid,
       parent,
@@ -240,14 +240,14 @@ export class Kernel implements ContainerMachine {
   }
 
   signal(pid: number, signal: Signal): boolean {
-    const all = [...this.numbers.kernels].flatMap(({ tasks }) => [...tasks.values()]);
+    const all = [...this.pids.kernels].flatMap(({ tasks }) => [...tasks.values()]);
     const reached = all.filter((task) => (pid < 0 ? task.group === -pid : task.pid === pid));
     for (const task of reached) task.signal(signal);
     return reached.length > 0;
   }
 
   rootOf(pid: number): FolderNode | undefined {
-    return this.tasks.has(pid) ? undefined : [...this.numbers.kernels].find(({ tasks }) => tasks.has(pid))?.root;
+    return this.tasks.has(pid) ? undefined : [...this.pids.kernels].find(({ tasks }) => tasks.has(pid))?.root;
   }
 
   descriptor(pid: number, number: number): Descriptor | undefined {
@@ -256,7 +256,7 @@ export class Kernel implements ContainerMachine {
 
   /** Whether the signal has an effect on the container's main process: it has a handler, or is not process 1. */
   minds(signal: Signal): boolean {
-    return this.first !== 1 || this.tasks.get(1)?.minds(signal) === true;
+    return this.first !== 1 || this.tasks.get(1)?.handlesSignal(signal) === true;
   }
 
   /**
@@ -273,19 +273,19 @@ export class Kernel implements ContainerMachine {
   /** Resolves once every process is blocked or has exited. */
   rest(): Promise<void> {
     return new Promise((resolve) => {
-      this.resting.push(resolve);
-      this.judge();
+      this.idleWaiters.push(resolve);
+      this.checkIdle();
     });
   }
 
-  wakes(): void {
-    if (this.atWork++ === 0) this.options.work.begin();
+  markBusy(): void {
+    if (this.busyCount++ === 0) this.options.work.begin();
   }
 
-  rests(): void {
-    if (--this.atWork > 0) return;
+  markIdle(): void {
+    if (--this.busyCount > 0) return;
     this.options.work.end();
-    this.judge();
+    this.checkIdle();
   }
 
   /**
@@ -299,15 +299,15 @@ export class Kernel implements ContainerMachine {
     if (isReplaced) return;
     if (task.pid === this.first) this.kill();
     else for (const other of this.tasks.values()) if (other.parent === task.pid) other.parent = this.first;
-    if (this.tasks.size === 0) this.numbers.kernels.delete(this);
+    if (this.tasks.size === 0) this.pids.kernels.delete(this);
     this.tasks.get(task.parent)?.signal("CHLD");
   }
 
-  private judge(): void {
-    if (this.atWork > 0 || this.resting.length === 0) return;
+  private checkIdle(): void {
+    if (this.busyCount > 0 || this.idleWaiters.length === 0) return;
     setImmediate(() => {
-      if (this.atWork > 0) return;
-      for (const resolve of this.resting.splice(0)) resolve();
+      if (this.busyCount > 0) return;
+      for (const resolve of this.idleWaiters.splice(0)) resolve();
     });
   }
 }

@@ -2,8 +2,8 @@
 import type { Readable, Writable } from "node:stream";
 import type { ByteSink, ByteSource } from "./descriptor.js";
 
-const NEWS = ["readable", "end", "close", "error"];
-const nothing = (): void => {};
+const EVENTS = ["readable", "end", "close", "error"];
+const noop = (): void => {};
 
 export function sourceOf(stream: Readable): ByteSource {
   let back: Uint8Array | undefined;
@@ -18,7 +18,7 @@ export function sourceOf(stream: Readable): ByteSource {
       const ready = next();
       if (ready || isOver()) {
         done(ready ?? undefined);
-        return nothing;
+        return noop;
       }
       const look = (): void => {
         const bytes = next();
@@ -27,9 +27,9 @@ export function sourceOf(stream: Readable): ByteSource {
         done(bytes ?? undefined);
       };
       const stop = (): void => {
-        for (const event of NEWS) stream.off(event, look);
+        for (const event of EVENTS) stream.off(event, look);
       };
-      for (const event of NEWS) stream.on(event, look);
+      for (const event of EVENTS) stream.on(event, look);
       return stop;
     },
     untake(bytes) {
@@ -43,11 +43,11 @@ export function sinkOf(stream: Writable): ByteSink {
     put(bytes, done) {
       if (stream.destroyed || stream.writableEnded) {
         done(false);
-        return nothing;
+        return noop;
       }
       if (stream.write(bytes)) {
         done(true);
-        return nothing;
+        return noop;
       }
       const stop = (): void => {
         stream.off("drain", drained);

@@ -2,12 +2,12 @@
 import { SystemError } from "../errors.js";
 import type { Handle, Opening } from "../files/files.js";
 import type { Process } from "../program.js";
-import { type ByteSink, type ByteSource, type Descriptor, held, NULL } from "./descriptor.js";
+import { type ByteSink, type ByteSource, type Descriptor, NULL, refCounted } from "./descriptor.js";
 import { openFifo } from "./fifo.js";
 import type { OpenedFile } from "./locks.js";
 
 const CHUNK = 65_536;
-const nothing = (): void => {};
+const noop = (): void => {};
 
 /** An open file as a stream. */
 function fileStream(handle: Handle): Descriptor {
@@ -17,7 +17,7 @@ function fileStream(handle: Handle): Descriptor {
       const bytes = back ?? handle.read(CHUNK);
       back = undefined;
       done(bytes.length > 0 ? bytes : undefined);
-      return nothing;
+      return noop;
     },
     untake(bytes) {
       back = back ? Buffer.concat([bytes, back]) : bytes;
@@ -27,11 +27,11 @@ function fileStream(handle: Handle): Descriptor {
     put(bytes, done) {
       handle.write(bytes);
       done(true);
-      return nothing;
+      return noop;
     },
   };
   const file: OpenedFile = { stat: () => handle.stat() };
-  const { hold, release } = held(() => {
+  const { hold, release } = refCounted(() => {
     file.closed?.();
     handle.close();
   });
@@ -54,9 +54,9 @@ const endless = (fill: (bytes: Uint8Array) => Uint8Array): Descriptor => ({
   source: {
     take(done) {
       done(fill(new Uint8Array(CHUNK)));
-      return nothing;
+      return noop;
     },
-    untake: nothing,
+    untake: noop,
   },
 });
 
@@ -68,15 +68,15 @@ const DEVICES: Readonly<Record<string, () => Descriptor>> = {
 };
 const STREAMS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"];
 /** Linux's limit. */
-const MOST_LINKS = 40;
+const MAX_LINKS = 40;
 
 /** The descriptor that a path such as `/dev/stdout` refers to. */
-function known(process: Process, path: string): Descriptor | undefined {
+function descriptorAt(process: Process, path: string): Descriptor | undefined {
   if (Object.hasOwn(DEVICES, path)) return DEVICES[path]();
   const [, pid, number] = /^\/(?:dev|proc\/(self|\d+))\/fd\/(\d+)$/.exec(path) ?? [];
   const wanted = number === undefined ? STREAMS.indexOf(path) : Number(number);
   if (path === "/dev/tty") {
-    const terminal = [...process.descriptors.values()].find((one) => one.terminal);
+    const terminal = [...process.descriptors.values()].find((descriptor) => descriptor.terminal);
     if (!terminal) throw new SystemError("ENOENT");
     return terminal;
   }
@@ -93,8 +93,8 @@ function known(process: Process, path: string): Descriptor | undefined {
 function streamBehind(process: Process, path: string): Descriptor | undefined {
   const { files } = process;
   let at = path.startsWith("/") ? path : `${files.folder}/${path}`;
-  for (let links = 0; links < MOST_LINKS; links++) {
-    const stream = known(process, at.replace(/\/+/g, "/"));
+  for (let links = 0; links < MAX_LINKS; links++) {
+    const stream = descriptorAt(process, at.replace(/\/+/g, "/"));
     if (stream) return stream;
     try {
       if (files.lstat(at).kind !== "link") return undefined;

@@ -1,25 +1,25 @@
 import { type ByteSink, type ByteSource, type Descriptor, reading, writing } from "./descriptor.js";
 
 /** How many bytes a pipe holds before its writer waits, as on Linux. */
-const ROOM = 65_536;
+const PIPE_CAPACITY = 65_536;
 
 export class Pipe implements ByteSource, ByteSink {
   private readonly chunks: Uint8Array[] = [];
   private size = 0;
-  private readonly takers = new Set<(bytes: Uint8Array | undefined) => void>();
-  private readonly putters = new Set<(isRead: boolean) => void>();
-  private isRead = true;
-  private isWritten = true;
+  private readonly pendingReads = new Set<(bytes: Uint8Array | undefined) => void>();
+  private readonly pendingWrites = new Set<(isRead: boolean) => void>();
+  private hasReader = true;
+  private hasWriter = true;
 
   take(done: (bytes: Uint8Array | undefined) => void): () => void {
     const next = this.chunks.shift();
     if (next) {
       this.size -= next.length;
-      if (this.size < ROOM) this.release(true);
+      if (this.size < PIPE_CAPACITY) this.release(true);
       done(next);
-    } else if (this.isWritten) this.takers.add(done);
+    } else if (this.hasWriter) this.pendingReads.add(done);
     else done(undefined);
-    return () => this.takers.delete(done);
+    return () => this.pendingReads.delete(done);
   }
 
   untake(bytes: Uint8Array): void {
@@ -29,32 +29,32 @@ export class Pipe implements ByteSource, ByteSink {
   }
 
   put(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
-    const [taker] = this.takers;
-    if (!this.isRead) done(false);
+    const [taker] = this.pendingReads;
+    if (!this.hasReader) done(false);
     else if (bytes.length === 0) done(true);
     else if (taker) {
-      this.takers.delete(taker);
+      this.pendingReads.delete(taker);
       taker(bytes);
       done(true);
     } else {
       this.chunks.push(bytes);
       this.size += bytes.length;
-      if (this.size < ROOM) done(true);
-      else this.putters.add(done);
+      if (this.size < PIPE_CAPACITY) done(true);
+      else this.pendingWrites.add(done);
     }
-    return () => this.putters.delete(done);
+    return () => this.pendingWrites.delete(done);
   }
 
   private release(isRead: boolean): void {
-    const waiting = [...this.putters];
-    this.putters.clear();
+    const waiting = [...this.pendingWrites];
+    this.pendingWrites.clear();
     for (const done of waiting) done(isRead);
   }
 
   /** Reopens both ends, for a named pipe that is opened again. */
   reopen(): void {
-    this.isRead = true;
-    this.isWritten = true;
+    this.hasReader = true;
+    this.hasWriter = true;
   }
 
   get isEmpty(): boolean {
@@ -62,14 +62,14 @@ export class Pipe implements ByteSource, ByteSink {
   }
 
   closeWriting = (): void => {
-    this.isWritten = false;
-    const waiting = [...this.takers];
-    this.takers.clear();
+    this.hasWriter = false;
+    const waiting = [...this.pendingReads];
+    this.pendingReads.clear();
     for (const done of waiting) done(undefined);
   };
 
   closeReading = (): void => {
-    this.isRead = false;
+    this.hasReader = false;
     this.chunks.length = 0;
     this.release(false);
   };

@@ -21,25 +21,25 @@ export class TlsError extends Error {
   constructor(
     message: string,
     /** Why the client does not trust the server. `name`: the certificate is for another name. */
-    readonly doubt?: "chain" | "name",
+    readonly verifyFailure?: "chain" | "name",
   ) {
     super(message);
   }
 }
 
 /** Node's codes for errors of certificates: OpenSSL's names without `X509_V_ERR_`. */
-const DOUBTS = /^(UNABLE_TO_|SELF_SIGNED_|DEPTH_ZERO_|CERT_|INVALID_CA|INVALID_PURPOSE|PATH_LENGTH_)/;
+const VERIFY_ERRORS = /^(UNABLE_TO_|SELF_SIGNED_|DEPTH_ZERO_|CERT_|INVALID_CA|INVALID_PURPOSE|PATH_LENGTH_)/;
 
 function errorOf(error: NodeJS.ErrnoException): TlsError {
   const { code = "", message } = error;
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID") return new TlsError(message, "name");
-  if (DOUBTS.test(code)) return new TlsError(message, "chain");
-  const [, number, why] = /error:([0-9A-F]{8}):SSL routines:[^:]*:([^:\n]+)/.exec(message) ?? [];
-  return new TlsError(number === undefined ? message : `error:${number}:SSL routines::${why}`);
+  if (VERIFY_ERRORS.test(code)) return new TlsError(message, "chain");
+  const [, number, reason] = /error:([0-9A-F]{8}):SSL routines:[^:]*:([^:\n]+)/.exec(message) ?? [];
+  return new TlsError(number === undefined ? message : `error:${number}:SSL routines::${reason}`);
 }
 
 /** Starts TLS on a connection to `host`. Throws TlsError. */
-export function secure(
+export function connectTls(
   stream: Duplex,
   host: string,
   { ca, cert, key, isOpen = false }: TlsTrust = {},
@@ -111,7 +111,7 @@ function peek(connection: Duplex, then: (byte: number) => void): void {
  * Returns a function that starts TLS on a server's connections. `ready` gets each one after the handshake. `plain` gets
  * connections without TLS; when absent, they get the error of Go's servers. Throws TlsError, as for `contextOf`.
  */
-export function securing(
+export function createTlsAcceptor(
   identity: TlsIdentity,
   ready: (socket: Duplex) => void,
   plain?: (connection: Duplex) => void,

@@ -53,5 +53,5 @@ export const HARMLESS: ReadonlySet<Signal> = new Set(["CHLD", "CONT", "STOP", "T
 export function signalOf(text: string): Signal | undefined {
   const name = text.toUpperCase().replace(/^SIG/, "");
   if (Object.hasOwn(SIGNALS, name)) return name as Signal;
-  return (Object.keys(SIGNALS) as Signal[]).find((one) => String(SIGNALS[one]) === text);
+  return (Object.keys(SIGNALS) as Signal[]).find((signal) => String(SIGNALS[signal]) === text);
 }

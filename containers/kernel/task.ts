@@ -56,7 +56,7 @@ export class Task implements Process, Child {
   memory = 0;
   private exit!: (code: number) => void;
   private isOver = false;
-  private isAtWork = true;
+  private isBusy = true;
   private readonly waits = new Set<() => void>();
   private readonly actions = new Map<Signal, (() => void) | "ignore">();
 
@@ -75,7 +75,7 @@ export class Task implements Process, Child {
     this.trace = supervisor?.isActive ? new ProcessTrace(supervisor, this) : undefined;
     files.observer = this.trace;
     this.descriptors = new Map(descriptors);
-    for (const one of descriptors.values()) one.hold();
+    for (const descriptor of descriptors.values()) descriptor.hold();
     this.stdin = {
       read: () => markHandled(this.read(0)),
       unread: (bytes) => this.descriptors.get(0)?.source?.untake(bytes),
@@ -84,7 +84,7 @@ export class Task implements Process, Child {
     this.stderr = { write: (data) => markHandled(this.write(2, data)) };
     this.startedAt = kernel.now();
     this.exited = new Promise((resolve) => (this.exit = resolve));
-    kernel.wakes();
+    kernel.markBusy();
     void this.main(program);
   }
 
@@ -173,7 +173,7 @@ export class Task implements Process, Child {
     return [...this.actions].flatMap(([signal, action]) => (action === "ignore" ? [signal] : []));
   }
 
-  minds(signal: Signal): boolean {
+  handlesSignal(signal: Signal): boolean {
     return this.actions.has(signal);
   }
 
@@ -193,8 +193,8 @@ export class Task implements Process, Child {
     for (const stop of this.waits) stop();
     this.waits.clear();
     this.files.close();
-    for (const one of this.descriptors.values()) one.release();
-    if (this.isAtWork) this.kernel.rests();
+    for (const descriptor of this.descriptors.values()) descriptor.release();
+    if (this.isBusy) this.kernel.markIdle();
     this.kernel.forget(this);
     this.exit(code);
   }
@@ -292,9 +292,9 @@ export class Task implements Process, Child {
   }
 
   private isNow(atWork: boolean): void {
-    if (this.isOver || this.isAtWork === atWork) return;
-    this.isAtWork = atWork;
-    if (atWork) this.kernel.wakes();
-    else this.kernel.rests();
+    if (this.isOver || this.isBusy === atWork) return;
+    this.isBusy = atWork;
+    if (atWork) this.kernel.markBusy();
+    else this.kernel.markIdle();
   }
 }

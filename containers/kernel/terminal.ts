@@ -1,6 +1,6 @@
 /** A terminal between the raw bytes of a client and the standard streams of a container. */
 import type { WindowSize } from "../container.js";
-import { type ByteSink, type ByteSource, type Descriptor, held, type Terminal } from "./descriptor.js";
+import { type ByteSink, type ByteSource, type Descriptor, refCounted, type Terminal } from "./descriptor.js";
 import type { Signal } from "./signals.js";
 
 interface TerminalOptions {
@@ -24,13 +24,13 @@ export interface OpenTerminal {
 }
 
 /** The size of the input buffer. When it is full, the client is blocked. */
-const ROOM = 65_536;
-const nothing = (): void => {};
+const INPUT_CAPACITY = 65_536;
+const noop = (): void => {};
 const SIGNALS: Readonly<Record<number, Signal>> = { 3: "INT", 28: "QUIT", 26: "TSTP" };
 const [END, BACKSPACE, NEWLINE, RETURN, KILL_LINE, KILL_WORD, DELETE] = [4, 8, 10, 13, 21, 23, 127];
 
 /** Converts LF to CRLF, like the ONLCR flag. */
-function withReturns(bytes: Uint8Array): Uint8Array {
+function toCrlf(bytes: Uint8Array): Uint8Array {
   let count = 0;
   for (const byte of bytes) if (byte === NEWLINE) count++;
   if (count === 0) return bytes;
@@ -58,12 +58,12 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   /** The unfinished line, by characters. */
   private line: string[] = [];
   /** The first bytes of an incomplete character. */
-  private begun: number[] = [];
-  private readonly takers = new Set<(bytes: Uint8Array | undefined) => void>();
-  private isAsking = false;
+  private partialChar: number[] = [];
+  private readonly pendingReads = new Set<(bytes: Uint8Array | undefined) => void>();
+  private isReading = false;
   private isPumping = false;
   private isOver = false;
-  private stopAsking = nothing;
+  private cancelRead = noop;
 
   constructor(private readonly options: TerminalOptions) {
     this.columns = options.size.columns;
@@ -96,8 +96,8 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
       this.pump();
       done(bytes);
     } else if (this.isOver) done(undefined);
-    else this.takers.add(done);
-    return () => this.takers.delete(done);
+    else this.pendingReads.add(done);
+    return () => this.pendingReads.delete(done);
   }
 
   untake(bytes: Uint8Array): void {
@@ -107,7 +107,7 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   }
 
   put(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
-    return this.options.output.put(withReturns(bytes), done);
+    return this.options.output.put(toCrlf(bytes), done);
   }
 
   resize({ columns, rows }: WindowSize): void {
@@ -119,7 +119,7 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   }
 
   close = (): void => {
-    this.stopAsking();
+    this.cancelRead();
     this.end();
   };
 
@@ -131,10 +131,10 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   private pump(): void {
     if (this.isPumping) return;
     this.isPumping = true;
-    while (!this.isAsking && !this.isOver && this.size < ROOM) {
-      this.isAsking = true;
-      this.stopAsking = this.options.input.take((bytes) => {
-        this.isAsking = false;
+    while (!this.isReading && !this.isOver && this.size < INPUT_CAPACITY) {
+      this.isReading = true;
+      this.cancelRead = this.options.input.take((bytes) => {
+        this.isReading = false;
         if (bytes) this.receive(bytes);
         else this.end();
         this.pump();
@@ -145,14 +145,14 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
 
   private end(): void {
     this.isOver = true;
-    for (const done of [...this.takers]) done(undefined);
-    this.takers.clear();
+    for (const done of [...this.pendingReads]) done(undefined);
+    this.pendingReads.clear();
   }
 
   private give(bytes: Uint8Array | undefined): void {
-    const [taker] = this.takers;
+    const [taker] = this.pendingReads;
     if (taker) {
-      this.takers.delete(taker);
+      this.pendingReads.delete(taker);
       taker(bytes);
     } else {
       this.ready.push(bytes);
@@ -186,11 +186,11 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   }
 
   private add(byte: number): void {
-    this.begun.push(byte);
-    const text = Buffer.from(this.begun).toString();
-    if (byte >= 0x80 && text.includes("\ufffd") && this.begun.length < 4) return;
-    this.begun = [];
-    if (this.line.length >= ROOM) return;
+    this.partialChar.push(byte);
+    const text = Buffer.from(this.partialChar).toString();
+    if (byte >= 0x80 && text.includes("\ufffd") && this.partialChar.length < 4) return;
+    this.partialChar = [];
+    if (this.line.length >= INPUT_CAPACITY) return;
     this.line.push(text);
     this.show(byte < 32 && byte !== 9 ? `^${String.fromCharCode(byte + 64)}` : text);
   }
@@ -206,14 +206,14 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   }
 
   private show(text: string): void {
-    if (this.echo && text !== "") this.put(Buffer.from(text), nothing);
+    if (this.echo && text !== "") this.put(Buffer.from(text), noop);
   }
 }
 
 export function createTerminal(options: TerminalOptions): OpenTerminal {
   const line = new TerminalLine(options);
   return {
-    descriptor: { source: line, sink: line, terminal: line, ...held(line.close) },
+    descriptor: { source: line, sink: line, terminal: line, ...refCounted(line.close) },
     resize: (size) => line.resize(size),
     hangUp() {
       line.close();

@@ -1,15 +1,15 @@
 /** How long programs may block the event loop, in real milliseconds. */
-const SLICE = 8;
+const SLICE_MS = 8;
 /** After this many consecutive slices, other work gets an equal share of the time. */
-const PATIENCE = 25;
+const MAX_CONSECUTIVE_SLICES = 25;
 /** A turn of the event loop without other work takes less than this, in milliseconds. */
-const QUIET = 0.2;
+const IDLE_TURN_MS = 0.2;
 
 /** Calls `done` once the event loop is idle, or after other work has had one time slice. */
 function afterOthers(done: () => void, since = performance.now(), last = since): void {
   setImmediate(() => {
     const now = performance.now();
-    if (now - last < QUIET || now - since >= SLICE) done();
+    if (now - last < IDLE_TURN_MS || now - since >= SLICE_MS) done();
     else afterOthers(done, since, now);
   });
 }
@@ -27,15 +27,15 @@ export class ProgramTurns {
     if (this.pause) return this.pause;
     const now = performance.now();
     const past = now - this.from;
-    if (past < SLICE) return undefined;
-    this.streak = past < 3 * SLICE ? this.streak + 1 : 0;
+    if (past < SLICE_MS) return undefined;
+    this.streak = past < 3 * SLICE_MS ? this.streak + 1 : 0;
     this.pause = new Promise((resolve) => {
       const over = (): void => {
         this.pause = undefined;
         this.from = performance.now();
         resolve();
       };
-      if (this.streak > PATIENCE) afterOthers(over);
+      if (this.streak > MAX_CONSECUTIVE_SLICES) afterOthers(over);
       else setImmediate(over);
     });
     return this.pause;

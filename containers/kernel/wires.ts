@@ -22,8 +22,8 @@ class WireEnd extends Duplex {
   }
 
   /** Ignores the second `end` of Node's HTTP server, which would create an expensive, unused error. */
-  override end(...said: unknown[]): this {
-    return this.writableEnded && said.length === 0 ? this : (super.end as (...said: unknown[]) => this)(...said);
+  override end(...args: unknown[]): this {
+    return this.writableEnded && args.length === 0 ? this : (super.end as (...args: unknown[]) => this)(...args);
   }
 
   override _read(): void {
@@ -140,11 +140,11 @@ export class Wires {
       listen: (port, accept) => {
         const stops: (() => void)[] = [];
         const stop = (): void => {
-          for (const one of stops) one();
+          for (const stopListening of stops) stopListening();
         };
         try {
-          for (const one of port === "others" && others ? others : [port])
-            stops.push(this.listen(address, one, accept));
+          for (const listenPort of port === "others" && others ? others : [port])
+            stops.push(this.listen(address, listenPort, accept));
         } catch (error) {
           stop();
           throw error;
@@ -154,7 +154,7 @@ export class Wires {
       relay: (find) => {
         this.relays.set(address, [...(this.relays.get(address) ?? []), find]);
         return () => {
-          const others = this.relays.get(address)?.filter((one) => one !== find) ?? [];
+          const others = this.relays.get(address)?.filter((relay) => relay !== find) ?? [];
           if (others.length > 0) this.relays.set(address, others);
           else this.relays.delete(address);
         };
@@ -165,13 +165,13 @@ export class Wires {
         const tcp = [...(this.hosts.get(address)?.keys() ?? [])].filter((port) => port !== "others");
         return { tcp: tcp.sort((a, b) => a - b), udp: this.datagrams.portsOf(address) };
       },
-      bind: (port, hear) => this.datagrams.bind(address, port, hear),
+      bind: (port, onMessage) => this.datagrams.bind(address, port, onMessage),
     };
   }
 
   /** Binds an ephemeral UDP port for a client outside any container. */
-  bind(address: string, hear: (message: Uint8Array) => void): Datagrams {
-    return this.datagrams.bind(address, 0, hear);
+  bind(address: string, onMessage: (message: Uint8Array) => void): Datagrams {
+    return this.datagrams.bind(address, 0, onMessage);
   }
 
   /**
@@ -183,7 +183,7 @@ export class Wires {
     if (!led && isOwn(to)) return this.connect(from, port);
     const route = led ?? { places: [place] };
     if (route === "lost") throw new SystemError("ETIMEDOUT");
-    return this.reach(route, from, (one) => this.options.lets?.(from, one, "TCP", route.as) !== false);
+    return this.reach(route, from, (endpoint) => this.options.lets?.(from, endpoint, "TCP", route.as) !== false);
   }
 
   private listen(address: string, port: ListenPort, accept: Accept): () => void {

@@ -1,6 +1,6 @@
 /** Images for a user's own programs. They belong to a cluster, and take precedence over mockube's. */
 import { debianSystem } from "../images/debian.js";
-import { endsOf, type Image } from "../images/image.js";
+import { type Image, nameSuffixes } from "../images/image.js";
 import { ALL_PACKAGES } from "../images/packages.js";
 import { incomplete } from "../images/present.js";
 import { installed, layers } from "../images/system.js";
@@ -34,7 +34,7 @@ export function ownImages(programs: Programs): (full: string) => Image | undefin
   const images = new Map(Object.entries(programs).map(([name, program]) => [name, image(name, program)]));
   return (full) => {
     const tagged = full.replace(/@.*$/, "");
-    const known = [tagged, tagged.replace(/:[^/:]*$/, "")].flatMap(endsOf).find((end) => images.has(end));
+    const known = [tagged, tagged.replace(/:[^/:]*$/, "")].flatMap(nameSuffixes).find((end) => images.has(end));
     return known === undefined ? undefined : images.get(known);
   };
 }

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import type { Process } from "../program.js";
 import { dialHost } from "../shell/system/connection.js";
-import { ask } from "../shell/system/http.js";
+import { sendRequest } from "../shell/system/http.js";
 import type { ProgramContext } from "./types.js";
 
 /** For these statuses, `Response` allows no body. */
@@ -21,7 +21,7 @@ export const podOf = (process: Process, signal: AbortSignal): ProgramContext => 
       ...(body.length > 0 ? [["Content-Length", String(body.length)]] : []),
     ] as const;
     const headers = [...own, ...request.headers] as readonly (readonly [string, string])[];
-    const reply = await ask(process, { method: request.method, url: target, headers, body });
+    const reply = await sendRequest(process, { method: request.method, url: target, headers, body });
     const given = reply.headers.map(([name, value]): [string, string] => [name, value]);
     const content = EMPTY.has(reply.status)
       ? null

@@ -26,7 +26,7 @@ export const serving =
   async (process, { signal }) => {
     const close = serveHttp(process, program.port ?? "others", async ({ method, target, headers, body }, child) => {
       const given = Object.entries(headers).flatMap(([name, value = []]) =>
-        [value].flat().map((one): [string, string] => [name, one]),
+        [value].flat().map((item): [string, string] => [name, item]),
       );
       const hasBody = method !== "GET" && method !== "HEAD";
       try {

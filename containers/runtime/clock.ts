@@ -1,7 +1,7 @@
 import type { Time } from "../kernel/kernel.js";
 
 /** How long the clock stays at the start time if the programs never block, in real milliseconds. */
-const PATIENCE_MS = 200;
+const MAX_CATCH_UP_MS = 200;
 
 /** The clock of a container whose programs start late: it shows the container's start time until they first wait. */
 export class ContainerClock implements Time {
@@ -17,7 +17,7 @@ export class ContainerClock implements Time {
   }
 
   now(): number {
-    if (this.past !== undefined && performance.now() - this.madeAt > PATIENCE_MS) this.arrive();
+    if (this.past !== undefined && performance.now() - this.madeAt > MAX_CATCH_UP_MS) this.catchUp();
     return this.past ?? this.time.now();
   }
 
@@ -31,7 +31,7 @@ export class ContainerClock implements Time {
     this.time.clearTimeout(timer);
   }
 
-  arrive(): void {
+  catchUp(): void {
     this.past = undefined;
   }
 }

@@ -14,8 +14,8 @@ export class ContainerInput {
     this.writer.hold();
   }
 
-  /** Reads a client's stream, and calls `over` at its end. The returned function stops this. */
-  join(stream: Readable, over: () => void): () => void {
+  /** Reads a client's stream, and calls `onEnd` at its end. The returned function stops this. */
+  attach(stream: Readable, onEnd: () => void): () => void {
     const take = (bytes: Uint8Array): void => {
       stream.pause();
       this.writer.sink?.put(bytes, (isRead) => {
@@ -24,7 +24,7 @@ export class ContainerInput {
     };
     const end = (): void => {
       leave();
-      over();
+      onEnd();
     };
     const leave = (): void => {
       stream.off("data", take);

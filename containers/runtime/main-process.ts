@@ -1,7 +1,7 @@
 /** Starts a container's own command, and replaces it with a placeholder if its result is unknown. */
 import type { ContainerConfig } from "../container.js";
 import { SystemError } from "../errors.js";
-import { type Image, wordsOf } from "../images/image.js";
+import { type Image, resolveCommand } from "../images/image.js";
 import { answerOtherPorts, createPlaceholder, simulated } from "../images/simulated.js";
 import { finish } from "../images/write.js";
 import { findFile } from "../kernel/find.js";
@@ -32,7 +32,7 @@ export class MainProcess {
     private readonly boot: Boot,
     readonly isStrict: boolean,
   ) {
-    this.args = wordsOf(image, config.command, config.args);
+    this.args = resolveCommand(image, config.command, config.args);
     this.isPlaceholder = config.placeholder !== undefined;
     this.supervisor = new Supervisor({
       knowledge: new ContainerKnowledge(image, config),
@@ -81,7 +81,7 @@ export class MainProcess {
       if (!(error instanceof SystemError)) throw error;
       if (this.supervisor.options.knowledge.isForeignProgram(files, name)) return image.main ?? simulated;
       if (error.code !== "ENOENT") throw error;
-      const isUnlisted = !image.isWhole && !image.hasBesides && !name.includes("/") && name !== "nvidia-smi";
+      const isUnlisted = !image.isComplete && !image.hasUnsimulated && !name.includes("/") && name !== "nvidia-smi";
       if (isUnlisted || this.supervisor.options.knowledge.mayHaveProgram(files, env, name))
         return image.main ?? simulated;
       if (name.includes("/") && files.kind(name) === "file") return noInterpreter;

@@ -6,16 +6,16 @@ import { sinkOf } from "../kernel/node-streams.js";
 /**
  * How long a container waits for an attached client that does not read, in milliseconds. Then the client is cut off.
  */
-const PATIENCE = 10_000;
+const SLOW_READER_TIMEOUT_MS = 10_000;
 
 /** How many bytes are kept for the first client that attaches. */
-const MOST_UNHEARD = 64 * 1024;
+const MAX_REPLAY_BYTES = 64 * 1024;
 const NEWLINE = 10;
 
 /** The output of a container: it goes to the log, and to all attached clients. */
 export class ContainerOutput implements ByteSink {
   private readonly readers = new Set<Writable>();
-  private unheard: Buffer | undefined;
+  private replay: Buffer | undefined;
 
   /** `isAwaited`: a client is expected to attach after the start, and must get the first output too. */
   constructor(
@@ -23,41 +23,41 @@ export class ContainerOutput implements ByteSink {
     private readonly time: Time,
     isAwaited: boolean,
   ) {
-    if (isAwaited) this.unheard = Buffer.alloc(0);
+    if (isAwaited) this.replay = Buffer.alloc(0);
   }
 
   /**
    * Sends all further output to a client; the first one also gets the output so far. The returned function stops this.
    */
-  join(reader: Writable): () => void {
+  attach(reader: Writable): () => void {
     this.readers.add(reader);
-    if (this.unheard?.length) reader.write(this.unheard);
-    this.unheard = undefined;
+    if (this.replay?.length) reader.write(this.replay);
+    this.replay = undefined;
     return () => this.readers.delete(reader);
   }
 
   /** Drops the complete lines from the replay buffer, because a client has read them in the log. */
-  heard(): void {
-    if (this.unheard) this.unheard = this.unheard.subarray(this.unheard.lastIndexOf(NEWLINE) + 1);
+  markLogRead(): void {
+    if (this.replay) this.replay = this.replay.subarray(this.replay.lastIndexOf(NEWLINE) + 1);
   }
 
   put(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
     // a client does not need the beginning of a long output
-    if (this.unheard)
-      this.unheard =
-        this.unheard.length + bytes.length > MOST_UNHEARD ? undefined : Buffer.concat([this.unheard, bytes]);
+    if (this.replay)
+      this.replay =
+        this.replay.length + bytes.length > MAX_REPLAY_BYTES ? undefined : Buffer.concat([this.replay, bytes]);
     const readers = [...this.readers];
     let left = 1 + readers.length;
     const next = (): void => {
       if (--left === 0) done(true);
     };
-    const stops = [this.log.put(bytes, next), ...readers.map((reader) => this.give(reader, bytes, next))];
+    const stops = [this.log.put(bytes, next), ...readers.map((reader) => this.writeTo(reader, bytes, next))];
     return () => {
       for (const stop of stops) stop();
     };
   }
 
-  private give(reader: Writable, bytes: Uint8Array, done: () => void): () => void {
+  private writeTo(reader: Writable, bytes: Uint8Array, done: () => void): () => void {
     let timer: unknown;
     let isOver = false;
     const stop = sinkOf(reader).put(bytes, (isRead) => {
@@ -67,7 +67,7 @@ export class ContainerOutput implements ByteSink {
       done();
     });
     // the write above calls back when the stream is destroyed
-    if (!isOver) timer = this.time.setTimeout(() => reader.destroy(), PATIENCE, "periodic");
+    if (!isOver) timer = this.time.setTimeout(() => reader.destroy(), SLOW_READER_TIMEOUT_MS, "periodic");
     return () => {
       this.time.clearTimeout(timer);
       stop();

@@ -16,9 +16,9 @@ import type { Kernel } from "../kernel/kernel.js";
 import { createNvidiaSmi } from "../shell/system/nvidia.js";
 
 /** The size of a container's own layer, in bytes. */
-const ROOM = 256 * 1024 * 1024;
+const WRITABLE_LAYER_BYTES = 256 * 1024 * 1024;
 /** More than the kubelet reads of a termination message. */
-const LAST_WORDS = 64 * 1024;
+const TERMINATION_LOG_BYTES = 64 * 1024;
 const ROOT = { uid: 0, gid: 0, groups: [] };
 
 /** What a container of the image has at a path, without mounts. */
@@ -26,10 +26,10 @@ export const kindAt = (layer: FolderEntry, path: string): ReturnType<ProcessFile
   new FileTreeView(new FileTree(memoryVolume({ layer, size: 0, now: () => 0 })), ROOT).kind(path);
 
 /** The file for the container's termination message, on a volume of its own. */
-function lastWords(now: () => number): ContainerVolume {
+function terminationLogVolume(now: () => number): ContainerVolume {
   const { root, ...volume } = memoryVolume({
     layer: folder({ file: file("", { mode: 0o666 }) }),
-    size: LAST_WORDS,
+    size: TERMINATION_LOG_BYTES,
     ...DISK,
     now,
   });
@@ -37,7 +37,7 @@ function lastWords(now: () => number): ContainerVolume {
 }
 
 /** The runtime adds the tools of NVIDIA to containers with GPUs. */
-const withTools = ({ gpus }: ContainerConfig, layer: FolderEntry): FolderEntry =>
+const withGpuTools = ({ gpus }: ContainerConfig, layer: FolderEntry): FolderEntry =>
   gpus?.length ? merged(layer, nested("usr/bin", folder({ "nvidia-smi": executable(createNvidiaSmi(gpus)) }))) : layer;
 
 export interface ContainerStorage {
@@ -55,8 +55,8 @@ export function rootOf(
 ): { readonly root: ProcessFiles; readonly writableRoot: ProcessFiles } {
   const now = (): number => kernel.now();
   const root = memoryVolume({
-    layer: withTools(config, layerOf(config.image)),
-    size: ROOM,
+    layer: withGpuTools(config, layerOf(config.image)),
+    size: WRITABLE_LAYER_BYTES,
     quota,
     device: "overlay",
     type: "overlay",
@@ -79,7 +79,9 @@ export function rootOf(
     { path: "/proc", volume: procVolume(facts) },
     { path: "/sys", volume: sysVolume(facts), readOnly: true },
     { path: "/sys/fs/cgroup", volume: cgroupVolume(facts), readOnly: true },
-    ...(config.terminationMessagePath ? [{ path: config.terminationMessagePath, volume: lastWords(now) }] : []),
+    ...(config.terminationMessagePath
+      ? [{ path: config.terminationMessagePath, volume: terminationLogVolume(now) }]
+      : []),
   ];
   const mounts = mountsOf(config.mounts, { root, disks, now, system, layerOf });
   const tree: FileTree = new FileTree(root, mounts, config.isRootReadOnly);

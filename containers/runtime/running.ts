@@ -14,8 +14,8 @@ import type { OpenTerminal } from "../kernel/terminal.js";
 import type { ContainerInput } from "./input.js";
 import type { MainProcess } from "./main-process.js";
 import type { ContainerOutput } from "./output.js";
+import { commandStdio, setForeground } from "./stdio.js";
 import { startSupervised } from "./supervised-exec.js";
-import { forCommand, lead } from "./wiring.js";
 
 const KILLED = 137;
 
@@ -79,11 +79,11 @@ export class KernelContainer implements RunningContainer {
   exec(args: readonly string[], streams: ProcessStreams, size?: WindowSize, skipped?: OnSkipped): ContainerCommand {
     const { kernel, boot, main } = this.parts;
     if (this.isOver) throw new SystemError("ESRCH");
-    const wiring = forCommand(kernel, streams, size);
+    const wiring = commandStdio(kernel, streams, size);
     const env = size ? new Map([["TERM", "xterm"], ...boot.env]) : boot.env;
     const own = { env, files: boot.files, descriptors: wiring.descriptors };
     const task = skipped ? startSupervised(kernel, main, args, own, skipped) : kernel.start({ args }, own);
-    lead(wiring, task.pid);
+    setForeground(wiring, task.pid);
     return {
       exited: task.exited,
       resize: (next) => wiring.terminal?.resize(next),
@@ -111,12 +111,12 @@ export class KernelContainer implements RunningContainer {
     // receiving output
     const over = (): void => void (isOnce || kernel.rest().then(detach));
     const leave = [
-      stdin && input?.join(stdin, over),
-      stdout && parts.stdout.join(stdout),
-      stderr && parts.stderr.join(stderr),
+      stdin && input?.attach(stdin, over),
+      stdout && parts.stdout.attach(stdout),
+      stderr && parts.stderr.attach(stderr),
     ];
     const end = (): void => {
-      for (const one of leave) one?.();
+      for (const cleanup of leave) cleanup?.();
     };
     return {
       exited: Promise.race([main.exited, detached.finally(end)]),
@@ -126,8 +126,8 @@ export class KernelContainer implements RunningContainer {
   }
 
   heard(): void {
-    this.parts.stdout.heard();
-    this.parts.stderr.heard();
+    this.parts.stdout.markLogRead();
+    this.parts.stderr.markLogRead();
   }
 
   read(path: string, length: number): Uint8Array | undefined {

@@ -6,7 +6,7 @@ import { makeFolders } from "../images/write.js";
 import { NULL, writing } from "../kernel/descriptor.js";
 import { PATH } from "../kernel/find.js";
 import { Kernel, type KernelOptions } from "../kernel/kernel.js";
-import type { SharedNumbers } from "../kernel/numbers.js";
+import type { PidNamespaces } from "../kernel/pids.js";
 import { accountOf } from "./account.js";
 import { ContainerClock } from "./clock.js";
 import { ContainerInput } from "./input.js";
@@ -14,7 +14,7 @@ import { MainProcess } from "./main-process.js";
 import { ContainerOutput } from "./output.js";
 import { type ContainerStorage, rootOf } from "./root.js";
 import { KernelContainer } from "./running.js";
-import { joined, lead, onTerminal } from "./wiring.js";
+import { joined, setForeground, terminalStdio } from "./stdio.js";
 
 /** The size of a terminal until the client sends its own. */
 const SIZE = { columns: 80, rows: 24 };
@@ -36,7 +36,7 @@ export function startContainer(
   imageOf: (name: string) => Image,
   { isStrict, ...outside }: Omit<KernelOptions, "hostname"> & { readonly isStrict: boolean },
   storage: ContainerStorage,
-  numbers: SharedNumbers,
+  pidNamespaces: PidNamespaces,
 ): RunningContainer {
   const image = imageOf(config.image);
   const clock = new ContainerClock(outside.time, config.startedAt, config.isRoutine);
@@ -47,7 +47,7 @@ export function startContainer(
     isBound: config.isBound,
     memoryLimit: () => config.limits?.().memory,
     capabilities: capabilitiesOf(config.isPrivileged, config.capabilities),
-    numbers: config.processes && numbers.of(config.processes),
+    pids: config.processes && pidNamespaces.of(config.processes),
     time: clock,
   });
   // it joins the shared quota only when the program has started, so that a failed start leaves nothing in it
@@ -70,7 +70,7 @@ export function startContainer(
   const input = isAwaited ? new ContainerInput(isOnce) : undefined;
   const stdin = input?.reader ?? NULL;
   const wiring = config.tty
-    ? onTerminal(kernel, SIZE, input?.reader.source, stdout)
+    ? terminalStdio(kernel, SIZE, input?.reader.source, stdout)
     : joined(stdin, writing(stdout), writing(stderr));
   const skip = (name?: string): boolean => {
     config.skipped?.(name);
@@ -81,8 +81,8 @@ export function startContainer(
   const { changes } = quota;
   quota.attach(storage.quota);
   void main.exited.then(() => quota.detach());
-  lead(wiring, main.pid);
-  void kernel.rest().then(() => clock.arrive());
+  setForeground(wiring, main.pid);
+  void kernel.rest().then(() => clock.catchUp());
   return new KernelContainer({
     kernel,
     main,

@@ -1,7 +1,7 @@
 /** The busybox multi-call binary. */
 import { SystemError } from "../errors.js";
 import type { Program } from "../program.js";
-import { lastName } from "./files/copying.js";
+import { baseName } from "./files/copying.js";
 
 const FOLDERS = ["/bin", "/sbin", "/usr/bin", "/usr/sbin"];
 
@@ -17,17 +17,19 @@ export const busybox: Program = async (process) => {
   const folders = FOLDERS.filter((folder) => files.kind(folder));
   if (name === "--list") {
     const names = folders.flatMap((folder) =>
-      files.names(folder).filter((one) => files.stat(`${folder}/${one}`).program),
+      files.names(folder).filter((applet) => files.stat(`${folder}/${applet}`).program),
     );
     await stdout.write(
       [...new Set(names)]
         .sort()
-        .map((one) => `${one}\n`)
+        .map((applet) => `${applet}\n`)
         .join(""),
     );
     return 0;
   }
-  const path = folders.map((folder) => `${folder}/${lastName(name)}`).find((one) => files.kind(one) === "file");
+  const path = folders
+    .map((folder) => `${folder}/${baseName(name)}`)
+    .find((candidate) => files.kind(candidate) === "file");
   if (path === undefined) {
     await stderr.write(`${name}: applet not found\n`);
     return 127;

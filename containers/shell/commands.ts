@@ -1,6 +1,6 @@
 import type { Program } from "../program.js";
 import { busybox } from "./busybox.js";
-import { speaking } from "./complain.js";
+import { withErrorReporting } from "./complain.js";
 import * as files from "./files/index.js";
 import { LANGUAGE } from "./language/index.js";
 import * as system from "./system/index.js";
@@ -9,7 +9,10 @@ import * as text from "./text/index.js";
 /** All commands of a system, by name. */
 export const COMMANDS: Readonly<Record<string, Program>> = {
   ...Object.fromEntries(
-    Object.entries<Program>({ ...files, ...text, ...system }).map(([name, program]) => [name, speaking(program)]),
+    Object.entries<Program>({ ...files, ...text, ...system }).map(([name, program]) => [
+      name,
+      withErrorReporting(program),
+    ]),
   ),
   ...LANGUAGE,
   busybox,

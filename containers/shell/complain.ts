@@ -1,7 +1,7 @@
 /** The error messages of commands. */
 import { SystemError } from "../errors.js";
 import type { Process, Program } from "../program.js";
-import { hint, inGnuWords, usageCode } from "./gnu.js";
+import { hint, toGnuMessage, usageCode } from "./gnu.js";
 import { CommandError, HelpWanted, UsageError } from "./options.js";
 import { isGnu } from "./users.js";
 
@@ -9,13 +9,13 @@ import { isGnu } from "./users.js";
 export const nameOf = (process: Process): string => (process.args[0] ?? "").replace(/^.*\//s, "");
 
 /** Prints an error with the command's name. `text` uses busybox's wording, which is translated for GNU systems. */
-export function complain(process: Process, text: string, more = ""): Promise<void> {
+export function printError(process: Process, text: string, more = ""): Promise<void> {
   const name = nameOf(process);
-  return process.stderr.write(`${name}: ${isGnu(process.files) ? inGnuWords(name, text) : text}\n${more}`);
+  return process.stderr.write(`${name}: ${isGnu(process.files) ? toGnuMessage(name, text) : text}\n${more}`);
 }
 
 /** Wraps a program so that its CommandErrors are printed. */
-export const speaking =
+export const withErrorReporting =
   (program: Program): Program =>
   async (process) => {
     try {
@@ -30,7 +30,7 @@ export const speaking =
         return 0;
       }
       const isStrict = isGnu(process.files) && error instanceof UsageError;
-      await complain(process, error.message, isStrict ? hint(name, error.message) : "");
+      await printError(process, error.message, isStrict ? hint(name, error.message) : "");
       return isStrict ? usageCode(name) : 1;
     }
   };
@@ -55,7 +55,7 @@ export const failingWith =
         !(error instanceof CommandError || (error instanceof SystemError && error.code !== "EPIPE"))
       )
         throw error;
-      await complain(process, error.message);
+      await printError(process, error.message);
       return typeof code === "number" ? code : code[isGnu(process.files) ? 1 : 0];
     }
   };
@@ -76,13 +76,13 @@ export async function attempt<T>(process: Process, what: string, act: () => T | 
     return await act();
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    await complain(process, `${what}: ${error.message}`);
+    await printError(process, `${what}: ${error.message}`);
     return undefined;
   }
 }
 
 /** Calls `act` for each word, in order. Errors are printed with the word, and the result is then 1. */
-export async function each(
+export async function forEachOperand(
   process: Process,
   words: Iterable<string>,
   act: (word: string) => unknown,
@@ -95,7 +95,7 @@ export async function each(
       await act(word);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      await complain(process, say(word, error.message));
+      await printError(process, say(word, error.message));
       code = 1;
     }
   }

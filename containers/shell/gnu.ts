@@ -94,7 +94,7 @@ const OWN: Readonly<Record<string, readonly GnuWording[]>> = {
 };
 
 /** The first rule that matches applies. */
-export function inGnuWords(command: string, text: string): string {
+export function toGnuMessage(command: string, text: string): string {
   for (const [pattern, words] of [...(Object.hasOwn(OWN, command) ? OWN[command] : []), ...ANY])
     if (pattern.test(text)) return text.replace(pattern, words);
   return text;

@@ -1,5 +1,5 @@
-const MOST = 500;
-const LONGEST = 1000;
+const MAX_ENTRIES = 500;
+const MAX_KEY_LENGTH = 1000;
 
 /** Keeps the latest results of a function, as programs use the same patterns and expressions repeatedly. */
 export function memoize<T>(make: (text: string) => T): (text: string) => T {
@@ -8,8 +8,8 @@ export function memoize<T>(make: (text: string) => T): (text: string) => T {
     const found = known.get(text);
     if (found !== undefined) return found;
     const made = make(text);
-    if (known.size >= MOST) known.clear();
-    if (text.length < LONGEST) known.set(text, made);
+    if (known.size >= MAX_ENTRIES) known.clear();
+    if (text.length < MAX_KEY_LENGTH) known.set(text, made);
     return made;
   };
 }

@@ -37,13 +37,13 @@ export function changedMode(text: string, mode: number, { umask = 0, isFolder = 
   for (const clause of text.split(",")) {
     const [, who, actions] = /^([ugoa]*)((?:[-+=](?:[rwxXst]*|[ugo]))+)$/.exec(clause) ?? [];
     if (actions === undefined) return undefined;
-    const mask = who === "" ? 0o7777 & ~umask : [...who].reduce((bits, one) => bits | WHO[one], 0);
+    const mask = who === "" ? 0o7777 & ~umask : [...who].reduce((bits, letter) => bits | WHO[letter], 0);
     for (const [, sign, what] of actions.matchAll(/([-+=])([rwxXst]*|[ugo])(?=[-+=]|$)/g)) {
       const from = /^[ugo]$/.test(what) ? copied(result, what) : 0;
       const wanted =
         from ||
         [...what].reduce(
-          (bits, one) => bits | (one === "X" ? (isFolder || result & 0o111 ? 0o111 : 0) : (WHAT[one] ?? 0)),
+          (bits, letter) => bits | (letter === "X" ? (isFolder || result & 0o111 ? 0o111 : 0) : (WHAT[letter] ?? 0)),
           0,
         );
       if (sign === "+") result |= wanted & mask;

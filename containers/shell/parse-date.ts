@@ -13,7 +13,7 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 
 /** Applies a relative date such as `2 days ago` or `+1 hour`. Returns undefined for any other text. */
-function moved(from: number, text: string): number | undefined {
+function applyRelative(from: number, text: string): number | undefined {
   let ms = from;
   const left = text.replace(
     /([-+]?\s*\d*)\s*([a-z]+?)s?\b(\s+ago\b)?/gi,
@@ -54,7 +54,7 @@ export function parseDate(text: string, now: number, zone: DateZone): number | u
   const digits = digitsOnly(trimmed, new Date(now + shift).getUTCFullYear());
   if (digits !== undefined) return digits - shift;
   const [, first = "", others = ""] = /^(now|today|yesterday|tomorrow)\b(.*)$/i.exec(trimmed) ?? [];
-  if (first) return moved(now + WORDS[first.toLowerCase()], others);
+  if (first) return applyRelative(now + WORDS[first.toLowerCase()], others);
   const iso =
     /^(\d{4})[-.](\d{1,2})[-.](\d{1,2})(?:[T -]+(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,]\d+)?)?)?\s*(Z|UTC|GMT|[-+]\d\d:?(?:\d\d)?)?(\s.*)?$/i.exec(
       trimmed,
@@ -65,11 +65,11 @@ export function parseDate(text: string, now: number, zone: DateZone): number | u
     const date = new Date(ms);
     // rejects dates such as 31 February
     if (date.getUTCMonth() !== Number(month) - 1 || date.getUTCDate() !== Number(day)) return undefined;
-    return moved(ms - (own === undefined ? shift : offsetOf(own)), rest);
+    return applyRelative(ms - (own === undefined ? shift : offsetOf(own)), rest);
   }
   const clock = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/.exec(trimmed);
   if (clock) return midnight + (Number(clock[1]) * 3600 + Number(clock[2]) * 60 + Number(clock[3] ?? 0)) * 1000;
-  return written(trimmed, shift) ?? moved(now, trimmed);
+  return parseTextualDate(trimmed, shift) ?? applyRelative(now, trimmed);
 }
 
 function offsetOf(zone: string): number {
@@ -78,7 +78,7 @@ function offsetOf(zone: string): number {
 }
 
 /** `Fri, 02 Jan 2026 03:04:05 GMT`, `Fri Jan  2 03:04:05 UTC 2026`, `Jan 2 2026`. */
-function written(text: string, shift: number): number | undefined {
+function parseTextualDate(text: string, shift: number): number | undefined {
   const month = MONTHS.findIndex((name) => new RegExp(`\\b${name.slice(0, 3)}`, "i").test(text));
   const day = /(?:^|\s)(\d{1,2})(?=[\s,]|$)/.exec(text);
   const year = /\b(\d{4})\b/.exec(text.replace(/[-+]\d{4}/, ""));

@@ -5,9 +5,9 @@ import type { Program } from "../program.js";
 import { folderOf } from "./language/builtins/folders.js";
 import { setOptions } from "./language/builtins/settings.js";
 import { decode } from "./language/bytes.js";
-import { type Dialect, of } from "./language/dialect.js";
+import { type Dialect, forDialect } from "./language/dialect.js";
 import { ShellError, ShellExit } from "./language/errors.js";
-import { converse } from "./language/interactive/session.js";
+import { runInteractive } from "./language/interactive/session.js";
 import type { StartupOptions } from "./language/interactive/startup.js";
 import { Shell } from "./language/shell.js";
 import { importFunctions, runInput, runText } from "./language/source.js";
@@ -48,7 +48,7 @@ export const shellOf =
         const supervisor = process.trace?.supervisor;
         if (input !== NULL && input === supervisor?.options.streams.get(0)) supervisor?.release();
         if (input && terminal && (errors?.terminal || found.includes("i"))) {
-          return converse(
+          return runInteractive(
             shell,
             { ...input, terminal },
             { ...startup, isLogin: startup.isLogin || found.includes("l") },
@@ -106,7 +106,9 @@ async function scriptOf(shell: Shell, path: string): Promise<string> {
       `${name}: can't open '${path}': ${error.message}\n`,
       `${name}: ${path}: ${error.message}\n`,
     ] as const;
-    await shell.print(of(messages, shell.dialect));
-    throw new ShellExit(error.code === "ENOENT" ? of([2, 2, 127], shell.dialect) : of([2, 2, 126], shell.dialect));
+    await shell.print(forDialect(messages, shell.dialect));
+    throw new ShellExit(
+      error.code === "ENOENT" ? forDialect([2, 2, 127], shell.dialect) : forDialect([2, 2, 126], shell.dialect),
+    );
   }
 }

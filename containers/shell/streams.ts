@@ -3,13 +3,13 @@ import { type Errno, SystemError } from "../errors.js";
 import type { ByteSink, ByteSource, Descriptor } from "../kernel/descriptor.js";
 import { open } from "../kernel/open.js";
 import type { Process, ProgramInput, ProgramOutput } from "../program.js";
-import { complain } from "./complain.js";
+import { printError } from "./complain.js";
 import { Allocation } from "./memory.js";
-import { groupsOf, toWord } from "./text/bytes.js";
+import { lineBatches, toWord } from "./text/bytes.js";
 import { isGnu } from "./users.js";
 
 /** Closes a stream that no other process holds. Otherwise it stays open until its process ends. */
-function letGo(stream: Descriptor): void {
+function closeIfUnused(stream: Descriptor): void {
   stream.hold();
   stream.release();
 }
@@ -57,7 +57,7 @@ export function inputOf(process: Process, path: string): ProgramInput & { close(
       return read();
     },
     unread,
-    close: () => letGo(stream),
+    close: () => closeIfUnused(stream),
   };
 }
 
@@ -74,7 +74,7 @@ export function outputOf(process: Process, path: string, append = false): Progra
       await process.turn();
       await write(data);
     },
-    close: () => letGo(stream),
+    close: () => closeIfUnused(stream),
   };
 }
 
@@ -142,11 +142,11 @@ export function inputFromChunks(chunks: AsyncGenerator<Uint8Array, void>): Progr
 
 /** Lines without newlines. */
 export async function* linesOf(process: Process, input: ProgramInput): AsyncGenerator<{ readonly line: string }> {
-  for await (const { lines } of groupsOf(process, input)) for (const line of lines) yield { line: toWord(line) };
+  for await (const { lines } of lineBatches(process, input)) for (const line of lines) yield { line: toWord(line) };
 }
 
 /** The whole input, which counts as memory of the process while it is read. */
-export async function allOf(process: Process, input: ProgramInput): Promise<Buffer> {
+export async function readAll(process: Process, input: ProgramInput): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   const memory = new Allocation(process);
   try {
@@ -181,7 +181,7 @@ export async function eachInput(
       await use(input, path).finally(() => input.close());
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
-      await complain(process, say(path, error));
+      await printError(process, say(path, error));
       code = 1;
     }
   return code;

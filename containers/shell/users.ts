@@ -25,11 +25,11 @@ export const groupsOf = (files: ProcessFiles): readonly AccountLine[] => account
 export const groupsWith = (files: ProcessFiles, name: string): readonly number[] =>
   groupsOf(files).flatMap(({ id, fields }) => (fields[3]?.split(",").includes(name) ? id : []));
 export const nameIn = (list: readonly AccountLine[], id: number): string | undefined =>
-  list.find((one) => one.id === id)?.name;
+  list.find((account) => account.id === id)?.name;
 
 /** Resolves a name or numeric ID. Returns undefined for an unknown name. */
 export function idIn(list: readonly AccountLine[], word: string): number | undefined {
-  return list.find((one) => one.name === word)?.id ?? (/^\d+$/.test(word) ? Number(word) : undefined);
+  return list.find((account) => account.name === word)?.id ?? (/^\d+$/.test(word) ? Number(word) : undefined);
 }
 
 /** Debian, and systems based on it, have GNU's commands instead of busybox's. */

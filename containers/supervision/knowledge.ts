@@ -78,28 +78,30 @@ export class ContainerKnowledge {
 
   /** `hasSkipped`: a program was skipped before, which could have created any file. */
   mayHaveProgram(files: ProcessFiles, env: ReadonlyMap<string, string>, name: string, hasSkipped = false): boolean {
-    const { isWhole, hasBesides, layer } = this.image;
+    const { isComplete, hasUnsimulated, layer } = this.image;
     // the runtime adds it to containers with GPUs, and to no others
     if (name === "" || posix.basename(name) === "nvidia-smi") return false;
     const folders = (env.get("PATH") ?? PATH).split(":");
-    const isInImage = mayExist(files, name) || !(isWhole || hasBesides || layer.entries.usr);
+    const isInImage = mayExist(files, name) || !(isComplete || hasUnsimulated || layer.entries.usr);
     if (!name.includes("/")) return isInImage || folders.some((folder) => this.mayHoldPrograms(this.mountOf(folder)));
     // it is a script, and its interpreter is missing
     if (files.kind(name)) return isInImage;
     const mount = this.mountOf(posix.resolve(files.folder, name));
     if (mount) return mount.source.kind !== "files" && (hasSkipped || this.mayHoldPrograms(mount));
     // the real image can have mockube's programs in other folders
-    const isElsewhere = !isWhole && folders.some((folder) => files.kind(`${folder}/${posix.basename(name)}`));
+    const isElsewhere = !isComplete && folders.some((folder) => files.kind(`${folder}/${posix.basename(name)}`));
     return hasSkipped || isInImage || isElsewhere || this.isUndescribed(name);
   }
 
   private isUndescribed(path: string): boolean {
-    const { isWhole, entrypoint } = this.image;
-    return !isWhole && (LIBRARY_FILE.test(path) || (entrypoint !== undefined && ENTRYPOINT_FILE.test(path)));
+    const { isComplete, entrypoint } = this.image;
+    return !isComplete && (LIBRARY_FILE.test(path) || (entrypoint !== undefined && ENTRYPOINT_FILE.test(path)));
   }
 
   private mayHoldPrograms(mount: Mount | undefined): boolean {
-    return mount !== undefined && mount.source.kind !== "files" && (!this.image.isWhole || this.isForeign({ mount }));
+    return (
+      mount !== undefined && mount.source.kind !== "files" && (!this.image.isComplete || this.isForeign({ mount }))
+    );
   }
 
   /** The innermost mount that covers an absolute path. */

@@ -1,7 +1,7 @@
 /** agnhost's one-shot commands. Source: test/images/agnhost/<command>. */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
-import { dial, Late, withTimeout } from "../../shell/system/connection.js";
+import { dial, OperationTimeoutError, withTimeout } from "../../shell/system/connection.js";
 import { addressesOf } from "../../shell/system/dns/resolver.js";
 import { FlagError, readFlags } from "../go/flags.js";
 import { readDuration } from "../go/format.js";
@@ -72,7 +72,7 @@ const resolverLine =
   async (process) => {
     const line = read(process, "/etc/resolv.conf")
       .split("\n")
-      .find((one) => one.startsWith(key));
+      .find((candidate) => candidate.startsWith(key));
     if (line === undefined) return finish(process.stderr, "panic: Could not find DNS search list!\n", 2);
     return finish(process.stdout, `${line.split(" ").slice(1).join(",")}\n`);
   };
@@ -106,7 +106,7 @@ export const connect: AgnhostCommand = async (process, words) => {
     (await withTimeout(process, limit, dial(process, address, Number(port)))).destroy();
     return 0;
   } catch (error) {
-    if (error instanceof Late) return say("TIMEOUT");
+    if (error instanceof OperationTimeoutError) return say("TIMEOUT");
     if (!(error instanceof SystemError)) throw error;
     if (error.code === "ECONNREFUSED") return say("REFUSED");
     if (error.code === "ETIMEDOUT") return say("TIMEOUT");

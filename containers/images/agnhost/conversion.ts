@@ -9,8 +9,8 @@ import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
 import { jsonOf } from "../go/format.js";
 import { log } from "../go/log.js";
-import { createTextResponse, failed, notFound } from "../go/web.js";
-import { CUT, type WebHandler, type WebResponse } from "../web/http.js";
+import { createTextResponse, httpError, notFound } from "../go/web.js";
+import { CLOSE_CONNECTION, type WebHandler, type WebResponse } from "../web/http.js";
 import { FATAL, identityOf, LOG_FLAGS, TLS_FLAGS } from "./identity.js";
 import { readReview } from "./reviews.js";
 import type { AgnhostCommand } from "./servers.js";
@@ -25,7 +25,7 @@ class AgnhostConversionError extends Error {}
 type Custom = ApiObject & { readonly hostPort?: string; readonly host?: string; readonly port?: string };
 
 /** Converts between `hostPort` in v1, and `host` and `port` in v2. Throws AgnhostConversionError. */
-function converted(object: Custom, to: string): Custom {
+function convertObject(object: Custom, to: string): Custom {
   const { apiVersion: from = "", hostPort, host, port, ...rest } = object;
   if (to === from)
     throw new AgnhostConversionError(`conversion from a version to itself should not call the webhook: ${to}`);
@@ -49,15 +49,15 @@ interface ConversionReview {
 }
 
 /** Builds the response, with fields in Go's order and an empty request. */
-function answered({ kind, apiVersion, request }: ConversionReview): WebResponse {
-  if (!request) return CUT;
+function reviewResponse({ kind, apiVersion, request }: ConversionReview): WebResponse {
+  if (!request) return CLOSE_CONNECTION;
   let [objects, result]: [string, object] = ["null", { metadata: {}, status: "Success" }];
   try {
-    const all = (request.objects ?? []).map((object) => converted(object, request.desiredAPIVersion));
+    const all = (request.objects ?? []).map((object) => convertObject(object, request.desiredAPIVersion));
     if (all.length > 0) objects = `[${all.map(jsonOf).join(",")}]`;
   } catch (error) {
     // upstream's handler panics for input that it does not expect
-    if (!(error instanceof AgnhostConversionError)) return CUT;
+    if (!(error instanceof AgnhostConversionError)) return CLOSE_CONNECTION;
     result = { metadata: {}, status: "Failure", message: error.message };
   }
   const response = `{"uid":${quote(request.uid)},"convertedObjects":${objects},"result":${JSON.stringify(result)}}`;
@@ -67,20 +67,20 @@ function answered({ kind, apiVersion, request }: ConversionReview): WebResponse 
 }
 
 async function convert(process: Process, type: string, body: string): Promise<WebResponse> {
-  const undecoded = (why: string): string => `failed to deserialize body (${body}) with error ${why}`;
+  const undecoded = (reason: string): string => `failed to deserialize body (${body}) with error ${reason}`;
   const review =
     type === "application/json"
       ? readReview<ConversionReview>(body, "ConversionReview", REVIEWS, undecoded)
       : `invalid Content-Type header \`${type}\``;
-  if (typeof review !== "string") return answered(review);
+  if (typeof review !== "string") return reviewResponse(review);
   await log(process, review, "E", "framework.go:139");
-  return failed(review, 400);
+  return httpError(review, 400);
 }
 
 const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
 /** What the pod lacks for client-go's in-cluster configuration. Source: rest.InClusterConfig. */
-function missing({ env, files }: Process): string | undefined {
+function inClusterConfigError({ env, files }: Process): string | undefined {
   if (!env.get("KUBERNETES_SERVICE_HOST") || !env.get("KUBERNETES_SERVICE_PORT"))
     return "unable to load in-cluster configuration, KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT must be defined";
   return files.kind(ACCOUNT) === undefined ? `open ${ACCOUNT}: no such file or directory` : undefined;
@@ -88,7 +88,7 @@ function missing({ env, files }: Process): string | undefined {
 
 export const crdConversionWebhook: AgnhostCommand = async (process, words) => {
   const { flags } = readFlags(words, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443 }, { v: "v" });
-  const lack = missing(process);
+  const lack = inClusterConfigError(process);
   if (lack !== undefined) {
     await log(process, lack, "F", "config.go:31");
     return FATAL;

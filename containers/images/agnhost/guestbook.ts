@@ -4,14 +4,14 @@ import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
 import { jsonOf } from "../go/format.js";
 import { log } from "../go/log.js";
-import { createTextResponse, failed, notFound } from "../go/web.js";
+import { createTextResponse, httpError, notFound } from "../go/web.js";
 import { textFrom } from "../web/client.js";
 import type { WebHandler } from "../web/http.js";
 import type { AgnhostCommand } from "./servers.js";
 import { serve } from "./serving.js";
 
-const PATIENCE = 15_000;
-const PAUSE = 1000;
+const REGISTER_TIMEOUT = 15_000;
+const RETRY_INTERVAL = 1000;
 
 export const guestbook: AgnhostCommand = async (process, words) => {
   const { flags } = readFlags(words, { "http-port": "80", "backend-port": "6379", replicaof: "" });
@@ -23,7 +23,7 @@ export const guestbook: AgnhostCommand = async (process, words) => {
   /** Registers with the primary server, and copies its data. */
   const register = async (child: Process): Promise<number> => {
     const primary = flags.replicaof;
-    for (const until = child.now() + PATIENCE; child.now() < until; await child.sleep(PAUSE))
+    for (const until = child.now() + REGISTER_TIMEOUT; child.now() < until; await child.sleep(RETRY_INTERVAL))
       try {
         const target = `register?host=${child.machine.network.address}`;
         await log(child, `Registering to primary: ${primary}:${backend}/${target}`);
@@ -58,15 +58,15 @@ export const guestbook: AgnhostCommand = async (process, words) => {
     }
     if (path === "/set") {
       await log(child, `GET /set?key=${key}&value=${value}`);
-      if (key === "") return failed("cannot set with empty key.", 400);
+      if (key === "") return httpError("cannot set with empty key.", 400);
       store.set(key, value);
       for (const replica of replicas) await ask(child, replica, `/set?${new URLSearchParams({ key, value })}`);
       return createTextResponse(jsonOf({ message: "Updated" }));
     }
     if (path !== "/guestbook") return notFound();
     await log(child, `GET /guestbook?cmd=${cmd}&key=${key}&value=${value}`);
-    if (cmd !== "get" && cmd !== "set") return failed(`unsupported cmd: '${cmd}'`, 400);
-    if (cmd === "set" && key === "") return failed("cannot set with empty key.", 400);
+    if (cmd !== "get" && cmd !== "set") return httpError(`unsupported cmd: '${cmd}'`, 400);
+    if (cmd === "set" && key === "") return httpError("cannot set with empty key.", 400);
     try {
       return createTextResponse(
         await ask(
@@ -77,7 +77,7 @@ export const guestbook: AgnhostCommand = async (process, words) => {
       );
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
-      return failed(`encountered error: ${error}`, 417);
+      return httpError(`encountered error: ${error}`, 417);
     }
   };
   if (flags.replicaof !== "") {

@@ -1,6 +1,6 @@
 /** The TLS certificates of agnhost's servers. Source: Go's crypto/tls LoadX509KeyPair. */
 import { ProcessEnded, SystemError } from "../../errors.js";
-import { securing, type TlsIdentity } from "../../kernel/secure.js";
+import { createTlsAcceptor, type TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
 import { log } from "../go/log.js";
 
@@ -34,7 +34,7 @@ export async function identityOf(
     for (const [what, text] of Object.entries({ certificate: identity.cert, key: identity.key }))
       if (!Buffer.from(text).includes("-----BEGIN "))
         throw new Error(`tls: failed to find any PEM data in ${what} input`);
-    securing(identity, () => {});
+    createTlsAcceptor(identity, () => {});
     return identity;
   } catch (error) {
     if (error instanceof ProcessEnded) throw error;

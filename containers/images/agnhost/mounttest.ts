@@ -32,7 +32,7 @@ const MAGIC: Readonly<Record<string, string>> = {
 };
 
 /** An error of Go's os package: `open /x: no such file or directory`. */
-const because = (call: string, path: string, error: SystemError): string =>
+const formatPathError = (call: string, path: string, error: SystemError): string =>
   `${call} ${path}: ${error.message.toLowerCase()}`;
 
 function fsType({ files }: Process, path: string): string {
@@ -64,12 +64,12 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
     step(
       path,
       () => `content of file ${quote(path)}: ${read(path)}`,
-      (error) => `error reading file content for ${quote(path)}: ${because("open", path, error)}`,
+      (error) => `error reading file content for ${quote(path)}: ${formatPathError("open", path, error)}`,
     );
   const statError =
     (path: string) =>
     (error: SystemError): string =>
-      `error from Stat(${quote(path)}): ${because("stat", path, error)}`;
+      `error from Stat(${quote(path)}): ${formatPathError("stat", path, error)}`;
   files.umask = 0;
 
   const { fs_type: type, file_mode: mode, file_perm: perm, file_owner: owner } = flags;
@@ -85,7 +85,7 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
       files.write(path, INITIAL, { mode: Number.parseInt(bits, 8) });
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      await stdout.write(`error writing new file ${quote(path)}: ${because("open", path, error)}\n`);
+      await stdout.write(`error writing new file ${quote(path)}: ${formatPathError("open", path, error)}\n`);
       code = 1;
       continue;
     }
@@ -114,7 +114,7 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
       if (flags.break_on_expected_content) await stdout.write(`Unexpected content. Expected: ${INITIAL}. Retrying\n`);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      await stdout.write(`Error reading file ${path}: ${because("open", path, error)}, retrying\n`);
+      await stdout.write(`Error reading file ${path}: ${formatPathError("open", path, error)}, retrying\n`);
     }
     await process.sleep(PAUSE);
   }

@@ -6,17 +6,17 @@ import { quote } from "../../../api/machinery/field.js";
 import { ProcessEnded, SystemError } from "../../errors.js";
 import { pipe } from "../../kernel/pipe.js";
 import type { Process } from "../../program.js";
-import { allOf } from "../../shell/streams.js";
+import { readAll } from "../../shell/streams.js";
 import { NameError, Unreachable } from "../../shell/system/connection.js";
 import { readFlags } from "../go/flags.js";
 import { jsonOf, readDuration } from "../go/format.js";
 import { log } from "../go/log.js";
-import { createTextResponse, failed, notFound, redirected } from "../go/web.js";
+import { createTextResponse, httpError, httpRedirect, notFound } from "../go/web.js";
 import { textFrom } from "../web/client.js";
 import type { WebHandler, WebRequest, WebResponse } from "../web/http.js";
 import { identityOf, TLS_FLAGS } from "./identity.js";
 import { serve } from "./serving.js";
-import { askByUdp, serveUdp, UdpError } from "./udp.js";
+import { dialUdp, serveUdp, UdpError } from "./udp.js";
 
 const FLAGS = {
   "http-port": 8080,
@@ -54,7 +54,7 @@ async function shell(process: Process, command: string): Promise<{ output?: stri
     args: ["/bin/sh", "-c", command],
     descriptors: new Map([...process.descriptors, [1, writer], [2, writer]]),
   });
-  const output = (await allOf(process, { read, unread() {} })).toString();
+  const output = (await readAll(process, { read, unread() {} })).toString();
   reader.release();
   const code = await process.until(child.exited);
   return { ...(output ? { output } : {}), ...(code ? { error: `exit status ${code}` } : {}) };
@@ -67,20 +67,20 @@ async function dial(process: Process, request: WebRequest): Promise<WebResponse>
   await log(process, `GET /dial?host=${host}&protocol=${protocol}&port=${port}&request=${path}&tries=${tries}`);
   const count = tries === "" ? 1 : readInt(tries);
   if (count === undefined)
-    return failed(`tries parameter is invalid. strconv.Atoi: parsing ${quote(tries)}: invalid syntax`, 400);
-  if (path === "") return failed("request parameter not specified. <nil>", 400);
-  if (!["", "http", "udp"].includes(protocol.toLowerCase())) return failed(`unsupported protocol. ${protocol}`, 400);
+    return httpError(`tries parameter is invalid. strconv.Atoi: parsing ${quote(tries)}: invalid syntax`, 400);
+  if (path === "") return httpError("request parameter not specified. <nil>", 400);
+  if (!["", "http", "udp"].includes(protocol.toLowerCase())) return httpError(`unsupported protocol. ${protocol}`, 400);
   const [errors, responses]: [string[], string[]] = [[], []];
   for (let i = 0; i < Math.min(count, 1000); i++)
     try {
       const isUdp = protocol.toLowerCase() === "udp";
       responses.push(
-        await (isUdp ? askByUdp(process, host, Number(port), path) : textFrom(process, host, Number(port), `/${path}`)),
+        await (isUdp ? dialUdp(process, host, Number(port), path) : textFrom(process, host, Number(port), `/${path}`)),
       );
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
       if (error instanceof NameError)
-        return failed(`host and/or port param are invalid. lookup ${host}: no such host`, 400);
+        return httpError(`host and/or port param are invalid. lookup ${host}: no such host`, 400);
       if (error instanceof UdpError) {
         errors.push(error.message);
         continue;
@@ -194,7 +194,7 @@ export async function netexec(process: Process, words: readonly string[]): Promi
       const status = code === "" ? 302 : readInt(code);
       return status === undefined
         ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`)
-        : redirected(location, status);
+        : httpRedirect(location, status);
     },
     async "/shell"(child, request) {
       const command = formValue(request, "shellCommand") || formValue(request, "cmd");

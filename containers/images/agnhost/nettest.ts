@@ -10,12 +10,12 @@ import { createTextResponse } from "../go/web.js";
 import { stop } from "../signals.js";
 import { textAt } from "../web/client.js";
 import type { WebHandler } from "../web/http.js";
-import { askApi } from "./account.js";
 import type { AgnhostCommand } from "./servers.js";
+import { fetchFromApi } from "./service-account.js";
 import { serve } from "./serving.js";
 
 const FLAGS = { port: 8080, peers: 8, service: "nettest", namespace: "default", "delay-shutdown": 0 };
-const [PAUSE_MS, PATIENCE_MS, ROUNDS, MOST_LINES] = [5000, 300_000, 15, 500];
+const [PAUSE_MS, TIMEOUT_MS, ROUNDS, MAX_LINES] = [5000, 300_000, 15, 500];
 
 /** Fields in Go's order; empty ones are null. */
 interface NettestState {
@@ -46,11 +46,11 @@ async function contactOthers(
   { peers, service, namespace }: typeof FLAGS,
 ): Promise<void> {
   const note = (text: string): void => {
-    state.Log = [...(state.Log ?? []), text].slice(-MOST_LINES);
+    state.Log = [...(state.Log ?? []), text].slice(-MAX_LINES);
   };
   const find = async (): Promise<readonly string[]> => {
     try {
-      const { status, text } = await askApi(process, `/api/v1/namespaces/${namespace}/endpoints/${service}`);
+      const { status, text } = await fetchFromApi(process, `/api/v1/namespaces/${namespace}/endpoints/${service}`);
       if (status !== 200) throw new Error((JSON.parse(text) as { message: string }).message);
       const { subsets = [] } = JSON.parse(text) as Endpoints;
       return subsets.flatMap(({ addresses = [], ports = [] }) =>
@@ -74,7 +74,7 @@ async function contactOthers(
       note(`Warning: unable to contact the endpoint "${peer}": ${(error as Error).message}`);
     }
   };
-  for (const since = process.now(); process.now() - since < PATIENCE_MS; await process.sleep(PAUSE_MS)) {
+  for (const since = process.now(); process.now() - since < TIMEOUT_MS; await process.sleep(PAUSE_MS)) {
     const found = await find();
     if (found.length >= peers) break;
     note(

@@ -8,7 +8,7 @@ export function readReview<T extends { readonly kind?: string; readonly apiVersi
   text: string,
   wanted: string,
   versions: readonly string[],
-  undecoded: (why: string) => string,
+  undecoded: (reason: string) => string,
 ): T | string {
   let value: T | null;
   try {

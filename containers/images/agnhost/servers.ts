@@ -5,7 +5,7 @@ import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
 import { jsonOf } from "../go/format.js";
 import { log } from "../go/log.js";
-import { createTextResponse, failed, notFound, redirected } from "../go/web.js";
+import { createTextResponse, httpError, httpRedirect, notFound } from "../go/web.js";
 import { stop } from "../signals.js";
 import type { WebHandler, WebResponse } from "../web/http.js";
 import { typeOf } from "../web/types.js";
@@ -15,7 +15,7 @@ import { serve } from "./serving.js";
 export type AgnhostCommand = (process: Process, words: readonly string[]) => number | Promise<number>;
 
 /** The milliseconds after which `liveness` becomes unhealthy. */
-const HEALTHY = 10_000;
+const HEALTHY_MS = 10_000;
 
 export const liveness: AgnhostCommand = (process) => {
   const since = process.now();
@@ -26,8 +26,8 @@ export const liveness: AgnhostCommand = (process) => {
         const age = process.now() - since;
         if (path === "/started") return createTextResponse(formatDuration(age));
         if (path === "/healthz")
-          return age > HEALTHY ? createTextResponse(`error: ${age / 1000}`, 500) : createTextResponse("ok");
-        return path === "/redirect" ? redirected(query.get("loc") ?? "", 302) : notFound();
+          return age > HEALTHY_MS ? createTextResponse(`error: ${age / 1000}`, 500) : createTextResponse("ok");
+        return path === "/redirect" ? httpRedirect(query.get("loc") ?? "", 302) : notFound();
       },
     ],
   ]);
@@ -40,7 +40,7 @@ export const fakeGitServer: AgnhostCommand = (process) =>
 function fileReply({ files }: Process, path: string): WebResponse {
   const kind = files.kind(path);
   if (kind === undefined) return notFound();
-  if (!files.may(path, "read")) return failed("403 Forbidden", 403);
+  if (!files.may(path, "read")) return httpError("403 Forbidden", 403);
   if (path.endsWith("/index.html")) return { status: 301, headers: { Location: "./" } };
   if (kind === "file")
     return {

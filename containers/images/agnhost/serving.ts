@@ -7,13 +7,13 @@ import { stop } from "../signals.js";
 import { serveHttp, type WebHandler } from "../web/http.js";
 
 /** The exit code of Go's runtime after a signal that the program does not handle. */
-const UNASKED = 2;
+const UNHANDLED_SIGNAL_CODE = 2;
 
 /** Serves until a signal stops it, or `end` returns the exit code. */
 export async function serve(
   process: Process,
   ports: Iterable<readonly [port: number, answer: WebHandler, identity?: TlsIdentity]>,
-  end = async (): Promise<number> => (await stop(process)()) && UNASKED,
+  end = async (): Promise<number> => (await stop(process)()) && UNHANDLED_SIGNAL_CODE,
 ): Promise<number> {
   const closing: (() => void)[] = [];
   try {

@@ -1,8 +1,8 @@
 /** agnhost over UDP. Source: startUDPServer and dialUDP in test/images/agnhost/netexec. */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
-import { connected, Late, NameError, withTimeout } from "../../shell/system/connection.js";
-import { call } from "../../shell/system/datagrams.js";
+import { connected, NameError, OperationTimeoutError, withTimeout } from "../../shell/system/connection.js";
+import { connectUdp } from "../../shell/system/datagrams.js";
 import { addressesOf } from "../../shell/system/dns/resolver.js";
 import { log } from "../go/log.js";
 
@@ -46,7 +46,7 @@ export async function exchangeByUdp(
   text: string,
   limit: number | undefined,
 ): Promise<Uint8Array | undefined> {
-  const stream = call(process, address, port);
+  const stream = connectUdp(process, address, port);
   const { input, output } = connected(process, stream, address);
   try {
     await output.write(text);
@@ -57,18 +57,18 @@ export async function exchangeByUdp(
 }
 
 /** Throws NameError or UdpError. */
-export async function askByUdp(process: Process, host: string, port: number, text: string): Promise<string> {
+export async function dialUdp(process: Process, host: string, port: number, text: string): Promise<string> {
   const [address] = await addressesOf(process, host);
   if (address === undefined) throw new NameError(host);
-  const failed = (why: string): UdpError =>
+  const failed = (reason: string): UdpError =>
     new UdpError(
-      `reading from udp connection failed. err:'read udp ${process.machine.network.address}->${address}:${port}: ${why}'`,
+      `reading from udp connection failed. err:'read udp ${process.machine.network.address}->${address}:${port}: ${reason}'`,
     );
   try {
     const answer = await exchangeByUdp(process, address, port, text, LIMIT_MS);
     if (answer) return Buffer.from(answer).toString();
   } catch (error) {
-    if (error instanceof Late) throw failed("i/o timeout");
+    if (error instanceof OperationTimeoutError) throw failed("i/o timeout");
     if (!(error instanceof SystemError)) throw error;
   }
   throw failed("read: connection refused");

@@ -4,7 +4,7 @@ import type { WebResponse } from "../web/http.js";
 const TEXT = "text/plain; charset=utf-8";
 
 /** The subset of Go's http.DetectContentType that simulated programs need. */
-function sniffed(body: string): string {
+function detectContentType(body: string): string {
   if (/^\s*<(?:!doctype html|html|head|body|h1|div|p|a|br|table|script|style|title|!--)[\s>]/i.test(body))
     return "text/html; charset=utf-8";
   return /^\s*<\?xml/.test(body) ? "text/xml; charset=utf-8" : TEXT;
@@ -16,18 +16,18 @@ export const createTextResponse = (
   headers: Readonly<Record<string, string>> = {},
 ): WebResponse => ({
   status,
-  headers: body === "" ? headers : { "Content-Type": sniffed(body), ...headers },
+  headers: body === "" ? headers : { "Content-Type": detectContentType(body), ...headers },
   body,
 });
 
 /** Like Go's http.Error. */
-export const failed = (text: string, status: number): WebResponse =>
+export const httpError = (text: string, status: number): WebResponse =>
   createTextResponse(`${text}\n`, status, { "Content-Type": TEXT, "X-Content-Type-Options": "nosniff" });
 
-export const notFound = (): WebResponse => failed("404 page not found", 404);
+export const notFound = (): WebResponse => httpError("404 page not found", 404);
 
 /** Like Go's http.Redirect. */
-export const redirected = (location: string, status: number): WebResponse => ({
+export const httpRedirect = (location: string, status: number): WebResponse => ({
   status,
   headers: { "Content-Type": "text/html; charset=utf-8", Location: location },
   body: `<a href="${location.replace(/&/g, "&amp;").replace(/"/g, "&#34;").replace(/</g, "&lt;")}">${STATUS[status] ?? ""}</a>.\n\n`,

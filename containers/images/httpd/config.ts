@@ -65,8 +65,8 @@ export function listenersOf(files: ProcessFiles): readonly Listener[] {
   const ports = new Set(all.filter(({ name }) => name === "listen").map(({ value }) => portOf(value)));
   return [...(ports.size > 0 ? ports : [DEFAULT_PORT])].map((port): Listener => {
     const find = (name: string): HttpdDirective | undefined =>
-      all.find((one) => one.name === name && one.host === port) ??
-      all.find((one) => one.name === name && one.host === undefined);
+      all.find((directive) => directive.name === name && directive.host === port) ??
+      all.find((directive) => directive.name === name && directive.host === undefined);
     const root = absolute(find("documentroot")?.value ?? "htdocs");
     const cert = find("sslcertificatefile");
     if (find("sslengine")?.value.toLowerCase() !== "on" || !cert) return { port, root };

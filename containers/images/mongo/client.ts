@@ -24,7 +24,7 @@ export class MongoClient {
   }
 
   /** Returns the reply, which may be an error document. Throws MongoNetworkError. */
-  async ask(db: string, command: MongoDocument): Promise<MongoDocument> {
+  async runCommand(db: string, command: MongoDocument): Promise<MongoDocument> {
     const { input, output } = this.connection;
     await output.write(`${JSON.stringify({ db, command } satisfies MongoRequest)}\n`);
     const line = await takeLine(input, Number.POSITIVE_INFINITY);

@@ -71,8 +71,8 @@ export function readConfig(value: unknown, set: string, now: number): MongoSetCo
     ] as const) {
       const first = members.findIndex((member) => member[name] === field);
       if (first === i) continue;
-      const why = `Found two member configurations with same ${name} field, members.${first}.${name} == members.${i}.${name} == ${field}`;
-      throw new MongoError("InvalidReplicaSetConfig", why);
+      const reason = `Found two member configurations with same ${name} field, members.${first}.${name} == members.${i}.${name} == ${field}`;
+      throw new MongoError("InvalidReplicaSetConfig", reason);
     }
   const { version = 1, settings } = value;
   const defaults = {

@@ -6,21 +6,21 @@ import { compare, isDocument, isSame, type MongoDocument, type MongoValue, speci
 /** The values at a dotted path such as `address.city`, traversing arrays. */
 function valuesAt(value: MongoValue, [name, ...rest]: readonly string[]): readonly MongoValue[] {
   if (name === undefined) return Array.isArray(value) ? [value, ...value] : [value];
-  if (Array.isArray(value)) return value.flatMap((one) => valuesAt(one, [name, ...rest]));
+  if (Array.isArray(value)) return value.flatMap((item) => valuesAt(item, [name, ...rest]));
   return isDocument(value) && Object.hasOwn(value, name) ? valuesAt(value[name], rest) : [];
 }
 
 const ordered =
   (isRight: (order: number) => boolean) =>
   (found: readonly MongoValue[], wanted: MongoValue): boolean =>
-    found.some((one) => {
-      const order = compare(one, wanted);
+    found.some((item) => {
+      const order = compare(item, wanted);
       return order !== undefined && isRight(order);
     });
 const equal = (found: readonly MongoValue[], wanted: MongoValue): boolean =>
-  (wanted === null && found.length === 0) || found.some((one) => isSame(one, wanted));
+  (wanted === null && found.length === 0) || found.some((item) => isSame(item, wanted));
 const isIn = (found: readonly MongoValue[], wanted: MongoValue): boolean =>
-  Array.isArray(wanted) && wanted.some((one: MongoValue) => equal(found, one));
+  Array.isArray(wanted) && wanted.some((item: MongoValue) => equal(found, item));
 
 const TESTS: Readonly<Record<string, (found: readonly MongoValue[], wanted: MongoValue) => boolean>> = {
   $eq: equal,
@@ -66,8 +66,8 @@ function withValue(
   const isNew = !Object.hasOwn(document, name);
   const all: readonly [string, MongoValue][] = isNew
     ? [...others, [name, value]]
-    : others.map(([key, one]) => [key, key === name ? value : one]);
-  return Object.fromEntries(all.filter(([, one]) => one !== undefined));
+    : others.map(([key, fieldValue]) => [key, key === name ? value : fieldValue]);
+  return Object.fromEntries(all.filter(([, fieldValue]) => fieldValue !== undefined));
 }
 
 const CHANGES: Readonly<Record<string, (old: MongoValue, value: MongoValue) => MongoValue>> = {

@@ -12,11 +12,11 @@ interface QuorumAnswer {
   readonly problem?: string;
 }
 
-async function ask(process: Process, host: string, set: string): Promise<QuorumAnswer> {
+async function probeMember(process: Process, host: string, set: string): Promise<QuorumAnswer> {
   try {
     const client = await MongoClient.connect(process, ...splitHost(host));
     try {
-      const { id, set: theirs } = await client.ask("admin", { replSetTest: 1 });
+      const { id, set: theirs } = await client.runCommand("admin", { replSetTest: 1 });
       const problem =
         theirs === set
           ? {}
@@ -46,7 +46,7 @@ export async function checkQuorum(
   const child = parent.run({
     args: ["mongod"],
     async program(process) {
-      answers = await Promise.all(config.members.map(({ host }) => ask(process, host, config._id)));
+      answers = await Promise.all(config.members.map(({ host }) => probeMember(process, host, config._id)));
       return 0;
     },
   });

@@ -6,7 +6,7 @@ import type { MongoMember, MongoSetConfig } from "./config.js";
 
 export type MongoRole = "PRIMARY" | "SECONDARY" | "ARBITER" | "REMOVED";
 
-export interface MongoMemberNews {
+export interface MongoHeartbeat {
   readonly host: string;
   /** Incremented by each election. */
   readonly term: number;
@@ -20,7 +20,7 @@ export interface MongoMemberNews {
 }
 
 interface KnownMember {
-  readonly news: MongoMemberNews;
+  readonly news: MongoHeartbeat;
   readonly since: number;
 }
 
@@ -28,8 +28,8 @@ interface KnownMember {
 const STEP_MS = 200;
 const RETRY_MS = 1000;
 
-const isNewer = (one: MongoSetConfig, other: MongoSetConfig | undefined): boolean =>
-  !other || one.term > other.term || (one.term === other.term && one.version > other.version);
+const isNewer = (config: MongoSetConfig, other: MongoSetConfig | undefined): boolean =>
+  !other || config.term > other.term || (config.term === other.term && config.version > other.version);
 
 export class ReplicaSetView {
   config: MongoSetConfig | undefined;
@@ -37,17 +37,17 @@ export class ReplicaSetView {
   host = "";
   term = 0;
   role: MongoRole = "SECONDARY";
-  vote: MongoMemberNews["vote"];
+  vote: MongoHeartbeat["vote"];
   /** When this member became the primary. */
   electedAt = 0;
   /** The members that are connected. */
-  readonly linked = new Map<string, KnownMember>();
+  readonly connected = new Map<string, KnownMember>();
   private candidacy: { readonly term: number; readonly at: number } | undefined;
   /** When the primary was lost, and how long this member waits before it calls an election. */
-  private alone: { readonly since: number; readonly wait: number } | undefined;
+  private withoutPrimary: { readonly since: number; readonly wait: number } | undefined;
   private frozenUntil = 0;
   /** When this primary lost contact with the majority. */
-  private cutOff: number | undefined;
+  private isolatedSince: number | undefined;
 
   constructor(private readonly log: (text: string) => void) {}
 
@@ -67,10 +67,11 @@ export class ReplicaSetView {
   /** The primary's name. */
   get primary(): string | undefined {
     if (this.role === "PRIMARY") return this.host;
-    return [...this.linked.values()].find(({ news }) => news.role === "PRIMARY" && news.term === this.term)?.news.host;
+    return [...this.connected.values()].find(({ news }) => news.role === "PRIMARY" && news.term === this.term)?.news
+      .host;
   }
 
-  tell(position: number): MongoMemberNews | undefined {
+  tell(position: number): MongoHeartbeat | undefined {
     const { config, host, term, role, candidacy, vote } = this;
     return config && { host, term, role, config, position, candidacy: candidacy?.term, vote };
   }
@@ -81,23 +82,23 @@ export class ReplicaSetView {
     this.host = host;
     const role = !this.me ? "REMOVED" : this.me.arbiterOnly ? "ARBITER" : "SECONDARY";
     if (this.role !== "PRIMARY" || role !== "SECONDARY") this.become(role);
-    for (const name of this.linked.keys())
-      if (!this.members.some((member) => member.host === name)) this.linked.delete(name);
+    for (const name of this.connected.keys())
+      if (!this.members.some((member) => member.host === name)) this.connected.delete(name);
   }
 
   private become(role: MongoRole): void {
     if (role !== this.role) this.log(`${this.role} to ${role}`);
     this.role = role;
     this.candidacy = undefined;
-    this.cutOff = undefined;
+    this.isolatedSince = undefined;
   }
 
   /** `to`: the name by which the sender knows this member. */
-  hear(news: MongoMemberNews, to: string, now: number): void {
+  hear(news: MongoHeartbeat, to: string, now: number): void {
     if (isNewer(news.config, this.config)) this.adopt(news.config, to);
     if (!this.members.some(({ host }) => host === news.host)) return;
-    const before = this.linked.get(news.host);
-    this.linked.set(news.host, { news, since: before?.since ?? now });
+    const before = this.connected.get(news.host);
+    this.connected.set(news.host, { news, since: before?.since ?? now });
     if (news.term <= this.term) return;
     this.term = news.term;
     if (this.role === "PRIMARY") this.become("SECONDARY");
@@ -105,8 +106,8 @@ export class ReplicaSetView {
 
   lose(host: string, now: number): void {
     const isPrimary = host === this.primary;
-    this.linked.delete(host);
-    if (isPrimary) this.alone = { since: now, wait: this.timeout };
+    this.connected.delete(host);
+    if (isPrimary) this.withoutPrimary = { since: now, wait: this.timeout };
   }
 
   /** `rs.stepDown()`: another member takes over. */
@@ -119,23 +120,23 @@ export class ReplicaSetView {
   judge(now: number, position: number): void {
     const { me } = this;
     if (!me) return;
-    const there = this.members.filter(
-      ({ votes, host }) => votes > 0 && (host === me.host || this.linked.has(host)),
+    const reachable = this.members.filter(
+      ({ votes, host }) => votes > 0 && (host === me.host || this.connected.has(host)),
     ).length;
-    if (this.role === "PRIMARY") this.keep(now, there >= this.majority);
-    this.support(me, position);
-    if (this.role === "SECONDARY") this.stand(me, now, there >= this.majority);
+    if (this.role === "PRIMARY") this.checkMajority(now, reachable >= this.majority);
+    this.castVote(me, position);
+    if (this.role === "SECONDARY") this.runForElection(me, now, reachable >= this.majority);
   }
 
-  private keep(now: number, isReached: boolean): void {
-    this.cutOff = isReached ? undefined : (this.cutOff ?? now);
-    if (this.cutOff === undefined || now < this.cutOff + this.timeout) return;
+  private checkMajority(now: number, isReached: boolean): void {
+    this.isolatedSince = isReached ? undefined : (this.isolatedSince ?? now);
+    if (this.isolatedSince === undefined || now < this.isolatedSince + this.timeout) return;
     this.become("SECONDARY");
   }
 
   /** Votes once per term, for a candidate that is up to date. */
-  private support({ votes, host }: MongoMember, position: number): void {
-    for (const { news } of this.linked.values()) {
+  private castVote({ votes, host }: MongoMember, position: number): void {
+    for (const { news } of this.connected.values()) {
       const { candidacy = 0 } = news;
       if (
         votes === 0 ||
@@ -149,8 +150,8 @@ export class ReplicaSetView {
     }
   }
 
-  private stand(me: MongoMember, now: number, isReached: boolean): void {
-    const at = this.standsAt(me, now);
+  private runForElection(me: MongoMember, now: number, isReached: boolean): void {
+    const at = this.electionTime(me, now);
     if (at === undefined) this.candidacy = undefined;
     if (at === undefined || now < at || !isReached) return;
     if (!this.candidacy) {
@@ -158,14 +159,15 @@ export class ReplicaSetView {
       this.vote = { term: this.term, host: me.host };
     }
     const { candidacy } = this;
-    const isOurs = (vote: MongoMemberNews["vote"]): boolean => vote?.host === me.host && vote.term === candidacy.term;
+    const isOurs = (vote: MongoHeartbeat["vote"]): boolean => vote?.host === me.host && vote.term === candidacy.term;
     const votes = this.members.filter(
-      ({ host, votes: count }) => count > 0 && isOurs(host === me.host ? this.vote : this.linked.get(host)?.news.vote),
+      ({ host, votes: count }) =>
+        count > 0 && isOurs(host === me.host ? this.vote : this.connected.get(host)?.news.vote),
     );
     if (votes.length >= this.majority) {
       this.become("PRIMARY");
       this.electedAt = now;
-      this.alone = undefined;
+      this.withoutPrimary = undefined;
     } else if (now >= candidacy.at + RETRY_MS) {
       this.candidacy = undefined;
       this.frozenUntil = now;
@@ -173,26 +175,26 @@ export class ReplicaSetView {
   }
 
   /** The time at which this member calls an election, or undefined if it has no reason to. */
-  private standsAt(me: MongoMember, now: number): number | undefined {
+  private electionTime(me: MongoMember, now: number): number | undefined {
     if (me.priority === 0) return undefined;
     const ranks = [...this.members].sort((a, b) => b.priority - a.priority || a._id - b._id);
     const step = ranks.indexOf(me) * STEP_MS;
     const primary = this.members.find(({ host }) => host === this.primary);
     if (!primary) {
-      this.alone ??= { since: now, wait: 0 };
-      return Math.max(this.alone.since + this.alone.wait, this.frozenUntil) + step;
+      this.withoutPrimary ??= { since: now, wait: 0 };
+      return Math.max(this.withoutPrimary.since + this.withoutPrimary.wait, this.frozenUntil) + step;
     }
-    this.alone = undefined;
+    this.withoutPrimary = undefined;
     // a member with a higher priority takes over
-    const since = this.linked.get(primary.host)?.since ?? now;
+    const since = this.connected.get(primary.host)?.since ?? now;
     return me.priority > primary.priority ? Math.max(since + this.timeout, this.frozenUntil) + step : undefined;
   }
 
   /** The next time at which a timeout can change this member's role. */
   next(now: number): number {
-    const { me, cutOff } = this;
-    if (me && this.role === "PRIMARY" && cutOff !== undefined) return cutOff + this.timeout;
-    const at = me && this.role === "SECONDARY" ? this.standsAt(me, now) : undefined;
+    const { me, isolatedSince } = this;
+    if (me && this.role === "PRIMARY" && isolatedSince !== undefined) return isolatedSince + this.timeout;
+    const at = me && this.role === "SECONDARY" ? this.electionTime(me, now) : undefined;
     if (at === undefined) return Number.POSITIVE_INFINITY;
     if (now < at) return at;
     return this.candidacy ? this.candidacy.at + RETRY_MS : Number.POSITIVE_INFINITY;

@@ -4,14 +4,14 @@ import { randomBytes } from "node:crypto";
 import { SystemError } from "../../errors.js";
 import { unsimulated } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
-import { NextDecision } from "../decision.js";
-import { PeerLinks, type PeerTalk, type SendValue } from "../peers.js";
+import { NextDecision } from "../decision-timer.js";
+import { type PeerHandler, PeerLinks, type SendValue } from "../peers.js";
 import { replaceFile } from "../write.js";
 import type { MongoRequest } from "./client.js";
 import { type MongoCall, READS, WRITES } from "./commands.js";
 import { type MongoSetConfig, splitHost } from "./config.js";
 import { MongoError } from "./errors.js";
-import { type MongoMemberNews, ReplicaSetView } from "./replicaset.js";
+import { type MongoHeartbeat, ReplicaSetView } from "./replicaset.js";
 import { SET_COMMANDS } from "./set-commands.js";
 import { type MongoChange, MongoStore } from "./store.js";
 import { isDocument, type MongoDocument } from "./values.js";
@@ -20,7 +20,7 @@ import { isDocument, type MongoDocument } from "./values.js";
 interface MemberMessage {
   readonly host: string;
   readonly to: string;
-  readonly news?: MongoMemberNews;
+  readonly news?: MongoHeartbeat;
   /** The id of the sender's last change. */
   readonly last?: string;
   readonly from?: number;
@@ -31,7 +31,7 @@ interface StoredSet {
   readonly config: MongoSetConfig;
   readonly host: string;
   readonly term: number;
-  readonly vote?: MongoMemberNews["vote"];
+  readonly vote?: MongoHeartbeat["vote"];
 }
 
 export interface MongoSettings {
@@ -46,7 +46,7 @@ export interface MongoSettings {
 const isMessage = (value: unknown): value is MemberMessage =>
   isDocument(value) && typeof value.host === "string" && typeof value.to === "string";
 
-export class MongoServer implements PeerTalk {
+export class MongoServer implements PeerHandler {
   /** Identifies a server that is reachable under several names. */
   readonly id = randomBytes(12).toString("hex");
   readonly startedAt: number;
@@ -54,7 +54,7 @@ export class MongoServer implements PeerTalk {
   readonly store: MongoStore;
   readonly view: ReplicaSetView;
   readonly links: PeerLinks;
-  private told = "";
+  private lastBroadcast = "";
   private saved = "";
   private readonly next: NextDecision;
   private isOver = false;
@@ -69,7 +69,7 @@ export class MongoServer implements PeerTalk {
     this.store = new MongoStore(process.files, `${settings.folder}/changes.json`);
     this.view = new ReplicaSetView((text) => settings.log(text));
     this.links = new PeerLinks(process, this);
-    this.next = new NextDecision(process, () => this.settle());
+    this.next = new NextDecision(process, () => this.onChange());
     if (this.set === undefined || process.files.kind(this.file) !== "file") return;
     const { config, host, term, vote } = JSON.parse(Buffer.from(process.files.read(this.file)).toString()) as StoredSet;
     this.view.adopt(config, host);
@@ -96,7 +96,7 @@ export class MongoServer implements PeerTalk {
   /** A new configuration, in which this server has the name `host`. */
   configure(config: MongoSetConfig, host: string): void {
     this.view.adopt(config, host);
-    this.settle();
+    this.onChange();
   }
 
   /** Throws MongoError when this server is not the primary. */
@@ -106,7 +106,7 @@ export class MongoServer implements PeerTalk {
     const all = changes.map((change) => ({ id: randomBytes(6).toString("hex"), ...change }));
     this.store.add(all);
     this.writtenAt = this.process.now();
-    for (const to of this.view.linked.keys())
+    for (const to of this.view.connected.keys())
       this.links.send(to, { host: this.view.host, to, from, changes: all } satisfies MemberMessage);
   }
 
@@ -144,20 +144,20 @@ export class MongoServer implements PeerTalk {
     return WRITES[name](call);
   }
 
-  tell(to = ""): MemberMessage {
+  stateFor(to = ""): MemberMessage {
     const { view, store } = this;
     const news = view.tell(store.length);
     return { host: view.host, to, last: store.last, ...(news ? { news } : {}) };
   }
 
-  hear(message: unknown): string | undefined {
+  onMessage(message: unknown): string | undefined {
     const { view, store, links } = this;
     if (!isMessage(message)) return undefined;
     const { host, to, news, last = "", from, changes } = message;
     if (changes) {
       if (host !== view.primary) return host;
       if (store.follow(from ?? 0, changes)) this.writtenAt = this.process.now();
-      else links.send(host, this.tell(host));
+      else links.send(host, this.stateFor(host));
       return host;
     }
     if (!news || news.config._id !== this.set || (view.config && view.host !== to && view.me)) return undefined;
@@ -166,29 +166,29 @@ export class MongoServer implements PeerTalk {
     if (view.role === "PRIMARY" && news.role !== "ARBITER")
       links.send(host, { host: view.host, to: host, ...store.since(news.position, last) } satisfies MemberMessage);
     // the primary replies with the missing oplog entries
-    if (view.role === "SECONDARY" && news.role === "PRIMARY") links.send(host, this.tell(host));
+    if (view.role === "SECONDARY" && news.role === "PRIMARY") links.send(host, this.stateFor(host));
     return host;
   }
 
-  lose(host: string): void {
+  onDisconnect(host: string): void {
     this.view.lose(host, this.process.now());
   }
 
   /** Reacts to a possible change in the replica set view. */
-  settle(): void {
+  onChange(): void {
     const { view, links, process, store } = this;
     if (this.isOver || !view.config) return;
     view.judge(process.now(), store.length);
     for (const { host } of view.members)
-      if (view.me && host !== view.host && !view.linked.has(host)) links.call(...splitHost(host), host);
+      if (view.me && host !== view.host && !view.connected.has(host)) links.dial(...splitHost(host), host);
     const news = JSON.stringify({ ...view.tell(0) });
-    if (news !== this.told) {
-      this.told = news;
-      links.tellAll();
+    if (news !== this.lastBroadcast) {
+      this.lastBroadcast = news;
+      links.broadcast();
     }
     this.save();
-    if (view.role !== "PRIMARY" && (view.primary || view.linked.size === 0)) this.left();
-    this.next.plan(view.next(process.now()));
+    if (view.role !== "PRIMARY" && (view.primary || view.connected.size === 0)) this.left();
+    this.next.schedule(view.next(process.now()));
   }
 
   private save(): void {
@@ -200,15 +200,15 @@ export class MongoServer implements PeerTalk {
   }
 
   /** On shutdown, a primary waits up to `ms` for another member to take over. */
-  async leave(ms: number): Promise<void> {
+  async handOver(ms: number): Promise<void> {
     const { view, process } = this;
-    if (view.role === "PRIMARY" && view.linked.size > 0) {
+    if (view.role === "PRIMARY" && view.connected.size > 0) {
       view.stepDown(process.now(), ms / 1000);
       const left = new Promise<void>((resolve) => {
         this.left = resolve;
         process.after(ms, resolve);
       });
-      this.settle();
+      this.onChange();
       await process.until(left);
     }
     this.close();

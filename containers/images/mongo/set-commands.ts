@@ -62,7 +62,7 @@ function status({ server }: MongoCall): MongoDocument {
   const primary = view.primary ?? "";
   const members = config.members.map(({ _id, host }) => {
     const isMe = host === view.host;
-    const known = view.linked.get(host);
+    const known = view.connected.get(host);
     const role = isMe ? view.role : (known?.news.role ?? "DOWN");
     const isUp = isMe || known !== undefined;
     const optime = { ts: timestamp(isUp ? server.writtenAt : 0), t: long(isUp ? view.term : -1) };
@@ -125,8 +125,8 @@ async function reconfigure({ server, target, command }: MongoCall): Promise<Mong
   const old = configOf(server);
   const isForced = command.force === true;
   if (view.role !== "PRIMARY" && !isForced) {
-    const why = `replSetReconfig should only be run on a writable PRIMARY. Current state ${view.role};`;
-    throw new MongoError("NotWritablePrimary", `New config is rejected :: caused by :: ${why}`);
+    const reason = `replSetReconfig should only be run on a writable PRIMARY. Current state ${view.role};`;
+    throw new MongoError("NotWritablePrimary", `New config is rejected :: caused by :: ${reason}`);
   }
   const config = readConfig(target, old._id, process.now());
   if (config.version <= old.version && !isForced)
@@ -143,7 +143,7 @@ function stepDown({ server, target }: MongoCall): MongoDocument {
   configOf(server);
   if (server.view.role !== "PRIMARY") throw new MongoError("NotWritablePrimary", "not primary so can't step down");
   server.view.stepDown(server.process.now(), Number(target) || 60);
-  server.settle();
+  server.onChange();
   return { ok: 1 };
 }
 

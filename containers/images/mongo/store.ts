@@ -15,7 +15,7 @@ export interface MongoChange {
 }
 
 /** The maximum data size of one server, in bytes. */
-const ROOM = 64 * 1024 * 1024;
+const MAX_DATA_BYTES = 64 * 1024 * 1024;
 
 export const keyOf = ({ _id }: MongoDocument): string => JSON.stringify(_id);
 
@@ -66,8 +66,11 @@ export class MongoStore {
   add(changes: readonly MongoChange[]): void {
     const lines = changes.map((change) => `${JSON.stringify(change)}\n`);
     const size = lines.reduce((sum, { length }) => sum + length, 0);
-    if (this.size + size > ROOM)
-      throw new MongoError("BadValue", `mockube keeps at most ${ROOM / 1024 / 1024} MB of changes in a MongoDB`);
+    if (this.size + size > MAX_DATA_BYTES)
+      throw new MongoError(
+        "BadValue",
+        `mockube keeps at most ${MAX_DATA_BYTES / 1024 / 1024} MB of changes in a MongoDB`,
+      );
     this.handle ??= this.files.open(this.path, { write: true, append: true, create: true, mode: 0o600 });
     this.handle.write(Buffer.from(lines.join("")));
     for (const [i, change] of changes.entries()) this.apply(change, lines[i].length);

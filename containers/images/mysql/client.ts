@@ -9,8 +9,8 @@ import { askPassword, isInteractive, readScript, readTerminal, type SqlInput } f
 import { pad, widthsOf, writeAll } from "../sql/output.js";
 import type { SqlDialect } from "../sql/tokens.js";
 import { finish } from "../write.js";
+import { versionLine } from "./messages.js";
 import { MYSQL_SOCKET, parsePort, readClientOptions } from "./settings.js";
-import { versionLine } from "./texts.js";
 
 /** The options after `V` are accepted and ignored. */
 export const CONNECTION_OPTIONS = `h,host: P,port: u,user: p,password:: --protocol: --connect-timeout,connect_timeout: V,version S,socket: C,compress

@@ -12,10 +12,10 @@ import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 import { isLike } from "../sql/types.js";
 import { finish, makeFolders } from "../write.js";
+import { fullVersion, logFormatOf, versionLine } from "./messages.js";
 import { MysqlReplica, sendBinlog } from "./replication.js";
 import { MYSQL_PORT, MYSQL_SOCKET, parsePort, readServerSettings } from "./settings.js";
 import { checkDatabase, executeMysql, parseSetting, readPersisted } from "./statements.js";
-import { fullVersion, versionLine, voiceOf } from "./texts.js";
 
 const MYSQL_ACCOUNTS = { "mysql.infoschema": "8", "mysql.session": "5.7", "mysql.sys": "5.7" };
 
@@ -47,7 +47,7 @@ export function initialize(process: Process, dialect: SqlDialect, folder: string
   const databases = ["information_schema", "mysql", "performance_schema", "sys", ...(database ? [database] : [])];
   const catalog = Object.fromEntries([
     ...[...lockedAccounts(dialect), ...roots, ...users].map((user) => [userKey(user), user]),
-    ...databases.map((one) => [`database:${one}`, { name: one }]),
+    ...databases.map((databaseName) => [`database:${databaseName}`, { name: databaseName }]),
   ]);
   const seed = {
     release: `${dialect.product} ${dialect.version}`,
@@ -65,11 +65,11 @@ export function initialize(process: Process, dialect: SqlDialect, folder: string
  */
 function checkRelease(release: string, { product, version }: SqlDialect): string | undefined {
   const [oldProduct, old] = release.split(" ");
-  const series = (one: string): string =>
-    product === "MySQL" && isAtLeast(one, "9") ? one.split(".")[0] : one.replace(/\.\d+$/, "");
-  const id = (one: string): number => one.split(".").reduce((sum, part) => 100 * sum + Number(part), 0);
+  const series = (text: string): string =>
+    product === "MySQL" && isAtLeast(text, "9") ? text.split(".")[0] : text.replace(/\.\d+$/, "");
+  const id = (text: string): number => text.split(".").reduce((sum, part) => 100 * sum + Number(part), 0);
   const skipped = ["5.6", "5.7", "8.0", "8.4"].find(
-    (one) => product === "MySQL" && !isAtLeast(old, one) && !isAtLeast(one, series(version)),
+    (step) => product === "MySQL" && !isAtLeast(old, step) && !isAtLeast(step, series(version)),
   );
   if (
     oldProduct !== product ||
@@ -97,8 +97,8 @@ function flavorOf(replica: () => MysqlReplica): SqlFlavor {
       const catalog = store.catalog();
       const accounts = catalog
         .list<SqlUser>(`user:${name}@`)
-        .filter((one) => one.name === name && isLike(host, one.host));
-      const user = accounts.find((one) => one.host !== "%") ?? accounts[0];
+        .filter((account) => account.name === name && isLike(host, account.host));
+      const user = accounts.find((account) => account.host !== "%") ?? accounts[0];
       if (user?.password !== hashPassword(password)) fail("login", name, host, password ? "YES" : "NO");
       if (database) checkDatabase(catalog, user, database);
       return user;
@@ -175,9 +175,10 @@ export async function runServer(
   const settings = readServerSettings(process, args);
   const folder = settings.get("datadir") as string;
   const port = parsePort(settings.get("port"));
-  const voice = voiceOf(dialect);
+  const logFormat = logFormatOf(dialect);
   const run = () => ({ version: dialect.version, pid: process.pid, port, ms: process.now() });
-  const abort = (text: string): Promise<number> => finish(stderr, voice.errors(process.now(), [text, "Aborting"]), 1);
+  const abort = (text: string): Promise<number> =>
+    finish(stderr, logFormat.errors(process.now(), [text, "Aborting"]), 1);
   makeFolders(files, folder, 0o750);
   // Source: InnoDB's os_file_create, which tries for 100 s, and Aria's ma_control_file_open
   const isMariadb = dialect.product === "MariaDB";
@@ -186,7 +187,7 @@ export async function runServer(
     const text = isMariadb
       ? `mariadbd: Can't lock aria control file '${folder}/aria_log_control' for exclusive use, error: 11. Will retry for 30 seconds`
       : "Unable to lock ./ibdata1 error: 11";
-    if (!isMariadb || left === 30) await stderr.write(voice.errors(process.now(), [text]));
+    if (!isMariadb || left === 30) await stderr.write(logFormat.errors(process.now(), [text]));
     await process.sleep(1000);
   }
   // data directories from earlier mockube releases have no seed
@@ -197,21 +198,21 @@ export async function runServer(
   if (seed.release !== release) writeSeed(process, folder, { ...seed, release });
   const flavor = flavorOf(() => replica);
   const server = new SqlServer(process, dialect, flavor, folder, seed);
-  const note = (text: string) => stderr.write(voice.errors(process.now(), [text], "Note"));
+  const note = (text: string) => stderr.write(logFormat.errors(process.now(), [text], "Note"));
   const replica: MysqlReplica = new MysqlReplica(server, note);
   setVariables(server, settings);
   // there are no Unix sockets, so this file tells local clients the port
   if (port !== MYSQL_PORT && files.may("/var/run/mysqld", "write")) files.write(MYSQL_SOCKET, String(port));
-  const isTaken = (): Promise<number> => finish(stderr, voice.portTaken(run()), 1);
+  const isTaken = (): Promise<number> => finish(stderr, logFormat.portTaken(run()), 1);
   return server.listen(port, isTaken, async () => {
     if (initializing) return initializing(server);
     const stopped = stop(process);
     replica.setRunning(
       replica.source !== undefined && !settings.has("skip_slave_start") && !settings.has("skip_replica_start"),
     );
-    await stderr.write(voice.started(run()));
+    await stderr.write(logFormat.started(run()));
     await stopped();
-    return finish(stderr, voice.stopped(run()));
+    return finish(stderr, logFormat.stopped(run()));
   });
 }
 
@@ -223,7 +224,7 @@ export const mysqld =
     if (args.includes("-V") || args.includes("--version")) return finish(stdout, versionLine(path, dialect));
     const mode = args.find((arg) => /^(?:-\?|--help|--initialize|--validate-config)/.test(arg));
     if (mode) return finish(stderr, `mysqld: ${mode} is not simulated by mockube\n`, 1);
-    for (const arg of args.filter((one) => /^--(?:init[-_]file|skip-grant-tables)/.test(one)))
+    for (const arg of args.filter((option) => /^--(?:init[-_]file|skip-grant-tables)/.test(option)))
       await stderr.write(`mysqld: ${arg} is not simulated by mockube, and is ignored\n`);
     return runServer(process, dialect, args);
   };

@@ -12,10 +12,12 @@ function withOptionFiles(process: Process, groups: readonly string[], args = pro
   const { files, env } = process;
   const [, kind, named] = /^--(no-defaults|defaults-file|defaults-extra-file)(?:=(.*))?$/.exec(args[1] ?? "") ?? [];
   const included = ["mariadb.conf.d", "conf.d", "mysql.conf.d"].flatMap((name) => filesIn(files, `/etc/mysql/${name}`));
-  const usual = ["/etc/my.cnf", "/etc/mysql/my.cnf", ...included.filter((path) => path.endsWith(".cnf"))];
-  const paths = kind && kind !== "defaults-extra-file" ? [named] : [...usual, named, `${env.get("HOME")}/.my.cnf`];
+  const fallback = ["/etc/my.cnf", "/etc/mysql/my.cnf", ...included.filter((path) => path.endsWith(".cnf"))];
+  const paths = kind && kind !== "defaults-extra-file" ? [named] : [...fallback, named, `${env.get("HOME")}/.my.cnf`];
   const options: string[] = [];
-  for (const path of paths.filter((one) => one && files.kind(one) === "file" && files.may(one, "read"))) {
+  for (const path of paths.filter(
+    (candidate) => candidate && files.kind(candidate) === "file" && files.may(candidate, "read"),
+  )) {
     let group = "mysqld";
     for (const line of readText(process, path).split("\n")) {
       const [, heading, name, value] =

@@ -18,13 +18,13 @@ for (const [blocks, forms] of Object.entries(DIRECTIVES))
       rules.set(name, [...(rules.get(name) ?? []), { blocks: new Set(blocks.split(" ")), form }]);
 
 /** Blocks whose contents are not validated. */
-const FREE = new Set(["types", "map", "geo", "split_clients", "charset_map", "mail", "stream"]);
+const UNCHECKED_BLOCKS = new Set(["types", "map", "geo", "split_clients", "charset_map", "mail", "stream"]);
 
 /** Source: ngx_conf_file.c ngx_conf_handler, ngx_conf_set_flag_slot. */
-function validateDirective({ name, args, block }: NginxDirective, around: string): string | undefined {
+function validateDirective({ name, args, block }: NginxDirective, context: string): string | undefined {
   const known = rules.get(name);
   if (!known) return `unknown directive "${name}"`;
-  const rule = known.find(({ blocks }) => blocks.has(around));
+  const rule = known.find(({ blocks }) => blocks.has(context));
   if (!rule) return `"${name}" directive is not allowed here`;
   const form = rule.form.replace("{", "");
   if (form === rule.form && block) return `directive "${name}" is not terminated by ";"`;
@@ -42,13 +42,13 @@ function validateDirective({ name, args, block }: NginxDirective, around: string
 }
 
 /** Throws NginxConfigError. */
-export function checkDirectives(directives: readonly NginxDirective[], around = "main"): void {
+export function checkDirectives(directives: readonly NginxDirective[], context = "main"): void {
   // the directives of loaded modules are not listed
   if (directives.some(({ name }) => name === "load_module")) return;
   for (const directive of directives) {
     const { name, block, at } = directive;
-    const fault = validateDirective(directive, around);
+    const fault = validateDirective(directive, context);
     if (fault) throw new NginxConfigError(`${fault} in ${at}`);
-    if (block && !FREE.has(name)) checkDirectives(block, name === "if" ? `if-in-${around}` : name);
+    if (block && !UNCHECKED_BLOCKS.has(name)) checkDirectives(block, name === "if" ? `if-in-${context}` : name);
   }
 }

@@ -36,7 +36,7 @@ function* tokensOf(text: string): Generator<NginxToken> {
 }
 
 /** The maximum depth of nested includes. */
-const DEEPEST = 20;
+const MAX_DEPTH = 20;
 
 /** Expands a glob. `*` is supported only in the last path component. */
 function matching(files: ProcessFiles, pattern: string): readonly string[] {
@@ -96,10 +96,10 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
       words = [];
       const directive = { name, args: args.map((arg) => arg.text), at: `${path}:${line}` };
       if (sign === "{") {
-        if (level > DEEPEST) throw new NginxConfigError(`too many nested blocks in ${path}:${line}`);
+        if (level > MAX_DEPTH) throw new NginxConfigError(`too many nested blocks in ${path}:${line}`);
         found.push({ ...directive, block: block(level + 1) });
       } else if (name === "include" && directive.args.length === 1) {
-        if (depth > DEEPEST) throw new NginxConfigError(`too many nested includes in ${directive.at}`);
+        if (depth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${directive.at}`);
         const wanted = directive.args[0].startsWith("/") ? directive.args[0] : `/etc/nginx/${directive.args[0]}`;
         for (const file of matching(files, wanted)) found.push(...readConfig(files, file, depth + 1));
       } else found.push(directive);

@@ -7,7 +7,7 @@ export interface NginxLocation {
   readonly regex?: RegExp;
   /** `^~`: regular expressions are not tried after this match. */
   readonly isFinal?: boolean;
-  readonly inside: readonly NginxDirective[];
+  readonly directives: readonly NginxDirective[];
 }
 
 export interface NginxSite {
@@ -18,7 +18,7 @@ export interface NginxSite {
   readonly isDefault: boolean;
   readonly names: readonly string[];
   /** The directives outside of locations, the outermost first. */
-  readonly around: readonly (readonly NginxDirective[])[];
+  readonly outerDirectives: readonly (readonly NginxDirective[])[];
   readonly locations: readonly NginxLocation[];
 }
 
@@ -34,12 +34,17 @@ function locationOf({ args, block = [], at }: NginxDirective): NginxLocation {
   const [first = "", path = first] = args;
   if (first === "~" || first === "~*") {
     try {
-      return { kind: "regex", path, regex: new RegExp(path, first === "~*" ? "i" : ""), inside: block };
+      return { kind: "regex", path, regex: new RegExp(path, first === "~*" ? "i" : ""), directives: block };
     } catch {
       throw new NginxConfigError(`pcre2_compile() failed: "${path}" in ${at}`);
     }
   }
-  return { kind: first === "=" && args.length > 1 ? "exact" : "prefix", path, isFinal: first === "^~", inside: block };
+  return {
+    kind: first === "=" && args.length > 1 ? "exact" : "prefix",
+    path,
+    isFinal: first === "^~",
+    directives: block,
+  };
 }
 
 function siteOf(around: readonly (readonly NginxDirective[])[], { block = [], at }: NginxDirective): NginxSite {
@@ -53,7 +58,7 @@ function siteOf(around: readonly (readonly NginxDirective[])[], { block = [], at
     securePorts: portsOf(listens.filter(({ args }) => args.includes("ssl"))),
     isDefault: listens.some(({ args }) => args.includes("default_server")),
     names: block.filter(({ name }) => name === "server_name").flatMap(({ args }) => args),
-    around: [...around, block],
+    outerDirectives: [...around, block],
     locations: block.filter(({ name }) => name === "location").map(locationOf),
   };
 }
@@ -69,7 +74,7 @@ export function sitesOf(config: readonly NginxDirective[]): readonly NginxSite[]
 /** The addresses of a port as nginx prints them: `0.0.0.0:80`, `[::]:80`. */
 export function addressesOf(sites: readonly NginxSite[], port: number): readonly string[] {
   const listens = sites
-    .flatMap(({ around }) => around.at(-1) ?? [])
+    .flatMap(({ outerDirectives }) => outerDirectives.at(-1) ?? [])
     .filter(({ name, args }) => name === "listen" && portOf(args[0] ?? "") === port);
   const hosts = listens.map(({ args: [address = ""] }) =>
     (/^\d+$/.test(address) ? "*" : address.replace(/:\d+$/, "")).replace("*", "0.0.0.0"),
@@ -101,11 +106,11 @@ export const siteFor = (sites: readonly NginxSite[], port: number, host: string)
 
 /** The directive that applies in a location: the innermost one. */
 export function settingOf(
-  { around }: NginxSite,
+  { outerDirectives }: NginxSite,
   location: NginxLocation | undefined,
   name: string,
 ): readonly NginxDirective[] {
-  for (const place of [location?.inside ?? [], ...around.toReversed()]) {
+  for (const place of [location?.directives ?? [], ...outerDirectives.toReversed()]) {
     const found = place.filter((directive) => directive.name === name);
     if (found.length > 0) return found;
   }
@@ -117,13 +122,13 @@ export function settingOf(
  * ngx_http_core_find_location.
  */
 export function locationFor({ locations }: NginxSite, path: string): NginxLocation | undefined {
-  const exact = locations.find((one) => one.kind === "exact" && one.path === path);
+  const exact = locations.find((location) => location.kind === "exact" && location.path === path);
   if (exact) return exact;
-  const prefixes = locations.filter((one) => one.kind === "prefix" && path.startsWith(one.path));
+  const prefixes = locations.filter((location) => location.kind === "prefix" && path.startsWith(location.path));
   const longest = prefixes.reduce<NginxLocation | undefined>(
-    (best, one) => (best && best.path.length >= one.path.length ? best : one),
+    (best, location) => (best && best.path.length >= location.path.length ? best : location),
     undefined,
   );
   if (longest?.isFinal) return longest;
-  return locations.find((one) => one.regex?.test(path)) ?? longest;
+  return locations.find((location) => location.regex?.test(path)) ?? longest;
 }

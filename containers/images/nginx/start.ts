@@ -68,8 +68,8 @@ export async function openPorts(process: Process, open: () => () => void, isAlpi
       return open();
     } catch (error) {
       if (!(error instanceof AddressesTaken)) throw error;
-      const why = isAlpine ? "Address in use" : "Address already in use";
-      for (const address of error.addresses) await complain(process, `bind() to ${address} failed (98: ${why})`);
+      const reason = isAlpine ? "Address in use" : "Address already in use";
+      for (const address of error.addresses) await complain(process, `bind() to ${address} failed (98: ${reason})`);
       await notice(process, "try again to bind() after 500ms");
       await process.sleep(PAUSE_MS);
     }

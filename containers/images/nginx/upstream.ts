@@ -5,18 +5,18 @@
 import { ProcessEnded, SystemError } from "../../errors.js";
 import type { NetworkAddress } from "../../kernel/wires.js";
 import type { Process } from "../../program.js";
-import { Late, NameError, Unreachable, withTimeout } from "../../shell/system/connection.js";
+import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "../../shell/system/connection.js";
 import { addressesOf, isAddress } from "../../shell/system/dns/resolver.js";
-import { ask, type HttpResponse } from "../../shell/system/http.js";
+import { type HttpResponse, sendRequest } from "../../shell/system/http.js";
 import { bodyOf } from "../web/client.js";
-import { expand, type Located, type NginxRequest } from "./answer.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
+import { expand, type Located, type NginxRequest } from "./response.js";
 import { type NginxLocation, settingOf } from "./sites.js";
 
 /** Servers that are selected round-robin. */
 interface UpstreamGroup {
-  readonly places: readonly NetworkAddress[];
-  turn: number;
+  readonly servers: readonly NetworkAddress[];
+  nextIndex: number;
 }
 
 /** Upstream groups by their name in `proxy_pass`. Names are resolved once, at startup. */
@@ -36,13 +36,13 @@ function targetOf(url: string): ProxyPass | undefined {
   return scheme === undefined || host === undefined ? undefined : { scheme, host, uri };
 }
 
-function placesOf(host: string, scheme: string): { readonly name: string; readonly port: number } {
+function resolveServers(host: string, scheme: string): { readonly name: string; readonly port: number } {
   const [, name = host, port] = /^(.*?|\[.*\])(?::(\d+))?$/.exec(host) ?? [];
   return { name, port: Number(port ?? (scheme === "https" ? 443 : 80)) };
 }
 
-const all = (config: readonly NginxDirective[]): readonly NginxDirective[] =>
-  config.flatMap((one) => [one, ...all(one.block ?? [])]);
+const flattenDirectives = (config: readonly NginxDirective[]): readonly NginxDirective[] =>
+  config.flatMap((directive) => [directive, ...flattenDirectives(directive.block ?? [])]);
 
 /** Throws NginxConfigError if a host name does not resolve. */
 export async function upstreamsOf(process: Process, config: readonly NginxDirective[]): Promise<Upstreams> {
@@ -53,12 +53,12 @@ export async function upstreamsOf(process: Process, config: readonly NginxDirect
     shown: string,
     at: string,
   ): Promise<readonly NetworkAddress[]> => {
-    const { name, port } = placesOf(host, scheme);
+    const { name, port } = resolveServers(host, scheme);
     const addresses = await addressesOf(process, name);
     if (addresses.length === 0) throw new NginxConfigError(`host not found in upstream "${shown}" in ${at}`);
     return addresses.map((address) => ({ address, port }));
   };
-  const directives = all(config);
+  const directives = flattenDirectives(config);
   for (const { args, block = [] } of directives.filter(({ name }) => name === "upstream")) {
     const servers = block.filter(
       ({ name, args: [host = "", ...more] }) =>
@@ -70,7 +70,7 @@ export async function upstreamsOf(process: Process, config: readonly NginxDirect
       at,
     } of servers)
       found.push(...(await places(host, "http", host, at)));
-    groups.set(args[0] ?? "", { places: found, turn: 0 });
+    groups.set(args[0] ?? "", { servers: found, nextIndex: 0 });
   }
   for (const { args, at } of directives.filter(
     ({ name, args: [url = ""] }) => name === "proxy_pass" && !url.includes("$") && !url.includes("://unix:"),
@@ -79,28 +79,28 @@ export async function upstreamsOf(process: Process, config: readonly NginxDirect
     if (!target) throw new NginxConfigError(`invalid URL prefix in ${at}`);
     const { host, scheme } = target;
     if (!groups.has(host))
-      groups.set(host, { places: await places(host, scheme, placesOf(host, scheme).name, at), turn: 0 });
+      groups.set(host, { servers: await places(host, scheme, resolveServers(host, scheme).name, at), nextIndex: 0 });
   }
   return groups;
 }
 
 /** A name with variables is resolved for each request, without the search list. */
-async function found(
+async function resolveUpstream(
   { site, process }: NginxRequest,
   location: NginxLocation | undefined,
   { host, scheme }: ProxyPass,
 ): Promise<UpstreamGroup | string> {
-  const { name, port } = placesOf(host, scheme);
-  if (isAddress(name)) return { places: [{ address: name, port }], turn: 0 };
+  const { name, port } = resolveServers(host, scheme);
+  if (isAddress(name)) return { servers: [{ address: name, port }], nextIndex: 0 };
   if (settingOf(site, location, "resolver").length === 0) return `no resolver defined to resolve ${name}`;
   const addresses = await addressesOf(process, `${name}.`);
   return addresses.length > 0
-    ? { places: addresses.map((address) => ({ address, port })), turn: 0 }
+    ? { servers: addresses.map((address) => ({ address, port })), nextIndex: 0 }
     : `${name} could not be resolved (3: Host not found)`;
 }
 
 /** Hop-by-hop headers, and those that nginx sets itself. */
-const OWN = new Set([
+const REPLACED_HEADERS = new Set([
   "host",
   "connection",
   "keep-alive",
@@ -111,7 +111,7 @@ const OWN = new Set([
   "content-length",
 ]);
 /** Headers that are not passed on to the client. */
-const HIDDEN = new Set([
+const HIDDEN_HEADERS = new Set([
   "date",
   "server",
   "x-pad",
@@ -123,36 +123,40 @@ const HIDDEN = new Set([
 ]);
 
 function headersFor(
-  asked: NginxRequest,
+  context: NginxRequest,
   location: NginxLocation | undefined,
   host: string,
 ): readonly (readonly [string, string])[] {
-  const { request, site } = asked;
+  const { request, site } = context;
   const more = {
     proxy_host: host,
     proxy_add_x_forwarded_for: [request.headers["x-forwarded-for"], request.client].filter(Boolean).join(", "),
   };
-  const told = settingOf(site, location, "proxy_set_header").map(
-    ({ args: [name = "", value = ""] }) => [name, expand(value, asked, more)] as const,
+  const configured = settingOf(site, location, "proxy_set_header").map(
+    ({ args: [name = "", value = ""] }) => [name, expand(value, context, more)] as const,
   );
-  const names = new Set(told.map(([name]) => name.toLowerCase()));
-  const usual = Object.entries({ Host: host, Connection: "close" }).filter(([name]) => !names.has(name.toLowerCase()));
+  const names = new Set(configured.map(([name]) => name.toLowerCase()));
+  const fallback = Object.entries({ Host: host, Connection: "close" }).filter(
+    ([name]) => !names.has(name.toLowerCase()),
+  );
   const size = request.body.length > 0 ? [["Content-Length", String(request.body.length)] as const] : [];
-  const given = request.fields.filter(([name]) => !OWN.has(name.toLowerCase()) && !names.has(name.toLowerCase()));
+  const given = request.fields.filter(
+    ([name]) => !REPLACED_HEADERS.has(name.toLowerCase()) && !names.has(name.toLowerCase()),
+  );
   // without the Upgrade header, the protocol stays HTTP
   return [
-    ...usual,
-    ...told.filter(([name, value]) => value !== "" && name.toLowerCase() !== "upgrade"),
+    ...fallback,
+    ...configured.filter(([name, value]) => value !== "" && name.toLowerCase() !== "upgrade"),
     ...size,
     ...given,
   ];
 }
 
-const PATIENCE_MS = 60_000;
+const UPSTREAM_TIMEOUT_MS = 60_000;
 
 function classifyUpstreamError(error: unknown): Pick<Located, "status" | "fault"> {
   const cause = error instanceof Unreachable ? (error.cause as SystemError) : error;
-  if (cause instanceof Late || (cause instanceof SystemError && cause.code === "ETIMEDOUT"))
+  if (cause instanceof OperationTimeoutError || (cause instanceof SystemError && cause.code === "ETIMEDOUT"))
     return { status: 504, fault: "upstream timed out (110: Connection timed out) while connecting to upstream" };
   if (error instanceof Unreachable || error instanceof NameError) {
     const number = (cause as SystemError).code === "ECONNREFUSED" ? 111 : 113;
@@ -166,30 +170,30 @@ function classifyUpstreamError(error: unknown): Pick<Located, "status" | "fault"
 
 /** Forwards a request upstream, and returns the response for the client. */
 export async function proxyRequest(
-  asked: NginxRequest,
+  context: NginxRequest,
   { args }: NginxDirective,
   location: NginxLocation | undefined,
   upstreams: Upstreams,
 ): Promise<Located> {
-  const { request, process, site } = asked;
+  const { request, process, site } = context;
   const [written = ""] = args;
   const isFixed = !written.includes("$");
-  const expanded = expand(written, asked);
+  const expanded = expand(written, context);
   const target = targetOf(expanded);
   if (!target) return { status: 500, location, fault: `invalid URL prefix in "${expanded}"` };
-  const group = upstreams.get(target.host) ?? (await found(asked, location, target));
+  const group = upstreams.get(target.host) ?? (await resolveUpstream(context, location, target));
   if (typeof group === "string") return { status: 502, location, fault: group };
   const from = location?.kind === "regex" ? "" : (location?.path ?? "");
   const rest = request.target.startsWith(from) ? request.target.slice(from.length) : request.target;
   const uri = target.uri === "" ? request.target : isFixed ? target.uri + rest : target.uri;
-  const headers = headersFor(asked, location, target.host);
+  const headers = headersFor(context, location, target.host);
   const version = settingOf(site, location, "proxy_http_version")[0]?.args[0] ?? "1.0";
   let failure: Located | undefined;
-  for (const _ of group.places) {
-    const { address, port } = group.places[group.turn++ % group.places.length] as NetworkAddress;
+  for (const _ of group.servers) {
+    const { address, port } = group.servers[group.nextIndex++ % group.servers.length] as NetworkAddress;
     const url = new URL(`${target.scheme}://${address.includes(":") ? `[${address}]` : address}:${port}${uri}`);
     try {
-      const asking = ask(process, {
+      const asking = sendRequest(process, {
         method: request.method,
         url,
         version,
@@ -197,8 +201,8 @@ export async function proxyRequest(
         body: request.body,
         trust: { isOpen: true },
       });
-      const reply = await withTimeout(process, PATIENCE_MS, asking);
-      return answered(asked, location, target, reply, await bodyOf(reply));
+      const reply = await withTimeout(process, UPSTREAM_TIMEOUT_MS, asking);
+      return answered(context, location, target, reply, await bodyOf(reply));
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
       failure = { ...classifyUpstreamError(error), location, upstream: url.href };
@@ -220,14 +224,14 @@ function answered(
   const isRewritten = location !== undefined && settingOf(site, location, "proxy_redirect")[0]?.args[0] !== "off";
   for (const [name, value] of reply.headers) {
     const known = name.toLowerCase();
-    if (HIDDEN.has(known) || known.startsWith("x-accel-")) continue;
+    if (HIDDEN_HEADERS.has(known) || known.startsWith("x-accel-")) continue;
     const own = known === "content-type" ? "Content-Type" : known === "location" ? "Location" : name;
-    const told =
+    const rewritten =
       own === "Location" && isRewritten && value.startsWith(there) ? location.path + value.slice(there.length) : value;
     const before = headers[own];
-    headers[own] = before === undefined ? told : [before, told].flat();
+    headers[own] = before === undefined ? rewritten : [before, rewritten].flat();
   }
   const length = reply.header("content-length");
   if (request.method === "HEAD" && length !== undefined) headers["Content-Length"] = length;
-  return { status: reply.status, headers, body, location, isPassed: true };
+  return { status: reply.status, headers, body, location, isProxied: true };
 }

@@ -91,7 +91,7 @@ class Psql {
     private readonly options: CommandOptions,
     public target: PostgresTarget,
   ) {
-    this.stopsOnError = options.values("v").some((one) => /^ON_ERROR_STOP=(?:1|on|true)$/i.test(one));
+    this.stopsOnError = options.values("v").some((assignment) => /^ON_ERROR_STOP=(?:1|on|true)$/i.test(assignment));
   }
 
   /** Returns the reason if the login fails. */

@@ -22,7 +22,7 @@ import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { readTableName, type SqlTable, tableKey } from "../sql/tables.js";
 import { formatType } from "../sql/types.js";
 import { finish, makeFolders } from "../write.js";
-import { fatal, fullVersion, type PostgresBuild, portTaken, started, stopped } from "./texts.js";
+import { fatal, fullVersion, type PostgresBuild, portTaken, started, stopped } from "./messages.js";
 
 export const POSTGRES_PORT = 5432;
 export const POSTGRES_SOCKETS = "/var/run/postgresql";

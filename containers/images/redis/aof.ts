@@ -5,7 +5,7 @@
 import type { Handle, ProcessFiles } from "../../files/files.js";
 
 /** The file is rewritten when it exceeds this size. Source: auto-aof-rewrite-min-size. */
-const LONGEST = 64 * 1024 * 1024;
+const REWRITE_THRESHOLD = 64 * 1024 * 1024;
 
 interface AppendOnlyPath {
   /** `appendonlydir`; undefined before Redis 7. */
@@ -40,8 +40,8 @@ export class AppendOnlyFile {
     return this.handle !== undefined;
   }
 
-  get isLong(): boolean {
-    return this.size > LONGEST;
+  get needsRewrite(): boolean {
+    return this.size > REWRITE_THRESHOLD;
   }
 
   /** The base data and the later commands. Undefined if there is no file. Throws SystemError. */
@@ -70,7 +70,7 @@ export class AppendOnlyFile {
    * Rewrites the AOF with this snapshot as its base: a separate file since Redis 7, a preamble before. Returns the
    * names of new files.
    */
-  begin(data: string): readonly string[] {
+  rewrite(data: string): readonly string[] {
     const { files, place } = this;
     const bytes = Buffer.from(data, "latin1");
     const old = this.isOpen ? [this.base, this.more] : [];

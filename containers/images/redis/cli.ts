@@ -2,13 +2,13 @@
 import type { Descriptor, Terminal } from "../../kernel/descriptor.js";
 import type { Process, Program } from "../../program.js";
 import { Editor } from "../../shell/language/interactive/editor.js";
-import { allOf, inputOf, linesOf } from "../../shell/streams.js";
+import { inputOf, linesOf, readAll } from "../../shell/streams.js";
 import { finish } from "../write.js";
 import { RedisClient, RedisConnectionError } from "./client.js";
+import { formatted, raw } from "./format.js";
 import { manage } from "./manager/index.js";
 import { type RedisOptions, readOptions } from "./options.js";
 import { RedisError, type RedisReply, wordsOf } from "./protocol.js";
-import { formatted, raw } from "./shown.js";
 import { isUnsimulated } from "./unsimulated.js";
 
 const bytes = (text: string): string => Buffer.from(text).toString("latin1");
@@ -41,8 +41,8 @@ class RedisConsole {
   private async ask(words: readonly string[]): Promise<RedisReply> {
     const { client, options, process } = this;
     for (;;) {
-      const reply = await client.ask(words);
-      const moved = options.isFollowing && (await client.follow(reply));
+      const reply = await client.request(words);
+      const moved = options.isFollowing && (await client.followRedirect(reply));
       if (!moved) return reply;
       if (this.isTyped)
         await process.stdout.write(`-> Redirected to slot [${moved.slot}] located at ${client.host}:${client.port}\n`);
@@ -55,7 +55,7 @@ class RedisConsole {
     let code = 0;
     for (let i = 0; i < options.repeat; i++) {
       if (i > 0 && options.interval > 0) await process.sleep(options.interval * 1000);
-      await client.reach();
+      await client.ensureConnected();
       const reply = await this.ask(words);
       await this.show(words, reply);
       if ((reply instanceof RedisError && options.isStrict) || isUnsimulated(reply)) code = 1;
@@ -101,8 +101,8 @@ class RedisConsole {
 }
 
 async function scanned(process: Process, client: RedisClient, pattern: string): Promise<number> {
-  await client.reach();
-  const reply = await client.ask(["SCAN", "0", "MATCH", pattern]);
+  await client.ensureConnected();
+  const reply = await client.request(["SCAN", "0", "MATCH", pattern]);
   const [, keys = []] = Array.isArray(reply) ? reply : [];
   if (Array.isArray(keys) && keys.length > 0) await process.stdout.write(Buffer.from(`${keys.join("\n")}\n`, "latin1"));
   return 0;
@@ -133,17 +133,17 @@ export const redisCli =
     try {
       if (options.isScan) return await scanned(process, client, options.pattern ?? "*");
       const words = options.command.map(bytes);
-      if (options.isLastRead) words.push((await allOf(process, process.stdin)).toString("latin1"));
+      if (options.isLastRead) words.push((await readAll(process, process.stdin)).toString("latin1"));
       if (words.length > 0) return await conversation.run(words);
       if (input?.terminal) {
-        await client.reach().catch((error: unknown) => {
+        await client.ensureConnected().catch((error: unknown) => {
           if (!(error instanceof RedisConnectionError)) throw error;
           return process.stderr.write(error.message);
         });
         await conversation.typed(input as Descriptor & { readonly terminal: Terminal });
         return 0;
       }
-      await client.reach();
+      await client.ensureConnected();
       for await (const { line } of linesOf(process, inputOf(process, "-"))) if (!(await conversation.line(line))) break;
       return conversation.code;
     } catch (error) {

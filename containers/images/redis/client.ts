@@ -29,14 +29,14 @@ export class RedisClient {
   }
 
   /** Connects if necessary. Throws RedisConnectionError. */
-  async reach(): Promise<void> {
+  async ensureConnected(): Promise<void> {
     if (this.connection) return;
     const { host, port } = this;
     const { user, password } = this.options;
     try {
       this.connection = await connect(this.process, host, port);
     } catch (error) {
-      const why =
+      const reason =
         error instanceof NameError
           ? isGnu(this.process.files)
             ? "Name or service not known"
@@ -44,26 +44,26 @@ export class RedisClient {
           : error instanceof Unreachable
             ? error.message
             : undefined;
-      if (why === undefined) throw error;
-      throw new RedisConnectionError(`Could not connect to Redis at ${host}:${port}: ${why}\n`);
+      if (reason === undefined) throw error;
+      throw new RedisConnectionError(`Could not connect to Redis at ${host}:${port}: ${reason}\n`);
     }
     this.reader = new RedisReader();
     if (password !== undefined) {
-      const reply = await this.ask(["AUTH", ...(user === undefined ? [] : [user]), password]);
+      const reply = await this.request(["AUTH", ...(user === undefined ? [] : [user]), password]);
       if (reply instanceof RedisError) await this.process.stderr.write(`AUTH failed: ${reply.message}\n`);
     }
-    if (this.db !== 0) await this.ask(["SELECT", String(this.db)]);
+    if (this.db !== 0) await this.request(["SELECT", String(this.db)]);
   }
 
   /** Follows a MOVED or ASK redirection. Returns undefined for any other reply. */
-  async follow(reply: RedisReply): Promise<{ readonly slot: string } | undefined> {
+  async followRedirect(reply: RedisReply): Promise<{ readonly slot: string } | undefined> {
     const [, word, slot, host, port] =
       (reply instanceof RedisError && /^(MOVED|ASK) (\d+) (.*):(\d+)$/.exec(reply.message)) || [];
     if (word === undefined) return undefined;
     this.close();
     [this.host, this.port] = [host || this.host, Number(port)];
-    await this.reach();
-    if (word === "ASK") await this.ask(["ASKING"]);
+    await this.ensureConnected();
+    if (word === "ASK") await this.request(["ASKING"]);
     return { slot };
   }
 
@@ -76,7 +76,7 @@ export class RedisClient {
   }
 
   /** Throws RedisConnectionError. */
-  async ask(words: readonly string[]): Promise<RedisReply> {
+  async request(words: readonly string[]): Promise<RedisReply> {
     await this.connection?.output.write(Buffer.from(encode(words), "latin1"));
     const reply = await this.next();
     const [name = ""] = words;

@@ -12,7 +12,7 @@ export interface RedisCall {
   readonly server: RedisServer;
   readonly session: RedisSession;
   /** A deterministic form of the command for replicas and the AOF, with relative times and random choices resolved. */
-  instead?: readonly string[];
+  propagateAs?: readonly string[];
 }
 
 /** Undefined if the command has no reply. */
@@ -32,8 +32,8 @@ export interface CommandGroup {
 
 export interface RedisCommand {
   readonly name: string;
-  readonly least: number;
-  readonly most: number;
+  readonly min: number;
+  readonly max: number;
   readonly kind: keyof CommandGroup;
   /** Its first argument is a key. */
   readonly hasKey: boolean;
@@ -49,11 +49,11 @@ export function commandsOf(groups: readonly CommandGroup[]): ReadonlyMap<string,
       for (const [usage, run] of Object.entries(group[kind] ?? {})) {
         const [name, ...words] = usage.split(" ");
         const isOpen = words.at(-1) === "...";
-        const least = words.length - Number(isOpen);
+        const min = words.length - Number(isOpen);
         all.set(name, {
           name,
-          least,
-          most: isOpen ? Number.POSITIVE_INFINITY : least,
+          min,
+          max: isOpen ? Number.POSITIVE_INFINITY : min,
           kind,
           hasKey: KEY.test(words[0] ?? ""),
           run,
@@ -64,7 +64,7 @@ export function commandsOf(groups: readonly CommandGroup[]): ReadonlyMap<string,
 
 export const syntaxError = (): RedisError => new RedisError("ERR syntax error");
 
-export function whole(text: string, otherwise = "ERR value is not an integer or out of range"): number {
+export function parseInteger(text: string, otherwise = "ERR value is not an integer or out of range"): number {
   const number = Number(text);
   if (/^-?\d+$/.test(text) && Number.isSafeInteger(number)) return number;
   throw new RedisError(otherwise);
@@ -80,13 +80,13 @@ export function float(text: string, otherwise = "ERR value is not a valid float"
   throw new RedisError(otherwise);
 }
 
-export const shownFloat = (number: number): string =>
+export const formatFloat = (number: number): string =>
   Number.isFinite(number) ? String(number) : number > 0 ? "inf" : "-inf";
 
 /** Start and end for `slice`. Negative numbers count from the end. */
 export function span(length: number, first: string, last: string): [from: number, to: number] {
   const [from, to] = [first, last].map((text) => {
-    const at = whole(text);
+    const at = parseInteger(text);
     return at < 0 ? at + length : at;
   });
   return [Math.max(0, from), Math.max(0, to + 1)];
@@ -115,8 +115,8 @@ export function optionsOf(
 /**
  * Returns the name filter of a `SCAN`-style command. The first reply contains all matches, which the protocol allows.
  */
-export function scanned(cursor: string, words: readonly string[]): (name: string) => boolean {
-  whole(cursor, "ERR invalid cursor");
+export function scanFilter(cursor: string, words: readonly string[]): (name: string) => boolean {
+  parseInteger(cursor, "ERR invalid cursor");
   return wildcard(optionsOf(words, { MATCH: 1, COUNT: 1 }).get("MATCH")?.[0] ?? "*");
 }
 

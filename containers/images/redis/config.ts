@@ -100,10 +100,10 @@ export class RedisConfig {
 
   /** Names and values; renamed settings appear under both names. */
   matching(pattern: string): string[] {
-    const isMeant = wildcard(pattern.toLowerCase());
+    const isSelected = wildcard(pattern.toLowerCase());
     return [...this.values].flatMap(([name, value]) => {
       const names = new Set([name, name.replace("replica", "slave")]);
-      return [...names].filter(isMeant).flatMap((one) => [one, value]);
+      return [...names].filter(isSelected).flatMap((alias) => [alias, value]);
     });
   }
 

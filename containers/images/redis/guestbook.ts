@@ -39,8 +39,8 @@ export const hostOf = ({ env }: Process, name: string): string =>
 async function asked(process: Process, name: string, words: readonly string[]): Promise<string> {
   const client = new RedisClient(process, { host: hostOf(process, name), port: 6379, db: 0 });
   try {
-    await client.reach();
-    const reply = await client.ask(words.map((word) => Buffer.from(word).toString("latin1")));
+    await client.ensureConnected();
+    const reply = await client.request(words.map((word) => Buffer.from(word).toString("latin1")));
     return typeof reply === "string" ? Buffer.from(reply, "latin1").toString() : "";
   } finally {
     client.close();

@@ -18,11 +18,11 @@ const PING_SECONDS = 10;
 function replication({ link, stream, replicas, process, config }: RedisServer): InfoSection {
   const now = process.now();
   const isUp = link.state === "connected";
-  const main = link.main && {
-    master_host: link.main.host,
-    master_port: link.main.port,
+  const main = link.master && {
+    master_host: link.master.host,
+    master_port: link.master.port,
     master_link_status: isUp ? "up" : "down",
-    master_last_io_seconds_ago: isUp ? seconds(now - link.heardAt) % PING_SECONDS : -1,
+    master_last_io_seconds_ago: isUp ? seconds(now - link.lastReceivedAt) % PING_SECONDS : -1,
     master_sync_in_progress: link.state === "sync" ? 1 : 0,
     slave_read_repl_offset: stream.offset,
     slave_repl_offset: stream.offset,
@@ -47,12 +47,12 @@ function replication({ link, stream, replicas, process, config }: RedisServer): 
     master_failover_state: "no-failover",
     master_replid: stream.id,
     master_replid2: stream.formerId,
-    master_repl_offset: stream.isKept ? stream.offset : 0,
+    master_repl_offset: stream.hasBacklog ? stream.offset : 0,
     second_repl_offset: stream.formerEnd,
-    repl_backlog_active: Number(stream.isKept),
+    repl_backlog_active: Number(stream.hasBacklog),
     repl_backlog_size: BACKLOG_SIZE,
-    repl_backlog_first_byte_offset: stream.isKept ? stream.offset - stream.length + 1 : 0,
-    repl_backlog_histlen: stream.isKept ? stream.length : 0,
+    repl_backlog_first_byte_offset: stream.hasBacklog ? stream.offset - stream.length + 1 : 0,
+    repl_backlog_histlen: stream.hasBacklog ? stream.length : 0,
   };
 }
 
@@ -92,7 +92,7 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
     rdb_changes_since_last_save: disk.changes,
     rdb_bgsave_in_progress: Number(disk.isSaving),
     rdb_last_save_time: disk.savedAt,
-    rdb_last_bgsave_status: disk.isWell ? "ok" : "err",
+    rdb_last_bgsave_status: disk.lastSaveSucceeded ? "ok" : "err",
     rdb_saves: disk.saves,
     aof_enabled: Number(config.get("appendonly") === "yes"),
     aof_rewrite_in_progress: 0,
@@ -119,10 +119,10 @@ const ALL = /^(?:all|default|everything)$/i;
 
 /** Without names, returns all sections. */
 export function info(server: RedisServer, names: readonly string[]): string {
-  const isMeant = (section: string): boolean =>
+  const isSelected = (section: string): boolean =>
     names.length === 0 || names.some((name) => ALL.test(name) || name.toLowerCase() === section.toLowerCase());
   const shown = Object.entries(SECTIONS).flatMap(([section, tell]) => {
-    if (!isMeant(section)) return [];
+    if (!isSelected(section)) return [];
     const lines = Object.entries(tell(server)).map(([name, value]) => `${name}:${value}\r\n`);
     return [`# ${section}\r\n${lines.join("")}`];
   });

@@ -28,7 +28,7 @@ export const typeOf = (data: RedisData): string =>
 const OVERHEAD = 16;
 
 /** Estimates the memory that the values use, in bytes. */
-export function weightOf(words: Iterable<string | number>): number {
+export function estimateBytes(words: Iterable<string | number>): number {
   let weight = 0;
   for (const word of words) weight += OVERHEAD + (typeof word === "string" ? word.length : 0);
   return weight;
@@ -36,8 +36,8 @@ export function weightOf(words: Iterable<string | number>): number {
 
 function sizeOf(data: RedisData): number {
   if (typeof data === "string") return data.length;
-  if (Array.isArray(data) || data instanceof Set) return weightOf(data);
-  return weightOf(data.keys()) + weightOf(data.values());
+  if (Array.isArray(data) || data instanceof Set) return estimateBytes(data);
+  return estimateBytes(data.keys()) + estimateBytes(data.values());
 }
 
 const isEmpty = (data: RedisData): boolean =>
@@ -93,7 +93,7 @@ export class RedisKeyspace {
     this.drop(key);
     this.items.set(key, { data, until });
     if (until !== undefined) this.expiring++;
-    this.size += weightOf([key]) + sizeOf(data);
+    this.size += estimateBytes([key]) + sizeOf(data);
     this.changes++;
   }
 
@@ -138,7 +138,7 @@ export class RedisKeyspace {
 
   private forget(key: string, { data, until }: RedisEntry): void {
     this.items.delete(key);
-    this.size -= weightOf([key]) + sizeOf(data);
+    this.size -= estimateBytes([key]) + sizeOf(data);
     if (until !== undefined) this.expiring--;
   }
 }

@@ -97,7 +97,7 @@ export function readOptions(args: readonly string[], env: ReadonlyMap<string, st
     else if (Object.hasOwn(WITH_VALUE, word) && i + 1 < args.length)
       options = { ...options, ...WITH_VALUE[word](args[++i]) };
     else if (word === CLUSTER || !word.startsWith("-")) {
-      const next = args.findIndex((one, at) => at > i && one.startsWith("-"));
+      const next = args.findIndex((candidate, at) => at > i && candidate.startsWith("-"));
       const words = args.slice(word === CLUSTER ? i + 1 : i, next < 0 ? args.length : next);
       // addresses can follow other options
       if ((options.cluster?.length ?? 0) < 2) options = { ...options, cluster: [...(options.cluster ?? []), ...words] };

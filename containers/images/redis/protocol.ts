@@ -30,9 +30,9 @@ export function encode(value: RedisReply): string {
 }
 
 /** The longest request or reply that is accepted. */
-const LONGEST = 64 * 1024 * 1024;
-const LONGEST_LINE = 64 * 1024;
-const MOST_VALUES = 1024 * 1024;
+const MAX_MESSAGE_LENGTH = 64 * 1024 * 1024;
+const MAX_LINE_LENGTH = 64 * 1024;
+const MAX_VALUES = 1024 * 1024;
 
 interface ReplyItem {
   readonly value: RedisReply;
@@ -42,9 +42,9 @@ interface ReplyItem {
 }
 
 /** The number in a header such as `$12`; -1 stands for null. */
-function lengthOf(text: string, most: number, what: string): number {
+function lengthOf(text: string, max: number, what: string): number {
   const length = /^(?:-1|\d{1,9})$/.test(text) ? Number(text) : Number.NaN;
-  if (!(length <= most)) throw new RedisError(`ERR Protocol error: invalid ${what} length`);
+  if (!(length <= max)) throw new RedisError(`ERR Protocol error: invalid ${what} length`);
   return length;
 }
 
@@ -101,7 +101,7 @@ export class RedisReader {
     this.wanted = 0;
     for (let item = this.item(text, at); item; item = this.item(text, at)) {
       this.size += item.end - at;
-      if (this.size > LONGEST) throw new RedisError("ERR Protocol error: too big mbulk count string");
+      if (this.size > MAX_MESSAGE_LENGTH) throw new RedisError("ERR Protocol error: too big mbulk count string");
       at = item.end;
       const whole = this.put(item);
       if (whole === undefined) continue;
@@ -133,7 +133,7 @@ export class RedisReader {
   private item(text: string, from: number): ReplyItem | undefined {
     const stop = text.indexOf("\n", from);
     if (stop < 0) {
-      if (text.length - from > LONGEST_LINE) throw new RedisError("ERR Protocol error: too big inline request");
+      if (text.length - from > MAX_LINE_LENGTH) throw new RedisError("ERR Protocol error: too big inline request");
       return undefined;
     }
     const line = text.slice(from, text[stop - 1] === "\r" ? stop - 1 : stop);
@@ -146,11 +146,11 @@ export class RedisReader {
       case ":":
         return { value: Number(rest), end };
       case "*": {
-        const count = lengthOf(rest, MOST_VALUES, "multibulk");
+        const count = lengthOf(rest, MAX_VALUES, "multibulk");
         return { value: count < 0 ? null : [], end, ...(count > 0 ? { count } : {}) };
       }
       case "$": {
-        const length = lengthOf(rest, LONGEST, "bulk");
+        const length = lengthOf(rest, MAX_MESSAGE_LENGTH, "bulk");
         if (length < 0) return { value: null, end };
         this.wanted = end + length + 2;
         return text.length < this.wanted ? undefined : { value: text.slice(end, end + length), end: end + length + 2 };

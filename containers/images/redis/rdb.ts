@@ -31,7 +31,7 @@ const double = (value: number): string => packed(8, (buffer) => buffer.writeDoub
 const moment = (value: number): string => packed(8, (buffer) => buffer.writeBigInt64LE(BigInt(value)));
 
 /** Encodes a value as its RDB type and payload. */
-function written(data: RedisData): [type: number, content: string] {
+function encodeValue(data: RedisData): [type: number, content: string] {
   if (typeof data === "string") return [TYPES.string, text(data)];
   if (Array.isArray(data)) return [TYPES.list, length(data.length) + data.map(text).join("")];
   if (data instanceof Set) return [TYPES.set, length(data.size) + [...data].map(text).join("")];
@@ -40,15 +40,15 @@ function written(data: RedisData): [type: number, content: string] {
   return [TYPES.scores, length(data.size) + [...data].map(([member, score]) => text(member) + double(score)).join("")];
 }
 
-export function write(databases: readonly ReadonlyMap<string, RedisEntry>[], facts: RdbHeader): string {
-  const parts = [MAGIC, ...[...facts].map(([name, value]) => code(AUX) + text(name) + text(value))];
+export function write(databases: readonly ReadonlyMap<string, RedisEntry>[], auxFields: RdbHeader): string {
+  const parts = [MAGIC, ...[...auxFields].map(([name, value]) => code(AUX) + text(name) + text(value))];
   for (const [number, items] of databases.entries()) {
     if (items.size === 0) continue;
     const expiring = [...items.values()].filter(({ until }) => until !== undefined).length;
     parts.push(code(SELECT), length(number), code(RESIZE), length(items.size), length(expiring));
     for (const [key, { data, until }] of items) {
       if (until !== undefined) parts.push(code(EXPIRES), moment(until));
-      const [type, content] = written(data);
+      const [type, content] = encodeValue(data);
       parts.push(code(type), text(key), content);
     }
   }
@@ -119,11 +119,11 @@ export function read(
 ): { readonly facts: RdbHeader; readonly end: number } {
   if (!whole.startsWith("REDIS")) throw new RdbError("Wrong signature trying to load DB from file");
   const reader = new RdbReader(whole);
-  const facts = new Map<string, string>();
+  const auxFields = new Map<string, string>();
   let db = 0;
   let until: number | undefined;
   for (let type = reader.byte(); type !== END; type = reader.byte()) {
-    if (type === AUX) facts.set(reader.text(), reader.text());
+    if (type === AUX) auxFields.set(reader.text(), reader.text());
     else if (type === SELECT) db = reader.length();
     else if (type === RESIZE) [reader.length(), reader.length()];
     else if (type === EXPIRES) until = reader.moment();
@@ -134,5 +134,5 @@ export function read(
     }
   }
   reader.take(8);
-  return { facts, end: reader.at };
+  return { facts: auxFields, end: reader.at };
 }

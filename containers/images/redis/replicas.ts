@@ -61,9 +61,9 @@ export class RedisReplicas {
 
   private begin(replica: RedisReplica): void {
     const { stream, log, disk } = this.server;
-    if (!stream.isKept) {
+    if (!stream.hasBacklog) {
       stream.rename();
-      [stream.formerId, stream.formerEnd, stream.isKept] = ["0".repeat(40), -1, true];
+      [stream.formerId, stream.formerEnd, stream.hasBacklog] = ["0".repeat(40), -1, true];
       log("*", `Replication backlog created, my new replication IDs are '${stream.id}' and '${stream.formerId}'`);
     }
     stream.reselect();
@@ -87,26 +87,26 @@ export class RedisReplicas {
   }
 
   /** `REPLCONF ACK`: the replica has reached this position. */
-  hear(session: RedisSession, offset: number): void {
+  acknowledge(session: RedisSession, offset: number): void {
     const replica = this.all.get(session);
     if (!replica) return;
     replica.acknowledged = offset;
-    this.server.waiting.look();
+    this.server.waiting.retryAll();
   }
 
   /** Appends to the replication stream, and sends it to the replicas. */
-  tell(text: string): void {
+  propagate(text: string): void {
     this.server.stream.add(text);
     for (const session of this.all.keys()) session.send(text);
   }
 
   /** Ends the connections, so that the replicas start again. */
-  dismiss(): void {
+  disconnectAll(): void {
     for (const session of this.all.keys()) session.close();
   }
 
   /** `WAIT`: blocks until `count` replicas have acknowledged the current offset, and returns how many have. */
-  inStep(session: RedisSession, count: number, ms: number): RedisReply | Promise<RedisReply> {
+  waitForAcks(session: RedisSession, count: number, ms: number): RedisReply | Promise<RedisReply> {
     const { offset } = this.server.stream;
     const there = (): number => this.list().filter(({ acknowledged }) => acknowledged >= offset).length;
     return this.server.waiting.until(session, ms, () => (there() >= count ? there() : undefined), there);

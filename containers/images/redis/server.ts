@@ -2,6 +2,7 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
+import { BlockedClients } from "./blocked-clients.js";
 import type { ClusterBus } from "./cluster/bus.js";
 import { keysOf, redirection } from "./cluster/route.js";
 import { commandsOf, type RedisCall, type RedisCommand, type RedisResult } from "./command.js";
@@ -18,16 +19,15 @@ import { SORTED_SETS } from "./commands/sorted-sets.js";
 import { STRINGS } from "./commands/strings.js";
 import { TRANSACTIONS } from "./commands/transactions.js";
 import type { RedisConfig } from "./config.js";
-import { RedisDisk } from "./disk.js";
 import { RedisKeyspace } from "./keyspace.js";
-import { ReplicationLink } from "./link.js";
 import { logOf, type RedisLog } from "./log.js";
+import { ReplicationLink } from "./master-link.js";
+import { RedisDisk } from "./persistence.js";
 import { RedisError, StatusReply } from "./protocol.js";
 import { RedisReplicas } from "./replicas.js";
 import { RedisSession } from "./session.js";
 import { newId, ReplicationStream } from "./stream.js";
 import { isRealCommand, unsimulatedError } from "./unsimulated.js";
-import { BlockedClients } from "./waiting.js";
 
 const COMMANDS = commandsOf([
   STRINGS,
@@ -45,11 +45,11 @@ const COMMANDS = commandsOf([
 ]);
 
 /** The maximum data size of one server in bytes, regardless of `maxmemory`. */
-const ROOM = 64 * 1024 * 1024;
+const MAX_DATA_BYTES = 64 * 1024 * 1024;
 /** The memory of a server without data. */
-const EMPTY = 1_000_000;
+const BASE_MEMORY_BYTES = 1_000_000;
 /** These commands run at once in a transaction; others are queued. */
-const AT_ONCE = new Set(["EXEC", "DISCARD", "MULTI", "QUIT"]);
+const UNQUEUED_COMMANDS = new Set(["EXEC", "DISCARD", "MULTI", "QUIT"]);
 /** These commands need no more memory, so they also run when the server is full. */
 const SHRINKING = /^(?:DEL|UNLINK|FLUSH|EXPIRE|PEXPIRE|PERSIST|GETDEL|[LR]POP|LREM|LTRIM|HDEL|SREM|SPOP|ZREM|ZPOP)/;
 
@@ -70,7 +70,7 @@ export class RedisServer {
   connections = 0;
   commands = 0;
   /** How many commands exist. */
-  readonly known = COMMANDS.size;
+  readonly commandCount = COMMANDS.size;
   isOver = false;
   /** Set when the server is a node of a Redis Cluster. */
   cluster: ClusterBus | undefined;
@@ -83,7 +83,7 @@ export class RedisServer {
     readonly version: string,
   ) {
     this.startedAt = process.now();
-    this.log = logOf(process, () => (this.link.main ? "S" : "M"));
+    this.log = logOf(process, () => (this.link.master ? "S" : "M"));
     this.databases = Array.from(
       { length: Math.min(1024, Number(config.get("databases")) || 16) },
       () => new RedisKeyspace(() => process.now()),
@@ -92,7 +92,7 @@ export class RedisServer {
     this.link = new ReplicationLink(this);
     this.disk = new RedisDisk(this);
     this.loader = new RedisSession(this, 0);
-    this.loader.isMain = true;
+    this.loader.isMaster = true;
   }
 
   isSince = (major: number, minor = 0): boolean => {
@@ -111,7 +111,7 @@ export class RedisServer {
 
   /** The data size plus the server's base memory. */
   get used(): number {
-    return EMPTY + this.memory;
+    return BASE_MEMORY_BYTES + this.memory;
   }
 
   serve(connection: Duplex): void {
@@ -129,7 +129,7 @@ export class RedisServer {
       // the server cannot write to its folder
       if (error instanceof SystemError) return new RedisError(`ERR ${error.message}`);
       if (!(error instanceof RedisError)) throw error;
-      if (session.queue) session.isSpoilt = true;
+      if (session.queue) session.hasQueueError = true;
       return error;
     }
   }
@@ -149,12 +149,17 @@ export class RedisServer {
         `ERR unknown command '${name.slice(0, 128)}', with args beginning with: ${args.map((arg) => `'${arg.slice(0, 128)}' `).join("")}`,
       );
     session.lastCommand = name.toLowerCase();
-    if (args.length < command.least || args.length > command.most)
+    if (args.length < command.min || args.length > command.max)
       throw new RedisError(`ERR wrong number of arguments for '${name.toLowerCase()}' command`);
-    if (command.kind !== "open" && !session.isMain && !session.isKnown && this.config.get("requirepass") !== "")
+    if (
+      command.kind !== "open" &&
+      !session.isMaster &&
+      !session.isAuthenticated &&
+      this.config.get("requirepass") !== ""
+    )
       throw new RedisError("NOAUTH Authentication required.");
-    if (this.cluster && !session.isMain) this.route(this.cluster, command, session, args);
-    if (session.queue && !AT_ONCE.has(command.name)) {
+    if (this.cluster && !session.isMaster) this.route(this.cluster, command, session, args);
+    if (session.queue && !UNQUEUED_COMMANDS.has(command.name)) {
       session.queue.push(words);
       return new StatusReply("QUEUED");
     }
@@ -179,36 +184,36 @@ export class RedisServer {
 
   private write({ name, run }: RedisCommand, call: RedisCall, words: readonly string[]): RedisResult {
     const { session } = call;
-    if (this.link.main && !session.isMain && this.config.get("replica-read-only") !== "no")
+    if (this.link.master && !session.isMaster && this.config.get("replica-read-only") !== "no")
       throw new RedisError("READONLY You can't write against a read only replica.");
-    if (!session.isMain && !SHRINKING.test(name)) this.makeRoom();
+    if (!session.isMaster && !SHRINKING.test(name)) this.evict();
     const before = this.changes;
     const reply = run(call, ...words.slice(1));
     if (this.changes === before) return reply;
     // commands from the master are passed on unchanged
-    if (!session.isMain) this.tell(this.stream.textOf(session.db, call.instead ?? words));
-    this.waiting.look();
+    if (!session.isMaster) this.propagate(this.stream.textOf(session.db, call.propagateAs ?? words));
+    this.waiting.retryAll();
     return reply;
   }
 
   /** Passes a change on to replicas and files. */
-  tell(text: string): void {
-    this.replicas.tell(text);
+  propagate(text: string): void {
+    this.replicas.propagate(text);
     this.disk.add(text);
   }
 
   /** Removes keys for `maxmemory-policy`. Throws RedisError when there is still no room. */
-  private makeRoom(): void {
-    const most = Math.min(Number(this.config.get("maxmemory")) || ROOM, ROOM);
-    if (this.memory <= most) return;
+  private evict(): void {
+    const max = Math.min(Number(this.config.get("maxmemory")) || MAX_DATA_BYTES, MAX_DATA_BYTES);
+    if (this.memory <= max) return;
     const policy = this.config.get("maxmemory-policy");
     for (const [number, db] of policy === "noeviction" ? [] : this.databases.entries())
       for (const [key, { until }] of db.entries()) {
-        if (this.memory <= most) return;
+        if (this.memory <= max) return;
         if (policy.startsWith("volatile") && until === undefined) continue;
         db.drop(key);
-        this.tell(this.stream.textOf(number, ["DEL", key]));
+        this.propagate(this.stream.textOf(number, ["DEL", key]));
       }
-    if (this.memory > most) throw new RedisError("OOM command not allowed when used memory > 'maxmemory'.");
+    if (this.memory > max) throw new RedisError("OOM command not allowed when used memory > 'maxmemory'.");
   }
 }

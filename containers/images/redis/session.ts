@@ -7,9 +7,9 @@ import type { RedisServer } from "./server.js";
 export class RedisSession {
   db = 0;
   /** The client is authenticated, or no password is required. */
-  isKnown = false;
+  isAuthenticated = false;
   /** The connection to this server's master, whose commands are always accepted. */
-  isMain = false;
+  isMaster = false;
   name = "";
   /** The port that the replica has reported before `PSYNC`. */
   replicaPort = 0;
@@ -20,7 +20,7 @@ export class RedisSession {
   /** Commands after `MULTI`. */
   queue: (readonly string[])[] | undefined;
   /** A queued command was invalid, so EXEC will abort. */
-  isSpoilt = false;
+  hasQueueError = false;
   isInTransaction = false;
   readonly channels = new Set<string>();
   readonly patterns = new Set<string>();
@@ -31,7 +31,7 @@ export class RedisSession {
   private readonly requests: (readonly string[])[] = [];
   private isBusy = false;
   /** `QUIT`: the connection ends after the last reply. */
-  isLeaving = false;
+  isQuitting = false;
 
   constructor(
     private readonly server: RedisServer,
@@ -45,7 +45,7 @@ export class RedisSession {
     this.since = server.process.now();
     const reader = new RedisReader();
     connection?.on("data", (bytes: Buffer) =>
-      this.guarded(() => {
+      this.runGuarded(() => {
         for (const words of reader.push(bytes))
           if (Array.isArray(words) && words.length > 0) this.requests.push(words.map(String));
         this.answer();
@@ -54,7 +54,7 @@ export class RedisSession {
   }
 
   /** Runs `work` so that an unexpected error ends this server, and not the client's program. */
-  private guarded(work: () => void): void {
+  private runGuarded(work: () => void): void {
     try {
       work();
     } catch (error) {
@@ -90,14 +90,14 @@ export class RedisSession {
   private answer(): void {
     if (this.isBusy) return;
     let text = "";
-    while (this.requests.length > 0 && !this.isLeaving && !this.isClosed) {
+    while (this.requests.length > 0 && !this.isQuitting && !this.isClosed) {
       const reply = this.server.answer(this, this.requests.shift() as readonly string[]);
       if (reply instanceof Promise) {
         this.isBusy = true;
         this.server.process.background(
           reply.then((late: RedisReply) => {
             this.isBusy = false;
-            this.guarded(() => {
+            this.runGuarded(() => {
               this.send(encode(late));
               this.answer();
             });
@@ -108,6 +108,6 @@ export class RedisSession {
       if (reply !== undefined) text += encode(reply);
     }
     this.send(text);
-    if (this.isLeaving) this.close();
+    if (this.isQuitting) this.close();
   }
 }

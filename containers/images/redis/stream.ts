@@ -16,7 +16,7 @@ export class ReplicationStream {
   /** How many characters were written in total. */
   offset = 0;
   /** The backlog is active, because a replica has connected. */
-  isKept = false;
+  hasBacklog = false;
   private chunks: string[] = [];
   /** The length of the backlog. */
   length = 0;
@@ -29,12 +29,12 @@ export class ReplicationStream {
   }
 
   /** Adopts another stream's ID and offset, with an empty backlog. */
-  take(id: string, offset: number): void {
+  adopt(id: string, offset: number): void {
     this.id = id;
     this.offset = offset;
     this.chunks = [];
     this.length = 0;
-    this.isKept = true;
+    this.hasBacklog = true;
     this.reselect();
   }
 
@@ -67,7 +67,7 @@ export class ReplicationStream {
   since(id: string, position: number): string | undefined {
     const isOurs = id === this.id || (id === this.formerId && position <= this.formerEnd);
     const back = this.offset + 1 - position;
-    if (!this.isKept || !isOurs || back < 0 || back > this.length) return undefined;
+    if (!this.hasBacklog || !isOurs || back < 0 || back > this.length) return undefined;
     return back === 0 ? "" : this.chunks.join("").slice(-back);
   }
 }

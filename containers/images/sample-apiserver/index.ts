@@ -52,7 +52,9 @@ function discovery(path: string): WebResponse | undefined {
 function placeOf(path: string): SampleApiPath | undefined {
   const [, version = "", namespace = "", plural, name = ""] =
     /^\/apis\/wardle\.example\.com\/(\w+)(?:\/namespaces\/([^/]+))?\/(\w+)(?:\/([^/]+))?$/.exec(path) ?? [];
-  const resource = Object.hasOwn(VERSIONS, version) ? VERSIONS[version]?.find((one) => one.name === plural) : undefined;
+  const resource = Object.hasOwn(VERSIONS, version)
+    ? VERSIONS[version]?.find((candidate) => candidate.name === plural)
+    : undefined;
   return resource && { resource, apiVersion: `${GROUP}/${version}`, namespace, name };
 }
 

@@ -61,7 +61,7 @@ export class Objects {
 
   private keyOf = ({ resource, namespace, name }: SampleApiPath): string => `${resource.name}/${namespace}/${name}`;
 
-  private keep(place: SampleApiPath, object: ApiObject): ApiObject {
+  private store(place: SampleApiPath, object: ApiObject): ApiObject {
     const kept = { ...object, metadata: { ...object.metadata, resourceVersion: String(++this.revision) } };
     this.all.set(this.keyOf(place), kept);
     return this.shown(place, kept);
@@ -106,7 +106,7 @@ export class Objects {
     const made = { uid: randomUUID(), creationTimestamp: new Date(this.now()).toISOString().replace(/\.\d+/, "") };
     const own = place.resource.namespaced ? { namespace: place.namespace } : {};
     const empty = place.resource.name === "flunders" ? { spec: {}, status: {} } : {};
-    return this.keep(place, { ...empty, ...rest, metadata: { ...metadata, name, ...own, ...made } } as ApiObject);
+    return this.store(place, { ...empty, ...rest, metadata: { ...metadata, name, ...own, ...made } } as ApiObject);
   }
 
   replace(place: SampleApiPath, object: ApiObject): ApiObject {
@@ -125,14 +125,14 @@ export class Objects {
         "Conflict",
         `Operation cannot be fulfilled on ${place.resource.name}.${GROUP} "${place.name}": the object has been modified; please apply your changes to the latest version and try again`,
       );
-    return this.keep(place, {
+    return this.store(place, {
       ...object,
       metadata: { ...object.metadata, uid: before.uid, creationTimestamp: before.creationTimestamp },
     });
   }
 
   patch(place: SampleApiPath, patch: unknown): ApiObject {
-    return this.keep(place, patched(this.get(place), patch) as ApiObject);
+    return this.store(place, patched(this.get(place), patch) as ApiObject);
   }
 
   delete(place: SampleApiPath): ApiObject {

@@ -36,7 +36,7 @@ export const createUser = (name: string, host: string, password: string, grants:
 
 /** Whether a user has a privilege in one of the scopes, or everywhere. */
 export const isGranted = ({ grants }: SqlUser, privilege: string, ...scopes: readonly string[]): boolean =>
-  ["*.*", ...scopes].some((scope) => grants[scope]?.some((one) => one === "ALL" || one === privilege));
+  ["*.*", ...scopes].some((scope) => grants[scope]?.some((grant) => grant === "ALL" || grant === privilege));
 
 function readAccount({ tokens, isPostgres }: SqlContext): SqlUser {
   const name = isPostgres ? tokens.name() : tokens.string();

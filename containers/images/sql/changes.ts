@@ -51,7 +51,12 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
 
 function withReturning(context: SqlContext, tag: string, table: SqlTable, sql: string): SqlPlan {
   const columns = context.tokens.take("RETURNING") ? readColumns(context) : undefined;
-  return { tag, table, columns, statements: [columns ? `${sql} RETURNING ${columns.map((one) => one.sql)}` : sql] };
+  return {
+    tag,
+    table,
+    columns,
+    statements: [columns ? `${sql} RETURNING ${columns.map((column) => column.sql)}` : sql],
+  };
 }
 
 function readRows(context: SqlContext, columns: readonly SqlColumn[], isListed: boolean): string[] {

@@ -49,7 +49,7 @@ export function selectNumber(sql: string, isPostgres: boolean): SqlReply | undef
 
 /** A server's first line contains this, which real clients print as an error. */
 export const GREETING = "the wire protocol is not simulated by mockube: use the command-line client in a pod";
-const LONGEST_LINE = 64 * 1024 * 1024;
+const MAX_LINE_LENGTH = 64 * 1024 * 1024;
 /** How long a client waits for the greeting before it takes the server for a different program. */
 const LOGIN_MS = 1000;
 /** How much larger than its text a parsed message is. */
@@ -72,7 +72,7 @@ export class SqlChannel {
   }
 
   /** Undefined at the end of the connection, or if the other side speaks another protocol. */
-  async receive<T>(longest = LONGEST_LINE): Promise<T | undefined> {
+  async receive<T>(longest = MAX_LINE_LENGTH): Promise<T | undefined> {
     const line = (await takeLine(this.connection.input, longest))?.toString() ?? "";
     this.memory.resize(line.length);
     return line.startsWith("{") && line.endsWith("\n") ? JSON.parse(line) : undefined;

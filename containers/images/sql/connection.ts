@@ -148,14 +148,14 @@ export class SqlConnection {
     return new SqlError("other", message.replace(/^.*result code \d+: /, ""));
   }
 
-  /** Returns the rows of each statement, and what the last one has changed. `patience` multiplies the time limit. */
-  run(event: SqlEvent, patience = 1): { results: SqlScalar[][][]; changes: number; lastId: number } {
+  /** Returns the rows of each statement, and what the last one has changed. `timeFactor` multiplies the time limit. */
+  run(event: SqlEvent, timeFactor = 1): { results: SqlScalar[][][]; changes: number; lastId: number } {
     const { capi } = this.file.sqlite;
     this.event = event;
     this.draws = 0;
     this.written.clear();
     capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(event.checksForeignKeys), 0);
-    const limit = patience * (CPU_MS + Math.min(event.statements.join().length, MAX_STATEMENT) / 1000);
+    const limit = timeFactor * (CPU_MS + Math.min(event.statements.join().length, MAX_STATEMENT) / 1000);
     const elapsed = stopwatch();
     this.isLate = () => elapsed() > limit;
     try {

@@ -142,7 +142,7 @@ class TableBuilder {
 /** Skips an option of a column, table or database that changes nothing here. False if there is none. */
 export function readOption({ tokens }: SqlContext): boolean {
   const words = ["ENGINE", "COMMENT", "CHARACTER SET", "CHARSET", "COLLATE", "ENCODING", "ENCRYPTION"];
-  const word = tokens.take(...words, ...words.map((one) => `DEFAULT ${one}`));
+  const word = tokens.take(...words, ...words.map((option) => `DEFAULT ${option}`));
   if (!word) return false;
   tokens.take("=");
   const value = tokens.string();

@@ -117,8 +117,11 @@ export function unify(
   const types = values.map(({ type }) => type);
   const digits = ({ scale, bits }: SqlType): number => scale ?? bits ?? 0;
   let [type] = types.toSorted((a, b) => WIDTH.indexOf(b.kind) - WIDTH.indexOf(a.kind) || digits(b) - digits(a));
-  const other = values.find((one) => familyOf(one.type) !== familyOf(type) && one.sql !== "NULL");
-  if (context.isPostgres && types.some((one) => one.kind !== "unknown" && familyOf(one) !== familyOf(type)))
+  const other = values.find((candidate) => familyOf(candidate.type) !== familyOf(type) && candidate.sql !== "NULL");
+  if (
+    context.isPostgres &&
+    types.some((candidate) => candidate.kind !== "unknown" && familyOf(candidate) !== familyOf(type))
+  )
     fail(
       "other",
       operator
@@ -183,15 +186,15 @@ function column(context: SqlContext): SqlValue {
       .filter(({ alias }) => alias === (table ?? alias))
       .flatMap((source) =>
         source.columns
-          .filter((one) => isSameName(context, one.name, name))
-          .map((one) => ({ source, value: columnValue(source, one), at })),
+          .filter((candidate) => isSameName(context, candidate.name, name))
+          .map((candidate) => ({ source, value: columnValue(source, candidate), at })),
       );
     if (found.length > 1) failAt(at, "ambiguous", name, scope.clause);
     level.used.push(...found);
     if (found.length === 1) return found[0].value;
   }
   return (
-    scope.aliases.find((one) => isSameName(context, name, one.name)) ??
+    scope.aliases.find((candidate) => isSameName(context, name, candidate.name)) ??
     (isPartial
       ? fail("notSimulated", `the system column ${name}`)
       : failAt(at, "noColumn", path.join("."), scope.clause))

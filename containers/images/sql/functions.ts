@@ -67,7 +67,7 @@ function scalar(context: SqlContext, name: string, args: readonly SqlValue[]): S
   const signature = `${name}/${args.length}`;
   const spellings = [signature, `${isPostgres ? "pg" : "my"}:${signature}`];
   const [, template, type = first?.type] =
-    TEMPLATES.find(([names]) => names.split(" ").some((one) => spellings.includes(one))) ?? [];
+    TEMPLATES.find(([names]) => names.split(" ").some((spelling) => spellings.includes(spelling))) ?? [];
   if (template)
     return {
       sql: template.replace(/([$#])(\d)/g, (_, mark, n) => (mark === "#" ? asText(args[n - 1]) : args[n - 1].sql)),

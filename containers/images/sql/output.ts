@@ -9,7 +9,7 @@ export function pad(text: string, width: number, isRight = false): string {
 
 /** The width of each column's widest cell. */
 export const widthsOf = (rows: readonly (readonly (string | null)[])[], nullText: string): number[] =>
-  rows[0].map((_, i) => rows.reduce((most, row) => Math.max(most, textWidth(row[i] ?? nullText)), 0));
+  rows[0].map((_, i) => rows.reduce((max, row) => Math.max(max, textWidth(row[i] ?? nullText)), 0));
 
 /** Writes lines in chunks. With its padding, a table can be far larger than its data. */
 export async function writeAll(output: ProgramOutput, lines: Iterable<string>): Promise<void> {

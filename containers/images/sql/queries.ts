@@ -55,7 +55,7 @@ function readRelation(context: SqlContext): readonly [string, SqlSource] {
     const columns = Object.entries(fields).map(([column, field]) => `value ->> '${field}' AS ${quoteName(column)}`);
     return [
       `(SELECT ${columns} FROM catalog WHERE key GLOB ${quoteText(`${prefix}*`)})`,
-      { alias: name.name, columns: Object.keys(fields).map((one) => ({ name: one, type: TEXT })), isPartial: true },
+      { alias: name.name, columns: Object.keys(fields).map((field) => ({ name: field, type: TEXT })), isPartial: true },
     ];
   }
   const table = findTable(context, name, "SELECT");
@@ -91,7 +91,7 @@ export function readColumns(context: SqlContext): SqlQuery["columns"] {
     if (tokens.take("*", ". *")) {
       const sources = scope.sources.filter(({ alias }) => alias === (table ?? alias));
       const used = sources.flatMap((source) =>
-        source.columns.map((one) => ({ source, value: columnValue(source, one), at: start.at })),
+        source.columns.map((column) => ({ source, value: columnValue(source, column), at: start.at })),
       );
       scope.used.push(...used);
       return used.length > 0 ? used.map(({ value }) => value as SqlQuery["columns"][number]) : tokens.unexpected(true);
@@ -112,7 +112,8 @@ function readKey(context: SqlContext, columns: SqlQuery["columns"]): SqlValue & 
   const start = tokens.position;
   const { kind, text } = tokens.peek();
   const name = kind === "word" || kind === "name" ? tokens.name() : tokens.next().text;
-  const index = kind === "number" ? Number(text) - 1 : columns.findIndex((one) => isSameName(context, one.name, name));
+  const index =
+    kind === "number" ? Number(text) - 1 : columns.findIndex((column) => isSameName(context, column.name, name));
   if (columns[index] && /^(?:[,)]|[A-Z]*)$/.test(tokens.key())) return { ...columns[index], position: index + 1 };
   tokens.position = start;
   return expression(context);
@@ -173,7 +174,7 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery & { readonly
   scope.used.length = known;
   if (!context.isPostgres) scope.aliases = columns;
   const collated = ({ sql, type }: SqlValue): string => sql + collation(context, type);
-  const list = columns.map((one) => `${collated(one)} AS ${quoteName(one.name)}`);
+  const list = columns.map((column) => `${collated(column)} AS ${quoteName(column.name)}`);
   const group = keys.length > 0 ? ` GROUP BY ${keys.map(collated)}` : "";
   const having = readCondition(context, "HAVING");
   return { sql: `SELECT ${quantifier} ${list}${from}${where}${group}${having}`, columns, keys };
@@ -188,7 +189,7 @@ export function translateQuery(context: SqlContext): SqlQuery {
     const operator = tokens.expect("UNION ALL", "UNION");
     select = readSelect(context, outer);
     const others = select.columns;
-    columns = columns.map((one, i) => ({ ...one, type: unify(context, [one, others[i] ?? one]).type }));
+    columns = columns.map((column, i) => ({ ...column, type: unify(context, [column, others[i] ?? column]).type }));
     sql += ` ${operator} ${select.sql}`;
   }
   sql += readOrder(context, columns);

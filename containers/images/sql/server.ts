@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import { ProcessEnded } from "../../errors.js";
 import { isOwn, type SocketPeer } from "../../kernel/wires.js";
 import type { Child, Process } from "../../program.js";
-import { listeningAlone } from "../listener.js";
+import { listenOrReport } from "../listener.js";
 import { isGranted, type SqlUser } from "./accounts.js";
 import { SqlChannel, type SqlLogin, type SqlReply } from "./channel.js";
 import { MAX_STATEMENT } from "./connection.js";
@@ -59,7 +59,7 @@ export class SqlServer {
       }
     };
     try {
-      return await listeningAlone(this.process, port, { accept, isTaken }, () => this.store.load().then(work));
+      return await listenOrReport(this.process, port, { accept, isTaken }, () => this.store.load().then(work));
     } finally {
       this.store.close();
       for (const worker of this.workers) worker.signal("KILL");

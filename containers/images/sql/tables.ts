@@ -79,7 +79,7 @@ export function findTable(context: SqlContext, name: SqlTableName, privilege: st
 }
 
 export const findColumn = (context: SqlContext, { columns }: SqlTable, name: string): SqlColumn =>
-  columns.find((one) => isSameName(context, one.name, name)) ?? fail("noColumn", name, "field list");
+  columns.find((column) => isSameName(context, column.name, name)) ?? fail("noColumn", name, "field list");
 
 /** Prepares a value for a column. PostgreSQL converts only within a family of types, and to text. */
 export function assignable(context: SqlContext, value: SqlValue, { name, type }: SqlColumn): string {

@@ -43,15 +43,15 @@ const POSTGRES = lexer(
 
 export function* tokenize(text: string, isPostgres: boolean): Generator<SqlToken> {
   for (const match of text.matchAll(isPostgres ? POSTGRES : MYSQL)) {
-    const kind = KINDS.find((one) => match.groups?.[one] !== undefined) as SqlToken["kind"];
+    const kind = KINDS.find((group) => match.groups?.[group] !== undefined) as SqlToken["kind"];
     yield { kind, text: match[0], at: match.index };
     if (kind === "open") return;
   }
 }
 
 /** Whether a release such as `8.0.44` is at least `8.0.22`. */
-export const isAtLeast = (version: string, least: string): boolean =>
-  version.localeCompare(least, "en", { numeric: true }) >= 0;
+export const isAtLeast = (version: string, min: string): boolean =>
+  version.localeCompare(min, "en", { numeric: true }) >= 0;
 
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", b: "\b", "%": "\\%", _: "\\_" };
 /** The first words of valid statements. A statement that starts otherwise is certainly wrong. */
@@ -88,7 +88,9 @@ export class SqlTokens {
   /** Consumes the first of the phrases that comes next, and returns it. */
   take(...phrases: readonly string[]): string | undefined {
     const key = this.key();
-    const found = phrases.find((one) => one.startsWith(key) && one.split(" ").every((word, i) => word === this.key(i)));
+    const found = phrases.find(
+      (phrase) => phrase.startsWith(key) && phrase.split(" ").every((word, i) => word === this.key(i)),
+    );
     this.position += found?.split(" ").length ?? 0;
     return found;
   }

@@ -64,7 +64,7 @@ export const typeText = (type: SqlType): string => quoteText(JSON.stringify(type
 export const isNumeric = ({ kind }: SqlType): boolean => kind === "integer" || kind === "decimal" || kind === "float";
 
 export function formatType({ name, size, scale, values }: SqlType): string {
-  const sizes = values?.map((value) => `'${value}'`) ?? [size, scale].filter((one) => one !== undefined);
+  const sizes = values?.map((value) => `'${value}'`) ?? [size, scale].filter((modifier) => modifier !== undefined);
   return sizes.length > 0 ? name.replace(/(?= unsigned| with|$)/, `(${sizes})`) : name;
 }
 
@@ -130,7 +130,7 @@ export function convert(value: SqlScalar, type: SqlType, isPostgres: boolean, co
       parseMoment(text, type, size ?? (isPostgres ? 6 : 0)) ?? refuse(error, name.replace(" without time zone", ""))
     );
   }
-  if (values) return values.find((one) => one.toLowerCase() === text.toLowerCase()) ?? refuse("truncated");
+  if (values) return values.find((member) => member.toLowerCase() === text.toLowerCase()) ?? refuse("truncated");
   if (name === "uuid")
     return /^[\da-f]{8}(?:-[\da-f]{4}){4}[\da-f]{8}$/i.test(text) ? text.toLowerCase() : refuse("badValue");
   if (name.startsWith("json") && !isJson(text)) refuse("badValue", "json");

@@ -1,10 +1,10 @@
 /** HTTP requests of mockube's programs. */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
-import { ask, type HttpRequest, type HttpResponse } from "../../shell/system/http.js";
+import { type HttpRequest, type HttpResponse, sendRequest } from "../../shell/system/http.js";
 
 /** The longest response that is read. */
-const MOST = 64 * 1024 * 1024;
+const MAX_BODY_BYTES = 64 * 1024 * 1024;
 
 /** The whole body of a response. Throws SystemError EFBIG. */
 export async function bodyOf({ body }: HttpResponse): Promise<Buffer> {
@@ -12,7 +12,7 @@ export async function bodyOf({ body }: HttpResponse): Promise<Buffer> {
   let size = 0;
   for await (const bytes of body) {
     size += bytes.length;
-    if (size > MOST) throw new SystemError("EFBIG");
+    if (size > MAX_BODY_BYTES) throw new SystemError("EFBIG");
     chunks.push(Uint8Array.from(bytes));
   }
   return Buffer.concat(chunks);
@@ -37,7 +37,7 @@ export async function textAt(
 ): Promise<WebPage> {
   const size = more.body ? { "Content-Length": String(more.body.length) } : {};
   const own = Object.entries({ Host: url.host, "User-Agent": "Go-http-client/1.1", Connection: "close", ...size });
-  const reply = await ask(process, {
+  const reply = await sendRequest(process, {
     method: more.body ? "POST" : "GET",
     url,
     body: more.body,

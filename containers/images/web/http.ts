@@ -2,7 +2,7 @@
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { ProcessEnded, SystemError } from "../../errors.js";
-import { securing, type TlsIdentity } from "../../kernel/secure.js";
+import { createTlsAcceptor, type TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
 import { acceptConnections } from "../listener.js";
 import { stop } from "../signals.js";
@@ -34,13 +34,13 @@ export interface WebResponse {
 }
 
 /** Closes the connection without a response. */
-export const CUT: WebResponse = {};
+export const CLOSE_CONNECTION: WebResponse = {};
 
 /** Runs in its own process, so that a slow response does not delay others. */
 export type WebHandler = (request: WebRequest, process: Process) => WebResponse | Promise<WebResponse>;
 
 /** The largest body of a request. */
-const MOST = 32 * 1024 * 1024;
+const MAX_BODY_BYTES = 32 * 1024 * 1024;
 
 const decoded = (text: string): string => {
   try {
@@ -64,7 +64,7 @@ function bodyOf(message: IncomingMessage): Promise<Buffer | undefined> | Buffer 
     let size = 0;
     message.on("data", (chunk: Buffer) => {
       size += chunk.length;
-      if (size > MOST) resolve(undefined);
+      if (size > MAX_BODY_BYTES) resolve(undefined);
       else chunks.push(chunk);
     });
     message.on("end", () => resolve(Buffer.concat(chunks)));
@@ -122,7 +122,7 @@ export function serveHttp(
       const brought = bodyOf(message);
       const body = brought instanceof Promise ? await child.until(brought) : brought;
       const reply = body ? await answer(requestOf(message, body), child) : { status: 413 };
-      if (reply === CUT) response.destroy();
+      if (reply === CLOSE_CONNECTION) response.destroy();
       else send(response, reply, child.now());
       return 0;
     };
@@ -137,7 +137,7 @@ export function serveHttp(
   });
   server.keepAliveTimeout = 0;
   const enter = (connection: Duplex): void => void server.emit("connection", connection);
-  const begin = identity ? securing(identity, enter, isMixed ? enter : undefined) : enter;
+  const begin = identity ? createTlsAcceptor(identity, enter, isMixed ? enter : undefined) : enter;
   return acceptConnections(process, port, begin);
 }
 

@@ -1,5 +1,5 @@
 import type { Program } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { readOptions } from "../options.js";
 import { chunksOf, eachInput } from "../streams.js";
 
@@ -41,7 +41,7 @@ export const base64: Program = async (process) => {
     }
     if (options.has("d")) {
       if (text === "") return;
-      await complain(process, "truncated input");
+      await printError(process, "truncated input");
       code = 1;
     } else if (!isEmpty) {
       const rest = text + Buffer.from(left).toString("base64");

@@ -26,12 +26,12 @@ export function inColumns(
     (lines[0] ?? []).map((_, column) =>
       isGnu ? GAP + Math.max(...lines.map((line) => lengths[line[column]] ?? 0)) : widest,
     );
-  const most = Math.max(1, Math.floor(width / widest));
-  let rows = Math.ceil(texts.length / most);
-  let lines = split(rows, most);
+  const max = Math.max(1, Math.floor(width / widest));
+  let rows = Math.ceil(texts.length / max);
+  let lines = split(rows, max);
   for (let fewer = 1; isGnu && fewer < rows; fewer++) {
     const tried = split(fewer, Math.ceil(texts.length / fewer));
-    if (widthsOf(tried).reduce((sum, one) => sum + one, -GAP) >= width) continue;
+    if (widthsOf(tried).reduce((sum, columnWidth) => sum + columnWidth, -GAP) >= width) continue;
     lines = tried;
     rows = fewer;
   }

@@ -2,7 +2,7 @@
 import { SystemError } from "../../errors.js";
 import type { Handle, ProcessFiles, Stat } from "../../files/files.js";
 import type { Process } from "../../program.js";
-import { attempt, complain } from "../complain.js";
+import { attempt, printError } from "../complain.js";
 
 const CHUNK = 262_144;
 
@@ -13,7 +13,7 @@ export const parentOf = (path: string): string => {
   if (!trimmed.includes("/")) return ".";
   return trimmed.replace(/\/+[^/]*$/, "") || "/";
 };
-export const lastName = (path: string): string => path.replace(/\/+$/, "").replace(/^.*\//s, "") || "/";
+export const baseName = (path: string): string => path.replace(/\/+$/, "").replace(/^.*\//s, "") || "/";
 
 /** The file at a path, without following links; undefined when there is none. Throws any error except ENOENT. */
 export function findFile(files: ProcessFiles, path: string): Stat | undefined {
@@ -25,34 +25,34 @@ export function findFile(files: ProcessFiles, path: string): Stat | undefined {
   }
 }
 
-export interface Copying {
+export interface CopyFileOptions {
   readonly recursive?: boolean;
   /** Copies the targets of links instead of the links. */
   readonly follow?: boolean;
   /** Keeps mode, owner and time. */
-  readonly keep?: boolean;
+  readonly preserve?: boolean;
   /** Removes a file first when it cannot be opened for writing. */
   readonly force?: boolean;
   /** Makes links instead of copies. */
   readonly link?: "hard" | "soft";
   /** Does not replace existing files. */
-  readonly careful?: boolean;
+  readonly noClobber?: boolean;
   /** Copies only files that are newer than the existing ones. */
   readonly newer?: boolean;
   /** Reports a folder before its content, and not after. */
   readonly foldersFirst?: boolean;
   /** Called for each copied path. */
-  readonly told?: (from: string, to: string) => Promise<void>;
+  readonly onCopied?: (from: string, to: string) => Promise<void>;
 }
 
-async function pour(process: Process, from: Handle, to: Handle): Promise<void> {
+async function copyBytes(process: Process, from: Handle, to: Handle): Promise<void> {
   for (let bytes = from.read(CHUNK); bytes.length > 0; bytes = from.read(CHUNK)) {
     to.write(bytes);
     await process.turn();
   }
 }
 
-function keepAll(files: ProcessFiles, path: string, { mode, uid, gid, modified }: Stat): void {
+function preserveAttributes(files: ProcessFiles, path: string, { mode, uid, gid, modified }: Stat): void {
   // only root can change the owner, and others get no error here
   if (files.user.uid === 0) files.setOwner(path, uid, gid);
   files.setMode(path, mode);
@@ -61,34 +61,40 @@ function keepAll(files: ProcessFiles, path: string, { mode, uid, gid, modified }
 
 /** Opens a file for writing. Throws SystemError. */
 function writable(files: ProcessFiles, path: string, mode: number, force: boolean): Handle {
-  const how = { write: true, create: true, truncate: true, mode };
+  const options = { write: true, create: true, truncate: true, mode };
   try {
-    return files.open(path, how);
+    return files.open(path, options);
   } catch (error) {
     if (!force || !(error instanceof SystemError) || !findFile(files, path)) throw error;
     files.remove(path);
-    return files.open(path, how);
+    return files.open(path, options);
   }
 }
 
-async function copyFile(process: Process, from: string, to: string, stat: Stat, how: Copying): Promise<number> {
+async function copyFile(
+  process: Process,
+  from: string,
+  to: string,
+  stat: Stat,
+  options: CopyFileOptions,
+): Promise<number> {
   const { files } = process;
   const source = await attempt(process, `can't open '${from}'`, () => files.open(from, { read: true }));
   if (!source) return 1;
   try {
     const target = await attempt(process, `can't create '${to}'`, () =>
-      writable(files, to, stat.mode & 0o777, how.force ?? false),
+      writable(files, to, stat.mode & 0o777, options.force ?? false),
     );
     if (!target) return 1;
     try {
-      await pour(process, source, target);
+      await copyBytes(process, source, target);
     } finally {
       target.close();
     }
   } finally {
     source.close();
   }
-  if (how.keep) keepAll(files, to, stat);
+  if (options.preserve) preserveAttributes(files, to, stat);
   return 0;
 }
 
@@ -106,10 +112,10 @@ async function copyFolder(
   from: string,
   to: string,
   { stat, over }: { readonly stat: Stat; readonly over?: Stat },
-  how: Copying,
+  options: CopyFileOptions,
 ): Promise<number> {
   const { files } = process;
-  const problem = !how.recursive
+  const problem = !options.recursive
     ? `omitting directory '${from}'`
     : over && files.kind(to) !== "directory"
       ? `target '${to}' is not a directory`
@@ -117,7 +123,7 @@ async function copyFolder(
         ? `recursion detected, omitting directory '${from}'`
         : undefined;
   if (problem) {
-    await complain(process, problem);
+    await printError(process, problem);
     return 1;
   }
   const names = await attempt(process, `can't create directory '${to}'`, () => {
@@ -125,47 +131,47 @@ async function copyFolder(
     return files.names(from);
   });
   let code = names ? 0 : 1;
-  if (names && how.foldersFirst) await how.told?.(from, to);
-  for (const name of names ?? []) code = Math.max(code, await copy(process, join(from, name), join(to, name), how));
-  if (names && !how.foldersFirst) await how.told?.(from, to);
-  if (how.keep) keepAll(files, to, stat);
+  if (names && options.foldersFirst) await options.onCopied?.(from, to);
+  for (const name of names ?? []) code = Math.max(code, await copy(process, join(from, name), join(to, name), options));
+  if (names && !options.foldersFirst) await options.onCopied?.(from, to);
+  if (options.preserve) preserveAttributes(files, to, stat);
   else if (!over && names) files.setMode(to, stat.mode & ~files.umask);
   return code;
 }
 
-function put(files: ProcessFiles, from: string, to: string, over: boolean, how: Copying): void {
+function put(files: ProcessFiles, from: string, to: string, over: boolean, options: CopyFileOptions): void {
   if (over) files.remove(to);
-  if (how.link === "hard") files.join(to, from);
-  else files.makeLink(to, how.link ? from : files.readLink(from));
+  if (options.link === "hard") files.hardLink(to, from);
+  else files.makeLink(to, options.link ? from : files.readLink(from));
 }
 
 /** Copies one path to another, and prints errors. Returns an exit code. */
-export async function copy(process: Process, from: string, to: string, how: Copying): Promise<number> {
+export async function copy(process: Process, from: string, to: string, options: CopyFileOptions): Promise<number> {
   const { files } = process;
   await process.turn();
   const stat = await attempt(process, `can't stat '${from}'`, () =>
-    how.follow ? files.stat(from) : files.lstat(from),
+    options.follow ? files.stat(from) : files.lstat(from),
   );
   if (!stat) return 1;
   const target = await attempt(process, `can't stat '${to}'`, () => ({ over: findFile(files, to) }));
   if (!target) return 1;
   const { over } = target;
-  if (stat.kind === "directory") return copyFolder(process, from, to, { stat, over }, how);
+  if (stat.kind === "directory") return copyFolder(process, from, to, { stat, over }, options);
   if (over && files.kind(to) && files.stat(to).inode === stat.inode && files.real(to) === files.real(from)) {
-    await complain(process, `'${from}' and '${to}' are the same file`);
+    await printError(process, `'${from}' and '${to}' are the same file`);
     return 1;
   }
-  if (over && (how.careful || (how.newer && over.modified >= stat.modified))) return 0;
-  await how.told?.(from, to);
-  if (stat.kind === "file" && !how.link) return copyFile(process, from, to, stat, how);
-  const done = await attempt(process, `can't create ${how.link === "hard" ? "link" : "symlink"} '${to}'`, () => {
-    put(files, from, to, over !== undefined && (!how.link || how.force === true), how);
+  if (over && (options.noClobber || (options.newer && over.modified >= stat.modified))) return 0;
+  await options.onCopied?.(from, to);
+  if (stat.kind === "file" && !options.link) return copyFile(process, from, to, stat, options);
+  const done = await attempt(process, `can't create ${options.link === "hard" ? "link" : "symlink"} '${to}'`, () => {
+    put(files, from, to, over !== undefined && (!options.link || options.force === true), options);
     return true;
   });
   return done ? 0 : 1;
 }
 
-export interface Removing {
+export interface RemoveOptions {
   readonly recursive?: boolean;
   /** Also removes empty folders. */
   readonly emptyFolders?: boolean;
@@ -173,43 +179,43 @@ export interface Removing {
   readonly force?: boolean;
   /** Asks before each removal; false if the file stays. */
   readonly ask?: (question: string) => Promise<boolean>;
-  readonly told?: (path: string, isFolder: boolean) => Promise<void>;
+  readonly onCopied?: (path: string, isFolder: boolean) => Promise<void>;
 }
 
-async function removeFolder(process: Process, path: string, how: Removing): Promise<number> {
+async function removeFolder(process: Process, path: string, options: RemoveOptions): Promise<number> {
   const { files } = process;
   let code = 0;
-  if (how.ask && !(await how.ask(`descend into directory '${path}'? `))) return 0;
-  for (const name of files.names(path)) code = Math.max(code, await remove(process, join(path, name), how));
-  if (how.ask && !(await how.ask(`remove directory '${path}'? `))) return code;
+  if (options.ask && !(await options.ask(`descend into directory '${path}'? `))) return 0;
+  for (const name of files.names(path)) code = Math.max(code, await remove(process, join(path, name), options));
+  if (options.ask && !(await options.ask(`remove directory '${path}'? `))) return code;
   // the errors for the remaining entries were already printed
   if (code !== 0 && files.names(path).length > 0) return code;
   files.removeFolder(path);
-  await how.told?.(path, true);
+  await options.onCopied?.(path, true);
   return code;
 }
 
 /** Removes one path, and prints errors. Returns an exit code. */
-export async function remove(process: Process, path: string, how: Removing): Promise<number> {
+export async function remove(process: Process, path: string, options: RemoveOptions): Promise<number> {
   const { files } = process;
   await process.turn();
   const code = await attempt(process, `can't remove '${path}'`, async () => {
     const stat = findFile(files, path);
-    if (!stat && how.force) return 0;
+    if (!stat && options.force) return 0;
     if (!stat) throw new SystemError("ENOENT");
-    if (stat.kind === "directory" && how.recursive) return removeFolder(process, path, how);
-    if (stat.kind === "directory" && how.emptyFolders) {
+    if (stat.kind === "directory" && options.recursive) return removeFolder(process, path, options);
+    if (stat.kind === "directory" && options.emptyFolders) {
       files.removeFolder(path);
-      await how.told?.(path, true);
+      await options.onCopied?.(path, true);
       return 0;
     }
     if (stat.kind === "directory") {
-      await complain(process, `'${path}' is a directory`);
+      await printError(process, `'${path}' is a directory`);
       return 1;
     }
-    if (how.ask && !(await how.ask(`remove '${path}'? `))) return 0;
+    if (options.ask && !(await options.ask(`remove '${path}'? `))) return 0;
     files.remove(path);
-    await how.told?.(path, false);
+    await options.onCopied?.(path, false);
     return 0;
   });
   return code ?? 1;

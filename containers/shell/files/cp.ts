@@ -1,8 +1,8 @@
 import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
-import { confirm } from "./asking.js";
-import { type Copying, copy, findFile, join, lastName, parentOf } from "./copying.js";
+import { confirm } from "./confirm.js";
+import { baseName, type CopyFileOptions, copy, findFile, join, parentOf } from "./copying.js";
 import { makeFolders } from "./mkdir.js";
 import { sourcesAndTarget } from "./targets.js";
 
@@ -17,20 +17,20 @@ export const cp: Program = async (process) => {
   const { sources, last, isFolder: intoFolder } = sourcesAndTarget(process, options);
   if (options.has("T") && sources.length > 1) throw new UsageError("too many arguments");
   const recursive = options.has("a") || options.has("r") || options.has("R");
-  const how: Copying = {
+  const how: CopyFileOptions = {
     recursive,
     follow: options.has("L") || !(recursive || options.has("d") || options.has("P")),
-    keep: options.has("a") || options.has("p"),
+    preserve: options.has("a") || options.has("p"),
     force: options.has("f"),
     foldersFirst: isGnu(files),
-    careful: options.has("n"),
+    noClobber: options.has("n"),
     newer: options.has("u"),
     ...(options.has("l") ? { link: "hard" } : options.has("s") ? { link: "soft" } : {}),
-    ...(options.has("v") ? { told: (from, to) => process.stdout.write(`'${from}' -> '${to}'\n`) } : {}),
+    ...(options.has("v") ? { onCopied: (from, to) => process.stdout.write(`'${from}' -> '${to}'\n`) } : {}),
   };
   let code = 0;
   for (const from of sources) {
-    const to = options.has("parents") ? join(last, from) : intoFolder ? join(last, lastName(from)) : last;
+    const to = options.has("parents") ? join(last, from) : intoFolder ? join(last, baseName(from)) : last;
     if (options.has("parents")) makeFolders(files, parentOf(to));
     if (options.has("i") && findFile(files, to)?.kind === "file" && !(await confirm(process, `overwrite '${to}'? `)))
       continue;

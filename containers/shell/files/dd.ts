@@ -1,6 +1,6 @@
 import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
-import { each } from "../complain.js";
+import { forEachOperand } from "../complain.js";
 import { Allocation } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
 import { human, sizeOf } from "../sizes.js";
@@ -9,7 +9,7 @@ import { count } from "../text/numbers.js";
 
 const KEYS = ["if", "of", "bs", "ibs", "obs", "count", "skip", "seek", "conv", "iflag", "oflag", "status"];
 /** The largest block, as it is held in memory. */
-const LARGEST_BLOCK = 64 * 1024 * 1024;
+const MAX_BLOCK_SIZE = 64 * 1024 * 1024;
 
 function operands(args: readonly string[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
@@ -63,22 +63,23 @@ export const dd: Program = async (process) => {
   const given = operands(process.args);
   const number = (key: string, otherwise: number): number => (given.has(key) ? count(given.get(key) ?? "") : otherwise);
   const size = number("bs", number("ibs", 512));
-  if (size < 1 || size > LARGEST_BLOCK) throw new UsageError(`invalid number '${given.get("bs") ?? given.get("ibs")}'`);
-  const [most, skip, seek] = [number("count", Number.POSITIVE_INFINITY), number("skip", 0), number("seek", 0)];
+  if (size < 1 || size > MAX_BLOCK_SIZE)
+    throw new UsageError(`invalid number '${given.get("bs") ?? given.get("ibs")}'`);
+  const [max, skip, seek] = [number("count", Number.POSITIVE_INFINITY), number("skip", 0), number("seek", 0)];
   const started = process.now();
   const [source, path] = [given.get("if") ?? "-", given.get("of")];
   if (source !== "-" && !source.startsWith("/dev/") && !process.files.kind(source))
     throw new UsageError(`can't open '${source}': ${new SystemError("ENOENT").message}`);
   const output = target(process, path, seek * size, /notrunc/.test(given.get("conv") ?? ""));
   let [full, partial, bytes, seen] = [0, 0, 0, 0];
-  if (most > 0)
+  if (max > 0)
     for await (const block of blocks(process, source, size)) {
       if (seen++ < skip) continue;
       await output.write(block);
       bytes += block.length;
       if (block.length === size) full++;
       else partial++;
-      if (full + partial >= most) break;
+      if (full + partial >= max) break;
     }
   output.close();
   const status = given.get("status");
@@ -112,7 +113,7 @@ export const truncate: Program = async (process) => {
   const size = sizeOf(digits);
   if (size === undefined)
     throw new UsageError(text === undefined ? "you must specify '-s'" : `invalid number '${text}'`);
-  return each(process, options.rest, (path) => {
+  return forEachOperand(process, options.rest, (path) => {
     if (options.has("c") && !process.files.kind(path)) return;
     const handle = process.files.open(path, { write: true, create: true });
     const old = handle.stat().size;

@@ -55,9 +55,9 @@ function gnu(mounts: readonly MountInfo[], options: CommandOptions): string {
       path,
     ];
   });
-  const least = [14, 4, 5, 5, 5, 4, 0];
+  const min = [14, 4, 5, 5, 5, 4, 0];
   const table = [head, ...rows];
-  const widths = least.map((width, i) => Math.max(width, ...table.map((row) => row[i].length)));
+  const widths = min.map((width, i) => Math.max(width, ...table.map((row) => row[i].length)));
   const cell = (text: string, i: number): string =>
     i === 6 ? text : i < 2 ? text.padEnd(widths[i]) : text.padStart(widths[i]);
   const shown = (_: string, i: number): boolean => i !== 1 || options.has("T");

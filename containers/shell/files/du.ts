@@ -27,8 +27,8 @@ class DiskUsage {
       let bytes = this.options.has("b") ? stat.size : stat.kind === "link" ? 0 : onDisk(stat.size);
       const isFolder = stat.kind === "directory";
       if (isFolder) for (const name of files.names(path)) bytes += await this.of(join(path, name), depth + 1);
-      const most = this.options.has("s") ? 0 : Number(this.options.value("d") ?? Number.POSITIVE_INFINITY);
-      if (depth <= most && (isFolder || depth === 0 || this.options.has("a")))
+      const max = this.options.has("s") ? 0 : Number(this.options.value("d") ?? Number.POSITIVE_INFINITY);
+      if (depth <= max && (isFolder || depth === 0 || this.options.has("a")))
         await this.process.stdout.write(`${this.text(bytes)}\t${path}\n`);
       return bytes;
     });

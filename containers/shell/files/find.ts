@@ -3,18 +3,18 @@ import { attempt } from "../complain.js";
 import { join } from "./copying.js";
 import { type FindPredicate, type FindWalk, readExpression } from "./find/expression.js";
 
-interface Visiting {
+interface VisitContext {
   readonly process: Process;
   readonly walk: FindWalk;
   readonly step: FindPredicate;
   readonly top: string;
   readonly follow: boolean;
   /** Folders that the search does not enter. */
-  readonly barred: ReadonlySet<string>;
+  readonly excluded: ReadonlySet<string>;
 }
 
-async function visit(visiting: Visiting, path: string, depth: number): Promise<void> {
-  const { process, walk, step, top, follow, barred } = visiting;
+async function visit(context: VisitContext, path: string, depth: number): Promise<void> {
+  const { process, walk, step, top, follow, excluded } = context;
   const { files } = process;
   await process.turn();
   const stat = await attempt(process, path, () => (follow && files.kind(path) ? files.stat(path) : files.lstat(path)));
@@ -23,24 +23,24 @@ async function visit(visiting: Visiting, path: string, depth: number): Promise<v
     return;
   }
   const look = async (): Promise<void> => {
-    if (depth >= walk.leastDepth) await step({ path, stat, depth, top });
+    if (depth >= walk.minDepth) await step({ path, stat, depth, top });
   };
   walk.isPruned = false;
-  if (!walk.isDeepFirst) await look();
+  if (!walk.isDepthFirst) await look();
   if (
     stat.kind === "directory" &&
-    depth < walk.mostDepth &&
-    !(walk.isPruned && !walk.isDeepFirst) &&
-    !barred.has(files.real(path))
+    depth < walk.maxDepth &&
+    !(walk.isPruned && !walk.isDepthFirst) &&
+    !excluded.has(files.real(path))
   ) {
     const names = await attempt(process, path, () => files.names(path));
     if (!names) walk.code = 1;
     for (const name of names ?? []) {
       if (walk.isOver) return;
-      await visit(visiting, join(path, name), depth + 1);
+      await visit(context, join(path, name), depth + 1);
     }
   }
-  if (walk.isDeepFirst && !walk.isOver) await look();
+  if (walk.isDepthFirst && !walk.isOver) await look();
 }
 
 export const find: Program = async (process) => {
@@ -50,9 +50,9 @@ export const find: Program = async (process) => {
   const first = words.findIndex((word) => /^-.|^[!(]$/.test(word));
   const paths = first < 0 ? words.splice(0) : words.splice(0, first);
   const walk: FindWalk = {
-    mostDepth: Number.POSITIVE_INFINITY,
-    leastDepth: 0,
-    isDeepFirst: false,
+    maxDepth: Number.POSITIVE_INFINITY,
+    minDepth: 0,
+    isDepthFirst: false,
     isPruned: false,
     isOver: false,
     isOneDevice: false,
@@ -64,7 +64,7 @@ export const find: Program = async (process) => {
   for (const path of paths.length > 0 ? paths : ["."]) {
     if (walk.isOver) break;
     barred.delete(process.files.kind(path) ? process.files.real(path) : "");
-    await visit({ process, walk, step, top: path, follow, barred }, path, 0);
+    await visit({ process, walk, step, top: path, follow, excluded: barred }, path, 0);
   }
   for (const flush of walk.last) await flush();
   return walk.code;

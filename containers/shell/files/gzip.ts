@@ -1,7 +1,7 @@
 import { createGunzip, createGzip } from "node:zlib";
 import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
 import { chunksOf, inputOf, outputOf } from "../streams.js";
 import { streamThroughZlib, ZipError } from "./zip.js";
@@ -53,12 +53,12 @@ const program =
               ? `can't open '${target}': File exists`
               : undefined;
       try {
-        if (problem) await complain(process, problem);
+        if (problem) await printError(process, problem);
         else await convert(process, path, options, isReverse);
         if (problem) code = 1;
       } catch (error) {
         if (!(error instanceof ZipError || error instanceof SystemError)) throw error;
-        await complain(process, error instanceof ZipError ? error.message : `${path}: ${error.message}`);
+        await printError(process, error instanceof ZipError ? error.message : `${path}: ${error.message}`);
         code = 1;
       }
     }

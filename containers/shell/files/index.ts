@@ -18,7 +18,7 @@ export { mountpoint } from "./mount-point.js";
 export { mount, umount } from "./mounts.js";
 export { mv } from "./mv.js";
 export { basename, dirname, readlink, realpath, which } from "./paths.js";
-export { chgrp, chmod, chown } from "./rights.js";
+export { chgrp, chmod, chown } from "./permissions.js";
 export { rm } from "./rm.js";
 export { rmdir } from "./rmdir.js";
 export { file, stat } from "./stat.js";

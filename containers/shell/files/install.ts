@@ -1,9 +1,9 @@
 import type { Program } from "../../program.js";
-import { each } from "../complain.js";
+import { forEachOperand } from "../complain.js";
 import { changedMode } from "../modes.js";
 import { readOptions, UsageError } from "../options.js";
 import { groupsOf, idIn, usersOf } from "../users.js";
-import { copy, join, lastName } from "./copying.js";
+import { baseName, copy, join } from "./copying.js";
 import { makeFolders } from "./mkdir.js";
 
 export const install: Program = async (process) => {
@@ -25,7 +25,7 @@ export const install: Program = async (process) => {
       files.setOwner(path, typeof uid === "number" ? uid : stat.uid, typeof gid === "number" ? gid : stat.gid);
   };
   if (options.has("d"))
-    return each(process, options.rest, (path) => {
+    return forEachOperand(process, options.rest, (path) => {
       makeFolders(files, path);
       settle(path);
     });
@@ -37,11 +37,11 @@ export const install: Program = async (process) => {
   for (const from of sources) {
     const to =
       folder !== undefined || sources.length > 1 || files.kind(last) === "directory"
-        ? join(last, lastName(from))
+        ? join(last, baseName(from))
         : last;
     const above = to.replace(/\/+[^/]*$/, "");
     if (options.has("D") && above !== to && above !== "") makeFolders(files, above);
-    const copied = await copy(process, from, to, { follow: true, force: true, keep: options.has("p") });
+    const copied = await copy(process, from, to, { follow: true, force: true, preserve: options.has("p") });
     if (copied === 0) settle(to);
     code = Math.max(code, copied);
   }

@@ -2,7 +2,7 @@
 
 import { SystemError } from "../../errors.js";
 import type { Program } from "../../program.js";
-import { each } from "../complain.js";
+import { forEachOperand } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 
@@ -17,10 +17,10 @@ const operands = (args: readonly string[], count: number): readonly string[] => 
 export const link: Program = (process) => {
   const [existing, path] = operands(process.args, 2);
   const act = `${isGnu(process.files) ? "cannot" : "can't"} create link '${path}' to '${existing}'`;
-  return each(
+  return forEachOperand(
     process,
     [path],
-    () => process.files.join(path, existing),
+    () => process.files.hardLink(path, existing),
     (_, text) => `${act}: ${text}`,
   );
 };
@@ -31,7 +31,7 @@ export const unlink: Program = (process) => {
     if (files.lstat(path).kind === "directory") throw new SystemError("EISDIR");
     files.remove(path);
   };
-  return each(
+  return forEachOperand(
     process,
     operands(args, 1),
     remove,

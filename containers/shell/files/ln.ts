@@ -1,8 +1,8 @@
 import type { Program } from "../../program.js";
-import { each } from "../complain.js";
+import { forEachOperand } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
-import { findFile, join, lastName, parentOf } from "./copying.js";
+import { baseName, findFile, join, parentOf } from "./copying.js";
 import { realPath, relativePath } from "./paths.js";
 
 export const ln: Program = async (process) => {
@@ -18,8 +18,8 @@ export const ln: Program = async (process) => {
   const isLink = findFile(files, last)?.kind === "link";
   const intoFolder = files.kind(last) === "directory" && !options.has("T") && !(options.has("n") && isLink);
   const isSoft = options.has("s");
-  const pathOf = (target: string): string => (intoFolder ? join(last, lastName(target)) : last);
-  return each(
+  const pathOf = (target: string): string => (intoFolder ? join(last, baseName(target)) : last);
+  return forEachOperand(
     process,
     targets,
     async (target) => {
@@ -31,7 +31,7 @@ export const ln: Program = async (process) => {
           path,
           options.has("r") ? relativePath(files.real(parentOf(path)), realPath(files, target, "any")) : target,
         );
-      else files.join(path, target);
+      else files.hardLink(path, target);
       if (options.has("v")) await process.stdout.write(`'${path}' -> '${target}'\n`);
     },
     (target, text) => {

@@ -1,6 +1,6 @@
 import type { Stat } from "../../files/files.js";
 import type { Process, Program } from "../../program.js";
-import { each } from "../complain.js";
+import { forEachOperand } from "../complain.js";
 import { strftime, zoneOf } from "../dates.js";
 import { modeText } from "../modes.js";
 import { type CommandOptions, readOptions } from "../options.js";
@@ -120,9 +120,9 @@ class Listing {
 
   inside(path: string): readonly LsFile[] {
     const { options, process } = this;
-    const [all, most] = [options.has("a"), options.has("a") || options.has("A")];
+    const [all, max] = [options.has("a"), options.has("a") || options.has("A")];
     const isShown = (name: string): boolean =>
-      (most || !name.startsWith(".")) && !(options.has("B") && name.endsWith("~"));
+      (max || !name.startsWith(".")) && !(options.has("B") && name.endsWith("~"));
     const names = [...(all ? [".", ".."] : []), ...process.files.names(path).filter(isShown)];
     return sorted(
       names.map((name) => this.item(name, join(path, name), options.has("L"))),
@@ -190,7 +190,7 @@ class Listing {
     const widths = (cells[0] ?? []).map(({ width }, i) =>
       isGnu ? Math.max(...cells.map((row) => row[i].text.length)) : width,
     );
-    const before = cells.map((row) => row.map((one, i) => `${padded(one, widths[i])} `).join(""));
+    const before = cells.map((row) => row.map((column, i) => `${padded(column, widths[i])} `).join(""));
     const lines = items.map((item, i) => before[i] + this.named(item));
     if (options.has("m") && !this.isLong) return `${lines.join(", ")}\n`;
     if (this.isLong || options.has("1") || !(this.isTerminal || options.has("C") || options.has("x")))
@@ -219,7 +219,7 @@ class Listing {
 
   async folders(items: readonly LsFile[], first: "none" | "first" | "next"): Promise<void> {
     let heading = first;
-    const code = await each(
+    const code = await forEachOperand(
       this.process,
       items.map((item) => item.path),
       async (path) => {
@@ -239,7 +239,7 @@ export const ls: Program = async (process) => {
   const paths = options.rest.length > 0 ? options.rest : ["."];
   const follow = options.has("L") || options.has("H") || !["l", "n", "d", "F", "full-time", "g", "o"].some(options.has);
   const found: LsFile[] = [];
-  const code = await each(
+  const code = await forEachOperand(
     process,
     paths,
     (path) => found.push(listing.item(path, path, follow)),

@@ -1,7 +1,7 @@
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import type { Program } from "../../program.js";
-import { each } from "../complain.js";
+import { forEachOperand } from "../complain.js";
 import { changedMode } from "../modes.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
@@ -28,7 +28,7 @@ export const mkdir: Program = async (process) => {
   const text = options.value("m");
   const mode = text === undefined ? undefined : changedMode(text, 0o777, { isFolder: true, umask: files.umask });
   if (text !== undefined && mode === undefined) throw new UsageError(`invalid mode '${text}'`);
-  return each(
+  return forEachOperand(
     process,
     options.rest,
     async (path) => {
@@ -39,8 +39,8 @@ export const mkdir: Program = async (process) => {
         if (mode !== undefined) files.setMode(path, mode);
       }
       const say = isGnu(files) ? "mkdir: created directory" : "created directory:";
-      if (options.has("v")) await process.stdout.write(made.map((one) => `${say} '${one}'\n`).join(""));
+      if (options.has("v")) await process.stdout.write(made.map((created) => `${say} '${created}'\n`).join(""));
     },
-    (path, why) => `can't create directory '${path}': ${why}`,
+    (path, reason) => `can't create directory '${path}': ${reason}`,
   );
 };

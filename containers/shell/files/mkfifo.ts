@@ -1,5 +1,5 @@
 import type { Program } from "../../program.js";
-import { each } from "../complain.js";
+import { forEachOperand } from "../complain.js";
 import { changedMode } from "../modes.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
@@ -11,13 +11,13 @@ export const mkfifo: Program = async (process) => {
   const mode = text === undefined ? undefined : changedMode(text, 0o666);
   if (text !== undefined && mode === undefined) throw new UsageError(`invalid mode '${text}'`);
   const { files } = process;
-  return each(
+  return forEachOperand(
     process,
     options.rest,
     (path) => {
       files.makePipe(path);
       if (mode !== undefined) files.setMode(path, mode);
     },
-    (path, why) => (isGnu(files) ? `cannot create fifo '${path}': ${why}` : `${path}: ${why}`),
+    (path, reason) => (isGnu(files) ? `cannot create fifo '${path}': ${reason}` : `${path}: ${reason}`),
   );
 };

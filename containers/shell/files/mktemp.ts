@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import { SystemError } from "../../errors.js";
 import type { Program } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 import { join } from "./copying.js";
@@ -36,7 +36,7 @@ export const mktemp: Program = async (process) => {
     }
   }
   if (!options.has("q"))
-    await complain(
+    await printError(
       process,
       withGnu
         ? `failed to create ${options.has("d") ? "directory" : "file"} via template '${name}': ${problem.message}`

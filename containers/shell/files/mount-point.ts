@@ -1,6 +1,6 @@
 import { SystemError } from "../../errors.js";
 import type { Program } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 
@@ -13,7 +13,7 @@ export const mountpoint: Program = async (process) => {
     files.stat(path);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    if (!options.has("q")) await complain(process, `${path}: ${error.message}`);
+    if (!options.has("q")) await printError(process, `${path}: ${error.message}`);
     return 1;
   }
   const real = files.real(path);

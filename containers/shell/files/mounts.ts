@@ -5,7 +5,7 @@ import { hasCapability } from "../../files/capabilities.js";
 import { memoryVolume } from "../../files/memory.js";
 import { unsimulated, warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
 
 /** Half of the machine's memory, as Linux gives to a tmpfs without a size. */
@@ -21,8 +21,8 @@ function sizeIn(options: string): number {
 const shown = (process: Process, type: string | undefined): string =>
   process.files
     .mounts()
-    .filter((one) => type === undefined || one.type === type)
-    .map((one) => `${one.device} on ${one.path} type ${one.type} (${one.readOnly ? "ro" : "rw"},relatime)\n`)
+    .filter((entry) => type === undefined || entry.type === type)
+    .map((entry) => `${entry.device} on ${entry.path} type ${entry.type} (${entry.readOnly ? "ro" : "rw"},relatime)\n`)
     .join("");
 
 /** The exit code of mount(2)'s errors in busybox. */
@@ -49,7 +49,7 @@ export const mount: Program = async (process) => {
     return 0;
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    await complain(process, `mounting ${device} on ${path} failed: ${error.message}`);
+    await printError(process, `mounting ${device} on ${path} failed: ${error.message}`);
     return FAILED;
   }
 };
@@ -64,7 +64,7 @@ export const umount: Program = async (process) => {
       process.files.unmount(path);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      await complain(process, `can't unmount ${path}: ${error.message}`);
+      await printError(process, `can't unmount ${path}: ${error.message}`);
       code = 1;
     }
   return rest.length === 0 ? 1 : code;

@@ -1,10 +1,10 @@
 import { SystemError } from "../../errors.js";
 import type { Program } from "../../program.js";
-import { complain, each } from "../complain.js";
+import { forEachOperand, printError } from "../complain.js";
 import { readOptions } from "../options.js";
 import { isGnu } from "../users.js";
-import { confirm } from "./asking.js";
-import { copy, findFile, join, lastName, remove } from "./copying.js";
+import { confirm } from "./confirm.js";
+import { baseName, copy, findFile, join, remove } from "./copying.js";
 import { sourcesAndTarget } from "./targets.js";
 
 export const mv: Program = async (process) => {
@@ -15,13 +15,13 @@ export const mv: Program = async (process) => {
   const { files } = process;
   const { sources, last, isFolder } = sourcesAndTarget(process, options);
   const withGnu = isGnu(files);
-  const targetOf = (from: string): string => (isFolder ? join(last, lastName(from)) : last);
+  const targetOf = (from: string): string => (isFolder ? join(last, baseName(from)) : last);
   let failed = 0;
   const move = async (from: string): Promise<void> => {
     const to = targetOf(from);
     const [source, target] = [files.lstat(from), findFile(files, to)];
     if (withGnu && target?.inode === source.inode && files.real(from) === files.real(to)) {
-      await complain(process, `'${from}' and '${to}' are the same file`);
+      await printError(process, `'${from}' and '${to}' are the same file`);
       failed = 1;
       return;
     }
@@ -35,17 +35,17 @@ export const mv: Program = async (process) => {
       // another file system needs a copy
       if (target && (target.kind === "directory") !== (source.kind === "directory")) {
         const [a, b] = target.kind === "directory" ? ["", "non-"] : ["non-", ""];
-        await complain(process, `can't overwrite ${a}directory with ${b}directory`);
+        await printError(process, `can't overwrite ${a}directory with ${b}directory`);
         failed = 1;
         return;
       }
       failed ||=
-        (await copy(process, from, to, { recursive: true, keep: true, force: true })) ||
+        (await copy(process, from, to, { recursive: true, preserve: true, force: true })) ||
         (await remove(process, from, { recursive: true, force: true }));
     }
     if (options.has("v")) await process.stdout.write(`${withGnu ? "renamed " : ""}'${from}' -> '${to}'\n`);
   };
-  const code = await each(process, sources, move, (from, text) => {
+  const code = await forEachOperand(process, sources, move, (from, text) => {
     if (!withGnu) return `can't rename '${from}': ${text}`;
     if (!findFile(files, from)) return `cannot stat '${from}': ${text}`;
     const isBelow = text === new SystemError("EINVAL").message;

@@ -3,10 +3,10 @@ import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { locate } from "../../kernel/find.js";
 import type { Program } from "../../program.js";
-import { complain, each, printing, tryCall } from "../complain.js";
+import { forEachOperand, printError, printing, tryCall } from "../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
-import { findFile, join, lastName, parentOf } from "./copying.js";
+import { baseName, findFile, join, parentOf } from "./copying.js";
 
 export const basename = printing((process) => {
   const options = readOptions(process.args, "+ a,multiple s,suffix: z");
@@ -16,7 +16,7 @@ export const basename = printing((process) => {
     throw new UsageError(first === undefined ? "missing operand" : `extra operand '${extra}'`);
   const end = options.value("s") ?? (many ? "" : (suffix ?? ""));
   const short = (path: string): string => {
-    const name = lastName(path);
+    const name = baseName(path);
     return end !== "" && name !== end && name.endsWith(end) ? name.slice(0, -end.length) : name;
   };
   return (many ? options.rest : [first]).map((path) => `${short(path)}\n`).join("");
@@ -42,7 +42,7 @@ export function realPath(files: ProcessFiles, path: string, missing: MissingName
     );
   // busybox expects a folder before the name, and fails for a name alone
   if (missing === "last" && !path.includes("/") && !isGnu(files)) throw new SystemError("ENOENT");
-  const name = lastName(path);
+  const name = baseName(path);
   const parent = missing === "any" ? realPath(files, parentOf(path), missing) : files.real(parentOf(path));
   return name === ".." ? parentOf(parent) : name === "." ? parent : join(parent, name);
 }
@@ -52,7 +52,7 @@ const missingBy = (options: CommandOptions): MissingNames =>
 
 /** The relative path from a folder to a path; both without links. */
 export function relativePath(folder: string, path: string): string {
-  const [from, to] = [folder, path].map((one) => one.split("/").filter((name) => name !== ""));
+  const [from, to] = [folder, path].map((text) => text.split("/").filter((name) => name !== ""));
   let same = 0;
   while (same < from.length && same < to.length && from[same] === to[same]) same++;
   return [...from.slice(same).map(() => ".."), ...to.slice(same)].join("/") || ".";
@@ -66,7 +66,7 @@ export const realpath: Program = async (process) => {
   const { files } = process;
   const from = options.value("relative-to");
   if (options.rest.length === 0) throw new UsageError("missing operand");
-  return each(process, options.rest, async (path) => {
+  return forEachOperand(process, options.rest, async (path) => {
     const found = realPath(files, path, missingBy(options));
     await process.stdout.write(
       (from === undefined ? found : relativePath(realPath(files, from), found)) + (options.has("z") ? "\0" : "\n"),
@@ -89,7 +89,7 @@ export const readlink: Program = async (process) => {
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       // the reason is printed only with `-v`
-      if (options.has("v")) await complain(process, `${path}: ${error.message}`);
+      if (options.has("v")) await printError(process, `${path}: ${error.message}`);
       code = 1;
     }
   return code;

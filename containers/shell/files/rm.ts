@@ -1,37 +1,37 @@
 import type { Program } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
-import { confirm } from "./asking.js";
-import { lastName, type Removing, remove } from "./copying.js";
+import { confirm } from "./confirm.js";
+import { baseName, type RemoveOptions, remove } from "./copying.js";
 
 export const rm: Program = async (process) => {
   const options = readOptions(process.args, "r,recursive f,force i,interactive v,verbose d,dir --no-preserve-root RI");
   if (options.rest.length === 0 && !options.has("f")) throw new UsageError("missing operand");
   const withGnu = isGnu(process.files);
-  const how: Removing = {
+  const how: RemoveOptions = {
     recursive: options.has("r") || options.has("R"),
     force: options.has("f"),
     emptyFolders: options.has("d"),
     ...(options.has("i") && !options.has("f") ? { ask: (question) => confirm(process, question) } : {}),
     ...(options.has("v")
       ? {
-          told: (path, isFolder) =>
+          onCopied: (path, isFolder) =>
             process.stdout.write(`removed ${isFolder ? `directory${withGnu ? "" : ":"} ` : ""}'${path}'\n`),
         }
       : {}),
   };
   let code = 0;
   for (const path of options.rest) {
-    if (/^\.{1,2}$/.test(lastName(path))) {
-      await complain(
+    if (/^\.{1,2}$/.test(baseName(path))) {
+      await printError(
         process,
         withGnu ? `refusing to remove '.' or '..' directory: skipping '${path}'` : "can't remove '.' or '..'",
       );
       code = 1;
     } else if (withGnu && how.recursive && !options.has("no-preserve-root") && /^\/+$/.test(path)) {
-      await complain(process, "it is dangerous to operate recursively on '/'");
-      await complain(process, "use --no-preserve-root to override this failsafe");
+      await printError(process, "it is dangerous to operate recursively on '/'");
+      await printError(process, "use --no-preserve-root to override this failsafe");
       code = 1;
     } else code = Math.max(code, await remove(process, path, how));
   }

@@ -1,12 +1,12 @@
 import { SystemError } from "../../errors.js";
 import type { Program } from "../../program.js";
-import { each } from "../complain.js";
+import { forEachOperand } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 
 export const rmdir: Program = async (process) => {
   const options = readOptions(process.args, "p,parents i,ignore-fail-on-non-empty");
   if (options.rest.length === 0) throw new UsageError("missing operand");
-  return each(
+  return forEachOperand(
     process,
     options.rest,
     (path) => {

@@ -1,7 +1,7 @@
 import type { MountInfo, Stat } from "../../files/files.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
-import { each } from "../complain.js";
+import { forEachOperand } from "../complain.js";
 import { strftime, zoneOf } from "../dates.js";
 import { modeText } from "../modes.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
@@ -18,7 +18,7 @@ const DEVICE = 0x39;
 /** The innermost mount that contains a path. */
 export function mountOf(mounts: readonly MountInfo[], real: string): MountInfo {
   const above = mounts.filter(({ path }) => path === "/" || real === path || real.startsWith(`${path}/`));
-  return above.reduce((best, one) => (one.path.length >= best.path.length ? one : best));
+  return above.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
 }
 
 function directives(process: Process, path: string, stat: Stat): Readonly<Record<string, () => string | number>> {
@@ -111,7 +111,7 @@ export const stat: Program = async (process) => {
     options.value("printf") ??
     options.value("c") ??
     (options.has("t") ? "%n %s %b %f %u %g %D %i %h %t %T %X %Y %Z %W %o" : undefined);
-  return each(
+  return forEachOperand(
     process,
     options.rest,
     async (path) => {
@@ -152,6 +152,6 @@ export const file: Program = async (process) => {
   };
   const show = (path: string): Promise<void> =>
     process.stdout.write(`${options.has("b") ? "" : `${path}: `}${kindOf(path)}\n`);
-  await each(process, options.rest, show, (path, text) => `cannot open '${path}' (${text})`);
+  await forEachOperand(process, options.rest, show, (path, text) => `cannot open '${path}' (${text})`);
   return 0;
 };

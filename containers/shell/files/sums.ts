@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Process, Program, ProgramInput } from "../../program.js";
-import { attempt, complain } from "../complain.js";
+import { attempt, printError } from "../complain.js";
 import { readOptions } from "../options.js";
 import { chunksOf, eachInput, inputOf, linesOf } from "../streams.js";
 import { isGnu } from "../users.js";
@@ -30,11 +30,14 @@ async function check(process: Process, path: string, algorithm: string, isSilent
   }
   const withGnu = isGnu(process.files);
   if (all === 0 && withGnu)
-    await complain(process, `${path === "-" ? "'standard input'" : path}: no properly formatted checksum lines found`);
+    await printError(
+      process,
+      `${path === "-" ? "'standard input'" : path}: no properly formatted checksum lines found`,
+    );
   const count = withGnu
     ? `${wrong} computed checksum${wrong === 1 ? "" : "s"}`
     : `${wrong} of ${all} computed checksums`;
-  if (wrong > 0 && !isSilent) await complain(process, `WARNING: ${count} did NOT match`);
+  if (wrong > 0 && !isSilent) await printError(process, `WARNING: ${count} did NOT match`);
   return wrong > 0 || all === 0 ? 1 : 0;
 }
 

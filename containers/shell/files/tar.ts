@@ -1,6 +1,6 @@
 import { createGunzip, createGzip } from "node:zlib";
 import type { Process, Program, ProgramInput, ProgramOutput } from "../../program.js";
-import { attempt, complain } from "../complain.js";
+import { attempt, printError } from "../complain.js";
 import { strftime, zoneOf } from "../dates.js";
 import { modeText } from "../modes.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
@@ -62,26 +62,26 @@ function exclusion(patterns: readonly string[]): (path: string) => boolean {
 interface TarTask {
   readonly process: Process;
   readonly options: CommandOptions;
-  readonly isLeftOut: (path: string) => boolean;
+  readonly isExcluded: (path: string) => boolean;
   /** Prints a member in verbose mode. */
-  readonly told: (member: Member) => Promise<void>;
+  readonly onMember: (member: Member) => Promise<void>;
 }
 
 async function create(
-  { process, options, isLeftOut, told }: TarTask,
+  { process, options, isExcluded, onMember }: TarTask,
   archive: ProgramOutput,
   isZipped: boolean,
 ): Promise<number> {
   const paths = [...options.rest, ...(await linesIn(process, options, "T"))];
   if (paths.length === 0) throw new UsageError("empty archive");
   let code = 0;
-  const how = { follow: options.has("h"), isLeftOut, told, warn: (text: string) => complain(process, text) };
+  const how = { follow: options.has("h"), isExcluded, onMember, warn: (text: string) => printError(process, text) };
   const chunks = createArchive(process, paths, how, () => {
     code = 1;
   });
   for await (const bytes of isZipped ? streamThroughZlib(process, chunks, createGzip()) : chunks)
     await archive.write(bytes);
-  if (code !== 0) await complain(process, "error exit delayed from previous errors");
+  if (code !== 0) await printError(process, "error exit delayed from previous errors");
   return code;
 }
 
@@ -94,7 +94,7 @@ async function unzipped(process: Process, input: ProgramInput): Promise<ProgramI
     : input;
 }
 
-async function read({ process, options, isLeftOut, told }: TarTask, archive: ProgramInput): Promise<number> {
+async function read({ process, options, isExcluded, onMember }: TarTask, archive: ProgramInput): Promise<number> {
   const wanted = [...options.rest, ...(await linesIn(process, options, "T"))].map((name) =>
     name.replace(/(?<=.)\/+$/, ""),
   );
@@ -111,17 +111,17 @@ async function read({ process, options, isLeftOut, told }: TarTask, archive: Pro
   let code = 0;
   await readArchive(await unzipped(process, archive), async (member, bytes) => {
     const name = member.name.replace(/(?<=.)\/+$/, "");
-    const asked = wanted.find((one) => name === one || name.startsWith(`${one}/`));
-    if ((wanted.length > 0 && asked === undefined) || isLeftOut(name)) return;
+    const asked = wanted.find((prefix) => name === prefix || name.startsWith(`${prefix}/`));
+    if ((wanted.length > 0 && asked === undefined) || isExcluded(name)) return;
     if (asked !== undefined) seen.add(asked);
-    await told(member);
+    await onMember(member);
     if (options.has("t")) return;
     if (options.has("O")) for await (const piece of bytes) await process.stdout.write(piece);
     else if (!(await extract(member, bytes))) code = 1;
   });
   for (const name of wanted)
     if (!seen.has(name)) {
-      await complain(process, `${name}: not found in archive`);
+      await printError(process, `${name}: not found in archive`);
       code = 1;
     }
   return code;
@@ -147,8 +147,8 @@ async function run(process: Process): Promise<number> {
   const job: TarTask = {
     process,
     options,
-    isLeftOut: exclusion([...options.values("exclude"), ...(await linesIn(process, options, "X"))]),
-    told: async (member) => {
+    isExcluded: exclusion([...options.values("exclude"), ...(await linesIn(process, options, "X"))]),
+    onMember: async (member) => {
       const level = verbose + (options.has("t") ? 1 : 0);
       if (level > 0)
         await names.write(
@@ -175,7 +175,7 @@ async function run(process: Process): Promise<number> {
     return await create(job, archive, options.has("z") || (options.has("a") && /\.t?gz$/.test(path)));
   } catch (error) {
     if (!(error instanceof ArchiveError || error instanceof ZipError)) throw error;
-    await complain(process, error.message);
+    await printError(process, error.message);
     return 1;
   } finally {
     archive.close();

@@ -1,5 +1,5 @@
 import type { Program } from "../../program.js";
-import { each } from "../complain.js";
+import { forEachOperand } from "../complain.js";
 import { zoneOf } from "../dates.js";
 import { readOptions, UsageError } from "../options.js";
 import { parseDate } from "../parse-date.js";
@@ -20,7 +20,7 @@ export const touch: Program = async (process) => {
         ? process.now()
         : parseDate(text, process.now(), zoneOf(process.env.get("TZ")));
   if (time === undefined) throw new UsageError(`invalid date '${date ?? stamp}'`);
-  return each(process, options.rest, (path) => {
+  return forEachOperand(process, options.rest, (path) => {
     if (!files.kind(path)) {
       if (options.has("c")) return;
       files.open(path, { write: true, create: true }).close();

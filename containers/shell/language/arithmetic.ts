@@ -37,12 +37,12 @@ const DASH_TOKEN =
   /\s*(?:(0[xX][0-9a-fA-F]+|0[0-7]*|[1-9]\d*)|([A-Za-z_]\w*)|(<<=|>>=|&&|\|\||[-+*/%&^|<>=!]=|<<|>>|[-+*/%&^|<>=!~?:()]))/y;
 const TOKEN =
   /\s*(?:(\d+#[\w@]+|0[xX][0-9a-fA-F]+|\d+)|([A-Za-z_]\w*)|(<<=|>>=|\*\*|\+\+|--|&&|\|\||[-+*/%&^|<>=!]=|<<|>>|[-+*/%&^|<>=!~?:,()[\]]))/y;
-const DEEPEST = 100;
+const MAX_DEPTH = 100;
 /** How deep values of variables are evaluated as expressions. */
-const MOST_LOOKUPS = 100;
+const MAX_LOOKUPS = 100;
 
 /** An error in an expression, with its position. */
-class Mistake extends Error {
+class ArithmeticError extends Error {
   constructor(
     readonly words: readonly [dash: string, ash: string, bash: string],
     readonly from: number,
@@ -77,8 +77,9 @@ export const OPERATIONS: Readonly<Record<string, (a: bigint, b: bigint) => bigin
 
 function combine(operator: string, a: bigint, b: bigint, from: number): bigint {
   if (b === 0n && (operator === "/" || operator === "%"))
-    throw new Mistake(["division by zero", "divide by zero", "division by 0"], from);
-  if (b < 0n && operator === "**") throw new Mistake(["", "exponent less than 0", "exponent less than 0"], from);
+    throw new ArithmeticError(["division by zero", "divide by zero", "division by 0"], from);
+  if (b < 0n && operator === "**")
+    throw new ArithmeticError(["", "exponent less than 0", "exponent less than 0"], from);
   return wrap(OPERATIONS[operator](a, b));
 }
 
@@ -126,14 +127,14 @@ class ArithmeticParser {
   }
 
   /** The error for an unexpected token. */
-  private wrong(dash = "expecting primary", bash = "syntax error: operand expected"): Mistake {
-    return new Mistake([dash, SYNTAX, bash], this.next === undefined ? this.before : this.from);
+  private unexpectedToken(dash = "expecting primary", bash = "syntax error: operand expected"): ArithmeticError {
+    return new ArithmeticError([dash, SYNTAX, bash], this.next === undefined ? this.before : this.from);
   }
 
   read(): ArithmeticExpression {
     if (this.next === undefined) return () => 0n;
     const result = this.comma();
-    if (this.next !== undefined) throw this.wrong("expecting EOF", "syntax error in expression");
+    if (this.next !== undefined) throw this.unexpectedToken("expecting EOF", "syntax error in expression");
     return result;
   }
 
@@ -144,7 +145,7 @@ class ArithmeticParser {
     token.lastIndex = this.at;
     const found = token.exec(this.text);
     if (!found && this.text.slice(this.at).trim() !== "")
-      throw new Mistake(["expecting EOF", SYNTAX, "syntax error: invalid arithmetic operator"], this.from);
+      throw new ArithmeticError(["expecting EOF", SYNTAX, "syntax error: invalid arithmetic operator"], this.from);
     this.next = found?.[1] ?? found?.[2] ?? found?.[3];
     if (found) this.at = token.lastIndex;
   }
@@ -156,80 +157,80 @@ class ArithmeticParser {
   }
 
   private comma(): ArithmeticExpression {
-    if (++this.depth > DEEPEST) throw this.wrong();
-    let result = this.choice();
+    if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
+    let result = this.conditional();
     while (this.take(",")) {
-      const [first, second] = [result, this.choice()];
-      result = (numbers) => {
-        first(numbers);
-        return second(numbers);
+      const [first, second] = [result, this.conditional()];
+      result = (context) => {
+        first(context);
+        return second(context);
       };
     }
     this.depth--;
     return result;
   }
 
-  private choice(): ArithmeticExpression {
+  private conditional(): ArithmeticExpression {
     const test = this.binary(0);
     if (!this.take("?")) return test;
     const yes = this.comma();
-    if (!this.take(":")) throw this.wrong();
-    if (++this.depth > DEEPEST) throw this.wrong();
-    const no = this.choice();
+    if (!this.take(":")) throw this.unexpectedToken();
+    if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
+    const no = this.conditional();
     this.depth--;
-    return (numbers) => (test(numbers) !== 0n ? yes(numbers) : no(numbers));
+    return (context) => (test(context) !== 0n ? yes(context) : no(context));
   }
 
   private binary(level: number): ArithmeticExpression {
-    if (level === LEVELS.length) return this.raised();
+    if (level === LEVELS.length) return this.exponentiation();
     let left = this.binary(level + 1);
     for (let operator = this.next; operator !== undefined && LEVELS[level].includes(operator); operator = this.next) {
       this.advance();
       const { from } = this;
       const [a, b, by] = [left, this.binary(level + 1), operator];
-      if (by === "&&") left = (numbers) => truth(a(numbers) !== 0n && b(numbers) !== 0n);
-      else if (by === "||") left = (numbers) => truth(a(numbers) !== 0n || b(numbers) !== 0n);
-      else left = (numbers) => combine(by, a(numbers), b(numbers), from);
+      if (by === "&&") left = (context) => truth(a(context) !== 0n && b(context) !== 0n);
+      else if (by === "||") left = (context) => truth(a(context) !== 0n || b(context) !== 0n);
+      else left = (context) => combine(by, a(context), b(context), from);
     }
     return left;
   }
 
-  private raised(): ArithmeticExpression {
+  private exponentiation(): ArithmeticExpression {
     const base = this.unary();
     if (!this.take("**")) return base;
     const { from } = this;
-    const exponent = this.raised();
-    return (numbers) => combine("**", base(numbers), exponent(numbers), from);
+    const exponent = this.exponentiation();
+    return (context) => combine("**", base(context), exponent(context), from);
   }
 
   private unary(): ArithmeticExpression {
     const operator = this.next;
     if (operator === undefined || !["-", "+", "!", "~", "++", "--"].includes(operator)) return this.primary();
-    if (++this.depth > DEEPEST) throw this.wrong();
+    if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
     this.advance();
     if (operator === "++" || operator === "--") {
       const place = this.place();
       const step = operator === "++" ? 1n : -1n;
       this.depth--;
-      return (numbers) => place.set(numbers, wrap(place.get(numbers) + step));
+      return (context) => place.set(context, wrap(place.get(context) + step));
     }
     const value = this.unary();
     this.depth--;
-    if (operator === "-") return (numbers) => wrap(-value(numbers));
-    if (operator === "!") return (numbers) => truth(value(numbers) === 0n);
-    return operator === "~" ? (numbers) => ~value(numbers) : value;
+    if (operator === "-") return (context) => wrap(-value(context));
+    if (operator === "!") return (context) => truth(value(context) === 0n);
+    return operator === "~" ? (context) => ~value(context) : value;
   }
 
   private primary(): ArithmeticExpression {
     if (this.take("(")) {
       const inside = this.comma();
-      if (!this.take(")")) throw this.wrong();
+      if (!this.take(")")) throw this.unexpectedToken();
       return inside;
     }
     if (this.next !== undefined && /^\d/.test(this.next)) {
       const value = literal(this.next);
       if (value === undefined)
-        throw new Mistake(["expecting EOF", SYNTAX, `${this.next}: value too great for base`], this.from);
+        throw new ArithmeticError(["expecting EOF", SYNTAX, `${this.next}: value too great for base`], this.from);
       this.advance();
       return () => value;
     }
@@ -237,64 +238,64 @@ class ArithmeticParser {
     const sign = this.next;
     if (sign === "++" || sign === "--") {
       this.advance();
-      return (numbers) => {
-        const value = place.get(numbers);
-        place.set(numbers, wrap(value + (sign === "++" ? 1n : -1n)));
+      return (context) => {
+        const value = place.get(context);
+        place.set(context, wrap(value + (sign === "++" ? 1n : -1n)));
         return value;
       };
     }
     if (sign === undefined || !/^(?:[-+*/%&^|]|<<|>>)?=$/.test(sign)) return place.get;
     this.advance();
-    if (++this.depth > DEEPEST) throw this.wrong();
+    if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
     const { from } = this;
-    const value = this.choice();
+    const value = this.conditional();
     this.depth--;
-    if (sign === "=") return (numbers) => place.set(numbers, value(numbers));
-    return (numbers) => place.set(numbers, combine(sign.slice(0, -1), place.get(numbers), value(numbers), from));
+    if (sign === "=") return (context) => place.set(context, value(context));
+    return (context) => place.set(context, combine(sign.slice(0, -1), place.get(context), value(context), from));
   }
 
   private place(): ArithmeticVariable {
     const name = this.next;
-    if (name === undefined || !/^[A-Za-z_]/.test(name)) throw this.wrong();
+    if (name === undefined || !/^[A-Za-z_]/.test(name)) throw this.unexpectedToken();
     this.advance();
-    let index: ((numbers: ArithmeticContext) => ArrayIndex) | undefined;
+    let index: ((context: ArithmeticContext) => ArrayIndex) | undefined;
     if (this.take("[")) {
       const { from } = this;
       const value = this.comma();
       const text = this.text.slice(from, this.from).trim();
-      if (!this.take("]")) throw this.wrong();
-      index = (numbers) => ({ text, number: () => value(numbers) });
+      if (!this.take("]")) throw this.unexpectedToken();
+      index = (context) => ({ text, number: () => value(context) });
     }
     return {
-      get: (numbers) => numberIn(numbers.get(name, index?.(numbers)), numbers, this.lookups),
-      set: (numbers, value) => {
-        numbers.set(name, String(value), index?.(numbers));
+      get: (context) => numberIn(context.get(name, index?.(context)), context, this.lookups),
+      set: (context, value) => {
+        context.set(name, String(value), index?.(context));
         return value;
       },
     };
   }
 }
 
-function numberIn(text: string | undefined, numbers: ArithmeticContext, lookups: number): bigint {
+function numberIn(text: string | undefined, context: ArithmeticContext, lookups: number): bigint {
   const trimmed = text?.trim() ?? "";
   if (trimmed === "") return 0n;
   const value = literal(trimmed);
   if (value !== undefined) return value;
-  if (numbers.isDash && lookups > 0) throw new ShellError(`Illegal number: ${text}`);
-  if (lookups === MOST_LOOKUPS) throw new ShellError("expression recursion loop detected");
-  return evaluated(trimmed, numbers, lookups + 1);
+  if (context.isDash && lookups > 0) throw new ShellError(`Illegal number: ${text}`);
+  if (lookups === MAX_LOOKUPS) throw new ShellError("expression recursion loop detected");
+  return evaluated(trimmed, context, lookups + 1);
 }
 
 const [parsed, parsedByDash] = [false, true].map((isDash) =>
   memoize((text) => new ArithmeticParser(text, isDash, 1).read()),
 );
 
-function evaluated(text: string, numbers: ArithmeticContext, lookups: number): bigint {
+function evaluated(text: string, context: ArithmeticContext, lookups: number): bigint {
   try {
-    if (lookups === 1) return (numbers.isDash ? parsedByDash : parsed)(text)(numbers);
-    return new ArithmeticParser(text, numbers.isDash, lookups).read()(numbers);
+    if (lookups === 1) return (context.isDash ? parsedByDash : parsed)(text)(context);
+    return new ArithmeticParser(text, context.isDash, lookups).read()(context);
   } catch (error) {
-    if (!(error instanceof Mistake)) throw error;
+    if (!(error instanceof ArithmeticError)) throw error;
     const [dash, ash, bash] = error.words;
     const message = bash.includes("too great") ? bash : `${text}: ${bash}`;
     throw new ShellError([
@@ -306,4 +307,4 @@ function evaluated(text: string, numbers: ArithmeticContext, lookups: number): b
 }
 
 /** Throws ShellError. */
-export const calculate = (text: string, numbers: ArithmeticContext): bigint => numberIn(text, numbers, 0);
+export const calculate = (text: string, context: ArithmeticContext): bigint => numberIn(text, context, 0);

@@ -6,7 +6,7 @@ import type { ShellWord, WordPart } from "./tree.js";
 /** A character without quotes, or a part that stays as it is. */
 type Atom = string | WordPart;
 
-const MOST = 100_000;
+const MAX_WORDS = 100_000;
 const SEQUENCE = /^(?:(-?\d+)\.\.(-?\d+)|([A-Za-z])\.\.([A-Za-z]))(?:\.\.(-?\d+))?$/;
 
 export function braces(word: ShellWord): readonly ShellWord[] {
@@ -15,7 +15,7 @@ export function braces(word: ShellWord): readonly ShellWord[] {
     part.kind === "text" && !part.isQuoted ? [...part.text] : [part],
   );
   const spread = expanded(atoms);
-  return spread.length === 1 ? [word] : spread.map((one) => wordOf(partsOf(one)));
+  return spread.length === 1 ? [word] : spread.map((alternative) => wordOf(partsOf(alternative)));
 }
 
 function expanded(atoms: readonly Atom[]): Atom[][] {
@@ -24,7 +24,7 @@ function expanded(atoms: readonly Atom[]): Atom[][] {
     if (!group) continue;
     const heads = group.choices.map((choice) => [...atoms.slice(0, from), ...choice]);
     const tails = expanded(atoms.slice(group.end + 1));
-    if (heads.length * tails.length > MOST) throw new ShellError("brace expansion: failed to allocate memory");
+    if (heads.length * tails.length > MAX_WORDS) throw new ShellError("brace expansion: failed to allocate memory");
     return heads.flatMap((head) => tails.map((tail) => [...head, ...tail]));
   }
   return [[...atoms]];
@@ -59,8 +59,8 @@ function sequenceOf(text: string): string[] | undefined {
   const [start, end] = from === undefined ? [Number(first), Number(last)] : [from.charCodeAt(0), to.charCodeAt(0)];
   const step = Math.abs(Number(by ?? 1)) || 1;
   const count = Math.floor(Math.abs(end - start) / step) + 1;
-  if (count > MOST) throw new ShellError("brace expansion: failed to allocate memory");
-  const isPadded = [first, last].some((one) => /^-?0\d/.test(one ?? ""));
+  if (count > MAX_WORDS) throw new ShellError("brace expansion: failed to allocate memory");
+  const isPadded = [first, last].some((bound) => /^-?0\d/.test(bound ?? ""));
   const width = isPadded ? Math.max(first.length, last.length) : 0;
   return Array.from({ length: count }, (_, i) => {
     const value = start + (end < start ? -i : i) * step;

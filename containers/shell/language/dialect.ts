@@ -5,9 +5,9 @@
 export type Dialect = "dash" | "ash" | "bash";
 
 /** One value for all shells, or one for each. */
-export type Each<T> = T | readonly [dash: T, ash: T, bash: T];
+export type PerDialect<T> = T | readonly [dash: T, ash: T, bash: T];
 
 const ORDER: readonly Dialect[] = ["dash", "ash", "bash"];
 
-export const of = <T extends string | number>(each: Each<T>, dialect: Dialect): T =>
+export const forDialect = <T extends string | number>(each: PerDialect<T>, dialect: Dialect): T =>
   typeof each === "object" ? each[ORDER.indexOf(dialect)] : each;

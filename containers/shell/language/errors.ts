@@ -1,5 +1,5 @@
 import { unsimulated } from "../../kernel/unsimulated.js";
-import { type Each, of } from "./dialect.js";
+import { forDialect, type PerDialect } from "./dialect.js";
 
 /** A syntax error. `isUnfinished`: more text could correct it. */
 export class ShellSyntaxError extends Error {
@@ -9,13 +9,13 @@ export class ShellSyntaxError extends Error {
   file: string | undefined;
 
   constructor(
-    readonly words: Each<string>,
+    readonly words: PerDialect<string>,
     readonly line: number,
     readonly isUnfinished = false,
     /** The line with the error, which bash prints. */
     readonly place?: string,
   ) {
-    super(of(words, "ash"));
+    super(forDialect(words, "ash"));
   }
 }
 
@@ -25,10 +25,10 @@ export class ShellError extends Error {
   command: string | undefined;
 
   constructor(
-    readonly words: Each<string>,
-    readonly status: Each<number> = [2, 2, 1],
+    readonly words: PerDialect<string>,
+    readonly status: PerDialect<number> = [2, 2, 1],
   ) {
-    super(of(words, "ash"));
+    super(forDialect(words, "ash"));
   }
 }
 

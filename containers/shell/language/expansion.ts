@@ -3,8 +3,8 @@ import { usersOf } from "../users.js";
 import { type ArithmeticContext, calculate } from "./arithmetic.js";
 import { ShellError } from "./errors.js";
 import { type FieldCollector, FieldSplitter, Joined, unquoted } from "./fields.js";
+import { isGlob, pathsOf } from "./glob.js";
 import { isStar, numbered, parameterValue, unsetVariableError } from "./parameters.js";
-import { isGlob, pathsOf } from "./paths.js";
 import type { Shell } from "./shell.js";
 import { type Steps, wait } from "./steps.js";
 import type { Parameter, ShellWord, WordPart } from "./tree.js";
@@ -129,10 +129,10 @@ function* addParameter(shell: Shell, parameter: Parameter, to: FieldCollector, i
     return;
   }
   if (isQuoted && isStar(parameter)) return to.add(value.join((shell.get("IFS") ?? " ").slice(0, 1)), true);
-  for (const [i, one] of value.entries()) {
+  for (const [i, element] of value.entries()) {
     if (i > 0) to.next();
-    if (isQuoted) to.add(one, true);
-    else to.split(one);
+    if (isQuoted) to.add(element, true);
+    else to.split(element);
   }
 }
 

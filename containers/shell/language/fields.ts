@@ -16,15 +16,15 @@ export interface FieldCollector {
 }
 
 /** Limits on the fields and characters of one command line. */
-const MOST_FIELDS = 1_000_000;
-const MOST_TEXT = 64 * 1024 * 1024;
+const MAX_FIELDS = 1_000_000;
+const MAX_TEXT = 64 * 1024 * 1024;
 const BLANK = /[ \t\n]/;
 
 export class FieldSplitter implements FieldCollector {
   readonly done: string[] = [];
   private text = "";
   /** There is a field, even if it is empty. */
-  private isThere = false;
+  private hasField = false;
   /** Whitespace has just ended a field, so a following separator does not start another. */
   private isInGap = false;
   private size = 0;
@@ -33,7 +33,7 @@ export class FieldSplitter implements FieldCollector {
 
   add(text: string, isQuoted: boolean): void {
     this.put(isQuoted ? quoted(text) : text);
-    if (isQuoted) this.isThere = true;
+    if (isQuoted) this.hasField = true;
   }
 
   split(text: string): void {
@@ -44,13 +44,13 @@ export class FieldSplitter implements FieldCollector {
       if (at > from) this.put(text.slice(from, at).replaceAll("\\", "\\\\"));
       from = at + 1;
       if (BLANK.test(text[at])) {
-        if (this.isThere) {
+        if (this.hasField) {
           this.next();
           this.isInGap = true;
         }
       } else if (this.isInGap) this.isInGap = false;
       else {
-        this.isThere = true;
+        this.hasField = true;
         this.next();
       }
     }
@@ -58,21 +58,21 @@ export class FieldSplitter implements FieldCollector {
   }
 
   next(): void {
-    if (this.isThere) {
+    if (this.hasField) {
       this.done.push(this.text);
-      if (this.done.length > MOST_FIELDS) throw new OutOfMemory();
+      if (this.done.length > MAX_FIELDS) throw new OutOfMemory();
     }
     this.text = "";
-    this.isThere = false;
+    this.hasField = false;
     this.isInGap = false;
   }
 
   private put(text: string): void {
     if (text === "") return;
     this.size += text.length;
-    if (this.size > MOST_TEXT) throw new OutOfMemory();
+    if (this.size > MAX_TEXT) throw new OutOfMemory();
     this.text += text;
-    this.isThere = true;
+    this.hasField = true;
     this.isInGap = false;
   }
 }
@@ -85,7 +85,7 @@ export class Joined implements FieldCollector {
 
   add(text: string, isQuoted: boolean): void {
     this.text += this.isPattern && isQuoted ? quoted(text) : text;
-    if (this.text.length > MOST_TEXT) throw new OutOfMemory();
+    if (this.text.length > MAX_TEXT) throw new OutOfMemory();
   }
 
   split(text: string): void {

@@ -5,13 +5,13 @@ import { shellOf } from "../shell.js";
 import { echoed } from "./builtins/echo.js";
 import { printf } from "./builtins/printf.js";
 import { test } from "./builtins/test.js";
-import { type Each, of } from "./dialect.js";
+import { forDialect, type PerDialect } from "./dialect.js";
 import { clear, reset, stty, tty } from "./terminals.js";
 
 const say =
   ({ args, stderr }: Process) =>
-  (words: Each<string>): Promise<void> =>
-    stderr.write(`${args[0]}: ${of(words, "ash")}\n`);
+  (words: PerDialect<string>): Promise<void> =>
+    stderr.write(`${args[0]}: ${forDialect(words, "ash")}\n`);
 
 const tested: Program = async (process) => {
   const result = test(process, process.args, "ash");

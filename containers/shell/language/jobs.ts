@@ -15,7 +15,7 @@ export interface ShellJob {
 }
 
 /** How many finished jobs are kept if a script never calls `wait`. */
-const MOST_ENDED = 1000;
+const MAX_ENDED = 1000;
 
 /** The background jobs of a shell. */
 export class Jobs {
@@ -25,7 +25,7 @@ export class Jobs {
 
   add(children: readonly Child[], text: string, gate?: TerminalGate): ShellJob {
     const ended = this.all.filter((job) => job.status !== undefined);
-    if (ended.length > MOST_ENDED) this.forget(ended[0]);
+    if (ended.length > MAX_ENDED) this.forget(ended[0]);
     const job: ShellJob = { number: (this.all.at(-1)?.number ?? 0) + 1, children, text, gate };
     this.all.push(job);
     const child = children[children.length - 1];
@@ -42,7 +42,7 @@ export class Jobs {
   }
 
   forget(job: ShellJob): void {
-    this.all = this.all.filter((one) => one !== job);
+    this.all = this.all.filter((candidate) => candidate !== job);
   }
 
   /** Finds a job by `%1`, `%%`, `%name`, or the number of one of its processes. */

@@ -1,8 +1,8 @@
 /** Evaluates `${…}`. */
-import { of } from "./dialect.js";
+import { forDialect } from "./dialect.js";
 import { FATAL, ShellError, unsimulatedError } from "./errors.js";
 import { joinedOf, numberOf, patternTextOf } from "./expansion.js";
-import { patternIn } from "./groups.js";
+import { patternIn } from "./extglob.js";
 import { type GlobPattern, matches, prefixEnd, suffixStart } from "./pattern.js";
 import type { Shell } from "./shell.js";
 import type { Steps } from "./steps.js";
@@ -117,14 +117,14 @@ function* sliced(shell: Shell, parameter: Parameter, value: ParameterValue): Ste
 
 const upper = (text: string): string => text.toUpperCase();
 const lower = (text: string): string => text.toLowerCase();
-const turned = (text: string): string => (text === upper(text) ? lower(text) : upper(text));
+const toggleCase = (text: string): string => (text === upper(text) ? lower(text) : upper(text));
 
 function* cased(shell: Shell, { operator = "", word }: Parameter, value: ParameterValue): Steps<ParameterValue> {
-  const change = operator.startsWith("^") ? upper : operator.startsWith("~") ? turned : lower;
+  const change = operator.startsWith("^") ? upper : operator.startsWith("~") ? toggleCase : lower;
   const pattern = word && word.plain !== "" ? patternIn(shell, yield* patternTextOf(shell, word)) : undefined;
-  const one = (char: string): string => (!pattern || matches(pattern, char) ? change(char) : char);
+  const convertChar = (char: string): string => (!pattern || matches(pattern, char) ? change(char) : char);
   return each(value, (text) =>
-    operator.length === 2 ? [...text].map(one).join("") : one(text.slice(0, 1)) + text.slice(1),
+    operator.length === 2 ? [...text].map(convertChar).join("") : convertChar(text.slice(0, 1)) + text.slice(1),
   );
 }
 
@@ -146,13 +146,14 @@ export function* parameterValue(
 ): Steps<{ readonly value: ParameterValue } | { readonly word: ShellWord }> {
   const { name, operator, word } = parameter;
   if (operator === "wrong") throw new ShellError(["Bad substitution", "", `\${${name}}: bad substitution`]);
-  if (operator === "!*") return { value: shell.variables.names().filter((one) => one.startsWith(name)) };
+  if (operator === "!*")
+    return { value: shell.variables.names().filter((variableName) => variableName.startsWith(name)) };
   if (operator?.startsWith("!")) {
     const variable = shell.variables.find(name);
     if (parameter.index && isAll(parameter))
       return { value: variable?.items ? keysOf(variable) : variable?.value === undefined ? [] : ["0"] };
-    if (operator === "!" && shell.variables.isReference(name)) return { value: shell.variables.meant(name) };
-    return yield* parameterValue(shell, pointed(shell, parameter));
+    if (operator === "!" && shell.variables.isReference(name)) return { value: shell.variables.resolveReference(name) };
+    return yield* parameterValue(shell, resolveIndirect(shell, parameter));
   }
   const value = yield* plainValue(shell, parameter);
   if (operator !== undefined && /^:?[-=?+]$/.test(operator)) {
@@ -166,11 +167,11 @@ export function* parameterValue(
     if (kind === "-") return { word: word as ShellWord };
     const text = yield* joinedOf(shell, word as ShellWord);
     if (kind === "?") {
-      const usual =
+      const fallback =
         operator === ":?"
           ? (["parameter not set or null", "parameter not set or null", "parameter null or not set"] as const)
           : "parameter not set";
-      throw new ShellError(`${name}: ${text || of(usual, shell.dialect)}`, [2, 2, FATAL]);
+      throw new ShellError(`${name}: ${text || forDialect(fallback, shell.dialect)}`, [2, 2, FATAL]);
     }
     if (!/^[A-Za-z_]/.test(name))
       throw new ShellError([
@@ -200,7 +201,7 @@ export function* parameterValue(
 }
 
 /** `${!name}`: the parameter whose name is in the variable. */
-function pointed(shell: Shell, { name, operator = "", ...rest }: Parameter): Parameter {
+function resolveIndirect(shell: Shell, { name, operator = "", ...rest }: Parameter): Parameter {
   const target = shell.get(name) ?? "";
   const [, base, index] = /^([A-Za-z_]\w*|\d+|[@*#?$!-])(?:\[(.*)\])?$/.exec(target) ?? [];
   if (base === undefined) throw new ShellError(`${name}: invalid indirect expansion`);

@@ -124,7 +124,7 @@ export class ShellParser extends ShellLexer {
   }
 
   private command(): ShellCommand {
-    return this.deeper(() => {
+    return this.nested(() => {
       const { line } = this;
       const compound = this.compound(line);
       if (!compound) return this.simple(line);
@@ -170,7 +170,7 @@ export class ShellParser extends ShellLexer {
     if (word === "for") return { ...this.loop(), ...common };
     if (word === "function") {
       const name = this.bare();
-      if (name === undefined) throw this.fault("Bad function name");
+      if (name === undefined) throw this.syntaxError("Bad function name");
       this.token = undefined;
       if (this.isSign("(")) {
         this.token = undefined;
@@ -179,11 +179,17 @@ export class ShellParser extends ShellLexer {
       }
       return this.functionOf(name, line);
     }
-    return { kind: "while", isUntil: word === "until", test: this.filled("do"), body: this.body("done"), ...common };
+    return {
+      kind: "while",
+      isUntil: word === "until",
+      test: this.nonEmptyList("do"),
+      body: this.body("done"),
+      ...common,
+    };
   }
 
   /** Parses a non-empty list and its closing keyword. */
-  private filled(end: string): CommandList {
+  private nonEmptyList(end: string): CommandList {
     const list = this.list(false);
     if (list.length === 0) throw this.unexpected(this.isSign("end") ? end : undefined);
     this.expect(end);
@@ -191,14 +197,14 @@ export class ShellParser extends ShellLexer {
   }
 
   private body(end: string): CommandList {
-    return this.filled(end);
+    return this.nonEmptyList(end);
   }
 
   private branches() {
-    const branches = [{ test: this.filled("then"), body: this.list(false) }];
-    while (this.accept("elif")) branches.push({ test: this.filled("then"), body: this.list(false) });
+    const branches = [{ test: this.nonEmptyList("then"), body: this.list(false) }];
+    while (this.accept("elif")) branches.push({ test: this.nonEmptyList("then"), body: this.list(false) });
     if (branches.some(({ body }) => body.length === 0)) throw this.unexpected();
-    const otherwise = this.accept("else") ? this.filled("fi") : undefined;
+    const otherwise = this.accept("else") ? this.nonEmptyList("fi") : undefined;
     if (!otherwise) this.expect("fi");
     return { branches, otherwise };
   }
@@ -209,11 +215,11 @@ export class ShellParser extends ShellLexer {
       this.token = undefined;
       const [start, test] = [this.expression(";"), this.expression(";")];
       const step = this.expression("))");
-      if (!start || !test || !step) throw this.fault("Bad for loop");
+      if (!start || !test || !step) throw this.syntaxError("Bad for loop");
       return { kind: "count", expressions: [start, test, step], body: this.doGroup() } as const;
     }
     const name = this.bare();
-    if (name === undefined || !/^[A-Za-z_]\w*$/.test(name)) throw this.fault("Bad for loop variable");
+    if (name === undefined || !/^[A-Za-z_]\w*$/.test(name)) throw this.syntaxError("Bad for loop variable");
     this.token = undefined;
     this.newlines();
     let words: ShellWord[] | undefined;
@@ -289,7 +295,7 @@ export class ShellParser extends ShellLexer {
       }
       if (token.kind === "sign") {
         if (token.sign === "(" && words.length === 1 && assignments.length === 0 && redirections.length === 0)
-          return this.declared(words[0], line);
+          return this.functionDefinition(words[0], line);
         break;
       }
       if (words.length === 0 && this.replaceAlias(token)) continue;
@@ -305,8 +311,8 @@ export class ShellParser extends ShellLexer {
   }
 
   /** Parses a function definition: `name() …`. */
-  private declared(word: ShellWord, line: number): ShellCommand {
-    if (word.plain === undefined) throw this.fault("Bad function name");
+  private functionDefinition(word: ShellWord, line: number): ShellCommand {
+    if (word.plain === undefined) throw this.syntaxError("Bad function name");
     this.token = undefined;
     if (!this.isSign(")")) throw this.unexpected(")");
     this.token = undefined;
@@ -390,7 +396,8 @@ export class ShellParser extends ShellLexer {
       variable,
       target: token.word,
     };
-    if (operator === "<<" || operator === "<<-") this.awaited.push({ redirection, isIndented: operator === "<<-" });
+    if (operator === "<<" || operator === "<<-")
+      this.pendingHereDocs.push({ redirection, isIndented: operator === "<<-" });
     return redirection;
   }
 

@@ -21,7 +21,7 @@ export async function findProgram(
       if (!head.includes(0)) return find(files, env, ["/bin/sh", path, ...args.slice(1)]);
     }
     const isMissing = error.code === "ENOENT" || error.code === "ENOTDIR";
-    await shell.say(`${name}: ${reasonOf(shell, name, error)}`);
+    await shell.printError(`${name}: ${reasonOf(shell, name, error)}`);
     return isMissing ? 127 : 126;
   }
 }

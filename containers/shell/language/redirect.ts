@@ -13,7 +13,7 @@ import type { Redirection } from "./tree.js";
 /** The status after a failed redirection. */
 const FAILED = [2, 1, 1] as const;
 const CREATE: Opening = { write: true, create: true, truncate: true };
-const WAYS: Readonly<Record<string, Opening>> = {
+const OPEN_MODES: Readonly<Record<string, Opening>> = {
   "<": { read: true },
   "<>": { read: true, write: true, create: true },
   ">": CREATE,
@@ -36,7 +36,7 @@ function textStream(text: string): Descriptor {
 }
 
 function file(shell: Shell, path: string, operator: string): Descriptor {
-  const how = WAYS[operator];
+  const how = OPEN_MODES[operator];
   const { process, options } = shell;
   try {
     if (operator === ">" && options.has("noclobber") && process.files.kind(path) === "file")
@@ -83,7 +83,7 @@ function* assigned(
   const stream = isSocket(shell, text)
     ? yield* wait(openSocket(shell, text))
     : file(shell, text, operator === ">&" ? "&>" : operator);
-  return numbers.map((one) => [one, stream]);
+  return numbers.map((fd) => [fd, stream]);
 }
 
 /**

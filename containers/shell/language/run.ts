@@ -5,14 +5,14 @@ import { describeSignal } from "../../kernel/signals.js";
 import type { Child } from "../../program.js";
 import { ShellError, ShellExit } from "./errors.js";
 import { fieldsOf, joinedOf, numberOf, patternTextOf } from "./expansion.js";
-import { isLike } from "./groups.js";
+import { isLike } from "./extglob.js";
 import { gateFor } from "./interactive/foreground.js";
 import { redirect } from "./redirect.js";
 import type { Shell } from "./shell.js";
 import { runSimple } from "./simple.js";
 import { type Steps, wait } from "./steps.js";
 import { abandon, afterCommand, type Loop, LoopWatch, supervisorOf } from "./supervised.js";
-import { holds } from "./tests.js";
+import { evaluateTest } from "./tests.js";
 import { trace } from "./trace.js";
 import type { Chain, CommandList, Pipeline, ShellCommand } from "./tree.js";
 
@@ -30,32 +30,32 @@ export function* runList(shell: Shell, list: CommandList, isLast = false): Steps
 }
 
 function* runChain(shell: Shell, { first, rest }: Pick<Chain, "first" | "rest">, isLast: boolean): Steps<void> {
-  yield* tested(shell, () => runPipeline(shell, first, false));
+  yield* runCondition(shell, () => runPipeline(shell, first, false));
   for (const [i, { isAnd, pipeline }] of rest.entries()) {
     if (shell.skip) return;
     // a script that ends with `a && exit 1` fails whatever `a` returns
     if (!isLast || !isAnd) supervisorOf(shell)?.branch();
     if (isAnd !== (shell.status === 0)) continue;
     if (i === rest.length - 1) yield* runPipeline(shell, pipeline, isLast);
-    else yield* tested(shell, () => runPipeline(shell, pipeline, false));
+    else yield* runCondition(shell, () => runPipeline(shell, pipeline, false));
   }
 }
 
 /** Runs a condition, whose failure does not end the script. */
-function* tested<T>(shell: Shell, run: () => Steps<T>): Steps<T> {
-  shell.tested++;
+function* runCondition<T>(shell: Shell, run: () => Steps<T>): Steps<T> {
+  shell.conditionDepth++;
   try {
     return yield* run();
   } finally {
-    shell.tested--;
+    shell.conditionDepth--;
   }
 }
 
 function* startJob(shell: Shell, chain: Chain): Steps<void> {
   const { process, isInteractive } = shell;
-  const background = (one: Shell): void => {
-    if (one.process.trace) one.process.trace.isBackground = true;
-    if (!isInteractive) for (const signal of ["INT", "QUIT"] as const) one.process.on(signal, "ignore");
+  const background = (subshell: Shell): void => {
+    if (subshell.process.trace) subshell.process.trace.isBackground = true;
+    if (!isInteractive) for (const signal of ["INT", "QUIT"] as const) subshell.process.on(signal, "ignore");
   };
   const gated = gateFor(shell);
   // a background job must not consume the shell's input
@@ -68,10 +68,10 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
     ? startPipeline(shell, first.commands, stdin, background)
     : [
         shell.fork(
-          function* (one) {
-            background(one);
-            yield* runChain(one, chain, true);
-            return one.status;
+          function* (subshell) {
+            background(subshell);
+            yield* runChain(subshell, chain, true);
+            return subshell.status;
           },
           stdin,
           isInteractive || undefined,
@@ -87,7 +87,7 @@ function startPipeline(
   shell: Shell,
   commands: readonly ShellCommand[],
   base = shell.process.descriptors,
-  prepare?: (one: Shell) => void,
+  prepare?: (subshell: Shell) => void,
 ): Child[] {
   const children: Child[] = [];
   let input = base.get(0);
@@ -96,11 +96,11 @@ function startPipeline(
     const descriptors = new Map(base);
     if (input) descriptors.set(0, input);
     if (next) descriptors.set(1, next.writer);
-    const { tested } = shell;
-    const run = (one: Shell): Steps<number> => {
-      prepare?.(one);
-      one.tested = tested;
-      return runCommand(one, command, true);
+    const { conditionDepth } = shell;
+    const run = (subshell: Shell): Steps<number> => {
+      prepare?.(subshell);
+      subshell.conditionDepth = conditionDepth;
+      return runCommand(subshell, command, true);
     };
     children.push(shell.fork(run, descriptors, (prepare && shell.isInteractive) || undefined));
     input = next?.reader;
@@ -109,7 +109,7 @@ function startPipeline(
 }
 
 /** With `shopt -s lastpipe`, the last command of a pipeline runs in the shell itself, so that its variables stay. */
-function* endHere(shell: Shell, commands: readonly ShellCommand[]): Steps<number> {
+function* runWithLastpipe(shell: Shell, commands: readonly ShellCommand[]): Steps<number> {
   const { process } = shell;
   const { reader, writer } = pipe();
   const children = startPipeline(shell, commands.slice(0, -1), new Map([...process.descriptors, [1, writer]]));
@@ -140,21 +140,21 @@ export function* report(shell: Shell, { endedBy, pid }: Child): Steps<void> {
   const text = endedBy && describeSignal(endedBy);
   if (text === undefined) return;
   const isShort = !shell.isBash || endedBy === "TERM" || shell.isInteractive;
-  yield* wait(isShort ? shell.print(`${text}\n`) : shell.say(`${pid} ${text.padEnd(23)} ${shell.running}`));
+  yield* wait(isShort ? shell.print(`${text}\n`) : shell.printError(`${pid} ${text.padEnd(23)} ${shell.running}`));
 }
 
 /** The kinds of command whose failure triggers `set -e`. For compound commands, an inner command triggers it. */
-const DECIDES = new Set<ShellCommand["kind"]>(["simple", "subshell", "number", "test"]);
+const ERREXIT_KINDS = new Set<ShellCommand["kind"]>(["simple", "subshell", "number", "test"]);
 
 function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, isLast: boolean): Steps<void> {
   const from = shell.process.now();
   const run = (): Steps<number> => {
     if (commands.length === 1) return runCommand(shell, commands[0], isLast && !isNegated && !isTimed);
     return shell.extras.has("lastpipe") && !shell.isInteractive
-      ? endHere(shell, commands)
+      ? runWithLastpipe(shell, commands)
       : statusOf(shell, startPipeline(shell, commands));
   };
-  const result = isNegated ? yield* tested(shell, run) : yield* run();
+  const result = isNegated ? yield* runCondition(shell, run) : yield* run();
   afterCommand(shell, commands[0], result);
   const status = isNegated ? Number(result === 0) : result;
   shell.status = status;
@@ -165,9 +165,9 @@ function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, 
   if (
     status === 0 ||
     shell.skip ||
-    shell.tested > 0 ||
+    shell.conditionDepth > 0 ||
     isNegated ||
-    (commands.length === 1 && !DECIDES.has(commands[0].kind))
+    (commands.length === 1 && !ERREXIT_KINDS.has(commands[0].kind))
   )
     return;
   const trap = shell.traps.get("ERR");
@@ -193,7 +193,7 @@ export function* runCommand(shell: Shell, command: ShellCommand, isLast: boolean
     undo = yield* redirect(shell, command.redirections);
   } catch (error) {
     if (!(error instanceof ShellError)) throw error;
-    return yield* wait(shell.complain(error));
+    return yield* wait(shell.reportError(error));
   }
   try {
     return yield* runCompound(shell, command, false);
@@ -211,10 +211,10 @@ function* runCompound(
     case "group":
       return yield* runList(shell, command.body, isLast);
     case "subshell": {
-      const { tested } = shell;
-      const child = shell.fork((one) => {
-        one.tested = tested;
-        return runList(one, command.body, true);
+      const { conditionDepth } = shell;
+      const child = shell.fork((subshell) => {
+        subshell.conditionDepth = conditionDepth;
+        return runList(subshell, command.body, true);
       });
       const status = yield* wait(shell.process.until(child.exited));
       yield* report(shell, child);
@@ -224,7 +224,7 @@ function* runCompound(
       for (const { test, body } of command.branches) {
         const supervisor = supervisorOf(shell);
         const skipped = supervisor?.counts.skippedPrograms;
-        const status = yield* tested(shell, () => runList(shell, test));
+        const status = yield* runCondition(shell, () => runList(shell, test));
         // either branch could be the wrong one, and do harm
         if (supervisor?.counts.skippedPrograms !== skipped) abandon(shell);
         supervisor?.branch();
@@ -234,7 +234,9 @@ function* runCompound(
       return command.otherwise ? yield* runList(shell, command.otherwise, isLast) : 0;
     case "while": {
       const isWanted = function* (): Steps<boolean> {
-        return ((yield* tested(shell, () => runList(shell, command.test))) === 0) !== command.isUntil && !shell.skip;
+        return (
+          ((yield* runCondition(shell, () => runList(shell, command.test))) === 0) !== command.isUntil && !shell.skip
+        );
       };
       return yield* loop(shell, command, isWanted);
     }
@@ -259,14 +261,14 @@ function* runCompound(
       });
     }
     case "case":
-      return yield* choose(shell, command, isLast);
+      return yield* runCase(shell, command, isLast);
     case "function":
       shell.functions.set(command.name, command);
       return 0;
     case "number":
       return (yield* numberOf(shell, command.expression)) === 0n ? 1 : 0;
     case "test":
-      return (yield* holds(shell, command.test)) ? 0 : 1;
+      return (yield* evaluateTest(shell, command.test)) ? 0 : 1;
   }
 }
 
@@ -301,7 +303,7 @@ function* loop(shell: Shell, command: Loop, next: () => Steps<boolean> | boolean
   return status;
 }
 
-function* choose(
+function* runCase(
   shell: Shell,
   { word, text: written, branches }: ShellCommand & { readonly kind: "case" },
   isLast: boolean,

@@ -15,7 +15,7 @@ const OPERATORS: Readonly<Record<Dialect, RegExp>> = {
   bash: /:?[-=?+]|##?|%%?|\/[/#%]?|:|\^\^?|,,?|~~?|@[A-Za-z](?=\})/y,
 };
 /** The deepest nesting of quotes and parentheses. */
-const DEEPEST = 200;
+const MAX_DEPTH = 200;
 
 /** Where a sequence of parts ends, and which characters are special in it. */
 interface QuoteContext {
@@ -77,7 +77,7 @@ export abstract class ShellScanner {
   protected abstract parse(text: string): CommandList;
 
   /** `message` uses dash's wording. */
-  fault(message: string, isUnfinished = false, bash = `syntax error: ${message}`): ShellSyntaxError {
+  syntaxError(message: string, isUnfinished = false, bash = `syntax error: ${message}`): ShellSyntaxError {
     const words = [
       `Syntax error: ${message}`,
       `syntax error: ${message[0].toLowerCase()}${message.slice(1)}`,
@@ -88,12 +88,12 @@ export abstract class ShellScanner {
 
   /** The error for a quote or bracket that is not closed. */
   private open(message: string, end: string): ShellSyntaxError {
-    return this.fault(message, true, `unexpected EOF while looking for matching \`${end}'`);
+    return this.syntaxError(message, true, `unexpected EOF while looking for matching \`${end}'`);
   }
 
   /** Limits the depth, to protect the stack of this process. */
-  protected deeper<T>(read: () => T): T {
-    if (++this.depth > DEEPEST) throw this.fault("Nested too deeply");
+  protected nested<T>(read: () => T): T {
+    if (++this.depth > MAX_DEPTH) throw this.syntaxError("Nested too deeply");
     const result = read();
     this.depth--;
     return result;
@@ -139,7 +139,7 @@ export abstract class ShellScanner {
         }
         if (!this.isDash && (char === "<" || char === ">") && this.text[this.at + 1] === "(") {
           this.at += 2;
-          parts.add({ kind: "stream", isRead: char === "<", body: this.deeper(() => this.inner()) });
+          parts.add({ kind: "stream", isRead: char === "<", body: this.nested(() => this.inner()) });
           continue;
         }
         break;
@@ -158,7 +158,7 @@ export abstract class ShellScanner {
   private quotation(char: string): WordPart[] | undefined {
     if (char === "\\") {
       const next = this.text[this.at + 1];
-      if (next === undefined) throw this.fault("Unexpected end of file", true);
+      if (next === undefined) throw this.syntaxError("Unexpected end of file", true);
       this.at += 2;
       if (next !== "\n") return [{ kind: "text", text: next, isQuoted: true }];
       this.line++;
@@ -167,7 +167,7 @@ export abstract class ShellScanner {
     if (char === "'") return [{ kind: "text", text: this.single(this.at + 1), isQuoted: true }];
     if (char === '"') {
       this.at++;
-      return [{ kind: "quotes", parts: this.deeper(() => this.parts({ end: '"', isQuoted: true })) }];
+      return [{ kind: "quotes", parts: this.nested(() => this.parts({ end: '"', isQuoted: true })) }];
     }
     if (char === "$" && this.text[this.at + 1] === "'" && !this.isDash)
       return [{ kind: "text", text: this.dollarSingle(), isQuoted: true }];
@@ -246,8 +246,8 @@ export abstract class ShellScanner {
       if (number) return [number];
     }
     if (this.isBash && this.starts("$[")) return [this.oldArithmetic()];
-    if (this.skip("$(")) return [{ kind: "output", body: this.deeper(() => this.inner()) }];
-    if (this.skip("${")) return [this.deeper(() => this.braced(isQuoted))];
+    if (this.skip("$(")) return [{ kind: "output", body: this.nested(() => this.inner()) }];
+    if (this.skip("${")) return [this.nested(() => this.braced(isQuoted))];
     this.at++;
     const name = this.match(NAME) ?? this.match(SPECIAL);
     if (name !== undefined) return [{ kind: "parameter", name }];
@@ -266,7 +266,7 @@ export abstract class ShellScanner {
       text += this.text[end];
     }
     this.advance(end + 1);
-    return this.deeper(() => this.parse(text));
+    return this.nested(() => this.parse(text));
   }
 
   /** Reads `$((…))`; undefined when it is a subshell in `$( … )`. */
@@ -322,15 +322,15 @@ export abstract class ShellScanner {
     );
     const operator = prefix === "#" ? "length" : prefix;
     const name = this.match(NAME) ?? this.match(/\d+/y) ?? this.match(SPECIAL);
-    if (name === undefined) return this.wrong(from, isQuoted);
+    if (name === undefined) return this.badSubstitution(from, isQuoted);
     const index = this.isBash && this.skip("[") ? wordOf(this.parts({ end: "]", isQuoted: true })) : undefined;
     // `${!prefix*}` stands for names of variables
     if (operator === "!" && this.match(/[@*]\}/y)) return { kind: "parameter", name, operator: "!*" };
     if (this.skip("}")) return { kind: "parameter", name, index, operator };
-    if (operator === "length") return this.wrong(from, isQuoted);
+    if (operator === "length") return this.badSubstitution(from, isQuoted);
     const until = (end: string): ShellWord => wordOf(this.parts({ end, isQuoted }));
     const found = this.match(OPERATORS[this.dialect]);
-    if (found === undefined) return this.wrong(from, isQuoted);
+    if (found === undefined) return this.badSubstitution(from, isQuoted);
     const parameter = { kind: "parameter", name, index, operator: (operator ?? "") + found } as const;
     if (/^[#%]/.test(found)) return { ...parameter, word: this.patternWord() };
     if (found.startsWith("/")) {
@@ -346,9 +346,9 @@ export abstract class ShellScanner {
   }
 
   /** The error for an invalid parameter. Only busybox reports it before the command runs. */
-  private wrong(from: number, isQuoted: boolean): Parameter {
+  private badSubstitution(from: number, isQuoted: boolean): Parameter {
     this.parts({ end: "}", isQuoted });
-    if (this.dialect === "ash") throw this.fault("Bad substitution");
+    if (this.dialect === "ash") throw this.syntaxError("Bad substitution");
     return { kind: "parameter", name: this.text.slice(from, this.at - 1), operator: "wrong" };
   }
 
@@ -401,9 +401,9 @@ export function wordOf(parts: readonly WordPart[]): ShellWord {
   let plain = "";
   for (const part of parts) {
     const inside = part.kind === "quotes" ? part.parts : [part];
-    for (const one of inside) {
-      if (one.kind !== "text" || (!one.isQuoted && ACTIVE.test(one.text))) return { parts };
-      plain += one.text;
+    for (const innerPart of inside) {
+      if (innerPart.kind !== "text" || (!innerPart.isQuoted && ACTIVE.test(innerPart.text))) return { parts };
+      plain += innerPart.text;
     }
   }
   return { parts, plain };

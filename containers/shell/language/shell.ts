@@ -9,7 +9,7 @@ import { Allocation } from "../memory.js";
 import { takeNext } from "../streams.js";
 import type { CompletionRule } from "./builtins/complete.js";
 import { decode } from "./bytes.js";
-import { type Dialect, type Each, of } from "./dialect.js";
+import { type Dialect, forDialect, type PerDialect } from "./dialect.js";
 import { Replaced, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
 import type { CommandHistory } from "./interactive/history.js";
 import { Jobs } from "./jobs.js";
@@ -43,9 +43,9 @@ interface ControlTransfer {
 }
 
 /** The longest output of a command substitution. */
-const MOST_OUTPUT = 32 * 1024 * 1024;
+const MAX_OUTPUT = 32 * 1024 * 1024;
 /** The deepest nesting of functions, files and `eval`. */
-const DEEPEST = 1000;
+const MAX_DEPTH = 1000;
 const FRESH = 16;
 
 /** In bash, `$(<file)` is the file's text. */
@@ -95,7 +95,7 @@ export class Shell {
   /** `$?` */
   status = 0;
   /** The status of the last `$(…)`, which becomes that of a command with only assignments. */
-  substituted = 0;
+  substitutionStatus = 0;
   /** `$$`: the top-level shell's PID, even in subshells. */
   readonly pid: number;
   line = 0;
@@ -106,9 +106,9 @@ export class Shell {
   /** The exit codes of the last pipeline. */
   pipeline: readonly number[] = [];
   /** The position of `getopts` within a word. */
-  optionPlace = { index: 1, offset: 1 };
+  getoptsPosition = { index: 1, offset: 1 };
   /** Greater than 0 while a condition runs, which suspends `set -e`. */
-  tested = 0;
+  conditionDepth = 0;
   /** The running built-in command, for errors. */
   command: string | undefined;
   depth = 0;
@@ -119,7 +119,7 @@ export class Shell {
   /** How TAB completes the arguments of commands, by their names. */
   readonly completions: Map<string, CompletionRule>;
   /** The directory stack, most recent first. */
-  folders: readonly string[] = [];
+  directoryStack: readonly string[] = [];
   readonly startedAt: number;
 
   constructor(
@@ -153,7 +153,7 @@ export class Shell {
     this.depth = from.depth;
     this.functionDepth = from.functionDepth;
     this.startedAt = from.startedAt;
-    this.folders = from.folders;
+    this.directoryStack = from.directoryStack;
     this.jobs.last = from.jobs.last;
     this.history = from.history;
     this.isTyped = from.isTyped;
@@ -179,7 +179,7 @@ export class Shell {
   calls: readonly string[] = [];
 
   /** Prints an error with the script name and line. */
-  async say(message: Each<string>, line = this.line, name = this.command): Promise<void> {
+  async printError(message: PerDialect<string>, line = this.line, name = this.command): Promise<void> {
     const command = name === undefined ? "" : `${name}: `;
     const place = this.isTyped ? "" : `line ${line}: `;
     const places = [
@@ -188,30 +188,38 @@ export class Shell {
       `${place}${command}`,
     ] as const;
     await this.print(
-      `${(this.isTyped ? undefined : this.fileName) ?? this.name}: ${of(places, this.dialect)}${of(message, this.dialect)}\n`,
+      `${(this.isTyped ? undefined : this.fileName) ?? this.name}: ${forDialect(places, this.dialect)}${forDialect(message, this.dialect)}\n`,
     );
   }
 
-  private async saySyntax({ words, line, place, file, command = this.command }: ShellSyntaxError): Promise<void> {
-    if (!this.isBash) return this.say(words, line, command);
+  private async printSyntaxError({
+    words,
+    line,
+    place,
+    file,
+    command = this.command,
+  }: ShellSyntaxError): Promise<void> {
+    if (!this.isBash) return this.printError(words, line, command);
     const isPlain = this.isTyped && file === undefined;
     const name = this.isTyped && !isPlain ? `${this.name}: ${file}` : (this.fileName ?? this.name);
     const text = `${name}: ${this.textName === undefined ? "" : `${this.textName}: `}${isPlain ? "" : `line ${line}: `}`;
-    await this.print(`${text}${of(words, "bash")}\n${place === undefined || isPlain ? "" : `${text}\`${place}'\n`}`);
+    await this.print(
+      `${text}${forDialect(words, "bash")}\n${place === undefined || isPlain ? "" : `${text}\`${place}'\n`}`,
+    );
   }
 
   /** Prints an error, and returns the status. */
-  async complain(error: ShellSyntaxError | ShellError): Promise<number> {
-    if (error instanceof ShellSyntaxError) await this.saySyntax(error);
-    else await this.say(error.words, this.line, error.command ?? this.command);
-    return error instanceof ShellSyntaxError ? 2 : of(error.status, this.dialect);
+  async reportError(error: ShellSyntaxError | ShellError): Promise<number> {
+    if (error instanceof ShellSyntaxError) await this.printSyntaxError(error);
+    else await this.printError(error.words, this.line, error.command ?? this.command);
+    return error instanceof ShellSyntaxError ? 2 : forDialect(error.status, this.dialect);
   }
 
   /** Prints an error of a builtin that busybox implements as an applet. */
-  async sayAsCommand(words: Each<string>): Promise<void> {
+  async printAppletError(words: PerDialect<string>): Promise<void> {
     if (this.dialect === "ash")
-      await this.print(`${this.name.slice(this.name.lastIndexOf("/") + 1)}: ${of(words, "ash")}\n`);
-    else await this.say(words);
+      await this.print(`${this.name.slice(this.name.lastIndexOf("/") + 1)}: ${forDialect(words, "ash")}\n`);
+    else await this.printError(words);
   }
 
   /** Writes to standard error, if it is open. */
@@ -240,7 +248,7 @@ export class Shell {
   /** Runs `run` until it returns or calls `exit`, and stores the status. */
   private async settle(run: () => Promise<number>): Promise<void> {
     try {
-      this.status = await this.guarded(run);
+      this.status = await this.runGuarded(run);
     } catch (error) {
       if (!(error instanceof ShellExit)) throw error;
       this.status = error.status;
@@ -248,12 +256,12 @@ export class Shell {
   }
 
   /** Prints the errors that end a script. */
-  async guarded(run: () => Promise<number>): Promise<number> {
+  async runGuarded(run: () => Promise<number>): Promise<number> {
     try {
       return await run();
     } catch (error) {
       if (!(error instanceof ShellSyntaxError || error instanceof ShellError)) throw error;
-      throw new ShellExit(await this.complain(error));
+      throw new ShellExit(await this.reportError(error));
     }
   }
 
@@ -274,8 +282,8 @@ export class Shell {
   }
 
   /** Runs a function, a file or `eval` under a depth limit. It yields periodically to unwind the JavaScript stack. */
-  *deeper<T>(run: () => Steps<T>): Steps<T> {
-    if (++this.depth > DEEPEST) {
+  *nested<T>(run: () => Steps<T>): Steps<T> {
+    if (++this.depth > MAX_DEPTH) {
       this.depth = 0;
       throw new ShellError("maximum nesting level exceeded");
     }
@@ -303,7 +311,7 @@ export class Shell {
           } catch (error) {
             // bash has another status for this error
             if (!(error instanceof ShellError) || !shell.isBash) throw error;
-            await shell.complain(error);
+            await shell.reportError(error);
             throw new ShellExit(1);
           }
         });
@@ -339,10 +347,10 @@ export class Shell {
       const chunks: Uint8Array[] = [];
       for (let bytes = await this.take(reader); bytes; bytes = await this.take(reader)) {
         memory.grow(bytes.length);
-        if (memory.size > MOST_OUTPUT) throw new OutOfMemory();
+        if (memory.size > MAX_OUTPUT) throw new OutOfMemory();
         chunks.push(bytes);
       }
-      this.substituted = await this.process.until(child.exited);
+      this.substitutionStatus = await this.process.until(child.exited);
       const text = decode(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks));
       let end = text.length;
       while (text[end - 1] === "\n") end--;

@@ -2,7 +2,7 @@
 import { SystemError } from "../../errors.js";
 import type { Child } from "../../program.js";
 import { builtinOf, type ShellBuiltin } from "./builtins/index.js";
-import { of } from "./dialect.js";
+import { forDialect } from "./dialect.js";
 import { FATAL, Replaced, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
 import { fieldsOf, joinedOf, numberOf } from "./expansion.js";
 import { gateFor, waitInForeground } from "./interactive/foreground.js";
@@ -21,7 +21,7 @@ type Simple = ShellCommand & { readonly kind: "simple" };
 
 export function* runSimple(shell: Shell, command: Simple, isLast: boolean): Steps<number> {
   shell.line = command.line;
-  shell.substituted = 0;
+  shell.substitutionStatus = 0;
   if (!shell.traps.isEmpty) yield* runHook(shell, "DEBUG");
   const args = yield* argumentsOf(shell, command.words);
   if (args.length === 0) return yield* assignAll(shell, command);
@@ -45,7 +45,7 @@ export function* runSimple(shell: Shell, command: Simple, isLast: boolean): Step
   try {
     for (const assignment of assignments) {
       const value = yield* assignedText(shell, assignment);
-      if (hasOwn) shell.variables.hide(assignment.name);
+      if (hasOwn) shell.variables.makeLocal(assignment.name);
       shell.variables.set(assignment.name, value);
       if (hasOwn) shell.variables.export(assignment.name);
     }
@@ -154,10 +154,10 @@ function* assignAll(shell: Shell, { assignments, redirections }: Simple): Steps<
         ),
       );
   }
-  if (redirections.length === 0) return shell.substituted;
+  if (redirections.length === 0) return shell.substitutionStatus;
   try {
     (yield* redirect(shell, redirections))();
-    return shell.substituted;
+    return shell.substitutionStatus;
   } catch (error) {
     return yield* failed(shell, error);
   }
@@ -165,7 +165,7 @@ function* assignAll(shell: Shell, { assignments, redirections }: Simple): Steps<
 
 function* failed(shell: Shell, error: unknown): Steps<number> {
   if (!(error instanceof ShellError)) throw error;
-  return yield* wait(shell.complain(error));
+  return yield* wait(shell.reportError(error));
 }
 
 function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readonly string[]): Steps<number> {
@@ -176,7 +176,7 @@ function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readon
   shell.functionDepth++;
   shell.variables.enter();
   try {
-    const status = yield* shell.deeper(() => runCommand(shell, body, false));
+    const status = yield* shell.nested(() => runCommand(shell, body, false));
     if (!shell.traps.isEmpty) yield* runHook(shell, "RETURN");
     if (shell.skip?.kind !== "return") return status;
     shell.skip = undefined;
@@ -221,14 +221,16 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
     if (error instanceof ShellError || error instanceof ShellSyntaxError) {
       error.command ??= shell.command;
       const isFatal = shell.isBash
-        ? error instanceof ShellError && of(error.status, "bash") === FATAL
+        ? error instanceof ShellError && forDialect(error.status, "bash") === FATAL
         : RUNS_OTHERS.has(args[0]) || ENDS.has(args[0]);
       if (isFatal) throw error;
-      return yield* wait(shell.complain(error));
+      return yield* wait(shell.reportError(error));
     }
     if (!(error instanceof SystemError)) throw error;
     yield* wait(
-      shell.say(error.code === "EPIPE" || error.code === "EBADF" ? `write error: ${error.message}` : error.message),
+      shell.printError(
+        error.code === "EPIPE" || error.code === "EBADF" ? `write error: ${error.message}` : error.message,
+      ),
     );
     return 1;
   } finally {

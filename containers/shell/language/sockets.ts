@@ -1,9 +1,9 @@
 /** `/dev/tcp/HOST/PORT` and `/dev/udp/HOST/PORT`, which bash opens as connections. */
 import { SystemError } from "../../errors.js";
-import { type Descriptor, held } from "../../kernel/descriptor.js";
+import { type Descriptor, refCounted } from "../../kernel/descriptor.js";
 import { sinkOf, sourceOf } from "../../kernel/node-streams.js";
 import { dialHost, NameError, Unreachable } from "../system/connection.js";
-import { call } from "../system/datagrams.js";
+import { connectUdp } from "../system/datagrams.js";
 import { addressesOf } from "../system/dns/resolver.js";
 import { ShellError } from "./errors.js";
 import type { Shell } from "./shell.js";
@@ -25,10 +25,10 @@ export async function openSocket(shell: Shell, path: string): Promise<Descriptor
       stream.end();
       stream.resume();
     };
-    return { source: sourceOf(stream), sink: sinkOf(stream), ...held(close) };
+    return { source: sourceOf(stream), sink: sinkOf(stream), ...refCounted(close) };
   } catch (error) {
     if (error instanceof NameError) {
-      await shell.say(`${host}: Name or service not known`);
+      await shell.printError(`${host}: Name or service not known`);
       throw new ShellError(`${path}: Invalid argument`, 1);
     }
     if (!(error instanceof Unreachable || error instanceof SystemError)) throw error;
@@ -37,8 +37,8 @@ export async function openSocket(shell: Shell, path: string): Promise<Descriptor
   }
 }
 
-async function datagrams({ process }: Shell, host: string, port: number): Promise<ReturnType<typeof call>> {
+async function datagrams({ process }: Shell, host: string, port: number): Promise<ReturnType<typeof connectUdp>> {
   const [address] = await addressesOf(process, host);
   if (address === undefined) throw new NameError(host);
-  return call(process, address, port);
+  return connectUdp(process, address, port);
 }

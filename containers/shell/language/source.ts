@@ -19,7 +19,7 @@ async function runLine(shell: Shell, list: CommandList, isLast: boolean): Promis
     return await drive(runList(shell, list, isLast));
   } catch (error) {
     if (!(error instanceof ShellError) || shell.isInteractive) throw error;
-    const status = await shell.complain(error);
+    const status = await shell.reportError(error);
     if (!shell.isBash || status === FATAL) throw new ShellExit(status);
     shell.status = status;
     return status;
@@ -59,7 +59,7 @@ async function readText(process: Process, input: ProgramInput): Promise<string |
 }
 
 /** Reads all complete lines that are available. */
-async function readLoosely(process: Process, input: ProgramInput): Promise<string | undefined> {
+async function readAvailableLines(process: Process, input: ProgramInput): Promise<string | undefined> {
   const bytes = await input.read();
   if (!bytes || bytes.at(-1) === 10) return bytes && decode(bytes);
   return decode(bytes) + ((await readText(process, input)) ?? "");
@@ -70,7 +70,7 @@ async function readLoosely(process: Process, input: ProgramInput): Promise<strin
  * for the commands; the other shells read what is there.
  */
 export async function runInput(shell: Shell): Promise<number> {
-  const next = shell.isBash ? readText : readLoosely;
+  const next = shell.isBash ? readText : readAvailableLines;
   const { stdin } = shell.process;
   let status = 0;
   let text = "";

@@ -12,10 +12,10 @@ export function* wait<T>(value: T | Promise<T>): Steps<T> {
 /** Runs the steps to their end, and returns a promise only when they wait. */
 export function drive<T>(steps: Steps<T>): T | Promise<T> {
   const { done, value } = steps.next();
-  return done ? value : goOn(steps, value);
+  return done ? value : resume(steps, value);
 }
 
-async function goOn<T>(steps: Steps<T>, first: Promise<unknown>): Promise<T> {
+async function resume<T>(steps: Steps<T>, first: Promise<unknown>): Promise<T> {
   for (let promise = first; ; ) {
     let next: IteratorResult<Promise<unknown>, T>;
     try {

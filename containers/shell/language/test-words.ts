@@ -1,4 +1,4 @@
-import { parseLevels } from "../levels.js";
+import { parseBinaryOperators } from "../precedence.js";
 import type { ShellSyntaxError } from "./errors.js";
 import type { ShellWord, TestExpression } from "./tree.js";
 
@@ -28,18 +28,18 @@ export function testOf(words: TestWords): TestExpression {
     return word;
   };
   const either = (): TestExpression =>
-    parseLevels<TestExpression>([["||"], ["&&"]], {
+    parseBinaryOperators<TestExpression>([["||"], ["&&"]], {
       take(operators) {
         const word = words.peek();
         if (typeof word !== "string" || !operators.includes(word)) return undefined;
         words.take();
         return word;
       },
-      operand: one,
+      operand: primary,
       join: (operator, left, right) => ({ kind: operator === "||" ? "or" : "and", left, right }),
     });
 
-  const one = (): TestExpression => {
+  const primary = (): TestExpression => {
     if (words.peek() === "(") {
       words.take();
       const test = either();
@@ -49,14 +49,14 @@ export function testOf(words: TestWords): TestExpression {
     }
     const left = next();
     const text = unquotedText(left);
-    if (text === "!") return { kind: "not", test: one() };
+    if (text === "!") return { kind: "not", test: primary() };
     const following = unquotedText(words.peek());
     if (text !== undefined && /^-[a-zA-Z]$/.test(text) && following !== "]]" && !TWO.has(following ?? ""))
-      return { kind: "one", operator: text, word: next() };
+      return { kind: "unary", operator: text, word: next() };
     if (following === undefined || !(TWO.has(following) || following === "<" || following === ">"))
-      return { kind: "one", operator: "-n", word: left };
+      return { kind: "unary", operator: "-n", word: left };
     words.take();
-    return { kind: "two", operator: following, left, right: following === "=~" ? words.regular() : next() };
+    return { kind: "binary", operator: following, left, right: following === "=~" ? words.regular() : next() };
   };
   const test = either();
   if (unquotedText(words.peek()) !== "]]") throw words.fault();

@@ -8,14 +8,14 @@ import { Regex, RegexError } from "../text/regex.js";
 import { decode, encode } from "./bytes.js";
 import { ShellError } from "./errors.js";
 import { joinedOf, keyIn, numberOf, patternTextOf } from "./expansion.js";
-import { isLike } from "./groups.js";
+import { isLike } from "./extglob.js";
 import type { Shell } from "./shell.js";
 import type { Steps } from "./steps.js";
 import type { ShellWord, TestExpression } from "./tree.js";
 
 const statOf = ({ files }: Process, path: string): Stat | undefined =>
   files.kind(path) === undefined ? undefined : files.stat(path);
-const isThere = ({ files }: Process, path: string): boolean =>
+const exists = ({ files }: Process, path: string): boolean =>
   files.kind(path) !== undefined || /^\/dev\/(?:null|zero|u?random|std(?:in|out|err)|tty|fd\/\d+)$/.test(path);
 const isLink = ({ files }: Process, path: string): boolean => tryCall(() => files.lstat(path))?.kind === "link";
 const hasBit =
@@ -27,8 +27,8 @@ const hasBit =
 export const TESTS: Readonly<Record<string, (process: Process, text: string) => boolean>> = {
   "-n": (_, text) => text !== "",
   "-z": (_, text) => text === "",
-  "-a": isThere,
-  "-e": isThere,
+  "-a": exists,
+  "-e": exists,
   "-f": ({ files }, path) => files.kind(path) === "file",
   "-d": ({ files }, path) => files.kind(path) === "directory",
   "-r": ({ files }, path) => files.may(path, "read"),
@@ -92,26 +92,26 @@ export function isSet(shell: Shell, text: string): boolean {
   return variable?.items?.has(keyIn(shell, name, key)) ?? false;
 }
 
-export function* holds(shell: Shell, test: TestExpression): Steps<boolean> {
+export function* evaluateTest(shell: Shell, test: TestExpression): Steps<boolean> {
   switch (test.kind) {
     case "not":
-      return !(yield* holds(shell, test.test));
+      return !(yield* evaluateTest(shell, test.test));
     case "and":
-      return (yield* holds(shell, test.left)) && (yield* holds(shell, test.right));
+      return (yield* evaluateTest(shell, test.left)) && (yield* evaluateTest(shell, test.right));
     case "or":
-      return (yield* holds(shell, test.left)) || (yield* holds(shell, test.right));
-    case "one": {
+      return (yield* evaluateTest(shell, test.left)) || (yield* evaluateTest(shell, test.right));
+    case "unary": {
       const text = yield* joinedOf(shell, test.word);
       if (test.operator === "-v") return isSet(shell, text);
       if (test.operator === "-o") return shell.options.has(text as never);
       return known(TESTS, test.operator)(shell.process, text);
     }
-    case "two": {
+    case "binary": {
       const { operator, left, right } = test;
       if (Object.hasOwn(NUMBER_COMPARISONS, operator))
         return NUMBER_COMPARISONS[operator](yield* numberOf(shell, left), yield* numberOf(shell, right));
       const text = yield* joinedOf(shell, left);
-      if (operator === "=~") return yield* fitsRegular(shell, text, right);
+      if (operator === "=~") return yield* matchesRegex(shell, text, right);
       if (operator === "=" || operator === "==" || operator === "!=")
         return isLike(shell, yield* patternTextOf(shell, right), text, true) === (operator !== "!=");
       return known(COMPARISONS, operator)(shell.process, text, yield* joinedOf(shell, right), true);
@@ -124,7 +124,7 @@ const [regular, caseless] = [false, true].map((ignoreCase) =>
 );
 
 /** Matches a regular expression; quoted parts are plain text. The groups go to BASH_REMATCH. */
-function* fitsRegular(shell: Shell, text: string, word: ShellWord): Steps<boolean> {
+function* matchesRegex(shell: Shell, text: string, word: ShellWord): Steps<boolean> {
   let source = "";
   for (const part of word.parts) {
     const isQuoted = part.kind === "quotes" || (part.kind === "text" && part.isQuoted);

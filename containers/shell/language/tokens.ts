@@ -56,7 +56,7 @@ interface ShellLanguage {
 export abstract class ShellLexer extends ShellScanner {
   protected token: ShellToken | undefined;
   /** Here-documents whose text begins on the next line. */
-  protected awaited: { readonly redirection: Redirection; readonly isIndented: boolean }[] = [];
+  protected pendingHereDocs: { readonly redirection: Redirection; readonly isIndented: boolean }[] = [];
   /** The next words are in `[[ ]]`. */
   protected isTesting = false;
   /** More text may follow, so the end of the text is not the end of the script. */
@@ -116,13 +116,13 @@ export abstract class ShellLexer extends ShellScanner {
     this.blanks();
     const from = this.at;
     if (from >= this.text.length) {
-      this.documents();
+      this.readHereDocs();
       return { kind: "sign", sign: "end", from };
     }
     if (this.text[from] === "\n") {
       this.at++;
       this.line++;
-      this.documents();
+      this.readHereDocs();
       return { kind: "sign", sign: "newline", from };
     }
     const { isBash, isDash } = this;
@@ -162,7 +162,8 @@ export abstract class ShellLexer extends ShellScanner {
   /** Refuses a command that bash has and mockube does not. */
   protected refuse(): void {
     const bare = this.isBash ? this.bare() : undefined;
-    if (bare !== undefined && UNSIMULATED.has(bare)) throw this.fault(unsimulated(bare), false, unsimulated(bare));
+    if (bare !== undefined && UNSIMULATED.has(bare))
+      throw this.syntaxError(unsimulated(bare), false, unsimulated(bare));
   }
 
   protected accept(word: string): boolean {
@@ -204,8 +205,8 @@ export abstract class ShellLexer extends ShellScanner {
   }
 
   /** Reads the strings of here-documents, which begin after the current line. */
-  protected documents(): void {
-    for (const { redirection, isIndented } of this.awaited.splice(0)) {
+  protected readHereDocs(): void {
+    for (const { redirection, isIndented } of this.pendingHereDocs.splice(0)) {
       const isQuoted = redirection.target.parts.some((part) => part.kind !== "text" || part.isQuoted);
       const end = redirection.target.parts
         .map((part) => (part.kind === "text" ? part.text : part.kind === "quotes" ? joinLiteralParts(part.parts) : ""))
@@ -214,7 +215,7 @@ export abstract class ShellLexer extends ShellScanner {
       for (;;) {
         if (this.at >= this.text.length) {
           // as in other shells, the end of a script ends a here-document too
-          if (this.mayGrow) throw this.fault("end of file unexpected", true);
+          if (this.mayGrow) throw this.syntaxError("end of file unexpected", true);
           break;
         }
         const stop = this.text.indexOf("\n", this.at);

@@ -100,8 +100,8 @@ export interface Branch {
 export type TestExpression =
   | { readonly kind: "and" | "or"; readonly left: TestExpression; readonly right: TestExpression }
   | { readonly kind: "not"; readonly test: TestExpression }
-  | { readonly kind: "one"; readonly operator: string; readonly word: ShellWord }
-  | { readonly kind: "two"; readonly operator: string; readonly left: ShellWord; readonly right: ShellWord };
+  | { readonly kind: "unary"; readonly operator: string; readonly word: ShellWord }
+  | { readonly kind: "binary"; readonly operator: string; readonly left: ShellWord; readonly right: ShellWord };
 
 export interface Pipeline {
   readonly isNegated: boolean;

@@ -17,7 +17,7 @@ export interface Variable {
 }
 
 /** The longest chain of references. */
-const MOST_REFERENCES = 8;
+const MAX_REFERENCES = 8;
 
 function sizeOf({ value = "", items }: Variable): number {
   let size = ENTRY_OVERHEAD + textSize(value);
@@ -54,7 +54,7 @@ export class ShellVariables {
 
   find(name: string): Variable | undefined {
     const variable = this.all.get(name);
-    return variable?.refersTo === undefined ? variable : this.all.get(this.meant(name));
+    return variable?.refersTo === undefined ? variable : this.all.get(this.resolveReference(name));
   }
 
   refer(name: string, refersTo: string): void {
@@ -65,9 +65,9 @@ export class ShellVariables {
     return this.all.get(name)?.refersTo !== undefined;
   }
 
-  meant(name: string): string {
+  resolveReference(name: string): string {
     let at = name;
-    for (let i = 0; i < MOST_REFERENCES; i++) at = this.all.get(at)?.refersTo ?? at;
+    for (let i = 0; i < MAX_REFERENCES; i++) at = this.all.get(at)?.refersTo ?? at;
     return at;
   }
 
@@ -83,7 +83,7 @@ export class ShellVariables {
       throw new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
     if (!variable) {
       variable = {};
-      this.all.set(this.meant(name), variable);
+      this.all.set(this.resolveReference(name), variable);
     }
     if (variable.isExported) this.exported = undefined;
     return variable;
@@ -122,7 +122,7 @@ export class ShellVariables {
   unset(name: string): void {
     if (!this.find(name)) return;
     this.change(name);
-    this.all.delete(this.meant(name));
+    this.all.delete(this.resolveReference(name));
   }
 
   export(name: string, isExported = true): void {
@@ -156,7 +156,7 @@ export class ShellVariables {
   }
 
   /** Makes a variable local until the function returns. */
-  hide(name: string, keepsValue = false): void {
+  makeLocal(name: string, keepsValue = false): void {
     const scope = this.scopes.at(-1);
     if (!scope || scope.has(name)) return;
     const old = this.all.get(name);

@@ -25,10 +25,10 @@ function mustBeRoot({ files }: Process): void {
 }
 
 function mustBeFree(list: List, kind: string, name: string): void {
-  if (list.some((one) => one.name === name)) throw new CommandError(`${kind} '${name}' in use`);
+  if (list.some((account) => account.name === name)) throw new CommandError(`${kind} '${name}' in use`);
 }
 
-interface Numbers {
+interface IdRequest {
   readonly kind: "uid" | "gid";
   readonly wanted: string | undefined;
   readonly isSystem: boolean;
@@ -37,8 +37,8 @@ interface Numbers {
 }
 
 /** Returns the requested ID, or the first free one. */
-export function freeId(lists: readonly List[], { kind, wanted, isSystem, isLast = false }: Numbers): number {
-  const isTaken = (id: number): boolean => lists.some((list) => list.some((one) => one.id === id));
+export function freeId(lists: readonly List[], { kind, wanted, isSystem, isLast = false }: IdRequest): number {
+  const isTaken = (id: number): boolean => lists.some((list) => list.some((account) => account.id === id));
   if (wanted !== undefined) {
     const id = Number(wanted);
     if (!/^\d+$/.test(wanted)) throw new CommandError(`invalid number '${wanted}'`);
@@ -144,7 +144,7 @@ export const addgroup: Program = (process) => {
 };
 
 /** Takes a user out of all groups, or out of one. */
-export function takeOut(process: Process, user: string, group?: string): void {
+export function removeFromGroups(process: Process, user: string, group?: string): void {
   changeLines(process, GROUP, (line) => {
     const [name, password, id, members = ""] = line.split(":");
     if (group !== undefined && name !== group) return line;
@@ -161,7 +161,7 @@ export const removeLine = (process: Process, path: string, name: string): void =
   );
 
 function removeGroup(process: Process, name: string): void {
-  const group = groupsOf(process.files).find((one) => one.name === name);
+  const group = groupsOf(process.files).find((account) => account.name === name);
   if (!group) throw new CommandError(`unknown group ${name}`);
   const user = usersOf(process.files).find(({ fields }) => Number(fields[3]) === group.id);
   if (user) throw new CommandError(`'${user.name}' still has '${name}' as their primary group!`);
@@ -173,7 +173,7 @@ export const delgroup: Program = (process) => {
   mustBeRoot(process);
   if (name === undefined) throw new UsageError("missing operand");
   if (group === undefined) removeGroup(process, name);
-  else takeOut(process, name, group);
+  else removeFromGroups(process, name, group);
   return 0;
 };
 
@@ -183,11 +183,11 @@ export const deluser: Program = async (process) => {
   const [name] = options.rest;
   if (name === undefined) throw new UsageError("missing operand");
   const { files } = process;
-  const user = usersOf(files).find((one) => one.name === name);
+  const user = usersOf(files).find((account) => account.name === name);
   if (!user) throw new CommandError(`unknown user ${name}`);
   if (options.has("remove-home")) await process.until(process.run({ args: ["rm", "-rf", user.fields[5]] }).exited);
   removeLine(process, PASSWD, name);
-  takeOut(process, name);
-  if (groupsOf(files).some((one) => one.name === name)) removeGroup(process, name);
+  removeFromGroups(process, name);
+  if (groupsOf(files).some((account) => account.name === name)) removeGroup(process, name);
   return 0;
 };

@@ -27,13 +27,13 @@ export class Unreachable extends Error {
   }
 }
 /** An operation has timed out. */
-export class Late extends Error {}
+export class OperationTimeoutError extends Error {}
 
 /** The result of `work`, if it comes in time. Throws Late. */
 export async function withTimeout<T>(process: Process, ms: number | undefined, work: Promise<T>): Promise<T> {
   if (ms === undefined) return work;
   const late = process.sleep(ms).then(() => {
-    throw new Late();
+    throw new OperationTimeoutError();
   });
   return Promise.race([work, late]);
 }
@@ -51,7 +51,7 @@ export function connected(process: Process, stream: Duplex, address: string): Cl
 }
 
 /** How long Linux waits for an answer to a connection attempt. Source: tcp_syn_retries in the kernel's ip-sysctl. */
-const UNANSWERED_MS = 131_000;
+const CONNECT_TIMEOUT_MS = 131_000;
 
 /** As `dial`, but reports a timeout at once. */
 export async function openConnection(process: Process, address: string, port: number): Promise<Duplex> {
@@ -70,7 +70,7 @@ export async function dial(process: Process, address: string, port: number): Pro
   try {
     return await openConnection(process, address, port);
   } catch (error) {
-    if (error instanceof SystemError && error.code === "ETIMEDOUT") await process.sleep(UNANSWERED_MS);
+    if (error instanceof SystemError && error.code === "ETIMEDOUT") await process.sleep(CONNECT_TIMEOUT_MS);
     throw error;
   }
 }
@@ -85,14 +85,14 @@ export async function dialHost(
   process: Process,
   host: string,
   port: number,
-  told = async (_: string): Promise<void> => {},
+  onAttempt = async (_: string): Promise<void> => {},
 ): Promise<DialResult> {
   const addresses = await addressesOf(process, host.replace(/^\[(.*)\]$/, "$1"));
   if (addresses.length === 0) throw new NameError(host);
   let problem: Unreachable | undefined;
   for (const address of addresses)
     try {
-      await told(address);
+      await onAttempt(address);
       return { stream: await dial(process, address, port), address };
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;

@@ -3,13 +3,13 @@ import { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import type { Datagrams, Process } from "../../program.js";
 
-interface Other {
+interface UdpPeer {
   readonly address: string;
   readonly port: number;
 }
 
 /** Each write is one message, and so is each read. */
-function streamTo(other: Other, port: () => Datagrams): Duplex {
+function streamTo(other: UdpPeer, port: () => Datagrams): Duplex {
   const stream: Duplex = new Duplex({
     read() {},
     write(message: Uint8Array, _encoding, done) {
@@ -27,16 +27,16 @@ function streamTo(other: Other, port: () => Datagrams): Duplex {
   return stream;
 }
 
-export function call({ machine }: Process, address: string, port: number): Duplex {
+export function connectUdp({ machine }: Process, address: string, port: number): Duplex {
   const stream = streamTo({ address, port }, () => own);
   const own = machine.network.bind(0, (message, from) => void (from.port === port && stream.push(message)));
   return stream;
 }
 
 /** Waits for the first message to a port, and returns a stream to its sender. Throws SystemError EADDRINUSE. */
-export function answer(process: Process, port: number): Promise<Duplex> {
+export function acceptUdp(process: Process, port: number): Promise<Duplex> {
   let stream: Duplex | undefined;
-  let other: Other | undefined;
+  let other: UdpPeer | undefined;
   return process.until(
     new Promise((resolve) => {
       const own = process.machine.network.bind(port, (message, from) => {

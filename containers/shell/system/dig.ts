@@ -13,7 +13,7 @@ import {
   TYPES,
 } from "./dns/message.js";
 import { readRequest, recordText, serverFor } from "./dns/request.js";
-import { ask, candidates, resolverConfig } from "./dns/resolver.js";
+import { candidates, query, resolverConfig } from "./dns/resolver.js";
 
 const NO_ANSWER = ";; connection timed out; no servers could be reached\n";
 const dotted = (name: string): string => (name.endsWith(".") ? name : `${name}.`);
@@ -37,7 +37,7 @@ const lineOf = (record: DnsRecord): string =>
 const isType = (word: string): word is RecordType => Object.hasOwn(TYPES, word.toUpperCase());
 
 /** Tries the search list, and returns the first response with records. Throws DnsError. */
-async function searched(
+async function queryWithSearch(
   process: Process,
   name: string,
   type: RecordType,
@@ -45,7 +45,7 @@ async function searched(
 ): Promise<{ readonly name: string; readonly answer: LookupAnswer } | undefined> {
   let first: { readonly name: string; readonly answer: LookupAnswer } | undefined;
   for (const candidate of candidates(name, resolverConfig(process.files))) {
-    const answer = await ask(process, candidate, type, server);
+    const answer = await query(process, candidate, type, server);
     if (!answer) return first;
     if (answer.answers.length > 0) return { name: candidate, answer };
     first ??= { name: candidate, answer };
@@ -54,7 +54,7 @@ async function searched(
   return first && { ...first, name };
 }
 
-interface Digging {
+interface DigOptions {
   readonly names: readonly (readonly [string, RecordType])[];
   readonly server: string | undefined;
   readonly flags: ReadonlySet<string>;
@@ -65,7 +65,7 @@ interface Digging {
 const DIG_FLAGS =
   /^\+(?:short|search|noall|answer|(?:no)?(?:tcp|vc|cmd|recurse|edns|cookie)|nosearch|(?:time|timeout|tries|retry)=\d+)$/;
 
-function readDig(args: readonly string[]): Digging {
+function readDig(args: readonly string[]): DigOptions {
   const names: (readonly [string, RecordType])[] = [];
   const flags = new Set<string>();
   const ignored: string[] = [];
@@ -113,8 +113,8 @@ export const dig: Program = async (process) => {
   await warnOfIgnored(process, ignored);
   const address = await serverFor(process, server);
   for (const [name, type] of names) {
-    const found = flags.has("search") ? await searched(process, name, type, address) : undefined;
-    const answer = found?.answer ?? (address === undefined ? undefined : await ask(process, name, type, address));
+    const found = flags.has("search") ? await queryWithSearch(process, name, type, address) : undefined;
+    const answer = found?.answer ?? (address === undefined ? undefined : await query(process, name, type, address));
     if (!answer || address === undefined) {
       await process.stdout.write(NO_ANSWER);
       return 9;
@@ -129,7 +129,7 @@ export const dig: Program = async (process) => {
   return 0;
 };
 
-const SAYS: Readonly<Record<string, (data: string) => string>> = {
+const HOST_FORMATS: Readonly<Record<string, (data: string) => string>> = {
   A: (data) => `has address ${data}`,
   AAAA: (data) => `has IPv6 address ${data}`,
   CNAME: (data) => `is an alias for ${data}`,
@@ -152,8 +152,8 @@ export const host: Program = async (process) => {
   const types: readonly RecordType[] = reverse ? ["PTR"] : isAsked ? [type] : ["A", "AAAA"];
   let text = "";
   let last: LookupAnswer | undefined;
-  for (const one of types) {
-    const found = await searched(process, reverse ?? name, one);
+  for (const recordType of types) {
+    const found = await queryWithSearch(process, reverse ?? name, recordType);
     if (!found) {
       await process.stdout.write(NO_ANSWER);
       return 1;
@@ -162,7 +162,7 @@ export const host: Program = async (process) => {
     text += found.answer.answers
       .map(
         (record) =>
-          `${record.name} ${SAYS[record.type]?.(dataOf(record)) ?? `has ${record.type} record ${dataOf(record)}`}\n`,
+          `${record.name} ${HOST_FORMATS[record.type]?.(dataOf(record)) ?? `has ${record.type} record ${dataOf(record)}`}\n`,
       )
       .join("");
   }
@@ -182,7 +182,7 @@ export async function bindNslookup(process: Process): Promise<number> {
   let [text, last]: [string, LookupAnswer | undefined] = ["", undefined];
   try {
     for (const type of types.length > 0 ? types : reverse ? (["PTR"] as const) : (["A", "AAAA"] as const)) {
-      const found = address === undefined ? undefined : await searched(process, reverse ?? name, type, address);
+      const found = address === undefined ? undefined : await queryWithSearch(process, reverse ?? name, type, address);
       last = found?.answer ?? last;
       text += found?.answer.answers.map(recordText).join("") ?? "";
     }

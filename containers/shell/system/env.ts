@@ -1,6 +1,6 @@
 import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { readOptions } from "../options.js";
 
 /** Execs another command, or prints the error as `env` and `nohup` do. */
@@ -13,7 +13,7 @@ export async function runInstead(
     return await process.become(args, env);
   } catch (error) {
     if (!(error instanceof SystemError) || process.args[0] === args[0]) throw error;
-    await complain(process, `can't execute '${args[0]}': ${error.message}`);
+    await printError(process, `can't execute '${args[0]}': ${error.message}`);
     return error.code === "ENOENT" ? 127 : 126;
   }
 }

@@ -25,7 +25,9 @@ function sorted(words: readonly string[], letters: string, long: OptionNames, qu
     const close = long.has(given) ? [given] : [...long.keys()].filter((name) => name.startsWith(given));
     const [name] = close;
     if (close.length > 1)
-      faults.push(`option '${word}' is ambiguous; possibilities:${close.map((one) => ` '--${one}'`).join("")}`);
+      faults.push(
+        `option '${word}' is ambiguous; possibilities:${close.map((candidate) => ` '--${candidate}'`).join("")}`,
+      );
     else if (name === undefined) faults.push(`unrecognized option '--${given}'`);
     else if (long.get(name)?.takes === "")
       value === undefined ? options.push(`--${name}`) : faults.push(`option '--${name}' doesn't allow an argument`);

@@ -1,6 +1,6 @@
 /** An HTTP/1.1 client for `wget` and `curl`. Node's own client would open sockets of the machine. */
 import { SystemError } from "../../errors.js";
-import { secure, type TlsTrust } from "../../kernel/secure.js";
+import { connectTls, type TlsTrust } from "../../kernel/secure.js";
 import type { Process, ProgramInput } from "../../program.js";
 import { chunksOf, take, takeLine } from "../streams.js";
 import { connected, dialHost } from "./connection.js";
@@ -58,13 +58,13 @@ const broken = (): never => {
 };
 
 /** The longest line of a header. */
-const LONGEST_LINE = 65_536;
-const MOST_HEADERS = 1000;
+const MAX_LINE_LENGTH = 65_536;
+const MAX_HEADERS = 1000;
 
 /** Reads a line. Throws HttpProtocolError, SystemError when the connection breaks off. */
 async function lineOf(input: ProgramInput): Promise<string> {
-  const line = (await takeLine(input, LONGEST_LINE)) ?? broken();
-  if (line.length > LONGEST_LINE) throw new HttpProtocolError("a line without end");
+  const line = (await takeLine(input, MAX_LINE_LENGTH)) ?? broken();
+  if (line.length > MAX_LINE_LENGTH) throw new HttpProtocolError("a line without end");
   return line.at(-1) === 10 ? line.toString("latin1").replace(/\r?\n$/, "") : broken();
 }
 
@@ -72,7 +72,7 @@ async function headersOf(input: ProgramInput): Promise<readonly (readonly [strin
   const headers: (readonly [string, string])[] = [];
   for (let line = await lineOf(input); line !== ""; line = await lineOf(input)) {
     const at = line.indexOf(":");
-    if (at < 1 || headers.length === MOST_HEADERS) throw new HttpProtocolError(`no header: ${line.slice(0, 100)}`);
+    if (at < 1 || headers.length === MAX_HEADERS) throw new HttpProtocolError(`no header: ${line.slice(0, 100)}`);
     headers.push([line.slice(0, at), line.slice(at + 1).trim()]);
   }
   return headers;
@@ -91,25 +91,26 @@ async function* chunked(input: ProgramInput): AsyncGenerator<Uint8Array, void> {
 }
 
 /**
- * Throws NameError, Unreachable, TlsError, HttpProtocolError, SystemError when the connection breaks off. `told` is
- * called before the connection attempt, `met` after it.
+ * Throws NameError, Unreachable, TlsError, HttpProtocolError, SystemError when the connection breaks off. `onAttempt` is
+ * called before the connection attempt, `onConnect` after it.
  */
-export async function ask(
+export async function sendRequest(
   process: Process,
-  { method, url, headers, body, trust, version: spoken = "1.1" }: HttpRequest,
-  told?: (address: string) => Promise<void>,
-  met?: () => void,
+  { method, url, headers, body, trust, version: httpVersion = "1.1" }: HttpRequest,
+  onAttempt?: (address: string) => Promise<void>,
+  onConnect?: () => void,
 ): Promise<HttpResponse> {
-  const { stream, address } = await dialHost(process, url.hostname, portOf(url), told);
-  met?.();
+  const { stream, address } = await dialHost(process, url.hostname, portOf(url), onAttempt);
+  onConnect?.();
   const wire =
     url.protocol === "https:"
-      ? await process.until(secure(stream, url.hostname.replace(/^\[(.*)\]$/, "$1"), trust))
+      ? await process.until(connectTls(stream, url.hostname.replace(/^\[(.*)\]$/, "$1"), trust))
       : stream;
   const { input, output, end } = connected(process, wire, address);
-  const head = [`${method} ${url.pathname}${url.search} HTTP/${spoken}`, ...headers.map((pair) => pair.join(": "))].map(
-    (line) => `${line.replace(/[\r\n]/g, " ")}\r\n`,
-  );
+  const head = [
+    `${method} ${url.pathname}${url.search} HTTP/${httpVersion}`,
+    ...headers.map((pair) => pair.join(": ")),
+  ].map((line) => `${line.replace(/[\r\n]/g, " ")}\r\n`);
   await output.write(Buffer.concat([Buffer.from(`${head.join("")}\r\n`), body ?? Buffer.alloc(0)]));
   for (;;) {
     const [, version, digits, reason = ""] = /^HTTP\/(\d\.\d) (\d{3})(?: (.*))?$/.exec(await lineOf(input)) ?? [];
@@ -118,7 +119,7 @@ export async function ask(
     // skips interim answers such as 100 Continue
     if (status < 200 && status !== 101) continue;
     const header = (name: string): string | undefined =>
-      found.find(([one]) => one.toLowerCase() === name.toLowerCase())?.[1];
+      found.find(([headerName]) => headerName.toLowerCase() === name.toLowerCase())?.[1];
     const length = header("content-length");
     const isEmpty = method === "HEAD" || status === 204 || status === 304;
     const bytes = isEmpty

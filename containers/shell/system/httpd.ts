@@ -7,7 +7,7 @@ import { unsimulated, warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { tryCall } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
-import { allOf, readerOf, writerOf } from "../streams.js";
+import { readAll, readerOf, writerOf } from "../streams.js";
 
 const ERRORS: Readonly<Record<number, readonly [title: string, text: string]>> = {
   400: ["Bad Request", "Unsupported method"],
@@ -51,7 +51,7 @@ function settingsOf({ files }: Process, path: string, home: string): Settings {
   for (const line of Buffer.from(files.read(path))
     .toString()
     .split("\n")
-    .map((one) => one.replace(/#.*/, "").trim())) {
+    .map((rawLine) => rawLine.replace(/#.*/, "").trim())) {
     const [, key, value] = /^([IH]|\.\w+):(.+)$/.exec(line) ?? [];
     if (key === "I") settings = { ...settings, index: value };
     else if (key === "H") settings = { ...settings, home: value };
@@ -61,7 +61,7 @@ function settingsOf({ files }: Process, path: string, home: string): Settings {
   return settings;
 }
 
-function refusal(status: number): WebResponse {
+function errorResponse(status: number): WebResponse {
   const [title, text] = ERRORS[status];
   const body = `<HTML><HEAD><TITLE>${status} ${title}</TITLE></HEAD>\n<BODY><H1>${status} ${title}</H1>\n${text}\n</BODY></HTML>\n`;
   return { status, headers: { Connection: "close", "Content-type": "text/html" }, body };
@@ -76,7 +76,7 @@ function rangeOf(header: string | undefined, size: number): readonly [from: numb
 
 function fileResponse({ files }: Process, path: string, request: WebRequest, { types }: Settings): WebResponse {
   const bytes = tryCall(() => files.read(path));
-  if (!bytes) return refusal(404);
+  if (!bytes) return errorResponse(404);
   const { modified, size } = files.stat(path);
   const type = types[path.slice(path.lastIndexOf(".") + 1)];
   const range = rangeOf(request.headers.range, size);
@@ -99,8 +99,8 @@ async function runScript(process: Process, { home }: Settings, request: WebReque
     steps.findIndex((_, i) => files.kind(`${home}/${steps.slice(0, i + 1).join("/")}`) !== "directory") + 1;
   const name = `/${steps.slice(0, length).join("/")}`;
   const script = home + name;
-  if (length === 0 || files.kind(script) !== "file") return refusal(404);
-  if (!files.may(script, "execute")) return refusal(403);
+  if (length === 0 || files.kind(script) !== "file") return errorResponse(404);
+  if (!files.may(script, "execute")) return errorResponse(403);
   const [address, port] = request.from.split(/:(?=\d+$)/);
   const env = new Map([
     ...process.env,
@@ -129,7 +129,7 @@ async function runScript(process: Process, { home }: Settings, request: WebReque
     .write(request.body)
     .catch(() => {})
     .finally(() => input.writer.release());
-  const text = await allOf(process, readerOf(process, output.reader.source!));
+  const text = await readAll(process, readerOf(process, output.reader.source!));
   output.reader.release();
   await sent;
   return scriptResponse(text);
@@ -153,9 +153,9 @@ async function respond(process: Process, settings: Settings, request: WebRequest
   const { files } = process;
   const { home, index } = settings;
   const { method, path } = request;
-  if (!path.startsWith("/") || path.split("/").includes("..")) return refusal(400);
+  if (!path.startsWith("/") || path.split("/").includes("..")) return errorResponse(400);
   if (path.startsWith("/cgi-bin/")) return runScript(process, settings, request);
-  if (method !== "GET" && method !== "HEAD") return refusal(501);
+  if (method !== "GET" && method !== "HEAD") return errorResponse(501);
   const kind = files.kind(home + path);
   if (kind === "directory" && !path.endsWith("/"))
     return { status: 302, headers: { Connection: "close", "Content-type": "text/html", Location: `${path}/` } };
@@ -164,7 +164,7 @@ async function respond(process: Process, settings: Settings, request: WebRequest
   const own = "/cgi-bin/index.cgi";
   if (kind === "directory" && files.kind(home + own) === "file")
     return runScript(process, settings, { ...request, path: own });
-  return refusal(404);
+  return errorResponse(404);
 }
 
 export const httpd: Program = async (process) => {

@@ -15,7 +15,7 @@ function show(process: Process, args: readonly string[]): string {
   process.trace?.readUser();
   const [users, groups] = [usersOf(files), groupsOf(files)];
   const [wanted] = options.rest;
-  const other = users.find(({ name }) => name === wanted) ?? users.find((one) => String(one.id) === wanted);
+  const other = users.find(({ name }) => name === wanted) ?? users.find((account) => String(account.id) === wanted);
   if (wanted !== undefined && !other) throw new CommandError(`unknown user ${wanted}`);
   const own = other ? Number(other.fields[3]) : files.user.gid;
   const further = other ? groupsWith(files, other.name) : files.user.groups;

@@ -6,7 +6,7 @@ import { CommandError, readOptions } from "../options.js";
 import { groupsOf, isGnu, usersOf } from "../users.js";
 import { hostsOf, lookUp, nameOfAddress } from "./dns/resolver.js";
 
-export interface Card {
+export interface InterfaceInfo {
   readonly address: string;
   readonly gateway: string;
   readonly net: string;
@@ -15,7 +15,7 @@ export interface Card {
 }
 
 /** Each node has a /24 network, and CNI plugins derive the MAC address from the IP address. */
-export function cardOf({ machine }: Process): Card {
+export function interfaceOf({ machine }: Process): InterfaceInfo {
   const { address } = machine.network;
   const numbers = address.split(".").map(Number);
   const at = (last: number): string => [...numbers.slice(0, 3), last].join(".");
@@ -24,7 +24,7 @@ export function cardOf({ machine }: Process): Card {
 }
 
 export const ifconfig = printing((process) => {
-  const { address, broadcast, hardware } = cardOf(process);
+  const { address, broadcast, hardware } = interfaceOf(process);
   const cards: Readonly<Record<string, readonly string[]>> = {
     eth0: [
       `eth0      Link encap:Ethernet  HWaddr ${hardware.toUpperCase()}  `,
@@ -51,7 +51,7 @@ export const ifconfig = printing((process) => {
 
 export const route = printing((process) => {
   if (readOptions(process.args, "n,numeric e4").rest.length > 0) throw new CommandError(unsimulated("changing routes"));
-  const { gateway, net } = cardOf(process);
+  const { gateway, net } = interfaceOf(process);
   const row = (...[to, via, mask, flags]: readonly string[]): string =>
     `${to.padEnd(15)} ${via.padEnd(15)} ${mask.padEnd(15)} ${flags.padEnd(5)} 0      0        0 eth0\n`;
   const head =

@@ -2,7 +2,7 @@ import { unsimulated, unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { CommandError, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
-import { type Card, cardOf } from "./interfaces.js";
+import { type InterfaceInfo, interfaceOf } from "./interfaces.js";
 import { addedDevices, changeLinks } from "./links.js";
 
 interface NetworkDevice {
@@ -14,7 +14,7 @@ interface NetworkDevice {
   readonly inet?: string;
 }
 
-const devicesOf = ({ address, broadcast, hardware }: Card): readonly NetworkDevice[] => [
+const devicesOf = ({ address, broadcast, hardware }: InterfaceInfo): readonly NetworkDevice[] => [
   {
     name: "lo",
     index: 1,
@@ -73,7 +73,7 @@ function formatDevice(device: NetworkDevice, { isOneLine, isBrief, family }: IpO
 
 /** The devices that the words after `show` choose. */
 function chosen(process: Process, words: readonly string[]): readonly NetworkDevice[] {
-  const all: readonly NetworkDevice[] = [...devicesOf(cardOf(process)), ...addedDevices(process)];
+  const all: readonly NetworkDevice[] = [...devicesOf(interfaceOf(process)), ...addedDevices(process)];
   const scope = words.indexOf("scope");
   const left = words.filter(
     (word, i) => word !== "dev" && word !== "up" && !(scope >= 0 && (i === scope || i === scope + 1)),
@@ -87,7 +87,7 @@ function chosen(process: Process, words: readonly string[]): readonly NetworkDev
   );
 }
 
-function routes({ address, gateway, net }: Card, [command, ...words]: readonly string[]): string {
+function routes({ address, gateway, net }: InterfaceInfo, [command, ...words]: readonly string[]): string {
   if (command !== "get") {
     const isDefault = words.includes("default") || words.includes("0/0");
     return `default via ${gateway} dev eth0\n${isDefault ? "" : `${net}/24 dev eth0 scope link  src ${address}\n`}`;
@@ -113,7 +113,7 @@ export const ip: Program = async (process) => {
   }
   const { stdout } = process;
   if (kind === "route")
-    await stdout.write(options.family === "inet6" ? "" : routes(cardOf(process), [command, ...rest]));
+    await stdout.write(options.family === "inet6" ? "" : routes(interfaceOf(process), [command, ...rest]));
   else if (kind === "rule")
     await stdout.write("0:\tfrom all lookup local\n32766:\tfrom all lookup main\n32767:\tfrom all lookup default\n");
   else if (kind !== "neighbour") {

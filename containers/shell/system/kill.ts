@@ -1,13 +1,13 @@
 /** Commands that send signals. */
 import { SIGNALS, type Signal, signalOf } from "../../kernel/signals.js";
 import type { ContainerMachine, Process, ProcessInfo, Program } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { UsageError } from "../options.js";
 import { shortName } from "./ps.js";
 
 const NAMES = Object.keys(SIGNALS) as Signal[];
 
-interface Sending {
+interface SignalArguments {
   /** Undefined for `-0`, which only checks whether a process exists. */
   readonly signal: Signal | undefined;
   readonly rest: readonly string[];
@@ -23,7 +23,7 @@ export function splitSignal(words: readonly string[]): { readonly name: string; 
 }
 
 /** Throws UsageError. */
-function signalIn(words: readonly string[]): Sending {
+function signalIn(words: readonly string[]): SignalArguments {
   const { name, rest } = splitSignal(words);
   const signal = signalOf(name);
   if (!signal && name !== "0") throw new UsageError(`bad signal name '${name}'`);
@@ -31,10 +31,10 @@ function signalIn(words: readonly string[]): Sending {
 }
 
 /** Sends a signal; without one, only looks for the process. False when there is none. */
-export const reach = (machine: ContainerMachine, pid: number, signal: Signal | undefined): boolean =>
+export const sendSignal = (machine: ContainerMachine, pid: number, signal: Signal | undefined): boolean =>
   signal
     ? machine.signal(pid, signal)
-    : machine.processes().some((one) => (pid < 0 ? one.group === -pid : one.pid === pid));
+    : machine.processes().some((info) => (pid < 0 ? info.group === -pid : info.pid === pid));
 
 /** `kill -l`: all signals, or the names of numbers and the reverse. */
 function list(words: readonly string[]): string {
@@ -60,8 +60,11 @@ async function killWith(process: Process, words: readonly string[]): Promise<num
   let code = 0;
   for (const word of rest) {
     const pid = /^-?\d+$/.test(word) ? Number(word) : undefined;
-    if (pid !== undefined && reach(process.machine, pid, signal)) continue;
-    await complain(process, pid === undefined ? `invalid number '${word}'` : `can't kill pid ${pid}: No such process`);
+    if (pid !== undefined && sendSignal(process.machine, pid, signal)) continue;
+    await printError(
+      process,
+      pid === undefined ? `invalid number '${word}'` : `can't kill pid ${pid}: No such process`,
+    );
     code = 1;
   }
   return code;
@@ -72,7 +75,9 @@ export const kill: Program = (process) => killWith(process, process.args.slice(1
 const named = (process: Process, names: readonly string[]): readonly ProcessInfo[] =>
   process.machine
     .processes()
-    .filter((one) => one.pid !== process.pid && names.some((name) => name === shortName(one) || name === one.args[0]));
+    .filter(
+      (info) => info.pid !== process.pid && names.some((name) => name === shortName(info) || name === info.args[0]),
+    );
 
 export const killall: Program = async (process) => {
   const words = process.args.slice(1);
@@ -85,7 +90,7 @@ export const killall: Program = async (process) => {
     const found = named(process, [name]);
     for (const { pid } of found) if (signal) process.machine.signal(pid, signal);
     if (found.length > 0) continue;
-    if (!isQuiet) await complain(process, `${name}: no process killed`);
+    if (!isQuiet) await printError(process, `${name}: no process killed`);
     code = 1;
   }
   return code;

@@ -1,5 +1,5 @@
 /** Commands that describe the simulated machine. */
-import { KERNEL_RELEASE } from "../../files/settings.js";
+import { KERNEL_RELEASE } from "../../files/sysctl.js";
 import type { Process, Program } from "../../program.js";
 import { printing } from "../complain.js";
 import { strftime, zoneOf } from "../dates.js";
@@ -75,9 +75,9 @@ export const free = printing((process) => {
 function table(process: Process): string {
   const users = usersOf(process.files);
   const kib = (bytes: number): number => Math.floor(bytes / 1024);
-  const rows = process.machine.processes().map((one) => {
-    const state = one.pid === process.pid ? "R" : "S";
-    return `${String(one.pid).padStart(5)} ${String(one.parent).padStart(5)} ${String(nameIn(users, one.uid) ?? one.uid).padEnd(8)} ${state}     1024   0%   0   0% ${commandOf(one)}`;
+  const rows = process.machine.processes().map((info) => {
+    const state = info.pid === process.pid ? "R" : "S";
+    return `${String(info.pid).padStart(5)} ${String(info.parent).padStart(5)} ${String(nameIn(users, info.uid) ?? info.uid).padEnd(8)} ${state}     1024   0%   0   0% ${commandOf(info)}`;
   });
   return [
     `Mem: ${kib(USED)}K used, ${kib(MEMORY - USED)}K free, 0K shrd, 0K buff, ${kib(USED)}K cached`,

@@ -4,11 +4,19 @@ import { SystemError } from "../../errors.js";
 import { reading, writing } from "../../kernel/descriptor.js";
 import { sinkOf, sourceOf } from "../../kernel/node-streams.js";
 import type { Process, Program } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { chunksOf } from "../streams.js";
-import { type ClientConnection, connect, connected, Late, NameError, Unreachable, withTimeout } from "./connection.js";
-import { answer, call } from "./datagrams.js";
+import {
+  type ClientConnection,
+  connect,
+  connected,
+  NameError,
+  OperationTimeoutError,
+  Unreachable,
+  withTimeout,
+} from "./connection.js";
+import { acceptUdp, connectUdp } from "./datagrams.js";
 import { addressesOf } from "./dns/resolver.js";
 import { durationOf } from "./sleep.js";
 
@@ -33,17 +41,17 @@ export async function exchange(
     )
       await process.stdout.write(bytes);
   } catch (error) {
-    if (!(error instanceof Late)) throw error;
+    if (!(error instanceof OperationTimeoutError)) throw error;
   }
 }
 
-async function talk(process: Process, connection: ClientConnection, limit?: number): Promise<void> {
+async function relay(process: Process, connection: ClientConnection, limit?: number): Promise<void> {
   await exchange(process, connection, limit, connection.end);
   connection.end();
 }
 
 /** Over UDP, neither side can signal its end. */
-async function callByDatagrams(
+async function relayUdp(
   process: Process,
   options: CommandOptions,
   host: string,
@@ -52,10 +60,10 @@ async function callByDatagrams(
 ): Promise<number> {
   const [address] = await addressesOf(process, host);
   if (address === undefined) {
-    await complain(process, `bad address '${host}'`);
+    await printError(process, `bad address '${host}'`);
     return 1;
   }
-  const stream = call(process, address, port);
+  const stream = connectUdp(process, address, port);
   const connection = connected(process, stream, address);
   const limit = options.value("w");
   try {
@@ -63,7 +71,7 @@ async function callByDatagrams(
     if (!options.has("z"))
       await (command.length > 0
         ? serve(process, connection, command)
-        : talk(process, connection, limit === undefined ? undefined : durationOf(limit)));
+        : relay(process, connection, limit === undefined ? undefined : durationOf(limit)));
     return 0;
   } finally {
     stream.destroy();
@@ -89,10 +97,10 @@ export async function listen(
   text = `listening on [::]:${port} ...`,
 ): Promise<number> {
   if (options.has("u")) {
-    const stream = await answer(process, port);
+    const stream = await acceptUdp(process, port);
     try {
       const connection = connected(process, stream, "");
-      await (command.length > 0 ? serve(process, connection, command) : talk(process, connection));
+      await (command.length > 0 ? serve(process, connection, command) : relay(process, connection));
       return 0;
     } finally {
       stream.destroy();
@@ -114,7 +122,7 @@ export async function listen(
           }),
         );
       const connection = connected(process, waiting.shift() as Duplex, "");
-      await (command.length > 0 ? serve(process, connection, command) : talk(process, connection));
+      await (command.length > 0 ? serve(process, connection, command) : relay(process, connection));
     } while (options.has("k") || options.values("l").length > 1);
     return 0;
   } finally {
@@ -138,7 +146,7 @@ async function connectTo(
     );
     if (options.has("v")) await process.stderr.write(`${host} (${connection.address}:${port}) open\n`);
     if (options.has("z")) connection.end();
-    else await (command.length > 0 ? serve(process, connection, command) : talk(process, connection));
+    else await (command.length > 0 ? serve(process, connection, command) : relay(process, connection));
     return 0;
   } catch (error) {
     const text =
@@ -146,14 +154,14 @@ async function connectTo(
         ? `bad address '${host}'`
         : error instanceof Unreachable
           ? `${host} (${error.address}:${port}): ${error.message}`
-          : error instanceof Late
+          : error instanceof OperationTimeoutError
             ? "timed out"
             : error instanceof SystemError
               ? error.message
               : undefined;
     if (text === undefined) throw error;
     // a port scan prints closed ports only with `-v`
-    if (!options.has("z") || options.has("v")) await complain(process, text);
+    if (!options.has("z") || options.has("v")) await printError(process, text);
     return 1;
   }
 }
@@ -175,10 +183,7 @@ export const nc: Program = async (process) => {
   for (const text of ports) {
     const [first, last = first] = text.split("-");
     for (let port = portIn(first); port <= portIn(last); port++)
-      code = Math.min(
-        code,
-        await (options.has("u") ? callByDatagrams : connectTo)(process, options, host, port, command),
-      );
+      code = Math.min(code, await (options.has("u") ? relayUdp : connectTo)(process, options, host, port, command));
   }
   return code;
 };
@@ -189,13 +194,13 @@ export const telnet: Program = async (process) => {
   try {
     const connection = await connect(process, host, portIn(port));
     await process.stdout.write(`Connected to ${host}\n\n`);
-    await talk(process, connection);
+    await relay(process, connection);
     await process.stdout.write("Connection closed by foreign host\n");
     return 1;
   } catch (error) {
-    if (error instanceof NameError) await complain(process, `bad address '${host}'`);
+    if (error instanceof NameError) await printError(process, `bad address '${host}'`);
     else if (error instanceof Unreachable)
-      await complain(process, `can't connect to remote host (${error.address}): ${error.message}`);
+      await printError(process, `can't connect to remote host (${error.address}): ${error.message}`);
     else throw error;
     return 1;
   }

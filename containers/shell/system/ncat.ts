@@ -1,6 +1,6 @@
 /** Nmap's netcat. */
 import type { Program } from "../../program.js";
-import { speaking } from "../complain.js";
+import { withErrorReporting } from "../complain.js";
 import { readOptions } from "../options.js";
 import { chunksOf } from "../streams.js";
 import { type ClientConnection, connect, NameError, Unreachable } from "./connection.js";
@@ -8,7 +8,7 @@ import { exchange, listen, portIn } from "./nc.js";
 
 const DEFAULT_PORT = "31337";
 
-export const ncat: Program = speaking(async (process) => {
+export const ncat: Program = withErrorReporting(async (process) => {
   const options = readOptions(
     process.args,
     "l,listen k,keep-open v,verbose u,udp c,sh-exec: e,exec: w,wait: i,idle-timeout: m,max-conns: p,source-port: n,nodns --recv-only --send-only 4 6 z",

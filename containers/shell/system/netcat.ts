@@ -2,11 +2,11 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
-import { speaking } from "../complain.js";
+import { withErrorReporting } from "../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
-import { type ClientConnection, connected, dial, Late, withTimeout } from "./connection.js";
-import { call } from "./datagrams.js";
+import { type ClientConnection, connected, dial, OperationTimeoutError, withTimeout } from "./connection.js";
+import { connectUdp } from "./datagrams.js";
 import { addressesOf } from "./dns/resolver.js";
 import { exchange, listen, portIn } from "./nc.js";
 import { durationOf } from "./sleep.js";
@@ -31,7 +31,7 @@ const SERVICES: Readonly<Record<number, string>> = {
   8080: "http-alt",
 };
 
-async function talk(
+async function relay(
   process: Process,
   options: CommandOptions,
   connection: ClientConnection,
@@ -47,7 +47,7 @@ async function talk(
 }
 
 /** Source: udptest of OpenBSD's netcat.c. */
-const isHeard = (process: Process, stream: Duplex): Promise<boolean> =>
+const isUdpPortOpen = (process: Process, stream: Duplex): Promise<boolean> =>
   process.until(new Promise((resolve) => stream.write("X", (error) => resolve(!error))));
 
 async function connectTo(process: Process, options: CommandOptions, host: string, port: number): Promise<boolean> {
@@ -59,22 +59,22 @@ async function connectTo(process: Process, options: CommandOptions, host: string
   for (const address of await addressesOf(process, host)) {
     const place = address === host ? host : `${host} (${address})`;
     if (options.has("u")) {
-      const stream = call(process, address, port);
+      const stream = connectUdp(process, address, port);
       // checks whether the other side reports a closed port
-      if (options.has("v") && !(await isHeard(process, stream))) return false;
+      if (options.has("v") && !(await isUdpPortOpen(process, stream))) return false;
       await say(`Connection to ${place} ${port} port [udp/${SERVICES[port] ?? "*"}] succeeded!`);
       if (options.has("z")) stream.destroy();
-      else await talk(process, options, connected(process, stream, address), limit);
+      else await relay(process, options, connected(process, stream, address), limit);
       return true;
     }
     try {
       const connection = connected(process, await withTimeout(process, limit, dial(process, address, port)), address);
       await say(`Connection to ${place} ${port} port [tcp/${SERVICES[port] ?? "*"}] succeeded!`);
       if (options.has("z")) connection.stream.destroy();
-      else await talk(process, options, connection, limit);
+      else await relay(process, options, connection, limit);
       return true;
     } catch (error) {
-      if (error instanceof Late)
+      if (error instanceof OperationTimeoutError)
         await say(
           `nc: connect to ${place} port ${port} (tcp) timed out: ${isGnu(process.files) ? "Operation now in progress" : "Operation in progress"}`,
         );
@@ -86,7 +86,7 @@ async function connectTo(process: Process, options: CommandOptions, host: string
   return false;
 }
 
-export const openNetcat: Program = speaking(async (process) => {
+export const openNetcat: Program = withErrorReporting(async (process) => {
   const options = readOptions(process.args, "46bCDdFhI:i:klM:m:NnO:P:p:q:rSs:T:tuV:vW:w:Zz");
   const [host, ...ports] = options.rest;
   if (options.has("l")) {
@@ -95,8 +95,8 @@ export const openNetcat: Program = speaking(async (process) => {
   }
   if (host === undefined || ports.length === 0) throw new UsageError("missing port number");
   if ((await addressesOf(process, host)).length === 0) {
-    const why = isGnu(process.files) ? "Name or service not known" : "Name does not resolve";
-    await process.stderr.write(`nc: getaddrinfo for host "${host}" port ${ports[0]}: ${why}\n`);
+    const reason = isGnu(process.files) ? "Name or service not known" : "Name does not resolve";
+    await process.stderr.write(`nc: getaddrinfo for host "${host}" port ${ports[0]}: ${reason}\n`);
     return 1;
   }
   let isWell = false;

@@ -1,19 +1,19 @@
 /** `nsenter`: runs a command in the mount namespace of the node, whose disk a privileged container has mounted. */
 import { hasCapability } from "../../files/capabilities.js";
 import type { Program } from "../../program.js";
-import { complain } from "../complain.js";
-import { start } from "./running.js";
+import { printError } from "../complain.js";
+import { start } from "./wrappers.js";
 
 /** Namespace options, such as `-m` or `--mount=/rootfs/proc/1/ns/mnt`. Only the mount namespace has an effect. */
 const NAMESPACE = /^(?:-[muinpUCTrwFa]+|--(?:all|mount|uts|ipc|net|pid|user|cgroup|time|root|wd|no-fork)(?:=(.*))?)$/s;
 
-interface Entering {
+interface NsenterOptions {
   /** The file of the mount namespace; undefined when the command stays in its own. */
   readonly file: string | undefined;
   readonly command: readonly string[];
 }
 
-function read(words: readonly string[]): Entering {
+function read(words: readonly string[]): NsenterOptions {
   let [target, file, entersMounts]: [string | undefined, string | undefined, boolean] = [undefined, undefined, false];
   let at = 0;
   for (; at < words.length; at++) {
@@ -35,12 +35,12 @@ export const nsenter: Program = async (process) => {
   const { file, command } = read(process.args.slice(1));
   const words = command.length > 0 ? command : [process.env.get("SHELL") || "/bin/sh", "-i"];
   if (!hasCapability(process, "SYS_ADMIN") && file !== undefined) {
-    await complain(process, `can't open '${file}': Permission denied`);
+    await printError(process, `can't open '${file}': Permission denied`);
     return 1;
   }
   const [, root, pid] = /^(.*)\/proc\/(\w+)\/ns\/mnt$/s.exec(file ?? "") ?? [];
   if (file !== undefined && (root === undefined || !process.files.kind(`${root}/proc/${pid}`))) {
-    await complain(process, `can't open '${file}': No such file or directory`);
+    await printError(process, `can't open '${file}': No such file or directory`);
     return 1;
   }
   const child = await start(process, words, root ? process.files.onNode(root) : undefined);

@@ -1,9 +1,9 @@
 /** busybox's nslookup since 1.29, and the older version in older images. */
 import type { Process, Program } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { DnsError, type LookupAnswer, type RecordType, rcodeName, reverseName } from "./dns/message.js";
 import { type LookupRequest, readRequest, recordText, serverFor } from "./dns/request.js";
-import { addressesOf, ask, isAddress, nameOfAddress, resolverConfig } from "./dns/resolver.js";
+import { addressesOf, isAddress, nameOfAddress, query, resolverConfig } from "./dns/resolver.js";
 
 /** Only a name without a dot is tried in the search list, and then with every entry. */
 function questions(process: Process, { name, types }: LookupRequest): readonly (readonly [string, RecordType])[] {
@@ -29,12 +29,12 @@ export const nslookup: Program = async (process) => {
   const replies: (readonly [string, LookupAnswer])[] = [];
   try {
     for (const [name, type] of address === undefined ? [] : questions(process, request)) {
-      const answer = await ask(process, name, type, address);
+      const answer = await query(process, name, type, address);
       if (answer) replies.push([name, answer]);
     }
   } catch (error) {
     if (!(error instanceof DnsError)) throw error;
-    await complain(process, `invalid name '${request.name}'`);
+    await printError(process, `invalid name '${request.name}'`);
     return 1;
   }
   if (address === undefined || replies.length === 0) {
@@ -56,13 +56,13 @@ export const nslookup128: Program = async (process) => {
   const line = async (at: string, i: number): Promise<string> =>
     `Address ${i + 1}: ${[at, await nameOfAddress(process, at)].filter(Boolean).join(" ")}\n`;
   if (address === undefined) {
-    await complain(process, `can't resolve '${server ?? "(null)"}'`);
+    await printError(process, `can't resolve '${server ?? "(null)"}'`);
     return 1;
   }
   await process.stdout.write(`Server:    ${server ?? address}\n${await line(address, 0)}\n`);
   const found = isAddress(name) ? [name] : await addressesOf(process, name);
   if (found.length === 0) {
-    await complain(process, `can't resolve '${name}'`);
+    await printError(process, `can't resolve '${name}'`);
     return 1;
   }
   const lines: string[] = [];

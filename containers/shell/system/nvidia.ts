@@ -82,7 +82,7 @@ export const createNvidiaSmi =
     const options = args.slice(1);
     const valuesOf = (option: string): readonly string[] | undefined =>
       options
-        .find((one) => one.startsWith(`${option}=`))
+        .find((arg) => arg.startsWith(`${option}=`))
         ?.slice(option.length + 1)
         .split(",");
     const query = valuesOf("--query-gpu");

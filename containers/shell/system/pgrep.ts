@@ -16,24 +16,24 @@ function found(process: Process, options: CommandOptions): readonly ProcessInfo[
   const regex = new Regex(fromWord(pattern ?? ""), { extended: true, whole: options.has("x") ? "text" : undefined });
   const user = options.value("u");
   const uid = user === undefined ? undefined : idIn(usersOf(process.files), user);
-  const fits = (one: ProcessInfo): boolean =>
-    regex.test(fromWord(options.has("f") ? commandOf(one) : shortName(one))) &&
-    (user === undefined || one.uid === uid) &&
-    (!options.has("P") || one.parent === Number(options.value("P")));
-  const all = process.machine.processes().filter((one) => one.pid !== process.pid && fits(one) !== options.has("v"));
+  const fits = (info: ProcessInfo): boolean =>
+    regex.test(fromWord(options.has("f") ? commandOf(info) : shortName(info))) &&
+    (user === undefined || info.uid === uid) &&
+    (!options.has("P") || info.parent === Number(options.value("P")));
+  const all = process.machine.processes().filter((info) => info.pid !== process.pid && fits(info) !== options.has("v"));
   return options.has("n") ? all.slice(-1) : options.has("o") ? all.slice(0, 1) : all;
 }
 
 export const pgrep: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const all = found(process, options);
-  const line = (one: ProcessInfo): string =>
+  const line = (info: ProcessInfo): string =>
     options.has("a") || (options.has("l") && options.has("f"))
-      ? `${one.pid} ${commandOf(one)}`
+      ? `${info.pid} ${commandOf(info)}`
       : options.has("l")
-        ? `${one.pid} ${shortName(one)}`
-        : `${one.pid}`;
-  await process.stdout.write(options.has("c") ? `${all.length}\n` : all.map((one) => `${line(one)}\n`).join(""));
+        ? `${info.pid} ${shortName(info)}`
+        : `${info.pid}`;
+  await process.stdout.write(options.has("c") ? `${all.length}\n` : all.map((info) => `${line(info)}\n`).join(""));
   return all.length > 0 ? 0 : 1;
 };
 

@@ -9,7 +9,7 @@ const NO_PORT = 0;
 /** The reported round-trip time, in milliseconds. */
 const MS = "0.050";
 
-async function isThere(process: Process, address: string): Promise<boolean> {
+async function isReachable(process: Process, address: string): Promise<boolean> {
   try {
     const connection = await process.until(process.machine.network.connect(address, NO_PORT));
     connection.destroy();
@@ -44,7 +44,7 @@ export const ping: Program = async (process) => {
     if (sent > 0) await Promise.race([process.sleep(wait), stopped]);
     if (isStopped || process.now() >= end) break;
     sent++;
-    if (!(await isThere(process, address))) continue;
+    if (!(await isReachable(process, address))) continue;
     if (!options.has("q"))
       await process.stdout.write(`${size + 8} bytes from ${address}: seq=${received} ttl=64 time=${MS} ms\n`);
     received++;

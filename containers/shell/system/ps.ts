@@ -25,7 +25,7 @@ interface PsColumn {
   readonly title: string;
   /** Negative: aligned to the right. */
   readonly width: number;
-  text(one: ProcessInfo): string | number;
+  text(info: ProcessInfo): string | number;
 }
 
 function columnsOf(process: Process): Readonly<Record<string, PsColumn>> {
@@ -60,12 +60,12 @@ const pad = (text: string | number, width: number): string =>
 /** The table of `ps aux` and `ps -ef`, for systems without busybox. */
 function full(process: Process, isBsd: boolean): string {
   const users = usersOf(process.files);
-  const rows = process.machine.processes().map((one) => {
-    const user = pad(nameIn(users, one.uid) ?? one.uid, 8);
-    const started = strftime("%H:%M", one.startedAt);
+  const rows = process.machine.processes().map((info) => {
+    const user = pad(nameIn(users, info.uid) ?? info.uid, 8);
+    const started = strftime("%H:%M", info.startedAt);
     return isBsd
-      ? `${user} ${pad(one.pid, -7)}  0.0  0.0   1024     4 ?        ${one.pid === process.pid ? "R " : "Ss"}   ${started}   ${NO_TIME} ${commandOf(one)}`
-      : `${user} ${pad(one.pid, -7)} ${pad(one.parent, -7)}  0 ${started} ?        00:00:00 ${commandOf(one)}`;
+      ? `${user} ${pad(info.pid, -7)}  0.0  0.0   1024     4 ?        ${info.pid === process.pid ? "R " : "Ss"}   ${started}   ${NO_TIME} ${commandOf(info)}`
+      : `${user} ${pad(info.pid, -7)} ${pad(info.parent, -7)}  0 ${started} ?        00:00:00 ${commandOf(info)}`;
   });
   const head = isBsd
     ? "USER         PID %CPU %MEM    VSZ   RSS TTY      STAT START   TIME COMMAND"
@@ -96,8 +96,8 @@ export const ps = printing((process) => {
   const rows = process.machine.processes().filter(({ pid }) => wanted?.includes(pid) ?? true);
   const last = chosen.length - 1;
   const head = chosen.map(({ title, width }, i) => pad(title, i === last ? 0 : Math.abs(width))).join(" ");
-  const lines = rows.map((one) =>
-    chosen.map((column, i) => pad(column.text(one), i === last && column.width > 0 ? 0 : column.width)).join(" "),
+  const lines = rows.map((info) =>
+    chosen.map((column, i) => pad(column.text(info), i === last && column.width > 0 ? 0 : column.width)).join(" "),
   );
   return [...(head.trim() === "" ? [] : [head]), ...lines].map((line) => `${line}\n`).join("");
 });

@@ -2,7 +2,7 @@
 import type { Process, Program } from "../../program.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
 import { groupsOf, idIn, usersOf } from "../users.js";
-import { addGroup, addUser, changeLines, freeId, join, makeHome, removeLine, takeOut } from "./accounts.js";
+import { addGroup, addUser, changeLines, freeId, join, makeHome, removeFromGroups, removeLine } from "./accounts.js";
 
 const ETC = { passwd: "/etc/passwd", group: "/etc/group" } as const;
 
@@ -27,9 +27,9 @@ N,no-user-group U,user-group o,non-unique l,no-log-init",
   );
   const name = begin(process, options.rest[0], ETC.passwd);
   const [users, groups] = [usersOf(process.files), groupsOf(process.files)];
-  if (users.some((one) => one.name === name)) throw new CommandError(`user '${name}' already exists`);
+  if (users.some((account) => account.name === name)) throw new CommandError(`user '${name}' already exists`);
   const hasOwn = !options.has("g") && !options.has("N");
-  if (hasOwn && groups.some((one) => one.name === name))
+  if (hasOwn && groups.some((account) => account.name === name))
     throw new CommandError(`group ${name} exists - if you want to add this user to that group, use -g.`);
   const wanted = options.value("u");
   if (wanted !== undefined && users.some(({ id }) => String(id) === wanted) && !options.has("o"))
@@ -54,7 +54,7 @@ export const groupadd: Program = (process) => {
   const options = readOptions(process.args, "g,gid: K,key: p,password: r,system f,force o,non-unique");
   const name = begin(process, options.rest[0], ETC.group);
   const groups = groupsOf(process.files);
-  if (groups.some((one) => one.name === name)) {
+  if (groups.some((account) => account.name === name)) {
     if (options.has("f")) return 0;
     throw new CommandError(`group '${name}' already exists`);
   }
@@ -74,7 +74,7 @@ export const groupadd: Program = (process) => {
 export const usermod: Program = (process) => {
   const options = readOptions(process.args, "a,append G,groups: u,uid: g,gid: c,comment: d,home: s,shell:");
   const name = begin(process, options.rest[0], ETC.passwd);
-  const user = usersOf(process.files).find((one) => one.name === name);
+  const user = usersOf(process.files).find((account) => account.name === name);
   if (!user) throw new CommandError(`user '${name}' does not exist`);
   const wanted = (options.value("G") ?? "").split(",").filter(Boolean);
   for (const group of wanted) wantedGroup(process, group);
@@ -84,7 +84,7 @@ export const usermod: Program = (process) => {
     if (value !== undefined) fields[i + 2] = letter === "g" ? String(wantedGroup(process, value)) : value;
   }
   changeLines(process, ETC.passwd, (line) => (line.startsWith(`${name}:`) ? fields.join(":") : line));
-  if (options.has("G") && !options.has("a")) takeOut(process, name);
+  if (options.has("G") && !options.has("a")) removeFromGroups(process, name);
   for (const group of wanted) join(process, name, group);
   return 0;
 };
@@ -92,12 +92,12 @@ export const usermod: Program = (process) => {
 export const userdel: Program = async (process) => {
   const options = readOptions(process.args, "r,remove f,force");
   const name = begin(process, options.rest[0], ETC.passwd);
-  const user = usersOf(process.files).find((one) => one.name === name);
+  const user = usersOf(process.files).find((account) => account.name === name);
   if (!user) throw new CommandError(`user '${name}' does not exist`);
   if (options.has("r")) await process.until(process.run({ args: ["rm", "-rf", user.fields[5]] }).exited);
   removeLine(process, ETC.passwd, name);
-  takeOut(process, name);
-  const group = groupsOf(process.files).find((one) => one.name === name);
+  removeFromGroups(process, name);
+  const group = groupsOf(process.files).find((account) => account.name === name);
   if (group && !usersOf(process.files).some(({ fields }) => Number(fields[3]) === group.id))
     removeLine(process, ETC.group, name);
   return 0;

@@ -12,7 +12,7 @@ export function durationOf(text: string): number {
 }
 
 /** Ten years, the longest sleep in milliseconds. */
-const LONGEST = 3.15e11;
+const MAX_SLEEP_MS = 3.15e11;
 
 export const sleep: Program = async (process) => {
   const words = process.args.slice(1).filter((word) => word !== "--");
@@ -20,7 +20,7 @@ export const sleep: Program = async (process) => {
   await process.sleep(
     Math.min(
       words.map(durationOf).reduce((sum, ms) => sum + ms, 0),
-      LONGEST,
+      MAX_SLEEP_MS,
     ),
   );
   return 0;

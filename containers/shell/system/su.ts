@@ -11,7 +11,7 @@ interface Account extends ProcessUser {
 
 /** A user in /etc/passwd, with all groups; undefined when there is none. */
 export function accountNamed({ files }: Process, name: string): Account | undefined {
-  const fields = usersOf(files).find((one) => one.name === name)?.fields;
+  const fields = usersOf(files).find((account) => account.name === name)?.fields;
   if (!fields) return undefined;
   const [, , uid, gid, , home = "/", shell = ""] = fields;
   return {

@@ -1,7 +1,7 @@
 /** `sysctl`: shows kernel settings, and changes those that it may. */
 import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { readOptions } from "../options.js";
 
 const FOLDER = "/proc/sys";
@@ -48,7 +48,7 @@ export const sysctl: Program = async (process) => {
       if (!(error instanceof SystemError)) throw error;
       const isUnknown = error.code === "ENOENT";
       if (isUnknown && options.has("e")) continue;
-      await complain(
+      await printError(
         process,
         isUnknown
           ? `error: '${name}' is an unknown key`

@@ -7,14 +7,14 @@ import { strftime, zoneOf } from "../dates.js";
 import { decode } from "../language/bytes.js";
 import { readOptions, UsageError } from "../options.js";
 import { chunksOf, readerOf } from "../streams.js";
-import { type FullScreen, type Picture, runFullScreen, terminalIn } from "../terminal/full-screen.js";
+import { type FullScreen, runFullScreen, type ScreenFrame, terminalIn } from "../terminal/full-screen.js";
 import { fitting, textWidth } from "../terminal/width.js";
 import { rowOf } from "../text/editors/characters.js";
 import { isGnu } from "../users.js";
 import { durationOf } from "./sleep.js";
 
 /** More does not fit on a screen. */
-const MOST_OUTPUT = 1024 * 1024;
+const MAX_OUTPUT = 1024 * 1024;
 const TAB = 8;
 
 class WatchScreen implements FullScreen {
@@ -46,7 +46,7 @@ class WatchScreen implements FullScreen {
     if (key === "q" || key === "^C") this.status = 0;
   }
 
-  picture({ columns, rows }: WindowSize): Picture {
+  picture({ columns, rows }: WindowSize): ScreenFrame {
     const head = this.title === undefined ? [] : [this.titleIn(columns, this.title), ""];
     const shown = this.lines.slice(0, rows - head.length).map((line, i) => {
       const old = this.before?.[i] ?? "";
@@ -84,7 +84,7 @@ async function outputOf(process: Process, line: string, begin: (child: Child) =>
     for await (const bytes of chunksOf(readerOf(process, reader.source as ByteSource))) {
       chunks.push(bytes);
       size += bytes.length;
-      if (size > MOST_OUTPUT) break;
+      if (size > MAX_OUTPUT) break;
     }
     return decode(Buffer.concat(chunks));
   } finally {

@@ -2,21 +2,29 @@ import { SystemError } from "../../errors.js";
 import { TlsError, type TlsTrust } from "../../kernel/secure.js";
 import { unsimulated } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
-import { complain } from "../complain.js";
-import { lastName } from "../files/copying.js";
+import { printError } from "../complain.js";
+import { baseName } from "../files/copying.js";
 import { CommandError, type CommandOptions, readOptions, UsageError } from "../options.js";
 import { outputOf } from "../streams.js";
 import { isGnu } from "../users.js";
-import { Late, NameError, Unreachable, withTimeout } from "./connection.js";
-import { ask, HttpProtocolError, type HttpRequest, type HttpResponse, joinHeaders, portOf, urlOf } from "./http.js";
+import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "./connection.js";
+import {
+  HttpProtocolError,
+  type HttpRequest,
+  type HttpResponse,
+  joinHeaders,
+  portOf,
+  sendRequest,
+  urlOf,
+} from "./http.js";
 import { durationOf } from "./sleep.js";
 
-const MOST_REDIRECTS = 10;
+const MAX_REDIRECTS = 10;
 
 /** Host and port as the user has written them, for busybox's messages. */
-const placeIn = (text: string): string => /^(?:\w+:\/\/)?(?:[^/?#]*@)?([^/?#]*)/.exec(text)?.[1] ?? "";
+const authorityOf = (text: string): string => /^(?:\w+:\/\/)?(?:[^/?#]*@)?([^/?#]*)/.exec(text)?.[1] ?? "";
 
-function questionOf(process: Process, options: CommandOptions, url: URL, place: string): HttpRequest {
+function buildRequest(process: Process, options: CommandOptions, url: URL, place: string): HttpRequest {
   const file = options.value("post-file");
   const body = file === undefined ? options.value("post-data") : process.files.read(file);
   const given = options.values("header").map((line) => {
@@ -50,10 +58,10 @@ function trustOf({ files, env }: Process, options: CommandOptions): TlsTrust {
 }
 
 /** The error text of `ssl_client`. */
-const refusalOf = ({ doubt, message }: TlsError): string =>
-  `${doubt ? "40B7E6C5F87F0000:error:0A000086:SSL routines:tls_post_process_server_certificate:certificate verify failed:ssl/statem/statem_clnt.c:2123:" : `40B7E6C5F87F0000:${message}:`}\nssl_client: SSL_connect\n`;
+const tlsErrorMessage = ({ verifyFailure, message }: TlsError): string =>
+  `${verifyFailure ? "40B7E6C5F87F0000:error:0A000086:SSL routines:tls_post_process_server_certificate:certificate verify failed:ssl/statem/statem_clnt.c:2123:" : `40B7E6C5F87F0000:${message}:`}\nssl_client: SSL_connect\n`;
 
-async function answerOf(
+async function fetchResponse(
   process: Process,
   options: CommandOptions,
   text: string,
@@ -62,23 +70,23 @@ async function answerOf(
 ): Promise<{ readonly url: URL; readonly reply: HttpResponse }> {
   const first = urlOf(text);
   if (!first) throw new CommandError(`bad address '${text}'`);
-  let [url, place] = [first, placeIn(text)];
-  for (let i = 0; i <= MOST_REDIRECTS; i++) {
+  let [url, place] = [first, authorityOf(text)];
+  for (let i = 0; i <= MAX_REDIRECTS; i++) {
     if (url.protocol === "ftp:") throw new CommandError(unsimulated("the protocol ftp://"));
     if (!/^https?:$/.test(url.protocol)) throw new CommandError(`not an http or ftp url: ${url.href}`);
     const trust = url.protocol === "https:" ? trustOf(process, options) : undefined;
-    const told = async (address: string): Promise<void> => {
+    const onAttempt = async (address: string): Promise<void> => {
       await say(`Connecting to ${place} (${address}:${portOf(url)})\n`);
       // printed once, even with `-q`
       if (trust?.isOpen && !options.has("no-check-certificate") && i === 0)
-        await complain(process, "note: TLS certificate validation not implemented");
+        await printError(process, "note: TLS certificate validation not implemented");
     };
     const reply = await withTimeout(
       process,
       limit,
-      ask(process, { ...questionOf(process, options, url, place), trust }, told),
+      sendRequest(process, { ...buildRequest(process, options, url, place), trust }, onAttempt),
     ).catch(async (error) => {
-      if (error instanceof TlsError && !trust?.isOpen) await process.stderr.write(refusalOf(error));
+      if (error instanceof TlsError && !trust?.isOpen) await process.stderr.write(tlsErrorMessage(error));
       throw error instanceof NameError ? new CommandError(`bad address '${place}'`) : error;
     });
     if (options.has("S"))
@@ -90,7 +98,7 @@ async function answerOf(
     const location = reply.header("location");
     if (reply.status < 300 || reply.status >= 400 || location === undefined) return { url, reply };
     url = new URL(location, url);
-    if (/^\w+:/.test(location)) place = placeIn(location);
+    if (/^\w+:/.test(location)) place = authorityOf(location);
   }
   throw new CommandError("too many redirections");
 }
@@ -107,12 +115,12 @@ async function fetch(
   const say = async (line: string): Promise<void> => {
     if (!options.has("q")) await process.stderr.write(line);
   };
-  const { reply, url: last } = await answerOf(process, options, text, limit, say);
+  const { reply, url: last } = await fetchResponse(process, options, text, limit, say);
   if (reply.status >= 400)
     throw new CommandError(`server returned error: HTTP/${reply.version} ${reply.status} ${reply.reason}`);
   if (options.has("spider")) return say("remote file exists\n");
   const folder = options.value("P");
-  const named = last.pathname.endsWith("/") ? "index.html" : lastName(decodeURI(last.pathname));
+  const named = last.pathname.endsWith("/") ? "index.html" : baseName(decodeURI(last.pathname));
   const path = options.value("O") ?? (folder === undefined ? named : `${folder}/${named}`);
   if (options.value("O") === undefined && process.files.kind(path))
     throw new CommandError(`can't open '${path}': File exists`);
@@ -133,7 +141,7 @@ async function fetch(
 /** busybox's text for an error; undefined when it does not come from the network. */
 function reason(error: unknown): string | undefined {
   if (error instanceof Unreachable) return `can't connect to remote host (${error.address}): ${error.message}`;
-  if (error instanceof Late) return "download timed out";
+  if (error instanceof OperationTimeoutError) return "download timed out";
   if (error instanceof TlsError) return "error getting response: Connection reset by peer";
   if (error instanceof HttpProtocolError) return "error getting response";
   return error instanceof SystemError && error.code === "ECONNRESET"

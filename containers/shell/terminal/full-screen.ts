@@ -3,10 +3,10 @@ import type { WindowSize } from "../../container.js";
 import type { Descriptor, Terminal } from "../../kernel/descriptor.js";
 import type { Process } from "../../program.js";
 import { encode } from "../language/bytes.js";
-import { PASTES } from "./keys.js";
+import { BRACKETED_PASTE } from "./keys.js";
 import { KeyReader } from "./reader.js";
 
-export interface Picture {
+export interface ScreenFrame {
   /** From the top; missing ones are empty. */
   readonly rows: readonly string[];
   /** From 0. */
@@ -18,13 +18,13 @@ export interface FullScreen {
   readonly status: number | undefined;
   /** `text`: what the user has pasted, for the key `paste`. */
   press(key: string, text?: string): void;
-  picture(size: WindowSize): Picture;
+  picture(size: WindowSize): ScreenFrame;
   /** Receives a redraw function, for changes that are not caused by a key. */
   attach?(show: () => void): void;
 }
 
 /** The escape sequences and text that update the screen from one frame to the next. */
-export function difference(old: Picture | undefined, next: Picture, height: number): string {
+export function difference(old: ScreenFrame | undefined, next: ScreenFrame, height: number): string {
   let text = "";
   for (let row = 0; row < height; row++) {
     const [before, now] = [old?.rows[row] ?? "", next.rows[row] ?? ""];
@@ -43,7 +43,9 @@ export function difference(old: Picture | undefined, next: Picture, height: numb
 export const terminalIn = ({ descriptors }: Process): (Descriptor & { readonly terminal: Terminal }) | undefined =>
   [0, 1, 2]
     .map((number) => descriptors.get(number))
-    .find((one): one is Descriptor & { readonly terminal: Terminal } => one?.terminal !== undefined);
+    .find(
+      (descriptor): descriptor is Descriptor & { readonly terminal: Terminal } => descriptor?.terminal !== undefined,
+    );
 
 /** `hasAlt`: Escape followed by a key means Alt plus that key. */
 export async function runFullScreen(
@@ -58,7 +60,7 @@ export async function runFullScreen(
   const keys = new KeyReader(process, source, hasAlt);
   const write = (text: string): Promise<unknown> =>
     process.until(new Promise((resolve) => sink.put(encode(text), resolve)));
-  let last: Picture | undefined;
+  let last: ScreenFrame | undefined;
   const changes = (): string => {
     const { columns, rows } = terminal;
     // kubectl attach sends a size of 1 by 1 for a terminal without a size
@@ -78,7 +80,7 @@ export async function runFullScreen(
     show();
   };
   try {
-    await write(`\x1b[?1049h${PASTES.on}${changes()}`);
+    await write(`\x1b[?1049h${BRACKETED_PASTE.on}${changes()}`);
     screen.attach?.(show);
     while (screen.status === undefined) {
       const key = await keys.next();
@@ -93,7 +95,7 @@ export async function runFullScreen(
     isOver = true;
     terminal.redraw = undefined;
     keys.giveBack();
-    sink.put(encode(`${PASTES.off}\x1b[?1049l`), () => {});
+    sink.put(encode(`${BRACKETED_PASTE.off}\x1b[?1049l`), () => {});
     terminal.raw = wasRaw;
   }
 }

@@ -32,9 +32,9 @@ const NAMES: Readonly<Record<string, string>> = {
 };
 
 /** The markers of bracketed paste. */
-const [PASTE, PASTED] = ["\x1b[200~", "\x1b[201~"];
-export const PASTES = { on: "\x1b[?2004h", off: "\x1b[?2004l" } as const;
-const MOST_PASTED = 1024 * 1024;
+const [PASTE_START, PASTE_END] = ["\x1b[200~", "\x1b[201~"];
+export const BRACKETED_PASTE = { on: "\x1b[?2004h", off: "\x1b[?2004l" } as const;
+const MAX_PASTED = 1024 * 1024;
 
 interface TerminalKey {
   /** The key's length in bytes. */
@@ -45,10 +45,10 @@ interface TerminalKey {
 }
 
 function pasted(bytes: Uint8Array): TerminalKey | undefined {
-  const end = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).indexOf(PASTED);
-  if (end < 0 && bytes.length < MOST_PASTED) return undefined;
-  const text = decode(bytes.subarray(PASTE.length, end < 0 ? bytes.length : end)).replace(/\r\n?/g, "\n");
-  return { length: end < 0 ? bytes.length : end + PASTED.length, name: "paste", text };
+  const end = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).indexOf(PASTE_END);
+  if (end < 0 && bytes.length < MAX_PASTED) return undefined;
+  const text = decode(bytes.subarray(PASTE_START.length, end < 0 ? bytes.length : end)).replace(/\r\n?/g, "\n");
+  return { length: end < 0 ? bytes.length : end + PASTE_END.length, name: "paste", text };
 }
 
 function escaped(bytes: Uint8Array, hasAlt: boolean): TerminalKey | undefined {

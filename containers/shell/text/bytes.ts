@@ -16,7 +16,7 @@ export const fromWord = (word: string): string => fromBytes(Buffer.from(word));
 export const toWord = (text: string): string => toBytes(text).toString();
 
 /** The longest line, and the longest value in sed, awk and jq. */
-export const LARGEST = 64 * 1024 * 1024;
+export const MAX_VALUE_LENGTH = 64 * 1024 * 1024;
 
 export interface Lines {
   /** The lines without newlines. */
@@ -26,7 +26,7 @@ export interface Lines {
 }
 
 /** Lines in groups, as they arrive. A group is never empty. */
-export async function* groupsOf(process: Process, input: ProgramInput, end = "\n"): AsyncGenerator<Lines> {
+export async function* lineBatches(process: Process, input: ProgramInput, end = "\n"): AsyncGenerator<Lines> {
   let left: string[] = [];
   const memory = new Allocation(process);
   try {
@@ -43,7 +43,7 @@ export async function* groupsOf(process: Process, input: ProgramInput, end = "\n
       if (rest === "") continue;
       left.push(rest);
       memory.grow(rest.length);
-      if (memory.size > LARGEST) throw new OutOfMemory();
+      if (memory.size > MAX_VALUE_LENGTH) throw new OutOfMemory();
     }
     if (left.length > 0) yield { lines: [left.join("")], isWhole: false };
   } finally {
@@ -59,7 +59,7 @@ export function countLines(bytes: Uint8Array): number {
 
 /** Yields lines one at a time. It is simpler, but slower than reading batches. */
 export async function* eachLine(process: Process, input: ProgramInput, end?: string): AsyncGenerator<string> {
-  for await (const { lines } of groupsOf(process, input, end))
+  for await (const { lines } of lineBatches(process, input, end))
     for (const line of lines) {
       yield line;
       await process.turn();
@@ -67,13 +67,13 @@ export async function* eachLine(process: Process, input: ProgramInput, end?: str
 }
 
 /** Prints the result of `change` for each line. Works in groups of lines, which is much faster. */
-export async function eachChanged(
+export async function mapLines(
   process: Process,
   paths: readonly string[],
   change: (line: string) => string,
 ): Promise<number> {
   return eachFile(process, paths, async (input) => {
-    for await (const { lines, isWhole } of groupsOf(process, input))
+    for await (const { lines, isWhole } of lineBatches(process, input))
       await process.stdout.write(toBytes(lines.map(change).join("\n") + (isWhole ? "\n" : "")));
   });
 }
@@ -87,7 +87,7 @@ export async function readLines(
 ): Promise<Lines & { lines: string[] }> {
   const lines: string[] = [];
   let isWhole = true;
-  for await (const group of groupsOf(process, input, end)) {
+  for await (const group of lineBatches(process, input, end)) {
     memory.grow(group.lines.reduce((sum, line) => sum + line.length + STRING_OVERHEAD, 0));
     for (const line of group.lines) lines.push(line);
     ({ isWhole } = group);
@@ -119,7 +119,7 @@ export class BufferedOutput {
 }
 
 /** Opens an input that the command cannot do without. Throws UsageError with the path. */
-export function inputNeeded(process: Process, path: string): ReturnType<typeof inputOf> {
+export function requireInput(process: Process, path: string): ReturnType<typeof inputOf> {
   try {
     return inputOf(process, path);
   } catch (error) {
@@ -138,7 +138,7 @@ export async function readProgram(
 ): Promise<{ readonly lines: string[]; readonly words: string[] }> {
   const words = [...options.rest];
   const lines = options.values("e").map(fromWord);
-  for (const path of options.values("f")) lines.push(...(await allLines(process, inputNeeded(process, path))));
+  for (const path of options.values("f")) lines.push(...(await allLines(process, requireInput(process, path))));
   if (options.has("e") || options.has("f")) return { lines, words };
   const first = words.shift();
   if (first === undefined) throw new UsageError(missing);

@@ -1,7 +1,7 @@
 import type { Process, Program } from "../../program.js";
 import { readOptions } from "../options.js";
 import { chunksOf, eachInput } from "../streams.js";
-import { BufferedOutput, groupsOf } from "./bytes.js";
+import { BufferedOutput, lineBatches } from "./bytes.js";
 
 /** `-v`: shows invisible characters as `^A` and `M-x`. */
 function visible(line: string, withTabs: boolean): string {
@@ -25,7 +25,7 @@ async function showing(process: Process, paths: readonly string[], has: (letter:
   let number = 0;
   let isEmpty = false;
   const code = await eachInput(process, paths, async (input) => {
-    for await (const { lines, isWhole } of groupsOf(process, input)) {
+    for await (const { lines, isWhole } of lineBatches(process, input)) {
       for (const line of lines) {
         if (has("s") && line === "" && isEmpty) continue;
         isEmpty = line === "";

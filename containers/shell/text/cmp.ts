@@ -1,16 +1,16 @@
 import type { Program, ProgramInput } from "../../program.js";
-import { attempt, complain, failingWith } from "../complain.js";
+import { attempt, failingWith, printError } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { inputOf, take } from "../streams.js";
 import { count } from "./numbers.js";
 
 export const cmp: Program = failingWith(2, async (process) => {
   const options = readOptions(process.args, "l,verbose s,quiet,silent n,bytes:");
-  const [one, other = "-", ...skips] = options.rest;
+  const [leftPath, rightPath = "-", ...skips] = options.rest;
   const [isSilent, isList] = [options.has("s"), options.has("l")];
-  if (one === undefined) throw new UsageError("missing operand");
+  if (leftPath === undefined) throw new UsageError("missing operand");
   const inputs: ProgramInput[] = [];
-  for (const [i, path] of [one, other].entries()) {
+  for (const [i, path] of [leftPath, rightPath].entries()) {
     const input = await attempt(process, path, () => inputOf(process, path));
     if (!input) return 2;
     for await (const _ of take(input, count(skips[i] ?? "0")));
@@ -22,7 +22,7 @@ export const cmp: Program = failingWith(2, async (process) => {
     const [first, second] = [await inputs[0].read(), await inputs[1].read()];
     if (!first || !second) {
       if (!first && !second) return code;
-      if (!isSilent) await complain(process, `EOF on ${first ? other : one}`);
+      if (!isSilent) await printError(process, `EOF on ${first ? rightPath : leftPath}`);
       return 1;
     }
     await process.turn();
@@ -31,7 +31,8 @@ export const cmp: Program = failingWith(2, async (process) => {
       at++;
       if (first[i] !== second[i]) {
         code = 1;
-        if (!isSilent && !isList) await process.stdout.write(`${one} ${other} differ: char ${at}, line ${line}\n`);
+        if (!isSilent && !isList)
+          await process.stdout.write(`${leftPath} ${rightPath} differ: char ${at}, line ${line}\n`);
         if (!isList) return 1;
         const [a, b] = [first[i], second[i]].map((byte) => byte.toString(8).padStart(3));
         await process.stdout.write(`${at} ${a} ${b}\n`);

@@ -1,13 +1,13 @@
 import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
-import { BufferedOutput, eachLine, inputNeeded } from "./bytes.js";
+import { BufferedOutput, eachLine, requireInput } from "./bytes.js";
 
 /** Lines of two sorted files: only in the first, only in the second, or in both. */
 export const comm: Program = async (process) => {
   const options = readOptions(process.args, "123");
-  const [one, other] = options.rest;
-  if (other === undefined) throw new UsageError("missing operand");
-  const [first, second] = [one, other].map((path) => eachLine(process, inputNeeded(process, path)));
+  const [leftPath, rightPath] = options.rest;
+  if (rightPath === undefined) throw new UsageError("missing operand");
+  const [first, second] = [leftPath, rightPath].map((path) => eachLine(process, requireInput(process, path)));
   const hidden = ["1", "2", "3"].map(options.has);
   const out = new BufferedOutput(process.stdout);
   const print = async (column: number, line: string): Promise<void> => {

@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
-import { BufferedOutput, eachFile, fromWord, groupsOf } from "./bytes.js";
+import { BufferedOutput, eachFile, fromWord, lineBatches } from "./bytes.js";
 
 type CutRange = readonly [first: number, last: number];
 
@@ -50,7 +50,7 @@ export const cut: Program = async (process) => {
   };
   const out = new BufferedOutput(process.stdout);
   return eachFile(process, options.rest, async (input) => {
-    for await (const { lines } of groupsOf(process, input)) {
+    for await (const { lines } of lineBatches(process, input)) {
       for (const line of lines) {
         const text = take(line);
         const wait = text === undefined ? undefined : out.add(`${text}\n`);

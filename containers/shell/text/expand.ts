@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
-import { eachChanged } from "./bytes.js";
+import { mapLines } from "./bytes.js";
 import { checkedWidth, count } from "./numbers.js";
 
 const changing =
@@ -8,7 +8,7 @@ const changing =
   (process) => {
     const options = readOptions(process.args, known);
     const stop = checkedWidth(count(options.value("t") ?? "8")) || 8;
-    return eachChanged(process, options.rest, (line) => change(line, stop, options.has));
+    return mapLines(process, options.rest, (line) => change(line, stop, options.has));
   };
 
 /** Replaces tabs with spaces. */

@@ -1,8 +1,8 @@
 import type { Program } from "../../program.js";
 import { failingWith } from "../complain.js";
 import { OPERATIONS } from "../language/arithmetic.js";
-import { parseLevels } from "../levels.js";
 import { CommandError } from "../options.js";
+import { parseBinaryOperators } from "../precedence.js";
 import { fromWord, toWord } from "./bytes.js";
 import { compareValues, RELATIONS } from "./order.js";
 import { Regex } from "./regex.js";
@@ -16,11 +16,11 @@ const LEVELS: readonly (readonly string[])[] = [
   ["*", "/", "%"],
   [":"],
 ];
-const isWhole = (text: string): boolean => /^-?\d+$/.test(text);
-const isNothing = (text: string): boolean => text === "" || /^-?0+$/.test(text);
+const isInteger = (text: string): boolean => /^-?\d+$/.test(text);
+const isFalse = (text: string): boolean => text === "" || /^-?0+$/.test(text);
 
 /** Matches the beginning of the text: returns the first group, or the length of the match. */
-function fitting(text: string, pattern: string): string {
+function matchPrefix(text: string, pattern: string): string {
   const regex = new Regex(pattern.startsWith("^") ? pattern : `^${pattern}`);
   const match = regex.find(text);
   if (regex.groups > 0) return match?.groups[1] ?? "";
@@ -28,10 +28,10 @@ function fitting(text: string, pattern: string): string {
 }
 
 function combine(operator: string, left: string, right: string): string {
-  if (operator === ":") return fitting(left, right);
-  if (operator === "|") return !isNothing(left) ? left : isNothing(right) ? "0" : right;
-  if (operator === "&") return isNothing(left) || isNothing(right) ? "0" : left;
-  const areWhole = isWhole(left) && isWhole(right);
+  if (operator === ":") return matchPrefix(left, right);
+  if (operator === "|") return !isFalse(left) ? left : isFalse(right) ? "0" : right;
+  if (operator === "&") return isFalse(left) || isFalse(right) ? "0" : left;
+  const areWhole = isInteger(left) && isInteger(right);
   if (Object.hasOwn(RELATIONS, operator))
     return RELATIONS[operator](areWhole ? compareValues(BigInt(left), BigInt(right)) : compareValues(left, right))
       ? "1"
@@ -60,7 +60,7 @@ class ExprEvaluator {
   }
 
   private expression(): string {
-    return parseLevels(LEVELS, {
+    return parseBinaryOperators(LEVELS, {
       take: (operators) => (operators.includes(this.words[this.at]) ? this.next() : undefined),
       operand: () => this.simple(),
       join: combine,
@@ -76,7 +76,7 @@ class ExprEvaluator {
     }
     if (word === "quote") return this.next();
     if (word === "length") return String(this.simple().length);
-    if (word === "match") return fitting(this.simple(), this.simple());
+    if (word === "match") return matchPrefix(this.simple(), this.simple());
     if (word === "index") {
       const [text, chars] = [this.simple(), this.simple()];
       return String([...text].findIndex((char) => chars.includes(char)) + 1);
@@ -95,5 +95,5 @@ export const expr: Program = failingWith(2, async (process) => {
   if (words.length === 0) throw new CommandError("too few arguments");
   const value = new ExprEvaluator(words).value();
   await process.stdout.write(`${toWord(value)}\n`);
-  return isNothing(value) ? 1 : 0;
+  return isFalse(value) ? 1 : 0;
 });

@@ -1,16 +1,16 @@
 import type { Process, Program } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { eachLine } from "./bytes.js";
 
 /** How many divisors are tried before yielding to the event loop. */
-const AT_ONCE = 1_000_000;
+const BATCH_SIZE = 1_000_000;
 
 async function factors(process: Process, number: number): Promise<readonly number[]> {
   const found: number[] = [];
   let left = number;
   for (let by = 2, tries = 0; by * by <= left; by += by === 2 ? 1 : 2) {
     for (; left % by === 0; left /= by) found.push(by);
-    if (++tries % AT_ONCE === 0) await process.turn();
+    if (++tries % BATCH_SIZE === 0) await process.turn();
   }
   return left > 1 ? [...found, left] : found;
 }
@@ -21,7 +21,7 @@ export const factor: Program = async (process) => {
     const number = /^\+?\d+$/.test(word) ? Number(word) : Number.NaN;
     if (Number.isSafeInteger(number))
       return process.stdout.write(`${[`${number}:`, ...(await factors(process, number))].join(" ")}\n`);
-    await complain(process, `'${word}' is not a valid positive integer`);
+    await printError(process, `'${word}' is not a valid positive integer`);
     code = 1;
   };
   for (const word of process.args.slice(1)) await show(word);

@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
-import { eachChanged } from "./bytes.js";
+import { mapLines } from "./bytes.js";
 import { count, withNumber } from "./numbers.js";
 
 export const fold: Program = async (process) => {
@@ -17,7 +17,7 @@ export const fold: Program = async (process) => {
     }
     return line.length;
   };
-  return eachChanged(process, options.rest, (line) => {
+  return mapLines(process, options.rest, (line) => {
     let [text, from] = ["", 0];
     for (let end = endOf(line, 0); end < line.length; end = endOf(line, from)) {
       text += `${line.slice(from, end)}\n`;

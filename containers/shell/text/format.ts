@@ -3,7 +3,7 @@
 const SPEC = /%([-+ #0]*)(\d*)(?:\.(\d*))?[hlLqjzt]*([diouxXeEfFgGaA])/;
 
 /** Larger widths and precisions are reduced to this. */
-export const WIDEST = 1_000_000;
+export const MAX_WIDTH = 1_000_000;
 
 /** The bases of whole numbers, by their letter. */
 const BASES: Readonly<Record<string, number>> = { d: 10, i: 10, u: 10, o: 8, x: 16 };
@@ -25,12 +25,12 @@ function general(value: number, precision: number, keepsZeros: boolean): string 
 /** The exponent, with at least two digits. */
 const exponentOf = (power: string): string => power[0] + power.slice(1).padStart(2, "0");
 
-function whole(value: bigint, type: string, precision: number | undefined, isFull: boolean): string {
+function formatInteger(value: bigint, type: string, precision: number | undefined, isFull: boolean): string {
   const digits = value === 0n && precision === 0 ? "" : value.toString(BASES[type]).padStart(precision ?? 0, "0");
   return (isFull && value !== 0n ? (PREFIXES[type] ?? "") : "") + digits;
 }
 
-function real(value: number, type: string, places: number, isFull: boolean): string {
+function formatFloat(value: number, type: string, places: number, isFull: boolean): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "nan" : "inf";
   // toFixed writes large numbers with an exponent
   if (type === "f")
@@ -51,22 +51,27 @@ export function padded(text: string, width: number, flags: string, sign = ""): s
 export function formatNumber(format: string, value: number | bigint): string {
   return format.replace(SPEC, (_, flags: string, width: string, precision: string | undefined, kind: string) => {
     const type = kind.toLowerCase();
-    const places = precision === undefined ? undefined : Math.min(WIDEST, Number(precision || 0));
+    const places = precision === undefined ? undefined : Math.min(MAX_WIDTH, Number(precision || 0));
     const [isWhole, isSigned, isFull] = [Object.hasOwn(BASES, type), !"uox".includes(type), flags.includes("#")];
     let [text, isNegative, marks] = ["", false, flags];
     if (isWhole) {
       const number = typeof value === "bigint" ? value : BigInt(Number.isFinite(value) ? Math.trunc(value) : 0);
       isNegative = isSigned && number < 0n;
       // unsigned formats show a negative number in two's complement
-      text = whole(isNegative ? -number : number < 0n ? BigInt.asUintN(64, number) : number, type, places, isFull);
+      text = formatInteger(
+        isNegative ? -number : number < 0n ? BigInt.asUintN(64, number) : number,
+        type,
+        places,
+        isFull,
+      );
       if (places !== undefined) marks = flags.replaceAll("0", "");
     } else {
       const number = Number(value);
       isNegative = number < 0 || Object.is(number, -0);
-      text = real(Math.abs(number), type, Math.min(100, places ?? 6), isFull);
+      text = formatFloat(Math.abs(number), type, Math.min(100, places ?? 6), isFull);
       if (!Number.isFinite(number)) marks = flags.replaceAll("0", "");
     }
     const sign = isNegative ? "-" : !isSigned ? "" : flags.includes("+") ? "+" : flags.includes(" ") ? " " : "";
-    return padded(kind === type ? text : text.toUpperCase(), Math.min(WIDEST, Number(width || 0)), marks, sign);
+    return padded(kind === type ? text : text.toUpperCase(), Math.min(MAX_WIDTH, Number(width || 0)), marks, sign);
   });
 }

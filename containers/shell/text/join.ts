@@ -1,7 +1,7 @@
 import type { Process, Program } from "../../program.js";
 import { Allocation, ENTRY_OVERHEAD, STRING_OVERHEAD } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
-import { BufferedOutput, eachLine, fromWord, inputNeeded } from "./bytes.js";
+import { BufferedOutput, eachLine, fromWord, requireInput } from "./bytes.js";
 
 interface JoinRow {
   readonly key: string;
@@ -17,7 +17,7 @@ async function* groups(
 ): AsyncGenerator<JoinRow[]> {
   let group: JoinRow[] = [];
   const memory = new Allocation(process);
-  for await (const line of eachLine(process, inputNeeded(process, path))) {
+  for await (const line of eachLine(process, requireInput(process, path))) {
     const fields = separator === undefined ? (line.match(/[^ \t]+/g) ?? []) : line.split(separator);
     const row = { key: fields[field] ?? "", fields };
     if (group.length > 0 && group[0].key !== row.key) {
@@ -33,11 +33,14 @@ async function* groups(
 
 export const join: Program = async (process) => {
   const options = readOptions(process.args, "1:2:j:t:a:v:o:e:");
-  const [one, other] = options.rest;
-  if (other === undefined) throw new UsageError("missing operand");
+  const [leftPath, rightPath] = options.rest;
+  if (rightPath === undefined) throw new UsageError("missing operand");
   const separator = options.has("t") ? fromWord(options.value("t") as string) : undefined;
   const fields = ["1", "2"].map((letter) => Number(options.value(letter) ?? options.value("j") ?? 1) - 1);
-  const [first, second] = [groups(process, one, fields[0], separator), groups(process, other, fields[1], separator)];
+  const [first, second] = [
+    groups(process, leftPath, fields[0], separator),
+    groups(process, rightPath, fields[1], separator),
+  ];
   const unpaired = [...options.values("a"), ...options.values("v")];
   const list = options.value("o")?.split(/[ ,]+/);
   const empty = fromWord(options.value("e") ?? "");

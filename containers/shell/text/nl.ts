@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
-import { eachChanged, fromWord } from "./bytes.js";
+import { fromWord, mapLines } from "./bytes.js";
 import { checkedWidth } from "./numbers.js";
 
 export const nl: Program = async (process) => {
@@ -14,7 +14,7 @@ export const nl: Program = async (process) => {
   const separator = fromWord(options.value("s") ?? "\t");
   let number = Number(options.value("v") ?? 1);
   const empty = " ".repeat(width + separator.length);
-  return eachChanged(process, options.rest, (line) => {
+  return mapLines(process, options.rest, (line) => {
     if (style !== "a" && (style === "n" || line === "")) return empty + line;
     const text = String(number).padStart(width) + separator + line;
     number += step;

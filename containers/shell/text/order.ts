@@ -1,6 +1,6 @@
 /** Negative, 0 or positive. */
-export const compareValues = <T extends string | number | bigint>(one: T, other: T): number =>
-  one < other ? -1 : one > other ? 1 : 0;
+export const compareValues = <T extends string | number | bigint>(left: T, right: T): number =>
+  left < right ? -1 : left > right ? 1 : 0;
 
 /** Comparison operators, by the order of two values. */
 export const RELATIONS: Readonly<Record<string, (order: number) => boolean>> = {

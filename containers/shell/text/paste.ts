@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
-import { BufferedOutput, eachLine, fromWord, inputNeeded } from "./bytes.js";
+import { BufferedOutput, eachLine, fromWord, requireInput } from "./bytes.js";
 import { unescaped } from "./sed/replace.js";
 
 export const paste: Program = async (process) => {
@@ -14,7 +14,7 @@ export const paste: Program = async (process) => {
   if (options.has("s")) {
     for (const path of paths) {
       let i = 0;
-      for await (const line of eachLine(process, inputNeeded(process, path))) {
+      for await (const line of eachLine(process, requireInput(process, path))) {
         await out.add((i > 0 ? marks[(i - 1) % marks.length] : "") + line);
         i++;
       }
@@ -25,7 +25,7 @@ export const paste: Program = async (process) => {
   }
   // when `-` appears several times, its lines are divided among them
   const stdin = paths.includes("-") ? eachLine(process, process.stdin) : undefined;
-  const inputs = paths.map((path) => (path === "-" && stdin ? stdin : eachLine(process, inputNeeded(process, path))));
+  const inputs = paths.map((path) => (path === "-" && stdin ? stdin : eachLine(process, requireInput(process, path))));
   for (;;) {
     const lines: (string | undefined)[] = [];
     for (const input of inputs) lines.push((await input.next()).value);

@@ -19,11 +19,11 @@ export interface RegexMatch {
 }
 
 /** How many backtracking attempts JavaScript's engine can make without a noticeable delay. */
-const MOST_WAYS = 10_000_000;
+const MAX_ATTEMPTS = 10_000_000;
 /** Larger than a useful expression. */
-const LARGEST = 20_000;
+const MAX_EXPRESSION_SIZE = 20_000;
 
-const hasBack = (node: RegexNode): boolean => node.kind === "back" || partsOf(node).some(hasBack);
+const hasBackReference = (node: RegexNode): boolean => node.kind === "back" || partsOf(node).some(hasBackReference);
 
 /** Whether the expression begins with `.*`: when there is no match from one place, there is none from a later one. */
 const beginsWithAll = (node: RegexNode): boolean => {
@@ -33,8 +33,8 @@ const beginsWithAll = (node: RegexNode): boolean => {
     node.kind === "repeat" &&
     node.node.kind === "set" &&
     node.node.set === ANY &&
-    node.least === 0 &&
-    node.most === Number.POSITIVE_INFINITY
+    node.min === 0 &&
+    node.max === Number.POSITIVE_INFINITY
   );
 };
 
@@ -45,27 +45,27 @@ export class Regex {
   private readonly reach: number;
   private readonly isAmbiguous: boolean;
   private readonly node: RegexNode;
-  private readonly hasBack: boolean;
+  private readonly hasBackReference: boolean;
   private linear: Linear | undefined;
 
   /** Throws RegexError. */
   constructor(source: string, syntax: Syntax = {}) {
-    if (source.length > LARGEST) throw new RegexError("Regular expression too big");
+    if (source.length > MAX_EXPRESSION_SIZE) throw new RegexError("Regular expression too big");
     const parser = new RegexParser(source, syntax);
     try {
       this.node = parser.parse();
     } catch (error) {
       throw error instanceof RegexError ? new RegexError(`bad regex '${source}': ${error.message}`) : error;
     }
-    if (size(this.node) > LARGEST) throw new RegexError("Regular expression too big");
+    if (size(this.node) > MAX_EXPRESSION_SIZE) throw new RegexError("Regular expression too big");
     this.groups = parser.groups;
-    this.hasBack = hasBack(this.node);
-    this.isAmbiguous = !this.hasBack && isAmbiguous(this.node);
-    const isAnchored = !this.hasBack && beginsWithAll(this.node);
-    this.reach = getTextLimit(this.node, isAnchored, MOST_WAYS);
+    this.hasBackReference = hasBackReference(this.node);
+    this.isAmbiguous = !this.hasBackReference && isAmbiguous(this.node);
+    const isAnchored = !this.hasBackReference && beginsWithAll(this.node);
+    this.reach = getTextLimit(this.node, isAnchored, MAX_ATTEMPTS);
     this.expression = new RegExp(
       javascript(this.node),
-      `${isAnchored ? "y" : "g"}${this.hasBack && syntax.ignoreCase ? "i" : ""}`,
+      `${isAnchored ? "y" : "g"}${this.hasBackReference && syntax.ignoreCase ? "i" : ""}`,
     );
   }
 
@@ -92,7 +92,7 @@ export class Regex {
 
   private isSlow(text: string): boolean {
     if (text.length <= this.reach) return false;
-    if (this.hasBack) throw new RegexError("Regular expression too big");
+    if (this.hasBackReference) throw new RegexError("Regular expression too big");
     return true;
   }
 

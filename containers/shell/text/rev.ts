@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
-import { eachChanged, fromWord, toWord } from "./bytes.js";
+import { fromWord, mapLines, toWord } from "./bytes.js";
 
 function reversed(line: string): string {
   // reverses whole characters, and not their bytes
@@ -10,4 +10,4 @@ function reversed(line: string): string {
   return text;
 }
 
-export const rev: Program = (process) => eachChanged(process, readOptions(process.args, "").rest, reversed);
+export const rev: Program = (process) => mapLines(process, readOptions(process.args, "").rest, reversed);

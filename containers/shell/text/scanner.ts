@@ -21,11 +21,11 @@ export abstract class TokenScanner extends TextScanner {
   protected abstract advance(): string;
   protected abstract fail(): never;
 
-  protected takes(...tokens: readonly string[]): string | undefined {
+  protected accept(...tokens: readonly string[]): string | undefined {
     return this.token !== "" && tokens.includes(this.token) ? this.advance() : undefined;
   }
 
-  protected need(token: string): void {
-    if (!this.takes(token)) this.fail();
+  protected expect(token: string): void {
+    if (!this.accept(token)) this.fail();
   }
 }

@@ -4,7 +4,7 @@ import type { Process, Program } from "../../program.js";
 import { STRING_OVERHEAD } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
 import { outputOf } from "../streams.js";
-import { allLines, BufferedOutput, fromWord, inputNeeded, LARGEST } from "./bytes.js";
+import { allLines, BufferedOutput, fromWord, MAX_VALUE_LENGTH, requireInput } from "./bytes.js";
 import { count } from "./numbers.js";
 
 async function inputLines(
@@ -15,11 +15,11 @@ async function inputLines(
   end: string,
 ): Promise<string[]> {
   if (isEcho) return words.map(fromWord);
-  if (range === undefined) return allLines(process, inputNeeded(process, words[0] ?? "-"), end);
+  if (range === undefined) return allLines(process, requireInput(process, words[0] ?? "-"), end);
   const [, from, to] = /^(\d+)-(\d+)$/.exec(range) ?? [];
   if (from === undefined || Number(to) < Number(from)) throw new UsageError(`invalid range '${range}'`);
   const length = Number(to) - Number(from) + 1;
-  if (length > LARGEST / 8) throw new OutOfMemory();
+  if (length > MAX_VALUE_LENGTH / 8) throw new OutOfMemory();
   process.allocate(length * STRING_OVERHEAD);
   return Array.from({ length }, (_, i) => String(Number(from) + i));
 }
@@ -28,14 +28,14 @@ export const shuf: Program = async (process) => {
   const options = readOptions(process.args, "e,echo i,input-range: n,head-count: o,output: r,repeat z,zero-terminated");
   const end = options.has("z") ? "\0" : "\n";
   const lines = await inputLines(process, options.rest, options.value("i"), options.has("e"), end);
-  const most = options.has("n")
+  const max = options.has("n")
     ? count(options.value("n") as string)
     : options.has("r")
       ? Number.POSITIVE_INFINITY
       : lines.length;
   const file = outputOf(process, options.value("o") ?? "-");
   const out = new BufferedOutput(file);
-  for (let i = 0; i < most && lines.length > 0 && (options.has("r") || i < lines.length); i++) {
+  for (let i = 0; i < max && lines.length > 0 && (options.has("r") || i < lines.length); i++) {
     const at = options.has("r") ? randomInt(lines.length) : i + randomInt(lines.length - i);
     const line = lines[at];
     if (!options.has("r")) [lines[at], lines[i]] = [lines[i], line];

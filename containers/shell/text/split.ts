@@ -1,7 +1,7 @@
 import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
 import { outputOf } from "../streams.js";
-import { inputNeeded } from "./bytes.js";
+import { requireInput } from "./bytes.js";
 import { count } from "./numbers.js";
 
 /** `aa`, `ab`, … `zz` */
@@ -19,7 +19,7 @@ export const split: Program = async (process) => {
   const inBytes = options.has("b");
   const size = count((inBytes ? options.value("b") : options.value("l")) ?? "1000");
   if (size === 0) throw new UsageError("invalid number '0'");
-  const input = inputNeeded(process, path);
+  const input = requireInput(process, path);
   let files = 0;
   let [output, left]: [ReturnType<typeof outputOf> | undefined, number] = [undefined, 0];
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {

@@ -8,7 +8,7 @@ const BASES: Readonly<Record<string, number>> = { o: 8, d: 10, x: 16 };
 export const strings: Program = (process) => {
   const args = process.args.map((word) => word.replace(/^-(?=\d+$)/, "-n"));
   const options = readOptions(args, "a,all f,print-file-name n,bytes: t,radix: o");
-  const least = checkedWidth(count(options.value("n") ?? "4")) || 1;
+  const min = checkedWidth(count(options.value("n") ?? "4")) || 1;
   const base = options.has("o") ? 8 : BASES[options.value("t") ?? "d"];
   if (!base) throw new UsageError(`invalid argument '${options.value("t")}' to 't'`);
   const out = new BufferedOutput(process.stdout);
@@ -24,7 +24,7 @@ export const strings: Program = (process) => {
         if ((byte >= 32 && byte < 127) || byte === 9) {
           if (text === "" && !isShown) start = at - 1;
           text += String.fromCharCode(byte);
-          if (text.length < least && !isShown) continue;
+          if (text.length < min && !isShown) continue;
           // a long text is written in parts
           await out.add((isShown ? "" : begin()) + text);
           isShown = true;

@@ -1,7 +1,7 @@
 import { SystemError } from "../../errors.js";
 import type { Handle } from "../../files/files.js";
 import type { Process, Program, ProgramInput } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { Allocation } from "../memory.js";
 import { readOptions } from "../options.js";
 import { inputOf, readingError } from "../streams.js";
@@ -61,7 +61,7 @@ async function last(input: ProgramInput, process: Process, { amount, inBytes }: 
     }
   }
   memory.free();
-  const rest = Buffer.concat(kept.map((one) => one.bytes));
+  const rest = Buffer.concat(kept.map((chunk) => chunk.bytes));
   if (inBytes) return process.stdout.write(rest.subarray(Math.max(0, rest.length - amount)));
   let at = rest.length;
   // the newline at the end of the last line starts no new line
@@ -96,10 +96,10 @@ async function renew(process: Process, file: TailFile): Promise<void> {
     handle = handleOf(process, file.path);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    if (file.handle) await complain(process, `${file.path} has become inaccessible: ${error.message}`);
+    if (file.handle) await printError(process, `${file.path} has become inaccessible: ${error.message}`);
   }
   if (handle)
-    await complain(
+    await printError(
       process,
       `${file.path} has ${file.handle ? "been replaced" : "appeared"}; following end of new file`,
     );
@@ -161,12 +161,12 @@ export const tail: Program = async (process) => {
       await (wanted.isFrom ? from : last)(input, process, wanted);
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
-      await complain(process, readingError(process, path, error));
+      await printError(process, readingError(process, path, error));
       if (isByName) files.push({ path, handle: undefined, position: 0 });
       isUnread ||= error.code !== "EISDIR";
       code = 1;
     }
-  if (files.length === 0 && isUnread && !withGnu) await complain(process, "no files");
+  if (files.length === 0 && isUnread && !withGnu) await printError(process, "no files");
   if (files.length === 0 || !(options.has("f") || isByName)) return code;
   return follow(process, files, Number(options.value("s") ?? 1) * 1000, isByName, title);
 };

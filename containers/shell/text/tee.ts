@@ -1,5 +1,5 @@
 import type { Program } from "../../program.js";
-import { each } from "../complain.js";
+import { forEachOperand } from "../complain.js";
 import { readOptions } from "../options.js";
 import { outputOf } from "../streams.js";
 
@@ -8,7 +8,7 @@ export const tee: Program = async (process) => {
   if (options.has("i")) process.on("INT", "ignore");
   const outputs: ReturnType<typeof outputOf>[] = [];
   // here a dash is the name of a file
-  const code = await each(process, options.rest, (path) =>
+  const code = await forEachOperand(process, options.rest, (path) =>
     outputs.push(outputOf(process, path === "-" ? "./-" : path, options.has("a"))),
   );
   for (let bytes = await process.stdin.read(); bytes; bytes = await process.stdin.read()) {

@@ -10,7 +10,7 @@ function expand(word: string): number[] {
   const text = fromWord(word);
   const codes: number[] = [];
   let at = 0;
-  const one = (): number => {
+  const readChar = (): number => {
     const [octal] = /^\\[0-7]{1,3}/.exec(text.slice(at)) ?? [];
     if (octal) {
       at += octal.length;
@@ -31,11 +31,11 @@ function expand(word: string): number[] {
       else for (let i = Number(times) || 256; i > 0 && codes.length < 512; i--) codes.push(repeated.charCodeAt(0));
       continue;
     }
-    const first = one();
+    const first = readChar();
     if (text[at] !== "-" || at + 1 >= text.length) codes.push(first);
     else {
       at++;
-      const last = one();
+      const last = readChar();
       if (last < first) throw new UsageError(`invalid range '${text.slice(at - 3, at)}'`);
       for (let code = first; code <= last; code++) codes.push(code);
     }

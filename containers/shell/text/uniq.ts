@@ -1,7 +1,7 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
 import { outputOf } from "../streams.js";
-import { BufferedOutput, groupsOf, inputNeeded } from "./bytes.js";
+import { BufferedOutput, lineBatches, requireInput } from "./bytes.js";
 import { count } from "./numbers.js";
 
 export const uniq: Program = async (process) => {
@@ -28,7 +28,7 @@ export const uniq: Program = async (process) => {
     return out.add(`${options.has("c") ? `${String(lines).padStart(7)} ` : ""}${first}${end}`);
   };
   const isPlain = fields === 0 && chars === 0 && width === undefined && !options.has("i");
-  for await (const group of groupsOf(process, inputNeeded(process, source), end))
+  for await (const group of lineBatches(process, requireInput(process, source), end))
     for (const line of group.lines) {
       const next = isPlain ? line : keyOf(line);
       if (next !== key) {

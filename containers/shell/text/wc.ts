@@ -1,6 +1,6 @@
 import { SystemError } from "../../errors.js";
 import type { Process, Program, ProgramInput } from "../../program.js";
-import { complain } from "../complain.js";
+import { printError } from "../complain.js";
 import { readOptions } from "../options.js";
 import { inputOf } from "../streams.js";
 import { isGnu } from "../users.js";
@@ -73,7 +73,7 @@ export const wc: Program = async (process) => {
       counts = await measure(inputOf(process, path), needsMore);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      await complain(process, `${path}: ${error.message}`);
+      await printError(process, `${path}: ${error.message}`);
       code = 1;
       if (error.code !== "EISDIR") continue;
     }

@@ -3,8 +3,8 @@ import { goJson } from "../../../../api/machinery/go-json.js";
 import type { Process } from "../../../program.js";
 import { readFlags } from "../../go/flags.js";
 import { log } from "../../go/log.js";
-import { createTextResponse, failed, notFound } from "../../go/web.js";
-import { CUT, type WebHandler, type WebResponse } from "../../web/http.js";
+import { createTextResponse, httpError, notFound } from "../../go/web.js";
+import { CLOSE_CONNECTION, type WebHandler, type WebResponse } from "../../web/http.js";
 import { FATAL, identityOf, LOG_FLAGS, TLS_FLAGS } from "../identity.js";
 import { readReview } from "../reviews.js";
 import type { AgnhostCommand } from "../servers.js";
@@ -19,7 +19,7 @@ type AgnhostHandler = (
   process: Process,
 ) => ReturnType<typeof verdicts.pods> | undefined | Promise<verdicts.AgnhostVerdict | undefined>;
 
-const judges = (sidecarImage: string): Readonly<Record<string, AgnhostHandler>> => ({
+const handlers = (sidecarImage: string): Readonly<Record<string, AgnhostHandler>> => ({
   async "/always-allow-delay-5s"(request, process) {
     await process.sleep(DELAY_MS);
     return verdicts.alwaysAllow(request);
@@ -48,17 +48,17 @@ async function reply(process: Process, judge: AgnhostHandler, body: Buffer): Pro
     body.toString(),
     "AdmissionReview",
     REVIEWS,
-    (why) => `Request could not be decoded: ${why}`,
+    (reason) => `Request could not be decoded: ${reason}`,
   );
   if (typeof review === "string") {
     await log(process, review, "E", "main.go:114");
-    return failed(review, 400);
+    return httpError(review, 400);
   }
   const { kind, apiVersion, request } = review;
   const verdict = request && (await judge(request, process));
   if (verdict === "forever") return process.until(new Promise<never>(() => {}));
   // upstream's handler panics, which closes the connection
-  if (!verdict) return CUT;
+  if (!verdict) return CLOSE_CONNECTION;
   return createTextResponse(goJson({ kind, apiVersion, response: { uid: request.uid, ...verdict } }), 200, {
     "Content-Type": "application/json",
   });
@@ -68,7 +68,7 @@ export const webhook: AgnhostCommand = async (process, words) => {
   const { flags } = readFlags(words, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443, "sidecar-image": "" }, { v: "v" });
   const identity = await identityOf(process, flags, "config.go:34");
   if (!identity) return FATAL;
-  const judged = judges(flags["sidecar-image"]);
+  const judged = handlers(flags["sidecar-image"]);
   const answer: WebHandler = async ({ path, headers, body }, child) => {
     if (path === "/readyz") return createTextResponse("ok");
     if (!Object.hasOwn(judged, path)) return notFound();

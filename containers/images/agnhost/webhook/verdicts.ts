@@ -39,16 +39,19 @@ export interface AgnhostVerdict {
 /** Undefined if upstream does not expect this request, and does not answer. */
 type AgnhostRule = (request: AdmissionRequest) => AgnhostVerdict | undefined;
 
-const because = (allowed: boolean, message: string): AgnhostVerdict => ({ allowed, status: { metadata: {}, message } });
+const verdictWithMessage = (allowed: boolean, message: string): AgnhostVerdict => ({
+  allowed,
+  status: { metadata: {}, message },
+});
 /** An error of the webhook itself. */
-const failed = (message: string): AgnhostVerdict => because(false, message);
+const failed = (message: string): AgnhostVerdict => verdictWithMessage(false, message);
 const patched = (text: string | undefined): AgnhostVerdict =>
   text === undefined
     ? { allowed: true }
     : { allowed: true, patch: Buffer.from(text).toString("base64"), patchType: "JSONPatch" };
 
 /** Formats a JSON patch operation with upstream's whitespace. */
-const step = (path: string, value: string, op = "add"): string =>
+const patchOperation = (path: string, value: string, op = "add"): string =>
   `[\n         { "op": "${op}", "path": "${path}", "value": ${value} }\n     ]`;
 const FIRST_LABEL = '[\n         { "op": "add", "path": "/metadata/labels", "value": {"added-label": "yes"}}\n     ]';
 const INIT_CONTAINER =
@@ -64,16 +67,16 @@ const formatResource = ({ group, version, resource }: GroupVersionResource): str
 const PODS = "{ v1 pods}";
 const NOTHING = "unexpected end of JSON input";
 
-export const alwaysAllow: AgnhostRule = () => because(true, "this webhook allows all requests");
-export const alwaysDeny: AgnhostRule = () => because(false, "this webhook denies all requests");
+export const alwaysAllow: AgnhostRule = () => verdictWithMessage(true, "this webhook allows all requests");
+export const alwaysDeny: AgnhostRule = () => verdictWithMessage(false, "this webhook denies all requests");
 
 export const addLabel: AgnhostRule = ({ object }) => {
   if (!object) return failed(NOTHING);
   const labels = object.metadata?.labels ?? {};
   const label = labels["added-label"];
   if (Object.keys(labels).length === 0) return patched(FIRST_LABEL);
-  if (label === undefined) return patched(step("/metadata/labels/added-label", '"yes"'));
-  return patched(label === "yes" ? undefined : step("/metadata/labels/added-label", '"yes"', "replace"));
+  if (label === undefined) return patched(patchOperation("/metadata/labels/added-label", '"yes"'));
+  return patched(label === "yes" ? undefined : patchOperation("/metadata/labels/added-label", '"yes"', "replace"));
 };
 
 /**
@@ -96,8 +99,8 @@ const byData =
 /** A two-stage mutation: stage 2 applies only after stage 1, which may come from another webhook. */
 const stages: AgnhostRule = ({ object }) => {
   const data = object?.data ?? {};
-  if (data["mutation-stage-1"] === "yes") return patched(step("/data/mutation-stage-2", '"yes"'));
-  return patched(data["mutation-start"] === "yes" ? step("/data/mutation-stage-1", '"yes"') : undefined);
+  if (data["mutation-stage-1"] === "yes") return patched(patchOperation("/data/mutation-stage-2", '"yes"'));
+  return patched(data["mutation-start"] === "yes" ? patchOperation("/data/mutation-stage-1", '"yes"') : undefined);
 };
 
 const ofConfigMaps =
@@ -117,7 +120,7 @@ export const definitions: AgnhostRule = ({ resource, object }) => {
   if (!DEFINITIONS.includes(given))
     return failed(`expect resource to be one of [${DEFINITIONS.join(", ")}] but got ${given}`);
   return object?.metadata?.labels?.["webhook-e2e-test"] === "webhook-disallow"
-    ? because(false, "the crd contains unwanted label")
+    ? verdictWithMessage(false, "the crd contains unwanted label")
     : { allowed: true };
 };
 
@@ -126,7 +129,7 @@ const containersOf = (
   list: ContainerList = "containers",
 ): readonly { readonly name: string }[] => object?.spec?.[list] ?? [];
 const has = (object: ReviewedObject | null | undefined, list: ContainerList, name: string): boolean =>
-  containersOf(object, list).some((one) => one.name === name);
+  containersOf(object, list).some((container) => container.name === name);
 
 /** `forever`: the webhook hangs. */
 export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
@@ -139,7 +142,7 @@ export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
       name.includes("webhook-disallow") ? ["the pod contains unwanted container name;"] : [],
     ),
   ];
-  return faults.length > 0 ? because(false, faults.join(" ")) : { allowed: true };
+  return faults.length > 0 ? verdictWithMessage(false, faults.join(" ")) : { allowed: true };
 };
 
 export const mutatePods: AgnhostRule = (request) => {
@@ -175,6 +178,6 @@ export const attachments: AgnhostRule = (request) => {
   if (subResource !== "attach") return failed(`expect subresource to be attach, got ${subResource}`);
   const { stdin, container } = (object ?? {}) as { stdin?: boolean; container?: string };
   return stdin && container === "container1"
-    ? because(false, "attaching to pod 'to-be-attached-pod' is not allowed")
+    ? verdictWithMessage(false, "attaching to pod 'to-be-attached-pod' is not allowed")
     : { allowed: true };
 };

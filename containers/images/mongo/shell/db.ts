@@ -22,7 +22,7 @@ class Cursor extends ShellObject {
     return this;
   }
   value = async (): Promise<readonly MongoDocument[]> =>
-    batchOf(await this.server.ask(this.db, { ...this.query, ...this.options }));
+    batchOf(await this.server.runCommand(this.db, { ...this.query, ...this.options }));
 
   first = async (): Promise<MongoDocument | undefined> => (await this.with({ limit: 1 }).value())[0];
 
@@ -60,16 +60,16 @@ class Collection extends ShellObject {
   value = (): string => this.title;
   override text = this.value;
 
-  protected override other(name: string): ScriptValue {
+  protected override fallbackProperty(name: string): ScriptValue {
     // collection names can contain dots, so only names that look like methods are reported as unsupported
     return /^[a-z]+[A-Z]|^(?:aggregate|distinct|explain|remove|save|update|validate|watch)$/.test(name)
-      ? super.other(name)
+      ? super.fallbackProperty(name)
       : new Collection(this.server, this.db, `${this.name}.${name}`);
   }
 
   private async insert(documents: readonly ScriptValue[]): Promise<readonly MongoValue[]> {
-    const all = documents.map((one) => ({ _id: objectId(this.server.now()), ...documentOf(one) }));
-    const { writeErrors } = await this.server.ask(this.db, { insert: this.name, documents: all });
+    const all = documents.map((document) => ({ _id: objectId(this.server.now()), ...documentOf(document) }));
+    const { writeErrors } = await this.server.runCommand(this.db, { insert: this.name, documents: all });
     const [error] = Array.isArray(writeErrors) ? writeErrors : [];
     if (isDocument(error)) throw new ScriptError("MongoServerError", String(error.errmsg), error);
     return all.map(({ _id }) => _id);
@@ -77,7 +77,7 @@ class Collection extends ShellObject {
 
   private async update(q: ScriptValue, u: ScriptValue, options: ScriptValue, multi: boolean): Promise<MongoDocument> {
     const upsert = documentOf(options).upsert === true;
-    const { n, nModified, upserted } = await this.server.ask(this.db, {
+    const { n, nModified, upserted } = await this.server.runCommand(this.db, {
       update: this.name,
       updates: [{ q: documentOf(q), u: documentOf(u), multi, upsert }],
     });
@@ -93,7 +93,7 @@ class Collection extends ShellObject {
   }
 
   private async remove(q: ScriptValue, limit: number): Promise<MongoDocument> {
-    const { n } = await this.server.ask(this.db, { delete: this.name, deletes: [{ q: documentOf(q), limit }] });
+    const { n } = await this.server.runCommand(this.db, { delete: this.name, deletes: [{ q: documentOf(q), limit }] });
     return { acknowledged: true, deletedCount: n };
   }
 
@@ -104,7 +104,7 @@ class Collection extends ShellObject {
       projection: documentOf(projection),
     });
   private count = async (filter: ScriptValue): Promise<MongoValue> =>
-    (await this.server.ask(this.db, { count: this.name, query: documentOf(filter) })).n;
+    (await this.server.runCommand(this.db, { count: this.name, query: documentOf(filter) })).n;
   private insertAll = async (documents: ScriptValue): Promise<MongoDocument> => {
     const ids = await this.insert(Array.isArray(documents) ? documents : [documents]);
     return { acknowledged: true, insertedIds: Object.fromEntries(ids.map((id, i) => [String(i), id])) };
@@ -116,7 +116,7 @@ class Collection extends ShellObject {
     estimatedDocumentCount: this.count,
     deleteMany: (filter) => this.remove(filter, 0),
     deleteOne: (filter) => this.remove(filter, 1),
-    drop: async () => (await this.server.ask(this.db, { drop: this.name })).ok === 1,
+    drop: async () => (await this.server.runCommand(this.db, { drop: this.name })).ok === 1,
     find: this.find,
     findOne: async (filter, projection) => (await this.find(filter, projection).first()) ?? null,
     insert: this.insertAll,
@@ -139,33 +139,33 @@ export class MongoshDatabase extends ShellObject {
     super();
   }
 
-  private get present(): string {
+  private get currentName(): string {
     return this.name ?? this.server.db;
   }
-  value = (): string => this.present;
+  value = (): string => this.currentName;
   override text = this.value;
 
   /** Reports unsupported methods of the real `db`. Any other name is a collection. */
-  protected override other(name: string): ScriptValue {
+  protected override fallbackProperty(name: string): ScriptValue {
     return /^(?:create|drop|grant|revoke|update|change|get|set|aggregate|auth|watch|fsync|kill|current)[A-Z]|^(?:aggregate|auth|watch|logout)$/.test(
       name,
     )
-      ? super.other(name)
-      : new Collection(this.server, this.present, name);
+      ? super.fallbackProperty(name)
+      : new Collection(this.server, this.currentName, name);
   }
 
-  private run = (command: ScriptValue, db = this.present): Promise<MongoDocument> =>
-    this.server.ask(db, typeof command === "string" ? { [command]: 1 } : documentOf(command));
+  private run = (command: ScriptValue, db = this.currentName): Promise<MongoDocument> =>
+    this.server.runCommand(db, typeof command === "string" ? { [command]: 1 } : documentOf(command));
 
   protected readonly methods: Readonly<Record<string, MongoshFunction>> = {
     adminCommand: (command) => this.run(command, "admin"),
     createCollection: (name) => this.run({ create: name }),
     dropDatabase: () => this.run("dropDatabase"),
-    getCollection: (name) => new Collection(this.server, this.present, String(name)),
+    getCollection: (name) => new Collection(this.server, this.currentName, String(name)),
     getCollectionNames: async () => batchOf(await this.run("listCollections")).map(({ name }) => name),
     // any member answers reads
     getMongo: () => ({ setReadPref: () => undefined }),
-    getName: () => this.present,
+    getName: () => this.currentName,
     getSiblingDB: (name) => new MongoshDatabase(this.server, String(name)),
     hello: () => this.run("hello"),
     isMaster: () => this.run("isMaster"),

@@ -5,7 +5,7 @@ import type { Descriptor, Terminal } from "../../../kernel/descriptor.js";
 import { unsimulatedOrUnknown, warnOfIgnored } from "../../../kernel/unsimulated.js";
 import type { Process, Program } from "../../../program.js";
 import { Editor } from "../../../shell/language/interactive/editor.js";
-import { allOf } from "../../../shell/streams.js";
+import { readAll } from "../../../shell/streams.js";
 import { NameError, Unreachable } from "../../../shell/system/connection.js";
 import { find } from "../../../shell/system/dns/resolver.js";
 import { finish } from "../../write.js";
@@ -30,24 +30,24 @@ class Quit extends Error {
 }
 
 /** How often the shell looks for a primary, and how long it waits in between. */
-const [LOOKS, LOOK_MS] = [20, 100];
+const [MAX_PRIMARY_POLLS, PRIMARY_POLL_MS] = [20, 100];
 
 /** Connects to a server, or to the primary of a replica set. Throws NameError or MongoNetworkError. */
-async function reach(process: Process, { hosts, isSet }: MongoshOptions): Promise<MongoClient> {
+async function connectToPrimary(process: Process, { hosts, isSet }: MongoshOptions): Promise<MongoClient> {
   let problem: unknown;
   for (const host of hosts)
     try {
       const client = await MongoClient.connect(process, ...splitHost(host));
       // members that have just started choose a primary first
       for (let i = 0; ; i++) {
-        const { setName, primary, me } = await client.ask("admin", { hello: 1 });
+        const { setName, primary, me } = await client.runCommand("admin", { hello: 1 });
         if (setName === undefined || primary === me || (primary !== undefined && !isSet)) return client;
         if (typeof primary === "string") {
           client.close();
           return await MongoClient.connect(process, ...splitHost(primary));
         }
-        if (i === LOOKS) return client;
-        await process.sleep(LOOK_MS);
+        if (i === MAX_PRIMARY_POLLS) return client;
+        await process.sleep(PRIMARY_POLL_MS);
       }
     } catch (error) {
       if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
@@ -103,8 +103,8 @@ class Mongosh implements ShellServer {
 
   now = (): number => this.process.now();
 
-  async ask(db: string, command: MongoDocument): Promise<MongoDocument> {
-    const reply = await this.client.ask(db, command);
+  async runCommand(db: string, command: MongoDocument): Promise<MongoDocument> {
+    const reply = await this.client.runCommand(db, command);
     if (reply.ok === 1) return reply;
     throw new ScriptError(`MongoServerError[${String(reply.codeName)}]`, String(reply.errmsg), reply);
   }
@@ -122,12 +122,12 @@ class Mongosh implements ShellServer {
     if (word !== "show") return undefined;
     if (!/^(?:dbs|databases|collections|tables)$/.test(name))
       throw new ScriptError("MongoshUnimplementedError", unsimulatedOrUnknown(`show ${name}`));
-    const { databases, cursor } = await this.ask(
+    const { databases, cursor } = await this.runCommand(
       this.db,
       /^(?:dbs|databases)$/.test(name) ? { listDatabases: 1 } : { listCollections: 1 },
     );
     const found = (databases ?? (cursor as MongoDocument).firstBatch) as readonly MongoDocument[];
-    return found.map((one) => String(one.name)).join("\n");
+    return found.map((entry) => String(entry.name)).join("\n");
   }
 
   /** Runs a script, and shows its last value. Throws ScriptError, ScriptSyntaxError or Quit. */
@@ -173,7 +173,7 @@ class Mongosh implements ShellServer {
   async typed(terminal: Descriptor & { readonly terminal: Terminal }): Promise<void> {
     const editor = new Editor(this.process, terminal);
     await this.lines(async (isOpen) => {
-      const { setName, isWritablePrimary, secondary } = await this.client.ask("admin", { hello: 1 });
+      const { setName, isWritablePrimary, secondary } = await this.client.runCommand("admin", { hello: 1 });
       const role = isWritablePrimary ? "primary" : secondary ? "secondary" : "other";
       const line = await editor.read(
         isOpen ? "... " : `${setName === undefined ? "" : `${String(setName)} [direct: ${role}] `}${this.db}> `,
@@ -199,7 +199,7 @@ async function work(process: Process, options: MongoshOptions, client: MongoClie
   if (scripts.length > 0) return 0;
   if (input?.terminal) await shell.typed(input as Descriptor & { readonly terminal: Terminal });
   else {
-    const lines = (await allOf(process, process.stdin)).toString().split("\n");
+    const lines = (await readAll(process, process.stdin)).toString().split("\n");
     await shell.lines(async () => lines.shift());
   }
   return 0;
@@ -222,7 +222,7 @@ export const mongosh =
         if (records.length === 0) return await finish(process.stderr, `Error: querySrv ENOTFOUND ${name}\n`, 1);
         options = { ...options, hosts: records.map(({ fields: [, , port, host] }) => `${host}:${port}`) };
       }
-      client = await reach(process, options);
+      client = await connectToPrimary(process, options);
       return await work(process, options, client);
     } catch (error) {
       if (error instanceof Quit) return error.exitCode;

@@ -7,7 +7,7 @@ export interface ShellServer {
   db: string;
   now(): number;
   /** Throws ScriptError when the reply is an error. */
-  ask(db: string, command: MongoDocument): Promise<MongoDocument>;
+  runCommand(db: string, command: MongoDocument): Promise<MongoDocument>;
 }
 
 export const documentOf = (value: ScriptValue): MongoDocument => (isDocument(value) ? (value as MongoDocument) : {});
@@ -19,9 +19,9 @@ export abstract class ShellObject extends ScriptObject {
   protected abstract readonly methods: Readonly<Record<string, MongoshFunction>>;
 
   get(name: string): ScriptValue {
-    return Object.hasOwn(this.methods, name) ? this.methods[name] : this.other(name);
+    return Object.hasOwn(this.methods, name) ? this.methods[name] : this.fallbackProperty(name);
   }
-  protected other(name: string): ScriptValue {
+  protected fallbackProperty(name: string): ScriptValue {
     return () => {
       throw notSimulated(`${this.title}.${name}()`);
     };

@@ -43,7 +43,9 @@ export function readMongoshOptions(args: readonly string[]): MongoshOptions {
   const port = last("--port");
   const hosts = (list ?? (host || place || "127.0.0.1"))
     .split(",")
-    .map((one) => splitHost(port !== undefined && !one.includes(":") ? `${one}:${port}` : one).join(":"));
+    .map((address) =>
+      splitHost(port !== undefined && !address.includes(":") ? `${address}:${port}` : address).join(":"),
+    );
   const isSrv = address.startsWith("mongodb+srv://");
   const ignored = [...values.keys()].filter((name) => !ACCEPTED.test(name));
   if (/^[^/]*\/\/[^/]*@/.test(address)) ignored.push("the user and password");

@@ -21,7 +21,7 @@ const WORDS: Readonly<Record<string, boolean | null | undefined>> = {
 /** Keywords of unsupported language features. */
 const UNKNOWN = /^(?:do|break|continue|switch|class|async|await|yield|import|export|delete|void|instanceof)$/;
 /** The maximum nesting depth of expressions. */
-const DEEPEST = 100;
+const MAX_DEPTH = 100;
 
 class MongoshParser {
   private at = 0;
@@ -46,7 +46,7 @@ class MongoshParser {
       kind === "end",
     );
   }
-  private want(text: string): void {
+  private expect(text: string): void {
     if (!this.take(text)) this.fail();
   }
   private name(): string {
@@ -62,7 +62,7 @@ class MongoshParser {
 
   private block(): ScriptStatement {
     const body: ScriptStatement[] = [];
-    this.want("{");
+    this.expect("{");
     while (!this.take("}")) if (!this.take(";")) body.push(this.statement());
     return { kind: "block", body };
   }
@@ -80,9 +80,9 @@ class MongoshParser {
     if (this.take("try")) {
       const body = this.block();
       if (this.take("finally")) return { kind: "block", body: [{ kind: "try", body }, this.block()] };
-      this.want("catch");
+      this.expect("catch");
       const name = this.take("(") ? this.name() : undefined;
-      if (name !== undefined) this.want(")");
+      if (name !== undefined) this.expect(")");
       return { kind: "try", body, ...(name === undefined ? {} : { name }), otherwise: this.block() };
     }
     const statement = this.simple();
@@ -92,20 +92,20 @@ class MongoshParser {
 
   /** Parses `for (const item of items)` or a C-style for loop. */
   private loop(): ScriptStatement {
-    this.want("(");
+    this.expect("(");
     const [, name, word] = this.tokens.slice(this.at, this.at + 3);
     if (word?.kind === "name" && word.text === "of") {
       this.at += 3;
       const list = this.expression();
-      this.want(")");
+      this.expect(")");
       return { kind: "each", name: name.text, list, body: this.statement() };
     }
     const first = this.simple();
-    this.want(";");
+    this.expect(";");
     const test = this.expression();
-    this.want(";");
+    this.expect(";");
     const step = this.expression();
-    this.want(")");
+    this.expect(")");
     return { kind: "block", body: [first, { kind: "while", test, step, body: this.statement() }] };
   }
 
@@ -127,15 +127,15 @@ class MongoshParser {
   }
 
   private inBrackets(): ScriptNode {
-    this.want("(");
+    this.expect("(");
     const inner = this.expression();
-    this.want(")");
+    this.expect(")");
     return inner;
   }
 
   expression(): ScriptNode {
-    if (++this.depth > DEEPEST) throw new ScriptSyntaxError("the script is too deep");
-    const left = this.arrow() ?? this.choice();
+    if (++this.depth > MAX_DEPTH) throw new ScriptSyntaxError("the script is too deep");
+    const left = this.arrow() ?? this.conditional();
     this.depth--;
     const isTarget = left.kind === "name" || left.kind === "member";
     if (isTarget && this.take("=")) return { kind: "assign", target: left, value: this.expression() };
@@ -160,16 +160,16 @@ class MongoshParser {
     const next = this.tokens[end + 1];
     if (end < 0 || next?.kind !== "sign" || next.text !== "=>") return undefined;
     const names = this.is("(") ? this.names() : [this.name()];
-    this.want("=>");
+    this.expect("=>");
     return this.lambda(names, this.is("{") ? this.block() : { kind: "return", value: this.expression() });
   }
 
   private names(): readonly string[] {
-    this.want("(");
+    this.expect("(");
     const names: string[] = [];
     while (!this.take(")")) {
       names.push(this.name());
-      if (!this.is(")")) this.want(",");
+      if (!this.is(")")) this.expect(",");
     }
     return names;
   }
@@ -177,11 +177,11 @@ class MongoshParser {
   private lambda = (names: readonly string[], body: ScriptStatement): ScriptNode => ({ kind: "function", names, body });
   private plainFunction = (): ScriptNode => this.lambda(this.names(), this.block());
 
-  private choice(): ScriptNode {
+  private conditional(): ScriptNode {
     const test = this.binary(0);
     if (!this.take("?")) return test;
     const yes = this.expression();
-    this.want(":");
+    this.expect(":");
     return { kind: "choice", test, yes, no: this.expression() };
   }
 
@@ -213,7 +213,7 @@ class MongoshParser {
         };
       else if (this.take("[")) {
         node = { kind: "member", of: node, name: this.expression() };
-        this.want("]");
+        this.expect("]");
       } else if (this.take("(")) node = { kind: "call", callee: node, args: this.items(")") };
       else return node;
     }
@@ -223,7 +223,7 @@ class MongoshParser {
     const items: ScriptNode[] = [];
     while (!this.take(end)) {
       items.push(this.expression());
-      if (!this.is(end)) this.want(",");
+      if (!this.is(end)) this.expect(",");
     }
     return items;
   }
@@ -252,7 +252,7 @@ class MongoshParser {
       if (kind === "sign" || kind === "end") this.fail();
       this.at++;
       entries.push([text, this.take(":") ? this.expression() : { kind: "name", name: text }]);
-      if (!this.is("}")) this.want(",");
+      if (!this.is("}")) this.expect(",");
     }
     return entries;
   }

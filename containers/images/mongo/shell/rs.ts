@@ -11,7 +11,7 @@ export class ReplicaSetHelper extends ShellObject {
   }
 
   value = (): string => "Replica Set class";
-  private ask = (command: MongoDocument): Promise<MongoDocument> => this.server.ask("admin", command);
+  private ask = (command: MongoDocument): Promise<MongoDocument> => this.server.runCommand("admin", command);
   private config = async (): Promise<MongoDocument> => documentOf((await this.ask({ replSetGetConfig: 1 })).config);
   private reconfigure = async (config: ScriptValue, options?: ScriptValue): Promise<MongoDocument> => {
     const version = Number((await this.config()).version) + 1;
@@ -24,7 +24,7 @@ export class ReplicaSetHelper extends ShellObject {
   private add = async (member: ScriptValue, isArbiter: boolean): Promise<MongoDocument> => {
     const config = await this.config();
     const members = Array.isArray(config.members) ? config.members.filter(isDocument) : [];
-    const _id = Math.max(-1, ...members.map((one) => Number(one._id))) + 1;
+    const _id = Math.max(-1, ...members.map((existing) => Number(existing._id))) + 1;
     const added = {
       _id,
       ...(typeof member === "string" ? { host: member } : documentOf(member)),
@@ -36,11 +36,11 @@ export class ReplicaSetHelper extends ShellObject {
   private remove = async (host: ScriptValue): Promise<MongoDocument> => {
     const config = await this.config();
     const members = Array.isArray(config.members) ? config.members.filter(isDocument) : [];
-    const left = members.filter((one) => one.host !== host);
+    const left = members.filter((existing) => existing.host !== host);
     if (left.length === members.length)
       throw new ScriptError(
         "MongoshInvalidInputError",
-        `Couldn't find ${String(host)} in ${JSON.stringify(members.map((one) => one.host))}. Is ${String(host)} a member of this replset?`,
+        `Couldn't find ${String(host)} in ${JSON.stringify(members.map((existing) => existing.host))}. Is ${String(host)} a member of this replset?`,
       );
     return this.reconfigure({ ...config, members: left });
   };

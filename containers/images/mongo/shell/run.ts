@@ -7,10 +7,10 @@ import {
   isTrue,
   member,
   numberOf,
+  OPERATORS,
   ScriptError,
   ScriptObject,
   type ScriptValue,
-  SIGNS,
   valueToString,
 } from "./values.js";
 
@@ -22,10 +22,10 @@ interface ReturnedValue {
 type Scope = Map<string, { value: ScriptValue }>;
 
 /** The maximum length of an array or string, and the maximum call depth. */
-const [LONGEST, DEEPEST] = [1_000_000, 500];
+const [MAX_LENGTH, MAX_DEPTH] = [1_000_000, 500];
 
 function bounded(value: ScriptValue): ScriptValue {
-  if ((typeof value === "string" || Array.isArray(value)) && value.length > LONGEST)
+  if ((typeof value === "string" || Array.isArray(value)) && value.length > MAX_LENGTH)
     throw new ScriptError("RangeError", "Invalid length");
   return value;
 }
@@ -54,48 +54,48 @@ export class ScriptRunner {
 
   /** Returns a value when a `return` was reached. */
   private async statement(
-    one: ScriptStatement,
+    statement: ScriptStatement,
     scope: Scope,
     show: (value: ScriptValue) => void = () => {},
   ): Promise<ReturnedValue | undefined> {
     await this.turn();
-    switch (one.kind) {
+    switch (statement.kind) {
       case "expression":
-        show(await this.evaluate(one.value, scope));
+        show(await this.evaluate(statement.value, scope));
         return undefined;
       case "declare":
-        scope.set(one.name, { value: await this.evaluate(one.value, scope) });
+        scope.set(statement.name, { value: await this.evaluate(statement.value, scope) });
         return undefined;
       case "if": {
-        const next = isTrue(await this.evaluate(one.test, scope)) ? one.yes : one.no;
+        const next = isTrue(await this.evaluate(statement.test, scope)) ? statement.yes : statement.no;
         return next && this.statement(next, scope, show);
       }
       case "while":
-        while (isTrue(await this.evaluate(one.test, scope))) {
-          const returned = await this.statement(one.body, scope, show);
+        while (isTrue(await this.evaluate(statement.test, scope))) {
+          const returned = await this.statement(statement.body, scope, show);
           if (returned) return returned;
-          if (one.step) await this.evaluate(one.step, scope);
+          if (statement.step) await this.evaluate(statement.step, scope);
         }
         return undefined;
       case "each": {
-        const list = await this.evaluate(one.list, scope);
+        const list = await this.evaluate(statement.list, scope);
         if (!Array.isArray(list)) throw new ScriptError("TypeError", "the value after 'of' is not iterable");
         for (const value of list as readonly ScriptValue[]) {
-          const returned = await this.statement(one.body, new Map(scope).set(one.name, { value }), show);
+          const returned = await this.statement(statement.body, new Map(scope).set(statement.name, { value }), show);
           if (returned) return returned;
         }
         return undefined;
       }
       case "block":
-        for (const inner of one.body) {
+        for (const inner of statement.body) {
           const returned = await this.statement(inner, scope, show);
           if (returned) return returned;
         }
         return undefined;
       case "return":
-        return { value: await this.evaluate(one.value, scope) };
+        return { value: await this.evaluate(statement.value, scope) };
       case "throw": {
-        const value = await this.evaluate(one.value, scope);
+        const value = await this.evaluate(statement.value, scope);
         throw new ScriptError(
           "Uncaught",
           valueToString(isDocument(value) && "message" in value ? value.message : value),
@@ -104,12 +104,13 @@ export class ScriptRunner {
       }
       case "try":
         try {
-          return await this.statement(one.body, scope, show);
+          return await this.statement(statement.body, scope, show);
         } catch (error) {
-          if (!(error instanceof ScriptError) || !one.otherwise) throw error;
+          if (!(error instanceof ScriptError) || !statement.otherwise) throw error;
           this.depth = 0;
-          if (one.name !== undefined) scope.set(one.name, { value: { message: error.message, ...error.facts } });
-          return this.statement(one.otherwise, scope, show);
+          if (statement.name !== undefined)
+            scope.set(statement.name, { value: { message: error.message, ...error.properties } });
+          return this.statement(statement.otherwise, scope, show);
         }
     }
   }
@@ -168,7 +169,7 @@ export class ScriptRunner {
       case "function":
         return async (...args) => {
           const inner: Scope = new Map([...scope, ...node.names.map((name, i) => [name, { value: args[i] }] as const)]);
-          if (++this.depth > DEEPEST) throw new ScriptError("RangeError", "Maximum call stack size exceeded");
+          if (++this.depth > MAX_DEPTH) throw new ScriptError("RangeError", "Maximum call stack size exceeded");
           const returned = await this.statement(node.body, inner);
           this.depth--;
           return returned?.value;
@@ -184,7 +185,7 @@ export class ScriptRunner {
     if (sign === "&&") return isTrue(first) ? this.evaluate(right, scope) : first;
     if (sign === "||") return isTrue(first) ? first : this.evaluate(right, scope);
     if (sign === "??") return first ?? this.evaluate(right, scope);
-    return bounded(SIGNS[sign](first, await this.evaluate(right, scope)));
+    return bounded(OPERATORS[sign](first, await this.evaluate(right, scope)));
   }
 
   private async assign(target: ScriptNode, value: ScriptValue, scope: Scope): Promise<ScriptValue> {

@@ -8,7 +8,7 @@ import { ScriptObject, type ScriptValue } from "./values.js";
 const WIDTH = 80;
 /** An object nested deeper than this is printed on several lines. */
 const LEVELS = 3;
-const DEEPEST = 6;
+const MAX_DEPTH = 6;
 const LETTERS: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", "\\": "\\\\" };
 const TYPES: Readonly<Record<string, (inner: ScriptValue) => string>> = {
   $oid: (inner) => `ObjectId('${String(inner)}')`,
@@ -38,13 +38,13 @@ function format(value: ScriptValue, depth: number, indent: number): FormattedVal
   if (type) return { text: TYPES[type](Object.values(value)[0]), levels: 0 };
   const isList = Array.isArray(value);
   const [open, close] = isList ? "[]" : "{}";
-  if (depth > DEEPEST) return { text: isList ? "[Array]" : "[Object]", levels: 0 };
-  const inner = Object.entries(value).map(([key, one]) => {
-    const { text, levels } = format(one as ScriptValue, depth + 1, indent + 2);
+  if (depth > MAX_DEPTH) return { text: isList ? "[Array]" : "[Object]", levels: 0 };
+  const inner = Object.entries(value).map(([key, item]) => {
+    const { text, levels } = format(item as ScriptValue, depth + 1, indent + 2);
     return { text: isList ? text : `${nameOf(key)}: ${text}`, levels };
   });
   if (inner.length === 0) return { text: open + close, levels: 0 };
-  const inside = inner.filter((one) => one.levels > 0).at(-1)?.levels ?? 0;
+  const inside = inner.filter((item) => item.levels > 0).at(-1)?.levels ?? 0;
   const levels = inside + 1;
   const texts = inner.map(({ text }) => text);
   const width = texts.reduce((sum, { length }) => sum + length + 1, texts.length + indent + open.length + 10);

@@ -30,7 +30,7 @@ export class ScriptError extends Error {
     readonly title: string,
     message: string,
     /** Properties of the error object that a script catches. */
-    readonly facts: MongoDocument = {},
+    readonly properties: MongoDocument = {},
   ) {
     super(message);
   }
@@ -119,19 +119,19 @@ export function member(of: ScriptValue, name: string): ScriptValue {
 
 export const numberOf = (value: ScriptValue): number =>
   Number(typeof value === "object" ? valueToString(value) : value);
-export const SIGNS: Readonly<Record<string, (left: ScriptValue, right: ScriptValue) => ScriptValue>> = {
+export const OPERATORS: Readonly<Record<string, (left: ScriptValue, right: ScriptValue) => ScriptValue>> = {
   "==": (left, right) =>
     left === right ||
     (left ?? null) === (right ?? null) ||
     (typeof left !== typeof right && left != null && right != null && valueToString(left) === valueToString(right)),
-  "!=": (left, right) => !SIGNS["=="](left, right),
+  "!=": (left, right) => !OPERATORS["=="](left, right),
   "===": (left, right) => left === right,
   "!==": (left, right) => left !== right,
   "<": (left, right) =>
     typeof left === "string" && typeof right === "string" ? left < right : numberOf(left) < numberOf(right),
-  ">": (left, right) => SIGNS["<"](right, left),
-  "<=": (left, right) => !SIGNS["<"](right, left),
-  ">=": (left, right) => !SIGNS["<"](left, right),
+  ">": (left, right) => OPERATORS["<"](right, left),
+  "<=": (left, right) => !OPERATORS["<"](right, left),
+  ">=": (left, right) => !OPERATORS["<"](left, right),
   "+": (left, right) =>
     typeof left === "number" && typeof right === "number" ? left + right : valueToString(left) + valueToString(right),
   "-": (left, right) => numberOf(left) - numberOf(right),

@@ -3,13 +3,13 @@
  * masters.
  */
 import { SystemError } from "../../../errors.js";
-import { NextDecision } from "../../decision.js";
+import { NextDecision } from "../../decision-timer.js";
 import { acceptConnections } from "../../listener.js";
-import { PeerLinks, type PeerTalk } from "../../peers.js";
+import { type PeerHandler, PeerLinks } from "../../peers.js";
 import { replaceFile } from "../../write.js";
 import type { RedisServer } from "../server.js";
 import { newId } from "../stream.js";
-import type { ClusterMessage, RedisNodeFacts } from "./messages.js";
+import type { ClusterMessage, RedisNodeInfo } from "./messages.js";
 import { readNodesFile, writeNodesFile } from "./nodes-file.js";
 import { SLOTS } from "./slots.js";
 import { ClusterView } from "./view.js";
@@ -31,7 +31,7 @@ function isMessage(value: unknown): value is ClusterMessage {
   );
 }
 
-export class ClusterBus implements PeerTalk {
+export class ClusterBus implements PeerHandler {
   readonly view: ClusterView;
   private readonly links: PeerLinks;
   private isOver = false;
@@ -39,7 +39,7 @@ export class ClusterBus implements PeerTalk {
   sent = 0;
   received = 0;
   /** The state as last broadcast, and as last saved. */
-  private told = "";
+  private lastBroadcast = "";
   private saved = "";
   private readonly next: NextDecision;
 
@@ -66,7 +66,7 @@ export class ClusterBus implements PeerTalk {
     );
     log("*", stored ? `Node configuration loaded, I'm ${own.id}` : `No cluster configuration found, I'm ${own.id}`);
     this.links = new PeerLinks(process, this);
-    this.next = new NextDecision(process, () => this.settle());
+    this.next = new NextDecision(process, () => this.onChange());
     for (const node of stored?.nodes ?? []) {
       if (!node.isMe) this.view.add(node, process.now(), "fail?");
       for (const [from, to] of node.slots)
@@ -99,7 +99,7 @@ export class ClusterBus implements PeerTalk {
   /** Listens until the returned function is called. Throws SystemError EADDRINUSE. */
   open(): () => void {
     const close = acceptConnections(this.server.process, this.port, (connection) => this.links.accept(connection));
-    this.settle();
+    this.onChange();
     return () => {
       this.isOver = true;
       close();
@@ -109,20 +109,20 @@ export class ClusterBus implements PeerTalk {
 
   /** `CLUSTER MEET`: joins the cluster of the node at this address. */
   meet(host: string, busPort: number): void {
-    this.links.call(host, busPort);
+    this.links.dial(host, busPort);
   }
 
   /** Ends the connections to a node that has left the cluster. */
-  part(id: string): void {
-    this.links.part(id);
+  disconnect(id: string): void {
+    this.links.disconnect(id);
   }
 
-  tell(to: string | undefined): ClusterMessage {
+  stateFor(to: string | undefined): ClusterMessage {
     this.sent++;
     return { ...this.view.tell(), offset: this.server.stream.offset, to };
   }
 
-  hear(message: unknown): string | undefined {
+  onMessage(message: unknown): string | undefined {
     const now = this.server.process.now();
     if (!isMessage(message) || !this.view.accepts(message, now)) return undefined;
     this.received++;
@@ -130,31 +130,31 @@ export class ClusterBus implements PeerTalk {
     return message.nodes[0].id;
   }
 
-  lose(id: string): void {
+  onDisconnect(id: string): void {
     this.view.lose(id, this.server.process.now());
   }
 
   /** Reacts to a possible change in the cluster view. */
-  settle(): void {
+  onChange(): void {
     const { view, links } = this;
     const { process, stream } = this.server;
     if (this.isOver) return;
     view.change(view.me.id, { offset: stream.offset });
     view.judge(process.now());
-    this.follow(view.main);
-    for (const { id, host, busPort, isLinked } of view.others) if (!isLinked) links.call(host, busPort, id);
+    this.follow(view.master);
+    for (const { id, host, busPort, isLinked } of view.others) if (!isLinked) links.dial(host, busPort, id);
     const message = view.tell();
     // each master announces only its own slot changes; a rejoining node gets all slots
     const text = JSON.stringify({
       ...message,
       nodes: message.nodes.map((node, i) => (i === 0 ? node : { ...node, slots: undefined })),
     });
-    if (text !== this.told) {
-      this.told = text;
-      links.tellAll();
+    if (text !== this.lastBroadcast) {
+      this.lastBroadcast = text;
+      links.broadcast();
     }
     this.save();
-    this.next.plan(view.next());
+    this.next.schedule(view.next());
   }
 
   private save(): void {
@@ -171,10 +171,10 @@ export class ClusterBus implements PeerTalk {
     }
   }
 
-  private follow(main: RedisNodeFacts | undefined): void {
+  private follow(main: RedisNodeInfo | undefined): void {
     const { link, stream } = this.server;
-    if (main?.host === link.main?.host && main?.port === link.main?.port) return;
-    if (main && !link.main) stream.isKept = true;
+    if (main?.host === link.master?.host && main?.port === link.master?.port) return;
+    if (main && !link.master) stream.hasBacklog = true;
     link.follow(main && { host: main.host, port: main.port });
     if (!main) stream.rename();
   }

@@ -2,7 +2,7 @@
 import type { SlotRange } from "./slots.js";
 
 /** The properties that a node announces. */
-export interface RedisNodeFacts {
+export interface RedisNodeInfo {
   readonly id: string;
   readonly host: string;
   readonly port: number;
@@ -19,7 +19,7 @@ export interface Ballot {
   readonly isForced?: boolean;
 }
 
-export interface RedisNode extends RedisNodeFacts {
+export interface RedisNode extends RedisNodeInfo {
   /** `fail?`: this node cannot reach it; `fail`: most masters cannot. */
   readonly health: "" | "fail?" | "fail";
   readonly isLinked: boolean;
@@ -34,7 +34,7 @@ export interface RedisNode extends RedisNodeFacts {
   readonly vote?: { readonly epoch: number; readonly id: string } | undefined;
 }
 
-export interface RedisNodeReport extends RedisNodeFacts {
+export interface RedisNodeReport extends RedisNodeInfo {
   readonly health: RedisNode["health"];
   readonly isLinked: boolean;
   readonly slots: readonly SlotRange[];

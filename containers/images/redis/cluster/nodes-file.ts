@@ -1,7 +1,7 @@
 /** `nodes.conf` and `CLUSTER NODES`: a line for each node. Source: clusterGenNodeDescription and clusterLoadConfig. */
 
-import type { RedisNode, RedisNodeFacts } from "./messages.js";
-import { type SlotRange, shownRange } from "./slots.js";
+import type { RedisNode, RedisNodeInfo } from "./messages.js";
+import { formatRange, type SlotRange } from "./slots.js";
 import type { ClusterView } from "./view.js";
 
 export function describeNode(view: ClusterView, node: RedisNode, now: number): string {
@@ -26,7 +26,7 @@ export function describeNode(view: ClusterView, node: RedisNode, now: number): s
     times,
     epoch,
     isLinked ? "connected" : "disconnected",
-    ...view.slots.of(id).map(shownRange),
+    ...view.slots.of(id).map(formatRange),
     ...moves,
   ].join(" ");
 }
@@ -37,7 +37,7 @@ export const describeNodes = (view: ClusterView, now: number): string =>
 export const writeNodesFile = (view: ClusterView, now: number): string =>
   `${describeNodes(view, now)}vars currentEpoch ${view.epoch} lastVoteEpoch ${view.me.vote?.epoch ?? 0}\n`;
 
-export interface StoredNode extends RedisNodeFacts {
+export interface StoredNode extends RedisNodeInfo {
   readonly isMe: boolean;
   readonly flags: readonly string[];
   /** Migrating and importing slots, such as `[42->-id]`. */

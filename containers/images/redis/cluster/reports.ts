@@ -11,7 +11,7 @@ interface MessageCounts {
 }
 
 export function clusterInfo(view: ClusterView, { sent, received }: MessageCounts): string {
-  const sizeOf = (health: (one: string) => boolean): number =>
+  const sizeOf = (health: (state: string) => boolean): number =>
     sizeOfRanges(view.voters.filter((node) => health(node.health)).flatMap(({ id }) => view.slots.of(id)));
   const lines = {
     state: view.state,
@@ -22,7 +22,7 @@ export function clusterInfo(view: ClusterView, { sent, received }: MessageCounts
     known_nodes: view.nodes.size,
     size: view.voters.length,
     current_epoch: view.epoch,
-    my_epoch: (view.main ?? view.me).epoch,
+    my_epoch: (view.master ?? view.me).epoch,
     stats_messages_pong_sent: sent,
     stats_messages_sent: sent,
     stats_messages_pong_received: received,

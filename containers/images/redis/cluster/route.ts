@@ -14,7 +14,7 @@ const byName = (names: string, keys: typeof all): [string, typeof all][] =>
   names.split(" ").map((name) => [name, keys]);
 
 /** Commands with more than one key. */
-const SEVERAL = new Map([
+const MULTI_KEY_COMMANDS = new Map([
   ...byName("DEL EXISTS UNLINK TOUCH MGET SDIFF SINTER SUNION SDIFFSTORE SINTERSTORE SUNIONSTORE", all),
   ...byName("RENAME RENAMENX LMOVE RPOPLPUSH SMOVE", two),
   ...byName("MSET MSETNX", pairs),
@@ -22,7 +22,7 @@ const SEVERAL = new Map([
 ]);
 
 export const keysOf = ({ name, hasKey }: RedisCommand, args: readonly string[]): readonly string[] =>
-  hasKey ? (SEVERAL.get(name)?.(args) ?? args.slice(0, 1)) : [];
+  hasKey ? (MULTI_KEY_COMMANDS.get(name)?.(args) ?? args.slice(0, 1)) : [];
 
 interface RoutedRequest {
   readonly keys: readonly string[];

@@ -21,7 +21,7 @@ function crc16(text: string): number {
 export const slotOf = (key: string): number => crc16(/^[^{]*\{([^}]+)\}/s.exec(key)?.[1] ?? key) % SLOTS;
 
 /** `0-5460`; a single slot is one number. */
-export const shownRange = ([from, to]: SlotRange): string => (from === to ? String(from) : `${from}-${to}`);
+export const formatRange = ([from, to]: SlotRange): string => (from === to ? String(from) : `${from}-${to}`);
 
 export const sizeOfRanges = (ranges: readonly SlotRange[]): number =>
   ranges.reduce((sum, [from, to]) => sum + to - from + 1, 0);
@@ -57,7 +57,7 @@ export class SlotOwners {
   }
 
   /** Reassigns all slots of a node, or unassigns them. */
-  pass(from: string, to: string | undefined): void {
+  reassign(from: string, to: string | undefined): void {
     for (const [slot, owner] of this.owners.entries()) if (owner === from) this.give(slot, to);
   }
 

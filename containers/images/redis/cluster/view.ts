@@ -2,7 +2,7 @@
  * A node's view of a Redis Cluster: slot ownership, failure detection and failover. Nodes send each other their whole
  * view when it changes. Source: cluster_legacy.c.
  */
-import type { Ballot, ClusterMessage, RedisNode, RedisNodeFacts, RedisNodeReport } from "./messages.js";
+import type { Ballot, ClusterMessage, RedisNode, RedisNodeInfo, RedisNodeReport } from "./messages.js";
 import { SLOTS, SlotOwners, sizeOfRanges } from "./slots.js";
 
 export interface ClusterRules {
@@ -17,7 +17,7 @@ export interface ClusterRules {
 }
 
 const FORGOTTEN_MS = 60_000;
-const factsOf = ({ id, host, port, busPort, hostname, main, epoch }: RedisNodeFacts): RedisNodeFacts => ({
+const nodeInfoOf = ({ id, host, port, busPort, hostname, main, epoch }: RedisNodeInfo): RedisNodeInfo => ({
   id,
   host,
   port,
@@ -41,7 +41,7 @@ export class ClusterView {
   private myId: string;
 
   constructor(
-    me: RedisNodeFacts,
+    me: RedisNodeInfo,
     private readonly rules: ClusterRules,
   ) {
     this.myId = me.id;
@@ -55,7 +55,7 @@ export class ClusterView {
     return [...this.nodes.values()].filter(({ id }) => id !== this.myId);
   }
   /** The master that this node follows. */
-  get main(): RedisNode | undefined {
+  get master(): RedisNode | undefined {
     return this.nodes.get(this.me.main ?? "");
   }
   /** The masters with slots: they vote. */
@@ -71,14 +71,14 @@ export class ClusterView {
   ownerOf = (slot: number): RedisNode | undefined => this.nodes.get(this.slots.ownerOf(slot) ?? "");
 
   /** Adds a node from `nodes.conf` or from gossip. */
-  add(facts: RedisNodeFacts, now: number, health: RedisNode["health"] = ""): void {
-    this.nodes.set(facts.id, { ...factsOf(facts), health, isLinked: false, since: now, offset: 0, missing: [] });
+  add(facts: RedisNodeInfo, now: number, health: RedisNode["health"] = ""): void {
+    this.nodes.set(facts.id, { ...nodeInfoOf(facts), health, isLinked: false, since: now, offset: 0, missing: [] });
   }
 
   forget(id: string, now: number): void {
     this.nodes.delete(id);
     this.forgotten.set(id, now + FORGOTTEN_MS);
-    this.slots.pass(id, undefined);
+    this.slots.reassign(id, undefined);
   }
 
   /** `CLUSTER RESET`: the node leaves its cluster. */
@@ -95,7 +95,7 @@ export class ClusterView {
   /** Builds this node's gossip message. */
   tell(): Omit<ClusterMessage, "to" | "offset"> {
     const report = (node: RedisNode): RedisNodeReport => ({
-      ...factsOf(node),
+      ...nodeInfoOf(node),
       health: node.health,
       isLinked: node.isLinked,
       slots: this.slots.of(node.id),
@@ -124,7 +124,7 @@ export class ClusterView {
       );
     const missing = others.filter(({ health }) => health !== "").map(({ id }) => id);
     this.change(sender.id, {
-      ...factsOf(sender),
+      ...nodeInfoOf(sender),
       health: "",
       isLinked: true,
       candidacy,
@@ -137,7 +137,7 @@ export class ClusterView {
     for (const report of others) this.learn(report, now);
     // resolves epoch collisions, which would leave slot conflicts undecided
     const { me } = this;
-    if (!me.main && !sender.main && sender.epoch === me.epoch && me.id < sender.id) this.raise();
+    if (!me.main && !sender.main && sender.epoch === me.epoch && me.id < sender.id) this.bumpEpoch();
   }
 
   /** Applies gossip about a third node. */
@@ -148,7 +148,7 @@ export class ClusterView {
     if (!known) {
       if (!isLinked || (this.forgotten.get(id) ?? 0) > now) return;
       this.add(report, now);
-    } else if (!known.isLinked && isLinked) this.change(id, factsOf(report));
+    } else if (!known.isLinked && isLinked) this.change(id, nodeInfoOf(report));
     else if (!known.isLinked && health === "fail" && known.health !== "fail") {
       this.rules.log(`FAIL message received about ${id} ()`);
       this.change(id, { health });
@@ -169,7 +169,7 @@ export class ClusterView {
         isOurs ||= owner?.id === ours;
         this.slots.give(slot, id);
       }
-    const grandmain = this.main?.main;
+    const grandmain = this.master?.main;
     if (isOurs && this.slots.of(ours).length === 0) this.follow(id);
     else if (grandmain && grandmain !== this.myId) this.follow(grandmain);
   }
@@ -180,7 +180,7 @@ export class ClusterView {
   }
 
   /** Bumps this node's epoch above all others. Returns false if it is already the highest. */
-  raise(): boolean {
+  bumpEpoch(): boolean {
     const highest = Math.max(this.epoch, ...[...this.nodes.values()].map(({ epoch }) => epoch));
     const { epoch } = this.me;
     const isAlone = this.others.every((node) => node.epoch < highest);
@@ -243,16 +243,16 @@ export class ClusterView {
 
   /** Source: clusterHandleSlaveFailover. */
   private elect(now: number, quorum: number): void {
-    const { main, me, rules } = this;
+    const { master, me, rules } = this;
     const isForced = this.election?.isForced === true;
     const isDue =
-      main && this.slots.of(main.id).length > 0 && (isForced || (main.health === "fail" && rules.mayReplaceMain));
+      master && this.slots.of(master.id).length > 0 && (isForced || (master.health === "fail" && rules.mayReplaceMain));
     if (!isDue || (this.election?.epoch !== undefined && now >= this.election.at + this.retryMs))
       this.election = undefined;
     if (!isDue) return;
     if (!this.election) {
       const rank = this.others.filter(
-        (node) => node.main === main.id && node.isLinked && node.offset > me.offset,
+        (node) => node.main === master.id && node.isLinked && node.offset > me.offset,
       ).length;
       const wait = 500 + Math.floor(rules.delay() * 500) + rank * 1000;
       this.election = { at: now + wait };
@@ -266,20 +266,20 @@ export class ClusterView {
     const { epoch = 0 } = this.election;
     if (this.voters.filter(({ vote }) => vote?.id === me.id && vote.epoch === epoch).length < quorum) return;
     rules.log("Failover election won: I'm the new master.");
-    this.replaceMain(epoch);
+    this.promote(epoch);
   }
 
   /** `CLUSTER FAILOVER`: asks for votes at once. */
-  stand(now: number): void {
+  forceElection(now: number): void {
     this.election = { at: now, isForced: true };
   }
 
   /** Promotes this replica to master. */
-  replaceMain(epoch: number): void {
-    const { main } = this;
+  promote(epoch: number): void {
+    const { master } = this;
     this.election = undefined;
     this.change(this.myId, { main: undefined, epoch });
-    if (main) this.slots.pass(main.id, this.myId);
+    if (master) this.slots.reassign(master.id, this.myId);
   }
 
   /** The next time at which a timeout can change the view. */

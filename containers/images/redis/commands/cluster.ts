@@ -5,7 +5,7 @@ import { describeNode, describeNodes } from "../cluster/nodes-file.js";
 import { clusterInfo, clusterShards, clusterSlots } from "../cluster/reports.js";
 import { SLOTS, slotOf } from "../cluster/slots.js";
 import type { ClusterView } from "../cluster/view.js";
-import { type CommandGroup, type RedisCall, syntaxError, whole } from "../command.js";
+import { type CommandGroup, parseInteger, type RedisCall, syntaxError } from "../command.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import { newId } from "../stream.js";
 import { unknownError } from "../unsimulated.js";
@@ -40,7 +40,7 @@ const assign =
     const name = `${isAdded ? "add" : "del"}slots${isRange ? "range" : ""}`;
     if (words.length === 0 || (isRange && words.length % 2 === 1))
       throw new RedisError(`ERR wrong number of arguments for 'cluster|${name}' command`);
-    const meant = isRange
+    const selected = isRange
       ? numbers.flatMap((from, i) => {
           if (i % 2 === 1) return [];
           const to = numbers[i + 1];
@@ -49,13 +49,13 @@ const assign =
         })
       : numbers;
     const seen = new Set<number>();
-    for (const one of meant) {
-      if (isAdded === (view.ownerOf(one) !== undefined))
-        throw new RedisError(`ERR Slot ${one} is already ${isAdded ? "busy" : "unassigned"}`);
-      if (seen.has(one)) throw new RedisError(`ERR Slot ${one} specified multiple times`);
-      seen.add(one);
+    for (const slotNumber of selected) {
+      if (isAdded === (view.ownerOf(slotNumber) !== undefined))
+        throw new RedisError(`ERR Slot ${slotNumber} is already ${isAdded ? "busy" : "unassigned"}`);
+      if (seen.has(slotNumber)) throw new RedisError(`ERR Slot ${slotNumber} specified multiple times`);
+      seen.add(slotNumber);
     }
-    for (const one of seen) view.slots.give(one, isAdded ? view.me.id : undefined);
+    for (const slotNumber of seen) view.slots.give(slotNumber, isAdded ? view.me.id : undefined);
     return OK;
   };
 
@@ -83,7 +83,7 @@ const setSlot: ClusterHandler = (call, text, action = "", id = "") => {
       );
     view.migrating.delete(number);
     view.slots.give(number, id);
-    if (node === me && view.importing.delete(number)) view.raise();
+    if (node === me && view.importing.delete(number)) view.bumpEpoch();
     if (isOurs && node !== me && view.slots.of(me.id).length === 0) view.change(me.id, { main: id });
   }
   return OK;
@@ -102,20 +102,20 @@ const replicate: ClusterHandler = ({ view, db }, id) => {
 
 const failover: ClusterHandler = ({ view, now }, word = "") => {
   if (!/^(?:force|takeover)?$/i.test(word)) throw syntaxError();
-  const { main } = view;
+  const { master } = view;
   if (!view.me.main) throw new RedisError("ERR You should send CLUSTER FAILOVER to a replica");
-  if (!main) throw new RedisError("ERR I'm a replica but my master is unknown to me");
-  if (word === "" && !main.isLinked)
+  if (!master) throw new RedisError("ERR I'm a replica but my master is unknown to me");
+  if (word === "" && !master.isLinked)
     throw new RedisError("ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
   if (/^takeover$/i.test(word)) {
-    view.raise();
-    view.replaceMain(view.epoch);
-  } else view.stand(now);
+    view.bumpEpoch();
+    view.promote(view.epoch);
+  } else view.forceElection(now);
   return OK;
 };
 
 const setEpoch: ClusterHandler = ({ view }, text) => {
-  const epoch = whole(text);
+  const epoch = parseInteger(text);
   if (epoch < 0) throw new RedisError(`ERR Invalid config epoch specified: ${epoch}`);
   if (view.nodes.size > 1)
     throw new RedisError("ERR The user can assign a config epoch only when the node does not know any other node.");
@@ -128,9 +128,9 @@ const setEpoch: ClusterHandler = ({ view }, text) => {
 const forget: ClusterHandler = ({ view, now, server }, id) => {
   const node = nodeOf(view, id);
   if (node === view.me) throw new RedisError("ERR I tried hard but I can't forget myself...");
-  if (node === view.main) throw new RedisError("ERR Can't forget my master!");
+  if (node === view.master) throw new RedisError("ERR Can't forget my master!");
   view.forget(id, now);
-  server.cluster?.part(id);
+  server.cluster?.disconnect(id);
   return OK;
 };
 
@@ -141,7 +141,7 @@ const reset: ClusterHandler = ({ view, db, server }, word = "soft") => {
   const others = view.others.map(({ id }) => id);
   if (view.me.main) db.clear();
   view.reset(/^hard$/i.test(word) ? newId() : view.me.id);
-  for (const id of others) server.cluster?.part(id);
+  for (const id of others) server.cluster?.disconnect(id);
   return OK;
 };
 
@@ -163,18 +163,19 @@ const replicas: ClusterHandler = ({ view, now }, id) => {
 const SUBCOMMANDS: Readonly<Record<string, ClusterHandler>> = {
   "ADDSLOTS ...": assign(true),
   "ADDSLOTSRANGE ...": assign(true, true),
-  BUMPEPOCH: ({ view }) => new StatusReply(`${view.raise() ? "BUMPED" : "STILL"} ${view.me.epoch}`),
+  BUMPEPOCH: ({ view }) => new StatusReply(`${view.bumpEpoch() ? "BUMPED" : "STILL"} ${view.me.epoch}`),
   "COUNTKEYSINSLOT slot": (call, text) => keysIn(call, slot(text)).length,
   "DELSLOTS ...": assign(false),
   "DELSLOTSRANGE ...": assign(false, true),
   "FAILOVER option?": failover,
   FLUSHSLOTS: ({ view, db }) => {
     if (db.entries().size > 0) throw new RedisError("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
-    for (let one = 0; one < SLOTS; one++) if (view.ownerOf(one) === view.me) view.slots.give(one, undefined);
+    for (let slotNumber = 0; slotNumber < SLOTS; slotNumber++)
+      if (view.ownerOf(slotNumber) === view.me) view.slots.give(slotNumber, undefined);
     return OK;
   },
   "FORGET id": forget,
-  "GETKEYSINSLOT slot count": (call, text, count) => keysIn(call, slot(text)).slice(0, whole(count)),
+  "GETKEYSINSLOT slot count": (call, text, count) => keysIn(call, slot(text)).slice(0, parseInteger(count)),
   INFO: ({ view, server }) => clusterInfo(view, server.cluster ?? { sent: 0, received: 0 }),
   "KEYSLOT key": (_, key) => slotOf(key),
   "MEET host port busport?": meet,
@@ -198,8 +199,8 @@ const BY_NAME = new Map(
       name,
       {
         run,
-        least: isOpen ? 0 : words.filter((word) => !word.endsWith("?")).length,
-        most: isOpen ? Number.POSITIVE_INFINITY : words.length,
+        min: isOpen ? 0 : words.filter((word) => !word.endsWith("?")).length,
+        max: isOpen ? Number.POSITIVE_INFINITY : words.length,
       },
     ];
   }),
@@ -210,11 +211,11 @@ function cluster(call: RedisCall, word: string, ...words: string[]): RedisReply 
   if (!server.cluster) throw new RedisError("ERR This instance has cluster support disabled");
   const found = BY_NAME.get(word.toUpperCase());
   if (!found) throw unknownError(`CLUSTER ${word}`);
-  if (words.length < found.least || words.length > found.most)
+  if (words.length < found.min || words.length > found.max)
     throw new RedisError(`ERR wrong number of arguments for 'cluster|${word.toLowerCase()}' command`);
   const { view } = server.cluster;
   const reply = found.run({ ...call, view, now: server.process.now() }, ...words);
-  server.cluster.settle();
+  server.cluster.onChange();
   return reply;
 }
 

@@ -1,5 +1,5 @@
 import { unsimulated } from "../../../kernel/unsimulated.js";
-import { type CommandGroup, type RedisCall, whole } from "../command.js";
+import { type CommandGroup, parseInteger, type RedisCall } from "../command.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import type { RedisSession } from "../session.js";
 import { unknownError } from "../unsimulated.js";
@@ -13,7 +13,7 @@ function auth({ server, session }: RedisCall, ...words: string[]): RedisReply {
     );
   const isRight = (words.length === 1 || words[0] === "default") && (password === "" || words.at(-1) === password);
   if (!isRight) throw new RedisError("WRONGPASS invalid username-password pair or user is disabled.");
-  session.isKnown = true;
+  session.isAuthenticated = true;
   return OK;
 }
 
@@ -41,7 +41,7 @@ function client(call: RedisCall, word: string, ...words: string[]): RedisReply {
     case "INFO":
       return `${describe(session, call)}\n`;
     case "LIST":
-      return [...server.sessions].map((one) => `${describe(one, call)}\n`).join("");
+      return [...server.sessions].map((connected) => `${describe(connected, call)}\n`).join("");
     case "SETINFO":
     case "NO-EVICT":
     case "NO-TOUCH":
@@ -62,7 +62,7 @@ export const CONNECTION: CommandGroup = {
         );
       const { server, session } = call;
       if (words[0]?.toUpperCase() === "AUTH") auth(call, words[1], words[2]);
-      const role = server.link.main ? "replica" : "master";
+      const role = server.link.master ? "replica" : "master";
       return [
         "server",
         "redis",
@@ -81,7 +81,7 @@ export const CONNECTION: CommandGroup = {
       ];
     },
     "QUIT ...": ({ session }) => {
-      session.isLeaving = true;
+      session.isQuitting = true;
       return OK;
     },
   },
@@ -90,7 +90,7 @@ export const CONNECTION: CommandGroup = {
     "ECHO message": (_, message) => message,
     "PING ...": (_, message) => message ?? new StatusReply("PONG"),
     "SELECT index": ({ server, session }, index) => {
-      const db = whole(index, "ERR invalid DB index");
+      const db = parseInteger(index, "ERR invalid DB index");
       if (server.cluster && db !== 0) throw new RedisError("ERR SELECT is not allowed in cluster mode");
       if (!server.databases[db]) throw new RedisError("ERR DB index is out of range");
       session.db = db;

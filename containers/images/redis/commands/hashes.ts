@@ -1,5 +1,13 @@
-import { type CommandGroup, float, pairsOf, type RedisCall, scanned, shownFloat, whole } from "../command.js";
-import { Hash, type RedisKeyspace, weightOf } from "../keyspace.js";
+import {
+  type CommandGroup,
+  float,
+  formatFloat,
+  pairsOf,
+  parseInteger,
+  type RedisCall,
+  scanFilter,
+} from "../command.js";
+import { estimateBytes, Hash, type RedisKeyspace } from "../keyspace.js";
 import { OK } from "../protocol.js";
 
 /** Returns whether the field is new. */
@@ -7,7 +15,7 @@ function put(db: RedisKeyspace, key: string, field: string, value: string): bool
   const hash = db.hash(key) ?? db.make(key, new Hash());
   const old = hash.get(field);
   hash.set(field, value);
-  db.changed(key, old === undefined ? weightOf([field, value]) : value.length - old.length);
+  db.changed(key, old === undefined ? estimateBytes([field, value]) : value.length - old.length);
   return old === undefined;
 }
 
@@ -23,8 +31,8 @@ export const HASHES: CommandGroup = {
     "HLEN key": ({ db }, key) => db.hash(key)?.size ?? 0,
     "HMGET key field ...": ({ db }, key, ...fields) => fields.map((field) => db.hash(key)?.get(field) ?? null),
     "HSCAN key cursor ...": ({ db }, key, cursor, ...words) => {
-      const isMeant = scanned(cursor, words);
-      return ["0", [...(db.hash(key) ?? [])].filter(([field]) => isMeant(field)).flat()];
+      const isSelected = scanFilter(cursor, words);
+      return ["0", [...(db.hash(key) ?? [])].filter(([field]) => isSelected(field)).flat()];
     },
     "HSTRLEN key field": ({ db }, key, field) => db.hash(key)?.get(field)?.length ?? 0,
     "HVALS key": ({ db }, key) => [...(db.hash(key)?.values() ?? [])],
@@ -37,18 +45,18 @@ export const HASHES: CommandGroup = {
         const value = hash?.get(field);
         if (value === undefined) continue;
         hash?.delete(field);
-        db.changed(key, -weightOf([field, value]));
+        db.changed(key, -estimateBytes([field, value]));
         gone++;
       }
       return gone;
     },
     "HINCRBY key field increment": ({ db }, key, field, by) => {
-      const sum = whole(db.hash(key)?.get(field) ?? "0", "ERR hash value is not an integer") + whole(by);
+      const sum = parseInteger(db.hash(key)?.get(field) ?? "0", "ERR hash value is not an integer") + parseInteger(by);
       put(db, key, field, String(sum));
       return sum;
     },
     "HINCRBYFLOAT key field increment": ({ db }, key, field, by) => {
-      const sum = shownFloat(float(db.hash(key)?.get(field) ?? "0", "ERR hash value is not a float") + float(by));
+      const sum = formatFloat(float(db.hash(key)?.get(field) ?? "0", "ERR hash value is not a float") + float(by));
       put(db, key, field, sum);
       return sum;
     },

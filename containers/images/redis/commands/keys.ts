@@ -1,5 +1,12 @@
 import { wildcard } from "../../../shell/wildcard.js";
-import { type CommandGroup, optionsOf, type RedisCall, type RedisHandler, syntaxError, whole } from "../command.js";
+import {
+  type CommandGroup,
+  optionsOf,
+  parseInteger,
+  type RedisCall,
+  type RedisHandler,
+  syntaxError,
+} from "../command.js";
 import { typeOf } from "../keyspace.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 
@@ -12,7 +19,7 @@ const expire =
   (call, key, time, ...words) => {
     const { db } = call;
     const options = optionsOf(words, { NX: 0, XX: 0, GT: 0, LT: 0 });
-    const until = whole(time) * unit + (isMoment ? 0 : db.now());
+    const until = parseInteger(time) * unit + (isMoment ? 0 : db.now());
     if (!Number.isSafeInteger(until)) throw new RedisError(`ERR invalid expire time in '${name}' command`);
     const item = db.find(key);
     const old = item?.until;
@@ -24,12 +31,12 @@ const expire =
     if (!item || mayNot) return 0;
     if (until > db.now()) db.expire(key, until);
     else db.drop(key);
-    call.instead = ["PEXPIREAT", key, String(until)];
+    call.propagateAs = ["PEXPIREAT", key, String(until)];
     return 1;
   };
 
 /** `TTL` and similar commands. They return -2 if the key does not exist, and -1 if it does not expire. */
-const left =
+const timeToLive =
   (unit: number, isMoment = false): RedisHandler =>
   ({ db }, key) => {
     const item = db.find(key);
@@ -52,10 +59,10 @@ export const KEYS: CommandGroup = {
   reads: {
     DBSIZE: ({ db }) => db.entries().size,
     "EXISTS key ...": ({ db }, ...keys) => keys.filter((key) => db.find(key)).length,
-    "EXPIRETIME key": left(1000, true),
+    "EXPIRETIME key": timeToLive(1000, true),
     "KEYS pattern": ({ db }, pattern) => [...db.entries().keys()].filter(wildcard(pattern)),
-    "PEXPIRETIME key": left(1, true),
-    "PTTL key": left(1),
+    "PEXPIRETIME key": timeToLive(1, true),
+    "PTTL key": timeToLive(1),
     RANDOMKEY: ({ db }) => {
       const keys = [...db.entries().keys()];
       return keys[Math.floor(Math.random() * keys.length)] ?? null;
@@ -64,18 +71,18 @@ export const KEYS: CommandGroup = {
     "SCAN cursor ...": ({ db }, cursor, ...words) => {
       if (!/^\d+$/.test(cursor)) throw new RedisError("ERR invalid cursor");
       const options = optionsOf(words, { MATCH: 1, COUNT: 1, TYPE: 1 });
-      if (whole(options.get("COUNT")?.[0] ?? "1") < 1) throw syntaxError();
+      if (parseInteger(options.get("COUNT")?.[0] ?? "1") < 1) throw syntaxError();
       const [type] = options.get("TYPE") ?? [];
-      const isMeant = wildcard(options.get("MATCH")?.[0] ?? "*");
+      const isSelected = wildcard(options.get("MATCH")?.[0] ?? "*");
       return [
         "0",
         [...db.entries()]
-          .filter(([key, { data }]) => isMeant(key) && (type ?? typeOf(data)) === typeOf(data))
+          .filter(([key, { data }]) => isSelected(key) && (type ?? typeOf(data)) === typeOf(data))
           .map(([key]) => key),
       ];
     },
     "TOUCH key ...": ({ db }, ...keys) => keys.filter((key) => db.find(key)).length,
-    "TTL key": left(1000),
+    "TTL key": timeToLive(1000),
     "TYPE key": ({ db }, key) => {
       const item = db.find(key);
       return new StatusReply(item ? typeOf(item.data) : "none");

@@ -1,11 +1,19 @@
-import { type CommandGroup, float, type RedisCall, type RedisHandler, span, syntaxError, whole } from "../command.js";
-import { type RedisKeyspace, weightOf } from "../keyspace.js";
+import {
+  type CommandGroup,
+  float,
+  parseInteger,
+  type RedisCall,
+  type RedisHandler,
+  span,
+  syntaxError,
+} from "../command.js";
+import { estimateBytes, type RedisKeyspace } from "../keyspace.js";
 import { OK, RedisError, type RedisReply } from "../protocol.js";
 
 type ListEnd = "LEFT" | "RIGHT";
 
 /** Stays below JavaScript's limit on function arguments. */
-const MOST_AT_ONCE = 10_000;
+const MAX_SPREAD_ARGUMENTS = 10_000;
 
 function endOf(word: string): ListEnd {
   const end = word.toUpperCase();
@@ -15,14 +23,14 @@ function endOf(word: string): ListEnd {
 
 function push(db: RedisKeyspace, key: string, end: ListEnd, values: readonly string[]): number {
   const list = db.list(key) ?? db.make<string[]>(key, []);
-  const isMany = values.length > MOST_AT_ONCE;
+  const isMany = values.length > MAX_SPREAD_ARGUMENTS;
   if (end === "LEFT" && !isMany) list.unshift(...values.toReversed());
   else {
     if (end === "LEFT") list.reverse();
     for (const value of values) list.push(value);
     if (end === "LEFT") list.reverse();
   }
-  db.changed(key, weightOf(values));
+  db.changed(key, estimateBytes(values));
   return list.length;
 }
 
@@ -30,7 +38,7 @@ function pop(db: RedisKeyspace, key: string, end: ListEnd): string | null {
   const list = db.list(key);
   const value = end === "LEFT" ? list?.shift() : list?.pop();
   if (value === undefined) return null;
-  db.changed(key, -weightOf([value]));
+  db.changed(key, -estimateBytes([value]));
   return value;
 }
 
@@ -43,7 +51,7 @@ const popping =
   (end: ListEnd): RedisHandler =>
   ({ db }, key, ...words) => {
     if (words.length === 0) return pop(db, key, end);
-    const count = whole(words[0], "ERR value is out of range, must be positive");
+    const count = parseInteger(words[0], "ERR value is out of range, must be positive");
     if (count < 0 || words.length > 1) throw new RedisError("ERR value is out of range, must be positive");
     const length = db.list(key)?.length;
     return length === undefined ? null : Array.from({ length: Math.min(count, length) }, () => pop(db, key, end));
@@ -57,13 +65,13 @@ function move({ db }: RedisCall, from: string, to: string, out: ListEnd, into: L
 }
 
 /** A blocking pop. Its timeout is in seconds, and 0 waits forever. */
-const waiting =
+const blockingPop =
   (end: ListEnd): RedisHandler =>
   ({ db, server, session }, ...words) => {
     const seconds = float(words.pop() ?? "", "ERR timeout is not a float or out of range");
     if (seconds < 0) throw new RedisError("ERR timeout is negative");
     return server.waiting.until(session, seconds * 1000, () => {
-      const key = words.find((one) => db.list(one));
+      const key = words.find((candidate) => db.list(candidate));
       return key === undefined
         ? undefined
         : [key, server.run(session, [end === "LEFT" ? "LPOP" : "RPOP", key]) as RedisReply];
@@ -72,15 +80,15 @@ const waiting =
 
 function remove({ db }: RedisCall, key: string, count: string, value: string): number {
   const list = db.list(key) ?? [];
-  const most = whole(count);
-  let left = Math.abs(most) || list.length;
-  if (most < 0) list.reverse();
-  const kept = list.filter((one) => one !== value || left-- <= 0);
+  const max = parseInteger(count);
+  let left = Math.abs(max) || list.length;
+  if (max < 0) list.reverse();
+  const kept = list.filter((element) => element !== value || left-- <= 0);
   const removed = list.length - kept.length;
   list.length = 0;
-  for (const one of kept) list.push(one);
-  if (most < 0) list.reverse();
-  if (removed > 0) db.changed(key, -removed * weightOf([value]));
+  for (const element of kept) list.push(element);
+  if (max < 0) list.reverse();
+  if (removed > 0) db.changed(key, -removed * estimateBytes([value]));
   return removed;
 }
 
@@ -91,15 +99,15 @@ function insert({ db }: RedisCall, key: string, place: string, pivot: string, va
   const at = list?.indexOf(pivot) ?? -1;
   if (!list || at < 0) return list ? -1 : 0;
   list.splice(at + where, 0, value);
-  db.changed(key, weightOf([value]));
+  db.changed(key, estimateBytes([value]));
   return list.length;
 }
 
 export const LISTS: CommandGroup = {
   reads: {
-    "BLPOP key timeout ...": waiting("LEFT"),
-    "BRPOP key timeout ...": waiting("RIGHT"),
-    "LINDEX key index": ({ db }, key, index) => db.list(key)?.at(whole(index)) ?? null,
+    "BLPOP key timeout ...": blockingPop("LEFT"),
+    "BRPOP key timeout ...": blockingPop("RIGHT"),
+    "LINDEX key index": ({ db }, key, index) => db.list(key)?.at(parseInteger(index)) ?? null,
     "LLEN key": ({ db }, key) => db.list(key)?.length ?? 0,
     "LRANGE key start stop": ({ db }, key, start, stop) => {
       const list = db.list(key) ?? [];
@@ -116,7 +124,7 @@ export const LISTS: CommandGroup = {
     "LSET key index element": ({ db }, key, index, element) => {
       const list = db.list(key);
       if (!list) throw new RedisError("ERR no such key");
-      const at = whole(index) < 0 ? whole(index) + list.length : whole(index);
+      const at = parseInteger(index) < 0 ? parseInteger(index) + list.length : parseInteger(index);
       const old = list[at];
       if (old === undefined) throw new RedisError("ERR index out of range");
       list[at] = element;
@@ -128,7 +136,7 @@ export const LISTS: CommandGroup = {
       if (!list) return OK;
       const [from, to] = span(list.length, start, stop);
       const gone = [...list.splice(Math.max(from, to)), ...list.splice(0, from)];
-      db.changed(key, -weightOf(gone));
+      db.changed(key, -estimateBytes(gone));
       return OK;
     },
     "RPOP key ...": popping("RIGHT"),

@@ -1,11 +1,11 @@
 /** `MIGRATE` moves keys to another server. Source: migrateCommand and restoreCommand in cluster.c. */
 import type { Process } from "../../../program.js";
 import { RedisClient, RedisConnectionError } from "../client.js";
-import { optionsOf, type RedisCall, whole } from "../command.js";
+import { optionsOf, parseInteger, type RedisCall } from "../command.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import { RdbError, type RdbRecord, read, write } from "../rdb.js";
 
-const NO_FACTS: ReadonlyMap<string, string> = new Map();
+const NO_AUX_FIELDS: ReadonlyMap<string, string> = new Map();
 
 interface MigrationTarget {
   readonly host: string;
@@ -25,16 +25,16 @@ async function send(
 ): Promise<RedisError | undefined> {
   const client = new RedisClient(process, target);
   try {
-    await client.reach();
+    await client.ensureConnected();
     for (const key of keys) {
       const entry = db.find(key);
       if (!entry) continue;
-      if (server.cluster) await client.ask(["ASKING"]);
-      const reply = await client.ask([
+      if (server.cluster) await client.request(["ASKING"]);
+      const reply = await client.request([
         "RESTORE",
         key,
         "0",
-        write([new Map([[key, entry]])], NO_FACTS),
+        write([new Map([[key, entry]])], NO_AUX_FIELDS),
         ...(target.isReplacing ? ["REPLACE"] : []),
       ]);
       if (reply instanceof RedisError)
@@ -47,7 +47,7 @@ async function send(
 }
 
 /** Sends the keys from a child process, because the server's own process counts as idle. */
-async function sendApart(
+async function sendInChild(
   call: RedisCall,
   keys: readonly string[],
   target: MigrationTarget,
@@ -74,16 +74,22 @@ export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promis
   if (at >= 0 && key !== "")
     throw new RedisError("ERR When using MIGRATE KEYS option, the key argument must be set to the empty string");
   const options = optionsOf(at < 0 ? words : words.slice(0, at), { COPY: 0, REPLACE: 0, AUTH: 1, AUTH2: 2 });
-  const keys = (at < 0 ? [key] : words.slice(at + 1)).filter((one) => call.db.find(one));
+  const keys = (at < 0 ? [key] : words.slice(at + 1)).filter((name) => call.db.find(name));
   if (keys.length === 0) return new StatusReply("NOKEY");
   const [user, password] = options.get("AUTH2") ?? [undefined, options.get("AUTH")?.[0]];
   const credentials = { ...(user === undefined ? {} : { user }), ...(password === undefined ? {} : { password }) };
-  const target = { host, port: whole(port), db: whole(db), isReplacing: options.has("REPLACE"), ...credentials };
-  return sendApart(call, keys, target).then((error) => {
+  const target = {
+    host,
+    port: parseInteger(port),
+    db: parseInteger(db),
+    isReplacing: options.has("REPLACE"),
+    ...credentials,
+  };
+  return sendInChild(call, keys, target).then((error) => {
     if (error) return error;
     if (options.has("COPY")) return OK;
-    for (const one of keys) call.db.drop(one);
-    call.server.tell(call.server.stream.textOf(call.session.db, ["DEL", ...keys]));
+    for (const name of keys) call.db.drop(name);
+    call.server.propagate(call.server.stream.textOf(call.session.db, ["DEL", ...keys]));
     return OK;
   });
 }
@@ -99,7 +105,7 @@ export function restore({ db }: RedisCall, key: string, ttl: string, value: stri
   }
   if (found.length !== 1) throw new RedisError("ERR DUMP payload version or checksum are wrong");
   const [{ data, until }] = found;
-  const time = whole(ttl);
+  const time = parseInteger(ttl);
   db.put(key, data, time === 0 ? until : time + (options.has("ABSTTL") ? 0 : db.now()));
   return OK;
 }

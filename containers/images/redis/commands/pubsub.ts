@@ -3,7 +3,7 @@ import type { CommandGroup, RedisCall, RedisHandler } from "../command.js";
 import { encode, type RedisReply } from "../protocol.js";
 
 /** Subscribes or unsubscribes. Each channel gets its own reply, and the last one is the command's result. */
-const changing =
+const subscriptionCommand =
   (word: string, list: "channels" | "patterns", isIn: boolean): RedisHandler =>
   ({ session }, ...names) => {
     const all = names.length > 0 ? names : [...session[list]];
@@ -33,15 +33,15 @@ function publish({ server }: RedisCall, channel: string, message: string): numbe
 
 export const PUBSUB: CommandGroup = {
   reads: {
-    "PSUBSCRIBE pattern ...": changing("psubscribe", "patterns", true),
+    "PSUBSCRIBE pattern ...": subscriptionCommand("psubscribe", "patterns", true),
     "PUBLISH channel message": (call, channel, message) => {
       // subscribers of replicas get the message too
-      if (!call.server.link.main)
-        call.server.replicas.tell(call.server.stream.textOf(call.session.db, ["PUBLISH", channel, message]));
+      if (!call.server.link.master)
+        call.server.replicas.propagate(call.server.stream.textOf(call.session.db, ["PUBLISH", channel, message]));
       return publish(call, channel, message);
     },
-    "PUNSUBSCRIBE ...": changing("punsubscribe", "patterns", false),
-    "SUBSCRIBE channel ...": changing("subscribe", "channels", true),
-    "UNSUBSCRIBE ...": changing("unsubscribe", "channels", false),
+    "PUNSUBSCRIBE ...": subscriptionCommand("punsubscribe", "patterns", false),
+    "SUBSCRIBE channel ...": subscriptionCommand("subscribe", "channels", true),
+    "UNSUBSCRIBE ...": subscriptionCommand("unsubscribe", "channels", false),
   },
 };

@@ -1,4 +1,4 @@
-import { type CommandGroup, type RedisCall, whole } from "../command.js";
+import { type CommandGroup, parseInteger, type RedisCall } from "../command.js";
 import { OK, RedisError, type RedisReply } from "../protocol.js";
 import { describe } from "./connection.js";
 
@@ -8,7 +8,7 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
   if (server.cluster) throw new RedisError("ERR REPLICAOF not allowed in cluster mode.");
   const by = `(user request from '${describe(session, call)}')`;
   if (host.toUpperCase() === "NO" && port.toUpperCase() === "ONE") {
-    if (!link.main) return OK;
+    if (!link.master) return OK;
     link.follow(undefined);
     stream.rename();
     log(
@@ -18,19 +18,19 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
     log("*", `MASTER MODE enabled ${by}`);
     return OK;
   }
-  const number = whole(port, "ERR Invalid master port");
+  const number = parseInteger(port, "ERR Invalid master port");
   if (number < 0 || number > 65_535) throw new RedisError("ERR Invalid master port");
-  if (link.main?.host === host && link.main.port === number) {
+  if (link.master?.host === host && link.master.port === number) {
     log(
       "*",
       "REPLICAOF would result into synchronization with the master we are already connected with. No operation performed.",
     );
     return OK;
   }
-  if (!link.main) {
-    stream.isKept = true;
-    const why = "I may be able to synchronize with the new master with just a partial transfer.";
-    log("*", `Before turning into a replica, using my own master parameters to synthesize a cached master: ${why}`);
+  if (!link.master) {
+    stream.hasBacklog = true;
+    const reason = "I may be able to synchronize with the new master with just a partial transfer.";
+    log("*", `Before turning into a replica, using my own master parameters to synthesize a cached master: ${reason}`);
   }
   link.follow({ host, port: number });
   log("*", `REPLICAOF ${host}:${number} enabled ${by}`);
@@ -42,10 +42,10 @@ function replconf({ server, session }: RedisCall, ...words: string[]): RedisRepl
   for (let i = 0; i + 1 < words.length; i += 2) {
     const name = words[i].toLowerCase();
     if (name === "ack") {
-      server.replicas.hear(session, whole(words[i + 1]));
+      server.replicas.acknowledge(session, parseInteger(words[i + 1]));
       return undefined;
     }
-    if (name === "listening-port") session.replicaPort = whole(words[i + 1]);
+    if (name === "listening-port") session.replicaPort = parseInteger(words[i + 1]);
   }
   return OK;
 }
@@ -53,17 +53,23 @@ function replconf({ server, session }: RedisCall, ...words: string[]): RedisRepl
 export const REPLICATION: CommandGroup = {
   reads: {
     "PSYNC replicationid offset": ({ server, session }, id, offset) => {
-      if (server.link.main && server.link.state !== "connected")
+      if (server.link.master && server.link.state !== "connected")
         throw new RedisError("NOMASTERLINK Can't SYNC while not connected with my master");
-      server.replicas.join(session, id, whole(offset));
+      server.replicas.join(session, id, parseInteger(offset));
       return undefined;
     },
     "REPLCONF ...": replconf,
     "REPLICAOF host port": replicaOf,
     ROLE: ({ server }) => {
       const { link, stream, replicas } = server;
-      if (link.main)
-        return ["slave", link.main.host, link.main.port, link.state, link.state === "connected" ? stream.offset : -1];
+      if (link.master)
+        return [
+          "slave",
+          link.master.host,
+          link.master.port,
+          link.state,
+          link.state === "connected" ? stream.offset : -1,
+        ];
       return [
         "master",
         stream.offset,
@@ -72,13 +78,13 @@ export const REPLICATION: CommandGroup = {
     },
     "SLAVEOF host port": replicaOf,
     "WAIT numreplicas timeout": ({ server, session }, count, ms) => {
-      if (server.link.main)
+      if (server.link.master)
         throw new RedisError(
           "ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a replica is configured to be writable (which is not the default) writes to replicas are just local and are not propagated.",
         );
-      const time = whole(ms, "ERR timeout is not an integer or out of range");
+      const time = parseInteger(ms, "ERR timeout is not an integer or out of range");
       if (time < 0) throw new RedisError("ERR timeout is negative");
-      return server.replicas.inStep(session, whole(count), time);
+      return server.replicas.waitForAcks(session, parseInteger(count), time);
     },
   },
 };

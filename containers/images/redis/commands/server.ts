@@ -17,7 +17,7 @@ function config({ server }: RedisCall, word: string, ...words: string[]): RedisR
       for (const [name, value] of pairsOf(words, "config|set")) settings.set(name, value);
       if (settings.get("appendonly") === "yes" && !disk.aof.isOpen)
         try {
-          disk.beginCommands();
+          disk.startAof();
         } catch (error) {
           if (!(error instanceof SystemError)) throw error;
           settings.set("appendonly", "no");
@@ -26,7 +26,7 @@ function config({ server }: RedisCall, word: string, ...words: string[]): RedisR
           );
         }
       if (settings.get("appendonly") !== "yes") disk.close();
-      disk.plan();
+      disk.scheduleSave();
       return OK;
     case "REWRITE":
       if (!/^[^-]/.test(server.process.args[1] ?? ""))
@@ -47,16 +47,16 @@ const saving = ({ server }: RedisCall): void => {
 export const SERVER: CommandGroup = {
   reads: {
     BGREWRITEAOF: ({ server }) => {
-      if (server.disk.aof.isOpen) server.disk.beginCommands();
+      if (server.disk.aof.isOpen) server.disk.startAof();
       return new StatusReply("Background append only file rewriting started");
     },
     "BGSAVE ...": (call) => {
       saving(call);
-      call.server.disk.saveLater();
+      call.server.disk.backgroundSave();
       return new StatusReply("Background saving started");
     },
     "COMMAND ...": ({ server }, word = "") =>
-      word.toUpperCase() === "COUNT" ? server.known : unsimulatedError(`COMMAND ${word}`.trim()),
+      word.toUpperCase() === "COUNT" ? server.commandCount : unsimulatedError(`COMMAND ${word}`.trim()),
     "CONFIG subcommand ...": config,
     "INFO ...": ({ server }, ...sections) => info(server, sections) || unknownError(`INFO ${sections.join(" ")}`),
     LASTSAVE: ({ server }) => server.disk.savedAt,
@@ -70,7 +70,7 @@ export const SERVER: CommandGroup = {
       if (/^abort$/i.test(word)) throw new RedisError("ERR No shutdown in progress.");
       if (/^nosave$/i.test(word)) server.config.set("save", "");
       else if (/^save$/i.test(word) && server.config.get("save") === "") server.config.set("save", "3600 1");
-      session.isLeaving = true;
+      session.isQuitting = true;
       server.shutDown();
       return undefined;
     },

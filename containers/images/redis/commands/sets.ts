@@ -1,5 +1,5 @@
-import { type CommandGroup, type RedisCall, type RedisHandler, scanned, whole } from "../command.js";
-import { type RedisKeyspace, weightOf } from "../keyspace.js";
+import { type CommandGroup, parseInteger, type RedisCall, type RedisHandler, scanFilter } from "../command.js";
+import { estimateBytes, type RedisKeyspace } from "../keyspace.js";
 import { RedisError } from "../protocol.js";
 
 function add(db: RedisKeyspace, key: string, members: readonly string[]): number {
@@ -8,7 +8,7 @@ function add(db: RedisKeyspace, key: string, members: readonly string[]): number
   for (const member of members) {
     if (set.has(member)) continue;
     set.add(member);
-    db.changed(key, weightOf([member]));
+    db.changed(key, estimateBytes([member]));
   }
   return set.size - before;
 }
@@ -16,12 +16,12 @@ function add(db: RedisKeyspace, key: string, members: readonly string[]): number
 function remove(db: RedisKeyspace, key: string, members: readonly string[]): number {
   const set = db.set(key);
   const gone = members.filter((member) => set?.delete(member));
-  if (gone.length > 0) db.changed(key, -weightOf(gone));
+  if (gone.length > 0) db.changed(key, -estimateBytes(gone));
   return gone.length;
 }
 
 /** `count` different members, chosen at random. */
-function some(set: ReadonlySet<string>, count: number): string[] {
+function randomMembers(set: ReadonlySet<string>, count: number): string[] {
   const members = [...set];
   const chosen: string[] = [];
   while (chosen.length < count && members.length > 0) {
@@ -60,11 +60,11 @@ const storing =
 
 function pop(call: RedisCall, key: string, ...words: string[]): string | null | string[] {
   const { db } = call;
-  const count = whole(words[0] ?? "1");
+  const count = parseInteger(words[0] ?? "1");
   if (count < 0) throw new RedisError("ERR value is out of range, must be positive");
-  const chosen = some(db.set(key) ?? new Set(), count);
+  const chosen = randomMembers(db.set(key) ?? new Set(), count);
   remove(db, key, chosen);
-  call.instead = ["SREM", key, ...chosen];
+  call.propagateAs = ["SREM", key, ...chosen];
   return words.length > 0 ? chosen : (chosen[0] ?? null);
 }
 
@@ -79,16 +79,16 @@ export const SETS: CommandGroup = {
       members.map((member) => Number(db.set(key)?.has(member) ?? false)),
     "SRANDMEMBER key ...": ({ db }, key, ...words) => {
       const set = db.set(key) ?? new Set<string>();
-      if (words.length === 0) return some(set, 1)[0] ?? null;
-      const count = whole(words[0]);
+      if (words.length === 0) return randomMembers(set, 1)[0] ?? null;
+      const count = parseInteger(words[0]);
       // with a negative number, members can repeat
       return count >= 0
-        ? some(set, count)
-        : Array.from({ length: set.size > 0 ? Math.min(-count, 1_000_000) : 0 }, () => some(set, 1)[0]);
+        ? randomMembers(set, count)
+        : Array.from({ length: set.size > 0 ? Math.min(-count, 1_000_000) : 0 }, () => randomMembers(set, 1)[0]);
     },
     "SSCAN key cursor ...": ({ db }, key, cursor, ...words) => [
       "0",
-      [...(db.set(key) ?? [])].filter(scanned(cursor, words)),
+      [...(db.set(key) ?? [])].filter(scanFilter(cursor, words)),
     ],
     "SUNION key ...": showing(union),
   },

@@ -1,15 +1,15 @@
 import {
   type CommandGroup,
   float,
+  formatFloat,
   optionsOf,
+  parseInteger,
   type RedisCall,
   type RedisHandler,
-  shownFloat,
   span,
   syntaxError,
-  whole,
 } from "../command.js";
-import { type RedisKeyspace, Scores, weightOf } from "../keyspace.js";
+import { estimateBytes, type RedisKeyspace, Scores } from "../keyspace.js";
 import { RedisError, type RedisReply } from "../protocol.js";
 
 type ScoredMember = readonly [member: string, score: number];
@@ -19,14 +19,14 @@ const sorted = (db: RedisKeyspace, key: string): ScoredMember[] =>
   [...(db.scores(key) ?? [])].sort(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
 
 const shown = (entries: readonly ScoredMember[], withScores: boolean): string[] =>
-  withScores ? entries.flatMap(([member, score]) => [member, shownFloat(score)]) : entries.map(([member]) => member);
+  withScores ? entries.flatMap(([member, score]) => [member, formatFloat(score)]) : entries.map(([member]) => member);
 
 /** Returns whether the member is new. */
 function put(db: RedisKeyspace, key: string, member: string, score: number): boolean {
   const scores = db.scores(key) ?? db.make(key, new Scores());
   const isNew = !scores.has(member);
   scores.set(member, score);
-  db.changed(key, isNew ? weightOf([member, score]) : 0);
+  db.changed(key, isNew ? estimateBytes([member, score]) : 0);
   return isNew;
 }
 
@@ -54,7 +54,7 @@ function add({ db }: RedisCall, key: string, ...words: string[]): RedisReply {
       if (put(db, key, member, score)) fresh++;
       else other++;
     }
-    if (options.has("INCR")) return mayNot && score !== old ? null : shownFloat(score);
+    if (options.has("INCR")) return mayNot && score !== old ? null : formatFloat(score);
   }
   return options.has("CH") ? fresh + other : fresh;
 }
@@ -66,8 +66,8 @@ function limit(word: string): (score: number) => number {
   return (score) => (score === at && isOpen ? Number.NaN : score - at);
 }
 
-function within(db: RedisKeyspace, key: string, least: string, most: string): ScoredMember[] {
-  const [from, to] = [limit(least), limit(most)];
+function within(db: RedisKeyspace, key: string, min: string, max: string): ScoredMember[] {
+  const [from, to] = [limit(min), limit(max)];
   return sorted(db, key).filter(([, score]) => from(score) >= 0 && to(score) <= 0);
 }
 
@@ -76,7 +76,7 @@ const byScore =
   ({ db }, key, first, last, ...words) => {
     const options = optionsOf(words, { WITHSCORES: 0, LIMIT: 2 });
     const entries = isReversed ? within(db, key, last, first).reverse() : within(db, key, first, last);
-    const [offset, count] = (options.get("LIMIT") ?? ["0", "-1"]).map((word) => whole(word));
+    const [offset, count] = (options.get("LIMIT") ?? ["0", "-1"]).map((word) => parseInteger(word));
     return shown(entries.slice(offset, count < 0 ? undefined : offset + count), options.has("WITHSCORES"));
   };
 
@@ -104,7 +104,7 @@ const rank =
 const pop =
   (isMost: boolean): RedisHandler =>
   ({ db }, key, ...words) => {
-    const count = whole(words[0] ?? "1");
+    const count = parseInteger(words[0] ?? "1");
     if (count < 0) throw new RedisError("ERR value is out of range, must be positive");
     const entries = sorted(db, key);
     const chosen = (isMost ? entries.reverse() : entries).slice(0, count);
@@ -115,14 +115,14 @@ const pop =
 function remove(db: RedisKeyspace, key: string, members: readonly string[]): number {
   const scores = db.scores(key);
   const gone = members.filter((member) => scores?.delete(member));
-  if (gone.length > 0) db.changed(key, -weightOf(gone.flatMap((member) => [member, 0])));
+  if (gone.length > 0) db.changed(key, -estimateBytes(gone.flatMap((member) => [member, 0])));
   return gone.length;
 }
 
 export const SORTED_SETS: CommandGroup = {
   reads: {
     "ZCARD key": ({ db }, key) => db.scores(key)?.size ?? 0,
-    "ZCOUNT key min max": ({ db }, key, least, most) => within(db, key, least, most).length,
+    "ZCOUNT key min max": ({ db }, key, min, max) => within(db, key, min, max).length,
     "ZRANGE key start stop ...": (call, key, first, last, ...words) => {
       const options = optionsOf(words, { REV: 0, WITHSCORES: 0, BYSCORE: 0, LIMIT: 2 });
       if (!options.has("BYSCORE"))
@@ -149,7 +149,7 @@ export const SORTED_SETS: CommandGroup = {
     "ZREVRANK key member ...": rank(true),
     "ZSCORE key member": ({ db }, key, member) => {
       const score = db.scores(key)?.get(member);
-      return score === undefined ? null : shownFloat(score);
+      return score === undefined ? null : formatFloat(score);
     },
   },
   writes: {
@@ -157,12 +157,11 @@ export const SORTED_SETS: CommandGroup = {
     "ZINCRBY key increment member": ({ db }, key, by, member) => {
       const score = float(by) + (db.scores(key)?.get(member) ?? 0);
       put(db, key, member, score);
-      return shownFloat(score);
+      return formatFloat(score);
     },
     "ZPOPMAX key ...": pop(true),
     "ZPOPMIN key ...": pop(false),
     "ZREM key member ...": ({ db }, key, ...members) => remove(db, key, members),
-    "ZREMRANGEBYSCORE key min max": ({ db }, key, least, most) =>
-      remove(db, key, shown(within(db, key, least, most), false)),
+    "ZREMRANGEBYSCORE key min max": ({ db }, key, min, max) => remove(db, key, shown(within(db, key, min, max), false)),
   },
 };

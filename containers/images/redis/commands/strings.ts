@@ -1,24 +1,24 @@
 import {
   type CommandGroup,
   float,
+  formatFloat,
   optionsOf,
   pairsOf,
+  parseInteger,
   type RedisCall,
-  shownFloat,
   span,
   syntaxError,
-  whole,
 } from "../command.js";
 import type { RedisKeyspace } from "../keyspace.js";
 import { OK, RedisError, type RedisReply } from "../protocol.js";
 
 /** The longest value that a server accepts. */
-const LONGEST = 64 * 1024 * 1024;
+const MAX_VALUE_LENGTH = 64 * 1024 * 1024;
 const UNITS = { EX: 1000, PX: 1, EXAT: 1000, PXAT: 1 } as const;
 type ExpiryUnit = keyof typeof UNITS;
 
 /** When a value expires, by its options; undefined when they set no time. */
-function endOf(
+function expiryOf(
   db: RedisKeyspace,
   options: ReadonlyMap<string, readonly string[]>,
   command: string,
@@ -27,7 +27,7 @@ function endOf(
   if (given.length === 0) return undefined;
   if (given.length > 1 || options.has("KEEPTTL") || options.has("PERSIST")) throw syntaxError();
   const [unit] = given;
-  const count = whole(options.get(unit)?.[0] ?? "");
+  const count = parseInteger(options.get(unit)?.[0] ?? "");
   const at = count * UNITS[unit] + (unit.endsWith("AT") ? 0 : db.now());
   if (count <= 0 || !Number.isSafeInteger(at)) throw new RedisError(`ERR invalid expire time in '${command}' command`);
   return at;
@@ -35,14 +35,14 @@ function endOf(
 
 function put(call: RedisCall, key: string, value: string, until?: number): void {
   call.db.put(key, value, until);
-  if (until !== undefined) call.instead = ["SET", key, value, "PXAT", String(until)];
+  if (until !== undefined) call.propagateAs = ["SET", key, value, "PXAT", String(until)];
 }
 
 function set(call: RedisCall, key: string, value: string, ...words: string[]): RedisReply {
   const { db } = call;
   const options = optionsOf(words, { NX: 0, XX: 0, GET: 0, KEEPTTL: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
   if (options.has("NX") && options.has("XX")) throw syntaxError();
-  const until = endOf(db, options, "set");
+  const until = expiryOf(db, options, "set");
   const old = options.has("GET") ? (db.text(key) ?? null) : undefined;
   const isThere = db.find(key) !== undefined;
   if (options.has("NX") ? isThere : options.has("XX") && !isThere) return old ?? null;
@@ -51,7 +51,7 @@ function set(call: RedisCall, key: string, value: string, ...words: string[]): R
 }
 
 function add(db: RedisKeyspace, key: string, by: number): RedisReply {
-  const sum = whole(db.text(key) ?? "0") + by;
+  const sum = parseInteger(db.text(key) ?? "0") + by;
   if (!Number.isSafeInteger(sum)) throw new RedisError("ERR increment or decrement would overflow");
   db.put(key, String(sum), db.find(key)?.until);
   return sum;
@@ -59,7 +59,7 @@ function add(db: RedisKeyspace, key: string, by: number): RedisReply {
 
 function later(unit: ExpiryUnit, command: string) {
   return (call: RedisCall, key: string, time: string, value: string): RedisReply => {
-    put(call, key, value, endOf(call.db, new Map([[unit, [time]]]), command));
+    put(call, key, value, expiryOf(call.db, new Map([[unit, [time]]]), command));
     return OK;
   };
 }
@@ -85,7 +85,7 @@ export const STRINGS: CommandGroup = {
       return text.length;
     },
     "DECR key": ({ db }, key) => add(db, key, -1),
-    "DECRBY key decrement": ({ db }, key, by) => add(db, key, -whole(by)),
+    "DECRBY key decrement": ({ db }, key, by) => add(db, key, -parseInteger(by)),
     "GETDEL key": ({ db }, key) => {
       const old = db.text(key) ?? null;
       db.drop(key);
@@ -95,9 +95,9 @@ export const STRINGS: CommandGroup = {
       const { db } = call;
       const options = optionsOf(words, { PERSIST: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
       const old = db.text(key);
-      const until = endOf(db, options, "getex");
+      const until = expiryOf(db, options, "getex");
       if (old !== undefined && options.size > 0) db.expire(key, until);
-      call.instead = until === undefined ? ["PERSIST", key] : ["PEXPIREAT", key, String(until)];
+      call.propagateAs = until === undefined ? ["PERSIST", key] : ["PEXPIREAT", key, String(until)];
       return old ?? null;
     },
     "GETSET key value": ({ db }, key, value) => {
@@ -106,9 +106,9 @@ export const STRINGS: CommandGroup = {
       return old;
     },
     "INCR key": ({ db }, key) => add(db, key, 1),
-    "INCRBY key increment": ({ db }, key, by) => add(db, key, whole(by)),
+    "INCRBY key increment": ({ db }, key, by) => add(db, key, parseInteger(by)),
     "INCRBYFLOAT key increment": ({ db }, key, by) => {
-      const sum = shownFloat(float(db.text(key) ?? "0") + float(by));
+      const sum = formatFloat(float(db.text(key) ?? "0") + float(by));
       db.put(key, sum, db.find(key)?.until);
       return sum;
     },
@@ -131,9 +131,9 @@ export const STRINGS: CommandGroup = {
       return 1;
     },
     "SETRANGE key offset value": ({ db }, key, offset, value) => {
-      const at = whole(offset);
+      const at = parseInteger(offset);
       if (at < 0) throw new RedisError("ERR offset is out of range");
-      if (at + value.length > LONGEST)
+      if (at + value.length > MAX_VALUE_LENGTH)
         throw new RedisError("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
       const text = db.text(key) ?? "";
       if (value === "") return text.length;

@@ -6,15 +6,15 @@ export const TRANSACTIONS: CommandGroup = {
     DISCARD: ({ session }) => {
       if (!session.queue) throw new RedisError("ERR DISCARD without MULTI");
       session.queue = undefined;
-      session.isSpoilt = false;
+      session.hasQueueError = false;
       return OK;
     },
     EXEC: ({ server, session }) => {
-      const { queue, isSpoilt } = session;
+      const { queue, hasQueueError } = session;
       if (!queue) throw new RedisError("ERR EXEC without MULTI");
       session.queue = undefined;
-      session.isSpoilt = false;
-      if (isSpoilt) throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
+      session.hasQueueError = false;
+      if (hasQueueError) throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
       session.isInTransaction = true;
       // commands do not wait in a transaction
       const replies = queue.map((words) => (server.answer(session, words) ?? null) as RedisReply);

@@ -8,7 +8,7 @@ import { type ClusterManager, placeOf } from "./nodes.js";
 export async function showSummary(manager: ClusterManager): Promise<void> {
   let keys = 0;
   for (const node of manager.masters) {
-    const count = Number(await manager.ask(node, "DBSIZE"));
+    const count = Number(await manager.request(node, "DBSIZE"));
     keys += count;
     const facts = `${count} keys | ${node.slots.size} slots | ${manager.replicasOf(node.id)} slaves.`;
     await manager.print(`${placeOf(node)} (${node.id.slice(0, 8)}...) -> ${facts}\n`);

@@ -1,9 +1,9 @@
 /** `redis-cli --cluster create`, `add-node` and `del-node`. Source: clusterManagerCommandCreate and its neighbours. */
 import { addressesOf } from "../../../shell/system/dns/resolver.js";
 import { SLOTS } from "../cluster/slots.js";
+import { parseAddress } from "./address.js";
 import { check } from "./check.js";
 import { type ClusterManager, type ManagedNode, ManagerError, placeOf } from "./nodes.js";
-import { placeIn } from "./place.js";
 
 /** Divides the slots evenly between the masters. */
 export function shareSlots(masters: number): readonly (readonly [from: number, to: number])[] {
@@ -62,15 +62,15 @@ const addressOf = async ({ process }: ClusterManager, host: string): Promise<str
 
 export async function create(manager: ClusterManager, places: readonly string[]): Promise<boolean> {
   for (const place of places)
-    manager.nodes.push(await manager.loadEmpty(...placeIn([place], `Invalid address format: ${place}\n`)));
+    manager.nodes.push(await manager.loadEmpty(...parseAddress([place], `Invalid address format: ${place}\n`)));
   const { nodes } = manager;
   const replicas = Number(manager.option("replicas") ?? 0);
   const count = Math.floor(nodes.length / (replicas + 1));
   if (count < 3) {
-    const why = `*** Redis Cluster requires at least 3 master nodes.\n*** This is not possible with ${nodes.length} nodes and ${replicas} replicas per node.`;
+    const reason = `*** Redis Cluster requires at least 3 master nodes.\n*** This is not possible with ${nodes.length} nodes and ${replicas} replicas per node.`;
     await manager.log(
       "error",
-      `*** ERROR: Invalid configuration for cluster creation.\n${why}\n*** At least ${3 * (replicas + 1)} nodes are required.`,
+      `*** ERROR: Invalid configuration for cluster creation.\n${reason}\n*** At least ${3 * (replicas + 1)} nodes are required.`,
     );
     return false;
   }
@@ -80,33 +80,33 @@ export async function create(manager: ClusterManager, places: readonly string[])
   await manager.print(nodes.map((node) => manager.describe(node, "", true)).join(""));
   if (
     manager.option("yes") === undefined &&
-    (await manager.question("Can I set the above configuration? (type 'yes' to accept): ")) !== "yes"
+    (await manager.prompt("Can I set the above configuration? (type 'yes' to accept): ")) !== "yes"
   )
     return true;
-  for (const node of manager.masters) await manager.ask(node, "CLUSTER", "ADDSLOTS", ...node.slots);
+  for (const node of manager.masters) await manager.request(node, "CLUSTER", "ADDSLOTS", ...node.slots);
   await manager.log("info", ">>> Nodes configuration updated");
   await manager.log("info", ">>> Assign a different config epoch to each node");
-  for (const [i, node] of nodes.entries()) await manager.ask(node, "CLUSTER", "SET-CONFIG-EPOCH", i + 1);
+  for (const [i, node] of nodes.entries()) await manager.request(node, "CLUSTER", "SET-CONFIG-EPOCH", i + 1);
   await manager.log("info", ">>> Sending CLUSTER MEET messages to join the cluster");
   const [first, ...rest] = nodes;
   const address = await addressOf(manager, first.host);
-  for (const node of rest) await manager.ask(node, "CLUSTER", "MEET", address, first.port);
+  for (const node of rest) await manager.request(node, "CLUSTER", "MEET", address, first.port);
   await manager.join();
-  for (const node of nodes) if (node.main) await manager.ask(node, "CLUSTER", "REPLICATE", node.main);
+  for (const node of nodes) if (node.main) await manager.request(node, "CLUSTER", "REPLICATE", node.main);
   await manager.load(first.host, first.port);
   await check(manager);
   return true;
 }
 
 export async function addNode(manager: ClusterManager, [place, ...existing]: readonly string[]): Promise<boolean> {
-  const [host, port] = placeIn([place]);
-  const known = placeIn(existing);
+  const [host, port] = parseAddress([place]);
+  const known = parseAddress(existing);
   await manager.log("info", `>>> Adding node ${host}:${port} to cluster ${known.join(":")}`);
   await manager.load(...known);
   if (!(await check(manager))) return false;
   const isReplica = manager.option("slave") !== undefined;
   const wanted = manager.option("master-id");
-  const main = isReplica ? (wanted === undefined ? manager.leastFollowed : manager.find(wanted)) : undefined;
+  const main = isReplica ? (wanted === undefined ? manager.masterWithFewestReplicas : manager.find(wanted)) : undefined;
   if (isReplica && !main) {
     await manager.log("error", `[ERR] No such master ID ${wanted}`);
     return false;
@@ -116,38 +116,40 @@ export async function addNode(manager: ClusterManager, [place, ...existing]: rea
   const node = await manager.loadEmpty(host, port);
   manager.nodes.push(node);
   await manager.log("info", `>>> Send CLUSTER MEET to node ${placeOf(node)} to make it join the cluster.`);
-  await manager.ask(node, "CLUSTER", "MEET", await addressOf(manager, first.host), first.port);
+  await manager.request(node, "CLUSTER", "MEET", await addressOf(manager, first.host), first.port);
   if (main) {
     await manager.join();
     await manager.log("info", `>>> Configure node as replica of ${placeOf(main)}.`);
-    await manager.ask(node, "CLUSTER", "REPLICATE", main.id);
+    await manager.request(node, "CLUSTER", "REPLICATE", main.id);
   }
   await manager.log("ok", "[OK] New node added correctly.");
   return true;
 }
 
 export async function deleteNode(manager: ClusterManager, [place, id]: readonly string[]): Promise<boolean> {
-  const known = placeIn([place]);
+  const known = parseAddress([place]);
   await manager.log("info", `>>> Removing node ${id} from cluster ${known.join(":")}`);
   await manager.load(...known);
   const node = manager.find(id);
   if (!node || node.slots.size > 0) {
-    const why = node ? `Node ${placeOf(node)} is not empty! Reshard data away and try again.` : `No such node ID ${id}`;
-    await manager.log("error", `[ERR] ${why}`);
+    const reason = node
+      ? `Node ${placeOf(node)} is not empty! Reshard data away and try again.`
+      : `No such node ID ${id}`;
+    await manager.log("error", `[ERR] ${reason}`);
     return false;
   }
   await manager.log("info", ">>> Sending CLUSTER FORGET messages to the cluster...");
-  manager.nodes = manager.nodes.filter((one) => one !== node);
-  for (const one of manager.nodes) {
-    if (one.main === id) {
-      const main = manager.leastFollowed;
-      await manager.log("info", `>>> ${placeOf(one)} as replica of ${placeOf(main)}`);
-      await manager.ask(one, "CLUSTER", "REPLICATE", main.id);
-      one.main = main.id;
+  manager.nodes = manager.nodes.filter((peer) => peer !== node);
+  for (const peer of manager.nodes) {
+    if (peer.main === id) {
+      const main = manager.masterWithFewestReplicas;
+      await manager.log("info", `>>> ${placeOf(peer)} as replica of ${placeOf(main)}`);
+      await manager.request(peer, "CLUSTER", "REPLICATE", main.id);
+      peer.main = main.id;
     }
-    await manager.ask(one, "CLUSTER", "FORGET", id);
+    await manager.request(peer, "CLUSTER", "FORGET", id);
   }
   await manager.log("info", ">>> Sending CLUSTER RESET SOFT to the deleted node.");
-  await manager.ask(node, "CLUSTER", "RESET", "SOFT");
+  await manager.request(node, "CLUSTER", "RESET", "SOFT");
   return true;
 }

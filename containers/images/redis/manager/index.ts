@@ -3,54 +3,54 @@ import { unsimulated } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { finish } from "../../write.js";
 import { RedisConnectionError } from "../client.js";
+import { raw } from "../format.js";
 import type { RedisOptions } from "../options.js";
-import { raw } from "../shown.js";
+import { parseAddress } from "./address.js";
 import { check, showSummary } from "./check.js";
 import { addNode, create, deleteNode } from "./create.js";
 import { ClusterManager, ManagerError, placeOf } from "./nodes.js";
-import { placeIn } from "./place.js";
 import { rebalance, reshard } from "./reshard.js";
 
 interface ManagerCommand {
-  readonly least: number;
-  readonly most?: number;
+  readonly min: number;
+  readonly max?: number;
   /** False: exit code 1. */
   run(manager: ClusterManager, words: readonly string[]): Promise<boolean>;
 }
 
 async function call(manager: ClusterManager, [place, ...words]: readonly string[]): Promise<boolean> {
-  await manager.load(...placeIn([place]));
+  await manager.load(...parseAddress([place]));
   await manager.print(`>>> Calling ${words.join(" ")}\n`);
   for (const node of manager.nodes) {
     if (manager.option(node.main ? "only-masters" : "only-replicas") !== undefined) continue;
-    await manager.print(`${placeOf(node)}: ${raw(await node.client.ask(words))}\n`);
+    await manager.print(`${placeOf(node)}: ${raw(await node.client.request(words))}\n`);
   }
   return true;
 }
 
 const COMMANDS: Readonly<Record<string, ManagerCommand>> = {
-  create: { least: 1, run: create },
+  create: { min: 1, run: create },
   check: {
-    least: 1,
+    min: 1,
     async run(manager, words) {
-      await manager.load(...placeIn(words));
+      await manager.load(...parseAddress(words));
       await showSummary(manager);
       return check(manager);
     },
   },
   info: {
-    least: 1,
+    min: 1,
     async run(manager, words) {
-      await manager.load(...placeIn(words));
+      await manager.load(...parseAddress(words));
       await showSummary(manager);
       return true;
     },
   },
-  reshard: { least: 1, run: reshard },
-  rebalance: { least: 1, run: rebalance },
-  "add-node": { least: 2, most: 2, run: addNode },
-  "del-node": { least: 2, most: 2, run: deleteNode },
-  call: { least: 2, run: call },
+  reshard: { min: 1, run: reshard },
+  rebalance: { min: 1, run: rebalance },
+  "add-node": { min: 2, max: 2, run: addNode },
+  "del-node": { min: 2, max: 2, run: deleteNode },
+  call: { min: 2, run: call },
 };
 /** Subcommands of the real redis-cli that mockube does not have. */
 const MISSING = new Set(["fix", "set-timeout", "import", "backup", "help"]);
@@ -64,7 +64,7 @@ export async function manage(
   if (MISSING.has(name)) return finish(process.stderr, `redis-cli: ${unsimulated(`--cluster ${name}`)}\n`, 1);
   const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
   if (!command) return finish(process.stderr, "Unknown --cluster subcommand\n", 1);
-  if (words.length < command.least || words.length > (command.most ?? Number.POSITIVE_INFINITY))
+  if (words.length < command.min || words.length > (command.max ?? Number.POSITIVE_INFINITY))
     return finish(process.stderr, "[ERR] Wrong number of arguments for specified --cluster sub command\n", 1);
   const manager = new ClusterManager(process, options);
   try {

@@ -66,7 +66,7 @@ export class ClusterManager {
   }
 
   /** Prints a prompt, and reads a line from stdin. */
-  async question(text: string): Promise<string> {
+  async prompt(text: string): Promise<string> {
     await this.print(text);
     const line = await readLine(this.process, this.process.stdin);
     if (!line) throw new ManagerError("");
@@ -74,11 +74,11 @@ export class ClusterManager {
   }
 
   /** Sends a command to a node. Throws ManagerError for an error reply. */
-  async ask(
+  async request(
     node: Pick<ManagedNode, "client" | "host" | "port">,
     ...words: readonly (string | number)[]
   ): Promise<RedisReply> {
-    const reply = await node.client.ask(words.map(String));
+    const reply = await node.client.request(words.map(String));
     if (!(reply instanceof RedisError)) return reply;
     await this.log("error", `Node ${placeOf(node)} replied with error:\n${reply.message}`);
     throw new ManagerError("");
@@ -88,28 +88,28 @@ export class ClusterManager {
   async connect(
     host: string,
     port: number,
-  ): Promise<{ readonly node: ManagedNode; readonly friends: readonly StoredNode[] }> {
+  ): Promise<{ readonly node: ManagedNode; readonly peers: readonly StoredNode[] }> {
     const client = new RedisClient(this.process, { ...this.options, host, port, db: 0 });
     this.clients.push(client);
-    await client.reach();
-    const info = String(await this.ask({ client, host, port }, "INFO"));
+    await client.ensureConnected();
+    const info = String(await this.request({ client, host, port }, "INFO"));
     if (!info.includes("cluster_enabled:1")) {
       await this.log("error", `[ERR] Node ${host}:${port} is not configured as a cluster node.`);
       throw new ManagerError("");
     }
-    const all = readNodesFile(String(await this.ask({ client, host, port }, "CLUSTER", "NODES")))?.nodes ?? [];
+    const all = readNodesFile(String(await this.request({ client, host, port }, "CLUSTER", "NODES")))?.nodes ?? [];
     const me = all.find(({ isMe }) => isMe);
     if (!me) throw new ManagerError("Error: invalid CLUSTER NODES reply\n");
     const flags = me.flags.filter((flag) => flag !== "myself");
     const node = { client, host, port, id: me.id, flags, slots: numbersOf(me), moves: me.moves, main: me.main };
-    return { node, friends: all.filter((one) => one !== me) };
+    return { node, peers: all.filter((peer) => peer !== me) };
   }
 
   /** Loads the whole cluster of a node. */
   async load(host: string, port: number): Promise<void> {
-    const { node, friends } = await this.connect(host, port);
+    const { node, peers } = await this.connect(host, port);
     this.nodes = [node];
-    for (const friend of friends) {
+    for (const friend of peers) {
       if (friend.flags.some((flag) => flag === "fail" || flag === "noaddr")) continue;
       try {
         this.nodes.push((await this.connect(friend.host, friend.port)).node);
@@ -118,18 +118,18 @@ export class ClusterManager {
         await this.process.stderr.write(error.message);
       }
     }
-    for (const { main, ...one } of this.nodes)
+    for (const { main, ...peer } of this.nodes)
       if (main && !this.find(main))
-        await this.log("warning", `*** WARNING: ${placeOf(one)} claims to be slave of unknown node ID ${main}.`);
+        await this.log("warning", `*** WARNING: ${placeOf(peer)} claims to be slave of unknown node ID ${main}.`);
   }
 
   /** Loads a node that must have no data and no peers. */
   async loadEmpty(host: string, port: number): Promise<ManagedNode> {
-    const { node, friends } = await this.connect(host, port);
-    if (friends.length === 0 && (await this.ask(node, "DBSIZE")) === 0) return node;
-    const why =
+    const { node, peers } = await this.connect(host, port);
+    if (peers.length === 0 && (await this.request(node, "DBSIZE")) === 0) return node;
+    const reason =
       "Either the node already knows other nodes (check with CLUSTER NODES) or contains some key in database 0.";
-    await this.log("error", `[ERR] Node ${placeOf(node)} is not empty. ${why}`);
+    await this.log("error", `[ERR] Node ${placeOf(node)} is not empty. ${reason}`);
     throw new ManagerError("");
   }
 
@@ -138,8 +138,8 @@ export class ClusterManager {
   }
   find = (id: string): ManagedNode | undefined => this.nodes.find((node) => node.id === id);
   replicasOf = (id: string): number => this.nodes.filter(({ main }) => main === id).length;
-  get leastFollowed(): ManagedNode {
-    return this.masters.reduce((least, node) => (this.replicasOf(node.id) < this.replicasOf(least.id) ? node : least));
+  get masterWithFewestReplicas(): ManagedNode {
+    return this.masters.reduce((min, node) => (this.replicasOf(node.id) < this.replicasOf(min.id) ? node : min));
   }
 
   /** Source: clusterManagerNodeInfo. `isPlanned`: it does not follow its master yet. */
@@ -161,7 +161,7 @@ export class ClusterManager {
   async agree(): Promise<boolean> {
     const views = new Set<string>();
     for (const node of this.nodes) {
-      const stored = readNodesFile(String(await this.ask(node, "CLUSTER", "NODES")))?.nodes ?? [];
+      const stored = readNodesFile(String(await this.request(node, "CLUSTER", "NODES")))?.nodes ?? [];
       const owners = stored.flatMap(({ id, slots }) => (slots.length > 0 ? [`${id}:${slots.join()}`] : []));
       views.add(owners.sort().join("|"));
     }

@@ -3,9 +3,9 @@
  * clusterManagerCommandRebalance.
  */
 import { SLOTS } from "../cluster/slots.js";
+import { parseAddress } from "./address.js";
 import { check } from "./check.js";
 import { type ClusterManager, type ManagedNode, ManagerError, placeOf } from "./nodes.js";
-import { placeIn } from "./place.js";
 
 /** How many keys move at a time. */
 const PIPELINE = 10;
@@ -37,15 +37,15 @@ async function move(
   isQuiet: boolean,
 ): Promise<void> {
   const set = (node: ManagedNode, ...words: readonly string[]): Promise<unknown> =>
-    manager.ask(node, "CLUSTER", "SETSLOT", slot, ...words);
+    manager.request(node, "CLUSTER", "SETSLOT", slot, ...words);
   if (!isQuiet) await manager.print(`Moving slot ${slot} from ${placeOf(source)} to ${placeOf(target)}: `);
   await set(target, "importing", source.id);
   await set(source, "migrating", target.id);
   const password = manager.password === undefined ? [] : ["AUTH", manager.password];
   for (;;) {
-    const keys = await manager.ask(source, "CLUSTER", "GETKEYSINSLOT", slot, PIPELINE);
+    const keys = await manager.request(source, "CLUSTER", "GETKEYSINSLOT", slot, PIPELINE);
     if (!Array.isArray(keys) || keys.length === 0) break;
-    await manager.ask(
+    await manager.request(
       source,
       "MIGRATE",
       target.host,
@@ -62,14 +62,14 @@ async function move(
   if (!isQuiet) await manager.print("\n");
   // a source without its last slot has become a replica, and learns the rest from its master
   const isLast = source.slots.size === 1;
-  for (const node of [target, source, ...manager.masters.filter((one) => one !== source && one !== target)])
+  for (const node of [target, source, ...manager.masters.filter((peer) => peer !== source && peer !== target)])
     if (node !== source || !isLast) await set(node, "node", target.id);
   source.slots.delete(slot);
   target.slots.add(slot);
 }
 
 async function masterOf(manager: ClusterManager, id: string): Promise<ManagedNode> {
-  const node = manager.masters.find((one) => one.id === id);
+  const node = manager.masters.find((master) => master.id === id);
   if (node) return node;
   await manager.log("error", `*** The specified node (${id}) is not known or not a master, please retry.`);
   throw new ManagerError("");
@@ -83,7 +83,7 @@ async function sourcesOf(manager: ClusterManager, target: ManagedNode): Promise<
       "Please enter all the source node IDs.\n  Type 'all' to use all the nodes as source nodes for the hash slots.\n  Type 'done' once you entered all the source nodes IDs.\n",
     );
   for (;;) {
-    const id = given ? (given.shift() ?? "done") : await manager.question(`Source node #${found.length + 1}: `);
+    const id = given ? (given.shift() ?? "done") : await manager.prompt(`Source node #${found.length + 1}: `);
     if (id === "done") return found;
     if (id === "all") return manager.masters.filter((node) => node !== target);
     const node = await masterOf(manager, id);
@@ -93,14 +93,14 @@ async function sourcesOf(manager: ClusterManager, target: ManagedNode): Promise<
 }
 
 export async function reshard(manager: ClusterManager, words: readonly string[]): Promise<boolean> {
-  await manager.load(...placeIn(words));
+  await manager.load(...parseAddress(words));
   if (!(await check(manager))) throw new ManagerError("*** Please fix your cluster problems before resharding\n");
   let count = Number(manager.option("slots") ?? 0);
   while (!(count > 0 && count <= SLOTS))
-    count = Number.parseInt(await manager.question(`How many slots do you want to move (from 1 to ${SLOTS})? `), 10);
+    count = Number.parseInt(await manager.prompt(`How many slots do you want to move (from 1 to ${SLOTS})? `), 10);
   const target = await masterOf(
     manager,
-    manager.option("to") ?? (await manager.question("What is the receiving node ID? ")),
+    manager.option("to") ?? (await manager.prompt("What is the receiving node ID? ")),
   );
   const sources = await sourcesOf(manager, target);
   if (sources.length === 0) throw new ManagerError("*** No source nodes given, operation aborted.\n");
@@ -114,15 +114,15 @@ export async function reshard(manager: ClusterManager, words: readonly string[])
   );
   if (
     manager.option("yes") === undefined &&
-    (await manager.question("Do you want to proceed with the proposed reshard plan (yes/no)? ")) !== "yes"
+    (await manager.prompt("Do you want to proceed with the proposed reshard plan (yes/no)? ")) !== "yes"
   )
     return false;
-  for (const one of moves) await move(manager, one, target, false);
+  for (const slotMove of moves) await move(manager, slotMove, target, false);
   return true;
 }
 
 export async function rebalance(manager: ClusterManager, words: readonly string[]): Promise<boolean> {
-  await manager.load(...placeIn(words));
+  await manager.load(...parseAddress(words));
   const involved = manager.masters.filter(
     ({ slots }) => slots.size > 0 || manager.option("use-empty-masters") !== undefined,
   );
@@ -143,7 +143,7 @@ export async function rebalance(manager: ClusterManager, words: readonly string[
   }
   const balances = involved.map((node) => ({ node, more: node.slots.size - expected }));
   let rest = balances.reduce((sum, { more }) => sum + more, 0);
-  while (rest > 0) for (const one of balances) if (one.more <= 0 && rest-- > 0) one.more--;
+  while (rest > 0) for (const balance of balances) if (balance.more <= 0 && rest-- > 0) balance.more--;
   balances.sort((a, b) => a.more - b.more);
   await manager.log(
     "info",
@@ -154,8 +154,8 @@ export async function rebalance(manager: ClusterManager, words: readonly string[
     const count = Math.min(Math.abs(target.more), Math.abs(source.more));
     if (count > 0) {
       await manager.print(`Moving ${count} slots from ${placeOf(source.node)} to ${placeOf(target.node)}\n`);
-      for (const one of planMoves([source.node], count)) {
-        if (manager.option("simulate") === undefined) await move(manager, one, target.node, true);
+      for (const slotMove of planMoves([source.node], count)) {
+        if (manager.option("simulate") === undefined) await move(manager, slotMove, target.node, true);
         await manager.print("#");
       }
       await manager.print("\n");

@@ -4,11 +4,11 @@ import { groupsOf, nameIn, usersOf } from "../../users.js";
 import { join } from "../copying.js";
 import { BLOCK, headerOf, type Member, paddingOf } from "./member.js";
 
-export interface Creating {
+export interface ArchiveOptions {
   /** Stores the targets of links instead of the links. */
   readonly follow: boolean;
-  isLeftOut(path: string): boolean;
-  told(member: Member): Promise<void>;
+  isExcluded(path: string): boolean;
+  onMember(member: Member): Promise<void>;
   warn(text: string): Promise<void>;
 }
 
@@ -27,7 +27,7 @@ function safeName(path: string): string {
 export async function* createArchive(
   process: Process,
   paths: readonly string[],
-  how: Creating,
+  how: ArchiveOptions,
   failed: () => void,
 ): AsyncGenerator<Uint8Array, void> {
   const { files } = process;
@@ -36,7 +36,7 @@ export async function* createArchive(
   let written = 0;
 
   async function* add(path: string): AsyncGenerator<Uint8Array, void> {
-    if (how.isLeftOut(path)) return;
+    if (how.isExcluded(path)) return;
     const found = await attempt(process, path, () => {
       const stat = how.follow ? files.stat(path) : files.lstat(path);
       return {
@@ -60,7 +60,7 @@ export async function* createArchive(
       size: stat.kind === "file" ? stat.size : 0,
       target: stat.kind === "link" ? files.readLink(path) : "",
     };
-    await how.told(member);
+    await how.onMember(member);
     yield headerOf(member);
     try {
       // if the file's size changes meanwhile, the size in the header is still written

@@ -7,7 +7,7 @@ import { findFile } from "../copying.js";
 import { makeFolders } from "../mkdir.js";
 import type { Member } from "./member.js";
 
-interface Extracting {
+interface ExtractOptions {
   /** How many leading parts of each name to remove. */
   readonly strip: number;
   readonly keepTime: boolean;
@@ -48,7 +48,7 @@ async function make(files: ProcessFiles, path: string, member: Member, bytes: By
  * Unpacks members below the working directory. The returned function unpacks one; it returns false after an error,
  * which it has printed.
  */
-export function extractor(process: Process, how: Extracting): (member: Member, bytes: Bytes) => Promise<boolean> {
+export function extractor(process: Process, how: ExtractOptions): (member: Member, bytes: Bytes) => Promise<boolean> {
   const { files } = process;
   const [users, groups] = [usersOf(files), groupsOf(files)];
   const isRoot = files.user.uid === 0;
@@ -70,7 +70,7 @@ export function extractor(process: Process, how: Extracting): (member: Member, b
         if (path.includes("/")) makeFolders(files, path.replace(/\/[^/]*$/, ""));
         if (member.kind === "join") {
           if (findFile(files, path)) files.remove(path);
-          files.join(path, without(member.target, how.strip));
+          files.hardLink(path, without(member.target, how.strip));
         } else await make(files, path, member, bytes);
         settle(path, member);
         return true;

@@ -28,13 +28,13 @@ const KINDS: Readonly<Record<string, MemberKind>> = {
   "7": "file",
 };
 /** The longest text that fits into the fields for a name and a link's target. */
-const LONGEST = 100;
+const MAX_NAME_LENGTH = 100;
 
 const padding = (size: number): number => (BLOCK - (size % BLOCK)) % BLOCK;
 export const paddingOf = (size: number): Uint8Array => new Uint8Array(padding(size));
 
 /** The checksum of a header, with its own field as spaces. */
-function sumOf(header: Buffer): number {
+function checksumOf(header: Buffer): number {
   let sum = 8 * 32;
   for (let i = 0; i < BLOCK; i++) if (i < 148 || i >= 156) sum += header[i];
   return sum;
@@ -51,18 +51,18 @@ function writeNumber(header: Buffer, at: number, length: number, value: number):
 
 function block(member: Omit<Member, "kind">, flag: string): Buffer {
   const header = Buffer.alloc(BLOCK);
-  header.write(member.name, 0, LONGEST);
+  header.write(member.name, 0, MAX_NAME_LENGTH);
   writeNumber(header, 100, 8, member.mode & 0o7777);
   writeNumber(header, 108, 8, member.uid);
   writeNumber(header, 116, 8, member.gid);
   writeNumber(header, 124, 12, member.size);
   writeNumber(header, 136, 12, Math.max(0, Math.floor(member.modified / 1000)));
   header.write(flag, 156, "latin1");
-  header.write(member.target, 157, LONGEST);
+  header.write(member.target, 157, MAX_NAME_LENGTH);
   header.write("ustar  \0", 257, "latin1");
   header.write(member.user.slice(0, 31), 265);
   header.write(member.group.slice(0, 31), 297);
-  header.write(`${sumOf(header).toString(8).padStart(6, "0")}\0 `, 148, "latin1");
+  header.write(`${checksumOf(header).toString(8).padStart(6, "0")}\0 `, 148, "latin1");
   return header;
 }
 
@@ -70,15 +70,19 @@ function block(member: Omit<Member, "kind">, flag: string): Buffer {
  * Puts a name that is too long for its field into an extra member before the header: GNU's format, which all readers
  * know.
  */
-function long(text: string, flag: "L" | "K"): readonly Uint8Array[] {
+function longNameBlocks(text: string, flag: "L" | "K"): readonly Uint8Array[] {
   const bytes = Buffer.from(`${text}\0`);
-  if (bytes.length <= LONGEST) return [];
+  if (bytes.length <= MAX_NAME_LENGTH) return [];
   const owner = { mode: 0o644, uid: 0, gid: 0, user: "root", group: "root", modified: 0, target: "" };
   return [block({ ...owner, name: "././@LongLink", size: bytes.length }, flag), bytes, paddingOf(bytes.length)];
 }
 
 export const headerOf = (member: Member): Buffer =>
-  Buffer.concat([...long(member.target, "K"), ...long(member.name, "L"), block(member, FLAGS[member.kind])]);
+  Buffer.concat([
+    ...longNameBlocks(member.target, "K"),
+    ...longNameBlocks(member.name, "L"),
+    block(member, FLAGS[member.kind]),
+  ]);
 
 /** A member as one header describes it, with the header's type. */
 export interface MemberHeader extends Omit<Member, "kind"> {
@@ -97,9 +101,9 @@ function numberAt(header: Buffer, at: number, length: number): number {
 
 /** Returns undefined if the block is not a valid header. */
 export function readHeader(header: Buffer): MemberHeader | undefined {
-  if (numberAt(header, 148, 8) !== sumOf(header)) return undefined;
+  if (numberAt(header, 148, 8) !== checksumOf(header)) return undefined;
   const prefix = header.toString("latin1", 257, 263) === "ustar\0" ? textAt(header, 345, 155) : "";
-  const name = textAt(header, 0, LONGEST);
+  const name = textAt(header, 0, MAX_NAME_LENGTH);
   return {
     name: prefix ? `${prefix}/${name}` : name,
     flag: String.fromCharCode(header[156]),
@@ -108,7 +112,7 @@ export function readHeader(header: Buffer): MemberHeader | undefined {
     gid: numberAt(header, 116, 8),
     size: numberAt(header, 124, 12),
     modified: numberAt(header, 136, 12) * 1000,
-    target: textAt(header, 157, LONGEST),
+    target: textAt(header, 157, MAX_NAME_LENGTH),
     user: textAt(header, 265, 32),
     group: textAt(header, 297, 32),
   };

@@ -6,18 +6,18 @@ import { BLOCK, kindOf, type Member, type MemberHeader, paddingOf, readHeader } 
 export class ArchiveError extends Error {}
 
 /** The longest extra header that is accepted. */
-const LONGEST_EXTRA = 1024 * 1024;
+const MAX_EXTENDED_HEADER_BYTES = 1024 * 1024;
 
-const early = (): never => {
+const throwTruncated = (): never => {
   throw new ArchiveError("short read");
 };
 async function whole(input: ProgramInput, length: number): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
-  for await (const bytes of take(input, length, early)) chunks.push(bytes);
+  for await (const bytes of take(input, length, throwTruncated)) chunks.push(bytes);
   return Buffer.concat(chunks);
 }
 async function skip(input: ProgramInput, length: number): Promise<void> {
-  for await (const _ of take(input, length, early));
+  for await (const _ of take(input, length, throwTruncated));
 }
 
 /** The fields of a pax header for the next member: `25 path=a/long/name\n…`. */
@@ -68,7 +68,7 @@ export async function readArchive(
   let extra: ArchiveExtension = {};
   for (let isFirst = true; ; isFirst = false) {
     const first = await input.read();
-    if (!first) return isFirst ? early() : undefined;
+    if (!first) return isFirst ? throwTruncated() : undefined;
     input.unread(first);
     const block = await whole(input, BLOCK);
     // a block of zeros is the end; the padding after it is read too, so that the writer does not fail
@@ -79,7 +79,7 @@ export async function readArchive(
     const header = readHeader(block);
     if (!header) throw new ArchiveError("invalid tar magic");
     if ("LKxg".includes(header.flag)) {
-      if (header.size > LONGEST_EXTRA) throw new ArchiveError("invalid tar header");
+      if (header.size > MAX_EXTENDED_HEADER_BYTES) throw new ArchiveError("invalid tar header");
       const bytes = await whole(input, header.size);
       const text = bytes.toString("utf8").replace(/\0.*$/s, "");
       if (header.flag === "L") extra = { ...extra, name: text };
@@ -93,7 +93,7 @@ export async function readArchive(
     const size = member?.size ?? header.size;
     let left = size;
     const bytes = (async function* () {
-      for await (const piece of take(input, size, early)) {
+      for await (const piece of take(input, size, throwTruncated)) {
         left -= piece.length;
         yield piece;
       }

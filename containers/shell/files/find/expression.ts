@@ -10,10 +10,10 @@ import { type FindEntry, testOf } from "./tests.js";
 
 /** The state that the expression and the walk share. */
 export interface FindWalk {
-  mostDepth: number;
-  leastDepth: number;
+  maxDepth: number;
+  minDepth: number;
   /** Visits the content of a folder before the folder itself. */
-  isDeepFirst: boolean;
+  isDepthFirst: boolean;
   /** Set by `-prune`: the current folder is not entered. */
   isPruned: boolean;
   isOver: boolean;
@@ -26,14 +26,14 @@ export interface FindWalk {
 export type FindPredicate = (file: FindEntry) => boolean | Promise<boolean>;
 
 /** The maximum number of paths in one command line of `-exec … +`. */
-const MOST_PATHS = 5000;
+const MAX_PATHS = 5000;
 
 async function runCommand(process: Process, args: readonly string[]): Promise<number> {
   return (await attempt(process, args[0], () => process.until(process.run({ args }).exited))) ?? 127;
 }
 
 class FindParser {
-  private isActing = false;
+  private hasAction = false;
   private regexType: string | undefined;
 
   constructor(
@@ -43,9 +43,9 @@ class FindParser {
   ) {}
 
   whole(): FindPredicate {
-    const step = this.words.length > 0 ? this.either() : () => true;
+    const step = this.words.length > 0 ? this.parseOr() : () => true;
     if (this.words.length > 0) throw new UsageError(`unrecognized: ${this.words[0]}`);
-    return this.isActing ? step : async (file) => (await step(file)) && this.print("\n")(file);
+    return this.hasAction ? step : async (file) => (await step(file)) && this.print("\n")(file);
   }
 
   private print(end: string): FindPredicate {
@@ -61,32 +61,32 @@ class FindParser {
     return true;
   }
 
-  private either(): FindPredicate {
-    let left = this.both();
+  private parseOr(): FindPredicate {
+    let left = this.parseAnd();
     while (this.take("-o", "-or")) {
-      const [a, b] = [left, this.both()];
+      const [a, b] = [left, this.parseAnd()];
       left = async (file) => (await a(file)) || b(file);
     }
     return left;
   }
 
-  private both(): FindPredicate {
-    let left = this.single();
+  private parseAnd(): FindPredicate {
+    let left = this.parsePrimary();
     while (this.words.length > 0 && !["-o", "-or", ")"].includes(this.words[0])) {
       this.take("-a", "-and");
-      const [a, b] = [left, this.single()];
+      const [a, b] = [left, this.parsePrimary()];
       left = async (file) => (await a(file)) && b(file);
     }
     return left;
   }
 
-  private single(): FindPredicate {
+  private parsePrimary(): FindPredicate {
     if (this.take("!", "-not")) {
-      const inner = this.single();
+      const inner = this.parsePrimary();
       return async (file) => !(await inner(file));
     }
     if (this.take("(")) {
-      const inner = this.either();
+      const inner = this.parseOr();
       if (!this.take(")")) throw new UsageError("unmatched '('");
       return inner;
     }
@@ -108,9 +108,9 @@ class FindParser {
 
   private option(word: string, value: () => string): FindPredicate | undefined {
     const { walk } = this;
-    if (word === "-maxdepth") walk.mostDepth = Number(value());
-    else if (word === "-mindepth") walk.leastDepth = Number(value());
-    else if (word === "-depth" || word === "-d") walk.isDeepFirst = true;
+    if (word === "-maxdepth") walk.maxDepth = Number(value());
+    else if (word === "-mindepth") walk.minDepth = Number(value());
+    else if (word === "-depth" || word === "-d") walk.isDepthFirst = true;
     else if (word === "-xdev" || word === "-mount") walk.isOneDevice = true;
     else if (word === "-regextype") this.regexType = value();
     else if (word !== "-follow" && word !== "-noleaf") return undefined;
@@ -130,7 +130,7 @@ class FindParser {
   /** GNU's actions that print, which busybox does not have. */
   private printed(word: string, value: () => string): FindPredicate | undefined {
     if (!isGnu(this.process.files) || !/^-(?:printf|ls)$/.test(word)) return undefined;
-    this.isActing = true;
+    this.hasAction = true;
     const text = word === "-ls" ? listing(this.process) : printing(this.process, value());
     return async (file) => {
       await this.process.stdout.write(text(file));
@@ -152,8 +152,8 @@ class FindParser {
         return false;
       };
     if (!/^-(print0?|delete|exec|ok)$/.test(word)) return undefined;
-    this.isActing = true;
-    if (word === "-delete") walk.isDeepFirst = true;
+    this.hasAction = true;
+    if (word === "-delete") walk.isDepthFirst = true;
     return word === "-delete"
       ? this.deletion()
       : word.startsWith("-print")
@@ -195,7 +195,7 @@ class FindParser {
     };
     walk.last.push(flush);
     return async ({ path }) => {
-      if (paths.push(path) >= MOST_PATHS) await flush();
+      if (paths.push(path) >= MAX_PATHS) await flush();
       return true;
     };
   }

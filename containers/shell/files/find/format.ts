@@ -6,7 +6,7 @@ import { modeText } from "../../modes.js";
 import { onDisk } from "../../sizes.js";
 import { checkedWidth } from "../../text/numbers.js";
 import { groupsOf, nameIn, usersOf } from "../../users.js";
-import { lastName, parentOf } from "../copying.js";
+import { baseName, parentOf } from "../copying.js";
 import type { FindEntry } from "./tests.js";
 
 const HALF_A_YEAR = (3600 * 24 * 365 * 1000) / 2;
@@ -43,7 +43,7 @@ export function printing(process: Process, format: string): (file: FindEntry) =>
     "%": () => "%",
     b: ({ stat }) => blocks(stat) * 2,
     d: ({ depth }) => depth,
-    f: ({ path }) => lastName(path),
+    f: ({ path }) => baseName(path),
     g: ({ stat }) => nameIn(groups, stat.gid) ?? stat.gid,
     G: ({ stat }) => stat.gid,
     h: ({ path }) => parentOf(path),

@@ -7,7 +7,7 @@ import { UsageError } from "../../options.js";
 import { parseDate } from "../../parse-date.js";
 import { groupsOf, idIn, isGnu, nameIn, usersOf } from "../../users.js";
 import { wildcard } from "../../wildcard.js";
-import { lastName } from "../copying.js";
+import { baseName } from "../copying.js";
 
 export interface FindEntry {
   readonly path: string;
@@ -42,7 +42,7 @@ function bySize(text: string, { files }: Process): FindTest {
   return ({ stat }) => fits(Math.ceil(stat.size / SIZES[unit]));
 }
 
-function byRights(text: string): FindTest {
+function byPermissions(text: string): FindTest {
   const mode = changedMode(text.replace(/^[-/+]/, ""), 0);
   if (mode === undefined) throw new UsageError(`invalid mode '${text}'`);
   if (text.startsWith("-")) return ({ stat }) => (stat.mode & mode) === mode;
@@ -68,8 +68,8 @@ const wholePath = (path: string): string => path;
 
 /** Tests with a value. */
 const VALUED: Readonly<Record<string, ValuedTest>> = {
-  name: matching(lastName, false),
-  iname: matching(lastName, true),
+  name: matching(baseName, false),
+  iname: matching(baseName, true),
   path: matching(wholePath, false),
   ipath: matching(wholePath, true),
   type: (text) => {
@@ -80,7 +80,7 @@ const VALUED: Readonly<Record<string, ValuedTest>> = {
     return ({ stat }) => kinds.includes(stat.kind);
   },
   size: bySize,
-  perm: byRights,
+  perm: byPermissions,
   mtime: counting("-mtime", ({ modified }, process) => Math.floor((process.now() - modified) / 86_400_000)),
   mmin: counting("-mmin", ({ modified }, process) => Math.floor((process.now() - modified) / 60_000)),
   links: counting("-links", ({ links }) => links),

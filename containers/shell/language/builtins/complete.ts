@@ -26,7 +26,7 @@ async function list(shell: Shell, names: readonly string[]): Promise<number> {
     const rule = shell.completions.get(name);
     if (rule) await shell.process.stdout.write(`complete ${rule.text}${name}\n`);
     else {
-      await shell.say(`${name}: no completion specification`);
+      await shell.printError(`${name}: no completion specification`);
       status = 1;
     }
   }

@@ -1,6 +1,6 @@
 import { SystemError } from "../../../errors.js";
 import { SIGNALS, type Signal, signalOf } from "../../../kernel/signals.js";
-import { allOf, inputOf } from "../../streams.js";
+import { inputOf, readAll } from "../../streams.js";
 import { decode } from "../bytes.js";
 import { ShellError, ShellExit, ShellSyntaxError } from "../errors.js";
 import type { Shell } from "../shell.js";
@@ -25,11 +25,11 @@ export const exit: ShellBuiltin = async (shell, args) => {
     throw new ShellExit(statusOf(shell, args[1]));
   } catch (error) {
     if (!(error instanceof ShellError) || !shell.isBash) throw error;
-    throw new ShellExit(await shell.complain(error));
+    throw new ShellExit(await shell.reportError(error));
   }
 };
 
-export const returned: ShellBuiltin = (shell, args) => {
+export const returnBuiltin: ShellBuiltin = (shell, args) => {
   if (shell.isBash && shell.functionDepth === 0 && !shell.isInFile)
     throw new ShellError("can only `return' from a function or sourced script", 2);
   const status = statusOf(shell, args[1]);
@@ -47,24 +47,25 @@ const leave =
         `Illegal number: ${args[1]}`,
         `${args[1]}: loop count out of range`,
       ]);
-    if (shell.loops === 0 && shell.isBash) await shell.say("only meaningful in a `for', `while', or `until' loop");
+    if (shell.loops === 0 && shell.isBash)
+      await shell.printError("only meaningful in a `for', `while', or `until' loop");
     if (shell.loops > 0) shell.skip = { kind, levels: Math.min(levels, shell.loops) };
     return 0;
   };
-export const broken = leave("break");
-export const continued = leave("continue");
+export const breakBuiltin = leave("break");
+export const continueBuiltin = leave("continue");
 
 /** Runs the code of `eval` or `source`. Bash continues after a syntax error in it. */
 async function runInner(shell: Shell, text: string, line = 1): Promise<number> {
   try {
-    return await drive(shell.deeper(() => wait(runText(shell, text, false, line))));
+    return await drive(shell.nested(() => wait(runText(shell, text, false, line))));
   } catch (error) {
     if (!(error instanceof ShellSyntaxError) || !shell.isBash || shell.isInteractive) throw error;
-    return shell.complain(error);
+    return shell.reportError(error);
   }
 }
 
-export const evaluated: ShellBuiltin = async (shell, args) => {
+export const evalBuiltin: ShellBuiltin = async (shell, args) => {
   const text = args.slice(args[1] === "--" ? 2 : 1).join(" ");
   if (text === "") return 0;
   const { textName } = shell;
@@ -87,12 +88,12 @@ export const source: ShellBuiltin = async (shell, args) => {
   const path = [...folders, name].find((candidate) => files.kind(candidate) === "file") ?? name;
   let text: string;
   try {
-    text = decode(await allOf(shell.process, inputOf(shell.process, path)));
+    text = decode(await readAll(shell.process, inputOf(shell.process, path)));
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     if (shell.isBash) {
       shell.command = undefined;
-      await shell.say(`${name}: ${error.message}`);
+      await shell.printError(`${name}: ${error.message}`);
       return 1;
     }
     if (!name.includes("/")) throw new ShellError(`${name}: not found`);
@@ -146,7 +147,7 @@ export const trap: ShellBuiltin = async (shell, args) => {
     if (event) shell.traps.set(event, action === "-" ? undefined : action);
     else {
       if (shell.isDash) await shell.print(`trap: ${word}: bad trap\n`);
-      else await shell.say(`${word}: invalid signal specification`);
+      else await shell.printError(`${word}: invalid signal specification`);
       status = 1;
     }
   }

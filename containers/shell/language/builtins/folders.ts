@@ -5,7 +5,7 @@ import type { Shell } from "../shell.js";
 import type { ShellBuiltin } from "./index.js";
 
 /** Removes `.` and `..` without resolving symlinks. */
-function tidy(path: string): string {
+function normalizePath(path: string): string {
   const steps: string[] = [];
   for (const step of path.split("/")) {
     if (step === "..") steps.pop();
@@ -30,7 +30,7 @@ export const cd: ShellBuiltin = async (shell, args) => {
   const target = word === "-" ? shell.get("OLDPWD") : word;
   if (target === undefined) throw new ShellError("OLDPWD not set", 1);
   if (target === "") return 0;
-  const path = tidy(target.startsWith("/") ? target : `${from}/${target}`);
+  const path = normalizePath(target.startsWith("/") ? target : `${from}/${target}`);
   try {
     shell.process.files.enter(isPhysical ? target : path);
   } catch (error) {

@@ -7,19 +7,19 @@ import type { Shell } from "../shell.js";
 import { isSet } from "../tests.js";
 import { complete } from "./complete.js";
 import { echoed } from "./echo.js";
-import { broken, continued, evaluated, exit, returned, source, times, trap } from "./flow.js";
+import { breakBuiltin, continueBuiltin, evalBuiltin, exit, returnBuiltin, source, times, trap } from "./flow.js";
 import { cd, pwd } from "./folders.js";
 import { history } from "./history.js";
-import { background, disowned, foreground, jobs, kill, wait } from "./jobs.js";
-import { mapped } from "./mapfile.js";
+import { background, disown, foreground, jobs, kill, wait } from "./jobs.js";
+import { mapfile } from "./mapfile.js";
 import { alias, builtin, command, hash, replace, type, unalias } from "./names.js";
 import { printed, printf } from "./printf.js";
 import { read } from "./read.js";
 import { getopts, set, shift, ulimit, umask } from "./settings.js";
 import { shopt } from "./shopt.js";
-import { listed, popped, pushed } from "./stack.js";
+import { dirs, popd, pushd } from "./stack.js";
 import { test } from "./test.js";
-import { calculated, declare, exported, readonly, setElement, unset } from "./variables.js";
+import { declare, exportBuiltin, letBuiltin, readonly, setElement, unset } from "./variables.js";
 
 /**
  * `args[0]` is the command's name. Returns the exit status. A ShellError ends the script, and a SystemError is printed.
@@ -30,18 +30,18 @@ const echo: ShellBuiltin = async ({ process, dialect }, args) => {
   await process.stdout.write(echoed(args, dialect));
   return 0;
 };
-const tested: ShellBuiltin = (shell, args) => {
+const testBuiltin: ShellBuiltin = (shell, args) => {
   const result = test(shell.process, args, shell.dialect, shell.isBash ? (name) => isSet(shell, name) : undefined);
   if (typeof result === "number") return result;
-  return shell.sayAsCommand(result.words).then(() => 2);
+  return shell.printAppletError(result.words).then(() => 2);
 };
-const formatted: ShellBuiltin = async (shell, args) => {
+const printfBuiltin: ShellBuiltin = async (shell, args) => {
   if (args[1] === "-v" && shell.isBash) {
     const { bytes } = printed(args[3] ?? "", args.slice(4), "bash", shell.process);
     setElement(shell, args[2], decode(bytes));
     return 0;
   }
-  return printf(shell.process, args, (words) => shell.sayAsCommand(words), shell.dialect);
+  return printf(shell.process, args, (words) => shell.printAppletError(words), shell.dialect);
 };
 
 const help: ShellBuiltin = async ({ process, dialect }, args) => {
@@ -65,11 +65,11 @@ const silent: ShellBuiltin = () => 0;
 const BUILTINS: Readonly<Record<string, ShellBuiltin>> = {
   ":": () => 0,
   ".": source,
-  "[": tested,
+  "[": testBuiltin,
   alias,
   bg: background,
   bind: silent,
-  break: broken,
+  break: breakBuiltin,
   builtin,
   caller: lacking,
   cd,
@@ -78,16 +78,16 @@ const BUILTINS: Readonly<Record<string, ShellBuiltin>> = {
   compgen: lacking,
   complete,
   compopt: silent,
-  continue: continued,
+  continue: continueBuiltin,
   declare,
-  dirs: listed,
-  disown: disowned,
+  dirs: dirs,
+  disown: disown,
   echo,
   enable: lacking,
-  eval: evaluated,
+  eval: evalBuiltin,
   exec: replace,
   exit,
-  export: exported,
+  export: exportBuiltin,
   false: () => 1,
   fc: lacking,
   fg: foreground,
@@ -97,23 +97,23 @@ const BUILTINS: Readonly<Record<string, ShellBuiltin>> = {
   history,
   jobs,
   kill,
-  let: calculated,
+  let: letBuiltin,
   local: declare,
-  mapfile: mapped,
-  popd: popped,
-  printf: formatted,
-  pushd: pushed,
+  mapfile: mapfile,
+  popd: popd,
+  printf: printfBuiltin,
+  pushd: pushd,
   pwd,
   read,
-  readarray: mapped,
+  readarray: mapfile,
   readonly,
-  return: returned,
+  return: returnBuiltin,
   set,
   shift,
   shopt,
   source,
   suspend: lacking,
-  test: tested,
+  test: testBuiltin,
   times,
   trap,
   true: () => 0,

@@ -1,6 +1,6 @@
 import { describeSignal, SIGNALS, type Signal, signalOf } from "../../../kernel/signals.js";
-import { reach, splitSignal } from "../../system/kill.js";
-import { of } from "../dialect.js";
+import { sendSignal, splitSignal } from "../../system/kill.js";
+import { forDialect } from "../dialect.js";
 import { ShellError } from "../errors.js";
 import { waitInForeground } from "../interactive/foreground.js";
 import { jobLine, type ShellJob, stateOf } from "../jobs.js";
@@ -43,7 +43,7 @@ export const wait: ShellBuiltin = async (shell, args) => {
   for (const word of words) {
     const job = shell.jobs.find(word);
     status = job ? await waitFor(shell, job) : 127;
-    if (!job && shell.isBash) await shell.say(`pid ${word} is not a child of this shell`);
+    if (!job && shell.isBash) await shell.printError(`pid ${word} is not a child of this shell`);
   }
   return status;
 };
@@ -83,7 +83,7 @@ export const background: ShellBuiltin = async (shell, args) => {
   return 0;
 };
 
-export const disowned: ShellBuiltin = (shell, args) => {
+export const disown: ShellBuiltin = (shell, args) => {
   const words = args.slice(1).filter((arg) => !/^-[ahr]+$/.test(arg));
   const jobs =
     words.length > 0
@@ -100,20 +100,21 @@ export const kill: ShellBuiltin = async (shell, args) => {
   if (args[1] === "-l") {
     const number = args[2];
     const names = Object.keys(SIGNALS) as Signal[];
-    const found = number === undefined ? names : names.filter((one) => SIGNALS[one] === Number(number) % 128);
-    await stdout.write(found.map((one) => `${one}\n`).join(""));
+    const found =
+      number === undefined ? names : names.filter((signalName) => SIGNALS[signalName] === Number(number) % 128);
+    await stdout.write(found.map((signalName) => `${signalName}\n`).join(""));
     return 0;
   }
   const { name, rest: words } = splitSignal(args.slice(1));
   const signal = name === "0" ? undefined : signalOf(name);
   const { dialect } = shell;
   if (!signal && name !== "0") {
-    await shell.sayAsCommand([
+    await shell.printAppletError([
       `Illegal option -${name[0]}`,
       `bad signal name '${name}'`,
       `${name}: invalid signal specification`,
     ]);
-    return of([2, 1, 1], dialect);
+    return forDialect([2, 1, 1], dialect);
   }
   if (words.length === 0) {
     const usage = "kill [-s sigspec | -signum | -sigspec] [pid | job]... or\nkill -l [exitstatus]";
@@ -121,16 +122,16 @@ export const kill: ShellBuiltin = async (shell, args) => {
       await shell.print(
         "kill: usage: kill [-s sigspec | -n signum | -sigspec] pid | jobspec ... or kill -l [sigspec]\n",
       );
-    else await shell.sayAsCommand([`Usage: ${usage}`, "you need to specify whom to kill", ""]);
-    return of([2, 1, 2], dialect);
+    else await shell.printAppletError([`Usage: ${usage}`, "you need to specify whom to kill", ""]);
+    return forDialect([2, 1, 2], dialect);
   }
   let status = 0;
   for (const word of words) {
     const job = word.startsWith("%") ? shell.jobs.find(word) : undefined;
     const targets = job ? job.children.map((child) => child.pid) : [Number(word)];
     for (const pid of targets) {
-      if (reach(machine, pid === 0 && signal ? -groupOf(shell) : pid, signal) && Number.isInteger(pid)) continue;
-      await shell.sayAsCommand(
+      if (sendSignal(machine, pid === 0 && signal ? -groupOf(shell) : pid, signal) && Number.isInteger(pid)) continue;
+      await shell.printAppletError(
         Number.isInteger(pid)
           ? ["No such process\n", `can't kill pid ${pid}: No such process`, `(${pid}) - No such process`]
           : [`Illegal number: ${word}`, `invalid number '${word}'`, `${word}: arguments must be process or job IDs`],

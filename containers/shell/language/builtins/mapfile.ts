@@ -8,19 +8,19 @@ import { optionsOf, readUpTo } from "./read.js";
 const DEFAULT_QUANTUM = 5000;
 
 /** `mapfile`, also called `readarray`: reads lines into an array. */
-export const mapped: ShellBuiltin = async (shell, args) => {
+export const mapfile: ShellBuiltin = async (shell, args) => {
   const options = optionsOf(shell, args, "td:n:s:O:u:C:c:");
-  const numberOf = (letter: string, usual: number): number => {
+  const numberOf = (letter: string, fallback: number): number => {
     const text = options.value(letter);
     if (text !== undefined && !/^\d+$/.test(text))
       throw new ShellError(`${text}: invalid ${letter === "u" ? "file descriptor specification" : "line count"}`);
-    return Number(text ?? usual);
+    return Number(text ?? fallback);
   };
   const number = numberOf("u", 0);
   const source = shell.process.descriptors.get(number)?.source;
   if (!source) throw new ShellError(`${number}: invalid file descriptor: Bad file descriptor`, 1);
   const [skipped, origin, quantum] = [numberOf("s", 0), numberOf("O", 0), numberOf("c", DEFAULT_QUANTUM)];
-  const most = numberOf("n", 0) || Number.POSITIVE_INFINITY;
+  const max = numberOf("n", 0) || Number.POSITIVE_INFINITY;
   const name = options.rest[0] ?? "MAPFILE";
   const call = options.value("C");
   const delimiter = options.value("d");
@@ -28,8 +28,8 @@ export const mapped: ShellBuiltin = async (shell, args) => {
   // with an origin, the other elements stay
   const lines = new Map(options.has("O") ? shell.variables.find(name)?.items : []);
   const memory = new Allocation(shell.process);
-  for (let read = 0; read < skipped + most; read++) {
-    const { text, status } = await readUpTo(shell, source, { end, most: Number.POSITIVE_INFINITY });
+  for (let read = 0; read < skipped + max; read++) {
+    const { text, status } = await readUpTo(shell, source, { end, max: Number.POSITIVE_INFINITY });
     if (text === "" && status !== 0) break;
     const at = read - skipped;
     if (at < 0) continue;

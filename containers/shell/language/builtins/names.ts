@@ -12,7 +12,7 @@ interface CommandMeaning {
   readonly text: string;
 }
 
-function look(shell: Shell, name: string): CommandMeaning | undefined {
+function lookUpCommand(shell: Shell, name: string): CommandMeaning | undefined {
   const alias = shell.aliases.get(name);
   if (alias !== undefined) return { kind: "alias", text: alias };
   if (RESERVED.test(name)) return { kind: "keyword", text: name };
@@ -38,10 +38,10 @@ export const type: ShellBuiltin = async (shell, args) => {
   const isPath = args.includes("-p") || args.includes("-P");
   let status = 0;
   for (const name of args.slice(1).filter((arg) => !/^-[tpPaf]+$/.test(arg))) {
-    const found = look(shell, name);
+    const found = lookUpCommand(shell, name);
     if (!found) {
       status = shell.isBash ? 1 : 127;
-      if (shell.isBash && !isShort && !isPath) await shell.say(`${name}: not found`);
+      if (shell.isBash && !isShort && !isPath) await shell.printError(`${name}: not found`);
       else if (!isShort && !isPath) await shell.process.stdout.write(`${name}: not found\n`);
     } else if (isPath) await shell.process.stdout.write(found.kind === "file" ? `${found.text}\n` : "");
     else await shell.process.stdout.write(`${isShort ? found.kind : `${name} is ${described(shell, found)}`}\n`);
@@ -58,7 +58,7 @@ export const command: ShellBuiltin = async (shell, args) => {
     const names = shell.isBash ? args.slice(2) : args.slice(2, 3);
     let isFound = false;
     for (const name of names) {
-      const found = look(shell, name);
+      const found = lookUpCommand(shell, name);
       if (!found) continue;
       isFound = true;
       await shell.process.stdout.write(`${found.kind === "alias" ? `alias ${name}='${found.text}'` : found.text}\n`);
@@ -93,8 +93,8 @@ export const replace: ShellBuiltin = async (shell, args) => {
 export const hash: ShellBuiltin = async (shell, args) => {
   let status = 0;
   for (const name of args.slice(1).filter((arg) => arg !== "-r")) {
-    if (look(shell, name)) continue;
-    await shell.say(`${name}: not found`);
+    if (lookUpCommand(shell, name)) continue;
+    await shell.printError(`${name}: not found`);
     status = 1;
   }
   return status;
@@ -117,7 +117,7 @@ export const alias: ShellBuiltin = async (shell, args) => {
 };
 
 const missing = (shell: Shell, command: string, name: string): Promise<void> =>
-  shell.isBash ? shell.say(`${name}: not found`) : shell.print(`${command}: ${name} not found\n`);
+  shell.isBash ? shell.printError(`${name}: not found`) : shell.print(`${command}: ${name} not found\n`);
 
 export const unalias: ShellBuiltin = async (shell, args) => {
   if (args[1] === "-a") shell.aliases.clear();

@@ -1,8 +1,8 @@
 import type { Process } from "../../../program.js";
 import { strftime, zoneOf } from "../../dates.js";
-import { formatNumber, WIDEST } from "../../text/format.js";
+import { formatNumber, MAX_WIDTH } from "../../text/format.js";
 import { encode } from "../bytes.js";
-import type { Dialect, Each } from "../dialect.js";
+import type { Dialect, PerDialect } from "../dialect.js";
 import { unescaped } from "../escapes.js";
 
 /** A directive after a percent sign; without a letter it is invalid. */
@@ -11,7 +11,7 @@ const DIRECTIVE =
 
 interface Printed {
   readonly bytes: Uint8Array;
-  readonly errors: readonly Each<string>[];
+  readonly errors: readonly PerDialect<string>[];
   readonly status: number;
 }
 
@@ -19,7 +19,7 @@ interface Printed {
 export async function printf(
   process: Process,
   args: readonly string[],
-  say: (words: Each<string>) => Promise<void>,
+  say: (words: PerDialect<string>) => Promise<void>,
   dialect: Dialect,
 ): Promise<number> {
   const [format, ...values] = args.slice(args[1] === "--" ? 2 : 1);
@@ -37,7 +37,7 @@ export async function printf(
   return status;
 }
 
-const badNumber = (value: string, isBegun: boolean): Each<string> => [
+const badNumber = (value: string, isBegun: boolean): PerDialect<string> => [
   `${value}: ${isBegun ? "not completely converted" : "expected numeric value"}`,
   `invalid number '${value}'`,
   `${value}: invalid number`,
@@ -46,13 +46,13 @@ const badNumber = (value: string, isBegun: boolean): Each<string> => [
 type PrintfContext = Pick<Process, "now" | "env">;
 
 /** Bash's `%(%F)T`: seconds since 1970. Without a number, or with a negative one, the time is now. */
-function dated(format: string, value: string | undefined, process: PrintfContext): string {
+function formatDate(format: string, value: string | undefined, process: PrintfContext): string {
   const seconds = Number(value ?? "-1") || 0;
   return strftime(format || "%X", seconds < 0 ? process.now() : seconds * 1000, zoneOf(process.env.get("TZ")));
 }
 
 export function printed(format: string, args: readonly string[], dialect: Dialect, process: PrintfContext): Printed {
-  const errors: Each<string>[] = [];
+  const errors: PerDialect<string>[] = [];
   let status = 0;
   const left = [...args];
   let text = "";
@@ -71,7 +71,7 @@ export function printed(format: string, args: readonly string[], dialect: Dialec
       if (isStopped) break;
       const [all, date, dateFormat = "", flags = "", width, precision, letter] = match;
       if (all === "%%") text += "%";
-      else if (date !== undefined && dialect === "bash") text += dated(dateFormat, left.shift(), process);
+      else if (date !== undefined && dialect === "bash") text += formatDate(dateFormat, left.shift(), process);
       else if (letter === undefined || (letter === "q" && dialect !== "bash")) {
         const rest = format.slice(match.index);
         const char = rest[all.length - (letter ? 1 : 0)];
@@ -87,8 +87,10 @@ export function printed(format: string, args: readonly string[], dialect: Dialec
         status = dialect === "dash" ? 2 : 1;
         isStopped = true;
       } else {
-        const size = (one: string | undefined): number | undefined =>
-          one === undefined ? undefined : Math.min(WIDEST, one === "*" ? Number(left.shift()) || 0 : Number(one) || 0);
+        const size = (field: string | undefined): number | undefined =>
+          field === undefined
+            ? undefined
+            : Math.min(MAX_WIDTH, field === "*" ? Number(left.shift()) || 0 : Number(field) || 0);
         const [wide, exact] = [size(width), size(precision)];
         const value = left.shift();
         if (letter === "b") {
@@ -107,12 +109,12 @@ export function printed(format: string, args: readonly string[], dialect: Dialec
 
 /** Widths count bytes. */
 function padded(text: string, flags: string, width = 0): string {
-  const gap = " ".repeat(Math.max(0, Math.min(WIDEST, Math.abs(width)) - encode(text).length));
+  const gap = " ".repeat(Math.max(0, Math.min(MAX_WIDTH, Math.abs(width)) - encode(text).length));
   return flags.includes("-") || width < 0 ? text + gap : gap + text;
 }
 
 /** Quotes a word like bash's `%q`. */
-const shellWord = (text: string): string => {
+const shellQuote = (text: string): string => {
   if (text === "") return "''";
   if (/\p{Cc}/u.test(text))
     return `$'${text.replace(/[\\']/g, "\\$&").replace(/\n/g, "\\n").replace(/\t/g, "\\t").replace(/\r/g, "\\r")}'`;
@@ -130,25 +132,25 @@ interface FormatDirective {
 function directive(
   { letter, flags, width, precision }: FormatDirective,
   value: string | undefined,
-  errors: Each<string>[],
+  errors: PerDialect<string>[],
   dialect: Dialect,
 ): string {
   if (letter === "s") return padded((value ?? "").slice(0, precision), flags, width);
   if (letter === "c") return padded((value ?? "").slice(0, 1), flags, width);
-  if (letter === "q") return padded(shellWord(value ?? ""), flags, width);
-  const number = "diouxX".includes(letter) ? wholeOf(value, errors, dialect) : floatOf(value, errors);
+  if (letter === "q") return padded(shellQuote(value ?? ""), flags, width);
+  const number = "diouxX".includes(letter) ? integerOf(value, errors, dialect) : floatOf(value, errors);
   const exact = precision === undefined || precision < 0 ? "" : `.${precision}`;
   return formatNumber(`%${flags}${(width ?? 0) < 0 ? "-" : ""}${Math.abs(width ?? 0) || ""}${exact}${letter}`, number);
 }
 
-function floatOf(text: string | undefined, errors: Each<string>[]): number {
+function floatOf(text: string | undefined, errors: PerDialect<string>[]): number {
   if (text === undefined || text.trim() === "") return 0;
   const [begun] = /^\s*[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?|^\s*[-+]?(?:inf|nan)/i.exec(text) ?? [];
   if (begun !== text) errors.push(badNumber(text, begun !== undefined));
   return Number(begun?.replace(/inf/i, "Infinity") ?? 0);
 }
 
-function wholeOf(text: string | undefined, errors: Each<string>[], dialect: Dialect): bigint {
+function integerOf(text: string | undefined, errors: PerDialect<string>[], dialect: Dialect): bigint {
   const trimmed = text?.trim() ?? "";
   if (text === undefined || (trimmed === "" && dialect !== "ash")) return 0n;
   // `'A` is the character's code

@@ -11,7 +11,7 @@ import type { ShellBuiltin } from "./index.js";
 import { setElement } from "./variables.js";
 
 /** The longest line that is accepted. */
-const LONGEST = 16 * 1024 * 1024;
+const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 const TIMED_OUT = 128 + 14;
 
 interface InputLine {
@@ -24,19 +24,19 @@ interface ReadLimits {
   /** The delimiter byte. */
   readonly end: number;
   /** In bytes. */
-  readonly most: number;
+  readonly max: number;
   readonly timer?: Child | undefined;
 }
 
 /** Reads up to the delimiter or the byte limit, and leaves the rest for other readers. */
-export async function readUpTo(shell: Shell, source: ByteSource, { end, most, timer }: ReadLimits): Promise<InputLine> {
+export async function readUpTo(shell: Shell, source: ByteSource, { end, max, timer }: ReadLimits): Promise<InputLine> {
   const chunks: Uint8Array[] = [];
   const memory = new Allocation(shell.process);
   const done = (status: number): InputLine => {
     memory.free();
     return { text: decode(Buffer.concat(chunks)), status };
   };
-  while (memory.size < most) {
+  while (memory.size < max) {
     let stop = (): void => {};
     const taken = new Promise<{ readonly bytes: Uint8Array | undefined }>((resolve) => {
       stop = source.take((bytes) => resolve({ bytes }));
@@ -48,7 +48,7 @@ export async function readUpTo(shell: Shell, source: ByteSource, { end, most, ti
     }
     const { bytes } = next;
     if (!bytes) return done(1);
-    const room = bytes.subarray(0, most - memory.size);
+    const room = bytes.subarray(0, max - memory.size);
     const at = room.indexOf(end);
     const length = at < 0 ? room.length : at;
     const used = at < 0 ? length : at + 1;
@@ -56,7 +56,7 @@ export async function readUpTo(shell: Shell, source: ByteSource, { end, most, ti
     chunks.push(bytes.subarray(0, length));
     if (at >= 0) return done(0);
     memory.grow(length);
-    if (memory.size > LONGEST) throw new OutOfMemory();
+    if (memory.size > MAX_LINE_LENGTH) throw new OutOfMemory();
   }
   return done(0);
 }
@@ -116,19 +116,19 @@ export const read: ShellBuiltin = async (shell, args) => {
   const timer =
     seconds === undefined
       ? undefined
-      : shell.fork(function* (one) {
-          yield one.process.sleep(Number(seconds) * 1000);
+      : shell.fork(function* (subshell) {
+          yield subshell.process.sleep(Number(seconds) * 1000);
           return 0;
         });
   const wasShown = terminal?.echo;
   if (terminal && options.has("s")) terminal.echo = false;
   const delimiter = options.value("d");
   const end = delimiter === undefined ? 10 : (Buffer.from(delimiter)[0] ?? 0);
-  const most = Number(options.value("N") ?? options.value("n") ?? Number.POSITIVE_INFINITY);
+  const max = Number(options.value("N") ?? options.value("n") ?? Number.POSITIVE_INFINITY);
   let line: InputLine = { text: "", status: 0 };
   try {
     for (let goesOn = true; goesOn; ) {
-      const next = await readUpTo(shell, source, { end: options.has("N") ? -1 : end, most, timer });
+      const next = await readUpTo(shell, source, { end: options.has("N") ? -1 : end, max, timer });
       line = { text: line.text + next.text, status: next.status };
       // a trailing backslash continues the line
       goesOn = !options.has("r") && next.status === 0 && /(?:^|[^\\])(?:\\\\)*\\$/.test(line.text) && end === 10;

@@ -53,7 +53,7 @@ export function setOptions(
 }
 
 function setOption(shell: Shell, name: string, isOn: boolean): void {
-  const option = NAMES.find((one) => one === name);
+  const option = NAMES.find((candidate) => candidate === name);
   if (name === "histexpand" && shell.isBash) {
     if (isOn) shell.extras.add(name);
     else shell.extras.delete(name);
@@ -95,7 +95,7 @@ export const set: ShellBuiltin = async (shell, args) => {
   } catch (error) {
     if (!(error instanceof ShellError) || shell.dialect !== "ash" || !args.some((arg) => /^[-+]\w*o$/.test(arg)))
       throw error;
-    return shell.complain(error);
+    return shell.reportError(error);
   }
   const { next, found } = result;
   if (found.includes("o"))
@@ -130,12 +130,12 @@ export const getopts: ShellBuiltin = async (shell, args) => {
   if (name === undefined) throw new ShellError("usage: getopts optstring var [arg]");
   const words = given.length > 0 ? given : shell.positional;
   let index = Number(shell.get("OPTIND") ?? 1);
-  const place = shell.optionPlace;
+  const place = shell.getoptsPosition;
   let offset = place.index === index ? place.offset : 1;
   const end = (letter: string, code: number): number => {
     shell.variables.set(name, letter);
     shell.variables.set("OPTIND", String(index));
-    shell.optionPlace = { index, offset };
+    shell.getoptsPosition = { index, offset };
     return code;
   };
   let word = words[index - 1];

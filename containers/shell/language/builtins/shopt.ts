@@ -12,7 +12,7 @@ interactive_comments lastpipe lithist login_shell mailwarn no_empty_cmd_completi
 promptvars shift_verbose sourcepath",
 );
 /** Options that are on by default. */
-const FIRST = set(
+const DEFAULT_ON = set(
   "checkwinsize cmdhist complete_fullquote extquote force_fignore globasciiranges globskipdots hostcomplete interactive_comments patsub_replacement progcomp \
 promptvars sourcepath",
 );
@@ -20,10 +20,10 @@ const UNSIMULATED =
   /^(?:cdable_vars|compat\d\d|extdebug|localvar_inherit|localvar_unset|noexpand_translation|restricted_shell|varredir_close|xpg_echo)$/;
 
 /** The shell stores only the options that differ from their defaults. */
-const isOn = ({ extras }: Shell, name: string): boolean => extras.has(name) !== FIRST.has(name);
+const isOn = ({ extras }: Shell, name: string): boolean => extras.has(name) !== DEFAULT_ON.has(name);
 
 function put(shell: Shell, name: string, wanted: boolean): void {
-  if (wanted === FIRST.has(name)) shell.extras.delete(name);
+  if (wanted === DEFAULT_ON.has(name)) shell.extras.delete(name);
   else shell.extras.add(name);
 }
 
@@ -43,7 +43,7 @@ export const shopt: ShellBuiltin = async (shell, args) => {
   for (const name of letters.includes("o") ? [] : names) {
     if (KNOWN.has(name)) continue;
     if (UNSIMULATED.test(name)) throw unsimulatedError(`shopt ${name}`);
-    await shell.complain(new ShellError(`${name}: invalid shell option name`));
+    await shell.reportError(new ShellError(`${name}: invalid shell option name`));
     status = 1;
   }
   const known = names.filter((name) => KNOWN.has(name) || letters.includes("o"));

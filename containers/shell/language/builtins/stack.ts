@@ -8,38 +8,38 @@ async function enter(shell: Shell, path: string): Promise<void> {
   await cd(shell, ["cd", "--", path]);
 }
 
-export const listed: ShellBuiltin = async (shell, args) => {
+export const dirs: ShellBuiltin = async (shell, args) => {
   if (args.includes("-c")) {
-    shell.folders = [];
+    shell.directoryStack = [];
     return 0;
   }
   const home = shell.get("HOME") ?? "";
   const short = (path: string): string =>
     home !== "" && `${path}/`.startsWith(`${home}/`) && !args.includes("-l") ? `~${path.slice(home.length)}` : path;
-  const all = [folderOf(shell), ...shell.folders].map(short);
+  const all = [folderOf(shell), ...shell.directoryStack].map(short);
   await shell.process.stdout.write(`${all.join(args.includes("-p") ? "\n" : " ")}\n`);
   return 0;
 };
 
-export const pushed: ShellBuiltin = async (shell, args) => {
+export const pushd: ShellBuiltin = async (shell, args) => {
   const here = folderOf(shell);
   const [path] = args.slice(1).filter((arg) => arg !== "--");
   if (path === undefined) {
-    const [top, ...rest] = shell.folders;
+    const [top, ...rest] = shell.directoryStack;
     if (top === undefined) throw new ShellError("no other directory");
     await enter(shell, top);
-    shell.folders = [here, ...rest];
+    shell.directoryStack = [here, ...rest];
   } else {
     await enter(shell, path);
-    shell.folders = [here, ...shell.folders];
+    shell.directoryStack = [here, ...shell.directoryStack];
   }
-  return listed(shell, ["dirs"]);
+  return dirs(shell, ["dirs"]);
 };
 
-export const popped: ShellBuiltin = async (shell) => {
-  const [top, ...rest] = shell.folders;
+export const popd: ShellBuiltin = async (shell) => {
+  const [top, ...rest] = shell.directoryStack;
   if (top === undefined) throw new ShellError("directory stack empty");
   await enter(shell, top);
-  shell.folders = rest;
-  return listed(shell, ["dirs"]);
+  shell.directoryStack = rest;
+  return dirs(shell, ["dirs"]);
 };

@@ -1,11 +1,11 @@
 import type { Process } from "../../../program.js";
-import { parseLevels } from "../../levels.js";
-import type { Dialect, Each } from "../dialect.js";
+import { parseBinaryOperators } from "../../precedence.js";
+import type { Dialect, PerDialect } from "../dialect.js";
 import { COMPARISONS, NUMBER_COMPARISONS, TESTS } from "../tests.js";
 
 /** An invalid `test` expression. */
-class Misuse extends Error {
-  constructor(readonly words: Each<string>) {
+class TestSyntaxError extends Error {
+  constructor(readonly words: PerDialect<string>) {
     super("misuse");
   }
 }
@@ -13,7 +13,7 @@ class Misuse extends Error {
 function number(text: string): bigint {
   const trimmed = text.trim();
   if (!/^[-+]?\d+$/.test(trimmed))
-    throw new Misuse([
+    throw new TestSyntaxError([
       `Illegal number: ${text}`,
       text === "" ? "bad number" : `${text}: bad number`,
       `${text}: integer expression expected`,
@@ -34,13 +34,13 @@ class TestEvaluator {
     private readonly isSet: IsSet | undefined,
   ) {}
 
-  private isTwo(word: string | undefined): boolean {
+  private isBinary(word: string | undefined): boolean {
     if (word === undefined || (word === "==" && this.dialect === "dash")) return false;
     return Object.hasOwn(NUMBER_COMPARISONS, word) || Object.hasOwn(COMPARISONS, word);
   }
 
   read(): boolean {
-    const result = this.either();
+    const result = this.parseOr();
     const [next] = this.words.slice(this.at);
     if (next === undefined) return result;
     const { length } = this.words;
@@ -50,11 +50,15 @@ class TestEvaluator {
         : length === 3
           ? `${this.words[1]}: binary operator expected`
           : "too many arguments";
-    throw new Misuse([`${this.words[this.at - 1] ?? next}: unexpected operator`, `${next}: unknown operand`, bash]);
+    throw new TestSyntaxError([
+      `${this.words[this.at - 1] ?? next}: unexpected operator`,
+      `${next}: unknown operand`,
+      bash,
+    ]);
   }
 
-  private either(): boolean {
-    return parseLevels([["-o"], ["-a"]], {
+  private parseOr(): boolean {
+    return parseBinaryOperators([["-o"], ["-a"]], {
       take: (operators) => (operators.includes(this.words[this.at]) ? this.words[this.at++] : undefined),
       operand: () => this.not(),
       join: (operator, left, right) => (operator === "-o" ? left || right : left && right),
@@ -63,27 +67,27 @@ class TestEvaluator {
 
   private not(): boolean {
     let isNegated = false;
-    while (this.words[this.at] === "!" && this.at + 1 < this.words.length && !this.isTwo(this.words[this.at + 1])) {
+    while (this.words[this.at] === "!" && this.at + 1 < this.words.length && !this.isBinary(this.words[this.at + 1])) {
       this.at++;
       isNegated = !isNegated;
     }
-    return this.single() !== isNegated;
+    return this.parsePrimary() !== isNegated;
   }
 
-  private single(): boolean {
+  private parsePrimary(): boolean {
     const { words, at } = this;
     const [word, operator, right] = [words[at], words[at + 1], words[at + 2]];
-    if (word === undefined) throw new Misuse(["argument expected", "argument expected", "argument expected"]);
-    if (right !== undefined && this.isTwo(operator)) {
+    if (word === undefined) throw new TestSyntaxError(["argument expected", "argument expected", "argument expected"]);
+    if (right !== undefined && this.isBinary(operator)) {
       this.at += 3;
       if (Object.hasOwn(NUMBER_COMPARISONS, operator)) return NUMBER_COMPARISONS[operator](number(word), number(right));
       return COMPARISONS[operator](this.process, word, right, this.dialect === "bash");
     }
     if (word === "(" && operator !== undefined) {
       this.at++;
-      const result = this.either();
+      const result = this.parseOr();
       if (words[this.at++] !== ")")
-        throw new Misuse(["closing paren expected", "closing paren expected", "`)' expected"]);
+        throw new TestSyntaxError(["closing paren expected", "closing paren expected", "`)' expected"]);
       return result;
     }
     if (operator !== undefined && word === "-v" && this.isSet) {
@@ -100,14 +104,19 @@ class TestEvaluator {
 }
 
 /** `test` and `[`. `isSet` implements bash's `-v`. */
-export function test(process: Process, args: readonly string[], dialect: Dialect, isSet?: IsSet): number | Misuse {
+export function test(
+  process: Process,
+  args: readonly string[],
+  dialect: Dialect,
+  isSet?: IsSet,
+): number | TestSyntaxError {
   try {
     const isBracket = args[0].endsWith("[");
-    if (isBracket && args.at(-1) !== "]") throw new Misuse(["missing ]", "missing ]", "missing `]'"]);
+    if (isBracket && args.at(-1) !== "]") throw new TestSyntaxError(["missing ]", "missing ]", "missing `]'"]);
     const words = args.slice(1, isBracket ? -1 : undefined);
     return words.length > 0 && new TestEvaluator(process, words, dialect, isSet).read() ? 0 : 1;
   } catch (error) {
-    if (error instanceof Misuse) return error;
+    if (error instanceof TestSyntaxError) return error;
     throw error;
   }
 }

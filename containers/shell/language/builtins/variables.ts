@@ -29,19 +29,20 @@ function setTo(shell: Shell, word: string): string {
 }
 
 /** Prints all variables of a kind, as commands that set them. */
-async function list(shell: Shell, command: string, isMeant: (variable: Variable) => unknown): Promise<number> {
+async function list(shell: Shell, command: string, isSelected: (variable: Variable) => unknown): Promise<number> {
   let text = "";
   for (const name of shell.variables.names()) {
     const variable = shell.variables.find(name);
-    if (!variable || !isMeant(variable)) continue;
+    if (!variable || !isSelected(variable)) continue;
     const { isReadOnly, isExported, isNumber, hasKeys } = variable;
     const items = keysOf(variable).map((key) => `[${key}]="${variable.items?.get(key)}"`);
-    const one = (value: string): string => (shell.isBash ? `"${value.replace(/["\\$`]/g, "\\$&")}"` : quoted(value));
+    const quoteValue = (value: string): string =>
+      shell.isBash ? `"${value.replace(/["\\$`]/g, "\\$&")}"` : quoted(value);
     const value = variable.items
       ? `=(${items.join(" ")}${hasKeys && items.length > 0 ? " " : ""})`
       : variable.value === undefined
         ? ""
-        : `=${one(variable.value)}`;
+        : `=${quoteValue(variable.value)}`;
     const letters = `${hasKeys ? "A" : variable.items ? "a" : ""}${isNumber ? "i" : ""}${isReadOnly ? "r" : ""}${isExported ? "x" : ""}`;
     text += `${shell.isBash ? `declare -${letters || "-"}` : command} ${name}${value}\n`;
   }
@@ -65,13 +66,13 @@ async function exportFunctions(shell: Shell, names: readonly string[]): Promise<
       shell.variables.export(`BASH_FUNC_${name}%%`);
       continue;
     }
-    await shell.complain(new ShellError(`${name}: not a function`));
+    await shell.reportError(new ShellError(`${name}: not a function`));
     status = 1;
   }
   return status;
 }
 
-export const exported: ShellBuiltin = async (shell, args) => {
+export const exportBuiltin: ShellBuiltin = async (shell, args) => {
   const { letters, words } = wordsOf(args);
   if (letters.includes("f") && shell.isBash) return exportFunctions(shell, words);
   if (words.length === 0) return list(shell, "export", (variable) => variable.isExported);
@@ -146,15 +147,15 @@ async function showFunctions(shell: Shell, names: readonly string[], hasBodies: 
 async function showVariables(
   shell: Shell,
   names: readonly string[],
-  isMeant: (variable: Variable) => unknown,
+  isSelected: (variable: Variable) => unknown,
 ): Promise<number> {
-  if (names.length === 0) return list(shell, "declare --", isMeant);
+  if (names.length === 0) return list(shell, "declare --", isSelected);
   let status = 0;
   for (const name of names) {
     const variable = shell.variables.find(name);
-    if (variable) await list(shell, "declare --", (one) => one === variable);
+    if (variable) await list(shell, "declare --", (candidate) => candidate === variable);
     else {
-      await shell.complain(new ShellError(`${name}: not found`));
+      await shell.reportError(new ShellError(`${name}: not found`));
       status = 1;
     }
   }
@@ -181,7 +182,7 @@ export const declare: ShellBuiltin = async (shell, args) => {
   for (const word of words) {
     const { name, value } = split(word);
     if (shell.functionDepth > 0 && !letters.includes("g"))
-      shell.variables.hide(name, command === "local" && value === undefined && shell.isDash);
+      shell.variables.makeLocal(name, command === "local" && value === undefined && shell.isDash);
     if (letters.includes("n") && value) {
       shell.variables.refer(name, value);
       continue;
@@ -206,7 +207,7 @@ const meantBy =
       isReadOnly ? "r" : "",
     ].some((letter) => letters.includes(letter)) || !/[aAirx]/.test(letters);
 
-export const calculated: ShellBuiltin = (shell, args) => {
+export const letBuiltin: ShellBuiltin = (shell, args) => {
   if (args.length < 2) throw new ShellError("expression expected");
   let last = 0n;
   for (const text of args.slice(1)) last = calculate(text, numbersOf(shell));

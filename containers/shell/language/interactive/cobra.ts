@@ -20,7 +20,7 @@ export interface Suggestions {
 }
 
 /** The arguments that ask a program to complete these words; the last one is unfinished. */
-export const questionFor = (program: string, words: readonly string[]): readonly string[] => [
+export const completionArgs = (program: string, words: readonly string[]): readonly string[] => [
   program,
   "__complete",
   ...words.slice(1),
@@ -29,7 +29,7 @@ export const questionFor = (program: string, words: readonly string[]): readonly
 const [ERROR, NO_SPACE, NO_FILES, BY_EXTENSION, FOLDERS] = [1, 2, 4, 8, 16];
 const HELP = "_activeHelp_ ";
 
-export function readAnswer(output: string): Suggestions {
+export function parseCompletions(output: string): Suggestions {
   const lines = output.replace(/\n$/, "").split("\n");
   const [, number] = /^:(\d+)$/.exec(lines.pop() ?? "") ?? [];
   const directive = number === undefined ? ERROR : Number(number);

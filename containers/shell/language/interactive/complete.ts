@@ -4,12 +4,12 @@ import type { LineEditor } from "../../terminal/line.js";
 import { fitting, textWidth } from "../../terminal/width.js";
 import type { Shell } from "../shell.js";
 import type { Suggestion } from "./cobra.js";
-import type { CompletionDesk } from "./editor.js";
+import type { CompletionUi } from "./editor.js";
 import { suggest } from "./suggest.js";
 import { typedWords } from "./words.js";
 
 /** With this many candidates, the shell asks before listing them. Source: readline's completion-query-items. */
-const MANY = 100;
+const QUERY_THRESHOLD = 100;
 
 const escaped = (text: string): string => text.replace(/[\s'"\\$&;|<>()`*?[\]#~!{}]/g, "\\$&");
 
@@ -33,14 +33,14 @@ function listed(found: readonly Suggestion[], columns: number): string {
 }
 
 /** Changes the line, and returns the text for the terminal. */
-export async function complete(shell: Shell, line: LineEditor, desk: CompletionDesk): Promise<string> {
+export async function complete(shell: Shell, line: LineEditor, ui: CompletionUi): Promise<string> {
   const { before } = line;
   const typed = typedWords(before);
   const { quote } = typed;
   const word = typed.words.at(-1) ?? "";
   // as in bash, only the part after `=` or `:` is completed: --file=x, A=x, a:x
   const start = quote === "" ? word.slice(word.search(/[^=:]*$/)) : word;
-  const { all, isOpen } = await suggest(shell, typed, start, before, desk);
+  const { all, isOpen } = await suggest(shell, typed, start, before, ui);
   if (all.length === 0) return "\x07";
   const full = common(all.map(({ text }) => text));
   const isOnly = all.length === 1;
@@ -49,7 +49,7 @@ export async function complete(shell: Shell, line: LineEditor, desk: CompletionD
   const rest = full.slice(start.length);
   const more = (quote !== "" || full.startsWith("$") ? rest : escaped(rest)) + end;
   if (more !== "") return line.insert(more);
-  if (isOnly || !desk.isAgain) return "\x07";
-  const isWanted = all.length < MANY || (await desk.ask(`Display all ${all.length} possibilities? (y or n)`));
-  return `\n${isWanted ? listed(all, desk.columns > 1 ? desk.columns : 80) : ""}${line.draw()}`;
+  if (isOnly || !ui.isAgain) return "\x07";
+  const isWanted = all.length < QUERY_THRESHOLD || (await ui.ask(`Display all ${all.length} possibilities? (y or n)`));
+  return `\n${isWanted ? listed(all, ui.columns > 1 ? ui.columns : 80) : ""}${line.draw()}`;
 }

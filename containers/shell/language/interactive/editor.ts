@@ -1,7 +1,7 @@
 /** Reads lines from a terminal, with history and completion, as readline does. */
 import type { ByteSink, Descriptor, Terminal } from "../../../kernel/descriptor.js";
 import type { Process } from "../../../program.js";
-import { PASTES } from "../../terminal/keys.js";
+import { BRACKETED_PASTE } from "../../terminal/keys.js";
 import { LineEditor } from "../../terminal/line.js";
 import { KeyReader } from "../../terminal/reader.js";
 import { fitting } from "../../terminal/width.js";
@@ -46,7 +46,7 @@ function recase(line: LineEditor, change: (word: string) => string): string {
 }
 
 /** What completion can do besides changing the line. */
-export interface CompletionDesk {
+export interface CompletionUi {
   readonly columns: number;
   /** The previous key was also TAB, and changed nothing. */
   readonly isAgain: boolean;
@@ -59,7 +59,7 @@ export interface CompletionDesk {
 interface LineEditorOptions {
   readonly history?: CommandHistory;
   /** TAB: changes the line, and returns the text for the terminal. */
-  complete?(line: LineEditor, desk: CompletionDesk): Promise<string>;
+  complete?(line: LineEditor, desk: CompletionUi): Promise<string>;
   /** ^X^E: changes the text in an editor. */
   compose?(text: string): Promise<string>;
   /** Whether to enable bracketed paste, in which newlines do not end the line. */
@@ -67,7 +67,7 @@ interface LineEditorOptions {
 }
 
 /** The state of the line being edited. */
-interface Typing {
+interface LineEditState {
   readonly line: LineEditor;
   readonly keys: KeyReader;
   /** An editable copy of the history, with the new line at the end. */
@@ -106,11 +106,11 @@ export class Editor {
     const marks = this.options.marksPastes?.() === true;
     terminal.raw = true;
     try {
-      if (marks) await this.show(PASTES.on);
+      if (marks) await this.show(BRACKETED_PASTE.on);
       return await this.edit(prompt);
     } finally {
       terminal.redraw = undefined;
-      if (marks) this.stream.sink?.put(encode(`${PASTES.off}\r`), () => {});
+      if (marks) this.stream.sink?.put(encode(`${BRACKETED_PASTE.off}\r`), () => {});
       terminal.raw = false;
     }
   }
@@ -121,7 +121,7 @@ export class Editor {
     const line = new LineEditor(prompt, () => terminal.columns);
     const entries = [...this.history.lines, ""];
     const keys = new KeyReader(this.process, source);
-    const typing: Typing = {
+    const typing: LineEditState = {
       line,
       keys,
       entries,
@@ -160,7 +160,7 @@ export class Editor {
   }
 
   /** Returns the text for the terminal. */
-  private async press(typing: Typing, name: string): Promise<string> {
+  private async press(typing: LineEditState, name: string): Promise<string> {
     const { line, keys, entry } = typing;
     if (name === "up" || name === "^P") return this.recall(typing, entry - 1);
     if (name === "down" || name === "^N") return this.recall(typing, entry + 1);
@@ -187,7 +187,7 @@ export class Editor {
     return line.insert(text);
   }
 
-  private recall(typing: Typing, to: number): string {
+  private recall(typing: LineEditState, to: number): string {
     const { line, entries, entry } = typing;
     if (to < 0 || to >= entries.length) return "";
     entries[entry] = line.text;
@@ -196,7 +196,7 @@ export class Editor {
   }
 
   /** Alt+.: inserts the last word of the previous line. Repeating it goes further back. */
-  private lastArgument(typing: Typing): string {
+  private lastArgument(typing: LineEditState): string {
     const { line, last, argument } = typing;
     const isAgain = last === "Alt+." || last === "Alt+_";
     const back = isAgain ? argument.back + 1 : 1;
@@ -207,10 +207,10 @@ export class Editor {
     return line.replace(isAgain ? -argument.length : 0, word);
   }
 
-  private async complete(typing: Typing): Promise<string> {
+  private async complete(typing: LineEditState): Promise<string> {
     const { line, keys, last } = typing;
     const { text } = line;
-    const desk: CompletionDesk = {
+    const ui: CompletionUi = {
       columns: this.stream.terminal.columns,
       isAgain: last === "tab",
       ask: async (question) => {
@@ -223,13 +223,13 @@ export class Editor {
       },
       interruptible: (promise) => keys.interruptible(promise),
     };
-    const shown = (await this.options.complete?.(line, desk)) ?? "";
+    const shown = (await this.options.complete?.(line, ui)) ?? "";
     typing.hasCompleted = line.text !== text;
     return shown;
   }
 
   /** ^X^E: the text goes through an editor, and runs. */
-  private async compose({ line, keys }: Typing): Promise<boolean> {
+  private async compose({ line, keys }: LineEditState): Promise<boolean> {
     const key = await keys.next();
     if (key?.name !== "^E" || !this.options.compose) return false;
     const { terminal } = this.stream;
@@ -242,7 +242,7 @@ export class Editor {
   }
 
   /** ^R: finds the last line that contains the typed text. The key that ends the search is used afterwards. */
-  private async search({ line, keys }: Typing): Promise<void> {
+  private async search({ line, keys }: LineEditState): Promise<void> {
     const before = line.text;
     let wanted = "";
     let back = 0;

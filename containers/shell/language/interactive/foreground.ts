@@ -18,9 +18,9 @@ export function gateFor({
   if (!isInteractive || !own?.terminal) return undefined;
   const { terminal } = own;
   const gate = new TerminalGate({ ...own, terminal });
-  const gated = [...descriptors].map(([number, one]): [number, Descriptor] => [
+  const gated = [...descriptors].map(([number, descriptor]): [number, Descriptor] => [
     number,
-    one.terminal === terminal ? gate.descriptor : one,
+    descriptor.terminal === terminal ? gate.descriptor : descriptor,
   ]);
   return { gate, descriptors: new Map(gated) };
 }
@@ -46,7 +46,7 @@ export async function waitInForeground(
     const status = await shell.process.until(Promise.race([last.exited, stopped]));
     if (status !== undefined) return status;
     gate.set("stopped");
-    const job = shell.jobs.list().find((one) => one.gate === gate) ?? shell.jobs.add(children, text, gate);
+    const job = shell.jobs.list().find((candidate) => candidate.gate === gate) ?? shell.jobs.add(children, text, gate);
     await shell.print(`\n${jobLine(shell, job, stateOf(job), "+")}`);
     return STOPPED;
   } finally {

@@ -4,7 +4,7 @@ import { decode, encode } from "../bytes.js";
 import type { Shell } from "../shell.js";
 
 /** Bash's HISTSIZE. */
-const MOST_REMEMBERED = 500;
+const DEFAULT_HISTSIZE = 500;
 /** The history file is truncated on load if it exceeds the limit by this many lines. */
 const SPARE = 500;
 
@@ -14,14 +14,14 @@ export class CommandHistory {
   first = 1;
 
   /** Returns false if the line is ignored. `drops`: the value of HISTCONTROL. */
-  add(text: string, drops = "ignoredups", most = MOST_REMEMBERED): boolean {
+  add(text: string, drops = "ignoredups", max = DEFAULT_HISTSIZE): boolean {
     if (text.trim() === "") return false;
     if (/ignoredups|ignoreboth/.test(drops) && text === this.lines.at(-1)) return false;
     if (/ignorespace|ignoreboth/.test(drops) && text.startsWith(" ")) return false;
     if (drops.includes("erasedups"))
       for (let i = this.lines.indexOf(text); i >= 0; i = this.lines.indexOf(text)) this.lines.splice(i, 1);
     this.lines.push(text);
-    while (this.lines.length > most) {
+    while (this.lines.length > max) {
       this.lines.shift();
       this.first++;
     }
@@ -31,20 +31,20 @@ export class CommandHistory {
 
 const sizeOf = (shell: Shell, name: string): number => {
   const text = shell.get(name) ?? "";
-  return /^\d+$/.test(text) ? Number(text) : MOST_REMEMBERED;
+  return /^\d+$/.test(text) ? Number(text) : DEFAULT_HISTSIZE;
 };
 
 /** Reads the file that HISTFILE names. */
-export function recallHistory(shell: Shell, history: CommandHistory): void {
+export function loadHistory(shell: Shell, history: CommandHistory): void {
   const path = shell.get("HISTFILE");
   const bytes = path ? tryCall(() => shell.process.files.read(path)) : undefined;
   if (!path || !bytes) return;
   const lines = decode(bytes)
     .split("\n")
     .filter((line) => line !== "" && !/^#\d+$/.test(line));
-  const most = sizeOf(shell, "HISTFILESIZE");
-  const kept = lines.slice(-most);
-  if (lines.length > most + SPARE) tryCall(() => shell.process.files.write(path, encode(`${kept.join("\n")}\n`)));
+  const max = sizeOf(shell, "HISTFILESIZE");
+  const kept = lines.slice(-max);
+  if (lines.length > max + SPARE) tryCall(() => shell.process.files.write(path, encode(`${kept.join("\n")}\n`)));
   for (const line of kept) history.add(line, "", sizeOf(shell, "HISTSIZE"));
 }
 

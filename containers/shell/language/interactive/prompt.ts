@@ -1,7 +1,7 @@
 /** The prompts of shells. */
 import { strftime, zoneOf } from "../../dates.js";
 import { folderOf } from "../builtins/folders.js";
-import { of } from "../dialect.js";
+import { forDialect } from "../dialect.js";
 import { joinedOf } from "../expansion.js";
 import { ShellParser } from "../parser.js";
 import type { Shell } from "../shell.js";
@@ -10,8 +10,8 @@ import { drive } from "../steps.js";
 export async function promptOf(shell: Shell, name: "PS1" | "PS2"): Promise<string> {
   const { machine, files } = shell.process;
   const isRoot = files.user.uid === 0;
-  const usual = [isRoot ? "# " : "$ ", "\\w \\$ ", "\\u@\\h:\\w\\$ "] as const;
-  const text = shell.get(name) ?? (name === "PS1" ? of(usual, shell.dialect) : "> ");
+  const fallback = [isRoot ? "# " : "$ ", "\\w \\$ ", "\\u@\\h:\\w\\$ "] as const;
+  const text = shell.get(name) ?? (name === "PS1" ? forDialect(fallback, shell.dialect) : "> ");
   const folder = (): string => {
     const [home, at] = [shell.get("HOME") ?? "", folderOf(shell)];
     return home.length > 1 && (at === home || at.startsWith(`${home}/`)) ? `~${at.slice(home.length)}` : at;

@@ -10,9 +10,9 @@ import { runText } from "../source.js";
 import { drive } from "../steps.js";
 import { complete } from "./complete.js";
 import { Editor } from "./editor.js";
-import { expandEvents } from "./events.js";
 import type { OpenedTerminal } from "./gate.js";
-import { CommandHistory, onOneLine, recallHistory, rememberLine } from "./history.js";
+import { CommandHistory, loadHistory, onOneLine, rememberLine } from "./history.js";
+import { expandEvents } from "./history-expansion.js";
 import { promptOf } from "./prompt.js";
 import { runStartupFiles, type StartupOptions } from "./startup.js";
 
@@ -30,12 +30,12 @@ async function begin(shell: Shell, options: StartupOptions): Promise<CommandHist
   const home = shell.get("HOME");
   if (home && shell.get("HISTFILE") === undefined) shell.variables.set("HISTFILE", `${home}/.bash_history`);
   await runStartupFiles(shell, options);
-  recallHistory(shell, history);
+  loadHistory(shell, history);
   return history;
 }
 
 /** ^X^E: the user edits the line in an editor. Empty when the editor has failed. */
-async function compose(shell: Shell, text: string): Promise<string> {
+async function editInEditor(shell: Shell, text: string): Promise<string> {
   const { files, pid } = shell.process;
   const path = `/tmp/bash-fc.${pid}`;
   const isWritten = tryCall(() => {
@@ -50,7 +50,11 @@ async function compose(shell: Shell, text: string): Promise<string> {
 }
 
 /** Runs the user's input until `exit` or ^D, then ends any stopped jobs. */
-export async function converse(shell: Shell, stream: OpenedTerminal, options: StartupOptions = {}): Promise<number> {
+export async function runInteractive(
+  shell: Shell,
+  stream: OpenedTerminal,
+  options: StartupOptions = {},
+): Promise<number> {
   try {
     return await readCommands(shell, stream, options);
   } finally {
@@ -63,15 +67,15 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
   const history = await begin(shell, options);
   const editor = new Editor(shell.process, stream, {
     history,
-    complete: (line, desk) => complete(shell, line, desk),
-    compose: (text) => compose(shell, text),
+    complete: (line, ui) => complete(shell, line, ui),
+    compose: (text) => editInEditor(shell, text),
     // like readline, treats an unset TERM as a dumb terminal
     marksPastes: () => shell.isBash && (shell.get("TERM") ?? "dumb") !== "dumb",
   });
   let text = "";
   let typed = 0;
   for (;;) {
-    await announce(shell);
+    await reportFinishedJobs(shell);
     if (text === "" && shell.isBash) await runPromptCommand(shell);
     const read = await editor.read(await promptOf(shell, text === "" ? "PS1" : "PS2"));
     if (read === undefined) {
@@ -141,7 +145,7 @@ async function attempt(shell: Shell, text: string, line: number, begin = (): voi
       await shell.print("\n");
       shell.status = 130;
     } else if (error instanceof ShellSyntaxError || error instanceof ShellError) {
-      shell.status = await shell.complain(error);
+      shell.status = await shell.reportError(error);
     } else throw error;
     shell.reset();
   }
@@ -149,7 +153,7 @@ async function attempt(shell: Shell, text: string, line: number, begin = (): voi
 }
 
 /** Prints which jobs have ended. */
-async function announce(shell: Shell): Promise<void> {
+async function reportFinishedJobs(shell: Shell): Promise<void> {
   for (const job of shell.jobs.list()) {
     if (job.status === undefined) continue;
     shell.jobs.forget(job);

@@ -27,7 +27,7 @@ export async function runStartupFiles(
     try {
       await source(shell, ["source", path]);
     } catch (error) {
-      if (error instanceof ShellError || error instanceof ShellSyntaxError) await shell.complain(error);
+      if (error instanceof ShellError || error instanceof ShellSyntaxError) await shell.reportError(error);
       // ^C ends only the file
       else if (error instanceof Interrupted) await shell.print("\n");
       else throw error;

@@ -7,11 +7,11 @@ import { tryCall } from "../../complain.js";
 import { builtinNames } from "../builtins/index.js";
 import { decode } from "../bytes.js";
 import type { Shell } from "../shell.js";
-import { questionFor, readAnswer, type Suggestion, type Suggestions } from "./cobra.js";
-import type { CompletionDesk } from "./editor.js";
+import { completionArgs, parseCompletions, type Suggestion, type Suggestions } from "./cobra.js";
+import type { CompletionUi } from "./editor.js";
 import type { TypedWords } from "./words.js";
 
-const MOST_OUTPUT = 1024 * 1024;
+const MAX_OUTPUT = 1024 * 1024;
 const plain = (texts: readonly string[]): Suggestion[] => texts.map((text) => ({ text }));
 
 function commands(shell: Shell, start: string): Suggestion[] {
@@ -35,21 +35,21 @@ function paths(
   const head = start.slice(0, cut);
   const folder = head.replace(/^~(?=\/)/, shell.get("HOME") ?? "~") || ".";
   const name = start.slice(cut);
-  const isFolder = (one: string): boolean => files.kind(`${folder}/${one}`) === "directory";
-  const isWanted = (one: string): boolean => !extensions || extensions.some((end) => one.endsWith(`.${end}`));
+  const isFolder = (entry: string): boolean => files.kind(`${folder}/${entry}`) === "directory";
+  const isWanted = (entry: string): boolean => !extensions || extensions.some((end) => entry.endsWith(`.${end}`));
   const links = /^\.\.?$/.test(name) ? [name] : [];
   return [...links, ...(tryCall(() => files.names(folder)) ?? [])]
-    .filter((one) => one.startsWith(name) && (name.startsWith(".") || !one.startsWith(".")))
-    .map((one) => ({ one, isFolder: isFolder(one) }))
-    .filter((item) => item.isFolder || (!hasFolders && isWanted(item.one)))
-    .map((item) => ({ text: head + item.one + (item.isFolder ? "/" : "") }));
+    .filter((entry) => entry.startsWith(name) && (name.startsWith(".") || !entry.startsWith(".")))
+    .map((entry) => ({ entry, isFolder: isFolder(entry) }))
+    .filter((item) => item.isFolder || (!hasFolders && isWanted(item.entry)))
+    .map((item) => ({ text: head + item.entry + (item.isFolder ? "/" : "") }));
 }
 
 /** What a program prints for completion. ^C ends it. */
-async function ask(
+async function runCompleter(
   shell: Shell,
   args: readonly string[],
-  desk: CompletionDesk,
+  ui: CompletionUi,
   more: Readonly<Record<string, string>> = {},
 ): Promise<string> {
   const env = new Map([...shell.variables.environment(), ...Object.entries(more)]);
@@ -64,7 +64,7 @@ async function ask(
   const read = async (): Promise<string> => {
     const chunks: Uint8Array[] = [];
     let size = 0;
-    for (let bytes = await take(); bytes && size < MOST_OUTPUT; bytes = await take()) {
+    for (let bytes = await take(); bytes && size < MAX_OUTPUT; bytes = await take()) {
       chunks.push(bytes);
       size += bytes.length;
     }
@@ -72,7 +72,7 @@ async function ask(
   };
   reader.hold();
   try {
-    const text = await desk.interruptible(read());
+    const text = await ui.interruptible(read());
     if (text === undefined) shell.process.machine.signal(-child.pid, "INT");
     return text ?? "";
   } finally {
@@ -85,19 +85,19 @@ async function declared(
   shell: Shell,
   typed: readonly string[],
   line: string,
-  desk: CompletionDesk,
+  ui: CompletionUi,
 ): Promise<Suggestions | undefined> {
   const [command] = typed;
   const rule = shell.completions.get(command) ?? shell.completions.get(command.slice(command.lastIndexOf("/") + 1));
   if (!rule) return undefined;
   const { cobra, program, words, hasFiles, hasFolders, isOpen } = rule;
-  if (cobra !== undefined) return readAnswer(await ask(shell, questionFor(cobra, typed), desk));
+  if (cobra !== undefined) return parseCompletions(await runCompleter(shell, completionArgs(cobra, typed), ui));
   const last = typed.at(-1) ?? "";
   const asked = { COMP_LINE: line, COMP_POINT: String(Buffer.byteLength(line)) };
   const output =
     program === undefined
       ? ""
-      : await ask(shell, [...program.split(/\s+/), command, last, typed.at(-2) ?? ""], desk, asked);
+      : await runCompleter(shell, [...program.split(/\s+/), command, last, typed.at(-2) ?? ""], ui, asked);
   return {
     all: plain([...(words ?? []), ...output.split("\n").filter((text) => text !== "")]),
     hasFiles,
@@ -112,16 +112,16 @@ export async function suggest(
   typed: TypedWords,
   start: string,
   line: string,
-  desk: CompletionDesk,
+  ui: CompletionUi,
 ): Promise<Suggestions> {
   const { words, isTarget } = typed;
   const [, sign, name] = /^(\$\{?)(\w*)$/.exec(start) ?? [];
   if (name !== undefined && typed.quote !== "'") {
-    const names = shell.variables.names().filter((one) => one.startsWith(name));
-    return { all: plain(names.map((one) => `${sign}${one}${sign === "$" ? "" : "}"}`)) };
+    const names = shell.variables.names().filter((variableName) => variableName.startsWith(name));
+    return { all: plain(names.map((variableName) => `${sign}${variableName}${sign === "$" ? "" : "}"}`)) };
   }
   if (words.length === 1 && !isTarget && !/[/=]/.test(words[0])) return { all: commands(shell, start) };
-  const found = isTarget || words.length === 1 ? undefined : await declared(shell, words, line, desk);
+  const found = isTarget || words.length === 1 ? undefined : await declared(shell, words, line, ui);
   const all = (found?.all ?? []).filter(({ text }) => text.startsWith(start));
   if (all.length > 0) return { ...found, all };
   if (found && !found.hasFiles && !found.hasFolders) return { all };

@@ -43,6 +43,6 @@ export function typedWords(text: string): TypedWords {
       isTarget = true;
     } else word = (word ?? "") + char;
   }
-  const first = words.findIndex((one) => !ASSIGNMENT.test(one));
+  const first = words.findIndex((candidate) => !ASSIGNMENT.test(candidate));
   return { words: [...(first < 0 ? [] : words.slice(first)), word ?? ""], quote, isTarget };
 }

@@ -4,7 +4,7 @@ import { SystemError } from "../../../errors.js";
 import { unsimulated } from "../../../kernel/unsimulated.js";
 import type { Child, Process, Program, ProgramOutput } from "../../../program.js";
 import { CommandError, readOptions } from "../../options.js";
-import { allOf, inputOf, outputOf } from "../../streams.js";
+import { inputOf, outputOf, readAll } from "../../streams.js";
 import { usersOf } from "../../users.js";
 import { accountNamed, runAs } from "../su.js";
 import { type Crontab, type CrontabJob, isDue, readCrontab } from "./schedule.js";
@@ -12,7 +12,7 @@ import { type Crontab, type CrontabJob, isDue, readCrontab } from "./schedule.js
 const FOLDER = "/var/spool/cron/crontabs";
 const MINUTE = 60_000;
 /** The default log level. Higher levels print less. */
-const USUAL_LEVEL = 8;
+const DEFAULT_LOG_LEVEL = 8;
 
 interface UserJob extends CrontabJob {
   readonly user: string;
@@ -97,9 +97,9 @@ export const crond: Program = async (process) => {
   // without a file, messages go to the system's log, which containers do not have
   const output: ProgramOutput | undefined =
     path !== undefined ? outputOf(process, path, true) : options.has("d") ? process.stderr : undefined;
-  const level = Number(options.value("d") ?? options.value("l") ?? USUAL_LEVEL);
+  const level = Number(options.value("d") ?? options.value("l") ?? DEFAULT_LOG_LEVEL);
   const log = async (text: string): Promise<void> => {
-    if (level <= USUAL_LEVEL) await output?.write(`crond: ${text}\n`);
+    if (level <= DEFAULT_LOG_LEVEL) await output?.write(`crond: ${text}\n`);
   };
   const serve: Program = async (own) => {
     await log(`crond (busybox 1.37.0) started, log level ${level}`);
@@ -135,7 +135,7 @@ export const crontab: Program = async (process) => {
     const [source] = options.rest;
     if (source === undefined) throw new CommandError("missing operand");
     const input = inputOf(process, source);
-    files.write(path, await allOf(process, input), { mode: 0o600 });
+    files.write(path, await readAll(process, input), { mode: 0o600 });
     input.close();
   }
   return 0;
@@ -152,9 +152,9 @@ export const runParts: Program = async (process) => {
     .names(folder)
     .filter((name) => /^[\w-]+$/.test(name))
     .map((name) => `${folder}/${name}`);
-  const meant = paths.filter((path) => files.kind(path) === "file" && files.may(path, "execute"));
+  const selected = paths.filter((path) => files.kind(path) === "file" && files.may(path, "execute"));
   let code = 0;
-  for (const path of options.has("reverse") ? meant.reverse() : meant) {
+  for (const path of options.has("reverse") ? selected.reverse() : selected) {
     if (options.has("test") || options.has("list")) {
       await stdout.write(`${path}\n`);
       continue;

@@ -70,7 +70,7 @@ export function readCrontab(text: string): Crontab {
   const jobs: CrontabJob[] = [];
   const wrong: string[] = [];
   let [shell, path]: (string | undefined)[] = [];
-  for (const line of text.split("\n").map((one) => one.trim())) {
+  for (const line of text.split("\n").map((rawLine) => rawLine.trim())) {
     const [, name, value] = /^(SHELL|PATH|MAILTO)=(.*)$/.exec(line) ?? [];
     if (name === "SHELL") shell = value;
     if (name === "PATH") path = value;

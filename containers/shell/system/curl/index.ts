@@ -1,18 +1,18 @@
 import { SystemError } from "../../../errors.js";
 import { TlsError } from "../../../kernel/secure.js";
 import type { Process, Program, ProgramOutput } from "../../../program.js";
-import { lastName } from "../../files/copying.js";
+import { baseName } from "../../files/copying.js";
 import type { CommandOptions } from "../../options.js";
 import { outputOf } from "../../streams.js";
-import { Late, NameError, Unreachable, withTimeout } from "../connection.js";
-import { ask, HttpProtocolError, type HttpRequest, type HttpResponse, portOf } from "../http.js";
+import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "../connection.js";
+import { HttpProtocolError, type HttpRequest, type HttpResponse, portOf, sendRequest } from "../http.js";
 import { durationOf } from "../sleep.js";
-import { CurlError, questionOf, readCurl } from "./options.js";
+import { buildRequest, CurlError, readCurl } from "./options.js";
 import { type Transfer, writeOut } from "./write-out.js";
 
-const MOST_REDIRECTS = 50;
+const MAX_REDIRECTS = 50;
 /** The exit codes that `--retry` retries: DNS failure, connection failure and timeout. */
-const AGAIN: ReadonlySet<number> = new Set([6, 7, 28]);
+const RETRYABLE_CODES: ReadonlySet<number> = new Set([6, 7, 28]);
 
 const UNTRUSTED = `
 More details here: https://curl.se/docs/sslcerts.html
@@ -22,9 +22,9 @@ establish a secure connection to it. To learn more about this situation and
 how to fix it, please visit the webpage mentioned above.`;
 
 /** Source: curl's lib/vtls/openssl.c. */
-function doubtOf({ doubt, message }: TlsError, host: string): CurlError {
-  if (doubt === undefined) return new CurlError(35, `TLS connect error: ${message}`);
-  if (doubt === "chain") return new CurlError(60, `SSL certificate problem: ${message}${UNTRUSTED}`);
+function tlsErrorOf({ verifyFailure, message }: TlsError, host: string): CurlError {
+  if (verifyFailure === undefined) return new CurlError(35, `TLS connect error: ${message}`);
+  if (verifyFailure === "chain") return new CurlError(60, `SSL certificate problem: ${message}${UNTRUSTED}`);
   const what = /^[\d.]+$/.test(host) ? "ipv4 address" : host.startsWith("[") ? "ipv6 address" : "host name";
   return new CurlError(60, `SSL: no alternative certificate subject name matches target ${what} '${host}'${UNTRUSTED}`);
 }
@@ -42,12 +42,12 @@ function failureOf(error: unknown, { url }: HttpRequest, stage: CurlStage, ms: n
       `Failed to connect to ${url.hostname} port ${portOf(url)} after ${ms} ms: Couldn't connect to server`,
     );
   }
-  if (error instanceof Late)
+  if (error instanceof OperationTimeoutError)
     return new CurlError(
       28,
       `${stage} timed out after ${ms} milliseconds${stage === "Operation" ? " with 0 bytes received" : ""}`,
     );
-  if (error instanceof TlsError) return doubtOf(error, url.hostname);
+  if (error instanceof TlsError) return tlsErrorOf(error, url.hostname);
   if (error instanceof HttpProtocolError) return new CurlError(1, "Received HTTP/0.9 when not allowed");
   return error instanceof SystemError && error.code === "ECONNRESET"
     ? new CurlError(52, "Empty reply from server")
@@ -55,18 +55,18 @@ function failureOf(error: unknown, { url }: HttpRequest, stage: CurlStage, ms: n
 }
 
 /** The request for the target of a redirect: most redirects turn a POST into a GET. */
-function redirected(question: HttpRequest, { status }: HttpResponse, location: string, isFixed: boolean): HttpRequest {
-  const url = new URL(location, question.url);
-  const isPlain = question.method === "POST" && status <= 303 && !isFixed;
-  const headers = question.headers
+function redirected(request: HttpRequest, { status }: HttpResponse, location: string, isFixed: boolean): HttpRequest {
+  const url = new URL(location, request.url);
+  const isPlain = request.method === "POST" && status <= 303 && !isFixed;
+  const headers = request.headers
     .map(([name, value]) => [name, name === "Host" ? url.host : value] as const)
     .filter(
       ([name]) =>
-        !(isPlain && name.startsWith("Content-")) && !(name === "Authorization" && url.host !== question.url.host),
+        !(isPlain && name.startsWith("Content-")) && !(name === "Authorization" && url.host !== request.url.host),
     );
   return {
-    ...question,
-    method: isPlain ? "GET" : question.method,
+    ...request,
+    method: isPlain ? "GET" : request.method,
     url,
     headers,
     ...(isPlain ? { body: undefined } : {}),
@@ -89,7 +89,7 @@ class Curl {
   constructor(
     private readonly process: Process,
     private readonly options: CommandOptions,
-    public question: HttpRequest,
+    public request: HttpRequest,
   ) {}
 
   private async verbose(mark: string, lines: readonly string[]): Promise<void> {
@@ -97,14 +97,14 @@ class Curl {
   }
 
   private async send(): Promise<HttpResponse> {
-    const { url, method, headers } = this.question;
+    const { url, method, headers } = this.request;
     if (!/^https?:$/.test(url.protocol))
       throw new CurlError(1, `Protocol "${url.protocol.slice(0, -1)}" not supported`);
-    const told = (address: string): Promise<void> => {
+    const onAttempt = (address: string): Promise<void> => {
       this.stage = "Connection";
       return this.verbose("*", [`  Trying ${address}:${portOf(url)}...`]);
     };
-    const reply = await ask(this.process, this.question, told, () => {
+    const reply = await sendRequest(this.process, this.request, onAttempt, () => {
       this.stage = "Operation";
     });
     await this.verbose("*", [`Connected to ${url.hostname} (${reply.address}) port ${portOf(url)}`]);
@@ -118,8 +118,8 @@ class Curl {
   }
 
   private output(): ProgramOutput & { close(): void } {
-    const { options, question, process } = this;
-    this.path = options.value("o") ?? (options.has("O") ? lastName(question.url.pathname) : undefined);
+    const { options, request, process } = this;
+    this.path = options.value("o") ?? (options.has("O") ? baseName(request.url.pathname) : undefined);
     return outputOf(process, this.path ?? "-");
   }
 
@@ -139,9 +139,8 @@ class Curl {
               .join(""),
           );
         if (location === undefined || !options.has("L")) break;
-        if (++this.redirects > MOST_REDIRECTS)
-          throw new CurlError(47, `Maximum (${MOST_REDIRECTS}) redirects followed`);
-        this.question = redirected(this.question, reply, location, options.has("X"));
+        if (++this.redirects > MAX_REDIRECTS) throw new CurlError(47, `Maximum (${MAX_REDIRECTS}) redirects followed`);
+        this.request = redirected(this.request, reply, location, options.has("X"));
       }
       const { status, body } = this.reply;
       const isError = status >= 400 && (options.has("f") || options.has("fail-with-body"));
@@ -172,8 +171,8 @@ function meter(size: number): string {
 const explain = (process: Process, { code, message }: CurlError): Promise<void> =>
   process.stderr.write(`curl: (${code}) ${message}\n`);
 
-async function get(process: Process, options: CommandOptions, question: HttpRequest): Promise<number> {
-  const curl = new Curl(process, options, question);
+async function get(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
+  const curl = new Curl(process, options, request);
   const from = process.now();
   const limit = options.value("m") ?? options.value("connect-timeout");
   const ms = limit === undefined ? undefined : durationOf(limit);
@@ -181,7 +180,7 @@ async function get(process: Process, options: CommandOptions, question: HttpRequ
   try {
     await withTimeout(process, ms, curl.transfer());
   } catch (error) {
-    failure = failureOf(error, curl.question, curl.stage, process.now() - from);
+    failure = failureOf(error, curl.request, curl.stage, process.now() - from);
     if (!failure) throw error;
   }
   const { path, size } = curl;
@@ -192,14 +191,14 @@ async function get(process: Process, options: CommandOptions, question: HttpRequ
   const format = options.value("w");
   if (format === undefined) return code;
   const { reply, redirects } = curl;
-  const { url, method } = curl.question;
+  const { url, method } = curl.request;
   const seconds = (process.now() - from) / 1000;
   const transfer: Transfer = {
     url,
     method,
     reply,
     size,
-    sent: question.body?.length ?? 0,
+    sent: request.body?.length ?? 0,
     redirects,
     seconds,
     code,
@@ -213,14 +212,14 @@ async function get(process: Process, options: CommandOptions, question: HttpRequ
 /**
  * The pause doubles up to ten minutes, unless `--retry-delay` sets it. Source: curl's src/tool_operate.c retrycheck.
  */
-async function getWithRetries(process: Process, options: CommandOptions, question: HttpRequest): Promise<number> {
+async function getWithRetries(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
   const [tries, delay, seconds] = ["retry", "retry-delay", "retry-max-time"].map((name) =>
     Number(options.value(name) ?? 0),
   );
   const until = seconds > 0 ? process.now() + seconds * 1000 : Number.POSITIVE_INFINITY;
   for (let i = 0; ; i++) {
-    const code = await get(process, options, question);
-    const isWorthIt = options.has("retry-all-errors") ? code !== 0 : AGAIN.has(code);
+    const code = await get(process, options, request);
+    const isWorthIt = options.has("retry-all-errors") ? code !== 0 : RETRYABLE_CODES.has(code);
     if (!isWorthIt || !(i < tries) || process.now() >= until) return code;
     await process.sleep(1000 * (delay || Math.min(2 ** i, 600)));
   }
@@ -235,7 +234,7 @@ export const curl: Program = async (process) => {
   }
   let code = 0;
   try {
-    for (const url of urls) code = await getWithRetries(process, options, await questionOf(process, options, url));
+    for (const url of urls) code = await getWithRetries(process, options, await buildRequest(process, options, url));
     return code;
   } catch (error) {
     if (!(error instanceof CurlError)) throw error;

@@ -2,7 +2,7 @@ import type { TlsTrust } from "../../../kernel/secure.js";
 import { unsimulated, warnOfIgnored } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { type CommandOptions, readOptions } from "../../options.js";
-import { allOf, inputOf } from "../../streams.js";
+import { inputOf, readAll } from "../../streams.js";
 import { type HttpRequest, joinHeaders, urlOf } from "../http.js";
 
 const OPTIONS = `
@@ -24,7 +24,7 @@ async function dataOf(process: Process, option: string, text: string): Promise<B
     return Buffer.from(`${name}${name ? "=" : ""}${encodeURIComponent(value)}`);
   }
   if (option === "data-raw" || !text.startsWith("@")) return Buffer.from(text);
-  const bytes = await allOf(process, inputOf(process, text.slice(1)));
+  const bytes = await readAll(process, inputOf(process, text.slice(1)));
   return option === "data-binary" ? bytes : Buffer.from(bytes.toString("latin1").replace(/[\r\n\0]/g, ""), "latin1");
 }
 
@@ -77,7 +77,7 @@ function checkInterface({ machine }: Process, options: CommandOptions): void {
 }
 
 /** Builds the request for a URL. Throws CurlError. */
-export async function questionOf(process: Process, options: CommandOptions, text: string): Promise<HttpRequest> {
+export async function buildRequest(process: Process, options: CommandOptions, text: string): Promise<HttpRequest> {
   const url = urlOf(text);
   if (!url) throw new CurlError(3, "URL rejected: Malformed input to a URL function");
   if (OTHER_PROTOCOLS.test(url.protocol)) throw new CurlError(1, unsimulated(`the protocol ${url.protocol}//`));
@@ -96,7 +96,7 @@ export async function questionOf(process: Process, options: CommandOptions, text
       ? Buffer.concat(parts.flatMap((part, i) => (i === 0 ? [part] : [Buffer.from("&"), part])))
       : undefined;
   if (json !== undefined) body = await dataOf(process, "data-binary", json);
-  if (upload !== undefined) body = await allOf(process, inputOf(process, upload));
+  if (upload !== undefined) body = await readAll(process, inputOf(process, upload));
   if (options.has("G") && body) {
     url.search += `${url.search === "" ? "?" : "&"}${body}`;
     body = undefined;

@@ -41,8 +41,8 @@ export const rcodeName = (rcode: number): string => RCODES[rcode] ?? `RCODE${rco
 /** An invalid name or answer. */
 export class DnsError extends Error {}
 
-const LONGEST_LABEL = 63;
-const LONGEST_NAME = 253;
+const MAX_LABEL_LENGTH = 63;
+const MAX_NAME_LENGTH = 253;
 
 export function encodeQuestion(id: number, name: string, type: RecordType): Uint8Array {
   const labels = name
@@ -50,7 +50,7 @@ export function encodeQuestion(id: number, name: string, type: RecordType): Uint
     .split(".")
     .filter((label, _, all) => all.length > 1 || label !== "");
   const bytes = labels.map((label) => Buffer.from(label));
-  if (name.length > LONGEST_NAME || bytes.some((label) => label.length === 0 || label.length > LONGEST_LABEL))
+  if (name.length > MAX_NAME_LENGTH || bytes.some((label) => label.length === 0 || label.length > MAX_LABEL_LENGTH))
     throw new DnsError("not a name");
   const header = Buffer.alloc(12);
   header.writeUInt16BE(id, 0);
@@ -126,7 +126,7 @@ class AnswerReader {
   record(): DnsRecord {
     const name = this.name();
     const number = this.number(2);
-    const type = (Object.keys(TYPES) as RecordType[]).find((one) => TYPES[one] === number) ?? `TYPE${number}`;
+    const type = (Object.keys(TYPES) as RecordType[]).find((typeName) => TYPES[typeName] === number) ?? `TYPE${number}`;
     this.at += 2;
     const ttl = this.number(4);
     const length = this.number(2);

@@ -16,7 +16,7 @@ import {
   reverseName,
 } from "./message.js";
 
-interface ResolverConfig {
+interface ResolvConfSettings {
   readonly servers: readonly string[];
   readonly search: readonly string[];
   readonly ndots: number;
@@ -38,7 +38,7 @@ const linesIn = (files: ProcessFiles, path: string): readonly (readonly string[]
 /** The lines of /etc/hosts: an address with its names, the full one first. */
 export const hostsOf = (files: ProcessFiles): readonly (readonly string[])[] => linesIn(files, "/etc/hosts");
 
-export function resolverConfig(files: ProcessFiles): ResolverConfig {
+export function resolverConfig(files: ProcessFiles): ResolvConfSettings {
   const lines = linesIn(files, "/etc/resolv.conf");
   const last = (key: string): readonly string[] => lines.findLast(([word]) => word === key)?.slice(1) ?? [];
   const options = lines.filter(([word]) => word === "options").flat();
@@ -52,7 +52,7 @@ export function resolverConfig(files: ProcessFiles): ResolverConfig {
 }
 
 /** The names to query, in order. */
-export function candidates(name: string, { search, ndots }: ResolverConfig): readonly string[] {
+export function candidates(name: string, { search, ndots }: ResolvConfSettings): readonly string[] {
   if (name.endsWith(".")) return [name.slice(0, -1)];
   const longer = search.map((domain) => `${name}.${domain.replace(/\.$/, "")}`);
   return name.split(".").length > ndots ? [name, ...longer] : [...longer, name];
@@ -62,13 +62,13 @@ export function candidates(name: string, { search, ndots }: ResolverConfig): rea
 const TIMEOUT = 5000;
 
 /** Sends a question to a name server in a pod; undefined when no answer comes. */
-async function askPod(process: Process, server: string, question: Uint8Array): Promise<Uint8Array | undefined> {
+async function queryPod(process: Process, server: string, question: Uint8Array): Promise<Uint8Array | undefined> {
   const { network } = process.machine;
-  let hear: (answer?: Uint8Array) => void = () => {};
-  const heard = new Promise<Uint8Array | undefined>((resolve) => (hear = resolve));
-  const own = network.bind(0, (message) => hear(message));
-  const cancel = process.after(TIMEOUT, () => hear());
-  process.background(own.send(question, server, 53).then((isHeard) => isHeard || hear()));
+  let onMessage: (answer?: Uint8Array) => void = () => {};
+  const heard = new Promise<Uint8Array | undefined>((resolve) => (onMessage = resolve));
+  const own = network.bind(0, (message) => onMessage(message));
+  const cancel = process.after(TIMEOUT, () => onMessage());
+  process.background(own.send(question, server, 53).then((isHeard) => isHeard || onMessage()));
   try {
     return await process.until(heard);
   } finally {
@@ -81,7 +81,7 @@ async function askPod(process: Process, server: string, question: Uint8Array): P
  * Sends one query to a name server, by default to the pod's first one; undefined when no answer comes. Throws DnsError
  * for an invalid name.
  */
-export async function ask(
+export async function query(
   process: Process,
   name: string,
   type: RecordType,
@@ -99,7 +99,7 @@ async function exchange(
 ): Promise<LookupAnswer | undefined> {
   try {
     if (server !== undefined && (await process.until(process.machine.network.isPodServer(server)))) {
-      const answer = await askPod(process, server, question);
+      const answer = await queryPod(process, server, question);
       return answer && decodeAnswer(answer);
     }
     const answer = await process.until(process.machine.network.ask(question));
@@ -119,7 +119,7 @@ export async function find(
   type: RecordType,
 ): Promise<{ readonly name: string; readonly records: readonly DnsRecord[] } | undefined> {
   for (const candidate of candidates(name, resolverConfig(process.files))) {
-    const answer = await ask(process, candidate, type);
+    const answer = await query(process, candidate, type);
     if (!answer) return { name, records: [] };
     const records = answer.answers.filter((record) => record.type === type);
     if (records.length > 0) return { name: candidate, records };
@@ -148,8 +148,8 @@ export const addressesOf = async (process: Process, name: string): Promise<reado
 
 /** The name of an address. */
 export async function nameOfAddress(process: Process, address: string): Promise<string | undefined> {
-  const known = hostsOf(process.files).find(([one]) => one === address);
+  const known = hostsOf(process.files).find(([hostAddress]) => hostAddress === address);
   if (known) return known[1];
-  const answer = await ask(process, reverseName(address) ?? address, "PTR");
+  const answer = await query(process, reverseName(address) ?? address, "PTR");
   return answer?.answers.find(({ type }) => type === "PTR")?.fields[0];
 }

@@ -21,24 +21,24 @@ function partsToPut(text: string): ReplacementPart[] {
 }
 
 interface SpecialCall {
-  readonly least: number;
-  readonly most: number;
+  readonly min: number;
+  readonly max: number;
   compile(compiler: ExpressionCompiler, args: readonly AwkExpression[]): void;
 }
 const SPECIAL: Readonly<Record<string, SpecialCall>> = {
-  length: { least: 0, most: 1, compile: length },
-  split: { least: 2, most: 3, compile: split },
-  match: { least: 2, most: 2, compile: match },
-  sub: { least: 2, most: 3, compile: (compiler, args) => substitute(compiler, args, false) },
-  gsub: { least: 2, most: 3, compile: (compiler, args) => substitute(compiler, args, true) },
+  length: { min: 0, max: 1, compile: length },
+  split: { min: 2, max: 3, compile: split },
+  match: { min: 2, max: 2, compile: match },
+  sub: { min: 2, max: 3, compile: (compiler, args) => substitute(compiler, args, false) },
+  gsub: { min: 2, max: 3, compile: (compiler, args) => substitute(compiler, args, true) },
 };
 
 export function compileCall(compiler: ExpressionCompiler, { name, args, line }: AwkCall): void {
   const special = Object.hasOwn(SPECIAL, name) ? SPECIAL[name] : undefined;
   const counts = special ?? (Object.hasOwn(BUILTINS, name) ? BUILTINS[name] : undefined);
   if (!counts) throw new CommandError(`cmd. line:${line}: ${unsimulatedOrUnknown(`the function ${name}`)}`);
-  if (args.length < counts.least) throw new CommandError(`cmd. line:${line}: Too few arguments`);
-  if (args.length > counts.most) throw new CommandError(`cmd. line:${line}: Too many arguments`);
+  if (args.length < counts.min) throw new CommandError(`cmd. line:${line}: Too few arguments`);
+  if (args.length > counts.max) throw new CommandError(`cmd. line:${line}: Too many arguments`);
   if (special) {
     special.compile(compiler, args);
     return;
@@ -57,8 +57,8 @@ function length(compiler: ExpressionCompiler, [of = RECORD]: readonly AwkExpress
   if (of.kind === "name") {
     const cell = compiler.cellOf(of.name);
     compiler.emit((machine) => {
-      const one = cell(machine);
-      machine.push(one.value instanceof Map ? one.value.size : machine.text(scalarOf(one)).length);
+      const variable = cell(machine);
+      machine.push(variable.value instanceof Map ? variable.value.size : machine.text(scalarOf(variable)).length);
     });
     return;
   }

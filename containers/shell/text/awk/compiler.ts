@@ -257,8 +257,8 @@ export class ExpressionCompiler {
         // arrays, and variables that may become one, are passed by reference
         const cell = this.cellOf(arg.name);
         this.emit((machine) => {
-          const one = cell(machine);
-          machine.push(one.value === undefined ? new Untyped(one) : one.value);
+          const variable = cell(machine);
+          machine.push(variable.value === undefined ? new Untyped(variable) : variable.value);
         });
       }
     }

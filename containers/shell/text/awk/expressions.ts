@@ -1,4 +1,4 @@
-import { parseLevels } from "../../levels.js";
+import { parseBinaryOperators } from "../../precedence.js";
 import { Regex } from "../regex.js";
 import { AwkLexer, type AwkToken, type TokenKind } from "./tokens.js";
 import type { AwkExpression, AwkTarget } from "./tree.js";
@@ -9,7 +9,7 @@ const SUMS = [
   ["+", "-"],
   ["*", "/", "%"],
 ];
-const DEEPEST = 500;
+const MAX_DEPTH = 500;
 
 /** Parses expressions, from the lowest precedence to the highest. */
 export class ExpressionParser {
@@ -42,21 +42,21 @@ export class ExpressionParser {
     return this.tokens.follows(pattern);
   }
 
-  protected sees(...texts: readonly string[]): boolean {
+  protected isAt(...texts: readonly string[]): boolean {
     return (this.token.kind === "mark" || this.token.kind === "word") && texts.includes(this.token.text);
   }
 
-  protected takes(...texts: readonly string[]): boolean {
-    const isThere = this.sees(...texts);
+  protected accept(...texts: readonly string[]): boolean {
+    const isThere = this.isAt(...texts);
     if (isThere) this.advance();
     return isThere;
   }
 
-  protected need(text: string): void {
-    if (!this.takes(text)) this.fail();
+  protected expect(text: string): void {
+    if (!this.accept(text)) this.fail();
   }
 
-  protected needName(...kinds: readonly TokenKind[]): string {
+  protected expectName(...kinds: readonly TokenKind[]): string {
     if (!(kinds.length > 0 ? kinds : ["name"]).includes(this.token.kind)) this.fail();
     return this.advance().text;
   }
@@ -68,33 +68,33 @@ export class ExpressionParser {
   protected items(end: string): AwkExpression[] {
     const items: AwkExpression[] = [];
     this.skipLines();
-    while (!this.sees(end)) {
+    while (!this.isAt(end)) {
       items.push(this.expression());
       this.skipLines();
-      if (!this.takes(",")) break;
+      if (!this.accept(",")) break;
       this.skipLines();
     }
-    this.need(end);
+    this.expect(end);
     return items;
   }
 
   /** The items of `print`. */
   protected printed(): readonly AwkExpression[] {
-    if (this.token.kind === "newline" || this.token.kind === "end" || this.sees(";", "}", ">", ">>", "|")) return [];
+    if (this.token.kind === "newline" || this.token.kind === "end" || this.isAt(";", "}", ">", ">>", "|")) return [];
     this.isPrinted = true;
     const items: AwkExpression[] = [];
     do {
       this.skipLines();
       items.push(this.expression());
-    } while (this.takes(","));
+    } while (this.accept(","));
     this.isPrinted = false;
     const [only] = items;
     return items.length === 1 && only.kind === "list" ? only.items : items;
   }
 
   protected expression(): AwkExpression {
-    if (++this.depth > DEEPEST) this.tokens.fail("Too many levels of parentheses");
-    const left = this.choice();
+    if (++this.depth > MAX_DEPTH) this.tokens.fail("Too many levels of parentheses");
+    const left = this.conditional();
     let result = left;
     if (this.token.kind === "mark" && ASSIGNMENTS.has(this.token.text)) {
       const operator = this.advance().text;
@@ -107,7 +107,7 @@ export class ExpressionParser {
 
   /** The target of `print`: a concatenation without comparisons. */
   protected destination(): AwkExpression {
-    return this.joined();
+    return this.concatenation();
   }
 
   private target(node: AwkExpression): AwkTarget {
@@ -115,23 +115,23 @@ export class ExpressionParser {
     return this.fail();
   }
 
-  private choice(): AwkExpression {
+  private conditional(): AwkExpression {
     const condition = this.logical();
-    if (!this.takes("?")) return condition;
+    if (!this.accept("?")) return condition;
     this.skipLines();
     const yes = this.expression();
     this.skipLines();
-    this.need(":");
+    this.expect(":");
     this.skipLines();
     return { kind: "choice", condition, yes, no: this.expression() };
   }
 
   private operator(texts: readonly string[]): string | undefined {
-    return this.sees(...texts) ? this.advance().text : undefined;
+    return this.isAt(...texts) ? this.advance().text : undefined;
   }
 
   private logical(): AwkExpression {
-    return parseLevels<AwkExpression>([["||"], ["&&"]], {
+    return parseBinaryOperators<AwkExpression>([["||"], ["&&"]], {
       take: (operators) => {
         const operator = this.operator(operators);
         if (operator) this.skipLines();
@@ -144,14 +144,14 @@ export class ExpressionParser {
 
   private membership(): AwkExpression {
     let left = this.match();
-    while (this.takes("in"))
-      left = { kind: "in", keys: left.kind === "list" ? left.items : [left], name: this.needName() };
+    while (this.accept("in"))
+      left = { kind: "in", keys: left.kind === "list" ? left.items : [left], name: this.expectName() };
     return left;
   }
 
   private match(): AwkExpression {
     let left = this.relation();
-    while (this.sees("~", "!~")) {
+    while (this.isAt("~", "!~")) {
       const isInverse = this.advance().text === "!~";
       const found: AwkExpression = { kind: "match", text: left, pattern: this.relation() };
       left = isInverse ? { kind: "unary", operator: "!", of: found } : found;
@@ -160,16 +160,16 @@ export class ExpressionParser {
   }
 
   private relation(): AwkExpression {
-    const left = this.piped(this.joined());
+    const left = this.piped(this.concatenation());
     if (this.token.kind !== "mark" || !RELATIONS.has(this.token.text) || (this.isPrinted && this.token.text === ">"))
       return left;
-    return { kind: "binary", operator: this.advance().text, left, right: this.piped(this.joined()) };
+    return { kind: "binary", operator: this.advance().text, left, right: this.piped(this.concatenation()) };
   }
 
   /** `COMMAND | getline` */
   private piped(command: AwkExpression): AwkExpression {
     let result = command;
-    while (this.sees("|") && this.follows(/[ \t]*getline\b/y)) {
+    while (this.isAt("|") && this.follows(/[ \t]*getline\b/y)) {
       this.advance();
       this.advance();
       result = { kind: "getline", from: { kind: "command", source: result }, to: this.optionalTarget() };
@@ -177,7 +177,7 @@ export class ExpressionParser {
     return result;
   }
 
-  private joined(): AwkExpression {
+  private concatenation(): AwkExpression {
     let left = this.sum();
     while (this.beginsOperand()) left = { kind: "binary", operator: " ", left, right: this.sum() };
     return left;
@@ -190,12 +190,12 @@ export class ExpressionParser {
       kind === "string" ||
       kind === "name" ||
       kind === "function" ||
-      this.sees("$", "(", "++", "--")
+      this.isAt("$", "(", "++", "--")
     );
   }
 
   private sum(): AwkExpression {
-    return parseLevels<AwkExpression>(SUMS, {
+    return parseBinaryOperators<AwkExpression>(SUMS, {
       take: (operators) => this.operator(operators),
       operand: () => this.unary(),
       join: (operator, left, right) => ({ kind: "binary", operator, left, right }),
@@ -203,8 +203,8 @@ export class ExpressionParser {
   }
 
   private unary(): AwkExpression {
-    if (!this.sees("!", "-", "+")) return this.power();
-    if (++this.depth > DEEPEST) this.tokens.fail("Too many levels of parentheses");
+    if (!this.isAt("!", "-", "+")) return this.power();
+    if (++this.depth > MAX_DEPTH) this.tokens.fail("Too many levels of parentheses");
     const operator = this.advance().text;
     const of = this.unary();
     this.depth--;
@@ -212,26 +212,26 @@ export class ExpressionParser {
   }
 
   private power(): AwkExpression {
-    const left = this.stepped();
-    if (!this.takes("^")) return left;
+    const left = this.increment();
+    if (!this.accept("^")) return left;
     // powers are evaluated from the right, and may have a sign
-    const right = this.sees("-", "+", "!") ? this.unary() : this.power();
+    const right = this.isAt("-", "+", "!") ? this.unary() : this.power();
     return { kind: "binary", operator: "^", left, right };
   }
 
-  private stepped(): AwkExpression {
-    if (this.sees("++", "--")) {
+  private increment(): AwkExpression {
+    if (this.isAt("++", "--")) {
       const by = this.advance().text === "++" ? 1 : -1;
       return { kind: "step", by, isBefore: true, to: this.target(this.primary()) };
     }
     const node = this.primary();
-    if (!this.sees("++", "--") || !(node.kind === "name" || node.kind === "element" || node.kind === "field"))
+    if (!this.isAt("++", "--") || !(node.kind === "name" || node.kind === "element" || node.kind === "field"))
       return node;
     return { kind: "step", by: this.advance().text === "++" ? 1 : -1, isBefore: false, to: node };
   }
 
   private optionalTarget(): AwkTarget | undefined {
-    return this.token.kind === "name" || this.sees("$") ? this.target(this.primary()) : undefined;
+    return this.token.kind === "name" || this.isAt("$") ? this.target(this.primary()) : undefined;
   }
 
   private primary(): AwkExpression {
@@ -240,7 +240,7 @@ export class ExpressionParser {
     if (token.kind === "string") return { kind: "constant", value: this.advance().text };
     if (token.kind === "name") {
       const name = this.advance().text;
-      if (this.takes("[")) return { kind: "element", name, keys: this.items("]") };
+      if (this.accept("[")) return { kind: "element", name, keys: this.items("]") };
       return name === "length" ? { kind: "call", name, args: [], line: token.line } : { kind: "name", name };
     }
     if (token.kind === "function") {
@@ -248,23 +248,23 @@ export class ExpressionParser {
       this.advance();
       return { kind: "call", name, args: this.inside(() => this.items(")")), line: token.line };
     }
-    if (this.sees("/", "/=")) {
+    if (this.isAt("/", "/=")) {
       const source = this.tokens.regex(token);
       this.token = this.tokens.next();
       return { kind: "regex", regex: new Regex(source, { extended: true, escapes: "awk" }) };
     }
-    if (this.takes("$")) return { kind: "field", of: this.sees("++", "--", "-") ? this.unary() : this.primary() };
-    if (this.takes("(")) {
+    if (this.accept("$")) return { kind: "field", of: this.isAt("++", "--", "-") ? this.unary() : this.primary() };
+    if (this.accept("(")) {
       const items = this.inside(() => this.items(")"));
       if (items.length === 0) this.fail();
       return items.length > 1 ? { kind: "list", items } : items[0];
     }
-    if (this.takes("getline")) {
+    if (this.accept("getline")) {
       const to = this.optionalTarget();
       return {
         kind: "getline",
         to,
-        ...(this.takes("<") && { from: { kind: "file" as const, source: this.primary() } }),
+        ...(this.accept("<") && { from: { kind: "file" as const, source: this.primary() } }),
       };
     }
     return this.fail();

@@ -6,22 +6,19 @@ import { type AwkValue, toNumber } from "./values.js";
 
 interface AwkBuiltin {
   /** The minimum number of arguments. */
-  readonly least: number;
-  readonly most: number;
+  readonly min: number;
+  readonly max: number;
   run(machine: AwkMachine, values: readonly AwkValue[]): AwkValue | Promise<AwkValue>;
 }
 
-const taking = (least: number, most: number, run: AwkBuiltin["run"]): AwkBuiltin => ({ least, most, run });
+const taking = (min: number, max: number, run: AwkBuiltin["run"]): AwkBuiltin => ({ min, max, run });
 const calculated = (calculate: (...numbers: number[]) => number, count = 1): AwkBuiltin => ({
-  least: count,
-  most: count,
+  min: count,
+  max: count,
   run: (_, values) => calculate(...values.map(toNumber)),
 });
-const bits = (calculate: (one: bigint, other: bigint) => bigint): AwkBuiltin =>
-  calculated(
-    (one, other) => Number(BigInt.asUintN(64, calculate(BigInt(Math.trunc(one)), BigInt(Math.trunc(other))))),
-    2,
-  );
+const bits = (calculate: (a: bigint, b: bigint) => bigint): AwkBuiltin =>
+  calculated((a, b) => Number(BigInt.asUintN(64, calculate(BigInt(Math.trunc(a)), BigInt(Math.trunc(b))))), 2);
 
 /** Random numbers from 0 to 1, the same for the same seed. */
 function random(machine: AwkMachine): number {
@@ -32,7 +29,7 @@ function random(machine: AwkMachine): number {
 }
 
 /** As POSIX requires, rounds both ends, and cuts off what is outside the text. */
-function part(text: string, from: number, length: number): string {
+function substr(text: string, from: number, length: number): string {
   const first = Math.round(from);
   const last = length === Number.POSITIVE_INFINITY ? text.length + 1 : first + Math.round(length);
   return text.slice(Math.max(0, first - 1), Math.max(0, last - 1));
@@ -46,12 +43,12 @@ export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
   sin: calculated(Math.sin),
   cos: calculated(Math.cos),
   atan2: calculated(Math.atan2, 2),
-  and: bits((one, other) => one & other),
-  or: bits((one, other) => one | other),
-  xor: bits((one, other) => one ^ other),
-  lshift: bits((one, other) => one << other),
-  rshift: bits((one, other) => one >> other),
-  compl: calculated((one) => Number(BigInt.asUintN(64, ~BigInt(Math.trunc(one))))),
+  and: bits((a, b) => a & b),
+  or: bits((a, b) => a | b),
+  xor: bits((a, b) => a ^ b),
+  lshift: bits((a, b) => a << b),
+  rshift: bits((a, b) => a >> b),
+  compl: calculated((value) => Number(BigInt.asUintN(64, ~BigInt(Math.trunc(value))))),
   rand: taking(0, 0, random),
   srand: taking(0, 1, (machine, [seed]) => {
     const before = machine.seed;
@@ -63,7 +60,7 @@ export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
     machine.text(part) === "" ? 0 : machine.text(text).indexOf(machine.text(part)) + 1,
   ),
   substr: taking(2, 3, (machine, values) =>
-    part(
+    substr(
       machine.text(values[0]),
       toNumber(values[1]),
       values.length > 2 ? toNumber(values[2]) : Number.POSITIVE_INFINITY,

@@ -1,6 +1,6 @@
 import { SystemError } from "../../../errors.js";
 import type { Program } from "../../../program.js";
-import { attempt, complain, failingWith } from "../../complain.js";
+import { attempt, failingWith, printError } from "../../complain.js";
 import { readOptions, UsageError } from "../../options.js";
 import { inputOf } from "../../streams.js";
 import { isGnu } from "../../users.js";
@@ -42,7 +42,7 @@ class Operands implements MainInput {
         if (record !== undefined) return this.counted(record);
       } catch (error) {
         if (!(error instanceof SystemError)) throw error;
-        await complain(this.machine.process, error.message);
+        await printError(this.machine.process, error.message);
         this.hasFailed = true;
       }
       this.skip();

@@ -27,7 +27,7 @@ interface AwkFrame {
 
 export type AwkJump = "next" | "nextfile" | "exit";
 
-const MOST_FRAMES = 20_000;
+const MAX_FRAMES = 20_000;
 /** How many steps run before the clock is checked. */
 const STEPS = 2000;
 
@@ -128,7 +128,7 @@ export class AwkMachine {
     this.stack.length = 0;
     this.frames.length = 0;
     const wait = this.go();
-    return wait && this.goOn(wait);
+    return wait && this.resume(wait);
   }
 
   stop(ending?: AwkJump): void {
@@ -137,7 +137,7 @@ export class AwkMachine {
   }
 
   call(from: number, cells: AwkVariable[]): void {
-    if (this.frames.length >= MOST_FRAMES) throw new CommandError("Too many calls within calls");
+    if (this.frames.length >= MAX_FRAMES) throw new CommandError("Too many calls within calls");
     this.frames.push({ cells: this.cells, from: this.at });
     this.cells = cells;
     this.at = from;
@@ -212,7 +212,7 @@ export class AwkMachine {
     throw new CommandError(toWord(text));
   }
 
-  private async goOn(first: Promise<void>): Promise<void> {
+  private async resume(first: Promise<void>): Promise<void> {
     for (let wait: Promise<void> | undefined = first; wait; wait = this.go()) await wait;
   }
 

@@ -1,7 +1,7 @@
 import { OutOfMemory } from "../../../errors.js";
 import { STRING_OVERHEAD } from "../../memory.js";
 import { CommandError } from "../../options.js";
-import { LARGEST } from "../bytes.js";
+import { MAX_VALUE_LENGTH } from "../bytes.js";
 import { RELATIONS } from "../order.js";
 import type { AwkInstruction, AwkMachine } from "./machine.js";
 import { type AwkValue, compare, isTrue, toNumber } from "./values.js";
@@ -40,7 +40,7 @@ export function binary(operator: string): AwkInstruction {
 function join(machine: AwkMachine): void {
   const right = machine.popText();
   const text = machine.popText() + right;
-  if (text.length > LARGEST) throw new OutOfMemory();
+  if (text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
   machine.memory.wrote(STRING_OVERHEAD + Math.min(right.length, text.length - right.length));
   machine.push(text);
 }

@@ -12,9 +12,9 @@ export class AwkParser extends ExpressionParser {
 
   parse(): AwkProgram {
     for (this.skipEnds(); this.token.kind !== "end"; this.skipEnds()) {
-      if (this.takes("BEGIN")) this.begin.push(this.block());
-      else if (this.takes("END")) this.end.push(this.block());
-      else if (this.takes("function", "func")) this.function();
+      if (this.accept("BEGIN")) this.begin.push(this.block());
+      else if (this.accept("END")) this.end.push(this.block());
+      else if (this.accept("function", "func")) this.function();
       else this.rule();
     }
     const { begin, rules, end, functions } = this;
@@ -22,16 +22,16 @@ export class AwkParser extends ExpressionParser {
   }
 
   private skipEnds(): void {
-    while (this.token.kind === "newline" || this.sees(";")) this.advance();
+    while (this.token.kind === "newline" || this.isAt(";")) this.advance();
   }
 
   private function(): void {
-    const name = this.needName("name", "function");
-    this.need("(");
+    const name = this.expectName("name", "function");
+    this.expect("(");
     const parameters: string[] = [];
-    while (!this.takes(")")) {
-      parameters.push(this.needName());
-      if (this.takes(",")) this.skipLines();
+    while (!this.accept(")")) {
+      parameters.push(this.expectName());
+      if (this.accept(",")) this.skipLines();
     }
     this.skipLines();
     this.functions.set(name, { parameters, body: this.block() });
@@ -39,55 +39,55 @@ export class AwkParser extends ExpressionParser {
 
   private rule(): void {
     const patterns: AwkExpression[] = [];
-    if (!this.sees("{")) {
+    if (!this.isAt("{")) {
       patterns.push(this.expression());
-      if (this.takes(",")) {
+      if (this.accept(",")) {
         this.skipLines();
         patterns.push(this.expression());
       }
     }
-    this.rules.push({ patterns, body: this.sees("{") ? this.block() : PRINT });
+    this.rules.push({ patterns, body: this.isAt("{") ? this.block() : PRINT });
   }
 
   private block(): AwkStatement {
-    this.need("{");
+    this.expect("{");
     const statements: AwkStatement[] = [];
-    for (this.skipEnds(); !this.takes("}"); this.skipEnds()) statements.push(this.statement());
+    for (this.skipEnds(); !this.accept("}"); this.skipEnds()) statements.push(this.statement());
     return { kind: "block", statements };
   }
 
   /** Parses a statement, with the semicolon or newline after it. */
   private statement(): AwkStatement {
-    if (this.sees("{")) return this.block();
-    if (this.takes(";")) return { kind: "block", statements: [] };
-    if (this.takes("if")) return this.choices();
-    if (this.takes("while")) {
+    if (this.isAt("{")) return this.block();
+    if (this.accept(";")) return { kind: "block", statements: [] };
+    if (this.accept("if")) return this.choices();
+    if (this.accept("while")) {
       const condition = this.condition();
-      return { kind: "loop", condition, body: this.takes(";") ? { kind: "block", statements: [] } : this.body() };
+      return { kind: "loop", condition, body: this.accept(";") ? { kind: "block", statements: [] } : this.body() };
     }
-    if (this.takes("do")) {
+    if (this.accept("do")) {
       const body = this.body();
       this.skipEnds();
-      this.need("while");
+      this.expect("while");
       const condition = this.condition();
       this.close();
       return { kind: "loop", condition, body, isAfter: true };
     }
-    if (this.takes("for")) return this.loop();
+    if (this.accept("for")) return this.loop();
     const statement = this.simple();
     this.close();
     return statement;
   }
 
   private close(): void {
-    if (this.token.kind === "newline" || this.sees(";")) this.advance();
-    else if (this.token.kind !== "end" && !this.sees("}")) this.fail();
+    if (this.token.kind === "newline" || this.isAt(";")) this.advance();
+    else if (this.token.kind !== "end" && !this.isAt("}")) this.fail();
   }
 
   private condition(): AwkExpression {
-    this.need("(");
+    this.expect("(");
     const condition = this.expression();
-    this.need(")");
+    this.expect(")");
     return condition;
   }
 
@@ -101,22 +101,22 @@ export class AwkParser extends ExpressionParser {
     const yes = this.body();
     // an `else` may be on a later line
     this.skipEnds();
-    if (!this.takes("else")) return { kind: "if", condition, yes };
+    if (!this.accept("else")) return { kind: "if", condition, yes };
     return { kind: "if", condition, yes, no: this.body() };
   }
 
   private loop(): AwkStatement {
-    this.need("(");
+    this.expect("(");
     if (this.token.kind === "name" && this.follows(/\s*in\s+[A-Za-z_]\w*\s*\)/y)) {
-      const name = this.needName();
-      this.need("in");
-      const array = this.needName();
-      this.need(")");
+      const name = this.expectName();
+      this.expect("in");
+      const array = this.expectName();
+      this.expect(")");
       return { kind: "each", name, array, body: this.body() };
     }
     const part = <T>(end: string, read: () => T): T | undefined => {
-      const found = this.sees(end) ? undefined : read();
-      this.need(end);
+      const found = this.isAt(end) ? undefined : read();
+      this.expect(end);
       if (end === ";") this.skipLines();
       return found;
     };
@@ -128,31 +128,31 @@ export class AwkParser extends ExpressionParser {
       first,
       condition,
       step,
-      body: this.takes(";") ? { kind: "block", statements: [] } : this.body(),
+      body: this.accept(";") ? { kind: "block", statements: [] } : this.body(),
     };
   }
 
   private simple(): AwkStatement {
-    if (this.sees("print", "printf")) {
+    if (this.isAt("print", "printf")) {
       const kind = this.advance().text as "print" | "printf";
       const items = this.printed();
-      if (!this.sees(">", ">>", "|")) return { kind, items };
+      if (!this.isAt(">", ">>", "|")) return { kind, items };
       return { kind, items, to: { how: this.advance().text as ">", target: this.destination() } };
     }
-    if (this.sees("next", "nextfile", "break", "continue")) return { kind: this.advance().text as "next" };
-    if (this.sees("exit", "return")) {
+    if (this.isAt("next", "nextfile", "break", "continue")) return { kind: this.advance().text as "next" };
+    if (this.isAt("exit", "return")) {
       const kind = this.advance().text as "exit";
       return {
         kind,
         value:
-          this.token.kind === "newline" || this.token.kind === "end" || this.sees(";", "}")
+          this.token.kind === "newline" || this.token.kind === "end" || this.isAt(";", "}")
             ? undefined
             : this.expression(),
       };
     }
-    if (this.takes("delete")) {
-      const name = this.needName();
-      return { kind: "delete", name, ...(this.takes("[") && { keys: this.items("]") }) };
+    if (this.accept("delete")) {
+      const name = this.expectName();
+      return { kind: "delete", name, ...(this.accept("[") && { keys: this.items("]") }) };
     }
     return { kind: "expression", of: this.expression() };
   }

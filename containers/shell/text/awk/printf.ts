@@ -1,4 +1,4 @@
-import { formatNumber, padded, WIDEST } from "../format.js";
+import { formatNumber, MAX_WIDTH, padded } from "../format.js";
 import { type AwkValue, toNumber } from "./values.js";
 
 const SPEC = /%([-+ #0]*)(\d+|\*)?(?:\.(\d+|\*)?)?[hlLqjzt]*([\s\S])/g;
@@ -15,7 +15,7 @@ export function formatValues(format: string, values: readonly AwkValue[], text: 
         part === "*" ? Math.trunc(toNumber(values[at++])) : Number(part ?? 0);
       const [wide, places] = [take(width), take(precision)];
       const marks = wide < 0 ? `${flags}-` : flags;
-      const size = Math.min(Math.abs(wide), WIDEST);
+      const size = Math.min(Math.abs(wide), MAX_WIDTH);
       if (type === "c" || type === "s") {
         const value = values[at++];
         const whole =

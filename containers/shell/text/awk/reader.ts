@@ -1,7 +1,7 @@
 import { OutOfMemory } from "../../../errors.js";
 import type { Process, ProgramInput } from "../../../program.js";
 import { Allocation } from "../../memory.js";
-import { fromBytes, LARGEST } from "../bytes.js";
+import { fromBytes, MAX_VALUE_LENGTH } from "../bytes.js";
 import { toRegex } from "./values.js";
 
 /** Splits an input into records, by the current value of RS. */
@@ -51,7 +51,7 @@ export class RecordReader {
         this.text = this.text.slice(this.at) + fromBytes(bytes);
         this.at = 0;
         this.memory.resize(this.text.length);
-        if (this.text.length > LARGEST) throw new OutOfMemory();
+        if (this.text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
       }
     }
   }

@@ -1,10 +1,10 @@
 import { OutOfMemory } from "../../../errors.js";
 import { CommandError } from "../../options.js";
-import { LARGEST } from "../bytes.js";
+import { MAX_VALUE_LENGTH } from "../bytes.js";
 import { type AwkValue, type AwkVariable, InputText, toNumber, toRegex, toText } from "./values.js";
 
 /** More fields than any line has. */
-const MOST_FIELDS = 1_000_000;
+const MAX_FIELDS = 1_000_000;
 
 /** Splits a string by FS, or by the third argument of `split`. */
 export function partsOf(
@@ -55,7 +55,7 @@ export class RecordFields {
       this.text = this.split()
         .map((value) => toText(value, format))
         .join(toText(OFS.value as AwkValue, format));
-      if (this.text.length > LARGEST) throw new OutOfMemory();
+      if (this.text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
       this.isStale = false;
     }
     return this.text;
@@ -82,7 +82,7 @@ export class RecordFields {
   }
 
   resize(count: number): void {
-    if (!(count >= 0 && count <= MOST_FIELDS)) throw new CommandError("Access to negative field");
+    if (!(count >= 0 && count <= MAX_FIELDS)) throw new CommandError("Access to negative field");
     const fields = this.split();
     while (fields.length < count) fields.push("");
     fields.length = count;
@@ -107,6 +107,6 @@ export class RecordFields {
 /** A field's number. */
 export function indexOf(value: AwkValue): number {
   const index = Math.trunc(toNumber(value));
-  if (!(index >= 0 && index <= MOST_FIELDS)) throw new CommandError("Access to negative field");
+  if (!(index >= 0 && index <= MAX_FIELDS)) throw new CommandError("Access to negative field");
   return index;
 }

@@ -82,7 +82,7 @@ export class Compiler extends ExpressionCompiler {
   private statement(node: AwkStatement): void {
     switch (node.kind) {
       case "block":
-        for (const one of node.statements) this.statement(one);
+        for (const statement of node.statements) this.statement(statement);
         return;
       case "expression":
         this.expression(node.of);

@@ -41,9 +41,9 @@ export class AwkStreams {
   async close(name: string): Promise<number> {
     let code = -1;
     for (const open of [this.outputs, this.inputs]) {
-      const one = open.get(name);
+      const stream = open.get(name);
       open.delete(name);
-      if (one) code = await one.close();
+      if (stream) code = await stream.close();
     }
     return code;
   }

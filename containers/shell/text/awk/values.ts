@@ -48,9 +48,9 @@ export const isTrue = (value: AwkValue): boolean =>
       : value instanceof InputText && value.text !== "";
 
 /** Negative, 0 or positive; compares numbers when both are numbers. */
-export function compare(one: AwkValue, other: AwkValue, format: string): number {
-  if (isNumeric(one) && isNumeric(other)) return toNumber(one) - toNumber(other);
-  return compareValues(toText(one, format), toText(other, format));
+export function compare(a: AwkValue, b: AwkValue, format: string): number {
+  if (isNumeric(a) && isNumeric(b)) return toNumber(a) - toNumber(b);
+  return compareValues(toText(a, format), toText(b, format));
 }
 
 export function scalarOf({ value }: AwkVariable): AwkValue {

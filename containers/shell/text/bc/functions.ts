@@ -4,9 +4,9 @@
  */
 import { type Decimal, integerRoot, rescaled, whole } from "./number.js";
 
-type Series = (x: bigint, one: bigint) => bigint;
-const MORE_PLACES = 20;
-const MOST_TERMS = 100_000n;
+type Series = (x: bigint, unit: bigint) => bigint;
+const GUARD_DIGITS = 20;
+const MAX_TERMS = 100_000n;
 
 /** Adds terms until they are 0. */
 function sum(
@@ -15,7 +15,7 @@ function sum(
   part = (term: bigint, _: bigint): bigint => term,
 ): bigint {
   let [total, term] = [first, first];
-  for (let i = 1n; term !== 0n && i < MOST_TERMS; i++) {
+  for (let i = 1n; term !== 0n && i < MAX_TERMS; i++) {
     term = next(term, i);
     total += part(term, i);
   }
@@ -23,49 +23,49 @@ function sum(
 }
 
 /** Sums the odd terms of a power series, each divided by its exponent. */
-const oddSum = (x: bigint, square: bigint, one: bigint): bigint =>
+const oddSum = (x: bigint, square: bigint, unit: bigint): bigint =>
   sum(
     x,
-    (term) => (term * square) / one,
+    (term) => (term * square) / unit,
     (term, i) => term / (2n * i + 1n),
   );
 
-const exponential: Series = (x, one) => {
+const exponential: Series = (x, unit) => {
   // halves the value until it is small, and squares the result as often
   let halves = 0n;
-  while ((x < 0n ? -x : x) >> halves > one) halves++;
-  let result = sum(one, (term, i) => (term * x) / ((one * i) << halves));
-  for (let i = 0n; i < halves; i++) result = (result * result) / one;
+  while ((x < 0n ? -x : x) >> halves > unit) halves++;
+  let result = sum(unit, (term, i) => (term * x) / ((unit * i) << halves));
+  for (let i = 0n; i < halves; i++) result = (result * result) / unit;
   return result;
 };
 
-const arctangent: Series = (x, one) => {
+const arctangent: Series = (x, unit) => {
   let [doubles, small] = [0n, x];
-  for (; small > one / 5n || small < -one / 5n; doubles++)
-    small = (small * one) / (one + integerRoot(one * one + small * small));
-  return oddSum(small, (-small * small) / one, one) << doubles;
+  for (; small > unit / 5n || small < -unit / 5n; doubles++)
+    small = (small * unit) / (unit + integerRoot(unit * unit + small * small));
+  return oddSum(small, (-small * small) / unit, unit) << doubles;
 };
 
-const logarithm: Series = (x, one) => {
+const logarithm: Series = (x, unit) => {
   let [doubles, small] = [1n, x];
-  for (; small > 2n * one || 2n * small < one; doubles++) small = integerRoot(small * one);
-  const part = ((small - one) * one) / (small + one);
-  return oddSum(part, (part * part) / one, one) << doubles;
+  for (; small > 2n * unit || 2n * small < unit; doubles++) small = integerRoot(small * unit);
+  const part = ((small - unit) * unit) / (small + unit);
+  return oddSum(part, (part * part) / unit, unit) << doubles;
 };
 
 /** Sine and cosine differ in their first term, and so in the divisors. */
-const wave =
+const sineOrCosine =
   (isSine: boolean): Series =>
-  (x, one) => {
-    const small = x % (8n * arctangent(one, one));
-    const square = (-small * small) / one;
-    return sum(isSine ? small : one, (term, i) => (term * square) / one / (2n * i * (2n * i + (isSine ? 1n : -1n))));
+  (x, unit) => {
+    const small = x % (8n * arctangent(unit, unit));
+    const square = (-small * small) / unit;
+    return sum(isSine ? small : unit, (term, i) => (term * square) / unit / (2n * i * (2n * i + (isSine ? 1n : -1n))));
   };
 
 const precisely =
   (series: Series) =>
   (value: Decimal, scale: number): Decimal => {
-    const places = scale + MORE_PLACES;
+    const places = scale + GUARD_DIGITS;
     return rescaled({ digits: series(rescaled(value, places).digits, 10n ** BigInt(places)), scale: places }, scale);
   };
 
@@ -73,7 +73,7 @@ export const LIBRARY: Readonly<Record<string, (value: Decimal, scale: number) =>
   e: precisely(exponential),
   l: (value, scale) =>
     value.digits > 0n ? precisely(logarithm)(value, scale) : rescaled(whole(1n - 10n ** BigInt(scale)), scale),
-  s: precisely(wave(true)),
-  c: precisely(wave(false)),
+  s: precisely(sineOrCosine(true)),
+  c: precisely(sineOrCosine(false)),
   a: precisely(arctangent),
 };

@@ -1,8 +1,8 @@
 import type { Process, Program } from "../../../program.js";
 import { failingWith } from "../../complain.js";
 import { CommandError, readOptions } from "../../options.js";
-import { allOf } from "../../streams.js";
-import { inputNeeded, toBytes } from "../bytes.js";
+import { readAll } from "../../streams.js";
+import { requireInput, toBytes } from "../bytes.js";
 import { RELATIONS } from "../order.js";
 import { LIBRARY } from "./functions.js";
 import { calculate, compare, type Decimal, formatDecimal, read, root, toNumber, whole } from "./number.js";
@@ -12,7 +12,7 @@ type BcVariable = Extract<BcExpression, { kind: "name" }>;
 type BcJump = "break" | "continue" | "quit" | { readonly value: Decimal } | undefined;
 
 const ZERO = whole(0);
-const MOST_CALLS = 500;
+const MAX_CALLS = 500;
 const isTrue = (value: Decimal): boolean => value.digits !== 0n;
 
 class Bc {
@@ -62,8 +62,8 @@ class Bc {
           await this.write(typeof item === "string" ? item : this.show(await this.value(item)));
         return undefined;
       case "block":
-        for (const one of node.statements) {
-          const ending = await this.execute(one);
+        for (const statement of node.statements) {
+          const ending = await this.execute(statement);
           if (ending) return ending;
         }
         return undefined;
@@ -150,13 +150,13 @@ class Bc {
       throw new CommandError("undefined function");
     }
     if (called.parameters.length !== args.length) throw new CommandError("mismatched parameters");
-    if (++this.calls > MOST_CALLS) throw new CommandError("too many calls within calls");
+    if (++this.calls > MAX_CALLS) throw new CommandError("too many calls within calls");
     // the function's local names get their old values back when it returns
     const own = [...called.parameters, ...called.own];
-    const before = own.map((one) => this.variables.get(one));
-    for (const [i, one] of own.entries()) this.variables.set(one, args[i] ?? ZERO);
+    const before = own.map((local) => this.variables.get(local));
+    for (const [i, local] of own.entries()) this.variables.set(local, args[i] ?? ZERO);
     const ending = await this.execute(called.body);
-    for (const [i, one] of own.entries()) this.variables.set(one, before[i] ?? ZERO);
+    for (const [i, local] of own.entries()) this.variables.set(local, before[i] ?? ZERO);
     this.calls--;
     return typeof ending === "object" ? ending.value : ZERO;
   }
@@ -166,7 +166,7 @@ export const bc: Program = failingWith(1, async (process) => {
   const options = readOptions(process.args, "q,quiet l,mathlib swi");
   const work = new Bc(process, options.has("l"));
   for (const path of options.rest)
-    if (await work.run((await allOf(process, inputNeeded(process, path))).toString("latin1"))) return 0;
-  await work.run((await allOf(process, process.stdin)).toString("latin1"));
+    if (await work.run((await readAll(process, requireInput(process, path))).toString("latin1"))) return 0;
+  await work.run((await readAll(process, process.stdin)).toString("latin1"));
   return 0;
 });

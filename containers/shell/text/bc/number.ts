@@ -8,58 +8,58 @@ export interface Decimal {
 }
 
 /** The largest number of digits that is calculated. */
-const MOST_DIGITS = 100_000;
+const MAX_DIGITS = 100_000;
 
 const tens = (count: number): bigint => 10n ** BigInt(count);
 export const whole = (value: number | bigint): Decimal => ({ digits: BigInt(value), scale: 0 });
 
 export function rescaled({ digits, scale }: Decimal, to: number): Decimal {
-  if (to > MOST_DIGITS) throw new CommandError("scale is too large");
+  if (to > MAX_DIGITS) throw new CommandError("scale is too large");
   return { digits: to >= scale ? digits * tens(to - scale) : digits / tens(scale - to), scale: to };
 }
 
 /** Both numbers with the same number of decimal places. */
-function aligned(one: Decimal, other: Decimal): [bigint, bigint, number] {
-  const scale = Math.max(one.scale, other.scale);
-  return [rescaled(one, scale).digits, rescaled(other, scale).digits, scale];
+function aligned(left: Decimal, right: Decimal): [bigint, bigint, number] {
+  const scale = Math.max(left.scale, right.scale);
+  return [rescaled(left, scale).digits, rescaled(right, scale).digits, scale];
 }
 
-export function compare(one: Decimal, other: Decimal): number {
-  const [a, b] = aligned(one, other);
+export function compare(left: Decimal, right: Decimal): number {
+  const [a, b] = aligned(left, right);
   return compareValues(a, b);
 }
 
 export const toNumber = ({ digits, scale }: Decimal): number => Number(digits / tens(scale));
 
 /** Calculates with the number of decimal places that POSIX requires. */
-export function calculate(operator: string, one: Decimal, other: Decimal, scale: number): Decimal {
-  const [a, b, both] = aligned(one, other);
+export function calculate(operator: string, left: Decimal, right: Decimal, scale: number): Decimal {
+  const [a, b, both] = aligned(left, right);
   if (operator === "+") return { digits: a + b, scale: both };
   if (operator === "-") return { digits: a - b, scale: both };
   if (operator === "*") {
-    const places = Math.min(one.scale + other.scale, Math.max(scale, one.scale, other.scale));
-    return rescaled({ digits: one.digits * other.digits, scale: one.scale + other.scale }, places);
+    const places = Math.min(left.scale + right.scale, Math.max(scale, left.scale, right.scale));
+    return rescaled({ digits: left.digits * right.digits, scale: left.scale + right.scale }, places);
   }
-  if (operator === "^") return power(one, other, scale);
-  if (other.digits === 0n) throw new CommandError("divide by zero");
+  if (operator === "^") return power(left, right, scale);
+  if (right.digits === 0n) throw new CommandError("divide by zero");
   const quotient: Decimal = {
     digits:
-      (rescaled(one, one.scale + other.scale + scale).digits * tens(other.scale)) /
-      other.digits /
-      tens(one.scale + other.scale),
+      (rescaled(left, left.scale + right.scale + scale).digits * tens(right.scale)) /
+      right.digits /
+      tens(left.scale + right.scale),
     scale,
   };
   if (operator === "/") return quotient;
-  const places = Math.max(scale + other.scale, one.scale);
+  const places = Math.max(scale + right.scale, left.scale);
   return rescaled(
-    calculate("-", one, { digits: quotient.digits * other.digits, scale: quotient.scale + other.scale }, scale),
+    calculate("-", left, { digits: quotient.digits * right.digits, scale: quotient.scale + right.scale }, scale),
     places,
   );
 }
 
 function power(base: Decimal, exponent: Decimal, scale: number): Decimal {
   const times = Math.abs(toNumber(exponent));
-  if (times * String(base.digits).length > MOST_DIGITS) throw new CommandError("exponent is too large");
+  if (times * String(base.digits).length > MAX_DIGITS) throw new CommandError("exponent is too large");
   const result: Decimal = { digits: base.digits ** BigInt(times), scale: base.scale * times };
   if (exponent.digits < 0n) return calculate("/", whole(1), result, scale);
   return rescaled(result, Math.min(result.scale, Math.max(scale, base.scale)));

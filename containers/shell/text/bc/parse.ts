@@ -1,5 +1,5 @@
-import { parseLevels } from "../../levels.js";
 import { CommandError } from "../../options.js";
+import { parseBinaryOperators } from "../../precedence.js";
 import { TokenScanner } from "../scanner.js";
 
 export type BcExpression =
@@ -65,10 +65,10 @@ export class BcParser extends TokenScanner {
 
   /** The next statement; undefined at the end. Throws CommandError. */
   next(): BcStatement | undefined {
-    while (this.takes("\n", ";"));
+    while (this.accept("\n", ";"));
     if (this.token === "") return undefined;
     const statement = this.statement();
-    if (this.token !== "" && !this.takes("\n", ";"))
+    if (this.token !== "" && !this.accept("\n", ";"))
       throw new CommandError(`bad statement terminator at '${this.token}'`);
     return statement;
   }
@@ -89,17 +89,17 @@ export class BcParser extends TokenScanner {
   private block(): BcStatement {
     const statements: BcStatement[] = [];
     for (;;) {
-      while (this.takes("\n", ";"));
-      if (this.takes("}")) return { kind: "block", statements };
+      while (this.accept("\n", ";"));
+      if (this.accept("}")) return { kind: "block", statements };
       if (this.token === "") throw new CommandError("unexpected end of file");
       statements.push(this.statement());
     }
   }
 
   private statement(): BcStatement {
-    if (this.takes("{")) return this.block();
+    if (this.accept("{")) return this.block();
     if (this.token.startsWith('"')) return { kind: "print", items: [this.advance().slice(1, -1)] };
-    if (this.takes("print")) {
+    if (this.accept("print")) {
       const items: (string | BcExpression)[] = [];
       do
         items.push(
@@ -107,43 +107,43 @@ export class BcParser extends TokenScanner {
             ? this.advance().slice(1, -1).replaceAll("\\n", "\n").replaceAll("\\t", "\t")
             : this.expression(),
         );
-      while (this.takes(","));
+      while (this.accept(","));
       return { kind: "print", items };
     }
-    if (this.takes("if")) {
+    if (this.accept("if")) {
       const condition = this.condition();
       const yes = this.body();
-      return { kind: "if", condition, yes, ...(this.takes("else") && { no: this.body() }) };
+      return { kind: "if", condition, yes, ...(this.accept("else") && { no: this.body() }) };
     }
-    if (this.takes("while")) return { kind: "loop", condition: this.condition(), body: this.body() };
-    if (this.takes("for")) return this.loop();
-    if (this.takes("define")) return this.definition();
-    if (this.takes("return"))
+    if (this.accept("while")) return { kind: "loop", condition: this.condition(), body: this.body() };
+    if (this.accept("for")) return this.loop();
+    if (this.accept("define")) return this.definition();
+    if (this.accept("return"))
       return { kind: "return", value: ["\n", ";", "}", ""].includes(this.token) ? undefined : this.expression() };
-    const word = this.takes("break", "continue", "quit", "halt");
+    const word = this.accept("break", "continue", "quit", "halt");
     if (word) return { kind: word === "halt" ? "quit" : (word as "quit") };
     return { kind: "show", of: this.expression() };
   }
 
   private condition(): BcExpression {
-    this.need("(");
+    this.expect("(");
     const condition = this.expression();
-    this.need(")");
+    this.expect(")");
     return condition;
   }
 
   private body(): BcStatement {
-    this.takes("\n");
+    this.accept("\n");
     return this.statement();
   }
 
   private loop(): BcStatement {
     const part = (end: string): BcExpression | undefined => {
       const found = this.token === end ? undefined : this.expression();
-      this.need(end);
+      this.expect(end);
       return found;
     };
-    this.need("(");
+    this.expect("(");
     const [first, condition, step] = [part(";"), part(";"), part(")")];
     return { kind: "loop", first, condition, step, body: this.body() };
   }
@@ -152,74 +152,74 @@ export class BcParser extends TokenScanner {
     const name = this.advance();
     const names = (end: readonly string[]): string[] => {
       const found: string[] = [];
-      while (!this.takes(...end)) {
+      while (!this.accept(...end)) {
         found.push(this.advance());
-        this.takes(",");
+        this.accept(",");
         if (this.token === "") throw new CommandError("bad function definition");
       }
       return found;
     };
-    this.need("(");
+    this.expect("(");
     const parameters = names([")"]);
-    while (this.takes("\n"));
-    this.need("{");
-    while (this.takes("\n", ";"));
-    const own = this.takes("auto") ? names(["\n", ";"]) : [];
+    while (this.accept("\n"));
+    this.expect("{");
+    while (this.accept("\n", ";"));
+    const own = this.accept("auto") ? names(["\n", ";"]) : [];
     return { kind: "define", name, parameters, own, body: this.block() };
   }
 
   private expression(): BcExpression {
     const left = this.binary();
-    const operator = this.takes("=", "+=", "-=", "*=", "/=", "%=", "^=");
+    const operator = this.accept("=", "+=", "-=", "*=", "/=", "%=", "^=");
     if (!operator) return left;
     if (left.kind !== "name") throw new CommandError("bad assignment");
     return { kind: "assign", operator, to: left, value: this.expression() };
   }
 
   private binary(): BcExpression {
-    return parseLevels<BcExpression>(LEVELS, {
-      take: (operators) => this.takes(...operators),
+    return parseBinaryOperators<BcExpression>(LEVELS, {
+      take: (operators) => this.accept(...operators),
       operand: () => this.signed(),
       join: (operator, left, right) => ({ kind: "binary", operator, left, right }),
     });
   }
 
   private signed(): BcExpression {
-    const operator = this.takes("-", "!");
+    const operator = this.accept("-", "!");
     if (operator) return { kind: "unary", operator, of: this.signed() };
     const left = this.operand();
-    return this.takes("^") ? { kind: "binary", operator: "^", left, right: this.signed() } : left;
+    return this.accept("^") ? { kind: "binary", operator: "^", left, right: this.signed() } : left;
   }
 
   private operand(): BcExpression {
-    const step = this.takes("++", "--");
+    const step = this.accept("++", "--");
     const operand = this.primary();
     if (operand.kind !== "name") return operand;
     if (step) return { kind: "step", by: step === "++" ? 1 : -1, isBefore: true, to: operand };
-    const after = this.takes("++", "--");
+    const after = this.accept("++", "--");
     return after ? { kind: "step", by: after === "++" ? 1 : -1, isBefore: false, to: operand } : operand;
   }
 
   private primary(): BcExpression {
-    if (this.takes("(")) {
+    if (this.accept("(")) {
       const inner = this.expression();
-      this.need(")");
+      this.expect(")");
       return inner;
     }
-    if (this.takes(".")) return { kind: "name", name: "last" };
+    if (this.accept(".")) return { kind: "name", name: "last" };
     if (isNumber(this.token)) return { kind: "number", text: this.advance() };
     if (!isName(this.token)) throw new CommandError(`bad expression at '${this.token.trim()}'`);
     const name = this.advance();
-    if (this.takes("[")) {
+    if (this.accept("[")) {
       const index = this.expression();
-      this.need("]");
+      this.expect("]");
       return { kind: "name", name, index };
     }
-    if (!this.takes("(")) return { kind: "name", name };
+    if (!this.accept("(")) return { kind: "name", name };
     const args: BcExpression[] = [];
-    while (!this.takes(")")) {
+    while (!this.accept(")")) {
       args.push(this.expression());
-      this.takes(",");
+      this.accept(",");
     }
     return { kind: "call", name, args };
   }

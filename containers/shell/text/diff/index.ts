@@ -13,7 +13,7 @@ import { changes } from "./script.js";
 import { unified } from "./unified.js";
 
 /** How many lines are handled before yielding to the event loop. */
-const AT_ONCE = 16_384;
+const BATCH_SIZE = 16_384;
 const NOTHING: Lines = { lines: [], isWhole: true };
 
 class Diff {
@@ -35,15 +35,15 @@ class Diff {
   }
 
   /** Compares two files, or all files of two folders. Returns whether they are the same. */
-  async paths(one: string, other: string): Promise<boolean> {
+  async paths(leftPath: string, rightPath: string): Promise<boolean> {
     const { files } = this.process;
     const isFolder = (path: string): boolean => path !== "-" && files.kind(path) === "directory";
     const name = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
-    if (isFolder(one) && isFolder(other)) return this.folders(one, other);
+    if (isFolder(leftPath) && isFolder(rightPath)) return this.folders(leftPath, rightPath);
     // a file and a folder: compares with the file of that name in the folder
-    if (isFolder(one)) return this.paths(`${one}/${name(other)}`, other);
-    if (isFolder(other)) return this.paths(one, `${other}/${name(one)}`);
-    return this.files(one, other);
+    if (isFolder(leftPath)) return this.paths(`${leftPath}/${name(rightPath)}`, rightPath);
+    if (isFolder(rightPath)) return this.paths(leftPath, `${rightPath}/${name(leftPath)}`);
+    return this.files(leftPath, rightPath);
   }
 
   async flush(): Promise<void> {
@@ -51,13 +51,13 @@ class Diff {
   }
 
   /** `inside`: the path below the folders on the command line. */
-  private async folders(one: string, other: string, inside = ""): Promise<boolean> {
+  private async folders(leftPath: string, rightPath: string, inside = ""): Promise<boolean> {
     const { files } = this.process;
     const { has } = this.options;
     let isSame = true;
-    const [first, second] = [files.names(one), files.names(other)];
+    const [first, second] = [files.names(leftPath), files.names(rightPath)];
     for (const name of [...new Set([...first, ...second])].sort()) {
-      const [here, there] = [`${one}/${name}`, `${other}/${name}`];
+      const [here, there] = [`${leftPath}/${name}`, `${rightPath}/${name}`];
       const isFolder = files.kind(here) === "directory" || files.kind(there) === "directory";
       if (first.includes(name) && second.includes(name)) {
         if (files.kind(here) !== files.kind(there))
@@ -72,7 +72,7 @@ class Diff {
       } else if (has("N") && !isFolder)
         await this.files(first.includes(name) ? here : "/dev/null", second.includes(name) ? there : "/dev/null");
       else {
-        const folder = first.includes(name) ? one : other;
+        const folder = first.includes(name) ? leftPath : rightPath;
         // busybox's `-r` shows only files, with their relative paths
         if (this.isGnu || !has("r")) await this.out.add(`Only in ${folder}: ${name}\n`);
         else if (!isFolder)
@@ -83,23 +83,25 @@ class Diff {
     return isSame;
   }
 
-  private async files(one: string, other: string, isBelow = false): Promise<boolean> {
+  private async files(leftPath: string, rightPath: string, isBelow = false): Promise<boolean> {
     const { has, value, values } = this.options;
     this.memory.free();
-    const [first, second] = [await this.read(one), await this.read(other)];
+    const [first, second] = [await this.read(leftPath), await this.read(rightPath)];
     const found = await changes(await this.keys(first), await this.keys(second), () => this.process.turn());
     const isSame = found.length === 0;
-    if (isSame && has("s")) await this.out.add(`Files ${one} and ${other} are identical\n`);
+    if (isSame && has("s")) await this.out.add(`Files ${leftPath} and ${rightPath} are identical\n`);
     if (isSame) return true;
-    if (has("q")) await this.out.add(`Files ${one} and ${other} differ\n`);
+    if (has("q")) await this.out.add(`Files ${leftPath} and ${rightPath} differ\n`);
     else {
       const labels = values("L");
-      if (isBelow && this.isGnu) await this.out.add(fromWord(`${this.command} ${one} ${other}\n`));
+      if (isBelow && this.isGnu) await this.out.add(fromWord(`${this.command} ${leftPath} ${rightPath}\n`));
       if (this.isGnu && !has("u") && !has("U")) {
         for (const text of normal(first, second, found)) await this.out.add(text);
         return false;
       }
-      await this.out.add(fromWord(`--- ${labels[0] ?? this.title(one)}\n+++ ${labels[1] ?? this.title(other)}\n`));
+      await this.out.add(
+        fromWord(`--- ${labels[0] ?? this.title(leftPath)}\n+++ ${labels[1] ?? this.title(rightPath)}\n`),
+      );
       for (const line of unified(first, second, found, count(value("U") ?? "3"))) await this.out.add(line);
     }
     return false;
@@ -122,7 +124,7 @@ class Diff {
       if (has("w")) key = key.replace(/\s+/g, "");
       else if (has("b")) key = key.replace(/\s+/g, " ").trimEnd();
       keys.push(has("i") ? key.toLowerCase() : key);
-      if (keys.length % AT_ONCE === 0) await this.process.turn();
+      if (keys.length % BATCH_SIZE === 0) await this.process.turn();
     }
     // a last line without a newline differs from one with it; no other line contains a newline
     if (!isWhole) keys[keys.length - 1] += "\n";
@@ -146,14 +148,14 @@ const OPTIONS = `
 
 export const diff: Program = failingWith(2, async (process) => {
   const options = readOptions(process.args, OPTIONS);
-  const [one, other] = options.rest;
-  if (other === undefined || options.rest.length > 2)
-    throw new UsageError(other === undefined ? "missing operand" : `extra operand '${options.rest[2]}'`);
+  const [leftPath, rightPath] = options.rest;
+  if (rightPath === undefined || options.rest.length > 2)
+    throw new UsageError(rightPath === undefined ? "missing operand" : `extra operand '${options.rest[2]}'`);
   const work = new Diff(process, options);
-  for (const path of [one, other])
+  for (const path of [leftPath, rightPath])
     if (path !== "-" && !options.has("N") && process.files.kind(path) === undefined && !path.startsWith("/dev/"))
       throw new UsageError(`can't stat '${path}': ${new SystemError("ENOENT").message}`);
-  const isSame = await work.paths(one, other);
+  const isSame = await work.paths(leftPath, rightPath);
   await work.flush();
   return isSame ? 0 : 1;
 });

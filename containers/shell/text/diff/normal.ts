@@ -6,12 +6,12 @@ const range = (from: number, to: number): string =>
   to - from > 1 ? `${from + 1},${to}` : `${to === from ? from : from + 1}`;
 
 /** The output of `diff` without options, by POSIX and GNU. */
-export function* normal(one: Lines, other: Lines, changes: readonly LineChange[]): Generator<string> {
+export function* normal(oldLines: Lines, newLines: Lines, changes: readonly LineChange[]): Generator<string> {
   const lines = (mark: string, text: Lines, [from, to]: readonly [number, number]): string =>
     Array.from({ length: to - from }, (_, i) => marked(mark, text, from + i)).join("");
   for (const { from, to } of changes) {
     const letter = from[0] === from[1] ? "a" : to[0] === to[1] ? "d" : "c";
     yield `${range(...from)}${letter}${range(...to)}\n`;
-    yield lines("< ", one, from) + (letter === "c" ? "---\n" : "") + lines("> ", other, to);
+    yield lines("< ", oldLines, from) + (letter === "c" ? "---\n" : "") + lines("> ", newLines, to);
   }
 }

@@ -11,36 +11,36 @@ export interface LineChange {
  * With more differences, the rest counts as one change: time and memory of the search grow with the square of their
  * number.
  */
-const MOST_EDITS = 2000;
+const MAX_EDITS = 2000;
 /** How many lines are handled before yielding to the event loop. */
-const AT_ONCE = 16_384;
+const BATCH_SIZE = 16_384;
 
 /** Myers' algorithm: the fewest changes between the two lists. `turn`: lets other work run. */
 export async function changes(
-  one: readonly string[],
-  other: readonly string[],
+  oldLines: readonly string[],
+  newLines: readonly string[],
   turn: () => Promise<void> | undefined,
 ): Promise<LineChange[]> {
   let start = 0;
-  while (start < one.length && start < other.length && one[start] === other[start])
-    if (++start % AT_ONCE === 0) await turn();
-  let [endOne, endOther] = [one.length, other.length];
-  while (endOne > start && endOther > start && one[endOne - 1] === other[endOther - 1]) {
+  while (start < oldLines.length && start < newLines.length && oldLines[start] === newLines[start])
+    if (++start % BATCH_SIZE === 0) await turn();
+  let [endOne, endOther] = [oldLines.length, newLines.length];
+  while (endOne > start && endOther > start && oldLines[endOne - 1] === newLines[endOther - 1]) {
     endOne--;
-    if (--endOther % AT_ONCE === 0) await turn();
+    if (--endOther % BATCH_SIZE === 0) await turn();
   }
   const [n, m] = [endOne - start, endOther - start];
   if (n === 0 && m === 0) return [];
   const traces: Int32Array[] = [];
   let reached = new Int32Array(3);
-  for (let edits = 0; edits <= Math.min(n + m, MOST_EDITS); edits++) {
+  for (let edits = 0; edits <= Math.min(n + m, MAX_EDITS); edits++) {
     // the furthest point on each diagonal after this many edits
     const next = new Int32Array(2 * edits + 3);
     traces.push(reached);
     for (let k = -edits; k <= edits; k += 2) {
       const [left, right] = [reached[k + edits - 1] ?? 0, reached[k + edits + 1] ?? 0];
       let x = edits === 0 ? 0 : k === -edits || (k !== edits && left < right) ? right : left + 1;
-      while (x < n && x - k < m && one[start + x] === other[start + x - k]) x++;
+      while (x < n && x - k < m && oldLines[start + x] === newLines[start + x - k]) x++;
       next[k + edits + 1] = x;
       if (x >= n && x - k >= m) return walk(traces, n, m, start, edits);
     }

@@ -8,22 +8,27 @@ const range = (from: number, count: number): string =>
   count === 1 ? `${from + 1}` : `${count === 0 ? from : from + 1},${count}`;
 
 /** The changes with the lines around them. */
-export function* unified(one: Lines, other: Lines, changes: readonly LineChange[], context: number): Generator<string> {
+export function* unified(
+  oldLines: Lines,
+  newLines: Lines,
+  changes: readonly LineChange[],
+  context: number,
+): Generator<string> {
   for (let first = 0; first < changes.length; ) {
     let last = first;
     // changes that are close to each other appear together
     while (last + 1 < changes.length && changes[last + 1].from[0] - changes[last].from[1] <= 2 * context) last++;
     const before = Math.min(context, changes[first].from[0]);
-    const after = Math.min(context, one.lines.length - changes[last].from[1]);
+    const after = Math.min(context, oldLines.lines.length - changes[last].from[1]);
     const [from, to] = [changes[first].from[0] - before, changes[first].to[0] - before];
     yield `@@ -${range(from, changes[last].from[1] + after - from)} +${range(to, changes[last].to[1] + after - to)} @@\n`;
     let at = from;
     for (const change of changes.slice(first, last + 1)) {
-      for (; at < change.from[0]; at++) yield marked(" ", one, at);
-      for (; at < change.from[1]; at++) yield marked("-", one, at);
-      for (let i = change.to[0]; i < change.to[1]; i++) yield marked("+", other, i);
+      for (; at < change.from[0]; at++) yield marked(" ", oldLines, at);
+      for (; at < change.from[1]; at++) yield marked("-", oldLines, at);
+      for (let i = change.to[0]; i < change.to[1]; i++) yield marked("+", newLines, i);
     }
-    for (; at < changes[last].from[1] + after; at++) yield marked(" ", one, at);
+    for (; at < changes[last].from[1] + after; at++) yield marked(" ", oldLines, at);
     first = last + 1;
   }
 }

@@ -5,15 +5,15 @@ import { formatNumber } from "../format.js";
 import { count } from "../numbers.js";
 import { unescaped } from "../sed/replace.js";
 import { dump } from "./lines.js";
-import { CHARACTERS, type DumpUnit, unitsOf, visible, whole } from "./units.js";
+import { CHARACTERS, type DumpUnit, integerUnit, unitsOf, visible } from "./units.js";
 
 const WIDTH = 16;
 const UNITS: Readonly<Record<string, DumpUnit>> = {
-  b: whole("o", 1),
+  b: integerUnit("o", 1),
   c: CHARACTERS,
-  d: whole("u", 2, 3),
-  o: whole("o", 2, 2),
-  x: whole("x", 2, 4),
+  d: integerUnit("u", 2, 3),
+  o: integerUnit("o", 2, 2),
+  x: integerUnit("x", 2, 4),
 };
 const hex = (offset: number, digits: number): string => offset.toString(16).padStart(digits, "0");
 
@@ -61,7 +61,7 @@ export const hexdump: Program = async (process) => {
   const options = readOptions(process.args, "C,canonical v,no-squeezing n,length: s,skip: bcdoxe:");
   const limits = {
     skip: Number(options.value("s") ?? 0) || count(options.value("s") ?? "0"),
-    most: options.has("n") ? count(options.value("n") as string) : Number.POSITIVE_INFINITY,
+    max: options.has("n") ? count(options.value("n") as string) : Number.POSITIVE_INFINITY,
   };
   const isVerbose = options.has("v");
   if (options.has("e")) {
@@ -77,7 +77,7 @@ export const hexdump: Program = async (process) => {
   }
   const isCanonical = options.has("C") || nameOf(process) === "hd";
   const letter = Object.keys(UNITS).find(options.has);
-  const unit = letter === undefined ? whole("x", 2) : UNITS[letter];
+  const unit = letter === undefined ? integerUnit("x", 2) : UNITS[letter];
   const digits = isCanonical ? 8 : 7;
   return dump(process, options.rest, {
     ...limits,

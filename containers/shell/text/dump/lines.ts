@@ -5,7 +5,7 @@ import { BufferedOutput, eachFile } from "../bytes.js";
 interface Dump {
   readonly width: number;
   readonly skip: number;
-  readonly most: number;
+  readonly max: number;
   /** Also shows lines that are the same as the one before. */
   readonly isVerbose: boolean;
   line(bytes: Uint8Array, offset: number): string;
@@ -19,12 +19,12 @@ interface Dump {
 export async function dump(
   process: Process,
   paths: readonly string[],
-  { width, skip, most, isVerbose, line, after = "\n", end }: Dump,
+  { width, skip, max, isVerbose, line, after = "\n", end }: Dump,
 ): Promise<number> {
   const out = new BufferedOutput(process.stdout);
   const memory = new Allocation(process);
   let left = Buffer.alloc(0);
-  let [offset, toSkip, toShow] = [0, skip, most];
+  let [offset, toSkip, toShow] = [0, skip, max];
   let last: Buffer | undefined;
   let isFolded = false;
   const show = (bytes: Buffer): Promise<void> | undefined => {

@@ -2,7 +2,7 @@ import type { Program } from "../../../program.js";
 import { readOptions, UsageError } from "../../options.js";
 import { count } from "../numbers.js";
 import { dump } from "./lines.js";
-import { CHARACTERS, type DumpUnit, floating, NAMED, unitsOf, visible, whole } from "./units.js";
+import { CHARACTERS, type DumpUnit, floating, integerUnit, NAMED, unitsOf, visible } from "./units.js";
 
 interface OdFormat {
   readonly unit: DumpUnit;
@@ -41,7 +41,8 @@ function readTypes(text: string): OdFormat[] {
     const bytes = SIZES[size] ?? Number(size);
     if (![1, 2, 4, 8].includes(bytes))
       throw new UsageError(`invalid type string '${text}'; ${size}-byte integral type is not supported`);
-    const unit = type === "a" ? NAMED : type === "c" ? CHARACTERS : type === "f" ? floating(bytes) : whole(type, bytes);
+    const unit =
+      type === "a" ? NAMED : type === "c" ? CHARACTERS : type === "f" ? floating(bytes) : integerUnit(type, bytes);
     return { unit, hasText: z === "z" };
   });
 }
@@ -79,7 +80,7 @@ export const od: Program = async (process) => {
   return dump(process, options.rest, {
     width,
     skip: offsetOf(options.value("j") ?? "0"),
-    most: options.has("N") ? offsetOf(options.value("N") as string) : Number.POSITIVE_INFINITY,
+    max: options.has("N") ? offsetOf(options.value("N") as string) : Number.POSITIVE_INFINITY,
     isVerbose: options.has("v"),
     line,
     ...(radix !== "n" && { end: address }),

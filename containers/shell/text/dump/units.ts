@@ -44,13 +44,13 @@ export const NAMED: DumpUnit = {
 };
 
 /** Little-endian, as on the machines of real containers. */
-function wholeOf(bytes: Uint8Array, isSigned: boolean, size: number): bigint {
+function integerOf(bytes: Uint8Array, isSigned: boolean, size: number): bigint {
   const value = bytes.reduceRight((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
   return isSigned ? BigInt.asIntN(8 * size, value) : value;
 }
 
 /** An integer of `type` `x`, `o`, `u` or `d`. Without `blanks`, it is as wide as its largest value and one space. */
-export function whole(type: string, size: number, blanks?: number): DumpUnit {
+export function integerUnit(type: string, size: number, blanks?: number): DumpUnit {
   const base = type === "x" ? 16 : type === "o" ? 8 : 10;
   const digits = (2n ** BigInt(8 * size) - 1n).toString(base).length;
   // decimal numbers have leading zeros only with a given width
@@ -59,7 +59,7 @@ export function whole(type: string, size: number, blanks?: number): DumpUnit {
     size,
     width: digits + (blanks ?? 1) + (type === "d" ? 1 : 0),
     text: (bytes) =>
-      wholeOf(bytes, type === "d", size)
+      integerOf(bytes, type === "d", size)
         .toString(base)
         .padStart(fills ? digits : 0, "0"),
   };

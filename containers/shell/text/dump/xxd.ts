@@ -1,14 +1,14 @@
 import type { Process, Program } from "../../../program.js";
 import { readOptions } from "../../options.js";
-import { eachFile, groupsOf } from "../bytes.js";
+import { eachFile, lineBatches } from "../bytes.js";
 import { count } from "../numbers.js";
 import { dump } from "./lines.js";
 import { visible } from "./units.js";
 
 /** `-r`: converts a hex dump back to bytes. */
-function back(process: Process, paths: readonly string[], isPlain: boolean): Promise<number> {
+function reverseDump(process: Process, paths: readonly string[], isPlain: boolean): Promise<number> {
   return eachFile(process, paths.slice(0, 1), async (input) => {
-    for await (const { lines } of groupsOf(process, input))
+    for await (const { lines } of lineBatches(process, input))
       for (const line of lines) {
         // two spaces separate the numbers from the characters
         const digits = isPlain ? line : line.replace(/^[^:]*:\s*/, "").replace(/ {2}.*$/s, "");
@@ -20,11 +20,11 @@ function back(process: Process, paths: readonly string[], isPlain: boolean): Pro
 export const xxd: Program = async (process) => {
   const options = readOptions(process.args, "pruig:c:n:l:s:o:");
   const isPlain = options.has("p");
-  if (options.has("r")) return back(process, options.rest, isPlain);
+  if (options.has("r")) return reverseDump(process, options.rest, isPlain);
   const isInclude = options.has("i");
   const width = count(options.value("c") ?? (isPlain ? "30" : isInclude ? "12" : "16")) || 16;
   const size = count(options.value("g") ?? "2") || width;
-  const most = options.value("l") ?? options.value("n");
+  const max = options.value("l") ?? options.value("n");
   const hex = (bytes: Uint8Array): string => {
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("hex");
     return options.has("u") ? text.toUpperCase() : text;
@@ -42,7 +42,7 @@ export const xxd: Program = async (process) => {
   return dump(process, options.rest.slice(0, 1), {
     width,
     skip: Number(options.value("s") ?? 0),
-    most: most === undefined ? Number.POSITIVE_INFINITY : Number(most),
+    max: max === undefined ? Number.POSITIVE_INFINITY : Number(max),
     isVerbose: true,
     line: isPlain ? hex : isInclude ? included : full,
   });

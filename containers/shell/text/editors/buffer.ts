@@ -1,13 +1,13 @@
 /** An editor's text buffer, with its undo history. */
 
 /** A position between two characters. The column is in UTF-16 code units. */
-export interface TextPlace {
+export interface TextPosition {
   readonly line: number;
   readonly column: number;
 }
 
 interface TextChange {
-  readonly from: TextPlace;
+  readonly from: TextPosition;
   readonly removed: string;
   readonly added: string;
 }
@@ -16,16 +16,16 @@ interface TextChange {
 interface UndoStep {
   readonly changes: TextChange[];
   /** The cursor position before the step. */
-  readonly cursor: TextPlace;
+  readonly cursor: TextPosition;
   /** The buffer's version before and after the step. */
   readonly before: number;
   after: number;
 }
 
 /** The longest text: all editors share the memory of one process, and a long text makes each key slow. */
-export const LONGEST_TEXT = 4 * 1024 * 1024;
+export const MAX_TEXT_LENGTH = 4 * 1024 * 1024;
 /** How many characters are kept to undo changes. */
-const ROOM = 4 * LONGEST_TEXT;
+const MAX_UNDO_CHARS = 4 * MAX_TEXT_LENGTH;
 
 /** A change would make the text too long. */
 export class TextTooLong extends Error {
@@ -34,13 +34,13 @@ export class TextTooLong extends Error {
   }
 }
 
-export const isBefore = (a: TextPlace, b: TextPlace): boolean =>
+export const isBefore = (a: TextPosition, b: TextPosition): boolean =>
   a.line < b.line || (a.line === b.line && a.column < b.column);
-export const inOrder = (a: TextPlace, b: TextPlace): readonly [TextPlace, TextPlace] =>
+export const inOrder = (a: TextPosition, b: TextPosition): readonly [TextPosition, TextPosition] =>
   isBefore(b, a) ? [b, a] : [a, b];
 
 /** The place after a text that begins at `from`. */
-function endOf(from: TextPlace, text: string): TextPlace {
+function endOf(from: TextPosition, text: string): TextPosition {
   const last = text.lastIndexOf("\n");
   if (last < 0) return { line: from.line, column: from.column + text.length };
   let line = from.line;
@@ -51,7 +51,7 @@ function endOf(from: TextPlace, text: string): TextPlace {
 export class EditBuffer {
   /** At least one. */
   lines: string[];
-  cursor: TextPlace = { line: 0, column: 0 };
+  cursor: TextPosition = { line: 0, column: 0 };
   private readonly done: UndoStep[] = [];
   private undone: UndoStep[] = [];
   private isOpen = false;
@@ -70,7 +70,7 @@ export class EditBuffer {
     return this.version !== this.saved;
   }
 
-  get last(): TextPlace {
+  get last(): TextPosition {
     const line = this.lines.length - 1;
     return { line, column: this.lines[line].length };
   }
@@ -84,7 +84,7 @@ export class EditBuffer {
     this.isOpen = false;
   }
 
-  text(from: TextPlace, to: TextPlace): string {
+  text(from: TextPosition, to: TextPosition): string {
     if (from.line === to.line) return this.lines[from.line].slice(from.column, to.column);
     return [
       this.lines[from.line].slice(from.column),
@@ -97,10 +97,10 @@ export class EditBuffer {
    * Replaces a part of the text, and returns the place after the new text. The cursor stays where it is. Throws
    * TextTooLong.
    */
-  replace(from: TextPlace, to: TextPlace, added: string): TextPlace {
+  replace(from: TextPosition, to: TextPosition, added: string): TextPosition {
     const removed = this.text(from, to);
     if (removed === added) return to;
-    if (added.length > removed.length && this.length + added.length - removed.length > LONGEST_TEXT)
+    if (added.length > removed.length && this.length + added.length - removed.length > MAX_TEXT_LENGTH)
       throw new TextTooLong();
     if (!this.isOpen) {
       this.done.push({ changes: [], cursor: this.cursor, before: this.version, after: 0 });
@@ -122,7 +122,7 @@ export class EditBuffer {
     else step.changes.push({ from, removed, added });
     step.after = this.version = ++this.latest;
     this.size += removed.length + added.length;
-    while (this.size > ROOM && this.done.length > 1) this.size -= sizeOf(this.done.shift() as UndoStep);
+    while (this.size > MAX_UNDO_CHARS && this.done.length > 1) this.size -= sizeOf(this.done.shift() as UndoStep);
     return this.put(from, removed, added);
   }
 
@@ -153,11 +153,11 @@ export class EditBuffer {
     return true;
   }
 
-  private inside({ line, column }: TextPlace): TextPlace {
+  private inside({ line, column }: TextPosition): TextPosition {
     return line < this.lines.length ? { line, column } : { line: this.lines.length - 1, column: 0 };
   }
 
-  private put(from: TextPlace, removed: string, added: string): TextPlace {
+  private put(from: TextPosition, removed: string, added: string): TextPosition {
     const to = endOf(from, removed);
     this.length += added.length - removed.length;
     const text = this.lines[from.line].slice(0, from.column) + added + this.lines[to.line].slice(to.column);
@@ -171,8 +171,8 @@ export class EditBuffer {
 }
 
 /** The cursor position for a change. A change that starts with a newline is shown on the following line. */
-const placeOf = ({ from, removed, added }: TextChange): TextPlace =>
+const placeOf = ({ from, removed, added }: TextChange): TextPosition =>
   from.column > 0 && /^\n/.test(removed + added) ? { line: from.line + 1, column: 0 } : from;
-const isSame = (a: TextPlace, b: TextPlace): boolean => a.line === b.line && a.column === b.column;
+const isSame = (a: TextPosition, b: TextPosition): boolean => a.line === b.line && a.column === b.column;
 const sizeOf = ({ changes }: UndoStep): number =>
   changes.reduce((sum, { removed, added }) => sum + removed.length + added.length, 0);

@@ -2,7 +2,7 @@
 import { SystemError } from "../../../errors.js";
 import type { ProcessFiles } from "../../../files/files.js";
 import { decode, encode } from "../../language/bytes.js";
-import { LONGEST_TEXT } from "./buffer.js";
+import { MAX_TEXT_LENGTH } from "./buffer.js";
 
 /** An editor's file operations. All of them can throw SystemError. */
 export interface EditorFiles {
@@ -17,7 +17,7 @@ export const editorFiles = (files: ProcessFiles): EditorFiles => ({
     const kind = files.kind(path);
     if (kind === "directory") throw new SystemError("EISDIR");
     if (kind === undefined) return undefined;
-    if (files.stat(path).size > LONGEST_TEXT) throw new SystemError("EFBIG");
+    if (files.stat(path).size > MAX_TEXT_LENGTH) throw new SystemError("EFBIG");
     return decode(files.read(path));
   },
   write: (path, text, how) => files.write(path, encode(text), how),

@@ -2,15 +2,15 @@
 import { decode, encode } from "../../language/bytes.js";
 import { fromBytes, toBytes } from "../bytes.js";
 import type { Regex, RegexMatch } from "../regex.js";
-import type { EditBuffer, TextPlace } from "./buffer.js";
+import type { EditBuffer, TextPosition } from "./buffer.js";
 
 /** Converts a line to the binary string that regular expressions work on. */
 export const toRegexText = (line: string): string => (/^[\0-\x7f]*$/.test(line) ? line : fromBytes(encode(line)));
 export const fromRegexText = (text: string): string => (/^[\0-\x7f]*$/.test(text) ? text : decode(toBytes(text)));
 
 export interface FoundText {
-  readonly from: TextPlace;
-  readonly to: TextPlace;
+  readonly from: TextPosition;
+  readonly to: TextPosition;
   /** The search has wrapped around. */
   readonly isWrapped: boolean;
 }
@@ -54,7 +54,7 @@ export const regexSearch =
 export function findFrom(
   { lines }: EditBuffer,
   search: LineSearch,
-  at: TextPlace,
+  at: TextPosition,
   isBackward = false,
 ): FoundText | undefined {
   for (let i = 0; i <= lines.length; i++) {

@@ -1,11 +1,11 @@
 /** Moves of the cursor that all editors have. */
 
-import type { EditBuffer, TextPlace } from "./buffer.js";
+import type { EditBuffer, TextPosition } from "./buffer.js";
 import { after, before, columnAt, columnsTo } from "./characters.js";
 
 /** A cursor that goes up and down returns to its column after shorter lines. */
 export class VerticalMoves {
-  private goal: { readonly at: TextPlace; readonly columns: number } | undefined;
+  private goal: { readonly at: TextPosition; readonly columns: number } | undefined;
 
   constructor(
     private readonly buffer: EditBuffer,
@@ -13,7 +13,7 @@ export class VerticalMoves {
   ) {}
 
   /** The position `by` lines further down. */
-  to(by: number): TextPlace {
+  to(by: number): TextPosition {
     const { lines, cursor } = this.buffer;
     const line = Math.max(0, Math.min(lines.length - 1, cursor.line + by));
     const isSame = this.goal?.at.line === cursor.line && this.goal.at.column === cursor.column;
@@ -24,7 +24,7 @@ export class VerticalMoves {
   }
 
   /** Records an adjusted cursor position, keeping the goal column. */
-  correct(at: TextPlace): void {
+  correct(at: TextPosition): void {
     if (this.goal) this.goal = { at, columns: this.goal.columns };
   }
 
@@ -34,12 +34,12 @@ export class VerticalMoves {
   }
 }
 
-export function forward({ lines }: EditBuffer, { line, column }: TextPlace): TextPlace {
+export function forward({ lines }: EditBuffer, { line, column }: TextPosition): TextPosition {
   if (column < lines[line].length) return { line, column: after(lines[line], column) };
   return line + 1 < lines.length ? { line: line + 1, column: 0 } : { line, column };
 }
 
-export function backward({ lines }: EditBuffer, { line, column }: TextPlace): TextPlace {
+export function backward({ lines }: EditBuffer, { line, column }: TextPosition): TextPosition {
   if (column > 0) return { line, column: before(lines[line], column) };
   return line > 0 ? { line: line - 1, column: lines[line - 1].length } : { line, column };
 }
@@ -47,7 +47,7 @@ export function backward({ lines }: EditBuffer, { line, column }: TextPlace): Te
 const WORD = /[\p{L}\p{N}\p{M}_]/u;
 
 /** The beginning of the next word. */
-export function nextWord(buffer: EditBuffer, from: TextPlace): TextPlace {
+export function nextWord(buffer: EditBuffer, from: TextPosition): TextPosition {
   const { line, column } = from;
   const text = buffer.lines[line];
   let at = column;
@@ -58,7 +58,7 @@ export function nextWord(buffer: EditBuffer, from: TextPlace): TextPlace {
   return { line: line + 1, column: Math.max(0, next) };
 }
 
-export function previousWord(buffer: EditBuffer, { line, column }: TextPlace): TextPlace {
+export function previousWord(buffer: EditBuffer, { line, column }: TextPosition): TextPosition {
   const text = buffer.lines[line];
   let at = column;
   while (at > 0 && !WORD.test(text[at - 1])) at--;

@@ -1,16 +1,16 @@
 import { SystemError } from "../../../errors.js";
 import type { Process, Program, ProgramInput } from "../../../program.js";
-import { complain, failingWith, nameOf } from "../../complain.js";
+import { failingWith, nameOf, printError } from "../../complain.js";
 import { Allocation, STRING_OVERHEAD } from "../../memory.js";
 import { inputOf } from "../../streams.js";
 import { isGnu } from "../../users.js";
-import { BufferedOutput, fromWord, groupsOf } from "../bytes.js";
+import { BufferedOutput, fromWord, lineBatches } from "../bytes.js";
 import type { RegexMatch } from "../regex.js";
 import { type GrepSearch, readSearch } from "./options.js";
 
 const STDIN = "(standard input)";
 /** The deepest folder that is searched. */
-const DEEPEST = 200;
+const MAX_DEPTH = 200;
 
 /** The leftmost-longest match at or after `from`. */
 function next(search: GrepSearch, line: string, from: number): RegexMatch | undefined {
@@ -78,10 +78,10 @@ class Grep {
           // busybox ignores the folder without a message
           if (!isGnu(files)) return;
           this.hasFailed = true;
-          if (!has("s")) await complain(this.process, `${path}: ${new SystemError("EISDIR").message}`);
+          if (!has("s")) await printError(this.process, `${path}: ${new SystemError("EISDIR").message}`);
           return;
         }
-        if (depth > DEEPEST) throw new SystemError("ELOOP");
+        if (depth > MAX_DEPTH) throw new SystemError("ELOOP");
         for (const name of files.names(path || ".")) {
           const below = path === "" ? name : `${path.replace(/\/+$/, "")}/${name}`;
           const { kind } = files.lstat(below);
@@ -98,14 +98,14 @@ class Grep {
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
       this.hasFailed = true;
-      if (!has("s")) await complain(this.process, `${path}: ${error.message}`);
+      if (!has("s")) await printError(this.process, `${path}: ${error.message}`);
     } finally {
       input?.close();
     }
   }
 
   private async file(input: ProgramInput, path: string): Promise<void> {
-    const { patterns, has, before, after, most, colours } = this.search;
+    const { patterns, has, before, after, max, colours } = this.search;
     const name = colours.name(fromWord(path));
     const [inverts, showsParts, numbers] = [has("v"), has("o"), has("n")];
     const isSilent = ["q", "l", "L", "c"].some(has);
@@ -116,11 +116,11 @@ class Grep {
     const earlier: string[] = [];
     const context = new Allocation(this.process);
     let [number, found, trailing, shown] = [0, 0, 0, 0];
-    reading: for await (const { lines } of groupsOf(this.process, input, end)) {
+    reading: for await (const { lines } of lineBatches(this.process, input, end)) {
       for (const line of lines) {
         await this.process.turn();
         number++;
-        if (found < most && patterns.some((pattern) => pattern.test(line)) !== inverts) {
+        if (found < max && patterns.some((pattern) => pattern.test(line)) !== inverts) {
           found++;
           this.isFound ||= !has("L");
           if (has("q") || has("l") || has("L")) break reading;
@@ -145,12 +145,12 @@ class Grep {
           trailing--;
           shown = number;
           await this.out.add(prefix(number, "-") + line + end);
-        } else if (found < most && before > 0) {
+        } else if (found < max && before > 0) {
           earlier.push(line);
           context.grow(line.length + STRING_OVERHEAD);
           if (earlier.length > before) context.grow(-(earlier.shift() as string).length - STRING_OVERHEAD);
         }
-        if (found >= most && trailing === 0) break reading;
+        if (found >= max && trailing === 0) break reading;
       }
       await this.out.flush();
     }

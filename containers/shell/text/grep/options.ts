@@ -14,7 +14,7 @@ export interface GrepSearch {
   readonly before: number;
   readonly after: number;
   /** How many matching lines of a file are read. */
-  readonly most: number;
+  readonly max: number;
   readonly colours: GrepColours;
   /** Whether a file in a folder is searched. */
   takes(name: string): boolean;
@@ -81,7 +81,7 @@ export async function readSearch(process: Process, name: string): Promise<GrepSe
       isGnu(process.files) ? options.value("color") : undefined,
       process.env.get("TERM") !== "dumb" && process.descriptors.get(1)?.terminal !== undefined,
     ),
-    most: options.has("m") ? count(options.value("m") as string) : Number.POSITIVE_INFINITY,
+    max: options.has("m") ? count(options.value("m") as string) : Number.POSITIVE_INFINITY,
     takes: (file) =>
       (included.length === 0 || included.some((fits) => fits(file))) && !excluded.some((fits) => fits(file)),
     entersFolder: (folder) => !barred.some((fits) => fits(folder)),

@@ -13,7 +13,7 @@ import {
   typeOf,
   write,
 } from "./json.js";
-import { JqError, shown } from "./operators.js";
+import { describeValue, JqError } from "./operators.js";
 import { deletePaths, getKey, type JqPath, setPath } from "./paths.js";
 import { matches } from "./regex.js";
 
@@ -33,15 +33,15 @@ interface JqHost {
 type JqBuiltin = (this: JqHost, input: JqJson, ...args: JqJson[]) => JqJson;
 
 function text(value: JqJson, what: string): string {
-  if (typeof value !== "string") throw new JqError(`${shown(value)} ${what}`);
+  if (typeof value !== "string") throw new JqError(`${describeValue(value)} ${what}`);
   return value;
 }
 function numeric(value: JqJson): number {
-  if (typeof value !== "number") throw new JqError(`${shown(value)} number required`);
+  if (typeof value !== "number") throw new JqError(`${describeValue(value)} number required`);
   return value;
 }
 function array(value: JqJson, what: string): readonly JqJson[] {
-  if (!isArray(value)) throw new JqError(`${shown(value)} ${what}`);
+  if (!isArray(value)) throw new JqError(`${describeValue(value)} ${what}`);
   return value;
 }
 const calculated =
@@ -55,13 +55,13 @@ function length(value: JqJson): JqJson {
   if (typeof value === "string") return [...value].length;
   if (isArray(value)) return value.length;
   if (isObject(value)) return value.size;
-  throw new JqError(`${shown(value)} has no length`);
+  throw new JqError(`${describeValue(value)} has no length`);
 }
 
 function keys(value: JqJson, sorted: boolean): JqJson {
   if (isArray(value)) return value.map((_, i) => i);
   if (isObject(value)) return keysOf(value, sorted);
-  throw new JqError(`${shown(value)} has no keys`);
+  throw new JqError(`${describeValue(value)} has no keys`);
 }
 
 function has(value: JqJson, key: JqJson): JqJson {
@@ -75,20 +75,24 @@ function has(value: JqJson, key: JqJson): JqJson {
 function contains(value: JqJson, other: JqJson): boolean {
   if (typeof value === "string" && typeof other === "string") return value.includes(other);
   if (isArray(value) && isArray(other))
-    return other.every((one) => value.some((item) => typeOf(item) === typeOf(one) && contains(item, one)));
+    return other.every((expected) =>
+      value.some((item) => typeOf(item) === typeOf(expected) && contains(item, expected)),
+    );
   if (isObject(value) && isObject(other))
     return [...other].every(
-      ([key, one]) =>
-        value.has(key) && typeOf(value.get(key) as JqJson) === typeOf(one) && contains(value.get(key) as JqJson, one),
+      ([key, expected]) =>
+        value.has(key) &&
+        typeOf(value.get(key) as JqJson) === typeOf(expected) &&
+        contains(value.get(key) as JqJson, expected),
     );
   if (typeOf(value) !== typeOf(other))
-    throw new JqError(`${shown(value)} and ${shown(other)} cannot have their containment checked`);
+    throw new JqError(`${describeValue(value)} and ${describeValue(other)} cannot have their containment checked`);
   return compare(value, other) === 0;
 }
 
 function toNumber(value: JqJson): JqJson {
   if (typeof value === "number") return value;
-  if (typeof value !== "string") throw new JqError(`${shown(value)} cannot be parsed as a number`);
+  if (typeof value !== "string") throw new JqError(`${describeValue(value)} cannot be parsed as a number`);
   if (!/^-?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?$/.test(value.trim()))
     throw new JqError(`Invalid numeric literal at EOF at line 1, column ${value.length} (while parsing '${value}')`);
   return Number(value);
@@ -111,7 +115,7 @@ function sorted(value: JqJson, by: JqJson): [JqJson, JqJson][] {
   const items = array(value, "cannot be sorted, as it is not an array");
   return items
     .map((item, i): [JqJson, JqJson] => [item, (by as readonly JqJson[])[i]])
-    .sort(([, one], [, other]) => compare(one, other));
+    .sort(([, a], [, b]) => compare(a, b));
 }
 
 function grouped(value: JqJson, by: JqJson): JqJson {

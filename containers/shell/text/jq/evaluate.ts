@@ -3,7 +3,7 @@ import { RELATIONS } from "../order.js";
 import { BUILTINS } from "./builtins.js";
 import { format } from "./formats.js";
 import { compare, isArray, isObject, type JqJson } from "./json.js";
-import { calculate, isTrue, JqError, shown } from "./operators.js";
+import { calculate, describeValue, isTrue, JqError } from "./operators.js";
 import { FilterError } from "./parse.js";
 import { deletePaths, getKey, getPath, type JqPath, setPath, sliceKey } from "./paths.js";
 import { prelude } from "./prelude.js";
@@ -35,7 +35,7 @@ class Break extends Error {
 }
 
 /** A filter is aborted after this many steps without a result, because it blocks the event loop. */
-const MOST_STEPS = 5_000_000;
+const MAX_STEPS = 5_000_000;
 
 const isClosure = (value: JqScope["value"]): value is Closure =>
   typeof value === "object" && value !== null && "body" in value;
@@ -60,7 +60,7 @@ export class JqEvaluator {
   }
 
   private *run(node: JqFilter, scope: JqScope | undefined, input: LocatedValue): Generator<LocatedValue> {
-    if (++this.steps > MOST_STEPS) throw new JqError("the filter takes too long");
+    if (++this.steps > MAX_STEPS) throw new JqError("the filter takes too long");
     switch (node.kind) {
       case "identity":
         yield input;
@@ -87,7 +87,7 @@ export class JqEvaluator {
         for (const of of this.run(node.of, scope, input)) {
           if (isArray(of.value)) for (let i = 0; i < of.value.length; i++) yield inside(of, i);
           else if (isObject(of.value)) for (const key of of.value.keys()) yield inside(of, key);
-          else throw new JqError(`Cannot iterate over ${of.value === null ? "null" : shown(of.value)}`);
+          else throw new JqError(`Cannot iterate over ${of.value === null ? "null" : describeValue(of.value)}`);
         }
         return;
       case "array":
@@ -117,7 +117,7 @@ export class JqEvaluator {
         return;
       case "minus":
         for (const { value } of this.run(node.of, scope, plain(input))) {
-          if (typeof value !== "number") throw new JqError(`${shown(value)} cannot be negated`);
+          if (typeof value !== "number") throw new JqError(`${describeValue(value)} cannot be negated`);
           yield { value: -value };
         }
         return;
@@ -249,7 +249,9 @@ export class JqEvaluator {
     const paths: JqPath[] = [];
     for (const item of this.run(node, scope, { value, path: [] })) {
       if (!item.path)
-        throw new JqError(`Invalid path expression with result ${shown(item.value).replace(/^\w+ \((.*)\)$/s, "$1")}`);
+        throw new JqError(
+          `Invalid path expression with result ${describeValue(item.value).replace(/^\w+ \((.*)\)$/s, "$1")}`,
+        );
       paths.push(item.path);
     }
     return paths;
@@ -383,7 +385,7 @@ export class JqEvaluator {
         for (const { value: to } of this.run(args[1], scope, plain(input))) {
           if (typeof from !== "number" || typeof to !== "number") throw new JqError("Range bounds must be numeric");
           for (let i = from; i < to; i++) {
-            if (++this.steps > MOST_STEPS) throw new JqError("the filter takes too long");
+            if (++this.steps > MAX_STEPS) throw new JqError("the filter takes too long");
             yield { value: i };
           }
         }

@@ -1,5 +1,5 @@
 import { isArray, type JqJson, typeOf, write } from "./json.js";
-import { JqError, shown } from "./operators.js";
+import { describeValue, JqError } from "./operators.js";
 
 const TSV: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };
 const HTML: Readonly<Record<string, string>> = { "<": "&lt;", ">": "&gt;", "&": "&amp;", "'": "&#39;", '"': "&quot;" };
@@ -7,19 +7,20 @@ const HTML: Readonly<Record<string, string>> = { "<": "&lt;", ">": "&gt;", "&": 
 export const toJqString = (value: JqJson): string => (typeof value === "string" ? value : write(value));
 
 function row(value: JqJson, kind: string, between: string, string: (text: string) => string): string {
-  if (!isArray(value)) throw new JqError(`${shown(value)} cannot be ${kind}-formatted, only an array can be`);
+  if (!isArray(value)) throw new JqError(`${describeValue(value)} cannot be ${kind}-formatted, only an array can be`);
   return value
     .map((cell) => {
       if (typeof cell === "string") return string(cell);
       if (cell === null) return "";
-      if (typeof cell === "object") throw new JqError(`${shown(cell)} is not valid in a ${kind} row`);
+      if (typeof cell === "object") throw new JqError(`${describeValue(cell)} is not valid in a ${kind} row`);
       return write(cell);
     })
     .join(between);
 }
 
 function quoted(value: JqJson): string {
-  if (typeof value === "object" && value !== null) throw new JqError(`${shown(value)} can not be escaped for shell`);
+  if (typeof value === "object" && value !== null)
+    throw new JqError(`${describeValue(value)} can not be escaped for shell`);
   return typeof value === "string" ? `'${value.replaceAll("'", "'\\''")}'` : write(value);
 }
 
@@ -34,7 +35,7 @@ const FORMATS: Readonly<Record<string, (text: string, value: JqJson) => string>>
   sh: (_, value) => (isArray(value) ? value.map(quoted).join(" ") : quoted(value)),
   base64: (text) => Buffer.from(text).toString("base64"),
   base64d(text, value) {
-    if (!/^[A-Za-z0-9+/\s]*=*\s*$/.test(text)) throw new JqError(`${shown(value)} is not valid base64 data`);
+    if (!/^[A-Za-z0-9+/\s]*=*\s*$/.test(text)) throw new JqError(`${describeValue(value)} is not valid base64 data`);
     return Buffer.from(text, "base64").toString();
   },
 };

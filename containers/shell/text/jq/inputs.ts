@@ -1,7 +1,7 @@
 import { OutOfMemory } from "../../../errors.js";
 import type { Process, ProgramInput } from "../../../program.js";
 import { Allocation } from "../../memory.js";
-import { LARGEST } from "../bytes.js";
+import { MAX_VALUE_LENGTH } from "../bytes.js";
 
 /** Splits the input at the boundaries of JSON values, so that each is handled as soon as it arrives. */
 export async function* pieces(process: Process, input: ProgramInput): AsyncGenerator<string> {
@@ -11,7 +11,7 @@ export async function* pieces(process: Process, input: ProgramInput): AsyncGener
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     text += decoder.decode(bytes, { stream: true });
     memory.resize(text.length);
-    if (text.length > LARGEST) throw new OutOfMemory();
+    if (text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
     let end = 0;
     for (; at < text.length; at++) {
       const char = text[at];

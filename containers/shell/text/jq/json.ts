@@ -9,7 +9,7 @@ export const objectOf = (values: Readonly<Record<string, JqJson>>): JsonObject =
 /** The text is not JSON. */
 export class JsonError extends Error {}
 
-const DEEPEST = 500;
+const MAX_DEPTH = 500;
 const ESCAPES: Readonly<Record<string, string>> = {
   n: "\n",
   t: "\t",
@@ -51,7 +51,7 @@ export class JsonReader extends TextScanner {
   }
 
   private value(depth: number): JqJson {
-    if (depth > DEEPEST) this.fail("Exceeds depth limit for parsing");
+    if (depth > MAX_DEPTH) this.fail("Exceeds depth limit for parsing");
     this.match(SPACES);
     if (this.takes("{")) {
       const object = new Map<string, JqJson>();
@@ -128,7 +128,7 @@ export function write(value: JqJson, layout: JsonLayout = {}, before = ""): stri
   const end = layout.indent === undefined ? "" : `\n${before.slice(1)}`;
   const isArray = Array.isArray(value);
   const items = isArray
-    ? (value as readonly JqJson[]).map((one) => write(one, layout, inner))
+    ? (value as readonly JqJson[]).map((element) => write(element, layout, inner))
     : keysOf(value as JsonObject, layout.sorted).map(
         (key) =>
           `${stringText(key, layout.ascii)}:${layout.indent === undefined ? "" : " "}${write((value as JsonObject).get(key) as JqJson, layout, inner)}`,
@@ -148,26 +148,26 @@ export const typeOf = (value: JqJson): string =>
 const ORDER = ["null", "boolean", "number", "string", "array", "object"];
 
 /** jq's order of all values: null, false, true, numbers, strings, arrays, objects. */
-export function compare(one: JqJson, other: JqJson): number {
-  const types = ORDER.indexOf(typeOf(one)) - ORDER.indexOf(typeOf(other));
+export function compare(left: JqJson, right: JqJson): number {
+  const types = ORDER.indexOf(typeOf(left)) - ORDER.indexOf(typeOf(right));
   if (types !== 0) return types;
-  if (typeof one === "string") return compareValues(one, other as string);
-  if (isArray(one)) {
-    const second = other as readonly JqJson[];
-    for (let i = 0; i < Math.min(one.length, second.length); i++) {
-      const order = compare(one[i], second[i]);
+  if (typeof left === "string") return compareValues(left, right as string);
+  if (isArray(left)) {
+    const second = right as readonly JqJson[];
+    for (let i = 0; i < Math.min(left.length, second.length); i++) {
+      const order = compare(left[i], second[i]);
       if (order !== 0) return order;
     }
-    return one.length - second.length;
+    return left.length - second.length;
   }
-  if (isObject(one)) {
-    const [first, second] = [keysOf(one), keysOf(other as JsonObject)];
+  if (isObject(left)) {
+    const [first, second] = [keysOf(left), keysOf(right as JsonObject)];
     const order = compare(first, second);
     if (order !== 0) return order;
     return compare(
-      first.map((key) => one.get(key) as JqJson),
-      second.map((key) => (other as JsonObject).get(key) as JqJson),
+      first.map((key) => left.get(key) as JqJson),
+      second.map((key) => (right as JsonObject).get(key) as JqJson),
     );
   }
-  return compareValues(Number(one), Number(other));
+  return compareValues(Number(left), Number(right));
 }

@@ -8,10 +8,10 @@ export class JqError extends Error {
 }
 
 /** The largest value that a filter may make. */
-const LARGEST = 16 * 1024 * 1024;
+const MAX_VALUE_LENGTH = 16 * 1024 * 1024;
 
 /** A value with its type, for messages. */
-export function shown(value: JqJson): string {
+export function describeValue(value: JqJson): string {
   const text = write(value);
   return `${typeOf(value)} (${text.length > 11 ? `${text.slice(0, 10)}...` : text})`;
 }
@@ -24,9 +24,9 @@ const REFUSED: Readonly<Record<string, string>> = {
   "%": "divided",
 };
 
-function merged(one: JsonObject, other: JsonObject): JsonObject {
-  const result = new Map(one);
-  for (const [key, value] of other) {
+function merged(left: JsonObject, right: JsonObject): JsonObject {
+  const result = new Map(left);
+  for (const [key, value] of right) {
     const before = result.get(key);
     result.set(key, before !== undefined && isObject(before) && isObject(value) ? merged(before, value) : value);
   }
@@ -36,38 +36,40 @@ function merged(one: JsonObject, other: JsonObject): JsonObject {
 function repeated(text: string, times: number): JqJson {
   if (times <= 0) return null;
   const count = times < 1 ? 1 : Math.floor(times);
-  if (text.length * count > LARGEST) throw new JqError("Repeat string result too long");
+  if (text.length * count > MAX_VALUE_LENGTH) throw new JqError("Repeat string result too long");
   return text.repeat(count);
 }
 
-export function calculate(operator: string, one: JqJson, other: JqJson): JqJson {
-  if (typeof one === "number" && typeof other === "number") {
-    if (operator === "+") return one + other;
-    if (operator === "-") return one - other;
-    if (operator === "*") return one * other;
-    const divisor = operator === "%" ? Math.trunc(other) : other;
+export function calculate(operator: string, left: JqJson, right: JqJson): JqJson {
+  if (typeof left === "number" && typeof right === "number") {
+    if (operator === "+") return left + right;
+    if (operator === "-") return left - right;
+    if (operator === "*") return left * right;
+    const divisor = operator === "%" ? Math.trunc(right) : right;
     if (divisor === 0)
-      throw new JqError(`${shown(one)} and ${shown(other)} cannot be divided because the divisor is zero`);
-    return operator === "/" ? one / divisor : Math.trunc(one) % Math.abs(divisor) || 0;
+      throw new JqError(
+        `${describeValue(left)} and ${describeValue(right)} cannot be divided because the divisor is zero`,
+      );
+    return operator === "/" ? left / divisor : Math.trunc(left) % Math.abs(divisor) || 0;
   }
   if (operator === "+") {
-    if (one === null) return other;
-    if (other === null) return one;
-    if (typeof one === "string" && typeof other === "string" && one.length + other.length <= LARGEST)
-      return one + other;
-    if (isArray(one) && isArray(other) && one.length + other.length <= LARGEST) return [...one, ...other];
-    if (isObject(one) && isObject(other)) return new Map([...one, ...other]);
+    if (left === null) return right;
+    if (right === null) return left;
+    if (typeof left === "string" && typeof right === "string" && left.length + right.length <= MAX_VALUE_LENGTH)
+      return left + right;
+    if (isArray(left) && isArray(right) && left.length + right.length <= MAX_VALUE_LENGTH) return [...left, ...right];
+    if (isObject(left) && isObject(right)) return new Map([...left, ...right]);
   }
-  if (operator === "-" && isArray(one) && isArray(other))
-    return one.filter((item) => !other.some((gone) => compare(item, gone) === 0));
+  if (operator === "-" && isArray(left) && isArray(right))
+    return left.filter((item) => !right.some((gone) => compare(item, gone) === 0));
   if (operator === "*") {
-    if (isObject(one) && isObject(other)) return merged(one, other);
-    if (typeof one === "string" && typeof other === "number") return repeated(one, other);
-    if (typeof one === "number" && typeof other === "string") return repeated(other, one);
+    if (isObject(left) && isObject(right)) return merged(left, right);
+    if (typeof left === "string" && typeof right === "number") return repeated(left, right);
+    if (typeof left === "number" && typeof right === "string") return repeated(right, left);
   }
-  if (operator === "/" && typeof one === "string" && typeof other === "string")
-    return one === "" ? [] : one.split(other);
-  throw new JqError(`${shown(one)} and ${shown(other)} cannot be ${REFUSED[operator]}`);
+  if (operator === "/" && typeof left === "string" && typeof right === "string")
+    return left === "" ? [] : left.split(right);
+  throw new JqError(`${describeValue(left)} and ${describeValue(right)} cannot be ${REFUSED[operator]}`);
 }
 
 export const isTrue = (value: JqJson): boolean => value !== null && value !== false;

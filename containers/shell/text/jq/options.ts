@@ -1,7 +1,7 @@
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { rulesOf, UsageError } from "../../options.js";
-import { allOf, inputOf } from "../../streams.js";
+import { inputOf, readAll } from "../../streams.js";
 import { type JqJson, JsonError, JsonReader, objectOf } from "./json.js";
 
 export interface JqOptions {
@@ -42,7 +42,7 @@ export async function readJqOptions(process: Process): Promise<JqOptions> {
   };
   const known = (name: string): string =>
     rulesOf(OPTIONS).get(name)?.name ?? fail(unsimulatedOrUnknown(`option ${name}`));
-  const file = async (path: string): Promise<string> => (await allOf(process, inputOf(process, path))).toString();
+  const file = async (path: string): Promise<string> => (await readAll(process, inputOf(process, path))).toString();
   while (left.length > 0) {
     const word = left.shift() as string;
     const name = word.slice(2);

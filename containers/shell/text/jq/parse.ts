@@ -1,4 +1,4 @@
-import { parseLevels } from "../../levels.js";
+import { parseBinaryOperators } from "../../precedence.js";
 import { TokenScanner } from "../scanner.js";
 import type { JqDefinition, JqFilter, JqPattern } from "./tree.js";
 
@@ -22,7 +22,7 @@ const COMPARISONS = ["==", "!=", "<", "<=", ">", ">="];
 /** Operators between two terms, from the lowest precedence to the highest. */
 const LEVELS: readonly (readonly string[])[] = [["or"], ["and"], COMPARISONS, ["+", "-"], ["*", "/", "%"]];
 const UPDATES = ["=", "|=", "+=", "-=", "*=", "/=", "%=", "//="];
-const DEEPEST = 300;
+const MAX_DEPTH = 300;
 const IDENTITY: JqFilter = { kind: "identity" };
 
 /** Parses a filter, from the lowest precedence to the highest. */
@@ -66,7 +66,7 @@ export class FilterParser extends TokenScanner {
     return token;
   }
 
-  private sees(token: string): boolean {
+  private isAt(token: string): boolean {
     return this.token === token;
   }
 
@@ -76,25 +76,25 @@ export class FilterParser extends TokenScanner {
   }
 
   private pipe(): JqFilter {
-    if (++this.depth > DEEPEST) throw new FilterError("too many levels of parentheses");
+    if (++this.depth > MAX_DEPTH) throw new FilterError("too many levels of parentheses");
     try {
-      if (this.sees("def")) {
+      if (this.isAt("def")) {
         const definition = this.definition();
-        return { kind: "define", definition, body: this.sees("") || this.sees(")") ? IDENTITY : this.pipe() };
+        return { kind: "define", definition, body: this.isAt("") || this.isAt(")") ? IDENTITY : this.pipe() };
       }
-      if (this.takes("label")) {
-        this.need("$");
+      if (this.accept("label")) {
+        this.expect("$");
         const name = this.word();
-        this.need("|");
+        this.expect("|");
         return { kind: "label", name, body: this.pipe() };
       }
       const left = this.comma();
-      if (this.takes("as")) {
+      if (this.accept("as")) {
         const pattern = this.pattern();
-        this.need("|");
+        this.expect("|");
         return this.bound(left, pattern, this.pipe());
       }
-      return this.takes("|") ? { kind: "pipe", left, right: this.pipe() } : left;
+      return this.accept("|") ? { kind: "pipe", left, right: this.pipe() } : left;
     } finally {
       this.depth--;
     }
@@ -108,39 +108,39 @@ export class FilterParser extends TokenScanner {
   }
 
   private definition(): JqDefinition {
-    this.need("def");
+    this.expect("def");
     const name = this.word();
     const parameters: string[] = [];
-    if (this.takes("("))
-      do parameters.push((this.takes("$") ?? "") + this.word());
-      while (this.takes(";"));
-    if (parameters.length > 0) this.need(")");
-    this.need(":");
+    if (this.accept("("))
+      do parameters.push((this.accept("$") ?? "") + this.word());
+      while (this.accept(";"));
+    if (parameters.length > 0) this.expect(")");
+    this.expect(":");
     const body = this.pipe();
-    this.need(";");
+    this.expect(";");
     return { name, parameters, body };
   }
 
   private comma(): JqFilter {
-    let left = this.otherwise();
-    while (this.takes(",")) left = { kind: "comma", left, right: this.otherwise() };
+    let left = this.alternative();
+    while (this.accept(",")) left = { kind: "comma", left, right: this.alternative() };
     return left;
   }
 
-  private otherwise(): JqFilter {
+  private alternative(): JqFilter {
     const left = this.update();
-    return this.takes("//") ? { kind: "otherwise", left, right: this.otherwise() } : left;
+    return this.accept("//") ? { kind: "otherwise", left, right: this.alternative() } : left;
   }
 
   private update(): JqFilter {
     const left = this.binary();
-    const operator = this.takes(...UPDATES);
+    const operator = this.accept(...UPDATES);
     return operator ? { kind: "update", operator, left, right: this.binary() } : left;
   }
 
   private binary(): JqFilter {
-    return parseLevels<JqFilter>(LEVELS, {
-      take: (operators) => this.takes(...operators),
+    return parseBinaryOperators<JqFilter>(LEVELS, {
+      take: (operators) => this.accept(...operators),
       operand: () => this.postfix(),
       join: (operator, left, right) =>
         operator === "or" || operator === "and"
@@ -151,33 +151,33 @@ export class FilterParser extends TokenScanner {
 
   /** A term with its suffixes, such as `.name` and `[0]`. */
   private postfix(): JqFilter {
-    if (this.takes("-")) return { kind: "minus", of: this.postfix() };
+    if (this.accept("-")) return { kind: "minus", of: this.postfix() };
     let term = this.term();
     for (;;) {
-      if (this.takes("?")) term = { kind: "try", body: term };
-      else if (this.takes("[")) term = this.brackets(term);
+      if (this.accept("?")) term = { kind: "try", body: term };
+      else if (this.accept("[")) term = this.brackets(term);
       else if (this.token === "." && /[A-Za-z_"[]/.test(this.source[this.at] ?? "")) {
         this.advance();
-        term = this.takes("[") ? this.brackets(term) : { kind: "index", of: term, at: this.key() };
+        term = this.accept("[") ? this.brackets(term) : { kind: "index", of: term, at: this.key() };
       } else return term;
     }
   }
 
   /** The part after an opening bracket. */
   private brackets(of: JqFilter): JqFilter {
-    if (this.takes("]")) return { kind: "each", of };
-    if (this.takes(":")) {
+    if (this.accept("]")) return { kind: "each", of };
+    if (this.accept(":")) {
       const to = this.pipe();
-      this.need("]");
+      this.expect("]");
       return { kind: "slice", of, to };
     }
     const at = this.pipe();
-    if (!this.takes(":")) {
-      this.need("]");
+    if (!this.accept(":")) {
+      this.expect("]");
       return { kind: "index", of, at };
     }
     const to = this.token === "]" ? undefined : this.pipe();
-    this.need("]");
+    this.expect("]");
     return { kind: "slice", of, from: at, to };
   }
 
@@ -225,115 +225,115 @@ export class FilterParser extends TokenScanner {
       return { kind: "literal", value };
     }
     if (token === '"') return this.string("text");
-    if (this.takes("..")) return { kind: "call", name: "recurse", args: [] };
+    if (this.accept("..")) return { kind: "call", name: "recurse", args: [] };
     if (token === ".") {
       const isKey = /[A-Za-z_"]/.test(this.source[this.at] ?? "");
       this.advance();
       return isKey ? { kind: "index", of: IDENTITY, at: this.key() } : IDENTITY;
     }
-    if (this.takes("(")) {
+    if (this.accept("(")) {
       const inner = this.pipe();
-      this.need(")");
+      this.expect(")");
       return inner;
     }
-    if (this.takes("[")) {
-      if (this.takes("]")) return { kind: "array" };
+    if (this.accept("[")) {
+      if (this.accept("]")) return { kind: "array" };
       const of = this.pipe();
-      this.need("]");
+      this.expect("]");
       return { kind: "array", of };
     }
-    if (this.takes("{")) return this.object();
-    if (this.takes("$")) return { kind: "variable", name: this.word() };
-    if (this.takes("@")) {
+    if (this.accept("{")) return this.object();
+    if (this.accept("$")) return { kind: "variable", name: this.word() };
+    if (this.accept("@")) {
       const name = this.word();
       return this.token === '"' ? this.string(name) : { kind: "format", name };
     }
-    if (this.takes("if")) return this.choice();
-    if (this.takes("try")) {
+    if (this.accept("if")) return this.conditional();
+    if (this.accept("try")) {
       const body = this.postfix();
-      return { kind: "try", body, ...(this.takes("catch") && { caught: this.postfix() }) };
+      return { kind: "try", body, ...(this.accept("catch") && { caught: this.postfix() }) };
     }
     if (token === "reduce" || token === "foreach") return this.fold(this.advance() as "reduce");
-    if (this.takes("break")) {
-      this.need("$");
+    if (this.accept("break")) {
+      this.expect("$");
       return { kind: "break", name: this.word() };
     }
     const name = this.word();
     const args: JqFilter[] = [];
-    if (this.takes("(")) {
+    if (this.accept("(")) {
       do args.push(this.pipe());
-      while (this.takes(";"));
-      this.need(")");
+      while (this.accept(";"));
+      this.expect(")");
     }
     return { kind: "call", name, args };
   }
 
   /** The part after `if` or `elif`. */
-  private choice(): JqFilter {
+  private conditional(): JqFilter {
     const condition = this.pipe();
-    this.need("then");
+    this.expect("then");
     const yes = this.pipe();
-    if (this.takes("elif")) return { kind: "if", condition, yes, no: this.choice() };
-    const no = this.takes("else") ? this.pipe() : undefined;
-    this.need("end");
+    if (this.accept("elif")) return { kind: "if", condition, yes, no: this.conditional() };
+    const no = this.accept("else") ? this.pipe() : undefined;
+    this.expect("end");
     return { kind: "if", condition, yes, no };
   }
 
   private fold(kind: "reduce" | "foreach"): JqFilter {
     const source = this.postfix();
-    this.need("as");
+    this.expect("as");
     const pattern = this.pattern();
-    this.need("(");
+    this.expect("(");
     const first = this.pipe();
-    this.need(";");
+    this.expect(";");
     const step = this.pipe();
-    const shown = kind === "foreach" && this.takes(";") ? this.pipe() : undefined;
-    this.need(")");
+    const shown = kind === "foreach" && this.accept(";") ? this.pipe() : undefined;
+    this.expect(")");
     return kind === "reduce" ? { kind, source, pattern, first, step } : { kind, source, pattern, first, step, shown };
   }
 
   private object(): JqFilter {
     const entries: { key: JqFilter; value: JqFilter }[] = [];
-    while (!this.takes("}")) {
+    while (!this.accept("}")) {
       if (entries.length > 0) {
-        this.need(",");
-        if (this.takes("}")) break;
+        this.expect(",");
+        if (this.accept("}")) break;
       }
-      if (this.takes("$")) {
+      if (this.accept("$")) {
         const name = this.word();
         entries.push({ key: { kind: "literal", value: name }, value: { kind: "variable", name } });
         continue;
       }
-      const isGrouped = this.takes("(") !== undefined;
-      const key = isGrouped ? this.pipe() : this.takes("@") ? this.string(this.word()) : this.key();
-      if (isGrouped) this.need(")");
-      entries.push({ key, value: this.takes(":") ? this.member() : { kind: "index", of: IDENTITY, at: key } });
+      const isGrouped = this.accept("(") !== undefined;
+      const key = isGrouped ? this.pipe() : this.accept("@") ? this.string(this.word()) : this.key();
+      if (isGrouped) this.expect(")");
+      entries.push({ key, value: this.accept(":") ? this.member() : { kind: "index", of: IDENTITY, at: key } });
     }
     return { kind: "object", entries };
   }
 
   /** A value in an object: it contains no commas, but may contain pipes. */
   private member(): JqFilter {
-    const left = this.otherwise();
-    return this.takes("|") ? { kind: "pipe", left, right: this.member() } : left;
+    const left = this.alternative();
+    return this.accept("|") ? { kind: "pipe", left, right: this.member() } : left;
   }
 
   private pattern(): JqPattern {
-    if (this.takes("$")) return { kind: "variable", name: this.word() };
-    if (this.takes("[")) {
+    if (this.accept("$")) return { kind: "variable", name: this.word() };
+    if (this.accept("[")) {
       const items = [this.pattern()];
-      while (this.takes(",")) items.push(this.pattern());
-      this.need("]");
+      while (this.accept(",")) items.push(this.pattern());
+      this.expect("]");
       return { kind: "array", items };
     }
-    this.need("{");
+    this.expect("{");
     const entries: { key: JqFilter; name?: string; value?: JqPattern }[] = [];
     do {
-      const name = this.takes("$") ? this.word() : undefined;
+      const name = this.accept("$") ? this.word() : undefined;
       const key: JqFilter = name === undefined ? this.key() : { kind: "literal", value: name };
-      entries.push({ key, name, ...(this.takes(":") && { value: this.pattern() }) });
-    } while (this.takes(","));
-    this.need("}");
+      entries.push({ key, name, ...(this.accept(":") && { value: this.pattern() }) });
+    } while (this.accept(","));
+    this.expect("}");
     return { kind: "object", entries };
   }
 }

@@ -5,7 +5,7 @@ import { JqError } from "./operators.js";
 export type JqPath = readonly JqJson[];
 
 /** The longest array that a path may create. */
-const LONGEST = 1_000_000;
+const MAX_ARRAY_LENGTH = 1_000_000;
 
 /** The key of a slice is an object: `{"start": 1, "end": null}`. */
 export const sliceKey = (start: JqJson, end: JqJson): JqJson => objectOf({ start, end });
@@ -35,7 +35,9 @@ export function getKey(value: JqJson, key: JqJson): JqJson {
   if (isArray(value) && typeof key === "number") return value[Math.floor(key < 0 ? key + value.length : key)] ?? null;
   if (isArray(value) && isArray(key))
     return value.flatMap((_, i) =>
-      key.length > 0 && key.every((one, j) => i + j < value.length && compare(value[i + j], one) === 0) ? [i] : [],
+      key.length > 0 && key.every((element, j) => i + j < value.length && compare(value[i + j], element) === 0)
+        ? [i]
+        : [],
     );
   throw new JqError(`Cannot index ${typeOf(value)} with ${typeof key === "string" ? `string "${key}"` : typeOf(key)}`);
 }
@@ -46,7 +48,7 @@ function setKey(value: JqJson, key: JqJson, next: JqJson): JqJson {
     const items = [...(value ?? [])];
     const at = Math.floor(key < 0 ? key + items.length : key);
     if (at < 0) throw new JqError("Out of bounds negative array index");
-    if (at > LONGEST) throw new JqError("Array index too large");
+    if (at > MAX_ARRAY_LENGTH) throw new JqError("Array index too large");
     while (items.length < at) items.push(null);
     items[at] = next;
     return items;

@@ -102,7 +102,9 @@ let definitions: ReadonlyMap<string, JqDefinition> | undefined;
 /** Finds a function by its name and number of parameters, `map/1`. The text is parsed when it is needed first. */
 export function prelude(key: string): JqDefinition | undefined {
   definitions ??= new Map(
-    new FilterParser(SOURCE).definitions().map((one) => [`${one.name}/${one.parameters.length}`, one]),
+    new FilterParser(SOURCE)
+      .definitions()
+      .map((definition) => [`${definition.name}/${definition.parameters.length}`, definition]),
   );
   return definitions.get(key);
 }

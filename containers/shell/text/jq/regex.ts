@@ -1,5 +1,5 @@
 import { type JqJson, type JsonObject, objectOf, typeOf } from "./json.js";
-import { JqError, shown } from "./operators.js";
+import { describeValue, JqError } from "./operators.js";
 
 /** Texts up to this length may be searched with any expression. */
 const SHORT = 24;
@@ -46,10 +46,11 @@ const located = (text: string, at: number | undefined, part: string | undefined)
 
 /** All matches, in the format of `match`. Offsets count characters. */
 export function matches(text: JqJson, pattern: JqJson, flags: JqJson, isTest: boolean): JqJson {
-  if (typeof text !== "string") throw new JqError(`${shown(text)} cannot be matched, as it is not a string`);
-  if (typeof pattern !== "string") throw new JqError(`${shown(pattern)} cannot be matched, as it is not a string`);
+  if (typeof text !== "string") throw new JqError(`${describeValue(text)} cannot be matched, as it is not a string`);
+  if (typeof pattern !== "string")
+    throw new JqError(`${describeValue(pattern)} cannot be matched, as it is not a string`);
   if (flags !== null && typeof flags !== "string")
-    throw new JqError(`${shown(flags)} is not a string (${typeOf(flags)})`);
+    throw new JqError(`${describeValue(flags)} is not a string (${typeOf(flags)})`);
   if (text.length > SHORT && isRisky(pattern))
     throw new JqError(`${pattern} could take too long: it repeats a group that repeats something itself`);
   const regex = compile(pattern, flags ?? "");
@@ -60,7 +61,9 @@ export function matches(text: JqJson, pattern: JqJson, flags: JqJson, isTest: bo
     const names = Object.keys(match.groups ?? {});
     const captures = match.slice(1).map((group: string | undefined, i): JqJson => {
       const name = names.find(
-        (one) => match.indices?.groups?.[one]?.[0] === match.indices?.[i + 1]?.[0] && match.groups?.[one] === group,
+        (groupName) =>
+          match.indices?.groups?.[groupName]?.[0] === match.indices?.[i + 1]?.[0] &&
+          match.groups?.[groupName] === group,
       );
       return objectOf({ ...located(text, match.indices?.[i + 1]?.[0], group), name: name ?? null });
     });

@@ -5,7 +5,7 @@ import { STRING_OVERHEAD } from "../../memory.js";
 import { CommandError, readOptions } from "../../options.js";
 import { inputOf } from "../../streams.js";
 import { runFullScreen, terminalIn } from "../../terminal/full-screen.js";
-import { groupsOf, LARGEST } from "../bytes.js";
+import { lineBatches, MAX_VALUE_LENGTH } from "../bytes.js";
 import { printFiles } from "../cat.js";
 import { fromRegexText } from "../editors/find.js";
 import { LessPager } from "./pager.js";
@@ -17,14 +17,14 @@ async function load(process: Process, inputs: readonly ReturnType<typeof inputOf
   let size = 0;
   for (const input of inputs)
     try {
-      for await (const { lines } of groupsOf(process, input)) {
+      for await (const { lines } of lineBatches(process, input)) {
         const added = lines.reduce((sum, line) => sum + line.length + 1, 0);
         process.allocate(added + lines.length * STRING_OVERHEAD);
         size += added;
         const isEnough = pager.add(lines.map(fromRegexText));
         if (isEnough) await process.until(isEnough);
         // the pager's size limit
-        if (size > LARGEST) break;
+        if (size > MAX_VALUE_LENGTH) break;
       }
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;

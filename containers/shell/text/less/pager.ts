@@ -1,6 +1,6 @@
 /** The pager of `less`. It shows input while that is still arriving. */
 import type { WindowSize } from "../../../container.js";
-import type { FullScreen, Picture } from "../../terminal/full-screen.js";
+import type { FullScreen, ScreenFrame } from "../../terminal/full-screen.js";
 import { endFitting, textWidth } from "../../terminal/width.js";
 import { rowOf } from "../editors/characters.js";
 import { type LineSearch, regexSearch, toRegexText } from "../editors/find.js";
@@ -83,7 +83,7 @@ export class LessPager implements FullScreen {
     if (this.needsMore) this.wake();
   }
 
-  picture(size: WindowSize): Picture {
+  picture(size: WindowSize): ScreenFrame {
     this.size = size;
     const { height, rows } = this;
     const text: string[] = [];

@@ -1,6 +1,6 @@
 /** The properties of an expression that decide how it is searched. */
 import type { RegexNode } from "./parse.js";
-import { type ByteSet, meets } from "./sets.js";
+import { type ByteSet, intersects } from "./sets.js";
 
 export const partsOf = (node: RegexNode): readonly RegexNode[] =>
   "nodes" in node ? node.nodes : "node" in node ? [node.node] : [];
@@ -16,12 +16,12 @@ function steps(node: RegexNode): readonly ByteSet[] | undefined {
 }
 
 /** Whether at most one of the two can match at any place. */
-function excludes(one: RegexNode, other: RegexNode): boolean {
-  const first = one.kind === "all" ? one.nodes : [one];
-  const second = other.kind === "all" ? other.nodes : [other];
+function excludes(left: RegexNode, right: RegexNode): boolean {
+  const first = left.kind === "all" ? left.nodes : [left];
+  const second = right.kind === "all" ? right.nodes : [right];
   for (let i = 0; i < Math.min(first.length, second.length); i++) {
     const [a, b] = [steps(first[i]), steps(second[i])];
-    if (a?.some((set, at) => b?.[at] && !meets(set, b[at]))) return true;
+    if (a?.some((set, at) => b?.[at] && !intersects(set, b[at]))) return true;
     if (!a || !b || a.length !== b.length) return false;
   }
   return false;
@@ -39,13 +39,13 @@ export function isAmbiguous(node: RegexNode): boolean {
 function countMatchAttempts(node: RegexNode, length: number): number {
   if (node.kind === "group") return countMatchAttempts(node.node, length);
   if (node.kind === "either") {
-    const each = node.nodes.map((one) => countMatchAttempts(one, length));
-    return exclusive(node.nodes) ? Math.max(...each) : each.reduce((sum, one) => sum + one, 0);
+    const each = node.nodes.map((child) => countMatchAttempts(child, length));
+    return exclusive(node.nodes) ? Math.max(...each) : each.reduce((sum, attempts) => sum + attempts, 0);
   }
-  if (node.kind === "all") return node.nodes.reduce((product, one) => product * countMatchAttempts(one, length), 1);
+  if (node.kind === "all") return node.nodes.reduce((product, child) => product * countMatchAttempts(child, length), 1);
   if (node.kind !== "repeat") return 1;
-  const most = Math.min(node.most, length);
-  return (most - Math.min(node.least, most) + 1) * countMatchAttempts(node.node, length) ** most;
+  const max = Math.min(node.max, length);
+  return (max - Math.min(node.min, max) + 1) * countMatchAttempts(node.node, length) ** max;
 }
 
 const factorial = (n: number): number => (n <= 1 ? 1 : n * factorial(n - 1));
@@ -53,15 +53,15 @@ const factorial = (n: number): number => (n <= 1 ? 1 : n * factorial(n - 1));
 /** The number of unlimited repetitions in a row: they share the text, so not every combination is possible. */
 const chained = (node: RegexNode): number => {
   if (node.kind === "group") return chained(node.node);
-  if (node.kind === "all") return node.nodes.reduce((sum, one) => sum + chained(one), 0);
-  return node.kind === "repeat" && node.most === Number.POSITIVE_INFINITY ? 1 : 0;
+  if (node.kind === "all") return node.nodes.reduce((sum, child) => sum + chained(child), 0);
+  return node.kind === "repeat" && node.max === Number.POSITIVE_INFINITY ? 1 : 0;
 };
 
 /** The longest text that stays within the given number of backtracking attempts. */
-export function getTextLimit(node: RegexNode, isAnchored: boolean, most: number): number {
+export function getTextLimit(node: RegexNode, isAnchored: boolean, max: number): number {
   const share = factorial(chained(node) + (isAnchored ? 0 : 1));
   const isFast = (length: number): boolean =>
-    (countMatchAttempts(node, length) * (isAnchored ? 1 : length)) / share <= most;
+    (countMatchAttempts(node, length) * (isAnchored ? 1 : length)) / share <= max;
   let length = 8;
   if (!isFast(length)) return 0;
   while (length < 2 ** 30 && isFast(length * 1.5)) length *= 1.5;
@@ -72,7 +72,7 @@ export function getTextLimit(node: RegexNode, isAnchored: boolean, most: number)
 export function size(node: RegexNode): number {
   if (node.kind === "group") return 2 + size(node.node);
   if (node.kind === "repeat")
-    return 2 + (size(node.node) + 1) * Math.max(1, node.least, Number.isFinite(node.most) ? node.most : 0);
-  if ("nodes" in node) return node.nodes.reduce((sum, one) => sum + 2 + size(one), 0);
+    return 2 + (size(node.node) + 1) * Math.max(1, node.min, Number.isFinite(node.max) ? node.max : 0);
+  if ("nodes" in node) return node.nodes.reduce((sum, child) => sum + 2 + size(child), 0);
   return 1;
 }

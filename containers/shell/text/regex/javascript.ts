@@ -45,7 +45,7 @@ export function javascript(node: RegexNode): string {
     case "group":
       return `(${javascript(node.node)})`;
     case "repeat":
-      return `(?:${javascript(node.node)}){${node.least},${Number.isFinite(node.most) ? node.most : ""}}`;
+      return `(?:${javascript(node.node)}){${node.min},${Number.isFinite(node.max) ? node.max : ""}}`;
     case "all":
       return node.nodes.map(javascript).join("");
     case "either":

@@ -22,7 +22,7 @@ interface RegexThread {
 }
 
 /** About half a second of work. */
-const MOST_WORK = 20_000_000;
+const MAX_WORK = 20_000_000;
 
 /** A Pike VM: finds the leftmost-longest match in linear time. It does not support back references. */
 export class Linear {
@@ -52,7 +52,7 @@ export class Linear {
         const { step, start, notes } = thread;
         if (seen[step] === at || (best && start > best.start)) continue;
         seen[step] = at;
-        if (++work > MOST_WORK) throw new RegexError("Regular expression too big");
+        if (++work > MAX_WORK) throw new RegexError("Regular expression too big");
         const now = this.steps[step];
         if (now.kind === "set") {
           if (code >= 0 && now.set[code & 255]) next.push({ step: step + 1, start, notes });
@@ -80,7 +80,7 @@ export class Linear {
 
   private compile(node: RegexNode): void {
     if (node.kind === "set" || node.kind === "place") this.add(node);
-    else if (node.kind === "all") for (const one of node.nodes) this.compile(one);
+    else if (node.kind === "all") for (const child of node.nodes) this.compile(child);
     else if (node.kind === "group") {
       this.add({ kind: "save", slot: 2 * node.group });
       this.compile(node.node);
@@ -101,10 +101,10 @@ export class Linear {
     for (const end of ends) end.first = end.second = this.steps.length;
   }
 
-  private repeat({ node, least, most }: Extract<RegexNode, { kind: "repeat" }>): void {
-    for (let i = 0; i < least; i++) this.compile(node);
-    if (Number.isFinite(most)) {
-      const forks = Array.from({ length: most - least }, () => {
+  private repeat({ node, min, max }: Extract<RegexNode, { kind: "repeat" }>): void {
+    for (let i = 0; i < min; i++) this.compile(node);
+    if (Number.isFinite(max)) {
+      const forks = Array.from({ length: max - min }, () => {
         const fork = this.fork();
         this.compile(node);
         return fork;

@@ -21,7 +21,7 @@ export type RegexNode =
   | { readonly kind: "place"; readonly place: RegexAnchor }
   | { readonly kind: "back"; readonly group: number }
   | { readonly kind: "group"; readonly group: number; readonly node: RegexNode }
-  | { readonly kind: "repeat"; readonly node: RegexNode; readonly least: number; readonly most: number }
+  | { readonly kind: "repeat"; readonly node: RegexNode; readonly min: number; readonly max: number }
   | { readonly kind: "all"; readonly nodes: readonly RegexNode[] }
   | { readonly kind: "either"; readonly nodes: readonly RegexNode[] };
 
@@ -38,8 +38,8 @@ export interface Syntax {
 }
 
 /** The largest number in `{}`, as in C libraries. */
-const MOST_REPEATS = 32_767;
-const MOST_DEPTH = 200;
+const MAX_REPEATS = 32_767;
+const MAX_DEPTH = 200;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", f: "\f", v: "\v", a: "\x07" };
 const PLACES: Readonly<Record<string, RegexAnchor>> = {
   "<": "word start",
@@ -64,7 +64,7 @@ export class RegexParser {
   ) {}
 
   parse(): RegexNode {
-    const node = this.either();
+    const node = this.alternation();
     if (this.at < this.source.length) throw new RegexError("Unmatched ) or \\)");
     const { whole } = this.syntax;
     if (!whole) return node;
@@ -74,28 +74,28 @@ export class RegexParser {
   }
 
   /** Whether an operator is next. In basic expressions it has a backslash. */
-  private sees(operator: string): boolean {
+  private isAt(operator: string): boolean {
     return this.source.startsWith(this.syntax.extended ? operator : `\\${operator}`, this.at);
   }
 
-  private takes(operator: string): boolean {
-    const isThere = this.sees(operator);
+  private accept(operator: string): boolean {
+    const isThere = this.isAt(operator);
     if (isThere) this.at += this.syntax.extended ? 1 : 2;
     return isThere;
   }
 
-  private either(): RegexNode {
-    if (++this.depth > MOST_DEPTH) throw new RegexError("Regular expression too big");
+  private alternation(): RegexNode {
+    if (++this.depth > MAX_DEPTH) throw new RegexError("Regular expression too big");
     const nodes = [this.all()];
-    while (this.takes("|")) nodes.push(this.all());
+    while (this.accept("|")) nodes.push(this.all());
     this.depth--;
     return nodes.length === 1 ? nodes[0] : { kind: "either", nodes };
   }
 
   private all(): RegexNode {
     const nodes: RegexNode[] = [];
-    while (this.at < this.source.length && !this.sees("|") && !this.sees(")")) {
-      const node = this.one(nodes.length === 0);
+    while (this.at < this.source.length && !this.isAt("|") && !this.isAt(")")) {
+      const node = this.atom(nodes.length === 0);
       if (node) nodes.push(this.repeated(node));
     }
     return nodes.length === 1 ? nodes[0] : { kind: "all", nodes };
@@ -106,17 +106,17 @@ export class RegexParser {
     if (node.kind === "place" && !this.syntax.extended) return node;
     let result = node;
     for (;;) {
-      let [least, most] = [0, Number.POSITIVE_INFINITY];
+      let [min, max] = [0, Number.POSITIVE_INFINITY];
       if (this.source[this.at] === "*") this.at++;
-      else if (this.takes("+")) least = 1;
-      else if (this.takes("?")) most = 1;
-      else if (this.sees("{")) {
+      else if (this.accept("+")) min = 1;
+      else if (this.accept("?")) max = 1;
+      else if (this.isAt("{")) {
         const counts = this.counts();
         if (!counts) return result;
-        [least, most] = counts;
+        [min, max] = counts;
       } else return result;
       // repetitions of an anchor have no effect
-      if (node.kind !== "place") result = { kind: "repeat", node: result, least, most };
+      if (node.kind !== "place") result = { kind: "repeat", node: result, min, max };
     }
   }
 
@@ -129,21 +129,20 @@ export class RegexParser {
       if (this.syntax.extended) return undefined;
       throw new RegexError(this.source.indexOf("\\}", this.at) < 0 ? "Unmatched \\{" : "Invalid content of \\{\\}");
     }
-    const least = Number(found[1] || 0);
-    const most = found[3] !== "" ? Number(found[3]) : found[2] ? Number.POSITIVE_INFINITY : least;
-    if (least > most) throw new RegexError("Invalid content of \\{\\}");
-    if (Math.max(least, Number.isFinite(most) ? most : 0) > MOST_REPEATS)
-      throw new RegexError("Regular expression too big");
+    const min = Number(found[1] || 0);
+    const max = found[3] !== "" ? Number(found[3]) : found[2] ? Number.POSITIVE_INFINITY : min;
+    if (min > max) throw new RegexError("Invalid content of \\{\\}");
+    if (Math.max(min, Number.isFinite(max) ? max : 0) > MAX_REPEATS) throw new RegexError("Regular expression too big");
     this.at = pattern.lastIndex;
-    return [least, most];
+    return [min, max];
   }
 
-  private one(isFirst: boolean): RegexNode | undefined {
+  private atom(isFirst: boolean): RegexNode | undefined {
     const { extended, escapes } = this.syntax;
-    if (this.takes("(")) {
+    if (this.accept("(")) {
       const group = ++this.groups;
-      const node = this.either();
-      if (!this.takes(")")) throw new RegexError("Unmatched ( or \\(");
+      const node = this.alternation();
+      if (!this.accept(")")) throw new RegexError("Unmatched ( or \\(");
       this.closed.add(group);
       return { kind: "group", group, node };
     }
@@ -152,7 +151,7 @@ export class RegexParser {
     if (char === "[") return this.set(this.brackets());
     if (char === "^" && (extended || isFirst))
       return { kind: "place", place: this.syntax.lines ? "line start" : "start" };
-    if (char === "$" && (extended || this.at === this.source.length || this.sees(")") || this.sees("|")))
+    if (char === "$" && (extended || this.at === this.source.length || this.isAt(")") || this.isAt("|")))
       return { kind: "place", place: this.syntax.lines ? "line end" : "end" };
     // without anything to repeat, the star is a plain character in basic expressions, and ignored in extended ones
     if (isFirst && extended && /[*+?]/.test(char)) return undefined;

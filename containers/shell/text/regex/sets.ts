@@ -3,10 +3,11 @@ export type ByteSet = Uint8Array;
 
 export const setOf = (has: (code: number) => boolean): ByteSet =>
   Uint8Array.from({ length: 256 }, (_, code) => (has(code) ? 1 : 0));
-export const single = (code: number): ByteSet => setOf((one) => one === code);
+export const single = (code: number): ByteSet => setOf((byte) => byte === code);
 export const inverse = (set: ByteSet): ByteSet => set.map((has) => 1 - has);
-export const union = (one: ByteSet, other: ByteSet): ByteSet => one.map((has, code) => has | other[code]);
-export const meets = (one: ByteSet, other: ByteSet): boolean => one.some((has, code) => has === 1 && other[code] === 1);
+export const union = (left: ByteSet, right: ByteSet): ByteSet => left.map((has, code) => has | right[code]);
+export const intersects = (left: ByteSet, right: ByteSet): boolean =>
+  left.some((has, code) => has === 1 && right[code] === 1);
 
 const within = (from: string, to: string) => {
   const [first, last] = [from.charCodeAt(0), to.charCodeAt(0)];

@@ -1,6 +1,6 @@
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../program.js";
-import { complain, failingWith } from "../../complain.js";
+import { failingWith, printError } from "../../complain.js";
 import { CommandError, readOptions } from "../../options.js";
 import { outputOf } from "../../streams.js";
 import { isGnu } from "../../users.js";
@@ -32,7 +32,10 @@ async function edit(
 ) {
   const { files } = process;
   if (files.kind(path) !== "file") {
-    await complain(process, `${path}: ${files.kind(path) ? "not a regular file" : new SystemError("ENOENT").message}`);
+    await printError(
+      process,
+      `${path}: ${files.kind(path) ? "not a regular file" : new SystemError("ENOENT").message}`,
+    );
     return { hasFailed: true, code: undefined };
   }
   const { mode, uid, gid } = files.stat(path);

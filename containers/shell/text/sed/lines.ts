@@ -1,8 +1,8 @@
 import { SystemError } from "../../../errors.js";
 import type { Process } from "../../../program.js";
-import { complain } from "../../complain.js";
+import { printError } from "../../complain.js";
 import { inputOf } from "../../streams.js";
-import { groupsOf, type Lines } from "../bytes.js";
+import { type Lines, lineBatches } from "../bytes.js";
 
 /**
  * Reads the lines of several files in order. It looks ahead only when a command needs that, because reading may block.
@@ -14,7 +14,7 @@ export class LineSource {
   /** A file could not be read. */
   hasFailed = false;
   /** The last line has no newline. */
-  isCut = false;
+  lacksNewline = false;
   private lines: readonly string[] = [];
   private at = 0;
   private isWhole = true;
@@ -36,12 +36,12 @@ export class LineSource {
     this.path = this.nextPath;
     this.number++;
     const line = this.lines[this.at++];
-    this.isCut = !this.isWhole;
+    this.lacksNewline = !this.isWhole;
     return line;
   }
 
   /** Whether the next line must still be read from the input. */
-  get isDry(): boolean {
+  get needsInput(): boolean {
     return this.at === this.lines.length;
   }
 
@@ -58,7 +58,7 @@ export class LineSource {
           this.nextPath = path;
           const input = inputOf(this.process, path);
           this.close = input.close;
-          this.groups = groupsOf(this.process, input, this.end);
+          this.groups = lineBatches(this.process, input, this.end);
         }
         const { value, done } = await this.groups.next();
         if (!done) {
@@ -70,7 +70,7 @@ export class LineSource {
         this.close();
       } catch (error) {
         if (!(error instanceof SystemError)) throw error;
-        await complain(this.process, `${this.nextPath}: ${error.message}`);
+        await printError(this.process, `${this.nextPath}: ${error.message}`);
         this.groups = undefined;
         this.hasFailed = true;
       }

@@ -3,16 +3,16 @@ import type { Process } from "../../../program.js";
 import { STRING_OVERHEAD, textSize, VariableMemory } from "../../memory.js";
 import { CommandError } from "../../options.js";
 import { inputOf } from "../../streams.js";
-import { eachLine, fromWord, LARGEST } from "../bytes.js";
+import { eachLine, fromWord, MAX_VALUE_LENGTH } from "../bytes.js";
 import type { Regex } from "../regex.js";
 import type { LineSource } from "./lines.js";
 import { listed, type SedFiles, type SedOutput } from "./output.js";
 import { replace } from "./replace.js";
 import type { FileAction, SedAddress, SedCommand, Substitution, TextAction } from "./script.js";
 
-function joined(one: string, other: string): string {
-  if (one.length + other.length > LARGEST) throw new OutOfMemory();
-  return `${one}\n${other}`;
+function joined(left: string, right: string): string {
+  if (left.length + right.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+  return `${left}\n${right}`;
 }
 
 /** Commands that only change the pattern space and the hold space. */
@@ -76,7 +76,7 @@ export class Sed {
       isSame = end === "again";
       if (typeof end === "object") code = end.code;
       // a reader at the other end of a pipe must see each line as it comes
-      if (this.source.isDry) await this.out.flush();
+      if (this.source.needsInput) await this.out.flush();
     }
     await this.out.flush();
     return code;
@@ -175,7 +175,7 @@ export class Sed {
   private async substitute(substitution: Substitution): Promise<boolean> {
     const result = replace(this.pattern, this.used(substitution.regex), substitution)?.text;
     if (result === undefined) return false;
-    if (result.length > LARGEST) throw new OutOfMemory();
+    if (result.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
     this.pattern = result;
     if (substitution.prints) await this.print(result);
     if (substitution.file !== undefined) await this.writeTo(substitution.file);
@@ -220,11 +220,11 @@ export class Sed {
   }
 
   private print(text: string): Promise<void> {
-    return this.out.line(text, this.source.isCut);
+    return this.out.line(text, this.source.lacksNewline);
   }
 
   private writeTo(path: string): Promise<void> {
-    return (this.files.get(path) ?? this.out).line(this.pattern, this.source.isCut);
+    return (this.files.get(path) ?? this.out).line(this.pattern, this.source.lacksNewline);
   }
 
   private async printQueue(): Promise<void> {

@@ -1,5 +1,5 @@
 import type { Process, Program } from "../../../program.js";
-import { complain, failingWith } from "../../complain.js";
+import { failingWith, printError } from "../../complain.js";
 import { STRING_OVERHEAD } from "../../memory.js";
 import { readOptions, UsageError } from "../../options.js";
 import { outputOf } from "../../streams.js";
@@ -8,7 +8,7 @@ import { allLines, BufferedOutput, eachFile, fromWord } from "../bytes.js";
 import { keyOf, readKey, type SortValue, valueBy } from "./compare.js";
 
 /** Lines are sorted by their indexes, which needs the least memory. */
-type LineComparison = (one: number, other: number) => number;
+type LineComparison = (left: number, right: number) => number;
 
 /** How many lines are sorted before yielding to the event loop. */
 const RUN = 8192;
@@ -60,18 +60,18 @@ export const sort: Program = failingWith(2, async (process) => {
   /** For each key, the sort values of all lines; when the key is the whole line, the lines themselves. */
   const values: SortValue[][] = ways.map((way, i) => (keys[i] || /[^r]/.test(way) ? [] : lines));
   const signs = ways.map((way) => (way.includes("r") ? -1 : 1));
-  const byKeys: LineComparison = (one, other) => {
+  const byKeys: LineComparison = (left, right) => {
     for (let i = 0; i < signs.length; i++) {
-      const [a, b] = [values[i][one], values[i][other]];
+      const [a, b] = [values[i][left], values[i][right]];
       if (a !== b) return a < b ? -signs[i] : signs[i];
     }
     return 0;
   };
   const isStable = options.has("s") || options.has("u");
   // lines with equal keys are ordered by their bytes
-  const compare: LineComparison = (one, other) =>
-    byKeys(one, other) ||
-    (isStable || lines[one] === lines[other] ? 0 : lines[one] < lines[other] !== options.has("r") ? -1 : 1);
+  const compare: LineComparison = (left, right) =>
+    byKeys(left, right) ||
+    (isStable || lines[left] === lines[right] ? 0 : lines[left] < lines[right] !== options.has("r") ? -1 : 1);
 
   const end = options.has("z") ? "\0" : "\n";
   const code = await eachFile(process, options.rest, async (input) => {
@@ -89,7 +89,7 @@ export const sort: Program = failingWith(2, async (process) => {
     const wrong = lines.findIndex((_, i) => i > 0 && compare(i - 1, i) > (options.has("u") ? -1 : 0));
     const [path = "-"] = options.rest;
     if (wrong >= 0)
-      await complain(
+      await printError(
         process,
         isGnu(process.files) ? `${path}:${wrong + 1}: disorder: ${lines[wrong]}` : `Check line ${wrong}`,
       );

@@ -1,16 +1,16 @@
 import { SystemError } from "../../../errors.js";
 import { NULL } from "../../../kernel/descriptor.js";
 import type { Process, Program } from "../../../program.js";
-import { complain } from "../../complain.js";
+import { printError } from "../../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../../options.js";
 import { inputOf } from "../../streams.js";
-import { fromWord, inputNeeded, toWord } from "../bytes.js";
+import { fromWord, requireInput, toWord } from "../bytes.js";
 import { count } from "../numbers.js";
 import { unescaped } from "../sed/replace.js";
-import { partsOf, wordsOf, type XargsWord } from "./words.js";
+import { partsOf, wordsOf, type XargsWord } from "./split.js";
 
 /** The longest command line, as in busybox. */
-const LONGEST = 32 * 1024;
+const MAX_COMMAND_LENGTH = 32 * 1024;
 
 /** Ends the run with this exit code. */
 class Stop extends Error {
@@ -35,7 +35,7 @@ class Xargs {
     const { process, options } = this;
     if (options.has("t") || options.has("p"))
       await process.stderr.write(`${args.join(" ")}${options.has("p") ? " ?..." : "\n"}`);
-    if (options.has("p") && !(await this.agrees())) return;
+    if (options.has("p") && !(await this.confirm())) return;
     const descriptors = new Map(process.descriptors).set(0, NULL);
     let exited: Promise<number>;
     try {
@@ -44,31 +44,31 @@ class Xargs {
       if (!(error instanceof SystemError)) throw error;
       throw new Stop(error.code === "ENOENT" ? 127 : 126, `${args[0]}: ${error.message}`);
     }
-    const over = process.until(exited).then((code) => this.judge(args[0], code));
+    const over = process.until(exited).then((code) => this.checkExitCode(args[0], code));
     // an error is handled where the result is awaited later
     over.catch(() => {});
     this.running.add(over);
-    const most = options.has("P") ? count(options.value("P") as string) || Number.POSITIVE_INFINITY : 1;
-    if (this.running.size >= most) await this.oneLess();
+    const max = options.has("P") ? count(options.value("P") as string) || Number.POSITIVE_INFINITY : 1;
+    if (this.running.size >= max) await this.waitForSlot();
   }
 
   async rest(): Promise<void> {
-    while (this.running.size > 0) await this.oneLess();
+    while (this.running.size > 0) await this.waitForSlot();
   }
 
-  private async oneLess(): Promise<void> {
-    const done = await Promise.race([...this.running].map((one) => one.then(() => [one] as const)));
+  private async waitForSlot(): Promise<void> {
+    const done = await Promise.race([...this.running].map((task) => task.then(() => [task] as const)));
     this.running.delete(done[0]);
   }
 
-  private judge(name: string, code: number): void {
+  private checkExitCode(name: string, code: number): void {
     if (code === 255) throw new Stop(124, `${name}: exited with status 255; aborting`);
     if (code > 128) throw new Stop(125, `${name}: killed by signal ${code - 128}`);
     if (code !== 0) this.code = 123;
   }
 
   /** `-p`: asks the user at the terminal. */
-  private async agrees(): Promise<boolean> {
+  private async confirm(): Promise<boolean> {
     const tty = inputOf(this.process, "/dev/tty");
     const answer = await tty.read();
     return answer !== undefined && /^[yY]/.test(Buffer.from(answer).toString());
@@ -91,7 +91,10 @@ async function feed(
   }
   const mostWords = options.has("n") ? count(options.value("n") as string) : Number.POSITIVE_INFINITY;
   const mostLines = options.has("L") ? count(options.value("L") as string) : Number.POSITIVE_INFINITY;
-  const longest = Math.min(LONGEST, options.has("s") ? count(options.value("s") as string) : LONGEST);
+  const longest = Math.min(
+    MAX_COMMAND_LENGTH,
+    options.has("s") ? count(options.value("s") as string) : MAX_COMMAND_LENGTH,
+  );
   const base = command.reduce((sum, word) => sum + word.length + 1, 0);
   let [items, size, lines, hasRun]: [string[], number, number, boolean] = [[], base, 0, false];
   const run = async (): Promise<void> => {
@@ -116,7 +119,7 @@ const OPTIONS =
 export const xargs: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const command = options.rest.length > 0 ? options.rest : ["echo"];
-  const input = inputNeeded(process, options.value("a") ?? "-");
+  const input = requireInput(process, options.value("a") ?? "-");
   const end = options.has("0")
     ? "\0"
     : options.has("d")
@@ -131,7 +134,7 @@ export const xargs: Program = async (process) => {
     return work.code;
   } catch (error) {
     if (!(error instanceof Stop)) throw error;
-    await complain(process, error.message);
+    await printError(process, error.message);
     return error.code;
   }
 };

@@ -1,13 +1,13 @@
 /** GNU nano's file handling and prompts. Editing is in text.ts. */
 import type { WindowSize } from "../../../../container.js";
 import { SystemError } from "../../../../errors.js";
-import type { FullScreen, Picture } from "../../../terminal/full-screen.js";
+import type { FullScreen, ScreenFrame } from "../../../terminal/full-screen.js";
 import { TextTooLong } from "../buffer.js";
 import { type EditorFiles, isDos, withoutReturns } from "../file.js";
 import { findFrom, plainSearch } from "../find.js";
 import { NANO_HELP } from "./help.js";
-import { nanoPicture } from "./picture.js";
-import { type NanoQuestion, OpenQuestion } from "./question.js";
+import { ActivePrompt, type NanoPrompt } from "./prompt.js";
+import { renderNano } from "./render.js";
 import { replaceFrom } from "./replace.js";
 import { type NanoOptions, NanoText } from "./text.js";
 
@@ -24,7 +24,7 @@ export class NanoEditor implements FullScreen {
   private text: NanoText;
   private name = "";
   private isDos = false;
-  private question: OpenQuestion | undefined;
+  private question: ActivePrompt | undefined;
   private wanted = "";
   private hasNumbers: boolean;
   /** Set while the help screen is shown. */
@@ -80,7 +80,7 @@ export class NanoEditor implements FullScreen {
     } else if (!this.text.press(key, pasted) && Object.hasOwn(KEYS, key)) KEYS[key](this);
   }
 
-  picture(size: WindowSize): Picture {
+  picture(size: WindowSize): ScreenFrame {
     this.height = Math.max(1, size.rows - 4);
     const { help, question, text } = this;
     const { buffer, marked } = help ?? text;
@@ -96,7 +96,7 @@ export class NanoEditor implements FullScreen {
       tab,
       top: help ? buffer.cursor.line : this.top,
     };
-    const picture = nanoPicture(view, size);
+    const picture = renderNano(view, size);
     if (!help) this.top = view.top;
     return picture;
   }
@@ -117,7 +117,7 @@ export class NanoEditor implements FullScreen {
   }
 
   /** Saves the file under its name. */
-  keep(): void {
+  quickSave(): void {
     if (this.name === "") this.save();
     else this.write(this.name);
   }
@@ -169,7 +169,7 @@ export class NanoEditor implements FullScreen {
     const { buffer } = this.text;
     const parts = {
       buffer,
-      ask: (question: NanoQuestion) => this.ask(question),
+      ask: (question: NanoPrompt) => this.ask(question),
       say: (message: string) => this.say(message),
     };
     const start = (wanted: string): void => {
@@ -209,11 +209,11 @@ export class NanoEditor implements FullScreen {
     this.text.message = message;
   }
 
-  private ask(question: NanoQuestion, text = ""): void {
-    this.question = new OpenQuestion(question, text);
+  private ask(question: NanoPrompt, text = ""): void {
+    this.question = new ActivePrompt(question, text);
   }
 
-  private answer(question: OpenQuestion, key: string, pasted: string | undefined): void {
+  private answer(question: ActivePrompt, key: string, pasted: string | undefined): void {
     if (!question.press(key, pasted)) return;
     // the answer may lead to another question
     if (this.question === question) this.question = undefined;
@@ -265,7 +265,7 @@ const KEYS: Readonly<Record<string, (nano: NanoEditor) => void>> = {
   "^G": (nano) => nano.showHelp(),
   "^O": (nano) => nano.save(),
   "^R": (nano) => nano.insert(),
-  "^S": (nano) => nano.keep(),
+  "^S": (nano) => nano.quickSave(),
   "^W": (nano) => nano.search(),
   "^X": (nano) => nano.leave(),
   "^\\": (nano) => nano.replace(),

@@ -1,26 +1,26 @@
 /** ^\: search and replace, with a prompt for each match. */
-import { type EditBuffer, isBefore, type TextPlace } from "../buffer.js";
+import { type EditBuffer, isBefore, type TextPosition } from "../buffer.js";
 import { type FoundText, findFrom, plainSearch } from "../find.js";
-import type { NanoQuestion } from "./question.js";
+import type { NanoPrompt } from "./prompt.js";
 
-interface Replacing {
+interface ReplaceContext {
   readonly buffer: EditBuffer;
   readonly wanted: string;
   readonly text: string;
-  ask(question: NanoQuestion): void;
+  ask(question: NanoPrompt): void;
   say(message: string): void;
 }
 
 /** A search starts after its position, so step back one column to include it. */
-const just = ({ line, column }: TextPlace): TextPlace => ({ line, column: column - 1 });
+const justBefore = ({ line, column }: TextPosition): TextPosition => ({ line, column: column - 1 });
 
-function nextIn({ buffer, wanted }: Replacing, from: TextPlace): FoundText | undefined {
-  const found = findFrom(buffer, plainSearch(wanted), just(from));
+function nextIn({ buffer, wanted }: ReplaceContext, from: TextPosition): FoundText | undefined {
+  const found = findFrom(buffer, plainSearch(wanted), justBefore(from));
   return found && !found.isWrapped && !isBefore(found.from, from) ? found : undefined;
 }
 
 /** Replaces all remaining matches, a line at a time, and returns their number. */
-function replaceRest({ buffer, wanted, text }: Replacing, from: TextPlace): number {
+function replaceRest({ buffer, wanted, text }: ReplaceContext, from: TextPosition): number {
   let count = 0;
   // lines that the new text adds are not searched
   for (let line = from.line; line < buffer.lines.length; ) {
@@ -40,7 +40,7 @@ function replaceRest({ buffer, wanted, text }: Replacing, from: TextPlace): numb
 }
 
 /** Prompts for each match up to the end of the text. `count`: the replacements so far. */
-export function replaceFrom(work: Replacing, from: TextPlace, count = 0): void {
+export function replaceFrom(work: ReplaceContext, from: TextPosition, count = 0): void {
   const { buffer, text, wanted } = work;
   const finish = (all: number): void => {
     const isThere = all > 0 || findFrom(buffer, plainSearch(wanted), buffer.cursor) !== undefined;

@@ -1,5 +1,5 @@
 /** The text in nano, and the keys that move in it or change it. */
-import { EditBuffer, inOrder, type TextPlace } from "../buffer.js";
+import { EditBuffer, inOrder, type TextPosition } from "../buffer.js";
 import { columnAt, columnsTo } from "../characters.js";
 import { backward, forward, nextWord, previousWord, VerticalMoves } from "../moves.js";
 
@@ -14,7 +14,7 @@ export interface NanoOptions {
 
 export class NanoText {
   readonly buffer: EditBuffer;
-  mark: TextPlace | undefined;
+  mark: TextPosition | undefined;
   /** The status message for the last key. */
   message = "";
   private last = "";
@@ -31,7 +31,7 @@ export class NanoText {
     this.moves = new VerticalMoves(this.buffer, () => options.tab);
   }
 
-  get marked(): readonly [TextPlace, TextPlace] | undefined {
+  get marked(): readonly [TextPosition, TextPosition] | undefined {
     return this.mark && inOrder(this.mark, this.buffer.cursor);
   }
 
@@ -56,7 +56,7 @@ export class NanoText {
     this.mark = undefined;
   }
 
-  go(to: TextPlace): void {
+  go(to: TextPosition): void {
     this.buffer.cursor = to;
   }
 
@@ -110,7 +110,7 @@ export class NanoText {
   }
 
   /** Removes the text from the cursor to this place, or what is marked. */
-  remove(to: TextPlace): void {
+  remove(to: TextPosition): void {
     const [start, end] = this.marked ?? inOrder(this.buffer.cursor, to);
     if (this.options.isReadOnly) return;
     this.buffer.replace(start, end, "");

@@ -122,7 +122,7 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
   [
     /^(?:se|set|setl|setlocal)$/,
     (vi, { text }) => {
-      for (const word of text.split(/\s+/).filter((one) => one !== ""))
+      for (const word of text.split(/\s+/).filter((part) => part !== ""))
         vi.message = setOption(vi.settings, word) || vi.message;
     },
   ],

@@ -1,7 +1,7 @@
 import type { ViKey, ViSteps } from "./session.js";
 
 /** Larger than any text's line count. */
-const MOST = 1_000_000;
+const MAX_COUNT = 1_000_000;
 
 /** Reads a count before a key. */
 export function* readCount({ name }: ViKey): ViSteps<{ key: string; count: number | undefined }> {
@@ -11,5 +11,5 @@ export function* readCount({ name }: ViKey): ViSteps<{ key: string; count: numbe
     digits += key;
     key = (yield).name;
   }
-  return { key, count: digits === "" ? undefined : Math.min(Number(digits), MOST) };
+  return { key, count: digits === "" ? undefined : Math.min(Number(digits), MAX_COUNT) };
 }

@@ -1,6 +1,6 @@
 /** Vi: passes keys to its commands, and repeats the last one for `.`. */
 import type { WindowSize } from "../../../../container.js";
-import type { FullScreen, Picture } from "../../../terminal/full-screen.js";
+import type { FullScreen, ScreenFrame } from "../../../terminal/full-screen.js";
 import { RegexError } from "../../regex.js";
 import { TextTooLong } from "../buffer.js";
 import type { EditorFiles } from "../file.js";
@@ -8,7 +8,7 @@ import { runCommandLine } from "./command-line.js";
 import { readCount } from "./count.js";
 import { openFile } from "./disk.js";
 import { runCommand } from "./normal.js";
-import { viPicture } from "./picture.js";
+import { renderVi } from "./render.js";
 import { ViError, type ViKey, ViSession, type ViSteps } from "./session.js";
 import { viDefaults } from "./settings.js";
 
@@ -60,8 +60,8 @@ export class ViEditor implements FullScreen {
     for (let key = this.again.shift(); key && this.status === undefined; key = this.again.shift()) this.pass(key);
   }
 
-  picture(size: WindowSize): Picture {
-    return viPicture(this.vi, size);
+  picture(size: WindowSize): ScreenFrame {
+    return renderVi(this.vi, size);
   }
 
   private pass(key: ViKey): void {
@@ -106,6 +106,6 @@ export class ViEditor implements FullScreen {
     const { keys, ...before } = this.last;
     const [times, name] = [count ?? before.count, register ?? before.register];
     const lead = [...(name === undefined ? [] : ['"', name]), ...(times === undefined ? "" : String(times))];
-    this.again = [...lead.map((one) => ({ name: one })), ...keys];
+    this.again = [...lead.map((keyName) => ({ name: keyName })), ...keys];
   }
 }

@@ -1,15 +1,15 @@
 /** Typing text: `i`, `a`, `o`, `c` and `R`. */
-import { inOrder, LONGEST_TEXT, type TextPlace, TextTooLong } from "../buffer.js";
+import { inOrder, MAX_TEXT_LENGTH, type TextPosition, TextTooLong } from "../buffer.js";
 import { after, before, columnsTo } from "../characters.js";
 import { backward, forward } from "../moves.js";
+import { wordBack } from "./boundaries.js";
 import { linesOf, shift } from "./operators.js";
 import type { ViSession, ViSteps } from "./session.js";
 import { tabOf } from "./settings.js";
-import { wordBack } from "./words.js";
 
 const isText = (name: string): boolean => [...name].length === 1;
 
-function remove(vi: ViSession, to: TextPlace): void {
+function remove(vi: ViSession, to: TextPosition): void {
   const [from, end] = inOrder(vi.cursor, to);
   vi.buffer.replace(from, end, "");
   vi.cursor = from;
@@ -42,7 +42,7 @@ const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
   "^D": (vi) => indent(vi, -1),
 };
 /** ^W and ^U stop at the start of the insertion, unless the cursor is already there. */
-function removeBack(vi: ViSession, name: string, start: TextPlace): void {
+function removeBack(vi: ViSession, name: string, start: TextPosition): void {
   const { line, column } = vi.cursor;
   const to =
     column === 0
@@ -53,7 +53,7 @@ function removeBack(vi: ViSession, name: string, start: TextPlace): void {
   remove(vi, start.line === line && start.column < column && to.column < start.column ? start : to);
 }
 
-const MOVES: Readonly<Record<string, (vi: ViSession) => TextPlace>> = {
+const MOVES: Readonly<Record<string, (vi: ViSession) => TextPosition>> = {
   left: ({ cursor, line }) => ({ line: cursor.line, column: before(line, cursor.column) }),
   right: ({ cursor, line }) => ({ line: cursor.line, column: after(line, cursor.column) }),
   up: (vi) => vi.moves.to(-1),
@@ -103,7 +103,7 @@ export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> 
     }
   }
   const more = lead + typed;
-  if ((count - 1) * more.length > LONGEST_TEXT) throw new TextTooLong();
+  if ((count - 1) * more.length > MAX_TEXT_LENGTH) throw new TextTooLong();
   if (count > 1 && typed !== "") type(vi, more.repeat(count - 1));
   vi.mode = "";
   const { line, column } = vi.cursor;

@@ -1,12 +1,12 @@
 /** Keys that move the cursor, also after an operator: `d2w`. */
-import { isBefore, type TextPlace } from "../buffer.js";
+import { isBefore, type TextPosition } from "../buffer.js";
 import { after, before } from "../characters.js";
+import { matchingBracket, paragraph, wordBack, wordEnd, wordForward } from "./boundaries.js";
 import { searchNext, searchTyped, searchWord } from "./search.js";
 import type { ViSession, ViSteps } from "./session.js";
-import { paragraph, partner, wordBack, wordEnd, wordForward } from "./words.js";
 
 export interface ViMotion {
-  readonly to: TextPlace;
+  readonly to: TextPosition;
   /** Whether the motion is linewise, inclusive (`with`) or exclusive (`without`). */
   readonly kind: "lines" | "with" | "without";
 }
@@ -14,16 +14,20 @@ export interface ViMotion {
 /** `count`: undefined where the user has typed none. */
 type MoveKey = (vi: ViSession, count: number | undefined) => ViMotion | undefined;
 
-const lines = (to: TextPlace): ViMotion => ({ to, kind: "lines" });
-const upTo = (to: TextPlace): ViMotion => ({ to, kind: "without" });
-const onto = (to: TextPlace): ViMotion => ({ to, kind: "with" });
+const lines = (to: TextPosition): ViMotion => ({ to, kind: "lines" });
+const upTo = (to: TextPosition): ViMotion => ({ to, kind: "without" });
+const onto = (to: TextPosition): ViMotion => ({ to, kind: "with" });
 
 /** Limits the time that a large count takes. */
-const MOST_STEPS = 100_000;
+const MAX_STEPS = 100_000;
 
-function repeated(count: number | undefined, from: TextPlace, next: (at: TextPlace) => TextPlace): TextPlace {
+function repeated(
+  count: number | undefined,
+  from: TextPosition,
+  next: (at: TextPosition) => TextPosition,
+): TextPosition {
   let at = from;
-  for (let i = 0; i < Math.min(count ?? 1, MOST_STEPS); i++) {
+  for (let i = 0; i < Math.min(count ?? 1, MAX_STEPS); i++) {
     const to = next(at);
     if (to.line === at.line && to.column === at.column) break;
     at = to;
@@ -82,7 +86,7 @@ function toPartner(vi: ViSession, count: number | undefined): ViMotion | undefin
   if (count !== undefined) return toLine(vi, Math.ceil((count * vi.lines.length) / 100) - 1);
   const { line, column } = vi.cursor;
   const at = vi.line.slice(column).search(/[()[\]{}]/);
-  const found = at < 0 ? undefined : partner(vi.lines, { line, column: column + at });
+  const found = at < 0 ? undefined : matchingBracket(vi.lines, { line, column: column + at });
   return found && onto(found);
 }
 
@@ -149,7 +153,7 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
   "#": (vi, count = 1) => jump(vi, () => searchWord(vi, true, count)),
 };
 
-function jump(vi: ViSession, find: () => TextPlace): ViMotion {
+function jump(vi: ViSession, find: () => TextPosition): ViMotion {
   const to = find();
   vi.markJump();
   return upTo(to);
@@ -186,7 +190,7 @@ export function* readMotion(vi: ViSession, key: string, count: number | undefine
   if (name === "j" || name === "k") return MOVES[name](vi, count);
   if (name !== "e") return undefined;
   // the last end of a word before the cursor
-  const isEnd = (at: TextPlace): boolean => isBefore(at, vi.cursor);
+  const isEnd = (at: TextPosition): boolean => isBefore(at, vi.cursor);
   const begin = wordBack(vi.lines, wordBack(vi.lines, vi.cursor, false), false);
   let to = wordEnd(vi.lines, { ...begin, column: begin.column - 1 }, false);
   for (let next = wordEnd(vi.lines, to, false); isEnd(next) && isBefore(to, next); next = wordEnd(vi.lines, to, false))

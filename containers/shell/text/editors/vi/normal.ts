@@ -1,5 +1,5 @@
 /** The commands of vi's normal mode. */
-import { inOrder, type TextPlace } from "../buffer.js";
+import { inOrder, type TextPosition } from "../buffer.js";
 import { after } from "../characters.js";
 import { readCommandLine, runCommandLine } from "./command-line.js";
 import { readCount } from "./count.js";
@@ -25,7 +25,7 @@ type CommandRun = (vi: ViSession, command: ViCommand) => ViSteps<boolean>;
 interface ViOperand {
   readonly range: ViRange;
   /** Where the cursor is afterwards, unless the operator moves it. */
-  readonly start: TextPlace;
+  readonly start: TextPosition;
 }
 
 /** Reads an operator's motion or text object: `w` in `dw`, `y` in `yy`, `i"` in `ci"`. */
@@ -68,7 +68,7 @@ function* runOperator(vi: ViSession, { key, count, register }: ViCommand): ViSte
 }
 
 /** Defines a shorthand: `x` is `dl`, and `S` is `cc`. */
-const short = (key: string, motion: string): CommandRun =>
+const shorthand = (key: string, motion: string): CommandRun =>
   function* (vi, { count, register }) {
     const { cursor } = vi;
     if (motion === key)
@@ -117,7 +117,7 @@ const openLine = (isAbove: boolean): CommandRun =>
   };
 
 /** Defines a command that reads no further keys. */
-const simply = (run: (vi: ViSession, command: ViCommand) => unknown): CommandRun =>
+const singleKey = (run: (vi: ViSession, command: ViCommand) => unknown): CommandRun =>
   // biome-ignore lint/correctness/useYield: all commands are generators, even those that read no key
   function* (vi, command) {
     return run(vi, command) === true;
@@ -149,33 +149,33 @@ const COMMANDS: Readonly<Record<string, CommandRun>> = {
   A: insertAt(({ line }) => line.length),
   o: openLine(false),
   O: openLine(true),
-  x: short("d", "l"),
-  delete: short("d", "l"),
-  X: short("d", "h"),
-  D: short("d", "$"),
-  C: short("c", "$"),
-  s: short("c", "l"),
-  S: short("c", "c"),
-  Y: short("y", "y"),
+  x: shorthand("d", "l"),
+  delete: shorthand("d", "l"),
+  X: shorthand("d", "h"),
+  D: shorthand("d", "$"),
+  C: shorthand("c", "$"),
+  s: shorthand("c", "l"),
+  S: shorthand("c", "c"),
+  Y: shorthand("y", "y"),
   r: replaceCharacters,
   *R(vi) {
     yield* overwrite(vi);
     return true;
   },
-  J: simply((vi, { count = 2 }) => joinLines(vi, vi.cursor.line, Math.max(2, count))),
-  p: simply((vi, { count = 1, register }) => put(vi, count, false, register)),
-  P: simply((vi, { count = 1, register }) => put(vi, count, true, register)),
-  "~": simply((vi, { count }) => switchCase(vi, count)),
-  u: simply((vi, { count }) => goBack(vi, () => vi.buffer.undo(), "oldest", count)),
-  "^R": simply((vi, { count }) => goBack(vi, () => vi.buffer.redo(), "newest", count)),
-  "^F": simply((vi, { count = 1 }) => scrollBy(vi, count * page(vi))),
-  "page down": simply((vi, { count = 1 }) => scrollBy(vi, count * page(vi))),
-  "^B": simply((vi, { count = 1 }) => scrollBy(vi, -count * page(vi))),
-  "page up": simply((vi, { count = 1 }) => scrollBy(vi, -count * page(vi))),
-  "^D": simply((vi, { count }) => scrollBy(vi, count ?? half(vi))),
-  "^U": simply((vi, { count }) => scrollBy(vi, -(count ?? half(vi)))),
-  "^E": simply((vi, { count = 1 }) => scrollBy(vi, count, true)),
-  "^Y": simply((vi, { count = 1 }) => scrollBy(vi, -count, true)),
+  J: singleKey((vi, { count = 2 }) => joinLines(vi, vi.cursor.line, Math.max(2, count))),
+  p: singleKey((vi, { count = 1, register }) => put(vi, count, false, register)),
+  P: singleKey((vi, { count = 1, register }) => put(vi, count, true, register)),
+  "~": singleKey((vi, { count }) => switchCase(vi, count)),
+  u: singleKey((vi, { count }) => goBack(vi, () => vi.buffer.undo(), "oldest", count)),
+  "^R": singleKey((vi, { count }) => goBack(vi, () => vi.buffer.redo(), "newest", count)),
+  "^F": singleKey((vi, { count = 1 }) => scrollBy(vi, count * page(vi))),
+  "page down": singleKey((vi, { count = 1 }) => scrollBy(vi, count * page(vi))),
+  "^B": singleKey((vi, { count = 1 }) => scrollBy(vi, -count * page(vi))),
+  "page up": singleKey((vi, { count = 1 }) => scrollBy(vi, -count * page(vi))),
+  "^D": singleKey((vi, { count }) => scrollBy(vi, count ?? half(vi))),
+  "^U": singleKey((vi, { count }) => scrollBy(vi, -(count ?? half(vi)))),
+  "^E": singleKey((vi, { count = 1 }) => scrollBy(vi, count, true)),
+  "^Y": singleKey((vi, { count = 1 }) => scrollBy(vi, -count, true)),
   *"^G"(vi) {
     yield* runCommandLine(vi, "file");
     return false;

@@ -1,8 +1,8 @@
 /** Text objects: `ciw`, `di"`, `da(`, `dip`. */
-import type { TextPlace } from "../buffer.js";
+import type { TextPosition } from "../buffer.js";
+import { enclosingBracket, matchingBracket, wordAround } from "./boundaries.js";
 import type { ViRange } from "./operators.js";
 import type { ViSession } from "./session.js";
-import { opener, partner, wordAround } from "./words.js";
 
 const BRACKETS: Readonly<Record<string, string>> = {
   "(": "(",
@@ -44,7 +44,7 @@ function quotes(vi: ViSession, isWhole: boolean, quote: string): ViRange | undef
 }
 
 /** If the cursor is outside any brackets, the next pair is used. */
-function nextOpen({ lines, cursor }: ViSession, open: string): TextPlace | undefined {
+function nextOpen({ lines, cursor }: ViSession, open: string): TextPosition | undefined {
   for (let line = cursor.line; line < lines.length; line++) {
     const column = lines[line].indexOf(open, line === cursor.line ? cursor.column : 0);
     if (column >= 0) return { line, column };
@@ -53,8 +53,8 @@ function nextOpen({ lines, cursor }: ViSession, open: string): TextPlace | undef
 }
 
 function brackets(vi: ViSession, isWhole: boolean, open: string): ViRange | undefined {
-  const from = opener(vi.lines, vi.cursor, open) ?? nextOpen(vi, open);
-  const to = from && partner(vi.lines, from);
+  const from = enclosingBracket(vi.lines, vi.cursor, open) ?? nextOpen(vi, open);
+  const to = from && matchingBracket(vi.lines, from);
   if (!from || !to) return undefined;
   if (isWhole) return { from, to: { ...to, column: to.column + 1 }, isLinewise: false };
   const isAlone =

@@ -1,14 +1,14 @@
 /** What `d`, `c`, `y`, `>` and the others do with a part of the text. */
-import { inOrder, LONGEST_TEXT, type TextPlace, TextTooLong } from "../buffer.js";
+import { inOrder, MAX_TEXT_LENGTH, type TextPosition, TextTooLong } from "../buffer.js";
 import { after } from "../characters.js";
 import type { ViMotion } from "./motions.js";
 import type { ViSession } from "./session.js";
 import { shiftOf } from "./settings.js";
 
 export interface ViRange {
-  readonly from: TextPlace;
+  readonly from: TextPosition;
   /** The exclusive end. For a linewise range, the end of its last line. */
-  readonly to: TextPlace;
+  readonly to: TextPosition;
   readonly isLinewise: boolean;
 }
 
@@ -21,7 +21,7 @@ export const linesOf = ({ lines }: ViSession, first: number, last: number): ViRa
  * The text between two places that a motion connects. `isWord`: the motion was `w`, which does not take the end of a
  * line.
  */
-export function rangeOf(vi: ViSession, at: TextPlace, { to, kind }: ViMotion, isWord = false): ViRange {
+export function rangeOf(vi: ViSession, at: TextPosition, { to, kind }: ViMotion, isWord = false): ViRange {
   const [from, end] = inOrder(at, to);
   if (kind === "lines") return linesOf(vi, from.line, end.line);
   if (kind === "with")
@@ -38,7 +38,7 @@ export function rangeOf(vi: ViSession, at: TextPlace, { to, kind }: ViMotion, is
 
 export function yank(vi: ViSession, { from, to, isLinewise }: ViRange, register: string | undefined): void {
   const text = vi.buffer.text(from, to);
-  if (text !== "" || isLinewise) vi.keep(register, { text, isLinewise });
+  if (text !== "" || isLinewise) vi.setRegister(register, { text, isLinewise });
 }
 
 /** Removes text, and puts the cursor where it was. */
@@ -110,7 +110,7 @@ export function joinLines(vi: ViSession, first: number, count: number, hasSpaces
 export function put(vi: ViSession, count: number, isBefore: boolean, name: string | undefined): boolean {
   const register = vi.register(name);
   if (!register) return false;
-  if (count * (register.text.length + 1) > LONGEST_TEXT) throw new TextTooLong();
+  if (count * (register.text.length + 1) > MAX_TEXT_LENGTH) throw new TextTooLong();
   const { line, column } = vi.cursor;
   if (register.isLinewise) {
     const text = Array.from({ length: count }, () => register.text).join("\n");

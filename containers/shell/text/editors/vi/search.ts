@@ -1,6 +1,6 @@
 /** `/`, `n` and `*`. */
 import { Regex } from "../../regex.js";
-import type { TextPlace } from "../buffer.js";
+import type { TextPosition } from "../buffer.js";
 import { findFrom, regexSearch, toRegexText } from "../find.js";
 import { ViError, type ViSession, type ViSteps } from "./session.js";
 
@@ -45,17 +45,17 @@ export function* readLine(vi: ViSession, mark: string, text = ""): ViSteps<strin
   }
 }
 
-const MOST_STEPS = 100;
+const MAX_STEPS = 100;
 
 /** Finds the `count`th next match. Throws ViError. */
-export function searchNext(vi: ViSession, count: number, isReversed = false): TextPlace {
+export function searchNext(vi: ViSession, count: number, isReversed = false): TextPosition {
   const { search } = vi;
   if (!search) throw new ViError("E35: No previous regular expression");
   const isBackward = search.isBackward !== isReversed;
   let at = vi.cursor;
   let isWrapped = false;
   // each step can search the whole text
-  for (let i = 0; i < Math.min(count, MOST_STEPS); i++) {
+  for (let i = 0; i < Math.min(count, MAX_STEPS); i++) {
     const found = findFrom(vi.buffer, regexSearch(search.regex), at, isBackward);
     if (!found) throw new ViError(`E486: Pattern not found: ${search.text}`);
     at = found.from;
@@ -68,7 +68,7 @@ export function searchNext(vi: ViSession, count: number, isReversed = false): Te
 }
 
 /** `/` and `?`. Throws ViError or RegexError. */
-export function* searchTyped(vi: ViSession, mark: string, count: number): ViSteps<TextPlace | undefined> {
+export function* searchTyped(vi: ViSession, mark: string, count: number): ViSteps<TextPosition | undefined> {
   const typed = yield* readLine(vi, mark);
   if (typed === undefined) return undefined;
   const isBackward = mark === "?";
@@ -82,7 +82,7 @@ export function* searchTyped(vi: ViSession, mark: string, count: number): ViStep
 }
 
 /** `*` and `#`: the word at the cursor. */
-export function searchWord(vi: ViSession, isBackward: boolean, count: number): TextPlace {
+export function searchWord(vi: ViSession, isBackward: boolean, count: number): TextPosition {
   const { line, cursor } = vi;
   const start = line.slice(0, cursor.column).search(/[\p{L}\p{N}_]*$/u);
   const [word] = /[\p{L}\p{N}_]+/u.exec(line.slice(start)) ?? [];

@@ -1,6 +1,6 @@
 /** The state of vi, which its commands read and change. */
 import { type Regex, RegexError } from "../../regex.js";
-import { EditBuffer, type TextPlace, TextTooLong } from "../buffer.js";
+import { EditBuffer, type TextPosition, TextTooLong } from "../buffer.js";
 import { before } from "../characters.js";
 import type { EditorFiles } from "../file.js";
 import { VerticalMoves } from "../moves.js";
@@ -37,8 +37,8 @@ export class ViSession {
   /** The line of a `:` command or a search, as typed so far. */
   typed: string | undefined;
   /** Where the visual mode has begun. */
-  anchor: TextPlace | undefined;
-  readonly marks = new Map<string, TextPlace>();
+  anchor: TextPosition | undefined;
+  readonly marks = new Map<string, TextPosition>();
   readonly registers = new Map<string, ViRegister>();
   /** The last search, and its direction. */
   search: { readonly regex: Regex; readonly text: string; readonly isBackward: boolean } | undefined;
@@ -64,11 +64,11 @@ export class ViSession {
     this.top = { line: 0, row: 0 };
   }
 
-  get cursor(): TextPlace {
+  get cursor(): TextPosition {
     return this.buffer.cursor;
   }
 
-  set cursor(to: TextPlace) {
+  set cursor(to: TextPosition) {
     this.buffer.cursor = to;
   }
 
@@ -81,12 +81,12 @@ export class ViSession {
   }
 
   /** Clamps a position to the line's last character. */
-  onCharacter({ line, column }: TextPlace): TextPlace {
+  onCharacter({ line, column }: TextPosition): TextPosition {
     const text = this.buffer.lines[line];
     return { line, column: column >= text.length ? before(text, text.length) : column };
   }
 
-  firstCharacter(line: number): TextPlace {
+  firstCharacter(line: number): TextPosition {
     const at = Math.max(0, Math.min(line, this.lines.length - 1));
     const text = this.lines[at];
     const column = text.search(/[^ \t]/);
@@ -102,7 +102,7 @@ export class ViSession {
     return this.registers.get(name === undefined || /[*+]/.test(name) ? '"' : name.toLowerCase());
   }
 
-  keep(name: string | undefined, register: ViRegister): void {
+  setRegister(name: string | undefined, register: ViRegister): void {
     if (name === "_") return;
     const old = name !== undefined && /[A-Z]/.test(name) ? this.registers.get(name.toLowerCase()) : undefined;
     const isLinewise = register.isLinewise || old?.isLinewise === true;

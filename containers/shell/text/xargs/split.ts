@@ -1,6 +1,6 @@
 import type { Process, ProgramInput } from "../../../program.js";
 import { UsageError } from "../../options.js";
-import { groupsOf } from "../bytes.js";
+import { lineBatches } from "../bytes.js";
 
 export interface XargsWord {
   readonly text: string;
@@ -11,7 +11,7 @@ export interface XargsWord {
 /** Splits the input into words at spaces, with quotes and backslashes. Throws UsageError. */
 export async function* wordsOf(process: Process, input: ProgramInput): AsyncGenerator<XargsWord> {
   let [text, isWord, quote]: [string, boolean, string] = ["", false, ""];
-  for await (const { lines } of groupsOf(process, input))
+  for await (const { lines } of lineBatches(process, input))
     for (const line of lines) {
       const words: string[] = [];
       let joins = false;
@@ -47,5 +47,6 @@ export async function* wordsOf(process: Process, input: ProgramInput): AsyncGene
 
 /** Splits the input into lines, or at another character. */
 export async function* partsOf(process: Process, input: ProgramInput, end: string): AsyncGenerator<XargsWord> {
-  for await (const { lines } of groupsOf(process, input, end)) for (const text of lines) yield { text, endsLine: true };
+  for await (const { lines } of lineBatches(process, input, end))
+    for (const text of lines) yield { text, endsLine: true };
 }

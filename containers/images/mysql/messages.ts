@@ -13,7 +13,7 @@ interface MysqlRun {
   readonly port: number;
 }
 
-interface Voice {
+interface MysqlLogFormat {
   /** The package name in the entry point's log. */
   packageOf(version: string): string;
   initialized(run: MysqlRun): string;
@@ -32,14 +32,14 @@ const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`)
 const stamp = (ms: number): string => new Date(ms).toISOString().replace("Z", "000Z");
 
 /** Source: sql/conn_handler/socket_connection.cc. */
-const takenTexts = (port: number): readonly [string, string, string] => [
+const portInUseMessages = (port: number): readonly [string, string, string] => [
   "Can't start server: Bind on TCP/IP port: Address already in use",
   `Do you already have another mysqld server running on port: ${port} ?`,
   "Aborting",
 ];
 
 /** The log format of MySQL 5.7 and earlier. */
-const OLD: Voice = {
+const OLD: MysqlLogFormat = {
   packageOf: (version) => `${version}-1.el7`,
   initialized: ({ ms }) => `${stamp(ms)} 1 [Warning] ${EMPTY_PASSWORD}\n`,
   started({ version, ms, pid, port }) {
@@ -51,7 +51,7 @@ const OLD: Voice = {
     return OLD.errors(ms, texts, "Note");
   },
   stopped: ({ ms }) => lines([`${stamp(ms)} 0 [Note] mysqld: Shutdown complete`]),
-  portTaken: ({ ms, port }) => OLD.errors(ms, takenTexts(port)),
+  portTaken: ({ ms, port }) => OLD.errors(ms, portInUseMessages(port)),
   errors: (ms, texts, level = "ERROR") => lines(texts.map((text) => `${stamp(ms)} 0 [${level}] ${text}`)),
 };
 
@@ -64,7 +64,7 @@ const INNODB = [
   "1 [System] [MY-013577] [InnoDB] InnoDB initialization has ended.",
 ];
 
-const NEW: Voice = {
+const NEW: MysqlLogFormat = {
   packageOf: (version) => `${version}-1.el9`,
   initialized: ({ version, ms, pid }) =>
     stamped(ms, [
@@ -97,7 +97,7 @@ const NEW: Voice = {
     const codes = ["010262", "010257", "010119"];
     return OLD.errors(
       ms,
-      takenTexts(port).map((text, i) => `[MY-${codes[i]}] [Server] ${text}`),
+      portInUseMessages(port).map((text, i) => `[MY-${codes[i]}] [Server] ${text}`),
     );
   },
   errors: OLD.errors,
@@ -106,18 +106,18 @@ const NEW: Voice = {
 const MARIADB_BUILD = "MariaDB-ubu2404";
 
 /** Hours have no leading zero. */
-function noted(ms: number, texts: readonly string[], level = "Note"): string {
+function mariadbLines(ms: number, texts: readonly string[], level = "Note"): string {
   const at = new Date(ms);
   const time = `${at.toISOString().slice(0, 10)} ${String(at.getUTCHours()).padStart(2)}:${at.toISOString().slice(14, 19)}`;
   return lines(texts.map((text) => `${time} 0 [${level}] ${text}`));
 }
 
-const MARIADB: Voice = {
-  errors: (ms, texts, level = "ERROR") => noted(ms, texts, level),
+const MARIADB: MysqlLogFormat = {
+  errors: (ms, texts, level = "ERROR") => mariadbLines(ms, texts, level),
   packageOf: (version) => `1:${version}+maria~ubu2404`,
   initialized: () => "",
   started: ({ version, ms, pid, port }) =>
-    noted(ms, [
+    mariadbLines(ms, [
       `Starting MariaDB ${version}-${MARIADB_BUILD} source revision as process ${pid}`,
       "InnoDB: Compressed tables use zlib 1.3",
       "InnoDB: Number of transaction pools: 1",
@@ -128,7 +128,7 @@ const MARIADB: Voice = {
       `mariadbd: ready for connections.\nVersion: '${version}-${MARIADB_BUILD}'  socket: '${SOCKET}'  port: ${port}  mariadb.org binary distribution`,
     ]),
   stopped: ({ ms }) =>
-    noted(ms, [
+    mariadbLines(ms, [
       "mariadbd (initiated by: unknown): Normal shutdown",
       "InnoDB: FTS optimize thread exiting.",
       "InnoDB: Starting shutdown...",
@@ -136,11 +136,15 @@ const MARIADB: Voice = {
     ]),
   portTaken({ ms, port }) {
     const first = "Can't start server: Bind on TCP/IP port. Got error: 98: Address already in use";
-    return noted(ms, [first, `Do you already have another server running on port: ${port} ?`, "Aborting"], "ERROR");
+    return mariadbLines(
+      ms,
+      [first, `Do you already have another server running on port: ${port} ?`, "Aborting"],
+      "ERROR",
+    );
   },
 };
 
-export const voiceOf = ({ product, version }: SqlDialect): Voice =>
+export const logFormatOf = ({ product, version }: SqlDialect): MysqlLogFormat =>
   product === "MariaDB" ? MARIADB : isAtLeast(version, "8") ? NEW : OLD;
 
 export const fullVersion = ({ product, version }: SqlDialect): string =>

@@ -20,14 +20,17 @@ const refuse = (): never => {
 };
 const fixed = { setMode: refuse, setOwner: refuse, setTime: refuse };
 
-interface Made {
+interface GeneratedFileOptions {
   readonly mode?: number;
   readonly uid?: number;
   /** Handles writes. Without it, the file is read-only. */
   readonly change?: ((text: string) => void) | undefined;
 }
 
-export function madeFile(text: () => string, { mode = 0o444, uid = 0, change }: Made = {}): FileNode {
+export function generatedFile(
+  text: () => string,
+  { mode = 0o444, uid = 0, change }: GeneratedFileOptions = {},
+): FileNode {
   const stat = (): Stat => ({ kind: "file", ...owned(mode, uid) });
   return {
     kind: "file",
@@ -35,7 +38,7 @@ export function madeFile(text: () => string, { mode = 0o444, uid = 0, change }: 
     stat,
     open(toWrite) {
       if (toWrite && !change) throw new SystemError("EROFS");
-      if (toWrite) return changing(stat, change as (text: string) => void);
+      if (toWrite) return openForWriting(stat, change as (text: string) => void);
       const bytes = Buffer.from(text());
       return {
         stat,
@@ -49,7 +52,7 @@ export function madeFile(text: () => string, { mode = 0o444, uid = 0, change }: 
 }
 
 /** A file open for writing. Each write replaces the whole text. */
-const changing = (stat: () => Stat, change: (text: string) => void): OpenNode => ({
+const openForWriting = (stat: () => Stat, change: (text: string) => void): OpenNode => ({
   stat,
   read: refuse,
   write(position, bytes) {
@@ -60,7 +63,7 @@ const changing = (stat: () => Stat, change: (text: string) => void): OpenNode =>
   close() {},
 });
 
-export const madeLink = (target: string, pointed?: LinkNode["pointed"]): LinkNode => ({
+export const generatedLink = (target: string, pointed?: LinkNode["pointed"]): LinkNode => ({
   kind: "link",
   ...fixed,
   target,
@@ -68,7 +71,7 @@ export const madeLink = (target: string, pointed?: LinkNode["pointed"]): LinkNod
   stat: () => ({ kind: "link", ...owned(0o777, 0) }),
 });
 
-export function madeFolder(entries: () => FolderContents, uid = 0): FolderNode {
+export function generatedFolder(entries: () => FolderContents, uid = 0): FolderNode {
   const nowhere = (): never => {
     throw new SystemError("ENOENT");
   };

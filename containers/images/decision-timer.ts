@@ -10,7 +10,7 @@ export class NextDecision {
   ) {}
 
   /** Reschedules the timer for the clock time `at`, in milliseconds. Infinity cancels it. */
-  plan(at: number): void {
+  schedule(at: number): void {
     if (this.due?.at === at) return;
     this.due?.stop();
     const run = (): void => {

@@ -29,7 +29,7 @@ export interface Located extends NginxResponse {
   /** The other server's URL, for the error log. */
   readonly upstream?: string;
   /** The response comes from an upstream server, and is passed on unchanged. */
-  readonly isPassed?: true;
+  readonly isProxied?: true;
 }
 
 const hostOf = ({ request, process }: NginxRequest): string =>
@@ -60,35 +60,35 @@ const VARIABLES: Readonly<Record<string, (asked: NginxRequest) => string>> = {
 };
 
 /** Replaces `$uri`, `${host}` and other variables with their values. */
-export function expand(text: string, asked: NginxRequest, more: Readonly<Record<string, string>> = {}): string {
+export function expand(text: string, context: NginxRequest, more: Readonly<Record<string, string>> = {}): string {
   if (!text.includes("$")) return text;
   return text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (_, braced: string | undefined, plain: string | undefined) => {
     const name = braced ?? plain ?? "";
     if (Object.hasOwn(more, name)) return more[name];
-    if (Object.hasOwn(VARIABLES, name)) return VARIABLES[name](asked);
-    if (name.startsWith("arg_")) return asked.request.query.get(name.slice(4)) ?? "";
-    if (name.startsWith("http_")) return String(asked.request.headers[name.slice(5).replaceAll("_", "-")] ?? "");
-    const { site, request } = asked;
-    const places = [locationFor(site, request.path)?.inside ?? [], site.around.at(-1) ?? []];
-    const set = places.flat().find((one) => one.name === "set" && one.args[0] === `$${name}`);
+    if (Object.hasOwn(VARIABLES, name)) return VARIABLES[name](context);
+    if (name.startsWith("arg_")) return context.request.query.get(name.slice(4)) ?? "";
+    if (name.startsWith("http_")) return String(context.request.headers[name.slice(5).replaceAll("_", "-")] ?? "");
+    const { site, request } = context;
+    const places = [locationFor(site, request.path)?.directives ?? [], site.outerDirectives.at(-1) ?? []];
+    const set = places.flat().find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
     // the variable may contain itself
-    return set ? expand(set.args[1] ?? "", asked, { ...more, [name]: "" }) : "";
+    return set ? expand(set.args[1] ?? "", context, { ...more, [name]: "" }) : "";
   });
 }
 
 /** The absolute URL of a redirect. Source: ngx_http_header_filter. */
-function absolute(asked: NginxRequest, location: NginxLocation | undefined, to: string): string {
-  const isOff = (name: string): boolean => settingOf(asked.site, location, name)[0]?.args[0] === "off";
+function absolute(context: NginxRequest, location: NginxLocation | undefined, to: string): string {
+  const isOff = (name: string): boolean => settingOf(context.site, location, name)[0]?.args[0] === "off";
   if (!to.startsWith("/") || isOff("absolute_redirect")) return to;
-  const isUsual = asked.port === (asked.isSecure ? 443 : 80);
-  return `${asked.isSecure ? "https" : "http"}://${hostOf(asked)}${isUsual || isOff("port_in_redirect") ? "" : `:${asked.port}`}${to}`;
+  const isUsual = context.port === (context.isSecure ? 443 : 80);
+  return `${context.isSecure ? "https" : "http"}://${hostOf(context)}${isUsual || isOff("port_in_redirect") ? "" : `:${context.port}`}${to}`;
 }
 
 /** `return 200 "text"`, `return 301 URL`, `return URL`. */
-function returned(asked: NginxRequest, { args }: NginxDirective, type: string): NginxResponse {
+function handleReturn(context: NginxRequest, { args }: NginxDirective, type: string): NginxResponse {
   const isCode = /^\d{3}$/.test(args[0] ?? "");
   const status = isCode ? Number(args[0]) : 302;
-  const text = expand((isCode ? args[1] : args[0]) ?? "", asked);
+  const text = expand((isCode ? args[1] : args[0]) ?? "", context);
   if ([301, 302, 303, 307, 308].includes(status)) return { status, headers: { Location: text } };
   return { status, headers: { "Content-Type": type }, ...(args.length > 1 ? { body: text } : {}) };
 }
@@ -111,11 +111,16 @@ const reason = (error: SystemError): string =>
   `(${error.code === "ENOENT" ? 2 : error.code === "ENOTDIR" ? 20 : 13}: ${error.message})`;
 
 /** Serves the file or directory index for a path, or an error. */
-function served(asked: NginxRequest, location: NginxLocation | undefined, uri: string, type: string): NginxResponse {
-  const { site, process } = asked;
-  const [alias] = settingOf({ ...site, around: [] }, location, "alias");
+function serveStatic(
+  context: NginxRequest,
+  location: NginxLocation | undefined,
+  uri: string,
+  type: string,
+): NginxResponse {
+  const { site, process } = context;
+  const [alias] = settingOf({ ...site, outerDirectives: [] }, location, "alias");
   const [root] = settingOf(site, location, "root");
-  const base = expand(alias?.args[0] ?? root?.args[0] ?? "/etc/nginx/html", asked);
+  const base = expand(alias?.args[0] ?? root?.args[0] ?? "/etc/nginx/html", context);
   const path = alias && location ? base + uri.slice(location.path.length) : base + uri;
   const { files } = process;
   try {
@@ -124,7 +129,7 @@ function served(asked: NginxRequest, location: NginxLocation | undefined, uri: s
     const names = settingOf(site, location, "index")[0]?.args ?? ["index.html"];
     const index = names
       .map((name) => (name.startsWith("/") ? base + name : path + name))
-      .find((one) => files.kind(one) === "file");
+      .find((candidate) => files.kind(candidate) === "file");
     if (index) return fileReply(process, index, type);
     if (settingOf(site, location, "autoindex")[0]?.args[0] === "on") return listing(process, path, uri);
     return { status: 403, fault: `directory index of "${path}" is forbidden` };
@@ -145,41 +150,45 @@ function listing({ files }: Process, path: string, uri: string): NginxResponse {
   };
 }
 
-function tried(
-  asked: NginxRequest,
+function tryFiles(
+  context: NginxRequest,
   location: NginxLocation | undefined,
   { args }: NginxDirective,
   type: string,
 ): NginxResponse {
-  const [root] = settingOf(asked.site, location, "root");
+  const [root] = settingOf(context.site, location, "root");
   const base = root?.args[0] ?? "/etc/nginx/html";
-  const candidates = args.slice(0, -1).map((arg) => expand(arg, asked));
+  const candidates = args.slice(0, -1).map((arg) => expand(arg, context));
   const found = candidates.find(
-    (uri) => asked.process.files.kind(base + uri) === (uri.endsWith("/") ? "directory" : "file"),
+    (uri) => context.process.files.kind(base + uri) === (uri.endsWith("/") ? "directory" : "file"),
   );
-  const last = expand(args.at(-1) ?? "=404", asked);
-  if (found !== undefined) return served(asked, location, found, type);
+  const last = expand(args.at(-1) ?? "=404", context);
+  if (found !== undefined) return serveStatic(context, location, found, type);
   return last.startsWith("=")
     ? { status: Number(last.slice(1)) }
-    : served(asked, location, last.replace(/\?.*/s, ""), type);
+    : serveStatic(context, location, last.replace(/\?.*/s, ""), type);
 }
 
 /** nginx's internal status for a request without TLS on a TLS port. The client sees 400. */
-const PLAIN = 497;
+const HTTP_TO_HTTPS = 497;
 
-export function answerFromLocation(asked: NginxRequest): Located {
-  const { site, request } = asked;
-  if (asked.isSecure && !request.isSecure) return { status: PLAIN };
+export function handleLocation(context: NginxRequest): Located {
+  const { site, request } = context;
+  if (context.isSecure && !request.isSecure) return { status: HTTP_TO_HTTPS };
   const location = locationFor(site, request.path);
   const type = settingOf(site, location, "default_type")[0]?.args[0] ?? "text/plain";
   const own =
-    site.around.at(-1)?.find(({ name }) => name === "return") ?? location?.inside.find(({ name }) => name === "return");
-  if (own) return { ...returned(asked, own, type), location };
-  const pass = location?.inside.find(({ name }) => name === "proxy_pass");
+    site.outerDirectives.at(-1)?.find(({ name }) => name === "return") ??
+    location?.directives.find(({ name }) => name === "return");
+  if (own) return { ...handleReturn(context, own, type), location };
+  const pass = location?.directives.find(({ name }) => name === "proxy_pass");
   if (pass) return { status: 502, location, pass };
   if (request.method !== "GET" && request.method !== "HEAD") return { status: 405, location };
   const [tries] = settingOf(site, location, "try_files");
-  return { ...(tries ? tried(asked, location, tries, type) : served(asked, location, request.path, type)), location };
+  return {
+    ...(tries ? tryFiles(context, location, tries, type) : serveStatic(context, location, request.path, type)),
+    location,
+  };
 }
 
 /**
@@ -187,37 +196,37 @@ export function answerFromLocation(asked: NginxRequest): Located {
  * ngx_http_send_error_page.
  */
 function errorPage(
-  asked: NginxRequest,
+  context: NginxRequest,
   location: NginxLocation | undefined,
   status: number,
 ): NginxResponse | undefined {
-  const page = settingOf(asked.site, location, "error_page").find(({ args }) =>
+  const page = settingOf(context.site, location, "error_page").find(({ args }) =>
     args.slice(0, -1).includes(String(status)),
   );
   const to = page?.args.at(-1) ?? "";
   if (/^https?:/.test(to))
-    return { status: page?.args.some((arg) => arg === "=301") ? 301 : 302, headers: { Location: expand(to, asked) } };
-  const own = page && served(asked, locationFor(asked.site, to), to, "text/html");
+    return { status: page?.args.some((arg) => arg === "=301") ? 301 : 302, headers: { Location: expand(to, context) } };
+  const own = page && serveStatic(context, locationFor(context.site, to), to, "text/html");
   return own?.status === 200 && own.body !== undefined ? { status, body: own.body } : undefined;
 }
 
 /** Builds the final response, applying error pages. */
-export function answerOf(asked: NginxRequest, { location, isPassed, ...found }: Located): NginxResponse {
-  const { site, server } = asked;
-  const answered = { ...found, ...(isPassed ? {} : errorPage(asked, location, found.status)) };
+export function finalResponse(context: NginxRequest, { location, isProxied, ...found }: Located): NginxResponse {
+  const { site, server } = context;
+  const answered = { ...found, ...(isProxied ? {} : errorPage(context, location, found.status)) };
   const { status } = answered;
   const added = settingOf(site, location, "add_header").map(
-    ({ args: [name = "", value = ""] }) => [name, expand(value, asked)] as const,
+    ({ args: [name = "", value = ""] }) => [name, expand(value, context)] as const,
   );
   const headers: Record<string, string | string[]> = {
     "Content-Type": "text/html",
     ...answered.headers,
     ...(status < 400 ? Object.fromEntries(added) : {}),
   };
-  if (typeof headers.Location === "string") headers.Location = absolute(asked, location, headers.Location);
+  if (typeof headers.Location === "string") headers.Location = absolute(context, location, headers.Location);
   return {
     ...answered,
-    status: status === PLAIN ? 400 : status,
+    status: status === HTTP_TO_HTTPS ? 400 : status,
     headers,
     body: answered.body ?? pageOf(status, server),
   };

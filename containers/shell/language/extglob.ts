@@ -12,7 +12,7 @@ type PatternNode =
 type Places = ReadonlySet<number>;
 
 /** Limits a search, because nested groups can take exponential time. */
-const MOST_STEPS = 5_000_000;
+const MAX_STEPS = 5_000_000;
 
 const hasGroup = (text: string): boolean => /(?:^|[^\\])[?*+@!]\(/.test(text);
 
@@ -64,7 +64,7 @@ class GroupSearch {
 
   private step(node: PatternNode, from: Places): Places {
     this.steps += from.size;
-    if (this.steps > MOST_STEPS) throw new ShellError("pattern takes too long");
+    if (this.steps > MAX_STEPS) throw new ShellError("pattern takes too long");
     if (node.kind === "star") return this.allFrom(Math.min(...from));
     if (node.kind === "character") {
       const places = new Set<number>();

@@ -6,10 +6,14 @@ interface OperatorReader<T> {
 }
 
 /** Parses left-associative binary operators. `levels` lists them from the lowest precedence to the highest. */
-export function parseLevels<T>(levels: readonly (readonly string[])[], reader: OperatorReader<T>, level = 0): T {
+export function parseBinaryOperators<T>(
+  levels: readonly (readonly string[])[],
+  reader: OperatorReader<T>,
+  level = 0,
+): T {
   if (level === levels.length) return reader.operand();
-  let left = parseLevels(levels, reader, level + 1);
+  let left = parseBinaryOperators(levels, reader, level + 1);
   for (let operator = reader.take(levels[level]); operator !== undefined; operator = reader.take(levels[level]))
-    left = reader.join(operator, left, parseLevels(levels, reader, level + 1));
+    left = reader.join(operator, left, parseBinaryOperators(levels, reader, level + 1));
   return left;
 }

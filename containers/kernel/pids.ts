@@ -17,28 +17,25 @@ export class PidAllocator {
   }
 
   processes(): readonly ProcessInfo[] {
-    const all = [...this.kernels].flatMap((kernel) => kernel.own());
-    return [
-      ...(this.first ? [this.first] : []),
-      ...(this.kernels.size > 1 ? all.sort((one, other) => one.pid - other.pid) : all),
-    ];
+    const all = [...this.kernels].flatMap((kernel) => kernel.ownProcesses());
+    return [...(this.first ? [this.first] : []), ...(this.kernels.size > 1 ? all.sort((a, b) => a.pid - b.pid) : all)];
   }
 }
 
 const PAUSE = { uid: 65535, gid: 65535, groups: [] };
 
 /** Shared PID namespaces, by name. */
-export class SharedNumbers {
+export class PidNamespaces {
   private readonly known = new Map<string, PidAllocator>();
-  private most = 100;
+  private max = 100;
 
   constructor(private readonly now: () => number) {}
 
   /** `isPod`: the whole pod shares the namespace, with the pause process as PID 1. */
   of({ name, isPod }: { readonly name: string; readonly isPod: boolean }): PidAllocator {
-    if (this.known.size >= this.most) {
-      for (const [one, { kernels }] of this.known) if (kernels.size === 0) this.known.delete(one);
-      this.most = Math.max(100, 2 * this.known.size);
+    if (this.known.size >= this.max) {
+      for (const [key, { kernels }] of this.known) if (kernels.size === 0) this.known.delete(key);
+      this.max = Math.max(100, 2 * this.known.size);
     }
     const pause = {
       pid: 1,

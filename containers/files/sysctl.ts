@@ -1,5 +1,5 @@
 /** `/proc/sys`: the kernel settings that scripts and programs read. */
-import { type FolderContents, madeFile, madeFolder } from "./made.js";
+import { type FolderContents, generatedFile, generatedFolder } from "./generated.js";
 import type { FolderNode } from "./node.js";
 
 /** The kernel version that the nodes report. */
@@ -55,7 +55,7 @@ export function settingsFolder(kernel: KernelSettings, before = ""): FolderNode 
     if (name === "kernel.random.uuid") return crypto.randomUUID();
     return settings.get(name) ?? (name === "kernel.hostname" ? hostname : SETTINGS[name]);
   };
-  return madeFolder(() => {
+  return generatedFolder(() => {
     const entries: FolderContents = Object.fromEntries(
       [...new Set([...NAMES, ...settings.keys()])]
         .filter((name) => name.startsWith(before))
@@ -65,7 +65,7 @@ export function settingsFolder(kernel: KernelSettings, before = ""): FolderNode 
           const change = isPrivileged
             ? (text: string) => void settings.set(name, text.trim().replace(/\s+/g, "\t"))
             : undefined;
-          return [first, madeFile(() => `${readSetting(name)}\n`, { mode: 0o644, change })];
+          return [first, generatedFile(() => `${readSetting(name)}\n`, { mode: 0o644, change })];
         }),
     );
     return entries;

@@ -1,5 +1,5 @@
 /** Where words, paragraphs and pairs of brackets begin and end for vi. */
-import type { TextPlace } from "../buffer.js";
+import type { TextPosition } from "../buffer.js";
 
 type TextLines = readonly string[];
 
@@ -23,7 +23,7 @@ function past(text: string, column: number, isBig: boolean): number {
 }
 
 /** `w`: an empty line is a word, too. */
-export function wordForward(lines: TextLines, { line, column }: TextPlace, isBig: boolean): TextPlace {
+export function wordForward(lines: TextLines, { line, column }: TextPosition, isBig: boolean): TextPosition {
   let at =
     column < lines[line].length && classOf(lines[line][column], isBig) !== 0
       ? past(lines[line], column, isBig)
@@ -36,7 +36,7 @@ export function wordForward(lines: TextLines, { line, column }: TextPlace, isBig
   }
 }
 
-export function wordBack(lines: TextLines, { line, column }: TextPlace, isBig: boolean): TextPlace {
+export function wordBack(lines: TextLines, { line, column }: TextPosition, isBig: boolean): TextPosition {
   let at = column;
   for (let i = line; ; ) {
     const text = lines[i];
@@ -53,7 +53,7 @@ export function wordBack(lines: TextLines, { line, column }: TextPlace, isBig: b
 }
 
 /** `e`: on the last character of a word. */
-export function wordEnd(lines: TextLines, { line, column }: TextPlace, isBig: boolean): TextPlace {
+export function wordEnd(lines: TextLines, { line, column }: TextPosition, isBig: boolean): TextPosition {
   let at = column + 1;
   for (let i = line; ; i++) {
     const text = lines[i];
@@ -74,7 +74,7 @@ export function wordAround(text: string, column: number, isBig: boolean): readon
 }
 
 /** `}` and `{`: the next empty line after some text. */
-export function paragraph(lines: TextLines, line: number, by: 1 | -1): TextPlace {
+export function paragraph(lines: TextLines, line: number, by: 1 | -1): TextPosition {
   let at = line;
   while (at + by >= 0 && at + by < lines.length && lines[at] === "") at += by;
   while (at + by >= 0 && at + by < lines.length && lines[at] !== "") at += by;
@@ -84,7 +84,7 @@ export function paragraph(lines: TextLines, line: number, by: 1 | -1): TextPlace
 const PAIRS = "()[]{}";
 
 /** Finds the matching bracket. */
-export function partner(lines: TextLines, { line, column }: TextPlace): TextPlace | undefined {
+export function matchingBracket(lines: TextLines, { line, column }: TextPosition): TextPosition | undefined {
   const own = lines[line][column];
   const index = PAIRS.indexOf(own);
   if (index < 0) return undefined;
@@ -102,7 +102,11 @@ export function partner(lines: TextLines, { line, column }: TextPlace): TextPlac
 }
 
 /** The open bracket of this kind around a place. */
-export function opener(lines: TextLines, { line, column }: TextPlace, open: string): TextPlace | undefined {
+export function enclosingBracket(
+  lines: TextLines,
+  { line, column }: TextPosition,
+  open: string,
+): TextPosition | undefined {
   const close = PAIRS[PAIRS.indexOf(open) + 1];
   let depth = lines[line][column] === close ? 0 : 1;
   for (let i = line; i >= 0; i--)

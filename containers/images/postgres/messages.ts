@@ -121,12 +121,15 @@ export function stopped(ms: number, pid: number, isFast: boolean): string {
 
 /** The log lines for a port that is already in use. Source: pqcomm.c ListenServerPort, postmaster.c. */
 export function portTaken(ms: number, pid: number, build: PostgresBuild, port: number): string {
-  const why = build.isAlpine ? "Address in use" : "Address already in use";
+  const reason = build.isAlpine ? "Address in use" : "Address already in use";
   const places = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'];
   const hint = `Is another postmaster already running on port ${port}? If not, wait a few seconds and retry.`;
   return [
     logged(ms, pid, `starting ${fullVersion(build)}`),
-    ...places.flatMap((place) => [logged(ms, pid, `could not bind ${place}: ${why}`), logged(ms, pid, hint, "HINT")]),
+    ...places.flatMap((place) => [
+      logged(ms, pid, `could not bind ${place}: ${reason}`),
+      logged(ms, pid, hint, "HINT"),
+    ]),
     logged(ms, pid, 'could not create listen socket for "*"', "WARNING"),
     logged(ms, pid, "could not create any TCP/IP sockets", "FATAL"),
     logged(ms, pid, "database system is shut down"),

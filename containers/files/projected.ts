@@ -3,7 +3,7 @@
  * symlink to it, and a symlink into `..data` for each visible name. Source: pkg/volume/util/atomic_writer.go.
  */
 import type { FilesSource, VolumeFile } from "../container.js";
-import { sharedMode } from "./group.js";
+import { fsGroupMode } from "./group.js";
 import { type FolderEntry, file, folder, type LayerEntry, link, merged, nested } from "./layer.js";
 import { memoryVolume } from "./memory.js";
 import { type ContainerVolume, DISK, MEMORY } from "./node.js";
@@ -15,16 +15,18 @@ const SIZE = 64 * 1024 * 1024;
 
 const bytesOf = (content: string | Uint8Array): Uint8Array =>
   typeof content === "string" ? Buffer.from(content) : content;
-const isSame = (one: VolumeFile, other: VolumeFile): boolean =>
-  one.content === other.content || Buffer.compare(bytesOf(one.content), bytesOf(other.content)) === 0;
+const isSame = (a: VolumeFile, b: VolumeFile): boolean =>
+  a.content === b.content || Buffer.compare(bytesOf(a.content), bytesOf(b.content)) === 0;
 
 /** Whether the volume must be rewritten. As upstream, a change of mode alone does not count. */
 function isChanged(old: readonly VolumeFile[], now: readonly VolumeFile[]): boolean {
   if (old === now) return false;
-  const before = new Map(old.map((one) => [one.path, one]));
+  const before = new Map(old.map((volumeFile) => [volumeFile.path, volumeFile]));
   return (
     before.size !== now.length ||
-    now.some((one) => !before.has(one.path) || !isSame(one, before.get(one.path) as VolumeFile))
+    now.some(
+      (volumeFile) => !before.has(volumeFile.path) || !isSame(volumeFile, before.get(volumeFile.path) as VolumeFile),
+    )
   );
 }
 
@@ -44,17 +46,21 @@ function treeOf(files: readonly VolumeFile[], shared: VolumeOwnership): FolderEn
   const { gid, isShared } = shared;
   const entries = new Map<string, LayerEntry>();
   const deeper = new Map<string, VolumeFile[]>();
-  for (const one of files) {
-    const [name, ...rest] = one.path.split("/").filter((word) => word !== "" && word !== ".");
-    if (rest.length > 0) deeper.set(name, [...(deeper.get(name) ?? []), { ...one, path: rest.join("/") }]);
+  for (const volumeFile of files) {
+    const [name, ...rest] = volumeFile.path.split("/").filter((word) => word !== "" && word !== ".");
+    if (rest.length > 0) deeper.set(name, [...(deeper.get(name) ?? []), { ...volumeFile, path: rest.join("/") }]);
     else
       entries.set(
         name,
-        file(one.content, { mode: isShared ? sharedMode(one.mode, false, true) : one.mode, uid: one.uid, gid }),
+        file(volumeFile.content, {
+          mode: isShared ? fsGroupMode(volumeFile.mode, false, true) : volumeFile.mode,
+          uid: volumeFile.uid,
+          gid,
+        }),
       );
   }
   for (const [name, below] of deeper) entries.set(name, treeOf(below, shared));
-  return folder(Object.fromEntries(entries), { mode: isShared ? sharedMode(0o755, true, true) : 0o755, gid });
+  return folder(Object.fromEntries(entries), { mode: isShared ? fsGroupMode(0o755, true, true) : 0o755, gid });
 }
 
 function layerOf(
@@ -78,7 +84,7 @@ function layerOf(
  * A volume that rereads its API objects on every path lookup. Open files keep their contents. `within`: nested mount
  * points to create, because the volume is read-only. Source: pkg/volume/util/nested_volumes.go.
  */
-export function objectsVolume(source: FilesSource, within: readonly string[], now: () => number): ContainerVolume {
+export function projectedVolume(source: FilesSource, within: readonly string[], now: () => number): ContainerVolume {
   let files: readonly VolumeFile[] | undefined;
   let version = 0;
   let written: ContainerVolume;
@@ -94,6 +100,6 @@ export function objectsVolume(source: FilesSource, within: readonly string[], no
       return current().root;
     },
     ...(source.isInMemory ? MEMORY : DISK),
-    space: () => ({ size: SIZE, used: (files ?? []).reduce((sum, one) => sum + one.content.length, 0) }),
+    space: () => ({ size: SIZE, used: (files ?? []).reduce((sum, volumeFile) => sum + volumeFile.content.length, 0) }),
   };
 }

@@ -1,7 +1,7 @@
 /** The prompt above nano's shortcut list. */
 import { after, before } from "../characters.js";
 
-export interface NanoQuestion {
+export interface NanoPrompt {
   readonly label: string;
   /** The accepted keys and their labels. Without them, the prompt takes free text. */
   readonly keys?: Readonly<Record<string, string>>;
@@ -10,11 +10,11 @@ export interface NanoQuestion {
 }
 
 /** An active prompt and its input so far. */
-export class OpenQuestion {
+export class ActivePrompt {
   private at: number;
 
   constructor(
-    readonly question: NanoQuestion,
+    readonly question: NanoPrompt,
     public text = "",
   ) {
     this.at = text.length;
@@ -30,7 +30,7 @@ export class OpenQuestion {
     const { keys, answer } = this.question;
     if (key === "^C") return true;
     if (keys) {
-      const found = Object.keys(keys).find((one) => one.toLowerCase() === key.toLowerCase());
+      const found = Object.keys(keys).find((candidate) => candidate.toLowerCase() === key.toLowerCase());
       if (found === undefined) return false;
       answer(found);
       return true;

@@ -3,7 +3,7 @@ import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { signalOf } from "../../kernel/signals.js";
 import type { Child, Process, Program } from "../../program.js";
-import { attempt, complain } from "../complain.js";
+import { attempt, printError } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 import { runInstead } from "./env.js";
@@ -15,7 +15,7 @@ export async function start(process: Process, args: readonly string[], files?: P
     return process.run({ args, files });
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    await complain(process, `can't execute '${args[0]}': ${error.message}`);
+    await printError(process, `can't execute '${args[0]}': ${error.message}`);
     return error.code === "ENOENT" ? 127 : 126;
   }
 }

@@ -1,10 +1,10 @@
 import { OutOfMemory } from "../../errors.js";
 import { tryCall } from "../complain.js";
-import { isGrouped, patternIn } from "./groups.js";
+import { isGrouped, patternIn } from "./extglob.js";
 import { isPattern, matches, unquoted } from "./pattern.js";
 import type { Shell } from "./shell.js";
 
-const MOST = 1_000_000;
+const MAX_MATCHES = 1_000_000;
 
 /** Whether a word needs pathname expansion. */
 export const isGlob = (shell: Shell, text: string): boolean =>
@@ -25,7 +25,7 @@ export function pathsOf(shell: Shell, pattern: string): string[] {
     else if (isGlob(shell, step))
       found = found.flatMap((folder) => namesIn(shell, folder || ".", step, isLast).map((name) => folder + name + end));
     else found = found.map((folder) => folder + unquoted(step) + end);
-    if (found.length > MOST) throw new OutOfMemory();
+    if (found.length > MAX_MATCHES) throw new OutOfMemory();
   }
   return found.filter((path) => tryCall(() => files.lstat(path)));
 }
@@ -36,10 +36,10 @@ function namesIn(shell: Shell, folder: string, step: string, isLast: boolean): s
   const ignoresCase = extras.has("nocaseglob");
   const pattern = patternIn(shell, ignoresCase ? step.toLowerCase() : step);
   const isHidden = step.startsWith(".") || step.startsWith("\\.");
-  const isMeant = (name: string): boolean =>
+  const isSelected = (name: string): boolean =>
     (name.startsWith(".") === isHidden || extras.has("dotglob")) &&
     matches(pattern, ignoresCase ? name.toLowerCase() : name);
-  const names = (tryCall(() => files.names(folder)) ?? []).filter(isMeant);
+  const names = (tryCall(() => files.names(folder)) ?? []).filter(isSelected);
   return isLast ? names : names.filter((name) => files.kind(`${folder}/${name}`) === "directory");
 }
 

@@ -26,7 +26,7 @@ export function formatted(reply: RedisReply, indent = ""): string {
   const width = String(reply.length).length;
   const inner = indent + " ".repeat(width + 2);
   return reply
-    .map((one, i) => `${i > 0 ? indent : ""}${String(i + 1).padStart(width)}) ${formatted(one, inner)}`)
+    .map((element, i) => `${i > 0 ? indent : ""}${String(i + 1).padStart(width)}) ${formatted(element, inner)}`)
     .join("");
 }
 

@@ -52,12 +52,12 @@ function load(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Arr
 }
 
 /** Relative paths are resolved against the configuration folder. */
-const full = (path: string): string => (path.startsWith("/") ? path : `/etc/nginx/${path}`);
+const resolvePath = (path: string): string => (path.startsWith("/") ? path : `/etc/nginx/${path}`);
 
 /** The first certificate of a server. All of them are checked. */
 function identityOf(files: ProcessFiles, site: NginxSite): TlsIdentity | undefined {
   const [certs, keys] = ["ssl_certificate", "ssl_certificate_key"].map((name) =>
-    settingOf(site, undefined, name).map(({ args }) => full(args[0] ?? "")),
+    settingOf(site, undefined, name).map(({ args }) => resolvePath(args[0] ?? "")),
   );
   if (keys.length < certs.length)
     throw new NginxConfigError(`no "ssl_certificate_key" is defined for certificate "${certs.at(-1)}"`);

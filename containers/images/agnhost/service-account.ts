@@ -15,14 +15,14 @@ const FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount";
 const read = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString().trim();
 
 /** Sends a request with the pod's token and CA. They are read each time, because tokens are rotated. */
-function ask(process: Process, url: string, token = read(process, `${FOLDER}/token`)): Promise<WebPage> {
+function fetchWithToken(process: Process, url: string, token = read(process, `${FOLDER}/token`)): Promise<WebPage> {
   const trust = { ca: process.files.read(`${FOLDER}/ca.crt`) };
   return textAt(process, new URL(url), { trust, headers: [["Authorization", `Bearer ${token}`]] });
 }
 
 /** Sends an authenticated request to the API server named in the pod's environment. */
-export function askApi(process: Process, path: string, token?: string): Promise<WebPage> {
-  return ask(
+export function fetchFromApi(process: Process, path: string, token?: string): Promise<WebPage> {
+  return fetchWithToken(
     process,
     `https://${process.env.get("KUBERNETES_SERVICE_HOST")}:${process.env.get("KUBERNETES_SERVICE_PORT")}${path}`,
     token,
@@ -39,7 +39,7 @@ export const inClusterClient: AgnhostCommand = async (process, words) => {
     try {
       const token = read(process, `${FOLDER}/token`);
       await say(`authz_header=${createHash("sha256").update(`salt|Bearer ${token}`).digest("base64url")}`);
-      const { status, text } = await askApi(process, "/healthz", token);
+      const { status, text } = await fetchFromApi(process, "/healthz", token);
       if (status >= 300) throw new Error(text);
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
@@ -63,13 +63,15 @@ async function validate(process: Process, token: string, audience: string): Prom
   const { iss, aud, exp } = decoded<AccountClaims>(body);
   const { alg, kid } = decoded<{ alg: string; kid: string }>(head);
   await log(process, `OK: got issuer ${iss}`);
-  const { status, text } = await ask(process, `${iss}/.well-known/openid-configuration`);
+  const { status, text } = await fetchWithToken(process, `${iss}/.well-known/openid-configuration`);
   if (status !== 200) throw new Error(`${status}: ${text}`);
   const { issuer, jwks_uri: keysAt } = JSON.parse(text) as { issuer: string; jwks_uri: string };
   if (issuer !== iss)
     throw new Error(`oidc: issuer did not match the issuer returned by provider, expected "${iss}" got "${issuer}"`);
   await log(process, `OK: Constructed OIDC provider for issuer ${iss}`);
-  const { keys } = JSON.parse((await ask(process, keysAt)).text) as { keys: (JsonWebKey & { kid: string })[] };
+  const { keys } = JSON.parse((await fetchWithToken(process, keysAt)).text) as {
+    keys: (JsonWebKey & { kid: string })[];
+  };
   const jwk = keys.find((key) => key.kid === kid);
   const key = jwk && { key: createPublicKey({ key: jwk, format: "jwk" }), dsaEncoding: "ieee-p1363" as const };
   const isSigned =

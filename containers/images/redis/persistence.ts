@@ -14,7 +14,7 @@ export class RedisDisk {
   savedAt: number;
   saves = 0;
   isSaving = false;
-  isWell = true;
+  lastSaveSucceeded = true;
   private savedChanges = 0;
   private timer: { readonly at: number; readonly stop: () => void } | undefined;
   readonly aof: AppendOnlyFile;
@@ -44,7 +44,7 @@ export class RedisDisk {
       "redis-bits": "64",
       ctime: String(Math.floor(process.now() / 1000)),
       "used-mem": String(this.server.used),
-      ...(stream.isKept || link.main ? position : {}),
+      ...(stream.hasBacklog || link.master ? position : {}),
       "aof-base": isBase ? "1" : "0",
     };
     const entries = databases.map((db) => db.entries());
@@ -52,7 +52,7 @@ export class RedisDisk {
   }
 
   /** Replaces all data with a snapshot. Throws RdbError. */
-  take(snapshot: string): ReturnType<typeof read> {
+  loadSnapshot(snapshot: string): ReturnType<typeof read> {
     const { databases, log, process } = this.server;
     for (const db of databases) db.clear();
     let [loaded, expired] = [0, 0];
@@ -76,12 +76,12 @@ export class RedisDisk {
   load(): boolean {
     const { log, process, stream, config } = this.server;
     try {
-      if (config.get("appendonly") === "yes") this.loadCommands();
+      if (config.get("appendonly") === "yes") this.loadAof();
       else if (process.files.kind(this.path) === "file") {
-        const { facts } = this.take(Buffer.from(process.files.read(this.path)).toString("latin1"));
+        const { facts } = this.loadSnapshot(Buffer.from(process.files.read(this.path)).toString("latin1"));
         const [id, offset] = [facts.get("repl-id"), Number(facts.get("repl-offset"))];
-        if (id !== undefined) stream.take(id, offset);
-        if (id !== undefined && !this.server.link.main) stream.rename();
+        if (id !== undefined) stream.adopt(id, offset);
+        if (id !== undefined && !this.server.link.master) stream.rename();
         log("*", "DB loaded from disk: 0.000 seconds");
       }
     } catch (error) {
@@ -99,14 +99,14 @@ export class RedisDisk {
     return true;
   }
 
-  private loadCommands(): void {
+  private loadAof(): void {
     const { log, loader } = this.server;
     const found = this.aof.read();
     if (found === undefined) {
-      this.beginCommands(" on server start");
+      this.startAof(" on server start");
       return;
     }
-    const end = found.startsWith("REDIS") ? this.take(found).end : 0;
+    const end = found.startsWith("REDIS") ? this.loadSnapshot(found).end : 0;
     for (const words of new RedisReader().push(Buffer.from(found.slice(end), "latin1")))
       if (Array.isArray(words)) this.server.discard(this.server.run(loader, words.map(String)));
     this.aof.open();
@@ -114,14 +114,14 @@ export class RedisDisk {
   }
 
   /** `appendonly yes`: writes every change from now on. */
-  beginCommands(when = ""): void {
+  startAof(when = ""): void {
     const { log, isSince, databases } = this.server;
     const data = isSince(7)
       ? this.snapshot(true)
       : databases.some((db) => db.entries().size > 0)
         ? this.snapshot(true)
         : "";
-    const names = this.aof.begin(data);
+    const names = this.aof.rewrite(data);
     if (isSince(7))
       for (const [i, name] of names.entries()) log("*", `Creating AOF ${["base", "incr"][i]} file ${name}${when}`);
     this.server.stream.reselect();
@@ -131,12 +131,12 @@ export class RedisDisk {
   add(text: string): void {
     try {
       if (this.aof.isOpen) this.aof.add(text);
-      if (this.aof.isLong) this.beginCommands();
+      if (this.aof.needsRewrite) this.startAof();
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       this.server.log("#", `Error writing to the AOF file: ${error.message}`);
     }
-    this.plan();
+    this.scheduleSave();
   }
 
   /** The next `save` rule that will trigger a snapshot, and when. Source: serverCron. */
@@ -156,7 +156,7 @@ export class RedisDisk {
   }
 
   /** Sets a timer for the next rule. */
-  plan(): void {
+  scheduleSave(): void {
     const { process, log } = this.server;
     const { due } = this;
     if (!due || this.isSaving || (this.timer && this.timer.at <= due.at)) return;
@@ -166,8 +166,8 @@ export class RedisDisk {
       const now = this.due;
       if (now && now.at <= process.now()) {
         log("*", now.rule);
-        this.saveLater();
-      } else this.plan();
+        this.backgroundSave();
+      } else this.scheduleSave();
     };
     this.timer = { at: due.at, stop: process.after(Math.max(0, due.at - process.now()), run) };
   }
@@ -175,8 +175,8 @@ export class RedisDisk {
   /** False if the folder is not writable, which is logged. */
   save(): boolean {
     const { log, process } = this.server;
-    this.isWell = this.put(process, this.snapshot());
-    if (!this.isWell) return false;
+    this.lastSaveSucceeded = this.put(process, this.snapshot());
+    if (!this.lastSaveSucceeded) return false;
     log("*", "DB saved on disk");
     this.saved(this.server.changes);
     return true;
@@ -206,24 +206,24 @@ export class RedisDisk {
   }
 
   /** `BGSAVE`: a child process writes the current data. */
-  saveLater(): void {
+  backgroundSave(): void {
     const { log, changes } = this.server;
     const text = this.snapshot();
     this.isSaving = true;
     const pid = this.background(
       "redis-rdb-bgsave",
       (child) => {
-        this.isWell = this.put(child, text);
-        if (this.isWell) logOf(child, () => "C")("*", "DB saved on disk");
+        this.lastSaveSucceeded = this.put(child, text);
+        if (this.lastSaveSucceeded) logOf(child, () => "C")("*", "DB saved on disk");
       },
       () => {
         this.isSaving = false;
-        if (this.isWell) this.saved(changes);
+        if (this.lastSaveSucceeded) this.saved(changes);
         log(
-          this.isWell ? "*" : "#",
-          this.isWell ? "Background saving terminated with success" : "Background saving error",
+          this.lastSaveSucceeded ? "*" : "#",
+          this.lastSaveSucceeded ? "Background saving terminated with success" : "Background saving error",
         );
-        if (this.isWell) this.plan();
+        if (this.lastSaveSucceeded) this.scheduleSave();
       },
     );
     log("*", `Background saving started by pid ${pid}`);

@@ -1,6 +1,6 @@
 /** Renders vi's screen: the wrapped text and the status line. */
 import type { WindowSize } from "../../../../container.js";
-import type { Picture } from "../../../terminal/full-screen.js";
+import type { ScreenFrame } from "../../../terminal/full-screen.js";
 import { endFitting, fitting, textWidth } from "../../../terminal/width.js";
 import { isBefore } from "../buffer.js";
 import { columnsTo, rowOf } from "../characters.js";
@@ -40,7 +40,7 @@ function statusOf(vi: ViSession, columns: number): string {
   return room < 1 ? text : `${text}${" ".repeat(room)}${place.padEnd(14)}${part}`;
 }
 
-export function viPicture(vi: ViSession, { columns, rows }: WindowSize): Picture {
+export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFrame {
   const { lines, cursor, settings } = vi;
   const height = Math.max(1, rows - 1);
   vi.height = height;

@@ -5,7 +5,7 @@ import { encode, RedisError, RedisReader, type RedisReply, StatusReply } from ".
 import type { RedisServer } from "./server.js";
 import { RedisSession } from "./session.js";
 
-interface Main {
+interface MasterAddress {
   readonly host: string;
   readonly port: number;
 }
@@ -13,28 +13,28 @@ interface Main {
 /** The states that `ROLE` reports. */
 type LinkState = "connect" | "connecting" | "sync" | "connected";
 
-const AGAIN_MS = 1000;
+const RECONNECT_MS = 1000;
 
 /** The connection has ended, or the master refuses it. */
-class Lost extends Error {}
+class LinkLostError extends Error {}
 
 export class ReplicationLink {
-  main: Main | undefined;
+  master: MasterAddress | undefined;
   state: LinkState = "connect";
   /** When the master last sent data, in milliseconds. */
-  heardAt = 0;
+  lastReceivedAt = 0;
   downSince: number | undefined;
   private connection: ClientConnection | undefined;
   private changed: () => void = () => {};
 
   constructor(private readonly server: RedisServer) {
     const [, host, port] = /^(\S+)\s+(\d+)$/.exec(server.config.get("replicaof")) ?? [];
-    if (host) this.main = { host, port: Number(port) };
+    if (host) this.master = { host, port: Number(port) };
   }
 
   /** Sets the master to replicate. Undefined promotes this server to master. */
-  follow(main: Main | undefined): void {
-    this.main = main;
+  follow(master: MasterAddress | undefined): void {
+    this.master = master;
     this.state = "connect";
     this.connection?.stream.destroy();
     this.changed();
@@ -44,25 +44,25 @@ export class ReplicationLink {
   async run(): Promise<never> {
     const { process, log } = this.server;
     for (;;) {
-      const { main } = this;
-      if (!main) {
+      const { master } = this;
+      if (!master) {
         await process.until(new Promise<void>((resolve) => (this.changed = resolve)));
         continue;
       }
-      log("*", `Connecting to MASTER ${main.host}:${main.port}`);
-      const wasThere = await this.attempt(main);
-      if (wasThere && this.main === main) log("*", `Reconnecting to MASTER ${main.host}:${main.port}`);
-      else if (this.main === main) await process.sleep(AGAIN_MS);
+      log("*", `Connecting to MASTER ${master.host}:${master.port}`);
+      const wasThere = await this.attempt(master);
+      if (wasThere && this.master === master) log("*", `Reconnecting to MASTER ${master.host}:${master.port}`);
+      else if (this.master === master) await process.sleep(RECONNECT_MS);
     }
   }
 
   /** Resolves when the connection has ended; true when it was established. */
-  private async attempt(main: Main): Promise<boolean> {
+  private async attempt(master: MasterAddress): Promise<boolean> {
     const { process, log } = this.server;
     this.state = "connecting";
     try {
       // the name is resolved each time, as a new pod has another address
-      this.connection = await connect(process, main.host, main.port);
+      this.connection = await connect(process, master.host, master.port);
       log("*", "MASTER <-> REPLICA sync started");
       log("*", "Non blocking connect for SYNC fired the event.");
       await this.talk(this.connection);
@@ -71,7 +71,8 @@ export class ReplicationLink {
       else if (error instanceof Unreachable) {
         log("*", "MASTER <-> REPLICA sync started");
         log("#", `Error condition on socket for SYNC: ${error.message}`);
-      } else if (!(error instanceof Lost || error instanceof RedisError || error instanceof SystemError)) throw error;
+      } else if (!(error instanceof LinkLostError || error instanceof RedisError || error instanceof SystemError))
+        throw error;
       else if (error.message !== "") log("#", error.message);
     } finally {
       this.connection?.stream.destroy();
@@ -92,8 +93,8 @@ export class ReplicationLink {
     const reader = new RedisReader();
     const next = async (): Promise<RedisReply> => {
       const reply = await reader.next(input);
-      if (reply === undefined) throw new Lost();
-      this.heardAt = process.now();
+      if (reply === undefined) throw new LinkLostError();
+      this.lastReceivedAt = process.now();
       return reply;
     };
     const ask = async (...words: readonly string[]): Promise<RedisReply> => {
@@ -102,36 +103,36 @@ export class ReplicationLink {
     };
     const pong = await ask("PING");
     if (pong instanceof RedisError && !/^(?:NOAUTH|NOPERM)/.test(pong.message))
-      throw new Lost(`Error reply to PING from master: '-${pong.message}'`);
+      throw new LinkLostError(`Error reply to PING from master: '-${pong.message}'`);
     log("*", "Master replied to PING, replication can continue...");
     const [user, password] = [config.get("masteruser"), config.get("masterauth")];
     const welcome = password === "" ? undefined : await ask("AUTH", ...(user === "" ? [] : [user]), password);
-    if (welcome instanceof RedisError) throw new Lost(`Unable to AUTH to MASTER: -${welcome.message}`);
+    if (welcome instanceof RedisError) throw new LinkLostError(`Unable to AUTH to MASTER: -${welcome.message}`);
     const known = await ask("REPLCONF", "listening-port", config.get("port"));
     if (known instanceof RedisError)
       log("*", `(Non critical) Master does not understand REPLCONF listening-port: -${known.message}`);
     await ask("REPLCONF", "capa", "eof", "capa", "psync2");
     const position = stream.offset + 1;
-    if (stream.isKept) log("*", `Trying a partial resynchronization (request ${stream.id}:${position}).`);
+    if (stream.hasBacklog) log("*", `Trying a partial resynchronization (request ${stream.id}:${position}).`);
     else log("*", "Partial resynchronization not possible (no cached master)");
-    const answer = await ask("PSYNC", ...(stream.isKept ? [stream.id, String(position)] : ["?", "-1"]));
+    const answer = await ask("PSYNC", ...(stream.hasBacklog ? [stream.id, String(position)] : ["?", "-1"]));
     const [word, id, offset] = answer instanceof StatusReply ? answer.text.split(" ") : [];
-    if (word === "FULLRESYNC") this.takeAll(id, Number(offset), await this.arrival(next));
-    else if (word === "CONTINUE") this.goOn(id);
+    if (word === "FULLRESYNC") this.fullSync(id, Number(offset), await this.arrival(next));
+    else if (word === "CONTINUE") this.partialSync(id);
     else {
       const text = answer instanceof RedisError ? answer.message : "";
       log("#", `Unexpected reply to PSYNC from master: -${text}`);
       log("*", "Retrying with SYNC...");
-      throw new Lost(`MASTER aborted replication with an error: ${text}`);
+      throw new LinkLostError(`MASTER aborted replication with an error: ${text}`);
     }
     this.state = "connected";
     this.downSince = undefined;
-    const main = new RedisSession(this.server, 0);
-    main.isMain = true;
+    const master = new RedisSession(this.server, 0);
+    master.isMaster = true;
     for (;;) {
       // the master waits for the first acknowledgement
       await output.write(encode(["REPLCONF", "ACK", String(stream.offset)]));
-      do this.apply(main, await next());
+      do this.apply(master, await next());
       while (reader.arrived.length > 0);
       await process.turn();
     }
@@ -140,25 +141,25 @@ export class ReplicationLink {
   private async arrival(next: () => Promise<RedisReply>): Promise<string> {
     this.state = "sync";
     const data = await next();
-    if (typeof data !== "string") throw new Lost("Bad protocol from MASTER, the first byte is not '$'");
+    if (typeof data !== "string") throw new LinkLostError("Bad protocol from MASTER, the first byte is not '$'");
     return data;
   }
 
-  private takeAll(id: string, offset: number, data: string): void {
+  private fullSync(id: string, offset: number, data: string): void {
     const { log, stream, disk, replicas, config } = this.server;
     log("*", `Full resync from master: ${id}:${offset}`);
-    if (stream.isKept) log("*", "Discarding previously cached master state.");
+    if (stream.hasBacklog) log("*", "Discarding previously cached master state.");
     log("*", "MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF to disk");
     log("*", "MASTER <-> REPLICA sync: Flushing old data");
     log("*", "MASTER <-> REPLICA sync: Loading DB in memory");
-    replicas.dismiss();
-    disk.take(data);
-    stream.take(id, offset);
+    replicas.disconnectAll();
+    disk.loadSnapshot(data);
+    stream.adopt(id, offset);
     log("*", "MASTER <-> REPLICA sync: Finished with success");
-    if (config.get("appendonly") === "yes") disk.beginCommands();
+    if (config.get("appendonly") === "yes") disk.startAof();
   }
 
-  private goOn(id: string): void {
+  private partialSync(id: string): void {
     const { log, stream } = this.server;
     log("*", "Successful partial resynchronization with master.");
     if (id !== stream.id) {
@@ -169,9 +170,9 @@ export class ReplicationLink {
     log("*", "MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.");
   }
 
-  private apply(main: RedisSession, words: RedisReply): void {
+  private apply(master: RedisSession, words: RedisReply): void {
     if (!Array.isArray(words)) return;
-    this.server.discard(this.server.answer(main, words.map(String)));
-    this.server.tell(encode(words));
+    this.server.discard(this.server.answer(master, words.map(String)));
+    this.server.propagate(encode(words));
   }
 }

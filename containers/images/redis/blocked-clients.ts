@@ -12,7 +12,7 @@ interface BlockedClient {
 
 export class BlockedClients {
   private readonly waiters = new Set<BlockedClient>();
-  private isLooking = false;
+  private isRetrying = false;
   private isChanged = false;
 
   constructor(private readonly process: Process) {}
@@ -48,10 +48,10 @@ export class BlockedClients {
   }
 
   /** Tries all waiting clients again, the one that has waited longest first. */
-  look(): void {
+  retryAll(): void {
     this.isChanged = true;
-    if (this.isLooking || this.waiters.size === 0) return;
-    this.isLooking = true;
+    if (this.isRetrying || this.waiters.size === 0) return;
+    this.isRetrying = true;
     try {
       while (this.isChanged) {
         this.isChanged = false;
@@ -63,7 +63,7 @@ export class BlockedClients {
         }
       }
     } finally {
-      this.isLooking = false;
+      this.isRetrying = false;
     }
   }
 }

@@ -3,12 +3,12 @@ import type { KernelOptions } from "../kernel/kernel.js";
 type KernelWork = KernelOptions["work"];
 
 /** The longest that a container counts as busy without a break, in real time. Some programs never block. */
-const MOST_MS = 2000;
+const MAX_BUSY_MS = 2000;
 /** A shorter pause does not count as idle, because a loop that writes keeps blocking briefly on its reader. */
-const REST_MS = 20;
+const MIN_IDLE_MS = 20;
 
 /** Wraps a container's busy notifications, so that it cannot keep callers waiting forever. */
-export function patient(work: KernelWork): KernelWork {
+export function limitBusyTime(work: KernelWork): KernelWork {
   let since = 0;
   let rested = Number.NEGATIVE_INFINITY;
   let isAwaited = false;
@@ -22,7 +22,7 @@ export function patient(work: KernelWork): KernelWork {
   const watch = (left: number): void => {
     timer = setTimeout(() => {
       timer = undefined;
-      const more = since + MOST_MS - performance.now();
+      const more = since + MAX_BUSY_MS - performance.now();
       if (isAwaited && more > 0) watch(more);
       else over();
     }, left);
@@ -31,8 +31,8 @@ export function patient(work: KernelWork): KernelWork {
   return {
     begin() {
       const now = performance.now();
-      if (now - rested > REST_MS) since = now;
-      const left = since + MOST_MS - now;
+      if (now - rested > MIN_IDLE_MS) since = now;
+      const left = since + MAX_BUSY_MS - now;
       if (left <= 0) return;
       isAwaited = true;
       work.begin();

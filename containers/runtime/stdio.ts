@@ -5,42 +5,42 @@ import type { Kernel } from "../kernel/kernel.js";
 import { sinkOf, sourceOf } from "../kernel/node-streams.js";
 import { createTerminal, type OpenTerminal } from "../kernel/terminal.js";
 
-interface Wiring {
+interface Stdio {
   readonly descriptors: ReadonlyMap<number, Descriptor>;
   readonly terminal?: OpenTerminal;
 }
 
 /** An input that never produces data. */
-const SILENCE: ByteSource = { take: () => () => {}, untake: () => {} };
-const NOWHERE = NULL.sink as ByteSink;
+const IDLE_INPUT: ByteSource = { take: () => () => {}, untake: () => {} };
+const NULL_SINK = NULL.sink as ByteSink;
 
-export const joined = (stdin: Descriptor, stdout: Descriptor, stderr: Descriptor): Wiring => ({
+export const joined = (stdin: Descriptor, stdout: Descriptor, stderr: Descriptor): Stdio => ({
   descriptors: new Map([stdin, stdout, stderr].entries()),
 });
 
 /** Creates streams on a new terminal. The caller must then make its process the foreground process. */
-export function onTerminal(
+export function terminalStdio(
   kernel: Kernel,
   size: WindowSize,
-  input: ByteSource = SILENCE,
-  output: ByteSink = NOWHERE,
-): Wiring {
+  input: ByteSource = IDLE_INPUT,
+  output: ByteSink = NULL_SINK,
+): Stdio {
   const terminal = createTerminal({ input, output, size, signal: (group, name) => void kernel.signal(-group, name) });
   return { ...joined(terminal.descriptor, terminal.descriptor, terminal.descriptor), terminal };
 }
 
 /** The streams of a command that a client runs in a container. */
-export function forCommand(
+export function commandStdio(
   kernel: Kernel,
   { stdin, stdout, stderr }: ProcessStreams,
   size: WindowSize | undefined,
-): Wiring {
+): Stdio {
   const [source, sink] = [stdin && sourceOf(stdin), stdout && sinkOf(stdout)];
-  if (size) return onTerminal(kernel, size, source, sink);
+  if (size) return terminalStdio(kernel, size, source, sink);
   return joined(source ? reading(source) : NULL, sink ? writing(sink) : NULL, stderr ? writing(sinkOf(stderr)) : NULL);
 }
 
 /** Sends the terminal's signals to this process and its group. */
-export function lead({ terminal }: Wiring, pid: number): void {
+export function setForeground({ terminal }: Stdio, pid: number): void {
   if (terminal) terminal.descriptor.terminal.foreground = pid;
 }

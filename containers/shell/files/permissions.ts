@@ -1,13 +1,13 @@
 /** Commands that change a file's mode or owner. */
 import type { Process, Program } from "../../program.js";
-import { each } from "../complain.js";
+import { forEachOperand } from "../complain.js";
 import { changedMode, modeText } from "../modes.js";
 import { CommandError, type CommandOptions, readOptions, UsageError } from "../options.js";
 import { groupsOf, idIn, isGnu, nameIn, usersOf } from "../users.js";
 import { join } from "./copying.js";
 
 /** Calls `act` for each path, and with `-R` for everything below it. Does not follow links. */
-async function everywhere(
+async function forEachPath(
   process: Process,
   paths: readonly string[],
   options: CommandOptions,
@@ -19,10 +19,10 @@ async function everywhere(
     await act(path);
     if (!options.has("R") || files.lstat(path).kind !== "directory") return;
     const below = files.names(path).map((name) => join(path, name));
-    const inner = below.filter((one) => files.lstat(one).kind !== "link");
-    code = Math.max(code, await each(process, inner, visit));
+    const inner = below.filter((child) => files.lstat(child).kind !== "link");
+    code = Math.max(code, await forEachOperand(process, inner, visit));
   };
-  return Math.max(await each(process, paths, visit), code);
+  return Math.max(await forEachOperand(process, paths, visit), code);
 }
 
 const missing = (process: Process, word: string | undefined): UsageError =>
@@ -38,7 +38,7 @@ export const chmod: Program = async (process) => {
   const [text, ...paths] = like === undefined ? options.rest : [files.stat(like).mode.toString(8), ...options.rest];
   if (text === undefined || paths.length === 0) throw missing(process, text);
   if (changedMode(text, 0) === undefined) throw new CommandError(`invalid mode '${text}'`);
-  return everywhere(process, paths, options, async (path) => {
+  return forEachPath(process, paths, options, async (path) => {
     const stat = files.stat(path);
     const mode = changedMode(text, stat.mode, { umask: files.umask, isFolder: stat.kind === "directory" }) ?? stat.mode;
     files.setMode(path, mode);
@@ -72,13 +72,13 @@ async function own(
           ? `unknown user ${owner}`
           : `unknown group ${group}`,
     );
-  return everywhere(process, paths, options, async (path) => {
+  return forEachPath(process, paths, options, async (path) => {
     const stat = files.stat(path);
     const [user, team] = [typeof uid === "number" ? uid : stat.uid, typeof gid === "number" ? gid : stat.gid];
     files.setOwner(path, user, team);
     if (!options.has("v") && !(options.has("c") && (user !== stat.uid || team !== stat.gid))) return;
-    const names = (one: number, other: number): string =>
-      [owner && (nameIn(users, one) ?? one), group && (nameIn(groups, other) ?? other)]
+    const names = (userId: number, groupId: number): string =>
+      [owner && (nameIn(users, userId) ?? userId), group && (nameIn(groups, groupId) ?? groupId)]
         .filter((name) => name !== undefined && name !== "")
         .join(":");
     await process.stdout.write(

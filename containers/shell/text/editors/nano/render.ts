@@ -1,20 +1,20 @@
 /** What nano shows: its title, the text, a message or a question, and two lines of help. */
 import type { WindowSize } from "../../../../container.js";
-import type { Picture } from "../../../terminal/full-screen.js";
+import type { ScreenFrame } from "../../../terminal/full-screen.js";
 import { endFitting, fitting, textWidth } from "../../../terminal/width.js";
-import type { EditBuffer, TextPlace } from "../buffer.js";
+import type { EditBuffer, TextPosition } from "../buffer.js";
 import { isBefore } from "../buffer.js";
 import { columnsTo, rowOf } from "../characters.js";
-import type { OpenQuestion } from "./question.js";
+import type { ActivePrompt } from "./prompt.js";
 
 interface NanoView {
   readonly buffer: EditBuffer;
   /** Empty for a new text. */
   readonly name: string;
   readonly message: string;
-  readonly question: OpenQuestion | undefined;
+  readonly question: ActivePrompt | undefined;
   /** The highlighted selection. */
-  readonly marked: readonly [from: TextPlace, to: TextPlace] | undefined;
+  readonly marked: readonly [from: TextPosition, to: TextPosition] | undefined;
   readonly hasNumbers: boolean;
   readonly tab: number;
   /** The first visible line. */
@@ -55,7 +55,7 @@ function titleOf({ name, buffer }: NanoView, columns: number): string {
   return reversed(padded(padded(left, start) + shown, columns - right.length) + right);
 }
 
-function helpOf(question: OpenQuestion | undefined, columns: number): readonly string[] {
+function helpOf(question: ActivePrompt | undefined, columns: number): readonly string[] {
   const keys = Object.entries(question?.question.keys ?? {}).map(([key, meaning]): KeyHelp => [` ${key}`, meaning]);
   const all = question ? [...keys, ["^C", "Cancel"] as const] : HELP;
   const count = Math.max(1, Math.min(HELP.length / 2, Math.floor(columns / NARROW)));
@@ -76,7 +76,7 @@ function pageStart(column: number, width: number): number {
   return width > 8 ? column - 6 - ((column - 6) % (width - 8)) : column - width + 2;
 }
 
-export function nanoPicture(view: NanoView, { columns, rows }: WindowSize): Picture {
+export function renderNano(view: NanoView, { columns, rows }: WindowSize): ScreenFrame {
   const { buffer, question, message, marked, tab } = view;
   const { lines, cursor } = buffer;
   const hasHelp = rows > 6;
