@@ -7,7 +7,7 @@ import { normalizeHost } from "../cluster/identity/certificate-names.js";
 import type { ClusterOptions } from "../cluster/index.js";
 import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, PACES } from "../cluster/options/index.js";
 import { PODS_MODES, type PodsMode } from "../dns/plugins/kubernetes/answer.js";
-import { CONTAINER_MODES } from "../kubelet/inside/types.js";
+import { CONTAINER_MODES } from "../kubelet/programs/types.js";
 import { addImageFlag, type ImageFlags } from "./images.js";
 
 /** The default folder of a cluster. */

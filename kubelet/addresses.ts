@@ -34,7 +34,7 @@ export function internalAddress(node: Pick<Node, "status"> | undefined): string 
 /** `early` finds a pod that already uses the address before its status shows it. */
 export function createAddresses(
   informers: Informers,
-  early: (address: string) => { readonly namespace: string; readonly name: string } | undefined,
+  findStartingPod: (address: string) => { readonly namespace: string; readonly name: string } | undefined,
 ): Addresses {
   const pods = informers.informer<Pod>(PODS);
   const nodes = informers.informer<Node>(NODES);
@@ -53,8 +53,8 @@ export function createAddresses(
   const pod = (address: string): Pod | undefined => {
     const [known] = pods.byIndex(BY_ADDRESS, address);
     if (known || node(address)) return known;
-    const begun = early(address);
-    const found = begun && pods.get(begun.namespace, begun.name);
+    const starting = findStartingPod(address);
+    const found = starting && pods.get(starting.namespace, starting.name);
     return found?.spec.hostNetwork ? undefined : found;
   };
   return { pod, node, nodeNamed, nodeOf: (address) => node(address) ?? nodeNamed(pod(address)?.spec.nodeName) };

@@ -1,13 +1,13 @@
 import type { Pod } from "../client/api.js";
-import { type ContainerCourse, type ContainerEnding, courseOf, KILLED } from "./course.js";
 import { pullsAlways } from "./identity.js";
-import { factsOf, type ImageFacts, missing } from "./images/index.js";
+import { factsOf, findMissingPart, type ImageFacts } from "./images/index.js";
 import { fullName, type ImageReference, parseReference } from "./images/reference.js";
 import { isRefused, portNameError } from "./ports.js";
+import { type ContainerEnding, type ContainerPrediction, KILLED, predictContainer } from "./prediction.js";
 import {
   type ContainerRuntime,
   type ContainerSpec,
-  isWork,
+  isBatchPod,
   PROBES,
   type ProbeType,
 } from "./runtime-manager/runtime.js";
@@ -18,7 +18,7 @@ export type Pull =
   | { readonly ok: false; readonly message: string; readonly reason?: "InvalidImageName" | "ErrImageNeverPull" };
 
 /** When a probe fails, in seconds after the container's start. */
-export interface Failing {
+export interface ProbeFailureWindow {
   readonly from: number;
   readonly until: number;
   /** The connection is refused, as the container does not listen on the port. */
@@ -35,10 +35,10 @@ export type ImageChoice = "known" | "any";
  * names.
  */
 export interface Behaviour {
-  /** `isHeld`: the node already has the image. */
-  pull(pod: Pod, container: ContainerSpec, isHeld: boolean): Pull;
+  /** `isPresent`: the node already has the image. */
+  pull(pod: Pod, container: ContainerSpec, isPresent: boolean): Pull;
   /** Read once, when the container starts. */
-  course(pod: Pod, container: ContainerSpec, role: ContainerRuntime["role"]): ContainerCourse;
+  course(pod: Pod, container: ContainerSpec, role: ContainerRuntime["role"]): ContainerPrediction;
   /**
    * How the container ends by itself. Undefined: it runs until it is stopped; an init container ends after its usual
    * time.
@@ -50,7 +50,7 @@ export interface Behaviour {
    */
   readyAfter?(pod: Pod, container: ContainerSpec): number;
   /** When the probe fails. Undefined: it always passes. */
-  failing(pod: Pod, c: ContainerRuntime, probe: ProbeType): Failing | undefined;
+  failing(pod: Pod, c: ContainerRuntime, probe: ProbeType): ProbeFailureWindow | undefined;
   /** Seconds from the pod's start until the node evicts it for lack of memory. */
   evictedAfter?(pod: Pod): number | undefined;
   /**
@@ -118,17 +118,17 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
   const read = createReader();
   return {
     /** Source: image_manager.go EnsureImageExists. */
-    pull(_, { image = "", imagePullPolicy }, isHeld) {
+    pull(_, { image = "", imagePullPolicy }, isPresent) {
       const { reference } = read(image);
       if (typeof reference === "string") {
         const message = `Failed to apply default image tag "${image}": couldn't parse image name "${image}": ${reference}`;
         return { ok: false, reason: "InvalidImageName", message };
       }
-      if (images === "any" || (isHeld && !pullsAlways(image, imagePullPolicy))) return { ok: true };
+      if (images === "any" || (isPresent && !pullsAlways(image, imagePullPolicy))) return { ok: true };
       if (imagePullPolicy === "Never") return neverPulled(image);
-      const what = missing(reference);
+      const what = findMissingPart(reference);
       // the user's own programs can have any name
-      if (what === undefined || (what === "registry" && isHeld)) return { ok: true };
+      if (what === undefined || (what === "registry" && isPresent)) return { ok: true };
       if (what === "registry") return { ok: false, message: noRegistry(reference) };
       return {
         ok: false,
@@ -136,13 +136,14 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
       };
     },
     course(pod, container, role) {
-      if (images !== "any") return courseOf(container, role, isWork(pod), read(container.image ?? "").facts);
-      const course = courseOf(container, role, isWork(pod), undefined);
+      if (images !== "any")
+        return predictContainer(container, role, isBatchPod(pod), read(container.image ?? "").facts);
+      const course = predictContainer(container, role, isBatchPod(pod), undefined);
       // the image's own command can be a shell, which ends at once without input; here every image keeps running
       return course.run || container.command?.length || container.args?.length ? course : { ...course, outlives: true };
     },
-    run: (_, { course }) => course?.run,
-    failing(pod, { spec, course }, type) {
+    run: (_, { prediction: course }) => course?.run,
+    failing(pod, { spec, prediction: course }, type) {
       const probe = spec[PROBES[type]];
       const error = probe && portNameError(spec, probe);
       if (error) return { from: 0, until: Number.POSITIVE_INFINITY, error };
@@ -151,6 +152,6 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
         : undefined;
     },
     // work that is stopped early must not count as done
-    stopCode: (_, { course }) => course?.stopCode ?? KILLED,
+    stopCode: (_, { prediction: course }) => course?.stopCode ?? KILLED,
   };
 }

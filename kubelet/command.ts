@@ -8,12 +8,12 @@ import { DONE, type ScriptOutcome, scriptOutcome, UNKNOWN } from "./script-outco
 const SHELLS = new Set(["sh", "bash", "ash", "dash", "zsh"]);
 /** Seconds per time unit of `sleep`. */
 export const UNITS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
-const FOR_EVER: ScriptOutcome = { exitCode: 0, seconds: Number.POSITIVE_INFINITY };
+const FOREVER: ScriptOutcome = { exitCode: 0, seconds: Number.POSITIVE_INFINITY };
 const FAILED: ScriptOutcome = { exitCode: 1, seconds: 0 };
 
 const set = (words: string): ReadonlySet<string> => new Set(words.split(" "));
 /** Commands that succeed at once. */
-const BRIEF = set(
+const INSTANT_COMMANDS = set(
   "true : echo printf date pwd ls cat tee printenv id whoami hostname uname mkdir touch cp mv rm ln chmod chown seq head wc sort uniq cut tr sed awk \
 basename dirname df du free ps stat md5sum sha256sum base64 find tar gzip gunzip sync export unset cd umask set local readonly nslookup dig host wget curl",
 );
@@ -26,7 +26,7 @@ const FOREGROUND: Readonly<Record<string, RegExp>> = {
   apache2: /FOREGROUND/,
 };
 /** With these options a server only prints something and ends. */
-const ASKS = /^(?:-v|-V|-t|-h|--version|--help)$/;
+const INFO_OPTIONS = /^(?:-v|-V|-t|-h|--version|--help)$/;
 
 /** Commands that run the command after them. Only one such prefix is read. */
 const isPrefix = (word: string): boolean => word === "env" || word === "exec";
@@ -36,7 +36,7 @@ const base = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 function sleep(words: readonly string[]): ScriptOutcome {
   let seconds = 0;
   for (const word of words) {
-    if (word === "infinity" || word === "inf") return FOR_EVER;
+    if (word === "infinity" || word === "inf") return FOREVER;
     const [, number, unit = ""] = /^(\d+(?:\.\d*)?|\.\d+)([smhd]?)$/.exec(word) ?? [];
     if (number === undefined) return /^[a-z]+$/i.test(word) ? FAILED : UNKNOWN;
     seconds += Number(number) * UNITS[unit];
@@ -49,36 +49,36 @@ function exit([code = "0"]: readonly string[]): ScriptOutcome {
 }
 
 function serve(name: string, args: readonly string[]): ScriptOutcome {
-  if (args.some((word) => ASKS.test(word))) return DONE;
+  if (args.some((word) => INFO_OPTIONS.test(word))) return DONE;
   return SERVERS.has(name) || args.some((word) => FOREGROUND[name].test(word))
-    ? { ...FOR_EVER, isServer: true }
+    ? { ...FOREVER, isServer: true }
     : UNKNOWN;
 }
 
 /** Predicts a single command without a shell around it. */
-function read(words: readonly string[]): ScriptOutcome {
+function predict(words: readonly string[]): ScriptOutcome {
   const start = words.findIndex((word) => !/^[A-Za-z_]\w*=/.test(word));
   if (start < 0) return DONE;
   const [program = "", ...rest] = words.slice(start);
   const name = base(program);
   if (SHELLS.has(name)) return shell(rest, name === "bash");
-  if (BRIEF.has(name)) return DONE;
+  if (INSTANT_COMMANDS.has(name)) return DONE;
   if (SERVERS.has(name) || Object.hasOwn(FOREGROUND, name)) return serve(name, rest);
   switch (name) {
     case "env":
       if (rest.some(isPrefix)) return UNKNOWN;
-      return rest.length > 0 ? read(rest) : DONE;
+      return rest.length > 0 ? predict(rest) : DONE;
     case "false":
       return FAILED;
     case "exit":
       return exit(rest);
     case "exec":
       if (rest.some(isPrefix)) return UNKNOWN;
-      return rest.length > 0 ? { ...read(rest), exits: true } : DONE;
+      return rest.length > 0 ? { ...predict(rest), exits: true } : DONE;
     case "sleep":
       return sleep(rest);
     case "tail":
-      return rest.some((word) => /^-[a-zA-Z0-9]*[fF]|^--follow/.test(word)) ? FOR_EVER : DONE;
+      return rest.some((word) => /^-[a-zA-Z0-9]*[fF]|^--follow/.test(word)) ? FOREVER : DONE;
     default:
       return UNKNOWN;
   }
@@ -88,7 +88,7 @@ function read(words: readonly string[]): ScriptOutcome {
 function shell(args: readonly string[], isBash: boolean): ScriptOutcome {
   const script = inlineScriptOf(args);
   if (!script) return args.some((word) => !word.startsWith("-")) ? UNKNOWN : DONE;
-  return scriptOutcome(script.text, isBash, read, script.options.includes("e"));
+  return scriptOutcome(script.text, isBash, predict, script.options.includes("e"));
 }
 
 /** Whether the command is a shell without a script, which only reads its standard input. */
@@ -97,25 +97,28 @@ export const isShell = ([name = "", ...args]: readonly string[]): boolean =>
 
 /** `words`: the container's command and arguments. */
 export function readCommand(words: readonly string[]): ScriptOutcome {
-  const { exits: _, ...ending } = read(words);
+  const { exits: _, ...ending } = predict(words);
   return ending;
 }
 
 /** Commands that only wait or end, and the shells that may run them. */
 const QUIET = /^(?:\/\S*\/)?(?:sleep|tail|true|false|sh|ash|bash|dash)$/;
-const BETWEEN = /^(?:exit|exec|while|until|do|done|wait|:|-c|-f|-F|\/dev\/null|infinity|inf|\d+(?:\.\d+)?[smhd]?)$/;
+const QUIET_ARGUMENT =
+  /^(?:exit|exec|while|until|do|done|wait|:|-c|-f|-F|\/dev\/null|infinity|inf|\d+(?:\.\d+)?[smhd]?)$/;
 
 /** Whether the command writes nothing and changes nothing, so that it need not run. */
 export function isQuiet(words: readonly string[]): boolean {
   const all = words.flatMap((word) => word.split(/[\s;&|]+/)).filter((word) => word !== "");
   return (
-    QUIET.test(words[0] ?? "") && all.every((word) => QUIET.test(word) || BETWEEN.test(word)) && !read(words).unknown
+    QUIET.test(words[0] ?? "") &&
+    all.every((word) => QUIET.test(word) || QUIET_ARGUMENT.test(word)) &&
+    !predict(words).unknown
   );
 }
 
 /** Whether the command is known to succeed within so many seconds. */
-export function endsWell(words: readonly string[], within = Number.POSITIVE_INFINITY): boolean {
+export function succeedsWithin(words: readonly string[], maxSeconds = Number.POSITIVE_INFINITY): boolean {
   if (!isQuiet(words)) return false;
-  const { exitCode, seconds } = read(words);
-  return exitCode === 0 && seconds < within;
+  const { exitCode, seconds } = predict(words);
+  return exitCode === 0 && seconds < maxSeconds;
 }

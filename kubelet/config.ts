@@ -11,7 +11,7 @@ export type ConfigKind = "ConfigMap" | "Secret";
 /** Finds an object in the pod's namespace. */
 export type Lookup = (kind: ConfigKind, name: string) => ConfigObject | undefined;
 
-const WORD = { ConfigMap: "configmap", Secret: "secret" } as const;
+const RESOURCE_NAME = { ConfigMap: "configmap", Secret: "secret" } as const;
 const hasKey = (object: ConfigObject, key: string): boolean =>
   object.data?.[key] !== undefined || object.binaryData?.[key] !== undefined;
 
@@ -29,32 +29,34 @@ const validateContainerName = ({ spec }: Pod, name: string | undefined): string 
  */
 export function validateEnvironment(pod: Pod, container: ContainerSpec, lookup: Lookup): string | undefined {
   const { env = [], envFrom = [] } = container;
-  const whole = (
+  const checkObject = (
     kind: ConfigKind,
     ref: core.ConfigMapEnvSource | core.SecretEnvSource | undefined,
   ): string | undefined =>
-    ref && !ref.optional && !lookup(kind, ref.name ?? "") ? `${WORD[kind]} "${ref.name}" not found` : undefined;
-  const keyed = (
+    ref && !ref.optional && !lookup(kind, ref.name ?? "")
+      ? `${RESOURCE_NAME[kind]} "${ref.name}" not found`
+      : undefined;
+  const checkKey = (
     kind: ConfigKind,
     ref: core.ConfigMapKeySelector | core.SecretKeySelector | undefined,
   ): string | undefined => {
     if (!ref || ref.optional) return undefined;
     const object = lookup(kind, ref.name ?? "");
-    if (!object) return `${WORD[kind]} "${ref.name}" not found`;
+    if (!object) return `${RESOURCE_NAME[kind]} "${ref.name}" not found`;
     return object.data?.[ref.key ?? ""] !== undefined
       ? undefined
       : `couldn't find key ${ref.key} in ${kind} ${pod.metadata.namespace}/${ref.name}`;
   };
   for (const { configMapRef, secretRef } of envFrom) {
-    const fault = whole("ConfigMap", configMapRef) ?? whole("Secret", secretRef);
-    if (fault !== undefined) return fault;
+    const error = checkObject("ConfigMap", configMapRef) ?? checkObject("Secret", secretRef);
+    if (error !== undefined) return error;
   }
   for (const { valueFrom } of env) {
-    const fault =
-      keyed("ConfigMap", valueFrom?.configMapKeyRef) ??
-      keyed("Secret", valueFrom?.secretKeyRef) ??
+    const error =
+      checkKey("ConfigMap", valueFrom?.configMapKeyRef) ??
+      checkKey("Secret", valueFrom?.secretKeyRef) ??
       validateContainerName(pod, valueFrom?.resourceFieldRef?.containerName);
-    if (fault !== undefined) return fault;
+    if (error !== undefined) return error;
   }
   return undefined;
 }
@@ -70,7 +72,8 @@ export function findVolumeFailures(pod: Pod, lookup: Lookup): VolumeFailure[] {
   ): string | undefined => {
     if (!source || (kind === "ConfigMap" && source.name === ROOT_CA)) return undefined;
     const object = lookup(kind, source.name ?? source.secretName ?? "");
-    if (!object) return source.optional ? undefined : `${WORD[kind]} "${source.name ?? source.secretName}" not found`;
+    if (!object)
+      return source.optional ? undefined : `${RESOURCE_NAME[kind]} "${source.name ?? source.secretName}" not found`;
     const missing = (source.items ?? []).find(({ key }) => !hasKey(object, key));
     if (!missing || source.optional) return undefined;
     return kind === "ConfigMap"
@@ -82,13 +85,13 @@ export function findVolumeFailures(pod: Pod, lookup: Lookup): VolumeFailure[] {
       validateSource("ConfigMap", configMap),
       validateSource("Secret", secret),
       ...(downwardAPI?.items ?? []).map((file) => validateContainerName(pod, file.resourceFieldRef?.containerName)),
-    ].filter((fault) => fault !== undefined);
+    ].filter((error) => error !== undefined);
   return findFallibleVolumes(pod).flatMap((v) => {
     // utilerrors.NewAggregate names each fault once, and puts several in brackets.
-    const faults = [...new Set([v, ...(v.projected?.sources ?? [])].flatMap(validateProjection))];
-    return faults.length === 0
+    const errors = [...new Set([v, ...(v.projected?.sources ?? [])].flatMap(validateProjection))];
+    return errors.length === 0
       ? []
-      : [{ volume: v.name, message: faults.length === 1 ? faults[0] : `[${faults.join(", ")}]` }];
+      : [{ volume: v.name, message: errors.length === 1 ? errors[0] : `[${errors.join(", ")}]` }];
   });
 }
 

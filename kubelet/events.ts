@@ -43,7 +43,7 @@ export interface NeededImage {
 }
 
 /** Events of a mounted image are about the pod. */
-const about = (c: ContainerRuntime, { isMounted }: NeededImage): Pick<PodEvent, "fieldPath"> =>
+const eventTarget = (c: ContainerRuntime, { isMounted }: NeededImage): Pick<PodEvent, "fieldPath"> =>
   isMounted ? {} : { fieldPath: fieldPath(c) };
 
 /**
@@ -52,14 +52,14 @@ const about = (c: ContainerRuntime, { isMounted }: NeededImage): Pick<PodEvent, 
  */
 export function pulled(c: ContainerRuntime, needed: NeededImage, present: boolean): PodEvent[] {
   const { image, imagePullPolicy } = needed;
-  const at = about(c, needed);
+  const target = eventTarget(c, needed);
   if (present && !pullsAlways(image, imagePullPolicy)) {
     return [
       {
         type: "Normal",
         reason: "Pulled",
         message: `Container image "${image}" already present on machine and can be accessed by the pod`,
-        ...at,
+        ...target,
       },
     ];
   }
@@ -67,37 +67,42 @@ export function pulled(c: ContainerRuntime, needed: NeededImage, present: boolea
   // A simulated download at 80 MB/s. With the layers present, only the manifest is fetched.
   const took = goDuration(present ? 100 + (size % 400) : 200 + Math.round(size / 80_000));
   return [
-    { type: "Normal", reason: "Pulling", message: `Pulling image "${image}"`, ...at },
+    { type: "Normal", reason: "Pulling", message: `Pulling image "${image}"`, ...target },
     {
       type: "Normal",
       reason: "Pulled",
       message: `Successfully pulled image "${image}" in ${took} (${took} including waiting). Image size: ${size} bytes.`,
-      ...at,
+      ...target,
     },
   ];
 }
 
 /** Events of an image that cannot be pulled. Source: image_manager.go pullImage, kuberuntime_manager.go SyncPod. */
 export const pullFailed = (c: ContainerRuntime, needed: NeededImage, message: string): PodEvent[] => [
-  { type: "Normal", reason: "Pulling", message: `Pulling image "${needed.image}"`, ...about(c, needed) },
+  { type: "Normal", reason: "Pulling", message: `Pulling image "${needed.image}"`, ...eventTarget(c, needed) },
   {
     type: "Warning",
     reason: "Failed",
     message: `Failed to pull image "${needed.image}": ${message}`,
-    ...about(c, needed),
+    ...eventTarget(c, needed),
   },
   warning(c, "Failed", "Error: ErrImagePull"),
 ];
 
 /** Events of an image that the kubelet does not try to pull. Source: image_manager.go EnsureImageExists. */
 export const unusable = (c: ContainerRuntime, needed: NeededImage, reason: string, message: string): PodEvent[] => [
-  { type: "Warning", reason: reason === "InvalidImageName" ? "InspectFailed" : reason, message, ...about(c, needed) },
+  {
+    type: "Warning",
+    reason: reason === "InvalidImageName" ? "InspectFailed" : reason,
+    message,
+    ...eventTarget(c, needed),
+  },
   warning(c, "Failed", `Error: ${reason}`),
 ];
 
 /** Events of the back-off between two image pulls. */
 export const pullBacksOff = (c: ContainerRuntime, needed: NeededImage): PodEvent[] => [
-  { type: "Normal", reason: "BackOff", message: `Back-off pulling image "${needed.image}"`, ...about(c, needed) },
+  { type: "Normal", reason: "BackOff", message: `Back-off pulling image "${needed.image}"`, ...eventTarget(c, needed) },
   warning(c, "Failed", "Error: ImagePullBackOff"),
 ];
 

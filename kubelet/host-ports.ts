@@ -4,7 +4,7 @@ import { PODS, type Pod } from "../client/api.js";
 import type { Informers } from "../client/client.js";
 import { isPodTerminal } from "../client/helpers/pod-util.js";
 import type { Place, Protocol } from "../containers/container.js";
-import { ANY, hostPorts } from "./allocation/room.js";
+import { ANY_ADDRESS, hostPorts } from "./allocation/node-capacity.js";
 
 const BY_HOST_PORT = "hostports/port";
 
@@ -21,7 +21,10 @@ export function createHostPorts(informers: Informers): HostPorts {
   return (node, address, port, protocol) => {
     for (const pod of pods.byIndex(BY_HOST_PORT, `${node} ${protocol} ${port}`)) {
       const found = hostPorts(pod).find(
-        (one) => one.port === port && one.protocol === protocol && (one.ip === ANY || one.ip === address),
+        (mapping) =>
+          mapping.port === port &&
+          mapping.protocol === protocol &&
+          (mapping.ip === ANY_ADDRESS || mapping.ip === address),
       );
       if (found && pod.status?.podIP) return { address: pod.status.podIP, port: found.containerPort };
     }

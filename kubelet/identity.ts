@@ -10,13 +10,13 @@ export function canonicalImage(image: string): string {
 }
 
 /** The image reference with a digest. The digest is derived from the name, so that it is always the same. */
-const resolved = (full: string): string =>
+const withDigest = (full: string): string =>
   full.includes("@") ? full : `${full.replace(/:[^/:]*$/, "")}@sha256:${sha256(full)}`;
 
-export const imageID = (image: string): string => resolved(canonicalImage(image));
+export const imageID = (image: string): string => withDigest(canonicalImage(image));
 
 /** The image of a container. */
-export interface Held {
+export interface ResolvedImage {
   /** The name in the pod's spec. */
   readonly name: string;
   readonly full: string;
@@ -24,14 +24,14 @@ export interface Held {
 }
 
 // the last one is cached, as the pods of one workload have the same image
-let held: Held | undefined;
+let lastResolved: ResolvedImage | undefined;
 
-export function heldImage(name: string): Held {
-  if (held?.name !== name) {
+export function resolveImage(name: string): ResolvedImage {
+  if (lastResolved?.name !== name) {
     const full = canonicalImage(name);
-    held = { name, full, id: resolved(full) };
+    lastResolved = { name, full, id: withDigest(full) };
   }
-  return held;
+  return lastResolved;
 }
 
 /** A simulated image size of 4 to 120 MB, derived from the name. */

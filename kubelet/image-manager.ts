@@ -3,7 +3,7 @@ import type { Pod } from "../client/api.js";
 import type { Behaviour } from "./behaviour.js";
 import { type Lookup, missingPullSecrets } from "./config.js";
 import { type NeededImage, type PodEvent, pulled, pullFailed, unusable } from "./events.js";
-import { heldImage } from "./identity.js";
+import { resolveImage } from "./identity.js";
 import { PerNode } from "./per-node.js";
 import type { ContainerRuntime } from "./runtime-manager/runtime.js";
 
@@ -47,26 +47,26 @@ export interface ImageManager {
 
 /** How often the kubelet checks an image that it cannot pull at all: pod_workers.go backOffPeriod. */
 const SYNC_MS = 10_000;
-const LONGEST_MS = 300_000;
+const MAX_BACKOFF_MS = 300_000;
 
 /** 10 s after the first failure, doubled after each further one. */
-const backOffMs = (failures: number): number => Math.min(10_000 * 2 ** (failures - 1), LONGEST_MS);
+const backOffMs = (failures: number): number => Math.min(10_000 * 2 ** (failures - 1), MAX_BACKOFF_MS);
 
 export function createImageManager({ areAllPresent, isLoaded, lookup }: ImageManagerOptions): ImageManager {
   /** The images that pods have used on each node, by their full names. */
-  const held = new PerNode(() => new Set<string>());
+  const imagesByNode = new PerNode(() => new Set<string>());
   return {
     ensureImageExists({ pod, container, needed, behaviour, now }) {
       const { image } = needed;
       const { nodeName = "" } = pod.spec;
-      const { full } = heldImage(image);
-      const images = held.of(nodeName);
-      const isHeld = images.has(full) || isLoaded(nodeName, full);
-      const asked = needed.isMounted ? { name: container.spec.name, ...needed } : container.spec;
-      const outcome = behaviour.pull(pod, asked, isHeld);
+      const { full } = resolveImage(image);
+      const images = imagesByNode.of(nodeName);
+      const isPresent = images.has(full) || isLoaded(nodeName, full);
+      const spec = needed.isMounted ? { name: container.spec.name, ...needed } : container.spec;
+      const outcome = behaviour.pull(pod, spec, isPresent);
       if (outcome.ok) {
         images.add(full);
-        return { events: pulled(container, needed, isHeld || areAllPresent) };
+        return { events: pulled(container, needed, isPresent || areAllPresent) };
       }
       const { message, reason } = outcome;
       if (reason)
@@ -80,8 +80,8 @@ export function createImageManager({ areAllPresent, isLoaded, lookup }: ImageMan
         fault: { reason: "ErrImagePull", pull: { failures, retryAt: now + backOffMs(failures), message, needed } },
       };
     },
-    adopt: (node, image) => void held.of(node).add(heldImage(image).full),
+    adopt: (node, image) => void imagesByNode.of(node).add(resolveImage(image).full),
     missingSecrets: (pod) => missingPullSecrets(pod, lookup(pod.metadata.namespace ?? "")),
-    forgetNode: (node) => held.forget(node),
+    forgetNode: (node) => imagesByNode.forget(node),
   };
 }

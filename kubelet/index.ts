@@ -1,22 +1,22 @@
 import { lacks, NEWEST, type Release } from "../api/kinds/releases/index.js";
 import type { Node } from "../client/api.js";
 import type { Controller } from "../client/component/types.js";
+import { createAnnotatedBehaviour } from "./annotations.js";
 import type { Behaviour, ImageChoice } from "./behaviour.js";
 import { runGPUDriver } from "./devices/driver.js";
-import type { ContainerAccess, SimulationOptions } from "./inside/types.js";
 import { type NodePodsOptions, runPods } from "./kubelet.js";
 import { createNetwork } from "./network.js";
 import { restoreConditions } from "./node/conditions.js";
 import { runNodes } from "./node/index.js";
 import { runPressure } from "./node/pressure.js";
-import type { KubeletPlace } from "./node/status.js";
+import type { KubeletEndpoint } from "./node/status.js";
 import type { Pace } from "./pace.js";
-import { createAnnotatedBehaviour } from "./told.js";
+import type { ContainerAccess, SimulationOptions } from "./programs/types.js";
 
 export type { Behaviour, ImageChoice as Images, Pull } from "./behaviour.js";
-export { CONTAINER_MODES, type ContainerMode } from "./inside/types.js";
 export { defaultNodes, type NodePool, poolNodes } from "./node/pools.js";
 export type { Pace } from "./pace.js";
+export { CONTAINER_MODES, type ContainerMode } from "./programs/types.js";
 
 export interface KubeletOptions extends SimulationOptions {
   readonly pace?: Pace;
@@ -37,7 +37,7 @@ export interface KubeletOptions extends SimulationOptions {
   /** Runs programs in containers. Without it the end of a container is predicted from its command. */
   readonly inside?: NodePodsOptions["inside"];
   /** Where an API server outside of this process reaches a node's kubelet; absent: at the node's own address. */
-  readonly reach?: (node: string) => KubeletPlace;
+  readonly reach?: (node: string) => KubeletEndpoint;
   /** Counts the containers that end. */
   readonly terminations?: NodePodsOptions["terminations"];
 }
@@ -52,9 +52,9 @@ const FAKE_NODE = "kwok.x-k8s.io/node";
 
 /** Selects the behaviour of the pods on a node. */
 function behaviours(images: ImageChoice): (node: Node | undefined) => Behaviour {
-  const usual = createAnnotatedBehaviour(images);
-  const fake = images === "any" ? usual : createAnnotatedBehaviour("any");
-  return (node) => (node?.metadata.annotations?.[FAKE_NODE] === undefined ? usual : fake);
+  const standard = createAnnotatedBehaviour(images);
+  const fake = images === "any" ? standard : createAnnotatedBehaviour("any");
+  return (node) => (node?.metadata.annotations?.[FAKE_NODE] === undefined ? standard : fake);
 }
 
 /** The kubelets of all nodes: each Node object gets one, which runs the pods that are bound to the node. */

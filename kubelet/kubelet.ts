@@ -16,19 +16,19 @@ import type { ConfigKind, ConfigObject, Lookup } from "./config.js";
 import { validateResourceClaims } from "./devices/preparing.js";
 import type { PodEvent } from "./events.js";
 import { createImageManager } from "./image-manager.js";
-import { ConfigHistory } from "./inside/config-history.js";
-import { nodeFolder } from "./inside/recipe/folders.js";
-import { nodeDisk } from "./inside/recipe/node-disk.js";
-import type { Runner } from "./inside/runner.js";
 import type { AddressAllocator } from "./network.js";
-import { isBack, isStopped } from "./node/status.js";
+import { hasRecovered, isStopped } from "./node/status.js";
 import { createNodeClients } from "./node-clients.js";
 import type { Pace } from "./pace.js";
 import { createPodWorkers } from "./pod-workers/index.js";
-import { gatesMoved, isMarkedUnready, isNews } from "./pod-workers/news.js";
+import { isMarkedUnready, needsSync, readinessGatesChanged } from "./pod-workers/pod-changes.js";
 import { whyNode, whyPod } from "./pod-workers/why.js";
+import { ConfigHistory } from "./programs/config-history.js";
+import { nodeFolder } from "./programs/launch-config/folders.js";
+import { nodeDisk } from "./programs/launch-config/node-disk.js";
+import type { Runner } from "./programs/runner.js";
 import { createRuntimeManager, type RuntimeManagerOptions } from "./runtime-manager/index.js";
-import { allOf } from "./runtime-manager/runtime.js";
+import { allContainers } from "./runtime-manager/runtime.js";
 import { createStatusManager } from "./status-manager/index.js";
 import type { TerminationCounts } from "./status-manager/terminations.js";
 import { createVolumeManager } from "./volume-manager/index.js";
@@ -80,9 +80,9 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
   const wake = (key: string): void => workers.update(key);
   const tell = (pod: Pod, events: readonly PodEvent[]): void => {
     if (events.length === 0) return;
-    const about = pod.kind ? pod : { apiVersion: "v1", kind: "Pod", ...pod };
+    const involved = pod.kind ? pod : { apiVersion: "v1", kind: "Pod", ...pod };
     const { recorder } = clients.of(pod.spec.nodeName ?? "");
-    for (const e of events) recorder.event(about, e.type, e.reason, e.message, e.fieldPath);
+    for (const e of events) recorder.event(involved, e.type, e.reason, e.message, e.fieldPath);
   };
 
   const isLoaded = (node: string, image: string): boolean =>
@@ -96,7 +96,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
     lookup,
     history,
     recovered(pod, runtime) {
-      for (const c of allOf(runtime)) if (c.id) images.adopt(runtime.node, c.spec.image ?? "");
+      for (const c of allContainers(runtime)) if (c.id) images.adopt(runtime.node, c.spec.image ?? "");
       if (runtime.mounted) volumes.setUp(pod);
       if (runtime.startTime) resizing.recover(pod, runtime);
     },
@@ -138,13 +138,13 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
   };
   const allocations = createAllocations({
     podsOn,
-    isHeld: (pod) => !!pod.status?.startTime && !isPodTerminal(pod),
-    onRoom: retryResizes,
+    isAdmitted: (pod) => !!pod.status?.startTime && !isPodTerminal(pod),
+    onCapacityFreed: retryResizes,
   });
   const resizing = createResizing({
     pace,
     now,
-    makeRoom: (pod) => allocations.resize(pod, nodes.get("", pod.spec.nodeName ?? "") as Node),
+    allocate: (pod) => allocations.resize(pod, nodes.get("", pod.spec.nodeName ?? "") as Node),
   });
   const deviceClaims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
   const statuses = createStatusManager({
@@ -172,7 +172,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
 }
 type KubeletParts = ReturnType<typeof createParts>;
 
-function followPods(
+function watchPods(
   { pods }: KubeletCaches,
   { runtimes, volumes, allocations, resizing, workers }: KubeletParts,
   { network, isRemote }: NodePodsOptions,
@@ -199,9 +199,9 @@ function followPods(
       if (!pod.spec?.nodeName) return;
       if (pod.metadata.uid !== old.metadata.uid) forget(old);
       if (isPodTerminal(pod) && !isPodTerminal(old)) allocations.release(pod);
-      if (isNews(pod, old)) workers.update(keyOf(pod));
+      if (needsSync(pod, old)) workers.update(keyOf(pod));
       // after an outage, the mark can arrive when the node is already back
-      if (gatesMoved(pod, old) || (isRemote && isMarkedUnready(pod, old))) {
+      if (readinessGatesChanged(pod, old) || (isRemote && isMarkedUnready(pod, old))) {
         const runtime = runtimes.find(pod.metadata.uid ?? "");
         if (runtime) runtime.dirty = true;
         workers.update(keyOf(pod));
@@ -212,7 +212,7 @@ function followPods(
   return stoppable(stopMarking, stopWaking).stop;
 }
 
-function followNodes(
+function watchNodes(
   { nodes, podsOn }: KubeletCaches,
   { clients, images, runtimes, volumes, allocations, workers, retryResizes }: KubeletParts,
 ): () => void {
@@ -224,7 +224,7 @@ function followNodes(
       update(node, old) {
         const { name = "" } = node.metadata;
         retryResizes(name);
-        if (!isBack(node, old)) return;
+        if (!hasRecovered(node, old)) return;
         // While the kubelet did not report, other clients may have changed the status of its pods.
         for (const pod of podsOn(name)) {
           if (!isPodTerminal(pod)) runtimes.of(pod).dirty = true;
@@ -245,7 +245,7 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
   const caches = cachesOf(ctx);
   const parts = createParts(ctx, caches, options);
   const { history, images, runtimes, volumes, workers } = parts;
-  const followConfig = (kind: ConfigKind): InformerHandler<ConfigObject> => {
+  const configHandler = (kind: ConfigKind): InformerHandler<ConfigObject> => {
     const wake = (object: ConfigObject, before: ConfigObject | undefined): void => {
       history?.changed(kind, object, before);
       workers.retry("config", object.metadata.namespace);
@@ -264,8 +264,8 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
   };
   const stops = [
     ctx.journal.source("kubelet", ({ kind, namespace = "", name }) => {
-      const asked = kind === "Node" ? caches.nodes.get("", name) : undefined;
-      if (asked) return whyNode(asked);
+      const subject = kind === "Node" ? caches.nodes.get("", name) : undefined;
+      if (subject) return whyNode(subject);
       const pod = kind === "Pod" ? caches.pods.get(namespace, name) : undefined;
       if (!pod?.spec?.nodeName) return [];
       const [node, runtime] = [caches.nodes.get("", pod.spec.nodeName), runtimes.find(pod.metadata.uid ?? "")];
@@ -273,17 +273,17 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
         pod,
         runtime,
         node,
-        ...volumes.lackOf(pod),
+        ...volumes.blockersOf(pod),
         pullSecrets: images.missingSecrets(pod),
         due: workers.due(pod),
       });
     }),
-    followPods(caches, parts, options),
-    followNodes(caches, parts),
+    watchPods(caches, parts, options),
+    watchNodes(caches, parts),
     caches.claims.handle({ canWait: true, add: wakeBound, update: wakeBound }),
     ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS).handle({ update: wakeReserved }),
-    caches.configMaps.handle(followConfig("ConfigMap"), CHANGES_ONLY),
-    caches.secrets.handle(followConfig("Secret"), CHANGES_ONLY),
+    caches.configMaps.handle(configHandler("ConfigMap"), CHANGES_ONLY),
+    caches.secrets.handle(configHandler("Secret"), CHANGES_ONLY),
   ];
   return {
     runner: runtimes.runner,

@@ -15,10 +15,10 @@ export interface PacedDuration {
 export const atPace = (duration: PacedDuration, pace: Pace): number => duration[pace] ?? 0;
 
 /** A step that takes no time at any pace. */
-export const AT_ONCE: PacedDuration = { brisk: 0, real: 0 };
+export const NO_DELAY: PacedDuration = { brisk: 0, real: 0 };
 
 /** The longest duration at each pace, for steps that run at the same time. */
 export function longest(durations: readonly PacedDuration[]): PacedDuration {
-  const most = (pace: Pace): number => Math.max(0, ...durations.map((duration) => atPace(duration, pace)));
-  return { instant: most("instant"), brisk: most("brisk"), real: most("real") };
+  const maxAt = (pace: Pace): number => Math.max(0, ...durations.map((duration) => atPace(duration, pace)));
+  return { instant: maxAt("instant"), brisk: maxAt("brisk"), real: maxAt("real") };
 }

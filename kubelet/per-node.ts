@@ -2,14 +2,14 @@
 export class PerNode<T> {
   private readonly known = new Map<string, T>();
 
-  constructor(private readonly make: (node: string) => T) {}
+  constructor(private readonly create: (node: string) => T) {}
 
   of(node: string): T {
     const known = this.known.get(node);
     if (known !== undefined) return known;
-    const made = this.make(node);
-    this.known.set(node, made);
-    return made;
+    const created = this.create(node);
+    this.known.set(node, created);
+    return created;
   }
 
   forget(node: string): void {

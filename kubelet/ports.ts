@@ -10,7 +10,7 @@ import type { ContainerSpec, Probe } from "./runtime-manager/runtime.js";
 export const TOKEN_MOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /** Whether nothing in the container's spec can change the ports of its image. */
-export const isAsItComes = ({ env = [], envFrom = [], volumeMounts = [], lifecycle }: ContainerSpec): boolean =>
+export const hasDefaultConfig = ({ env = [], envFrom = [], volumeMounts = [], lifecycle }: ContainerSpec): boolean =>
   env.length === 0 &&
   envFrom.length === 0 &&
   !lifecycle &&
@@ -18,9 +18,9 @@ export const isAsItComes = ({ env = [], envFrom = [], volumeMounts = [], lifecyc
 
 /** The port of the probe; undefined where it has none, asks another host, or uses an unknown port name. */
 export function portOf({ ports = [] }: ContainerSpec, { httpGet, tcpSocket }: Probe): number | undefined {
-  const asked = httpGet ?? tcpSocket;
-  if (!asked || asked.host) return undefined;
-  return typeof asked.port === "string" ? ports.find((port) => port.name === asked.port)?.containerPort : asked.port;
+  const action = httpGet ?? tcpSocket;
+  if (!action || action.host) return undefined;
+  return typeof action.port === "string" ? ports.find((port) => port.name === action.port)?.containerPort : action.port;
 }
 
 /** The error for a port name that the container does not declare. Source: pkg/probe/util.go ResolveContainerPort. */

@@ -3,18 +3,18 @@
  * pass, and cost nothing.
  */
 import { milliseconds } from "../api/machinery/int64.js";
-import type { Failing } from "./behaviour.js";
+import type { ProbeFailureWindow } from "./behaviour.js";
 import { createProbeWarningEvent, killing, type PodEvent, unhealthy } from "./events.js";
-import type { ProbeResult } from "./inside/asking.js";
 import { atPace } from "./pace.js";
 import type { Interrupt } from "./pod-workers/interrupts.js";
 import type { PodView } from "./pod-workers/view.js";
 import { refusal } from "./ports.js";
+import type { ProbeResult } from "./programs/run-probe.js";
 import {
   type ContainerRuntime,
   PROBES,
   type Probe,
-  type ProbeMemory,
+  type ProbeState,
   type ProbeType,
 } from "./runtime-manager/runtime.js";
 import { endContainer } from "./runtime-manager/stopping.js";
@@ -26,14 +26,14 @@ const WORD = { startup: "Startup", readiness: "Readiness", liveness: "Liveness" 
 const TYPES = Object.keys(PROBES) as ProbeType[];
 
 /** When an annotation or the image makes the probe fail, in seconds after the container's start. */
-function spanOf({ pod, behaviour }: ProbedPod, c: ContainerRuntime, type: ProbeType): Failing | undefined {
+function spanOf({ pod, behaviour }: ProbedPod, c: ContainerRuntime, type: ProbeType): ProbeFailureWindow | undefined {
   return c.spec[PROBES[type]] && c.role !== "init" ? behaviour.failing(pod, c, type) : undefined;
 }
 
 /** Whether the container's program answers the probe. Annotations come first. */
 const answers = ({ runtime, runner }: ProbedPod, c: ContainerRuntime, type: ProbeType): boolean => {
   const probe = c.spec[PROBES[type]];
-  return probe !== undefined && c.role !== "init" && runner?.answers(runtime, c, probe) === true;
+  return probe !== undefined && c.role !== "init" && runner?.canProbe(runtime, c, probe) === true;
 };
 
 /** Whether the probe runs in rounds. Other probes always pass. */
@@ -115,7 +115,7 @@ const nextRound = ({ first, period }: ProbeSchedule, at: number): number =>
 const wholeSeconds = (ms: number): number => Math.floor(ms / 1000) * 1000;
 
 /** The next round of a probe that an annotation makes fail; the first is when the failure begins. */
-function toldRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, span: Failing): Interrupt {
+function toldRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, span: ProbeFailureWindow): Interrupt {
   const rounds = roundsOf(c, type);
   const { probe, start, first, period } = rounds;
   c.probes ??= {};
@@ -176,7 +176,7 @@ function askedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Inte
       isRoutine: type === "liveness" || c.ready,
       apply() {
         memory.answer = "open";
-        runner?.ask(
+        runner?.probe(
           runtime,
           c,
           probe,
@@ -207,7 +207,7 @@ function judge(
   { result, output }: ProbeResult,
 ): ReturnType<Interrupt["apply"]> {
   const probe = c.spec[PROBES[type]] as Probe;
-  const memory = c.probes?.[type] as ProbeMemory;
+  const memory = c.probes?.[type] as ProbeState;
   if (result === "errored")
     return {
       events: [unhealthy(c, `${WORD[type]} probe errored and resulted in unknown state`, output)],
@@ -232,8 +232,8 @@ function judge(
   }
   const isAgain = (view.pod.spec?.restartPolicy ?? "Always") !== "Never" || c.role === "sidecar";
   events.push(killing(c, verdict(c, type, isAgain)));
-  if (isAgain) c.again = true;
-  if (c.program?.isOurs && c.program.isAwake) {
+  if (isAgain) c.forceRestart = true;
+  if (c.program?.runsCommand && c.program.isRunning) {
     const seconds = probe.terminationGracePeriodSeconds ?? view.pod.spec?.terminationGracePeriodSeconds ?? 30;
     view.runner?.stop(view.runtime, [c], milliseconds(seconds));
     return { events, silent: true };

@@ -30,7 +30,7 @@ interface ProxyOptions {
 export type ServiceProxy = (to: Place, from: string, protocol: Protocol) => Route | "lost" | undefined;
 
 /** Addresses outside of the cluster network at which nodes accept connections to a service. */
-const outerAddresses = ({ spec, status }: StoredService): readonly string[] => [
+const externalAddresses = ({ spec, status }: StoredService): readonly string[] => [
   ...(spec.externalIPs ?? []),
   ...(status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ipMode = "VIP" }) =>
     ip !== undefined && ipMode === "VIP" ? [ip] : [],
@@ -51,7 +51,7 @@ function shuffled<T>(items: readonly T[], random: () => number): T[] {
 export function createProxy({ informers, addresses, random, now }: ProxyOptions): ServiceProxy {
   const services = servicesIn(informers);
   const slicesOf = slicesByService(informers);
-  services.addIndex(BY_ADDRESS, (service) => [...(service.spec?.clusterIPs ?? []), ...outerAddresses(service)]);
+  services.addIndex(BY_ADDRESS, (service) => [...(service.spec?.clusterIPs ?? []), ...externalAddresses(service)]);
   services.addIndex(BY_NODE_PORT, (service) =>
     (isProxied(service) ? (service.spec?.ports ?? []) : []).flatMap((port) =>
       port.nodePort ? [`${protocolOf(port)} ${port.nodePort}`] : [],
@@ -78,14 +78,14 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
       });
 
   /** `choice` limits the endpoints. `as`: the source address that the endpoint sees. */
-  const lead = (
+  const route = (
     service: StoredService,
     port: ServicePort,
-    choice: TrafficOrigin,
+    origin: TrafficOrigin,
     from: string,
     as?: string,
   ): Route | "lost" => {
-    const found = selectEndpoints(endpointsOf(service, port, from.includes(":")), choice);
+    const found = selectEndpoints(endpointsOf(service, port, from.includes(":")), origin);
     if (found === "elsewhere") return "lost";
     const places = shuffled(
       found.map(({ place }) => place),
@@ -101,40 +101,50 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
   };
 
   return (to, from, protocol) => {
-    const home = addresses.nodeOf(from);
-    const place = { node: home?.metadata.name, zone: home?.metadata.labels?.[ZONE] };
+    const clientNode = addresses.nodeOf(from);
+    const place = { node: clientNode?.metadata.name, zone: clientNode?.metadata.labels?.[ZONE] };
     for (const service of services.byIndex(BY_ADDRESS, to.address)) {
       if (!isProxied(service)) return "lost";
-      const port = service.spec.ports?.find((one) => one.port === to.port && protocolOf(one) === protocol);
-      const isInner = service.spec.clusterIPs?.includes(to.address);
+      const port = service.spec.ports?.find(
+        (candidate) => candidate.port === to.port && protocolOf(candidate) === protocol,
+      );
+      const isClusterIP = service.spec.clusterIPs?.includes(to.address);
       if (!port) {
         // no rule matches, so that the packets leave the node
-        if (isInner || !addresses.node(to.address)) return "lost";
+        if (isClusterIP || !addresses.node(to.address)) return "lost";
         continue;
       }
-      if (isInner)
-        return lead(service, port, { ...place, isLocal: service.spec.internalTrafficPolicy === "Local" }, from);
+      if (isClusterIP)
+        return route(service, port, { ...place, isLocal: service.spec.internalTrafficPolicy === "Local" }, from);
       const ranges = service.spec.loadBalancerSourceRanges ?? [];
       const isBalancer = !service.spec.externalIPs?.includes(to.address);
       if (isBalancer && ranges.length > 0 && !ranges.some((range) => isWithin(range, from))) return "lost";
       // clients in the cluster are routed as for the cluster IP; a load balancer sends the others only to nodes with
       // endpoints
-      const isMasked = service.spec.externalTrafficPolicy !== "Local";
-      return lead(service, port, { ...place, isLocal: false }, from, isMasked ? internalAddress(home) : undefined);
+      const isMasqueraded = service.spec.externalTrafficPolicy !== "Local";
+      return route(
+        service,
+        port,
+        { ...place, isLocal: false },
+        from,
+        isMasqueraded ? internalAddress(clientNode) : undefined,
+      );
     }
     // with `hostNetwork`, the loopback address leads to the node's ports
     const address = to.address.startsWith("127.") ? from : to.address;
     const node = addresses.node(address);
     if (!node) return undefined;
     const [service] = services.byIndex(BY_NODE_PORT, `${protocol} ${to.port}`);
-    const port = service?.spec.ports?.find((one) => one.nodePort === to.port && protocolOf(one) === protocol);
+    const port = service?.spec.ports?.find(
+      (candidate) => candidate.nodePort === to.port && protocolOf(candidate) === protocol,
+    );
     if (!service || !port) {
       const pod = hostPort(node.metadata.name ?? "", to.address, to.port, protocol);
       return pod && { places: [pod] };
     }
     const isLocal = service.spec.externalTrafficPolicy === "Local";
-    const isAtHome = home?.metadata.name === node.metadata.name;
-    const there = { node: node.metadata.name, zone: node.metadata.labels?.[ZONE] };
-    return lead(service, port, { ...there, isLocal: isLocal && !isAtHome }, from, isLocal ? undefined : address);
+    const isSameNode = clientNode?.metadata.name === node.metadata.name;
+    const target = { node: node.metadata.name, zone: node.metadata.labels?.[ZONE] };
+    return route(service, port, { ...target, isLocal: isLocal && !isSameNode }, from, isLocal ? undefined : address);
   };
 }

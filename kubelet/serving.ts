@@ -6,10 +6,10 @@ import type { Duplex } from "node:stream";
 import type { PodLogOptions } from "../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../client/api.js";
 import type { Containers, Execution, ProcessStreams, WindowSize } from "../containers/container.js";
-import { notExecutable } from "./course.js";
 import { execID, networkPath, sandboxID } from "./identity.js";
-import type { ContainerAccess } from "./inside/types.js";
 import type { ContainerLogs, LogChunks } from "./logs/index.js";
+import { notExecutable } from "./prediction.js";
+import type { ContainerAccess } from "./programs/types.js";
 import { statusesOf } from "./runtime-manager/runtime.js";
 
 export interface ContainerKey {

@@ -12,7 +12,7 @@ export interface Subnets {
   numberOf(prefix: string): number | undefined;
 }
 
-const FIRST = 244;
+const DEFAULT_SECOND_OCTET = 244;
 
 const overlaps = (a: ParsedCIDR, b: ParsedCIDR): boolean => cidrContains(a, b.ip) || cidrContains(b, a.ip);
 
@@ -24,16 +24,19 @@ export function createSubnets(services = "10.96.0.0/16"): Subnets {
   // a cluster of the usual size keeps its range, whatever the addresses of Services are, and starts without a look at
   // the others
   let found: readonly number[] | undefined;
-  const seconds = (): readonly number[] =>
-    (found ??= [FIRST, ...Array.from({ length: 255 }, (_, i) => (FIRST + 1 + i) % 256).filter(isFree)]);
+  const secondOctets = (): readonly number[] =>
+    (found ??= [
+      DEFAULT_SECOND_OCTET,
+      ...Array.from({ length: 255 }, (_, i) => (DEFAULT_SECOND_OCTET + 1 + i) % 256).filter(isFree),
+    ]);
   return {
     get count() {
-      return 256 * seconds().length;
+      return 256 * secondOctets().length;
     },
-    prefixOf: (number) => `10.${number < 256 ? FIRST : seconds()[number >> 8]}.${number & 255}`,
+    prefixOf: (number) => `10.${number < 256 ? DEFAULT_SECOND_OCTET : secondOctets()[number >> 8]}.${number & 255}`,
     numberOf(prefix) {
       const [first, second, third] = prefix.split(".").map(Number);
-      const at = first !== 10 ? -1 : second === FIRST ? 0 : seconds().indexOf(second);
+      const at = first !== 10 ? -1 : second === DEFAULT_SECOND_OCTET ? 0 : secondOctets().indexOf(second);
       return at < 0 ? undefined : 256 * at + third;
     },
   };

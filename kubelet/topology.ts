@@ -16,14 +16,14 @@ export interface TrafficOrigin {
 
 const isReady = ({ conditions }: Endpoint): boolean => conditions?.ready !== false;
 /** Terminating endpoints that still serve. They are used only where no endpoint is ready. */
-const isLeaving = ({ conditions }: Endpoint): boolean =>
+const isServingTerminating = ({ conditions }: Endpoint): boolean =>
   conditions?.serving !== false && conditions?.terminating === true;
 
 /** Topology hints count only where all endpoints have them, and one of them matches the client's node or zone. */
-function near(ready: readonly ServiceEndpoint[], { node, zone }: TrafficOrigin): readonly ServiceEndpoint[] {
+function filterByHints(ready: readonly ServiceEndpoint[], { node, zone }: TrafficOrigin): readonly ServiceEndpoint[] {
   const has = (list: readonly { readonly name: string }[] | undefined, name: string | undefined): boolean =>
-    list?.some((one) => one.name === name) === true;
-  const ways = [
+    list?.some((hint) => hint.name === name) === true;
+  const hintKinds = [
     {
       isHinted: ({ hints }: Endpoint) => (hints?.forNodes?.length ?? 0) > 0,
       isHere: ({ hints }: Endpoint) => has(hints?.forNodes, node),
@@ -33,21 +33,22 @@ function near(ready: readonly ServiceEndpoint[], { node, zone }: TrafficOrigin):
       isHere: ({ hints }: Endpoint) => has(hints?.forZones, zone),
     },
   ];
-  for (const { isHinted, isHere } of ways) if (ready.every(isHinted) && ready.some(isHere)) return ready.filter(isHere);
+  for (const { isHinted, isHere } of hintKinds)
+    if (ready.every(isHinted) && ready.some(isHere)) return ready.filter(isHere);
   return ready;
 }
 
 /** `elsewhere`: the service has endpoints, but the traffic policy allows none of them here. */
 export function selectEndpoints(
   all: readonly ServiceEndpoint[],
-  choice: TrafficOrigin,
+  origin: TrafficOrigin,
 ): readonly ServiceEndpoint[] | "elsewhere" {
-  const inOrder = (some: readonly ServiceEndpoint[]): readonly ServiceEndpoint[] => {
-    const ready = some.filter(isReady);
-    return ready.length > 0 ? ready : some.filter(isLeaving);
+  const preferReady = (endpoints: readonly ServiceEndpoint[]): readonly ServiceEndpoint[] => {
+    const ready = endpoints.filter(isReady);
+    return ready.length > 0 ? ready : endpoints.filter(isServingTerminating);
   };
-  const there = inOrder(all);
-  if (!choice.isLocal) return there.length > 0 && there.every(isReady) ? near(there, choice) : there;
-  const local = inOrder(all.filter(({ nodeName }) => nodeName === choice.node));
-  return local.length === 0 && there.length > 0 ? "elsewhere" : local;
+  const usable = preferReady(all);
+  if (!origin.isLocal) return usable.length > 0 && usable.every(isReady) ? filterByHints(usable, origin) : usable;
+  const local = preferReady(all.filter(({ nodeName }) => nodeName === origin.node));
+  return local.length === 0 && usable.length > 0 ? "elsewhere" : local;
 }

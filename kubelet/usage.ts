@@ -3,10 +3,10 @@
 import { inUnits, isQuantity } from "../api/machinery/quantity.js";
 import type { Node, Pod } from "../client/api.js";
 import type { Informers } from "../client/client.js";
+import { readContainerAnnotation } from "./annotations.js";
 import { createLoad } from "./load.js";
 import { atPace, type Pace, type PacedDuration } from "./pace.js";
 import { type ContainerSpec, statusesOf } from "./runtime-manager/runtime.js";
-import { readContainerAnnotation } from "./told.js";
 
 export interface ComputeUsage {
   /** Nanocores: one cpu is 1,000,000,000. */
@@ -18,7 +18,7 @@ export interface ComputeUsage {
 const NANO = -9;
 
 /** Half of the requests: an idle pod then stays below the usual targets of an autoscaler (50 % and more). */
-const SHARE = 0.5;
+const REQUEST_FRACTION = 0.5;
 
 /** The usage of a container without requests. */
 const IDLE = { cpu: "1m", memory: "8Mi" } as const;
@@ -27,7 +27,7 @@ const SCALE = { cpu: NANO, memory: 0 } as const;
 const inUnitsOf = (what: keyof ComputeUsage, amount: unknown): number => Number(inUnits(String(amount), SCALE[what]));
 
 /** The amount in an annotation; undefined where it is absent or invalid. */
-function amountSaid(
+function annotatedAmount(
   object: Pick<Pod, "metadata">,
   what: keyof ComputeUsage,
   container: Pick<ContainerSpec, "name">,
@@ -39,9 +39,9 @@ function amountSaid(
 /** `load`: the pod's share of the load of its Services, if that is known. */
 function amountOf(pod: Pod, container: ContainerSpec, what: keyof ComputeUsage, load?: number): number {
   const idle = inUnitsOf(what, IDLE[what]);
-  const asked = container.resources?.requests?.[what];
-  const usual = asked === undefined ? idle : Math.round(inUnitsOf(what, asked) * SHARE);
-  return amountSaid(pod, what, container) ?? (load === undefined ? usual : Math.max(load, idle));
+  const requested = container.resources?.requests?.[what];
+  const fallback = requested === undefined ? idle : Math.round(inUnitsOf(what, requested) * REQUEST_FRACTION);
+  return annotatedAmount(pod, what, container) ?? (load === undefined ? fallback : Math.max(load, idle));
 }
 
 export const usageOf = (pod: Pod, container: ContainerSpec, load?: number): ComputeUsage => ({
@@ -56,7 +56,7 @@ export function usageOfContainers(pod: Pod, load?: number): ReadonlyMap<string, 
   return new Map(
     all
       .filter(({ name }) => running.has(name))
-      .map((one) => [one.name, usageOf(pod, one, one === all[0] ? load : undefined)]),
+      .map((container) => [container.name, usageOf(pod, container, container === all[0] ? load : undefined)]),
   );
 }
 
@@ -73,7 +73,7 @@ export const sumOfUsage = (all: Iterable<ComputeUsage>): ComputeUsage => {
 const SYSTEM: ComputeUsage = { cpu: 50_000_000, memory: 512 * 1024 * 1024 };
 
 /** How often metrics are collected: metrics-server does it every 15 s. */
-const LOOK: PacedDuration = { brisk: 1000, real: 15_000 };
+const SCRAPE_INTERVAL: PacedDuration = { brisk: 1000, real: 15_000 };
 
 /** The data for metrics. */
 export interface Usages {
@@ -89,9 +89,9 @@ export interface Usages {
 export function createUsage(pace: Pace, informers: () => Informers): Usages {
   let load: ReturnType<typeof createLoad> | undefined;
   return {
-    every: atPace(LOOK, pace),
+    every: atPace(SCRAPE_INTERVAL, pace),
     containers(pod) {
-      load ??= createLoad(informers(), (service) => amountSaid(service, "cpu", { name: "" }));
+      load ??= createLoad(informers(), (service) => annotatedAmount(service, "cpu", { name: "" }));
       return usageOfContainers(pod, load(pod));
     },
     node: (_, pods) => sumOfUsage([SYSTEM, pods]),

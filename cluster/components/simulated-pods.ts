@@ -11,12 +11,12 @@ import { createContainers } from "../../containers/runtime.js";
 import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { RCODE } from "../../dns/wire/records.js";
-import { heldImage } from "../../kubelet/identity.js";
+import { resolveImage } from "../../kubelet/identity.js";
 import { createKubelet, type Kubelet, type KubeletOptions } from "../../kubelet/index.js";
-import { createFolders, type Folders } from "../../kubelet/inside/folders.js";
-import { emptyDirFolder } from "../../kubelet/inside/recipe/folders.js";
-import type { InsideOptions, KubeletEnvironment } from "../../kubelet/inside/types.js";
 import { type ContainerLogs, createLogs } from "../../kubelet/logs/index.js";
+import { createFolders, type Folders } from "../../kubelet/programs/folders.js";
+import { emptyDirFolder } from "../../kubelet/programs/launch-config/folders.js";
+import type { KubeletEnvironment, ProgramOptions } from "../../kubelet/programs/types.js";
 import { createServing } from "../../kubelet/serving.js";
 import { TerminationCounts } from "../../kubelet/status-manager/terminations.js";
 import type { Usages } from "../../kubelet/usage.js";
@@ -78,7 +78,7 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   isElsewhere?(of: "pod" | "node", name: string): boolean;
 }
 
-type FindStandIn = NonNullable<InsideOptions["standInFor"]>;
+type FindStandIn = NonNullable<ProgramOptions["standInFor"]>;
 type IsElsewhere = NonNullable<SimulatedPodsOptions["isElsewhere"]>;
 
 export interface SimulatedPods {
@@ -183,7 +183,7 @@ export function createSimulatedPods({
   );
   // most programs wait for a client, and get their tokens with it
   const begins = ({ image = "", command, args }: Container): boolean =>
-    containers.classifyCommand(heldImage(image).full, command, args) === "acts";
+    containers.classifyCommand(resolveImage(image).full, command, args) === "acts";
   const isPrepared =
     hasTokens && ((pod: Pod, wake: () => void): boolean => !pod.spec.containers.some(begins) || hasTokens(pod, wake));
   const renewsTokens = hasTokens !== undefined;

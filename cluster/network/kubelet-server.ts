@@ -3,9 +3,9 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Duplex } from "node:stream";
 import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { systemClock } from "../../client/clock/clock.js";
-import { forbidden, neededFor } from "../../kubelet/server/access.js";
+import { forbidden, requiredAccess } from "../../kubelet/server/access.js";
 import type { KubeletHost } from "../../kubelet/server/host.js";
-import { answerNode, wordsOf } from "../../kubelet/server/index.js";
+import { answerNode, parsePath } from "../../kubelet/server/index.js";
 import type { Authenticator, MaybePromise } from "../../server/auth/authenticator.js";
 import type { AuthorizationDecision, ResourceAttributes } from "../../server/auth/authorizer.js";
 import { ANONYMOUS } from "../../server/auth/tokens.js";
@@ -60,7 +60,7 @@ export function createKubeletServer(
     if (trusted.has(request.socket)) return undefined;
     const user = await authenticator.request(request);
     if (!user || user === ANONYMOUS) return [401, "Unauthorized"];
-    const needed = neededFor(request.method ?? "", root);
+    const needed = requiredAccess(request.method ?? "", root);
     for (const subresource of needed.subresources) {
       const { allowed } = await authorizer.authorize({
         user,
@@ -80,7 +80,7 @@ export function createKubeletServer(
     const known = host();
     if (!known) return void request.socket.destroy();
     const reply = createStreamReply(response);
-    const { words, query } = wordsOf(request);
+    const { words, query } = parsePath(request);
     const refused = await checkAccess(request, words[0] ?? "", known.node.metadata.name ?? "");
     if (refused)
       return void reply.code(refused[0]).header("content-type", "text/plain; charset=utf-8").send(refused[1]);

@@ -9,7 +9,7 @@ import type { PodSecuritySettings } from "../../api/kinds/podsecurity/settings.j
 import { MODES } from "../../api/kinds/podsecurity/standards.js";
 import { findRelease, KUBERNETES_VERSIONS } from "../../api/kinds/releases/index.js";
 import { PODS_MODES } from "../../dns/plugins/kubernetes/answer.js";
-import { CONTAINER_MODES } from "../../kubelet/inside/types.js";
+import { CONTAINER_MODES } from "../../kubelet/programs/types.js";
 import { FORMATS } from "../../server/audit/event.js";
 import { PLUGINS, unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
 import type { AuditSettings } from "../audit/log.js";

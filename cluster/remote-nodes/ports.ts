@@ -3,7 +3,7 @@
  * metrics-server asks. One TLS entrance serves all of them.
  */
 import { Socket } from "node:net";
-import type { KubeletPlace } from "../../kubelet/node/status.js";
+import type { KubeletEndpoint } from "../../kubelet/node/status.js";
 import { generateCertificates } from "../../server/auth/ca.js";
 import type { ClientCaBundle } from "../../server/auth/client-certificates.js";
 import { createTlsTerminator } from "../../server/http/tls-terminator.js";
@@ -15,7 +15,7 @@ interface KubeletPorts {
   open(node: string): Promise<void>;
   close(node: string): void;
   /** The place of an open port. */
-  of(node: string): KubeletPlace;
+  of(node: string): KubeletEndpoint;
   readonly secure: KubeletServerOptions["secure"];
 }
 

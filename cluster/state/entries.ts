@@ -8,7 +8,7 @@ import { node } from "../../api/kinds/core/node/index.js";
 import { persistentVolume } from "../../api/kinds/core/persistentvolume/index.js";
 import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
 import { recordedDiskFolders } from "../../client/helpers/disk-folders.js";
-import { isPodFolder } from "../../kubelet/inside/folders.js";
+import { isPodFolder } from "../../kubelet/programs/folders.js";
 import type { Store } from "../../storage/index.js";
 
 /** The files in the folder `etcd`. */

@@ -19,7 +19,7 @@ export interface HostFileSystem {
   lstat(path: string): Stats | undefined;
 }
 
-/** A new path beside the disks. If the process is killed, the next start removes it (kubelet/inside/folders.ts). */
+/** A new path beside the disks. If the process is killed, the next start removes it (kubelet/programs/folders.ts). */
 export const scratchPathIn = (folder: string): string => join(folder, `.${randomUUID()}.gone`);
 
 /**

@@ -7,7 +7,7 @@ import { quote } from "../../api/machinery/field.js";
 import type { Node, Pod } from "../../client/api.js";
 import { fitsNodeAffinity, untoleratedTaint } from "../../client/helpers/nodes.js";
 import { allocatableOf } from "../node/status.js";
-import type { Need, NodeCapacity } from "./room.js";
+import type { NodeCapacity, PodDemand } from "./node-capacity.js";
 
 export interface PodRejection {
   readonly reason: string;
@@ -21,7 +21,7 @@ const predicate = (reason: string, why: string): PodRejection => ({
 const OS = "kubernetes.io/os";
 
 /** Why the pod's operating system does not fit the node. */
-function mismatch({ metadata, spec }: Pod, node: Node): PodRejection | undefined {
+function checkOs({ metadata, spec }: Pod, node: Node): PodRejection | undefined {
   const os = node.metadata.labels?.[OS] ?? "linux";
   if ((metadata.labels?.[OS] ?? os) !== os)
     return {
@@ -37,27 +37,32 @@ function mismatch({ metadata, spec }: Pod, node: Node): PodRejection | undefined
  * The first resource of which the node has too little. Not checked are resources that the node does not list, or that
  * the pod gets from a claim.
  */
-function shortage({ metadata, status }: Pod, need: Need, node: Node, room: NodeCapacity): PodRejection | undefined {
+function checkResources(
+  { metadata, status }: Pod,
+  demand: PodDemand,
+  node: Node,
+  capacity: NodeCapacity,
+): PodRejection | undefined {
   const { uid = "" } = metadata;
-  const has = room.capacity(allocatableOf(node));
-  const short = (name: string, requested: number, used: number): PodRejection | undefined =>
-    has[name] === undefined || requested <= has[name] - used
+  const allocatable = capacity.capacity(allocatableOf(node));
+  const checkResource = (name: string, requested: number, used: number): PodRejection | undefined =>
+    allocatable[name] === undefined || requested <= allocatable[name] - used
       ? undefined
       : {
           reason: `OutOf${name}`,
-          message: `Node didn't have enough resource: ${name}, requested: ${requested}, used: ${used}, capacity: ${has[name]}`,
+          message: `Node didn't have enough resource: ${name}, requested: ${requested}, used: ${used}, capacity: ${allocatable[name]}`,
         };
-  const crowded = short("pods", 1, room.podsBeside(uid));
-  if (crowded) return crowded;
+  const tooManyPods = checkResource("pods", 1, capacity.countOtherPods(uid));
+  if (tooManyPods) return tooManyPods;
   // Source: removeMissingExtendedResources.
   const claimed = new Set(
     status?.extendedResourceClaimStatus?.requestMappings?.map(({ resourceName }) => resourceName),
   );
-  const names = Object.keys(need.requests).filter((name) => need.requests[name] > 0 && !claimed.has(name));
+  const names = Object.keys(demand.requests).filter((name) => demand.requests[name] > 0 && !claimed.has(name));
   const native = ["cpu", "memory", "ephemeral-storage"];
   for (const name of [...native.filter((n) => names.includes(n)), ...names.filter((n) => !native.includes(n))]) {
-    const refusal = short(name, need.requests[name], room.usedBeside(uid, name));
-    if (refusal) return refusal;
+    const rejection = checkResource(name, demand.requests[name], capacity.usedByOtherPods(uid, name));
+    if (rejection) return rejection;
   }
   return undefined;
 }
@@ -83,12 +88,17 @@ function forbiddenSysctl({ spec }: Pod): PodRejection | undefined {
 }
 
 /** Why the node rejects the pod; undefined when it accepts it. The first reason counts, as in the kubelet. */
-export function refusalOf(pod: Pod, need: Need, node: Node, room: NodeCapacity): PodRejection | undefined {
-  const refusal = forbiddenSysctl(pod) ?? mismatch(pod, node) ?? shortage(pod, need, node, room);
-  if (refusal) return refusal;
+export function findRejection(
+  pod: Pod,
+  demand: PodDemand,
+  node: Node,
+  capacity: NodeCapacity,
+): PodRejection | undefined {
+  const rejection = forbiddenSysctl(pod) ?? checkOs(pod, node) ?? checkResources(pod, demand, node, capacity);
+  if (rejection) return rejection;
   if (!fitsNodeAffinity(pod.spec, { name: node.metadata.name ?? "", labels: node.metadata.labels ?? {} }))
     return predicate("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");
-  if (!room.hasFree(pod.metadata.uid ?? "", need.ports))
+  if (!capacity.arePortsFree(pod.metadata.uid ?? "", demand.ports))
     return predicate("NodePorts", "node(s) didn't have free ports for the requested pod ports");
   return (
     untoleratedTaint(pod.spec?.tolerations, node.spec?.taints, ["NoExecute"]) &&

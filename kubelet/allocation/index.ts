@@ -1,15 +1,15 @@
 /** The resources that nodes have allocated to their pods. Source: pkg/kubelet/allocation/allocation_manager.go. */
 import type { Node, Pod } from "../../client/api.js";
-import { type PodRejection, refusalOf } from "./admission.js";
+import { findRejection, type PodRejection } from "./admission.js";
+import { demandOf, NodeCapacity } from "./node-capacity.js";
 import { readAllocationFromStatus, withAllocation } from "./resources.js";
-import { NodeCapacity, needOf } from "./room.js";
 
 interface AllocationsOptions {
   podsOn(node: string): readonly Pod[];
   /** Whether the node has accepted the pod, and still holds resources for it. */
-  isHeld(pod: Pod): boolean;
+  isAdmitted(pod: Pod): boolean;
   /** A node has more room than before. */
-  onRoom(node: string): void;
+  onCapacityFreed(node: string): void;
 }
 
 export interface Allocations {
@@ -22,36 +22,37 @@ export interface Allocations {
   forgetNode(name: string): void;
 }
 
-export function createAllocations({ podsOn, isHeld, onRoom }: AllocationsOptions): Allocations {
-  const rooms = new Map<string, NodeCapacity>();
-  const roomOf = (name: string): NodeCapacity => {
-    let room = rooms.get(name);
-    if (!room) {
-      room = new NodeCapacity();
+export function createAllocations({ podsOn, isAdmitted, onCapacityFreed }: AllocationsOptions): Allocations {
+  const capacities = new Map<string, NodeCapacity>();
+  const capacityOf = (name: string): NodeCapacity => {
+    let capacity = capacities.get(name);
+    if (!capacity) {
+      capacity = new NodeCapacity();
       for (const pod of podsOn(name))
-        if (isHeld(pod)) room.take(pod.metadata.uid ?? "", needOf(withAllocation(pod, readAllocationFromStatus(pod))));
-      rooms.set(name, room);
+        if (isAdmitted(pod))
+          capacity.take(pod.metadata.uid ?? "", demandOf(withAllocation(pod, readAllocationFromStatus(pod))));
+      capacities.set(name, capacity);
     }
-    return room;
+    return capacity;
   };
-  const take = (pod: Pod, node: Node): PodRejection | undefined => {
-    const room = roomOf(node.metadata.name ?? "");
-    const need = needOf(pod);
-    const refusal = refusalOf(pod, need, node, room);
-    if (!refusal) room.take(pod.metadata.uid ?? "", need);
-    return refusal;
+  const allocate = (pod: Pod, node: Node): PodRejection | undefined => {
+    const capacity = capacityOf(node.metadata.name ?? "");
+    const demand = demandOf(pod);
+    const rejection = findRejection(pod, demand, node, capacity);
+    if (!rejection) capacity.take(pod.metadata.uid ?? "", demand);
+    return rejection;
   };
   return {
-    admit: take,
+    admit: allocate,
     resize(pod, node) {
-      const refusal = take(pod, node);
-      if (!refusal) onRoom(node.metadata.name ?? "");
-      return refusal;
+      const rejection = allocate(pod, node);
+      if (!rejection) onCapacityFreed(node.metadata.name ?? "");
+      return rejection;
     },
     release(pod) {
       const node = pod.spec?.nodeName ?? "";
-      if (rooms.get(node)?.free(pod.metadata.uid ?? "")) onRoom(node);
+      if (capacities.get(node)?.free(pod.metadata.uid ?? "")) onCapacityFreed(node);
     },
-    forgetNode: (name) => void rooms.delete(name),
+    forgetNode: (name) => void capacities.delete(name),
   };
 }

@@ -14,9 +14,9 @@ import type { Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { killing, type PodEvent } from "../events.js";
-import type { Runner } from "../inside/runner.js";
 import { atPace, type Pace } from "../pace.js";
 import type { Interrupt } from "../pod-workers/interrupts.js";
+import type { Runner } from "../programs/runner.js";
 import { rememberExit } from "../runtime-manager/restarts.js";
 import {
   type ContainerRuntime,
@@ -37,12 +37,12 @@ import {
 } from "./resources.js";
 
 /** How long a container runtime takes to change the resources of a container. */
-const TAKES = { brisk: 300, real: 1500 };
+const RESIZE_DURATION = { brisk: 300, real: 1500 };
 const [PENDING, IN_PROGRESS] = ["PodResizePending", "PodResizeInProgress"];
 
 interface Resize {
   /** What the node has allocated. */
-  given: PodAllocation;
+  allocated: PodAllocation;
   /** What the containers have. */
   actual: PodAllocation;
   pending?: PodCondition;
@@ -53,7 +53,7 @@ interface ResizingOptions {
   readonly pace: Pace;
   now(): number;
   /** Reserves what the pod asks for now, or returns why the node cannot. */
-  makeRoom(pod: Pod): PodRejection | undefined;
+  allocate(pod: Pod): PodRejection | undefined;
 }
 
 export interface Resizing {
@@ -65,14 +65,14 @@ export interface Resizing {
    * Allocates what the pod asks for now, if the node has room. Returns the pod with its present resources, and the
    * events of the resize.
    */
-  look(pod: Pod, runtime: PodRuntime): { readonly pod: Pod; readonly events: PodEvent[] };
+  sync(pod: Pod, runtime: PodRuntime): { readonly pod: Pod; readonly events: PodEvent[] };
   /** When the containers get the allocated resources. */
   next(pod: Pod, runtime: PodRuntime, runner?: Pick<Runner, "startIdle">): Interrupt | undefined;
   /** The pods on a node whose resize waits for room, most urgent first. */
   waitingOn(node: string): Pod[];
   forget(pod: Pod): void;
   /** The pod with the resources from which its status is made. */
-  shown(pod: Pod, runtime: PodRuntime): Pod;
+  podForStatus(pod: Pod, runtime: PodRuntime): Pod;
   /** Adds the resources that the containers have at present to the status. */
   complete(status: PodStatus, pod: Pod, runtime: PodRuntime): PodStatus;
 }
@@ -83,15 +83,15 @@ function condition(
   old: PodCondition | undefined,
   now: string,
   generation: number,
-  refusal?: PodRejection,
+  rejection?: PodRejection,
 ): PodCondition {
   return {
     type,
     ...(generation ? { observedGeneration: generation } : {}),
     status: "True",
     lastProbeTime: now,
-    lastTransitionTime: old && old.reason === refusal?.reason ? old.lastTransitionTime : now,
-    ...refusal,
+    lastTransitionTime: old && old.reason === rejection?.reason ? old.lastTransitionTime : now,
+    ...rejection,
   };
 }
 
@@ -103,9 +103,9 @@ const setResources = (c: ContainerRuntime, resources: ResourceRequirements | und
  * Restarts a container at once, whatever the pod's restart policy. Source: kuberuntime_manager.go
  * computePodResizeAction.
  */
-function startAgain(c: ContainerRuntime, now: string): PodEvent[] {
+function restartForResize(c: ContainerRuntime, now: string): PodEvent[] {
   const before = c.state;
-  stopContainer(c, c.course?.stopCode ?? 0, now);
+  stopContainer(c, c.prediction?.stopCode ?? 0, now);
   if (c.state === before || c.state.kind !== "terminated") return [];
   rememberExit(c);
   c.state = { kind: "waiting", reason: "ContainerCreating" };
@@ -121,9 +121,9 @@ interface PendingResize {
   readonly since: string;
 }
 
-const shownOf = ({ due: _, ...condition }: NonNullable<Resize["progress"]>): PodCondition => condition;
+const toCondition = ({ due: _, ...condition }: NonNullable<Resize["progress"]>): PodCondition => condition;
 
-export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizing {
+export function createResizing({ pace, now, allocate }: ResizingOptions): Resizing {
   const resizes = new WeakMap<PodRuntime, Resize>();
   /** By the pod's uid. */
   const waiting = new Map<string, PendingResize>();
@@ -131,14 +131,14 @@ export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizi
   /** Source: handlePodResourcesResize. */
   const decide = (pod: Pod, resize: Resize): PodEvent[] => {
     const generation = pod.metadata.generation ?? 0;
-    const refusal = makeRoom(pod);
+    const rejection = allocate(pod);
     waiting.delete(pod.metadata.uid ?? "");
-    if (!refusal) {
+    if (!rejection) {
       delete resize.pending;
-      resize.given = readRequestedAllocation(pod);
+      resize.allocated = readRequestedAllocation(pod);
       resize.progress = {
         ...condition(IN_PROGRESS, undefined, timestamp(now()), generation),
-        due: now() + atPace(TAKES, pace),
+        due: now() + atPace(RESIZE_DURATION, pace),
       };
       return [
         { type: "Normal", reason: "ResizeStarted", message: resizeMessage("Pod resize started", pod, generation) },
@@ -148,7 +148,7 @@ export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizi
     // the node may have room later
     resize.pending = condition(PENDING, before, timestamp(now()), generation, {
       reason: "Deferred",
-      message: refusal.message,
+      message: rejection.message,
     });
     waiting.set(pod.metadata.uid ?? "", { pod, since: resize.pending.lastTransitionTime ?? "" });
     if (before?.reason === resize.pending.reason && before?.observedGeneration === resize.pending.observedGeneration)
@@ -157,58 +157,59 @@ export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizi
       {
         type: "Warning",
         reason: "ResizeDeferred",
-        message: resizeMessage(`Pod resize ${refusal.reason}`, pod, generation, refusal.message),
+        message: resizeMessage(`Pod resize ${rejection.reason}`, pod, generation, rejection.message),
       },
     ];
   };
 
-  const give = (pod: Pod, runtime: PodRuntime, resize: Resize): PodEvent[] => {
+  const actuate = (pod: Pod, runtime: PodRuntime, resize: Resize): PodEvent[] => {
     const events: PodEvent[] = [];
     for (const c of runtime.containers) {
-      const [from, to] = [resize.actual.get(c.spec.name), resize.given.get(c.spec.name)];
+      const [from, to] = [resize.actual.get(c.spec.name), resize.allocated.get(c.spec.name)];
       if (!to) continue;
-      if (needsRestart(c.spec, from, to)) events.push(...startAgain(c, timestamp(now())));
+      if (needsRestart(c.spec, from, to)) events.push(...restartForResize(c, timestamp(now())));
       setResources(c, to);
     }
     const generation = resize.progress?.observedGeneration ?? 0;
-    resize.actual = resize.given;
+    resize.actual = resize.allocated;
     delete resize.progress;
     return [
       ...events,
       {
         type: "Normal",
         reason: "ResizeCompleted",
-        message: resizeMessage("Pod resize completed", withAllocation(pod, resize.given), generation),
+        message: resizeMessage("Pod resize completed", withAllocation(pod, resize.allocated), generation),
       },
     ];
   };
 
   return {
     recover(pod, runtime) {
-      const given = readAllocationFromStatus(pod);
+      const allocated = readAllocationFromStatus(pod);
       const [pending, progress] = [podCondition(pod, PENDING), podCondition(pod, IN_PROGRESS)];
-      if (!pending && !progress && isSameAllocation(given, readRequestedAllocation(pod))) return;
+      if (!pending && !progress && isSameAllocation(allocated, readRequestedAllocation(pod))) return;
       resizes.set(runtime, {
-        given,
-        actual: given,
+        allocated,
+        actual: allocated,
         ...(pending ? { pending } : {}),
         ...(progress ? { progress: { ...progress, due: now() } } : {}),
       });
-      for (const c of runtime.containers) setResources(c, given.get(c.spec.name));
+      for (const c of runtime.containers) setResources(c, allocated.get(c.spec.name));
       delete runtime.generation;
     },
     isDue: (pod, runtime) => runtime.generation !== pod.metadata.generation || waiting.has(runtime.uid),
-    look(pod, runtime) {
+    sync(pod, runtime) {
       const resize = resizes.get(runtime);
-      const given = resize?.given ?? readRunningAllocation(pod, runtime);
-      if (isSameAllocation(readRequestedAllocation(pod), given)) {
+      const allocated = resize?.allocated ?? readRunningAllocation(pod, runtime);
+      if (isSameAllocation(readRequestedAllocation(pod), allocated)) {
         if (resize?.pending) runtime.dirty = true;
         delete resize?.pending;
         waiting.delete(runtime.uid);
         return { pod: resize ? withAllocation(pod, resize.actual) : pod, events: [] };
       }
-      if (runtime.terminated || pod.metadata.deletionTimestamp) return { pod: withAllocation(pod, given), events: [] };
-      const next = resize ?? { given, actual: given };
+      if (runtime.terminated || pod.metadata.deletionTimestamp)
+        return { pod: withAllocation(pod, allocated), events: [] };
+      const next = resize ?? { allocated, actual: allocated };
       resizes.set(runtime, next);
       const events = decide(pod, next);
       if (events.length > 0) runtime.dirty = true;
@@ -219,8 +220,8 @@ export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizi
       if (!resize?.progress || runtime.terminated) return undefined;
       // `kubectl logs --previous` needs the log of a container that is restarted
       const idle = runtime.containers.find(({ spec, program }) => {
-        const to = resize.given.get(spec.name);
-        return program?.isAsleep && to && needsRestart(spec, resize.actual.get(spec.name), to);
+        const to = resize.allocated.get(spec.name);
+        return program?.isDeferred && to && needsRestart(spec, resize.actual.get(spec.name), to);
       });
       if (idle && runner)
         return {
@@ -230,7 +231,7 @@ export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizi
             return { events: [], silent: true };
           },
         };
-      return { at: resize.progress.due, apply: () => ({ events: give(pod, runtime, resize) }) };
+      return { at: resize.progress.due, apply: () => ({ events: actuate(pod, runtime, resize) }) };
     },
     waitingOn: (node) =>
       [...waiting.values()]
@@ -238,33 +239,36 @@ export function createResizing({ pace, now, makeRoom }: ResizingOptions): Resizi
         .sort(byUrgency)
         .map(({ pod }) => pod),
     forget: (pod) => void waiting.delete(pod.metadata.uid ?? ""),
-    shown(pod, runtime) {
+    podForStatus(pod, runtime) {
       const resize = resizes.get(runtime);
       if (!resize) return pod;
       const others = (pod.status?.conditions ?? []).filter((c) => c.type !== PENDING && c.type !== IN_PROGRESS);
-      const own = runtime.terminated
+      const resizeConditions = runtime.terminated
         ? []
-        : [resize.pending, resize.progress && shownOf(resize.progress)].filter((c) => c !== undefined);
-      return { ...withAllocation(pod, resize.given), status: { ...pod.status, conditions: [...others, ...own] } };
+        : [resize.pending, resize.progress && toCondition(resize.progress)].filter((c) => c !== undefined);
+      return {
+        ...withAllocation(pod, resize.allocated),
+        status: { ...pod.status, conditions: [...others, ...resizeConditions] },
+      };
     },
     complete(status, pod, runtime) {
       const resize = resizes.get(runtime);
       if (!resize?.progress) return status;
-      const promised = (s: ContainerStatus): ContainerStatus => {
-        const requests = resize.given.get(s.name)?.requests;
+      const withAllocated = (s: ContainerStatus): ContainerStatus => {
+        const requests = resize.allocated.get(s.name)?.requests;
         return s.allocatedResources && requests ? { ...s, allocatedResources: requests } : s;
       };
-      const of = (field: "initContainerStatuses" | "containerStatuses"): Partial<PodStatus> => {
+      const mapStatuses = (field: "initContainerStatuses" | "containerStatuses"): Partial<PodStatus> => {
         const list = status[field];
-        return list ? { [field]: list.map(promised) } : {};
+        return list ? { [field]: list.map(withAllocated) } : {};
       };
-      const has = withAllocation(pod, resize.actual);
+      const actualPod = withAllocation(pod, resize.actual);
       const resources = Object.fromEntries(
         (["limits", "requests"] as const)
-          .map((field) => [field, podRequirements(has, field)])
+          .map((field) => [field, podRequirements(actualPod, field)])
           .filter(([, list]) => Object.keys(list).length > 0),
       );
-      return { ...status, ...of("initContainerStatuses"), ...of("containerStatuses"), resources };
+      return { ...status, ...mapStatuses("initContainerStatuses"), ...mapStatuses("containerStatuses"), resources };
     },
   };
 }

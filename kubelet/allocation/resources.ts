@@ -8,7 +8,7 @@ import { type PodRuntime, statusesOf } from "../runtime-manager/runtime.js";
 /** By container name; the pod-level resources have the empty name. */
 export type PodAllocation = ReadonlyMap<string, ResourceRequirements>;
 
-const WHOLE_POD = "";
+const POD_LEVEL = "";
 const isSame = (a: ResourceRequirements = {}, b: ResourceRequirements = {}): boolean =>
   equalLists(a.requests, b.requests) && equalLists(a.limits, b.limits);
 
@@ -21,32 +21,34 @@ const resizable = ({ spec }: Pod): Container[] => [...(spec?.initContainers ?? [
 /** Source: allocationFromPod. */
 export const readRequestedAllocation = (pod: Pod): PodAllocation =>
   new Map([
-    [WHOLE_POD, pod.spec?.resources ?? {}],
+    [POD_LEVEL, pod.spec?.resources ?? {}],
     ...resizable(pod).map((c): [string, ResourceRequirements] => [c.name ?? "", c.resources ?? {}]),
   ]);
 
 /** The pod-level resources in the pod's status. */
-const wholeOf = ({ spec, status }: Pod): ResourceRequirements => {
+const podLevelResources = ({ spec, status }: Pod): ResourceRequirements => {
   const of = (field: "requests" | "limits"): object => {
-    const asked = spec.resources?.[field];
-    return asked ? { [field]: maskList(listOf(status?.resources?.[field] ?? asked), Object.keys(asked)) } : {};
+    const requested = spec.resources?.[field];
+    return requested
+      ? { [field]: maskList(listOf(status?.resources?.[field] ?? requested), Object.keys(requested)) }
+      : {};
   };
   return spec.resources ? { ...of("requests"), ...of("limits") } : {};
 };
 
 /** The allocation that the pod's status shows, for a kubelet that has restarted. */
 export function readAllocationFromStatus(pod: Pod): PodAllocation {
-  const given = new Map(readRequestedAllocation(pod)).set(WHOLE_POD, wholeOf(pod));
+  const allocation = new Map(readRequestedAllocation(pod)).set(POD_LEVEL, podLevelResources(pod));
   for (const { name = "", resources, allocatedResources } of statusesOf(pod))
-    if (given.has(name) && resources)
-      given.set(name, allocatedResources ? { ...resources, requests: allocatedResources } : resources);
-  return given;
+    if (allocation.has(name) && resources)
+      allocation.set(name, allocatedResources ? { ...resources, requests: allocatedResources } : resources);
+  return allocation;
 }
 
 /** The resources that the running containers have. */
 export const readRunningAllocation = (pod: Pod, { containers }: PodRuntime): PodAllocation =>
   new Map([
-    [WHOLE_POD, wholeOf(pod)],
+    [POD_LEVEL, podLevelResources(pod)],
     ...containers.map(({ spec }): [string, ResourceRequirements] => [spec.name, spec.resources ?? {}]),
   ]);
 
@@ -57,21 +59,21 @@ export const isSameAllocation = (a: PodAllocation, b: PodAllocation): boolean =>
  * The pod with its allocated resources in place of those in its spec; the same object where they are equal. Source:
  * updatePodFromAllocation.
  */
-export function withAllocation(pod: Pod, given: PodAllocation): Pod {
-  if (isSameAllocation(given, readRequestedAllocation(pod))) return pod;
+export function withAllocation(pod: Pod, allocation: PodAllocation): Pod {
+  if (isSameAllocation(allocation, readRequestedAllocation(pod))) return pod;
   const of = (c: Container): Container => {
-    const resources = given.get(c.name ?? "");
+    const resources = allocation.get(c.name ?? "");
     return !resources || isSame(resources, c.resources) ? c : { ...c, resources };
   };
   const { initContainers, containers, resources, ...spec } = pod.spec;
-  const whole = given.get(WHOLE_POD);
+  const podLevel = allocation.get(POD_LEVEL);
   return {
     ...pod,
     spec: {
       ...spec,
       ...(initContainers ? { initContainers: initContainers.map(of) } : {}),
       containers: containers.map(of),
-      ...(resources && whole ? { resources: whole } : {}),
+      ...(resources && podLevel ? { resources: podLevel } : {}),
     },
   };
 }

@@ -19,14 +19,14 @@ function devicesOf(
   claimOf: ClaimLookup,
 ): (readonly [name: string, devices: readonly DeviceRequestAllocationResult[]])[] {
   return (container.resources?.claims ?? []).map(({ name, request }) => {
-    const entry = pod.spec.resourceClaims?.find((one) => one.name === name);
+    const entry = pod.spec.resourceClaims?.find((podClaim) => podClaim.name === name);
     const reference = entry && resolvePodClaim(pod, entry);
     const results =
       (typeof reference === "object" && claimOf(reference.name)?.status?.allocation?.devices?.results) || [];
     const [base] = (request ?? "").split("/");
     return [
       request ? `${name}/${request}` : name,
-      results.filter((one) => !request || one.request.split("/")[0] === base),
+      results.filter((result) => !request || result.request.split("/")[0] === base),
     ];
   });
 }
@@ -37,15 +37,15 @@ function devicesOf(
  */
 export function withClaimedDevices(status: PodStatus, pod: Pod, claimOf: ClaimLookup): PodStatus {
   if (!pod.spec.resourceClaims?.length) return status;
-  const allocated = (one: ContainerStatus): ContainerStatus => {
-    const container = pod.spec.containers.find(({ name }) => name === one.name);
+  const allocated = (containerStatus: ContainerStatus): ContainerStatus => {
+    const container = pod.spec.containers.find(({ name }) => name === containerStatus.name);
     const found = (container ? devicesOf(pod, container, claimOf) : []).flatMap(([name, devices]): ResourceStatus[] => {
       const ids = new Set(devices.map(({ driver, pool, device }) => `${driver}/${pool}/${device}`));
       return ids.size > 0
         ? [{ name: `claim:${name}`, resources: [...ids].map((resourceID) => ({ resourceID, health: "Unknown" })) }]
         : [];
     });
-    return found.length > 0 ? { ...one, allocatedResourcesStatus: found } : one;
+    return found.length > 0 ? { ...containerStatus, allocatedResourcesStatus: found } : containerStatus;
   };
   return { ...status, containerStatuses: status.containerStatuses?.map(allocated) };
 }

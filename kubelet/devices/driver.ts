@@ -18,12 +18,12 @@ import { isStopped } from "../node/status.js";
 import { GPU_CLASS, GPU_DRIVER, gpuSlice, nodeGPUs, sliceName } from "./gpus.js";
 
 /** The slice with the node's present GPUs; undefined when it has them already. Taints that users have added stay. */
-function renewed(now: ResourceSlice, wanted: ResourceSlice): ResourceSlice | undefined {
+function updatedSlice(current: ResourceSlice, wanted: ResourceSlice): ResourceSlice | undefined {
   const devices = wanted.spec.devices?.map((device) => {
-    const taints = now.spec.devices?.find(({ name }) => name === device.name)?.taints;
+    const taints = current.spec.devices?.find(({ name }) => name === device.name)?.taints;
     return taints ? { ...device, taints } : device;
   });
-  return semanticEqual(now.spec.devices, devices) ? undefined : { ...now, spec: { ...wanted.spec, devices } };
+  return semanticEqual(current.spec.devices, devices) ? undefined : { ...current, spec: { ...wanted.spec, devices } };
 }
 
 export function runGPUDriver(ctx: ControllerContext): RunningController {
@@ -44,25 +44,28 @@ export function runGPUDriver(ctx: ControllerContext): RunningController {
       }
       await client.resource<DeviceClass>(DEVICE_CLASSES).create("", GPU_CLASS).catch(ignoreErrors(isAlreadyExists));
       if (!present) await sliceClient.create("", wanted).catch(ignoreErrors(isAlreadyExists));
-      else await sliceClient.modify("", sliceName(name), (now) => renewed(now, wanted)).catch(ignoreErrors(isNotFound));
+      else
+        await sliceClient
+          .modify("", sliceName(name), (current) => updatedSlice(current, wanted))
+          .catch(ignoreErrors(isNotFound));
     },
   });
-  const seen = (node: Node, old?: Node): void => {
+  const enqueue = (node: Node, old?: Node): void => {
     if (nodeGPUs(node).length > 0 || (old && nodeGPUs(old).length > 0)) queue.add(node.metadata.name ?? "");
   };
   return {
     stop: stoppable(
       nodes.handle({
-        add: (node) => seen(node),
+        add: (node) => enqueue(node),
         // Most updates of a node change only its status.
         update: (node, old) => {
           if (
             node.metadata.uid !== old.metadata.uid ||
             !semanticEqual(node.metadata.annotations, old.metadata.annotations)
           )
-            seen(node, old);
+            enqueue(node, old);
         },
-        delete: (node) => seen(node),
+        delete: (node) => enqueue(node),
       }),
       slices.handle({
         delete: ({ spec }) => {

@@ -4,7 +4,7 @@
  */
 import type { Pod } from "../../client/api.js";
 import { isClaimForPod, resolvePodClaim } from "../../client/helpers/resource-claims.js";
-import { AT_ONCE } from "../pace.js";
+import { NO_DELAY } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { ClaimLookup } from "./claimed.js";
 
@@ -37,10 +37,10 @@ export const PREPARING: PodStage = {
     !runtime.sandbox &&
     !runtime.terminated &&
     devices.faultOf(pod) !== undefined,
-  duration: () => AT_ONCE,
-  notBefore: ({ runtime }) => runtime.preparesAt ?? 0,
+  duration: () => NO_DELAY,
+  notBefore: ({ runtime }) => runtime.devicesRetryAt ?? 0,
   apply: ({ runtime, now, pod, devices }) => {
-    runtime.preparesAt = now + BACK_OFF_MS;
+    runtime.devicesRetryAt = now + BACK_OFF_MS;
     const message = `Failed to prepare dynamic resources: prepare dynamic resources: ${devices.faultOf(pod)}`;
     return [{ type: "Warning", reason: "FailedPrepareDynamicResources", message }];
   },

@@ -1,7 +1,7 @@
 /** What the kubelet knows of images: which tags exist, and how a container without a command behaves. */
 import { COMMUNITY } from "./community.js";
 import type { ImageFacts } from "./facts.js";
-import { KUBERNETES, PLACES } from "./kubernetes.js";
+import { KUBERNETES, MIRRORS } from "./kubernetes.js";
 import { MISSPELT } from "./misspelt.js";
 import { OFFICIAL } from "./official.js";
 import type { ImageReference } from "./reference.js";
@@ -10,20 +10,20 @@ import { hasTag } from "./tags.js";
 export type { ImageFacts } from "./facts.js";
 
 const OFFICIAL_PATH = /^library\/([^/]+)$/;
-const own = (table: Readonly<Record<string, ImageFacts>>, name: string): ImageFacts | undefined =>
+const lookup = (table: Readonly<Record<string, ImageFacts>>, name: string): ImageFacts | undefined =>
   Object.hasOwn(table, name) ? table[name] : undefined;
 
 /** The name under which the table lists the image. */
-function homeOf({ domain, path }: ImageReference): { domain: string; path: string } {
+function resolveMirror({ domain, path }: ImageReference): { domain: string; path: string } {
   const name = `${domain}/${path}`;
-  const place = PLACES.find(([from]) => name.startsWith(from));
-  const home = place ? place[1] + name.slice(place[0].length) : name;
-  const slash = home.indexOf("/");
-  return { domain: home.slice(0, slash), path: home.slice(slash + 1) };
+  const mirror = MIRRORS.find(([from]) => name.startsWith(from));
+  const canonical = mirror ? mirror[1] + name.slice(mirror[0].length) : name;
+  const slash = canonical.indexOf("/");
+  return { domain: canonical.slice(0, slash), path: canonical.slice(slash + 1) };
 }
 
 /** The facts of one tag of the image. */
-function inTag(facts: ImageFacts, tag: string): ImageFacts {
+function withVariant(facts: ImageFacts, tag: string): ImageFacts {
   const { variants = {} } = facts;
   const variant = tag.split("-").find((word) => Object.hasOwn(variants, word));
   return variant ? { ...facts, ...variants[variant] } : facts;
@@ -31,11 +31,11 @@ function inTag(facts: ImageFacts, tag: string): ImageFacts {
 
 /** The facts of an image; undefined where the table does not list it. */
 export function factsOf(reference: ImageReference): ImageFacts | undefined {
-  const { domain, path } = homeOf(reference);
+  const { domain, path } = resolveMirror(reference);
   const official = domain === "docker.io" ? OFFICIAL_PATH.exec(path)?.[1] : undefined;
-  const facts = official ? own(OFFICIAL, official) : domain === "docker.io" ? own(COMMUNITY, path) : undefined;
-  const found = facts ?? own(KUBERNETES, `${domain}/${path}`);
-  return found && inTag(found, reference.tag ?? "latest");
+  const facts = official ? lookup(OFFICIAL, official) : domain === "docker.io" ? lookup(COMMUNITY, path) : undefined;
+  const found = facts ?? lookup(KUBERNETES, `${domain}/${path}`);
+  return found && withVariant(found, reference.tag ?? "latest");
 }
 
 /**
@@ -43,7 +43,7 @@ export function factsOf(reference: ImageReference): ImageFacts | undefined {
  * list exist. Podman gives images that it builds the domain `localhost`, and a node has no registry there; one with a
  * port may have been made.
  */
-export function missing(reference: ImageReference): "registry" | "repository" | "tag" | undefined {
+export function findMissingPart(reference: ImageReference): "registry" | "repository" | "tag" | undefined {
   const { domain, path, tag = "latest", digest } = reference;
   if (domain === "localhost") return "registry";
   if (domain === "docker.io" && MISSPELT.has(OFFICIAL_PATH.exec(path)?.[1] ?? "")) return "repository";

@@ -52,7 +52,7 @@ export const KUBERNETES: Readonly<Record<string, ImageFacts>> = {
 };
 
 /** Other registries with the same images: the prefix of a name, and its replacement. */
-export const PLACES: readonly (readonly [string, string])[] = [
+export const MIRRORS: readonly (readonly [string, string])[] = [
   ["k8s.gcr.io/", "registry.k8s.io/"],
   ["gcr.io/google_containers/", "registry.k8s.io/"],
   ["gcr.io/google-containers/", "registry.k8s.io/"],

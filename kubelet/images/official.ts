@@ -11,7 +11,7 @@ const ON_WINDOWS = `${WINDOWS} ltsc sac 0`;
 const SYSTEMS = `${ALPINE} ${DEBIAN}`;
 const PHP = `php apache fpm ${SYSTEMS} rc beta alpha`;
 /** What follows a dash in tags of Java images: the makers of Java, and their systems. */
-const MAKERS = `jdk jre openjdk temurin corretto hotspot openj slim al oraclelinux oracle ubi minimal ${SYSTEMS} ${UBUNTU}`;
+const JAVA_VENDORS = `jdk jre openjdk temurin corretto hotspot openj slim al oraclelinux oracle ubi minimal ${SYSTEMS} ${UBUNTU}`;
 /** Tag words of programming languages. */
 const LANGUAGE = `${SYSTEMS} ${WINDOWS} slim rc onbuild`;
 const AFTER_LANGUAGE = `${SYSTEMS} ${ON_WINDOWS} slim rc onbuild`;
@@ -96,7 +96,7 @@ export const OFFICIAL: Readonly<Record<string, ImageFacts>> = {
     versions: "6.0 7.0 8.0 8.5 9.0 10.0-1 11-13",
     words: `${ALPINE} jdk jre slim`,
     glued: ".M#",
-    suffixes: `${MAKERS} adoptopenjdk M`,
+    suffixes: `${JAVA_VENDORS} adoptopenjdk M`,
     ports: [8080],
   },
   traefik: {
@@ -189,7 +189,12 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
   zookeeper: { ...JAVA, versions: "3.3-15 4", suffixes: "jre temurin openjdk beta 0", ports: [2181] },
 
   // languages and tools
-  "eclipse-temurin": { ...SHELL, versions: "8 11 16-60", glued: "u# _#", suffixes: `${MAKERS} ${ON_WINDOWS} centos b` },
+  "eclipse-temurin": {
+    ...SHELL,
+    versions: "8 11 16-60",
+    glued: "u# _#",
+    suffixes: `${JAVA_VENDORS} ${ON_WINDOWS} centos b`,
+  },
   gcc: { ...SHELL, versions: "4-25", words: DEBIAN, suffixes: DEBIAN },
   golang: {
     ...SHELL,
@@ -198,12 +203,17 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     glued: "rc# beta#",
     suffixes: `${AFTER_LANGUAGE} cross`,
   },
-  gradle: { ends: 0, versions: "2-20", words: `${MAKERS} graal`, suffixes: `${MAKERS} graal lts and current 0` },
+  gradle: {
+    ends: 0,
+    versions: "2-20",
+    words: `${JAVA_VENDORS} graal`,
+    suffixes: `${JAVA_VENDORS} graal lts and current 0`,
+  },
   maven: {
     ends: 1,
     versions: "3-6",
     words: `${ALPINE} amazoncorretto eclipse ibmjava sapmachine openjdk adoptopenjdk slim onbuild`,
-    suffixes: `${MAKERS} amazoncorretto eclipse ibmjava ibm semeru sapmachine adoptopenjdk debian onbuild rc 6b 7u 8u 0`,
+    suffixes: `${JAVA_VENDORS} amazoncorretto eclipse ibmjava ibm semeru sapmachine adoptopenjdk debian onbuild rc 6b 7u 8u 0`,
   },
   node: {
     ...SHELL,
@@ -214,9 +224,9 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
   openjdk: {
     ...SHELL,
     versions: "6-60",
-    words: `${MAKERS} ${WINDOWS} sid`,
+    words: `${JAVA_VENDORS} ${WINDOWS} sid`,
     glued: "u# b#",
-    suffixes: `${MAKERS} ${ON_WINDOWS} ea rc b sid experimental`,
+    suffixes: `${JAVA_VENDORS} ${ON_WINDOWS} ea rc b sid experimental`,
   },
   perl: {
     ...SHELL,

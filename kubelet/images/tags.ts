@@ -4,17 +4,17 @@ import type { ImageFacts } from "./facts.js";
 const SUFFIXES = "0 alpha beta rc linux windows amd arm ppc64le s390x ltsc";
 
 /** Whether a part of a tag matches a part of a version in the table: a number, or a range. */
-function covers(place: string, number: string): boolean {
-  const [from = "", to] = place.split("-");
+function covers(part: string, number: string): boolean {
+  const [from = "", to] = part.split("-");
   // ubuntu:22.4 is not ubuntu:22.04
   if (to === undefined) return number === from;
   return String(Number(number)) === number && Number(number) >= Number(from) && Number(number) <= Number(to);
 }
 
 function isVersion(pattern: string, numbers: readonly string[], isWhole: boolean): boolean {
-  const places = pattern.split(".");
-  if (isWhole && numbers.length < places.length) return false;
-  return places.every((place, i) => i >= numbers.length || covers(place, numbers[i] ?? ""));
+  const parts = pattern.split(".");
+  if (isWhole && numbers.length < parts.length) return false;
+  return parts.every((part, i) => i >= numbers.length || covers(part, numbers[i] ?? ""));
 }
 
 const has = (words: string, word: string): boolean => words.split(" ").includes(word);
@@ -34,5 +34,8 @@ export function hasTag(
   const numbers = version.split(".");
   return versions
     .split(" ")
-    .some((one) => one.startsWith("v") === (v === "v") && isVersion(one.replace(/^v/, ""), numbers, whole === true));
+    .some(
+      (pattern) =>
+        pattern.startsWith("v") === (v === "v") && isVersion(pattern.replace(/^v/, ""), numbers, whole === true),
+    );
 }

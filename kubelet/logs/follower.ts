@@ -3,20 +3,20 @@
  * not missed.
  */
 export class LogFollower {
-  private hasNews = false;
-  private isOver = false;
+  private hasData = false;
+  private hasEnded = false;
   private wake: (() => void) | undefined;
   /** The segment that the reader is at. */
   segment = 0;
 
-  readonly news = (): void => {
-    this.hasNews = true;
+  readonly notify = (): void => {
+    this.hasData = true;
     this.wake?.();
   };
 
   /** The log has ended, or the reader has left. */
   readonly end = (): void => {
-    this.isOver = true;
+    this.hasEnded = true;
     this.wake?.();
   };
 
@@ -26,13 +26,13 @@ export class LogFollower {
 
   /** Resolves to false when no more output will come. */
   readonly more = async (): Promise<boolean> => {
-    if (!this.hasNews && !this.isOver)
+    if (!this.hasData && !this.hasEnded)
       await new Promise<void>((resolve) => {
         this.wake = resolve;
       });
     this.wake = undefined;
-    const { hasNews } = this;
-    this.hasNews = false;
-    return hasNews;
+    const { hasData } = this;
+    this.hasData = false;
+    return hasData;
   };
 }

@@ -3,7 +3,7 @@ import { readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import type { Sink } from "../../containers/container.js";
-import type { ContainerAttempt, LogWriter } from "../inside/types.js";
+import type { ContainerAttempt, LogWriter } from "../programs/types.js";
 import { LogFollower } from "./follower.js";
 import { createFilter, type OutputName, Splitter, stampOf } from "./lines.js";
 import { readLog } from "./reading.js";
@@ -48,7 +48,7 @@ interface LogsOptions {
 }
 
 /** Output of one turn of the event loop is written together, up to this size. */
-const MOST_WAITING = 256 * 1024;
+const MAX_BUFFERED_BYTES = 256 * 1024;
 
 /** A container's start ends after this real time, also where its program never becomes idle. */
 const START_MS = 200;
@@ -58,34 +58,34 @@ class OpenLog implements LogWriter {
   readonly stdout = this.sinkOf("stdout");
   readonly stderr = this.sinkOf("stderr");
   private readonly splitters: Splitter[] = [];
-  private waiting: Uint8Array[] = [];
+  private buffered: Uint8Array[] = [];
   private size = 0;
-  private isDue = false;
-  private isOver = false;
+  private isFlushScheduled = false;
+  private hasEnded = false;
   private readonly followers = new Set<LogFollower>();
 
   private readonly segments: Segments;
   /** An earlier process has written to the log, so that the output of the container's start is there already. */
-  private readonly isKnown: boolean;
+  private readonly isResumed: boolean;
   private readonly openedAt = performance.now();
 
   constructor(
     folder: string,
     private readonly options: LogsOptions,
-    private readonly over: () => void,
-    private past?: number,
+    private readonly onEnd: () => void,
+    private backdateTo?: number,
   ) {
-    this.isKnown = past !== undefined && segmentsIn(folder).length > 0;
+    this.isResumed = backdateTo !== undefined && segmentsIn(folder).length > 0;
     this.segments = new Segments(folder, () => Math.min(...[...this.followers].map(({ segment }) => segment)));
   }
 
-  arrived(): void {
-    this.past = undefined;
+  endStartup(): void {
+    this.backdateTo = undefined;
   }
 
   private now(): number {
-    if (this.past !== undefined && performance.now() - this.openedAt > START_MS) this.past = undefined;
-    return this.past ?? this.options.now();
+    if (this.backdateTo !== undefined && performance.now() - this.openedAt > START_MS) this.backdateTo = undefined;
+    return this.backdateTo ?? this.options.now();
   }
 
   follow(): LogFollower {
@@ -94,34 +94,34 @@ class OpenLog implements LogWriter {
     return follower;
   }
 
-  leave(follower: LogFollower): void {
+  unfollow(follower: LogFollower): void {
     this.followers.delete(follower);
     follower.end();
-    if (!this.options.isFolderLost?.()) this.segments.tidy();
+    if (!this.options.isFolderLost?.()) this.segments.prune();
   }
 
   end(): void {
-    if (this.isOver) return;
+    if (this.hasEnded) return;
     for (const splitter of this.splitters) this.add(splitter.rest(this.now()));
     this.flush();
-    this.isOver = true;
+    this.hasEnded = true;
     this.segments.close();
-    this.over();
+    this.onEnd();
     for (const follower of this.followers) follower.end();
   }
 
   flush(): void {
-    if (this.waiting.length === 0) return;
-    const { waiting, size } = this;
-    this.waiting = [];
+    if (this.buffered.length === 0) return;
+    const { buffered, size } = this;
+    this.buffered = [];
     this.size = 0;
     if (this.options.isFolderLost?.()) return;
     try {
-      this.segments.append(waiting, size);
+      this.segments.append(buffered, size);
     } catch {
       // as in containerd, output that cannot be written to a full disk is dropped, and the container keeps running
     }
-    for (const follower of this.followers) follower.news();
+    for (const follower of this.followers) follower.notify();
   }
 
   private sinkOf(stream: OutputName): Sink {
@@ -129,7 +129,7 @@ class OpenLog implements LogWriter {
     return {
       put: (bytes, done) => {
         const now = this.now();
-        if (this.isKnown && this.past !== undefined) {
+        if (this.isResumed && this.backdateTo !== undefined) {
           done(true);
           return () => {};
         }
@@ -137,7 +137,7 @@ class OpenLog implements LogWriter {
           splitter = new Splitter(stream);
           this.splitters.push(splitter);
         }
-        if (!this.isOver) this.add(splitter.split(bytes, now));
+        if (!this.hasEnded) this.add(splitter.split(bytes, now));
         done(true);
         return () => {};
       },
@@ -147,14 +147,14 @@ class OpenLog implements LogWriter {
   private add(parts: readonly Uint8Array[]): void {
     if (parts.length === 0) return;
     for (const part of parts) {
-      this.waiting.push(part);
+      this.buffered.push(part);
       this.size += part.length;
     }
-    if (this.size > MOST_WAITING) this.flush();
-    else if (!this.isDue) {
-      this.isDue = true;
+    if (this.size > MAX_BUFFERED_BYTES) this.flush();
+    else if (!this.isFlushScheduled) {
+      this.isFlushScheduled = true;
       setImmediate(() => {
-        this.isDue = false;
+        this.isFlushScheduled = false;
         this.flush();
       });
     }
@@ -184,17 +184,17 @@ export function createLogs(options: LogsOptions): ContainerLogs {
   return {
     skipped: createSkippedCommands(folder, isFolderLost),
     writer(attempt, startedAt) {
-      const at = folderOf(attempt);
-      open.get(at)?.end();
-      const log = new OpenLog(at, options, () => open.delete(at), startedAt);
-      open.set(at, log);
+      const logFolder = folderOf(attempt);
+      open.get(logFolder)?.end();
+      const log = new OpenLog(logFolder, options, () => open.delete(logFolder), startedAt);
+      open.set(logFolder, log);
       // a kubelet keeps the logs of one earlier run
       if (attempt.restarts > 1 && !isFolderLost?.()) remove(folderOf({ ...attempt, restarts: attempt.restarts - 2 }));
       return log;
     },
     read(attempt, { follow, tailLines, limitBytes, sinceSeconds, sinceTime, timestamps = false, stream }) {
-      const at = folderOf(attempt);
-      const log = open.get(at);
+      const logFolder = folderOf(attempt);
+      const log = open.get(logFolder);
       log?.flush();
       const since = sinceSeconds === undefined ? sinceTime && Date.parse(sinceTime) : now() - sinceSeconds * 1000;
       const reading = {
@@ -205,37 +205,37 @@ export function createLogs(options: LogsOptions): ContainerLogs {
         since: since ? stampOf(since) : undefined,
       };
       const follower = follow ? log?.follow() : undefined;
-      const leave = (): void => {
-        if (follower) log?.leave(follower);
+      const unfollow = (): void => {
+        if (follower) log?.unfollow(follower);
       };
       async function* text(): AsyncGenerator<Uint8Array> {
         try {
-          yield* readLog(at, { ...reading, more: follower?.more, reads: follower?.reads });
+          yield* readLog(logFolder, { ...reading, more: follower?.more, reads: follower?.reads });
         } finally {
-          leave();
+          unfollow();
         }
       }
-      return { [Symbol.asyncIterator]: text, end: leave };
+      return { [Symbol.asyncIterator]: text, end: unfollow };
     },
     file(attempt) {
-      const at = folderOf(attempt);
-      open.get(at)?.flush();
-      return Object.assign(readLog(at, { timestamps: true, isRaw: true }), { end: () => {} });
+      const logFolder = folderOf(attempt);
+      open.get(logFolder)?.flush();
+      return Object.assign(readLog(logFolder, { timestamps: true, isRaw: true }), { end: () => {} });
     },
     size(attempt) {
-      const at = folderOf(attempt);
-      open.get(at)?.flush();
-      return segmentsIn(at).reduce(
-        (bytes, segment) => bytes + (statSync(fileOf(at, segment), { throwIfNoEntry: false })?.size ?? 0),
+      const logFolder = folderOf(attempt);
+      open.get(logFolder)?.flush();
+      return segmentsIn(logFolder).reduce(
+        (bytes, segment) => bytes + (statSync(fileOf(logFolder, segment), { throwIfNoEntry: false })?.size ?? 0),
         0,
       );
     },
     tail(attempt, lines, bytes) {
-      const at = folderOf(attempt);
-      open.get(at)?.flush();
-      const newest = segmentsIn(at).at(-1);
+      const logFolder = folderOf(attempt);
+      open.get(logFolder)?.flush();
+      const newest = segmentsIn(logFolder).at(-1);
       if (newest === undefined) return "";
-      const text = createFilter({ timestamps: false })(readFileSync(fileOf(at, newest))).toString();
+      const text = createFilter({ timestamps: false })(readFileSync(fileOf(logFolder, newest))).toString();
       const last = text
         .split(/(?<=\n)/)
         .slice(-lines)
@@ -246,7 +246,7 @@ export function createLogs(options: LogsOptions): ContainerLogs {
       for (const log of open.values()) log.flush();
     },
     forget(uid) {
-      for (const [at, log] of open) if (at.startsWith(path.join(folder, uid) + path.sep)) log.end();
+      for (const [logFolder, log] of open) if (logFolder.startsWith(path.join(folder, uid) + path.sep)) log.end();
       if (!isFolderLost?.()) remove(path.join(folder, uid));
     },
     stop() {

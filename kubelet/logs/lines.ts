@@ -15,7 +15,7 @@ const TAG_AT = TEXT_AT - 2;
 const NEWLINE = 10;
 const RETURN = 13;
 /** containerd's max_container_log_line_size. */
-const LONGEST = 16_384;
+const MAX_LINE_BYTES = 16_384;
 const END = Buffer.from("\n");
 
 /** Puts `head` before each line, without an object per line. Undefined: a line is too long. */
@@ -23,7 +23,7 @@ function wholeLines(bytes: Uint8Array, head: string): Uint8Array | undefined {
   let count = 0;
   for (let from = 0; from < bytes.length; count++) {
     const end = bytes.indexOf(NEWLINE, from);
-    if (end - from > LONGEST) return undefined;
+    if (end - from > MAX_LINE_BYTES) return undefined;
     from = end + 1;
   }
   const start = Buffer.from(head);
@@ -46,7 +46,7 @@ function wholeLines(bytes: Uint8Array, head: string): Uint8Array | undefined {
 
 /** Splits the output of one stream into lines. An unfinished line waits for its end. */
 export class Splitter {
-  private left: Uint8Array[] = [];
+  private partial: Uint8Array[] = [];
   private size = 0;
 
   constructor(private readonly stream: OutputName) {}
@@ -59,27 +59,27 @@ export class Splitter {
     const whole = to > from ? wholeLines(bytes.subarray(from, to), `${stampOf(now)} ${this.stream} F `) : undefined;
     const parts = whole
       ? [
-          Buffer.concat(this.each(bytes.subarray(0, from), now)),
+          Buffer.concat(this.splitEachLine(bytes.subarray(0, from), now)),
           whole,
-          Buffer.concat(this.each(bytes.subarray(to), now)),
+          Buffer.concat(this.splitEachLine(bytes.subarray(to), now)),
         ]
-      : [Buffer.concat(this.each(bytes, now))];
+      : [Buffer.concat(this.splitEachLine(bytes, now))];
     return parts.filter(({ length }) => length > 0);
   }
 
   /** The slower way, line by line. */
-  private each(bytes: Uint8Array, now: number): Uint8Array[] {
+  private splitEachLine(bytes: Uint8Array, now: number): Uint8Array[] {
     if (bytes.length === 0) return [];
     const lines: Uint8Array[] = [];
     const stamp = stampOf(now);
     const whole = Buffer.from(`${stamp} ${this.stream} F `);
     let from = 0;
     for (let end = bytes.indexOf(NEWLINE); end >= 0; end = bytes.indexOf(NEWLINE, from)) {
-      const isReturned = end > from && bytes[end - 1] === RETURN;
+      const hasCarriageReturn = end > from && bytes[end - 1] === RETURN;
       if (end === from) this.dropReturn();
-      this.keep(bytes.subarray(from, isReturned ? end - 1 : end), stamp, lines);
-      lines.push(whole, ...this.left, END);
-      this.left = [];
+      this.keep(bytes.subarray(from, hasCarriageReturn ? end - 1 : end), stamp, lines);
+      lines.push(whole, ...this.partial, END);
+      this.partial = [];
       this.size = 0;
       from = end + 1;
     }
@@ -90,31 +90,31 @@ export class Splitter {
 
   /** The unfinished line at the end of the output. */
   rest(now: number): Uint8Array[] {
-    return this.size > 0 ? [this.pieceAt(stampOf(now)), ...this.left.splice(0), END] : [];
+    return this.size > 0 ? [this.partialPrefix(stampOf(now)), ...this.partial.splice(0), END] : [];
   }
 
   /** Removes the carriage return of a line end that came in two pieces. */
   private dropReturn(): void {
-    const last = this.left.at(-1);
+    const last = this.partial.at(-1);
     if (last?.at(-1) !== RETURN) return;
-    this.left[this.left.length - 1] = last.subarray(0, -1);
+    this.partial[this.partial.length - 1] = last.subarray(0, -1);
     this.size--;
   }
 
-  private pieceAt(stamp: string): Uint8Array {
+  private partialPrefix(stamp: string): Uint8Array {
     return Buffer.from(`${stamp} ${this.stream} P `);
   }
 
   private keep(text: Uint8Array, stamp: string, lines: Uint8Array[]): void {
     let rest = text;
-    while (this.size + rest.length > LONGEST) {
-      const room = LONGEST - this.size;
-      lines.push(this.pieceAt(stamp), ...this.left, rest.subarray(0, room), END);
-      this.left = [];
+    while (this.size + rest.length > MAX_LINE_BYTES) {
+      const room = MAX_LINE_BYTES - this.size;
+      lines.push(this.partialPrefix(stamp), ...this.partial, rest.subarray(0, room), END);
+      this.partial = [];
       this.size = 0;
       rest = rest.subarray(room);
     }
-    if (rest.length > 0) this.left.push(rest);
+    if (rest.length > 0) this.partial.push(rest);
     this.size += rest.length;
   }
 }
@@ -128,10 +128,10 @@ export interface LogLineOptions {
   readonly isRaw?: boolean;
 }
 
-const PIECE = "P".charCodeAt(0);
+const PARTIAL_TAG = "P".charCodeAt(0);
 /** The position of the letter in which `stderr` and `stdout` differ. */
 const STREAM_AT = STAMP_LENGTH + " std".length;
-const OF_ERROR = "e".charCodeAt(0);
+const STDERR_LETTER = "e".charCodeAt(0);
 
 /**
  * Filters full log lines, and returns what is shown of them in the same memory. Source:
@@ -139,7 +139,7 @@ const OF_ERROR = "e".charCodeAt(0);
  */
 export function createFilter({ since, stream, timestamps, isRaw }: LogLineOptions): (bytes: Buffer) => Buffer {
   if (isRaw) return (bytes) => bytes;
-  let isInside = false;
+  let isContinuation = false;
   return (bytes) => {
     let size = 0;
     const show = (from: number, to: number): void => {
@@ -149,12 +149,12 @@ export function createFilter({ since, stream, timestamps, isRaw }: LogLineOption
     for (let from = 0, end = bytes.indexOf(NEWLINE); end >= 0; from = end + 1, end = bytes.indexOf(NEWLINE, from)) {
       if (end - from < TEXT_AT) continue;
       if (since !== undefined && bytes.toString("latin1", from, from + STAMP_LENGTH) < since) continue;
-      if (stream && (bytes[from + STREAM_AT] === OF_ERROR) !== (stream === "stderr")) continue;
-      const isPiece = bytes[from + TAG_AT] === PIECE;
+      if (stream && (bytes[from + STREAM_AT] === STDERR_LETTER) !== (stream === "stderr")) continue;
+      const isPartial = bytes[from + TAG_AT] === PARTIAL_TAG;
       // the parts of one line share the time of the first
-      if (timestamps && !isInside) show(from, from + STAMP_LENGTH + 1);
-      isInside = isPiece;
-      show(from + TEXT_AT, isPiece ? end : end + 1);
+      if (timestamps && !isContinuation) show(from, from + STAMP_LENGTH + 1);
+      isContinuation = isPartial;
+      show(from + TEXT_AT, isPartial ? end : end + 1);
     }
     return bytes.subarray(0, size);
   };

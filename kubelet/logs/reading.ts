@@ -24,7 +24,7 @@ interface LogPosition {
   readonly position: number;
 }
 
-async function using<T>(
+async function withSegment<T>(
   folder: string,
   segment: number,
   use: (file: FileHandle) => Promise<T>,
@@ -48,7 +48,7 @@ async function lastLines(folder: string, segments: readonly number[], count: num
   let left = count + 1;
   const chunk = Buffer.allocUnsafe(CHUNK);
   for (const segment of segments.toReversed()) {
-    const found = await using(folder, segment, async (file) => {
+    const found = await withSegment(folder, segment, async (file) => {
       let end = (await file.stat()).size;
       if (count === 0) return end;
       while (end > 0) {
@@ -86,17 +86,17 @@ function endOf(bytes: Buffer, lines: number): { readonly end: number; readonly c
  */
 async function endOfLog(folder: string): Promise<LogPosition> {
   const segment = segmentsIn(folder).at(-1) ?? 0;
-  return { segment, position: (await using(folder, segment, async (file) => (await file.stat()).size)) ?? 0 };
+  return { segment, position: (await withSegment(folder, segment, async (file) => (await file.stat()).size)) ?? 0 };
 }
 
 /** Reads a log in chunks that share their memory. */
-export async function* readLog(folder: string, reading: LogReadOptions): AsyncGenerator<Buffer> {
-  const { tail, limitBytes = Number.POSITIVE_INFINITY, more, reads } = reading;
-  const filter = createFilter(reading);
+export async function* readLog(folder: string, options: LogReadOptions): AsyncGenerator<Buffer> {
+  const { tail, limitBytes = Number.POSITIVE_INFINITY, more, reads } = options;
+  const filter = createFilter(options);
   const first = segmentsIn(folder);
   let { segment, position } =
     tail === undefined ? { segment: first[0] ?? 0, position: 0 } : await lastLines(folder, first, tail);
-  let room = limitBytes;
+  let remainingBytes = limitBytes;
   // without `follow`, later output of the container is not read. Source: logs.go ReadLogs limitedMode
   let lines = more || tail === undefined ? Number.POSITIVE_INFINITY : tail;
   if (lines === 0) return;
@@ -120,10 +120,10 @@ export async function* readLog(folder: string, reading: LogReadOptions): AsyncGe
             lines -= taken.count;
           }
           position += end;
-          const text = filter(chunk.subarray(0, end)).subarray(0, room);
+          const text = filter(chunk.subarray(0, end)).subarray(0, remainingBytes);
           if (text.length > 0) yield text;
-          room -= text.length;
-          if (room <= 0 || lines === 0) return;
+          remainingBytes -= text.length;
+          if (remainingBytes <= 0 || lines === 0) return;
           continue;
         }
         if (segmentsIn(folder).some((other) => other > segment)) break;

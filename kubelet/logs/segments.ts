@@ -3,9 +3,9 @@ import { closeSync, mkdirSync, openSync, readdirSync, rmSync, statSync, writeSyn
 import path from "node:path";
 
 /** The default of the kubelet's containerLogMaxSize. */
-const LARGEST = 10 * 1024 * 1024;
+const MAX_SEGMENT_BYTES = 10 * 1024 * 1024;
 /** Two segments, so that the last output is still there when a new segment begins. */
-const KEPT = 2;
+const KEPT_SEGMENTS = 2;
 /** The limit while a client that follows the log has not read older segments yet. */
 const KEPT_FOR_READERS = 12;
 
@@ -34,7 +34,7 @@ export class Segments {
   /** `size`: the total size of the parts. */
   append(parts: readonly Uint8Array[], size: number): void {
     if (this.file === undefined) this.open();
-    else if (this.size >= LARGEST) this.turn();
+    else if (this.size >= MAX_SEGMENT_BYTES) this.rotate();
     const written = writevSync(this.file as number, parts);
     // the system may write only a part of it
     if (written < size) writeSync(this.file as number, Buffer.concat(parts), written);
@@ -55,17 +55,20 @@ export class Segments {
     this.size = statSync(name).size;
   }
 
-  private turn(): void {
+  private rotate(): void {
     this.close();
     this.newest++;
     this.file = openSync(fileOf(this.folder, this.newest), "a", 0o600);
     this.size = 0;
-    this.tidy();
+    this.prune();
   }
 
   /** Deletes old segments. */
-  tidy(): void {
-    const oldest = Math.max(this.newest - KEPT_FOR_READERS, Math.min(this.newest - KEPT, this.oldestRead() - 1));
+  prune(): void {
+    const oldest = Math.max(
+      this.newest - KEPT_FOR_READERS,
+      Math.min(this.newest - KEPT_SEGMENTS, this.oldestRead() - 1),
+    );
     for (const segment of segmentsIn(this.folder))
       if (segment <= oldest) rmSync(fileOf(this.folder, segment), { force: true });
   }

@@ -4,7 +4,7 @@ import { isNodeReady } from "../../client/helpers/nodes.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { clientAs, ignoreGone } from "../node-clients.js";
-import { isGivenUp, isStopped, nodeRef, overwrittenConditions, withConditions } from "./status.js";
+import { isStopped, isUnreachable, nodeRef, overwrittenConditions, withConditions } from "./status.js";
 
 /** The default of nodeStatusUpdateFrequency. */
 const STATUS_UPDATE_MS = 10_000;
@@ -47,7 +47,7 @@ export function restoreConditions(ctx: ControllerContext, isPressed: (node: stri
       if (isNodeReady(node)) check(node);
     },
     update: (node) => {
-      if (node.status?.conditions?.length && !isGivenUp(node)) check(node);
+      if (node.status?.conditions?.length && !isUnreachable(node)) check(node);
     },
   });
   return stoppable(stop, queue.stop);

@@ -7,17 +7,17 @@ import { isNodeReady } from "../../client/helpers/nodes.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { internalAddress } from "../addresses.js";
-import { gatewayOf } from "../inside/http.js";
 import type { AddressAllocator } from "../network.js";
 import { clientAs, ignoreGone } from "../node-clients.js";
 import { PerNode } from "../per-node.js";
+import { gatewayOf } from "../programs/http.js";
 import { runLeases } from "./lease.js";
 import {
   changedAllocatable,
-  isGivenUp,
   isStopped,
   isUnderPressure,
-  type KubeletPlace,
+  isUnreachable,
+  type KubeletEndpoint,
   needsStatus,
   nodeRef,
   nodeStatus,
@@ -29,7 +29,7 @@ interface NodesOptions {
   /** Milliseconds between renewals of a node's Lease. */
   readonly leaseRenewMs: number;
   /** Where an API server outside of this process reaches the node's kubelet; absent: at the node's own address. */
-  readonly reach?: ((node: string) => KubeletPlace) | undefined;
+  readonly reach?: ((node: string) => KubeletEndpoint) | undefined;
 }
 
 /** Reports the status of every Node and renews its Lease, unless the node is stopped. */
@@ -40,28 +40,28 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   const leases = runLeases(ctx, { nodes, renewMs: options.leaseRenewMs });
   const startedAt = ctx.clock.now();
   /** The uids of nodes whose kubelet has recorded its start. */
-  const greeted = new Set<string>();
+  const announced = new Set<string>();
   /** The names of nodes whose kubelet restarts and has not reported yet. */
   const starting = new Set<string>();
 
   /** Records the events of a kubelet's start. NodeReady comes only where the node was not Ready. */
-  const greet = (node: Node): void => {
+  const recordStartEvents = (node: Node): void => {
     const name = node.metadata.name ?? "";
-    if (greeted.has(node.metadata.uid ?? "")) return;
-    greeted.add(node.metadata.uid ?? "");
-    const about = nodeRef(name);
+    if (announced.has(node.metadata.uid ?? "")) return;
+    announced.add(node.metadata.uid ?? "");
+    const ref = nodeRef(name);
     const recorder = ctx.recorder("kubelet", name);
-    recorder.event(about, "Normal", "Starting", "Starting kubelet.");
+    recorder.event(ref, "Normal", "Starting", "Starting kubelet.");
     for (const status of ["NodeHasSufficientMemory", "NodeHasNoDiskPressure", "NodeHasSufficientPID", "NodeReady"]) {
       if (status === "NodeReady" && isNodeReady(node)) continue;
-      recorder.event(about, "Normal", status, `Node ${name} status is now: ${status}`);
+      recorder.event(ref, "Normal", status, `Node ${name} status is now: ${status}`);
       if (status === "NodeHasSufficientPID")
-        recorder.event(about, "Normal", "NodeAllocatableEnforced", "Updated Node Allocatable limit across pods");
+        recorder.event(ref, "Normal", "NodeAllocatableEnforced", "Updated Node Allocatable limit across pods");
     }
   };
 
   /** Lets pods use as much of the extended resources as the node has. */
-  const resize = async (node: Node): Promise<void> => {
+  const syncAllocatable = async (node: Node): Promise<void> => {
     if (isStopped(node) || !changedAllocatable(node)) return;
     const name = node.metadata.name ?? "";
     const change = (current: Node): Node | undefined => {
@@ -83,14 +83,14 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   const report = async (node: Node): Promise<void> => {
     const name = node.metadata.name ?? "";
     adopt(node);
-    await resize(node);
-    const place = reach?.(name);
+    await syncAllocatable(node);
+    const endpoint = reach?.(name);
     const due = (current: Node): boolean =>
-      !isStopped(current) && (starting.has(name) || needsStatus(current, place, options.release));
+      !isStopped(current) && (starting.has(name) || needsStatus(current, endpoint, options.release));
     if (!due(node)) return;
     const facts = {
       ip: network.nodeIP(name),
-      reach: place,
+      reach: endpoint,
       now: timestamp(ctx.clock.now()),
       seed: createHash("sha256").update(`node/${name}`).digest("hex"),
       version: options.release.gitVersion,
@@ -102,7 +102,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
       });
     starting.delete(name);
     // a move to another process is no start of the kubelet
-    if (!reach || !isNodeReady(node)) greet(node);
+    if (!reach || !isNodeReady(node)) recordStartEvents(node);
   };
 
   const statuses = createWorkQueue(ctx, {
@@ -127,7 +127,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
       const name = node.metadata.name ?? "";
       if (isStopped(old) && !isStopped(node)) {
         starting.add(name);
-        greeted.delete(node.metadata.uid ?? "");
+        announced.delete(node.metadata.uid ?? "");
         leases.update(name);
       }
       if (isStopped(node) && !isStopped(old)) leases.update(name);
@@ -135,7 +135,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
       const isDue =
         node.metadata.uid !== old.metadata.uid ||
         !node.status?.conditions?.length ||
-        isGivenUp(node) ||
+        isUnreachable(node) ||
         starting.has(name);
       if (isDue || changedAllocatable(node)) statuses.add(name);
     },
@@ -144,7 +144,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
       network.releaseNode(name);
       clients.forget(name);
       leases.forget(name);
-      greeted.delete(node.metadata.uid ?? "");
+      announced.delete(node.metadata.uid ?? "");
       starting.delete(name);
     },
   });

@@ -23,10 +23,10 @@ export const LEASE_NAMESPACE = "kube-node-lease";
 /** The default of nodeLeaseDurationSeconds. A kubelet renews after a quarter of it. */
 export const LEASE_SECONDS = 40;
 /** How often a stopped node is checked until it is NotReady: the node controller's --node-monitor-period. */
-const NOTICING_MS = 5000;
+const NODE_MONITOR_PERIOD_MS = 5000;
 
 /** Leases that are written at the same time. */
-const AT_ONCE = 100;
+const MAX_CONCURRENT_RENEWALS = 100;
 
 interface LeasesOptions {
   readonly nodes: Informer<Node>;
@@ -77,7 +77,8 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
   };
   const renewAll = async (): Promise<void> => {
     const due = [...running].filter(isDue).flatMap((name) => nodes.get("", name) ?? []);
-    for (let i = 0; i < due.length; i += AT_ONCE) await Promise.all(due.slice(i, i + AT_ONCE).map(renew));
+    for (let i = 0; i < due.length; i += MAX_CONCURRENT_RENEWALS)
+      await Promise.all(due.slice(i, i + MAX_CONCURRENT_RENEWALS).map(renew));
   };
   let renewing: Promise<void> | undefined;
   const renewOnce = (): Promise<void> => {
@@ -90,11 +91,11 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
   };
   const stopBeating = ctx.heartbeats.from({ isBeating: (name) => running.has(name), renew: renewOnce });
   let timer: Timer;
-  const look = (): void => {
+  const tick = (): void => {
     if (ctx.heartbeats.isWatched) void renewOnce();
-    timer = ctx.clock.setTimeout(look, renewMs, "periodic");
+    timer = ctx.clock.setTimeout(tick, renewMs, "periodic");
   };
-  timer = ctx.clock.setTimeout(look, renewMs, "periodic");
+  timer = ctx.clock.setTimeout(tick, renewMs, "periodic");
 
   const queue = createWorkQueue(ctx, {
     name: "kubelet-leases",
@@ -106,7 +107,7 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
         // the Lease shows when the kubelet was last alive
         if (running.delete(name)) await renew(node);
         // users wait until the control plane marks the node NotReady
-        return isNodeReady(node) ? { requeueAfterMs: NOTICING_MS, periodic: "scheduled" } : undefined;
+        return isNodeReady(node) ? { requeueAfterMs: NODE_MONITOR_PERIOD_MS, periodic: "scheduled" } : undefined;
       }
       running.add(name);
       if (!leaseOf(name)) await renew(node);

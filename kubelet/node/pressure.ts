@@ -25,19 +25,19 @@ export function runPressure(ctx: ControllerContext): Pressure {
 
   const report = async (name: string, isPressed: boolean): Promise<void> => {
     const differs = (node: Node): boolean => isUnderPressure(node) !== isPressed;
-    let isNews = false;
+    let hasChanged = false;
     await clientAs(ctx.client, name)
       .resource<Node>(NODES)
       .modify(
         "",
         name,
         (node) => {
-          isNews = differs(node);
-          return isNews ? withPressure(node, isPressed, timestamp(ctx.clock.now())) : undefined;
+          hasChanged = differs(node);
+          return hasChanged ? withPressure(node, isPressed, timestamp(ctx.clock.now())) : undefined;
         },
         { subresource: "status" },
       );
-    if (!isNews) return;
+    if (!hasChanged) return;
     const reason = isPressed ? "NodeHasInsufficientMemory" : "NodeHasSufficientMemory";
     ctx.recorder("kubelet", name).event(nodeRef(name), "Normal", reason, `Node ${name} status is now: ${reason}`);
   };
@@ -54,9 +54,9 @@ export function runPressure(ctx: ControllerContext): Pressure {
         until.delete(name);
         return undefined;
       }
-      const left = end - ctx.clock.now();
-      await report(name, left > 0).catch(ignoreGone);
-      if (left > 0) return { requeueAfterMs: left };
+      const remainingMs = end - ctx.clock.now();
+      await report(name, remainingMs > 0).catch(ignoreGone);
+      if (remainingMs > 0) return { requeueAfterMs: remainingMs };
       until.delete(name);
       return undefined;
     },

@@ -37,7 +37,7 @@ const HEALTHY: readonly (readonly [type: string, status: string, reason: string,
 ];
 
 /** Where an API server outside of this process reaches a kubelet. */
-export interface KubeletPlace {
+export interface KubeletEndpoint {
   readonly address: string;
   readonly port: number;
 }
@@ -46,7 +46,7 @@ interface MachineFacts {
   /** The node's InternalIP. */
   readonly ip: string;
   /** Absent: at the node's own address. */
-  readonly reach?: KubeletPlace | undefined;
+  readonly reach?: KubeletEndpoint | undefined;
   /** In RFC 3339 format. */
   readonly now: string;
   /** Hex digits for the machine's ID and the boot ID. */
@@ -54,7 +54,7 @@ interface MachineFacts {
   readonly version: string;
 }
 
-const filled = <T>(value: T | undefined): value is T =>
+const isNonEmpty = <T>(value: T | undefined): value is T =>
   typeof value === "object" && value !== null && Object.keys(value).length > 0;
 const uuid = (hex: string): string =>
   `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
@@ -63,7 +63,7 @@ const uuid = (hex: string): string =>
 export const allocatableOf = ({
   status: { allocatable, capacity } = {},
 }: Pick<Node, "status">): Record<string, string> =>
-  filled(allocatable) ? allocatable : filled(capacity) ? capacity : DEFAULT_CAPACITY;
+  isNonEmpty(allocatable) ? allocatable : isNonEmpty(capacity) ? capacity : DEFAULT_CAPACITY;
 
 /**
  * What pods can use after a client has changed the capacity of extended resources, such as `nvidia.com/gpu`; undefined
@@ -72,7 +72,7 @@ export const allocatableOf = ({
 export function changedAllocatable({
   status: { allocatable, capacity } = {},
 }: Pick<Node, "status">): Record<string, string> | undefined {
-  if (!filled(allocatable) || !filled(capacity)) return undefined;
+  if (!isNonEmpty(allocatable) || !isNonEmpty(capacity)) return undefined;
   const names = Object.keys({ ...allocatable, ...capacity }).filter(
     (name) => allocatable[name] !== capacity[name] && isExtendedResource(name),
   );
@@ -91,10 +91,10 @@ const internal = (address: string): NodeAddress => ({ type: "InternalIP", addres
  * API servers take the first address of the type that they prefer. A host name would come before it, and they could not
  * look it up.
  */
-const reachable = ({ address }: KubeletPlace, ip: string): NodeAddress[] => [internal(address), internal(ip)];
+const reachable = ({ address }: KubeletEndpoint, ip: string): NodeAddress[] => [internal(address), internal(ip)];
 
 /** Whether the node's kubelet is at another place than its status says, as after a move to another process. */
-const hasMoved = ({ status }: Pick<Node, "status">, reach: KubeletPlace | undefined): boolean =>
+const hasMoved = ({ status }: Pick<Node, "status">, reach: KubeletEndpoint | undefined): boolean =>
   reach !== undefined &&
   (status?.addresses?.[0]?.address !== reach.address || status.daemonEndpoints?.kubeletEndpoint?.Port !== reach.port);
 
@@ -120,7 +120,7 @@ export function nodeStatus(
       message,
     };
   });
-  const capacity = filled(old.capacity) ? old.capacity : allocatableOf(node);
+  const capacity = isNonEmpty(old.capacity) ? old.capacity : allocatableOf(node);
   const hostname = node.metadata.labels?.[HOSTNAME] ?? node.metadata.name;
   return {
     ...old,
@@ -129,7 +129,7 @@ export function nodeStatus(
     conditions: [...before.filter((c) => !ours.has(c.type)), ...conditions],
     addresses: facts.reach
       ? reachable(facts.reach, facts.ip)
-      : filled(old.addresses)
+      : isNonEmpty(old.addresses)
         ? old.addresses
         : [internal(facts.ip), { type: "Hostname", address: hostname ?? "" }],
     daemonEndpoints: { kubeletEndpoint: { Port: facts.reach?.port ?? KUBELET_PORT } },
@@ -173,15 +173,19 @@ function isOutdated({ status }: Pick<Node, "status">, release: Release): boolean
 }
 
 /** Whether the node must still report its first status. */
-export const needsStatus = (node: Pick<Node, "metadata" | "status">, reach?: KubeletPlace, release = NEWEST): boolean =>
+export const needsStatus = (
+  node: Pick<Node, "metadata" | "status">,
+  reach?: KubeletEndpoint,
+  release = NEWEST,
+): boolean =>
   !isNodeReady(node) ||
   hasMoved(node, reach) ||
-  !filled(node.status?.addresses) ||
-  !filled(node.status?.capacity) ||
+  !isNonEmpty(node.status?.addresses) ||
+  !isNonEmpty(node.status?.capacity) ||
   !node.status?.nodeInfo?.kubeletVersion ||
   isOutdated(node, release);
 
-const PRESSED = {
+const UNDER_PRESSURE = {
   status: "True",
   reason: "KubeletHasInsufficientMemory",
   message: "kubelet has insufficient memory available",
@@ -193,7 +197,7 @@ const memoryOf = (node: Node): NodeCondition | undefined =>
 /** Whether the kubelet has reported memory pressure. */
 export const isUnderPressure = (node: Node): boolean => {
   const memory = memoryOf(node);
-  return memory?.status === PRESSED.status && memory.reason === PRESSED.reason;
+  return memory?.status === UNDER_PRESSURE.status && memory.reason === UNDER_PRESSURE.reason;
 };
 
 /** A condition without its times. */
@@ -202,7 +206,7 @@ type ReportedCondition = Required<Pick<NodeCondition, "type" | "status" | "reaso
 /** The conditions that a running kubelet reports, MemoryPressure first. */
 const reportedConditions = (isPressed: boolean): ReportedCondition[] =>
   HEALTHY.map(([type, status, reason, message]) =>
-    isPressed && type === "MemoryPressure" ? { type, ...PRESSED } : { type, status, reason, message },
+    isPressed && type === "MemoryPressure" ? { type, ...UNDER_PRESSURE } : { type, status, reason, message },
   );
 
 /** The kubelet's conditions that the node lacks, or has with another status. */
@@ -232,11 +236,11 @@ export const STOPPED = "simulate.mockube.dev/stopped";
 export const isStopped = (node: Pick<Node, "metadata">): boolean => node.metadata.annotations?.[STOPPED] === "true";
 
 /** Whether the control plane has marked the node as unreachable. */
-export function isGivenUp(node: Node): boolean {
+export function isUnreachable(node: Node): boolean {
   const ready = readyCondition(node);
   return ready?.status === "Unknown" && (ready.reason ?? "").startsWith("NodeStatus");
 }
 
 /** Whether the node's kubelet reports again after it was stopped or unreachable. */
-export const isBack = (node: Node, old: Node): boolean =>
-  !isStopped(node) && (isStopped(old) || (isGivenUp(old) && !isGivenUp(node)));
+export const hasRecovered = (node: Node, old: Node): boolean =>
+  !isStopped(node) && (isStopped(old) || (isUnreachable(old) && !isUnreachable(node)));

@@ -16,10 +16,10 @@ import type { RuntimeManager } from "../runtime-manager/index.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 import type { StatusManager } from "../status-manager/index.js";
 import type { VolumeManager } from "../volume-manager/index.js";
-import { createSyncs } from "../volume-manager/mounting.js";
+import { createEventRepeater } from "../volume-manager/mounting.js";
+import { applySpec } from "./apply-spec.js";
 import { nextInterrupt } from "./interrupts.js";
 import { endOfStage, nextStep, type PodStep, sooner } from "./next-step.js";
-import { takeSpec } from "./take-spec.js";
 import type { PodView } from "./view.js";
 import { retryNow, WaitingPods } from "./waiting.js";
 
@@ -58,7 +58,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     options;
   const { runner } = runtimes;
   const waiting = new WaitingPods();
-  const repeated = createSyncs();
+  const repeated = createEventRepeater();
 
   const viewOf = (pod: Pod, runtime: PodRuntime): PodView => {
     const behaviour = options.behaviourOn(runtime.node);
@@ -79,11 +79,11 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
   };
 
   /** A rejected pod is Failed at once, and its containers never start. Source: kubelet.go rejectPod. */
-  const reject = async (pod: Pod, runtime: PodRuntime, refusal: PodRejection): Promise<void> => {
-    await statuses.reject(pod, runtime, refusal);
+  const reject = async (pod: Pod, runtime: PodRuntime, rejection: PodRejection): Promise<void> => {
+    await statuses.reject(pod, runtime, rejection);
     runtime.startTime = timestamp(ctx.clock.now());
     runtime.terminated = true;
-    tell(pod, [{ type: "Warning", ...refusal }]);
+    tell(pod, [{ type: "Warning", ...rejection }]);
   };
 
   /** Takes all steps that are due, and returns the next one; undefined where none is left. */
@@ -92,8 +92,8 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       // A pod that a client has marked as finished stays as it is.
       if (isPodTerminal(pod) && !pod.metadata.deletionTimestamp) return undefined;
       // Waits for short commands, so that clients see their end and not their start.
-      const rest = runner?.rest(runtime);
-      if (rest) await rest;
+      const idle = runner?.whenIdle(runtime);
+      if (idle) await idle;
       const view = viewOf(pod, runtime);
       const next = nextStep(
         view,
@@ -122,14 +122,14 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
 
   const sync = async (pod: Pod, node: Node): Promise<ReconcileResult> => {
     const runtime = runtimes.of(pod);
-    const refusal =
+    const rejection =
       runtime.startTime || isPodTerminal(pod) || pod.metadata.deletionTimestamp
         ? undefined
         : allocations.admit(pod, node);
-    if (refusal) return reject(pod, runtime, refusal);
-    const current = resizing.isDue(pod, runtime) ? resizing.look(pod, runtime) : { pod, events: [] };
+    if (rejection) return reject(pod, runtime, rejection);
+    const current = resizing.isDue(pod, runtime) ? resizing.sync(pod, runtime) : { pod, events: [] };
     tell(pod, current.events);
-    takeSpec(current.pod, runtime);
+    applySpec(current.pod, runtime);
     const next = await advance(pod, runtime);
     waiting.add(keyOf(pod), runtime);
     if (next || !(isPodTerminal(pod) && runtime.terminated)) await statuses.sync(pod, runtime);

@@ -1,9 +1,9 @@
 /** Events in a pod's life that come at their own time, in any stage: probes, the deadline, eviction. */
 import { killing, type PodEvent } from "../events.js";
-import { isLimited } from "../inside/storage.js";
 import { atPace, type PacedDuration } from "../pace.js";
 import { nextProbe } from "../prober.js";
-import { allOf, inStopOrder, type PodRuntime } from "../runtime-manager/runtime.js";
+import { isLimited } from "../programs/storage.js";
+import { allContainers, inStopOrder, type PodRuntime } from "../runtime-manager/runtime.js";
 import { endPod } from "../runtime-manager/stopping.js";
 import type { PodView } from "./view.js";
 
@@ -50,20 +50,20 @@ const deadline = (view: PodView): Interrupt | undefined =>
   ]);
 
 /** The memory that the eviction message shows as available: less than the 100Mi that the kubelet keeps free. */
-const LEFT = "89364Ki";
+const AVAILABLE_MEMORY = "89364Ki";
 
 /**
  * The message names a simulated usage for each container, which is above its request. Source:
  * pkg/kubelet/eviction/helpers.go evictionMessage.
  */
 function evictionMessage(view: PodView): string {
-  const of = view.runtime.containers
+  const usages = view.runtime.containers
     .filter((c) => c.role !== "init" && c.state.kind === "running")
     .map(
       (c) =>
         `Container ${c.spec.name} was using 1048576Ki, request is ${c.spec.resources?.requests?.memory ?? "0"}, has larger consumption of memory. `,
     );
-  return `The node was low on resource: memory. Threshold quantity: 100Mi, available: ${LEFT}. ${of.join("")}`;
+  return `The node was low on resource: memory. Threshold quantity: 100Mi, available: ${AVAILABLE_MEMORY}. ${usages.join("")}`;
 }
 
 const eviction = (view: PodView): Interrupt | undefined =>
@@ -77,23 +77,23 @@ const eviction = (view: PodView): Interrupt | undefined =>
   });
 
 /** How often the disk usage of pods is checked: evictionMonitoringPeriod. */
-const COUNTING: PacedDuration = { instant: 1000, brisk: 1000, real: 10_000 };
+const MONITORING_PERIOD: PacedDuration = { instant: 1000, brisk: 1000, real: 10_000 };
 
 /** Checked only while programs run, as only they can write files. */
 function storageEviction(view: PodView): Interrupt | undefined {
   const { runtime, pod, pace, now } = view;
-  const programs = allOf(runtime).flatMap(({ program }) => (program?.isToBeCounted ? program : []));
+  const programs = allContainers(runtime).flatMap(({ program }) => (program?.needsUsageCheck ? program : []));
   if (programs.length === 0 || !isLimited(pod)) {
-    delete runtime.countAt;
+    delete runtime.usageCheckAt;
     return undefined;
   }
-  runtime.countAt ??= now + atPace(COUNTING, pace);
+  runtime.usageCheckAt ??= now + atPace(MONITORING_PERIOD, pace);
   return {
-    at: runtime.countAt,
+    at: runtime.usageCheckAt,
     isRoutine: true,
     apply() {
-      delete runtime.countAt;
-      for (const program of programs) program.counted();
+      delete runtime.usageCheckAt;
+      for (const program of programs) program.markUsageChecked();
       const message = view.runtimes.excess(pod, runtime);
       if (message === undefined) return { events: [], silent: true };
       return {
@@ -111,6 +111,6 @@ export function nextInterrupt(view: PodView): Interrupt | undefined {
   if (pod.metadata.deletionTimestamp) return nextProbe(view, ["readiness"]);
   let next: Interrupt | undefined;
   const all = [deadline(view), eviction(view), storageEviction(view), nextProbe(view)];
-  for (const one of all) if (one && (!next || one.at < next.at)) next = one;
-  return next && { ...next, isRoutine: all.every((one) => !one || one.isRoutine) };
+  for (const interrupt of all) if (interrupt && (!next || interrupt.at < next.at)) next = interrupt;
+  return next && { ...next, isRoutine: all.every((interrupt) => !interrupt || interrupt.isRoutine) };
 }

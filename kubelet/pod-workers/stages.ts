@@ -2,16 +2,16 @@
 import { timestamp } from "../../client/helpers/time.js";
 import { PREPARING } from "../devices/preparing.js";
 import type { PodEvent } from "../events.js";
-import { AT_ONCE, type PacedDuration } from "../pace.js";
-import { ANEW } from "../runtime-manager/anew.js";
+import { NO_DELAY, type PacedDuration } from "../pace.js";
 import { ENDING } from "../runtime-manager/ending.js";
 import { REPLACING } from "../runtime-manager/replacing.js";
+import { RESTART_ALL } from "../runtime-manager/restart-all.js";
 import { RETRYING } from "../runtime-manager/retrying.js";
 import { RUNNING } from "../runtime-manager/running.js";
 import { SANDBOX } from "../runtime-manager/sandbox.js";
+import { backedOff, startable } from "../runtime-manager/start-order.js";
 import { startPodContainer } from "../runtime-manager/starting.js";
 import { STOPPING } from "../runtime-manager/stopping.js";
-import { backedOff, startable } from "../runtime-manager/turns.js";
 import { MOUNTING } from "../volume-manager/mounting.js";
 import type { PodView } from "./view.js";
 
@@ -39,7 +39,7 @@ const STARTING: readonly PodStage[] = [
   {
     name: "accepted",
     match: ({ runtime }) => !runtime.startTime,
-    duration: () => AT_ONCE,
+    duration: () => NO_DELAY,
     apply: (view) => {
       view.runtime.startTime = timestamp(view.now);
       return [];
@@ -48,7 +48,7 @@ const STARTING: readonly PodStage[] = [
   ...MOUNTING,
   PREPARING,
   SANDBOX,
-  ANEW,
+  RESTART_ALL,
   {
     name: "containers started",
     match: ({ runtime }) => startable(runtime).some((c) => !backedOff(c)),

@@ -1,8 +1,8 @@
 import type { Pod } from "../../client/api.js";
 import type { Behaviour } from "../behaviour.js";
 import type { ImageManager } from "../image-manager.js";
-import type { Runner } from "../inside/runner.js";
 import type { Pace } from "../pace.js";
+import type { Runner } from "../programs/runner.js";
 import type { RuntimeManager } from "../runtime-manager/index.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 import type { VolumeManager } from "../volume-manager/index.js";

@@ -31,17 +31,17 @@ const refOf = (pod: Pod): NamedObject => ({
   namespace: pod.metadata.namespace,
   name: pod.metadata.name ?? "",
 });
-const aboutPod = (pod: Pod, state: Phrase, words: Omit<DecisionStatement, "about" | "state">): DecisionStatement => ({
+const aboutPod = (pod: Pod, state: Phrase, details: Omit<DecisionStatement, "about" | "state">): DecisionStatement => ({
   about: refOf(pod),
   state,
-  ...words,
+  ...details,
 });
 const policyOf = ({ spec }: Pod): string => `restartPolicy ${spec.restartPolicy ?? "Always"}`;
-const ended = (what: Phrase, { exitCode, reason }: ContainerExit): Phrase =>
+const exitPhrase = (what: Phrase, { exitCode, reason }: ContainerExit): Phrase =>
   say`${what} exited with code ${exitCode}${reason ? ` (${reason})` : ""}`;
 
 /** `container`, with its name where the pod has several. */
-function called(c: ContainerRuntime, runtime: PodRuntime): Phrase {
+function containerPhrase(c: ContainerRuntime, runtime: PodRuntime): Phrase {
   if (c.role === "init") return say`init container ${c.spec.name}`;
   if (runtime.containers.length === 1) return say`container`;
   return c.role === "sidecar" ? say`sidecar ${c.spec.name}` : say`container ${c.spec.name}`;
@@ -58,11 +58,11 @@ const remedy = (message: string): Phrase =>
       : say`the pod spec is fixed`;
 
 /** Why a container is not ready; undefined when it is. */
-function troubleOf(
+function explainContainer(
   c: ContainerRuntime,
   { pod, runtime, due, pullSecrets = [] }: WhyFacts & { runtime: PodRuntime },
 ): FaultRemedy | undefined {
-  const name = called(c, runtime);
+  const name = containerPhrase(c, runtime);
   const soon = due === undefined ? {} : { next: { what: say`done`, at: due } };
   if (c.state.kind === "waiting") {
     const reason = c.state.reason ?? "ContainerCreating";
@@ -75,23 +75,23 @@ function troubleOf(
           ? say`the node has the image ${wanted} (mockube image load ${wanted})`
           : say`the image ${wanted} can be pulled (${c.pull.message})`;
       if (pullSecrets.length === 0) return { because, unblocks: image, next };
-      const isOne = pullSecrets.length === 1;
-      const names = isOne ? say`secret ${pullSecrets[0]}` : say`secrets ${pullSecrets.join(", ")}`;
+      const isSingular = pullSecrets.length === 1;
+      const names = isSingular ? say`secret ${pullSecrets[0]}` : say`secrets ${pullSecrets.join(", ")}`;
       return {
-        because: say`${because}, and ${names} for pulling it ${isOne ? "does" : "do"} not exist`,
+        because: say`${because}, and ${names} for pulling it ${isSingular ? "does" : "do"} not exist`,
         rule: "imagePullSecrets",
-        unblocks: say`${names} ${isOne ? "exists" : "exist"}, and ${image}`,
+        unblocks: say`${names} ${isSingular ? "exists" : "exist"}, and ${image}`,
         next,
       };
     }
-    if (c.configAt !== undefined && c.state.message)
+    if (c.configRetryAt !== undefined && c.state.message)
       return {
         because: say`${because}: ${c.state.message}`,
         unblocks: remedy(c.state.message),
-        next: { what: say`next try`, at: c.configAt },
+        next: { what: say`next try`, at: c.configRetryAt },
       };
     if (c.retryAt !== undefined) {
-      const unblocks = say`the container stays up${c.last ? say` (${ended(say`it`, c.last)})` : ""}`;
+      const unblocks = say`the container stays up${c.last ? say` (${exitPhrase(say`it`, c.last)})` : ""}`;
       return { because, rule: policyOf(pod), unblocks, next: { what: say`next try`, at: c.retryAt } };
     }
     return { because, ...soon };
@@ -99,7 +99,7 @@ function troubleOf(
   if (c.state.kind === "terminated") {
     if (c.role === "init" && c.ready) return undefined;
     const next = c.retryAt === undefined ? soon : { next: { what: say`next try`, at: c.retryAt } };
-    return { because: ended(name, c.state), rule: policyOf(pod), ...next };
+    return { because: exitPhrase(name, c.state), rule: policyOf(pod), ...next };
   }
   if (c.role === "init")
     return {
@@ -167,10 +167,10 @@ const closedGates = (pod: Pod): string[] =>
 
 /** Explains why a running pod does not have the resources of its spec yet. */
 function notResized(pod: Pod): DecisionStatement[] {
-  const held = podCondition(pod, "PodResizePending");
+  const pending = podCondition(pod, "PodResizePending");
   const unblocks = say`other pods leave its node, or it requests less`;
-  return held
-    ? [aboutPod(pod, say`is not resized`, { because: verbatim(held.message ?? ""), rule: held.reason, unblocks })]
+  return pending
+    ? [aboutPod(pod, say`is not resized`, { because: verbatim(pending.message ?? ""), rule: pending.reason, unblocks })]
     : [];
 }
 
@@ -185,7 +185,7 @@ export function whyPod(facts: WhyFacts): DecisionStatement[] {
     const failed = runtime?.containers.find((c) => c.state.kind === "terminated" && c.state.exitCode !== 0);
     const because =
       failed?.state.kind === "terminated"
-        ? ended(say`its container ${failed.spec.name}`, failed.state)
+        ? exitPhrase(say`its container ${failed.spec.name}`, failed.state)
         : pod.status.reason
           ? verbatim(pod.status.reason)
           : say`it has Failed`;
@@ -254,10 +254,10 @@ export function whyPod(facts: WhyFacts): DecisionStatement[] {
       },
     ];
   const inits = runtime.containers.filter((c) => c.role !== "main");
-  const turn = inits.find((c) => (c.role === "sidecar" ? !c.started : !c.ready));
-  const looked = turn ? [turn] : runtime.containers.filter((c) => c.role !== "init");
-  const troubles = looked.flatMap((c) => troubleOf(c, { ...facts, runtime }) ?? []);
-  if (troubles.length > 0) return troubles.map((words) => ({ about, state, part: true, since, ...words }));
+  const blockingInit = inits.find((c) => (c.role === "sidecar" ? !c.started : !c.ready));
+  const relevant = blockingInit ? [blockingInit] : runtime.containers.filter((c) => c.role !== "init");
+  const causes = relevant.flatMap((c) => explainContainer(c, { ...facts, runtime }) ?? []);
+  if (causes.length > 0) return causes.map((details) => ({ about, state, part: true, since, ...details }));
   const gates = closedGates(pod);
   const unblocks = say`a controller or a client sets the condition in its status`;
   if (gates.length > 0)

@@ -10,10 +10,10 @@ import { type Addresses, internalAddress } from "../addresses.js";
 import {
   findBlockingPolicy,
   type NetworkPolicy,
-  type PolicedPod,
+  type PolicyDenial,
   type PolicyPeer,
+  type PolicyPod,
   type PolicyProtocol,
-  type Stopped,
 } from "./plan.js";
 
 export interface Policies {
@@ -35,7 +35,7 @@ const DNS_LABELS = { "k8s-app": "kube-dns" };
 
 const BY_NAMESPACE = "policies/namespace";
 /** How many blocked connections are remembered. */
-const MOST = 100;
+const MAX_TRACKED_CONNECTIONS = 100;
 
 interface TrackedConnection {
   readonly from: string;
@@ -55,23 +55,25 @@ const listed = (names: readonly string[]): Phrase =>
 
 /** Explains a blocked connection for one of its two pods. */
 function statementOf(
-  { direction, pod, policies }: Stopped,
+  { direction, pod, policies }: PolicyDenial,
   { from, to }: { from: PolicyPeer; to: PolicyPeer },
   { to: place, protocol, since }: TrackedConnection,
   about: NamedObject,
 ): DecisionStatement {
-  const called = ({ address, pod: one }: PolicyPeer): Phrase =>
-    one
-      ? one.namespace === about.namespace
-        ? verbatim(one.name)
-        : say`${one.name} in namespace ${one.namespace}`
+  const peerName = ({ address, pod: peerPod }: PolicyPeer): Phrase =>
+    peerPod
+      ? peerPod.namespace === about.namespace
+        ? verbatim(peerPod.name)
+        : say`${peerPod.name} in namespace ${peerPod.namespace}`
       : verbatim(address);
   const port = say`port ${place.port}${protocol === "TCP" ? "" : ` (${protocol})`}`;
   const isCaller = from.pod?.name === about.name && from.pod.namespace === about.namespace;
   const traffic = direction === "Egress" ? say`traffic from ${pod.name}` : say`traffic to ${pod.name}`;
   return {
     about,
-    state: isCaller ? say`cannot reach ${called(to)} on ${port}` : say`cannot be reached by ${called(from)} on ${port}`,
+    state: isCaller
+      ? say`cannot reach ${peerName(to)} on ${port}`
+      : say`cannot be reached by ${peerName(from)} on ${port}`,
     because:
       policies.length > 1
         ? say`none of the policies ${listed(policies)} allows this ${traffic}`
@@ -87,9 +89,9 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
   const namespaces = informers.informer(NAMESPACES);
   policies.addIndex(BY_NAMESPACE, ({ metadata }) => [metadata.namespace ?? ""]);
   let count = 0;
-  const stopped = new Map<string, TrackedConnection>();
+  const blocked = new Map<string, TrackedConnection>();
 
-  const policed = (pod: Pod): PolicedPod => ({
+  const toPolicyPod = (pod: Pod): PolicyPod => ({
     namespace: pod.metadata.namespace ?? "",
     name: pod.metadata.name ?? "",
     labels: pod.metadata.labels ?? {},
@@ -97,7 +99,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
     nodeAddress: internalAddress(addresses.nodeNamed(pod.spec.nodeName)),
     port: (name, protocol) => portOf(pod, name, protocol),
   });
-  const nameServer = (): PolicedPod => ({
+  const nameServer = (): PolicyPod => ({
     namespace: "kube-system",
     name: "coredns",
     labels: DNS_LABELS,
@@ -108,17 +110,17 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
     port: (name, protocol) =>
       ({ dns: protocol === "UDP" ? 53 : undefined, "dns-tcp": protocol === "TCP" ? 53 : undefined })[name],
   });
-  const endAt = (address: string): PolicyPeer => {
+  const peerAt = (address: string): PolicyPeer => {
     const pod = address === NAME_SERVER.address ? undefined : addresses.pod(address);
-    return { address, pod: pod ? policed(pod) : address === NAME_SERVER.address ? nameServer() : undefined };
+    return { address, pod: pod ? toPolicyPod(pod) : address === NAME_SERVER.address ? nameServer() : undefined };
   };
   const policiesIn = (namespace: string): readonly NetworkPolicy[] => policies.byIndex(BY_NAMESPACE, namespace);
-  const judge = ({ from, to, protocol, as }: Omit<TrackedConnection, "since">) => {
-    const ends = { from: endAt(from), to: endAt(to.address) };
+  const evaluate = ({ from, to, protocol, as }: Omit<TrackedConnection, "since">) => {
+    const peers = { from: peerAt(from), to: peerAt(to.address) };
     return {
-      ends,
+      ends: peers,
       why: findBlockingPolicy(
-        { ...ends, port: to.port, protocol, as: as === undefined ? undefined : endAt(as) },
+        { ...peers, port: to.port, protocol, as: as === undefined ? undefined : peerAt(as) },
         policiesIn,
       ),
     };
@@ -128,24 +130,24 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
     policies.handle({ add: () => void count++, delete: () => void count-- }),
     journal.source("network", (about) => {
       if (about.kind !== "Pod") return [];
-      return [...stopped.values()].flatMap((kept) => {
-        const { ends, why } = judge(kept);
-        const isMeant = [ends.from, ends.to].some(
+      return [...blocked.values()].flatMap((connection) => {
+        const { ends: peers, why } = evaluate(connection);
+        const isInvolved = [peers.from, peers.to].some(
           ({ pod }) => pod?.name === about.name && pod.namespace === about.namespace,
         );
-        return why && isMeant ? [statementOf(why, ends, kept, about)] : [];
+        return why && isInvolved ? [statementOf(why, peers, connection, about)] : [];
       });
     }),
   ];
   return {
     lets(from, to, protocol, as) {
       if (count === 0) return true;
-      const { why } = judge({ from, to, protocol, as });
+      const { why } = evaluate({ from, to, protocol, as });
       const key = `${protocol} ${from} ${to.address}:${to.port}`;
-      if (!why) stopped.delete(key);
-      else if (!stopped.has(key)) {
-        if (stopped.size === MOST) stopped.delete(stopped.keys().next().value as string);
-        stopped.set(key, { from, to, protocol, as, since: now() });
+      if (!why) blocked.delete(key);
+      else if (!blocked.has(key)) {
+        if (blocked.size === MAX_TRACKED_CONNECTIONS) blocked.delete(blocked.keys().next().value as string);
+        blocked.set(key, { from, to, protocol, as, since: now() });
       }
       return why === undefined;
     },

@@ -11,7 +11,7 @@ export type PolicyProtocol = "TCP" | "UDP" | "SCTP";
 type PodLabels = Readonly<Record<string, string>>;
 
 /** A pod with an address of its own. Policies see pods with `hostNetwork` only as an address. */
-export interface PolicedPod {
+export interface PolicyPod {
   readonly namespace: string;
   readonly name: string;
   readonly labels: PodLabels;
@@ -24,7 +24,7 @@ export interface PolicedPod {
 
 export interface PolicyPeer {
   readonly address: string;
-  readonly pod?: PolicedPod | undefined;
+  readonly pod?: PolicyPod | undefined;
 }
 
 export interface ConnectionAttempt {
@@ -40,35 +40,35 @@ export interface ConnectionAttempt {
 type Direction = "Egress" | "Ingress";
 
 /** The policies that select the pod for a direction, and of which none allows the connection. */
-export interface Stopped {
+export interface PolicyDenial {
   readonly direction: Direction;
-  readonly pod: PolicedPod;
+  readonly pod: PolicyPod;
   readonly policies: readonly string[];
 }
 
 export type NetworkPolicy = networking.NetworkPolicy;
 
 /** Without `policyTypes` a policy is about ingress, and also about egress where it has egress rules. */
-const isAbout = ({ policyTypes, egress }: networking.NetworkPolicySpec, direction: Direction): boolean =>
+const appliesTo = ({ policyTypes, egress }: networking.NetworkPolicySpec, direction: Direction): boolean =>
   (policyTypes ?? ["Ingress", ...(egress?.length ? ["Egress"] : [])]).includes(direction);
 
-const isIn = ({ cidr, except = [] }: networking.IPBlock, address: string): boolean =>
+const matchesIpBlock = ({ cidr, except = [] }: networking.IPBlock, address: string): boolean =>
   isWithin(cidr, address) && !except.some((part) => isWithin(part, address));
 
-function isPeer(
+function matchesPeer(
   { ipBlock, podSelector, namespaceSelector }: networking.NetworkPolicyPeer,
   namespace: string,
   { address, pod }: PolicyPeer,
 ): boolean {
-  if (ipBlock) return isIn(ipBlock, address);
+  if (ipBlock) return matchesIpBlock(ipBlock, address);
   if (!pod) return false;
-  const isThere = namespaceSelector
+  const matchesNamespace = namespaceSelector
     ? matchesLabelSelector(namespaceSelector, pod.namespaceLabels)
     : pod.namespace === namespace;
-  return isThere && (!podSelector || matchesLabelSelector(podSelector, pod.labels));
+  return matchesNamespace && (!podSelector || matchesLabelSelector(podSelector, pod.labels));
 }
 
-function isPort(
+function matchesPort(
   { protocol = "TCP", port, endPort }: networking.NetworkPolicyPort,
   { to, port: wanted, protocol: own }: ConnectionAttempt,
 ): boolean {
@@ -78,7 +78,7 @@ function isPort(
   return wanted >= port && wanted <= (endPort ?? port);
 }
 
-function lets({ metadata, spec = {} }: NetworkPolicy, direction: Direction, attempt: ConnectionAttempt): boolean {
+function allows({ metadata, spec = {} }: NetworkPolicy, direction: Direction, attempt: ConnectionAttempt): boolean {
   const rules =
     direction === "Ingress"
       ? spec.ingress?.map(({ from, ports }) => ({ peers: from, ports }))
@@ -86,8 +86,8 @@ function lets({ metadata, spec = {} }: NetworkPolicy, direction: Direction, atte
   const other = direction === "Ingress" ? (attempt.as ?? attempt.from) : attempt.to;
   return (rules ?? []).some(
     ({ peers = [], ports = [] }) =>
-      (peers.length === 0 || peers.some((peer) => isPeer(peer, metadata.namespace ?? "", other))) &&
-      (ports.length === 0 || ports.some((port) => isPort(port, attempt))),
+      (peers.length === 0 || peers.some((peer) => matchesPeer(peer, metadata.namespace ?? "", other))) &&
+      (ports.length === 0 || ports.some((port) => matchesPort(port, attempt))),
   );
 }
 
@@ -99,7 +99,7 @@ function lets({ metadata, spec = {} }: NetworkPolicy, direction: Direction, atte
 export function findBlockingPolicy(
   attempt: ConnectionAttempt,
   policiesIn: (namespace: string) => readonly NetworkPolicy[],
-): Stopped | undefined {
+): PolicyDenial | undefined {
   const { from, to } = attempt;
   if (from.address === to.address) return undefined;
   for (const [direction, own, other] of [
@@ -109,9 +109,9 @@ export function findBlockingPolicy(
     const { pod } = own;
     if (!pod || pod.nodeAddress === other.address) continue;
     const selecting = policiesIn(pod.namespace).filter(
-      ({ spec = {} }) => isAbout(spec, direction) && matchesLabelSelector(spec.podSelector ?? {}, pod.labels),
+      ({ spec = {} }) => appliesTo(spec, direction) && matchesLabelSelector(spec.podSelector ?? {}, pod.labels),
     );
-    if (selecting.length === 0 || selecting.some((policy) => lets(policy, direction, attempt))) continue;
+    if (selecting.length === 0 || selecting.some((policy) => allows(policy, direction, attempt))) continue;
     return { direction, pod, policies: selecting.map(({ metadata }) => metadata.name ?? "") };
   }
   return undefined;

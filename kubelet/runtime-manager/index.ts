@@ -6,23 +6,23 @@ import type { Pod } from "../../client/api.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
 import type { Behaviour } from "../behaviour.js";
 import { type Lookup, validateEnvironment } from "../config.js";
-import { FOR_EVER } from "../course.js";
 import type { PodEvent } from "../events.js";
-import type { ConfigHistory } from "../inside/config-history.js";
-import { validateHostname } from "../inside/recipe/names.js";
-import { createRunner, type Runner } from "../inside/runner.js";
-import { findStorageExcess } from "../inside/storage.js";
-import { createWorld } from "../inside/surroundings.js";
-import type { InsideOptions, KubeletEnvironment } from "../inside/types.js";
 import type { AddressAllocator } from "../network.js";
+import { FOREVER } from "../prediction.js";
+import type { ConfigHistory } from "../programs/config-history.js";
+import { validateHostname } from "../programs/launch-config/names.js";
+import { createRunner, type Runner } from "../programs/runner.js";
+import { createRuntimeHelper } from "../programs/runtime-helper.js";
+import { findStorageExcess } from "../programs/storage.js";
+import type { KubeletEnvironment, ProgramOptions } from "../programs/types.js";
 import { recoverRuntime } from "./recover.js";
-import { allOf, type ContainerRuntime, type PodRuntime } from "./runtime.js";
+import { allContainers, type ContainerRuntime, type PodRuntime } from "./runtime.js";
 import { validateSeccompProfile } from "./seccomp.js";
 
 export interface RuntimeManagerOptions {
   readonly network: Pick<AddressAllocator, "allocate" | "nodeIP" | "release">;
   /** Needed to run programs in containers. */
-  readonly inside?: InsideOptions & { readonly place: KubeletEnvironment };
+  readonly inside?: ProgramOptions & { readonly place: KubeletEnvironment };
   behaviourOn(node: string): Behaviour;
   /** ConfigMaps and Secrets of a namespace. */
   lookup(namespace: string): Lookup;
@@ -59,7 +59,7 @@ export interface RuntimeManager extends RunningController {
 
 export function createRuntimeManager(ctx: ControllerContext, options: RuntimeManagerOptions): RuntimeManager {
   const { network, inside, lookup, moved, tell } = options;
-  const world = createWorld(ctx, options, inside?.place);
+  const world = createRuntimeHelper(ctx, options, inside?.place);
   /** By the pod's uid. */
   const runtimes = new Map<string, PodRuntime>();
   const find = (uid: string): PodRuntime | undefined => runtimes.get(uid);
@@ -69,13 +69,13 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
   /** Restarts the programs of running containers after a restart of mockube. */
   const resume = (pod: Pod, runtime: PodRuntime, { start }: Runner): void => {
     const behaviour = options.behaviourOn(runtime.node);
-    for (const c of allOf(runtime)) {
+    for (const c of allContainers(runtime)) {
       if (c.state.kind !== "running") continue;
       const course = behaviour.course(pod, c.spec, c.role);
       // a container from an earlier version of mockube keeps running without a program, although its command would now
       // end at once
-      if (c.course && course.run?.seconds === 0) continue;
-      c.course = c.course ? { ...course, run: FOR_EVER } : course;
+      if (c.prediction && course.run?.seconds === 0) continue;
+      c.prediction = c.prediction ? { ...course, run: FOREVER } : course;
       start(pod, runtime, c);
     }
   };

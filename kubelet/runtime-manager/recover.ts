@@ -2,8 +2,8 @@ import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import { timestamp } from "../../client/helpers/time.js";
-import { heldImage, isOldID } from "../identity.js";
-import { allOf, type ContainerExit, isOfJob, newRuntime, type PodRuntime, statusesOf } from "./runtime.js";
+import { isOldID, resolveImage } from "../identity.js";
+import { allContainers, type ContainerExit, isJobPod, newRuntime, type PodRuntime, statusesOf } from "./runtime.js";
 
 /**
  * A container's exit and its probes are timed from these timestamps. One from the future, after the clock was set back,
@@ -38,7 +38,7 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
   }
   const known = new Map<string, core.ContainerStatus>();
   for (const s of statusesOf(pod)) known.set(s.name, s);
-  for (const c of allOf(runtime)) {
+  for (const c of allContainers(runtime)) {
     const s = known.get(c.spec.name);
     if (!s) continue;
     c.restarts = s.restartCount ?? 0;
@@ -46,11 +46,11 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
     c.started = s.started ?? false;
     if (s.containerID) {
       c.id = s.containerID;
-      c.image = heldImage(c.spec.image ?? "");
+      c.image = resolveImage(c.spec.image ?? "");
     }
     // In an earlier version of mockube, containers outside of Jobs never ended by themselves. Those that still run keep
     // running.
-    if (c.id && !isOfJob(pod) && isOldID(c.id, runtime.uid, c.spec.name, c.restarts)) c.course = { stopCode: 0 };
+    if (c.id && !isJobPod(pod) && isOldID(c.id, runtime.uid, c.spec.name, c.restarts)) c.prediction = { stopCode: 0 };
     const last = s.lastState?.terminated && exitOf(s.lastState.terminated, now);
     if (last) c.last = last;
     if (s.state?.running) c.state = { kind: "running", startedAt: notAfter(now, s.state.running.startedAt) ?? "" };

@@ -1,13 +1,13 @@
 /** Restarts containers whose image has changed. Source: kuberuntime_manager.go containerChanged, computePodActions. */
 import { killing, type PodEvent } from "../events.js";
-import { AT_ONCE, type Pace } from "../pace.js";
+import { NO_DELAY, type Pace } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
 import { shouldRestartContainer } from "./restart-policy.js";
 import type { ContainerRuntime } from "./runtime.js";
+import { isWaiting } from "./start-order.js";
 import { startPodContainer } from "./starting.js";
-import { endContainer, graceOf, isUntold, stopMs } from "./stopping.js";
-import { isWaiting } from "./turns.js";
+import { endContainer, graceOf, needsStopSignal, stopMs } from "./stopping.js";
 
 /** Whether the spec has another image than the running container. Source: kuberuntime_manager.go containerChanged. */
 const isChanged = (c: ContainerRuntime): boolean =>
@@ -30,20 +30,21 @@ function replace(view: PodView, c: ContainerRuntime): PodEvent[] {
     c.state = state;
     c.last = last;
     delete c.pull;
-    delete c.configAt;
+    delete c.configRetryAt;
   }
   return events;
 }
 
-const isToBeTold = (c: ContainerRuntime): boolean => isChanged(c) && (isUntold(c) || c.program?.isAsleep === true);
+const needsStopForNewImage = (c: ContainerRuntime): boolean =>
+  isChanged(c) && (needsStopSignal(c) || c.program?.isDeferred === true);
 
 export const REPLACING: readonly PodStage[] = [
   {
     name: "changed, told to stop",
-    match: ({ runtime }) => runtime.containers.some(isToBeTold),
-    duration: () => AT_ONCE,
+    match: ({ runtime }) => runtime.containers.some(needsStopForNewImage),
+    duration: () => NO_DELAY,
     apply: ({ runtime, runner, pod }) => {
-      runner?.stop(runtime, runtime.containers.filter(isToBeTold), graceOf(pod));
+      runner?.stop(runtime, runtime.containers.filter(needsStopForNewImage), graceOf(pod));
       return [];
     },
     silent: true,
@@ -55,7 +56,7 @@ export const REPLACING: readonly PodStage[] = [
       const grace = graceOf(view.pod);
       const changed = view.runtime.containers.filter(isChanged);
       const at = (pace: Pace, ms: number): number =>
-        changed.reduce((most, c) => Math.max(most, stopMs(view, c, grace, pace, ms)), 0);
+        changed.reduce((max, c) => Math.max(max, stopMs(view, c, grace, pace, ms)), 0);
       return { instant: at("instant", 0), brisk: at("brisk", 300) + 400, real: at("real", 1500) + 1500 };
     },
     apply: (view) => view.runtime.containers.filter(isChanged).flatMap((c) => replace(view, c)),

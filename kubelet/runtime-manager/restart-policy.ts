@@ -28,7 +28,7 @@ export const shouldRestartContainer = (c: ContainerRuntime, podPolicy: string, e
 
 /** Whether a rule restarts the whole pod because this container has ended. */
 export const restartsAll = (c: ContainerRuntime): boolean =>
-  c.state.kind === "terminated" && !c.again && ruleFor(c, c.state.exitCode)?.action === "RestartAllContainers";
+  c.state.kind === "terminated" && !c.forceRestart && ruleFor(c, c.state.exitCode)?.action === "RestartAllContainers";
 
 /** Whether the whole pod must still be restarted. */
 export const needsPodRestart = ({ containers, terminated }: PodRuntime): boolean =>

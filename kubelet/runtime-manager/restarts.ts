@@ -11,24 +11,24 @@ import type { ContainerRuntime } from "./runtime.js";
  * After this time without a failure the back-off starts again from the beginning. Source: client-go
  * flowcontrol.Backoff, twice the longest wait.
  */
-const FORGOTTEN_MS = 600_000;
-const LONGEST_SECONDS = 300;
+const BACKOFF_RESET_MS = 600_000;
+const MAX_BACKOFF_SECONDS = 300;
 
 export function findContainersToRestart({ pod, runtime }: PodView): ContainerRuntime[] {
   if (runtime.terminated) return [];
   const policy = pod.spec?.restartPolicy ?? "Always";
   return runtime.containers.filter(
-    (c) => c.state.kind === "terminated" && (c.again || shouldRestartContainer(c, policy, c.state.exitCode)),
+    (c) => c.state.kind === "terminated" && (c.forceRestart || shouldRestartContainer(c, policy, c.state.exitCode)),
   );
 }
 
 /** Whether all main containers have ended for good. */
-export const isOver = (view: PodView): boolean =>
+export const hasFinished = (view: PodView): boolean =>
   view.runtime.containers.every((c) => c.role !== "main" || c.state.kind === "terminated") &&
   !findContainersToRestart(view).some((c) => c.role === "main");
 
 /** Whether an init container has failed for good. */
-export const isStuck = (view: PodView): boolean => {
+export const hasInitFailed = (view: PodView): boolean => {
   const ended = view.runtime.containers.filter(
     (c) => c.role === "init" && c.state.kind === "terminated" && c.state.exitCode !== 0,
   );
@@ -39,14 +39,14 @@ export const isStuck = (view: PodView): boolean => {
  * How long a container is seen as ended before its first restart: the kubelet checks once a second which containers run
  * (PLEG).
  */
-const SEEN: PacedDuration = { brisk: 400, real: 1000 };
+const PLEG_DELAY: PacedDuration = { brisk: 400, real: 1000 };
 
 /**
  * How long a container waits for its restart, in milliseconds: not at all the first time, then 10 s, which double up to
  * 5 min.
  */
-const waitMs = ({ crashes = 1 }: ContainerRuntime): number =>
-  crashes === 1 ? 0 : 1000 * Math.min(10 * 2 ** (crashes - 2), LONGEST_SECONDS);
+const backOffMs = ({ crashes = 1 }: ContainerRuntime): number =>
+  crashes === 1 ? 0 : 1000 * Math.min(10 * 2 ** (crashes - 2), MAX_BACKOFF_SECONDS);
 
 const podName = ({ pod: { metadata }, runtime }: PodView): string =>
   `${metadata.name}_${metadata.namespace}(${runtime.uid})`;
@@ -54,10 +54,10 @@ const podName = ({ pod: { metadata }, runtime }: PodView): string =>
 /** Decides when a container that has ended starts again. */
 export function backOff(view: PodView, c: ContainerRuntime): PodEvent[] {
   c.ready = false;
-  if (c.restartedAt !== undefined && view.now - c.restartedAt > FORGOTTEN_MS) c.crashes = 0;
+  if (c.restartedAt !== undefined && view.now - c.restartedAt > BACKOFF_RESET_MS) c.crashes = 0;
   c.crashes = (c.crashes ?? 0) + 1;
   // the kubelet starts a container that it has stopped itself in the same sync
-  c.retryAt = view.now + (waitMs(c) || (c.again ? 0 : atPace(SEEN, view.pace)));
+  c.retryAt = view.now + (backOffMs(c) || (c.forceRestart ? 0 : atPace(PLEG_DELAY, view.pace)));
   return c.crashes === 1 ? [] : [restartBacksOff(c, podName(view))];
 }
 
@@ -66,7 +66,7 @@ export function backOff(view: PodView, c: ContainerRuntime): PodEvent[] {
  * pod's next sync: when the back-off ends, or after a minute. Source: pod_workers.go completeWork.
  */
 export function crashLoopsAt({ pace }: Pick<PodView, "pace">, c: ContainerRuntime): number | undefined {
-  const wait = waitMs(c);
+  const wait = backOffMs(c);
   if (c.state.kind !== "terminated" || c.retryAt === undefined || wait === 0) return undefined;
   return c.retryAt - wait + atPace({ brisk: 1000, real: Math.min(wait - 1000, 60_000) }, pace);
 }
@@ -80,7 +80,7 @@ export function rememberExit(c: ContainerRuntime): void {
 
 export function showCrashLoop(view: PodView, c: ContainerRuntime): void {
   rememberExit(c);
-  const seconds = waitMs(c) / 1000;
+  const seconds = backOffMs(c) / 1000;
   const shown = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
   c.state = {
     kind: "waiting",

@@ -1,15 +1,15 @@
 /** Retries containers that have failed. Sources: kuberuntime_manager.go doBackOff, images/image_manager.go. */
 import { pullBacksOff } from "../events.js";
-import { AT_ONCE } from "../pace.js";
+import { NO_DELAY } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
 import { backOff, crashLoopsAt, findContainersToRestart, rememberExit, showCrashLoop } from "./restarts.js";
 import type { ContainerRuntime } from "./runtime.js";
+import { earliest, startable } from "./start-order.js";
 import { startPodContainer } from "./starting.js";
-import { earliest, startable } from "./turns.js";
 
 /** Starts waiting containers again when their time has come. `prepare` changes a container before that. */
-const again = (
+const retryStage = (
   name: string,
   at: (c: ContainerRuntime) => number | undefined,
   prepare?: (c: ContainerRuntime, now: number) => void,
@@ -17,7 +17,7 @@ const again = (
   name,
   yields: true,
   match: ({ runtime }) => startable(runtime).some((c) => at(c) !== undefined),
-  duration: () => AT_ONCE,
+  duration: () => NO_DELAY,
   notBefore: ({ runtime }) => earliest(startable(runtime), at),
   apply: (view) =>
     startable(view.runtime)
@@ -35,14 +35,14 @@ export const RETRYING: readonly PodStage[] = [
   {
     name: "failed",
     match: (view) => newlyEnded(view).length > 0,
-    duration: () => AT_ONCE,
+    duration: () => NO_DELAY,
     apply: (view) => newlyEnded(view).flatMap((c) => backOff(view, c)),
   },
   {
     name: "backs off",
     yields: true,
     match: (view) => view.runtime.containers.some((c) => crashLoopsAt(view, c) !== undefined),
-    duration: () => AT_ONCE,
+    duration: () => NO_DELAY,
     notBefore: (view) => earliest(view.runtime.containers, (c) => crashLoopsAt(view, c)),
     apply: (view) => {
       for (const c of view.runtime.containers)
@@ -50,13 +50,13 @@ export const RETRYING: readonly PodStage[] = [
       return [];
     },
   },
-  again(
+  retryStage(
     "started again",
     (c) => c.retryAt,
     (c, now) => {
       rememberExit(c);
       delete c.retryAt;
-      delete c.again;
+      delete c.forceRestart;
       c.restartedAt = now;
     },
   ),
@@ -77,10 +77,10 @@ export const RETRYING: readonly PodStage[] = [
         return pullBacksOff(c, needed);
       }),
   },
-  again("pull again", (c) => c.pull?.retryAt),
-  again(
+  retryStage("pull again", (c) => c.pull?.retryAt),
+  retryStage(
     "configured again",
-    (c) => c.configAt,
-    (c) => void delete c.configAt,
+    (c) => c.configRetryAt,
+    (c) => void delete c.configRetryAt,
   ),
 ];

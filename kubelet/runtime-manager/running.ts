@@ -1,18 +1,18 @@
 /** The stages of running containers: how they become ready, and how they end by themselves. */
 import { timestamp } from "../../client/helpers/time.js";
 import { hookFailed, killing } from "../events.js";
-import { AT_ONCE, longest, type PacedDuration } from "../pace.js";
+import { longest, NO_DELAY, type PacedDuration } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
 import { isHeldBack, isProbed } from "../prober.js";
-import { allOf, type ContainerRuntime, stopContainer } from "./runtime.js";
+import { allContainers, type ContainerRuntime, stopContainer } from "./runtime.js";
+import { currentInit, earliest } from "./start-order.js";
 import { endContainer, graceOf, stoppedAt } from "./stopping.js";
-import { currentInit, earliest } from "./turns.js";
 
 /** How long it takes until a probe that always passes has passed. */
-const probed = (c: ContainerRuntime, probe: "startupProbe" | "readinessProbe"): PacedDuration => {
+const probeDelay = (c: ContainerRuntime, probe: "startupProbe" | "readinessProbe"): PacedDuration => {
   const p = c.spec[probe];
-  if (!p) return AT_ONCE;
+  if (!p) return NO_DELAY;
   const real = (p.initialDelaySeconds ?? 0) * 1000 + 500;
   return isHeldBack(p) ? { instant: real, brisk: real, real } : { brisk: 250, real };
 };
@@ -23,7 +23,7 @@ function endsBeforeProbe(view: PodView, c: ContainerRuntime, type: "startupProbe
   if (!probe) return false;
   const run = view.behaviour.run(view.pod, c);
   // an annotation can keep a container running after its program has ended
-  const hasEnded = c.program?.isOver === true && run === c.course?.run && !c.course?.outlives;
+  const hasEnded = c.program?.hasExited === true && run === c.prediction?.run && !c.prediction?.outlives;
   return hasEnded || (run !== undefined && run.seconds <= (probe.initialDelaySeconds ?? 0));
 }
 
@@ -42,7 +42,7 @@ function endOf(
 ): { at: number; exitCode: number; reason?: string } | undefined {
   if (c.state.kind !== "running") return undefined;
   // not known after a restart of the kubelet
-  c.course ??= behaviour.course(pod, c.spec, c.role);
+  c.prediction ??= behaviour.course(pod, c.spec, c.role);
   const run = behaviour.run(pod, c);
   return (
     run && {
@@ -64,14 +64,14 @@ function readyAt(view: PodView, c: ContainerRuntime): number {
   const { pod, behaviour } = view;
   return Date.parse(c.state.startedAt) + (behaviour.readyAfter?.(pod, c.spec) ?? 0) * 1000;
 }
-const nextEnd = (view: PodView): number => earliest(allOf(view.runtime), (c) => endOf(view, c)?.at);
+const nextEnd = (view: PodView): number => earliest(allContainers(view.runtime), (c) => endOf(view, c)?.at);
 
 /**
  * Whether a program that ran has ended. Clients then see the end and not the start, as with a real kubelet, which
  * checks once a second: kubectl would attach to a container that is gone.
  */
-const isPast = (view: PodView, end: number): boolean =>
-  allOf(view.runtime).some((one) => one.program?.isOver && endOf(view, one)?.at === end);
+const hasProgramExited = (view: PodView, end: number): boolean =>
+  allContainers(view.runtime).some((c) => c.program?.hasExited && endOf(view, c)?.at === end);
 const nextReady = (view: PodView): number => earliest(view.runtime.containers, (c) => readyAt(view, c));
 
 /** The stages from the start of containers to their end. */
@@ -80,7 +80,7 @@ export const RUNNING: readonly PodStage[] = [
     name: "started",
     match: (view) => view.runtime.containers.some((c) => isStarting(view, c)),
     duration: (view) =>
-      longest(view.runtime.containers.filter((c) => isStarting(view, c)).map((c) => probed(c, "startupProbe"))),
+      longest(view.runtime.containers.filter((c) => isStarting(view, c)).map((c) => probeDelay(c, "startupProbe"))),
     apply: (view) => {
       for (const c of view.runtime.containers) if (isStarting(view, c)) c.started = true;
       return [];
@@ -89,7 +89,7 @@ export const RUNNING: readonly PodStage[] = [
   {
     name: "postStart hook failed",
     match: ({ runtime }) => runtime.containers.some((c) => c.postStart === "failed"),
-    duration: () => AT_ONCE,
+    duration: () => NO_DELAY,
     apply: ({ runtime, runner, pod }) => {
       const failing = runtime.containers.filter((c) => c.postStart === "failed");
       for (const c of failing) delete c.postStart;
@@ -101,7 +101,7 @@ export const RUNNING: readonly PodStage[] = [
     name: "told to stop alone",
     yields: true,
     match: (view) => view.runtime.containers.some((c) => stoppedAt(view, c) !== undefined),
-    duration: () => AT_ONCE,
+    duration: () => NO_DELAY,
     notBefore: (view) => earliest(view.runtime.containers, (c) => stoppedAt(view, c)),
     apply: (view) => {
       for (const c of view.runtime.containers)
@@ -131,7 +131,7 @@ export const RUNNING: readonly PodStage[] = [
     duration: (view) => {
       const next = nextReady(view);
       return longest(
-        view.runtime.containers.filter((c) => readyAt(view, c) === next).map((c) => probed(c, "readinessProbe")),
+        view.runtime.containers.filter((c) => readyAt(view, c) === next).map((c) => probeDelay(c, "readinessProbe")),
       );
     },
     notBefore: nextReady,
@@ -144,21 +144,21 @@ export const RUNNING: readonly PodStage[] = [
     name: "ended",
     yields: true,
     match: (view) => nextEnd(view) < Number.POSITIVE_INFINITY,
-    duration: (view) => (isPast(view, nextEnd(view)) ? AT_ONCE : { brisk: 1000, real: 2500 }),
+    duration: (view) => (hasProgramExited(view, nextEnd(view)) ? NO_DELAY : { brisk: 1000, real: 2500 }),
     notBefore: nextEnd,
     isRoutine: (view) => {
       const next = nextEnd(view);
-      const isAgain = (view.pod.spec?.restartPolicy ?? "Always") === "Always";
+      const restartsAlways = (view.pod.spec?.restartPolicy ?? "Always") === "Always";
       return (
-        isAgain &&
-        allOf(view.runtime).every(
-          (c) => endOf(view, c)?.at !== next || view.behaviour.run(view.pod, c) === c.course?.run,
+        restartsAlways &&
+        allContainers(view.runtime).every(
+          (c) => endOf(view, c)?.at !== next || view.behaviour.run(view.pod, c) === c.prediction?.run,
         )
       );
     },
     apply: (view) => {
       const { runtime } = view;
-      for (const c of allOf(runtime)) {
+      for (const c of allContainers(runtime)) {
         const end = endOf(view, c);
         if (end && end.at <= view.now) stopContainer(c, end.exitCode, timestamp(view.now), end.reason);
       }

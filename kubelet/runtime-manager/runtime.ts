@@ -1,11 +1,11 @@
 import { isSidecar } from "../../api/kinds/core/pod/visit.js";
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import type { ContainerCourse } from "../course.js";
 import type { NeededImage } from "../events.js";
-import { containerID, type Held, heldImage } from "../identity.js";
-import type { ProbeResult } from "../inside/asking.js";
-import type { ContainerProgram } from "../inside/program.js";
+import { containerID, type ResolvedImage, resolveImage } from "../identity.js";
+import type { ContainerPrediction } from "../prediction.js";
+import type { ContainerProgram } from "../programs/program.js";
+import type { ProbeResult } from "../programs/run-probe.js";
 
 export type { Probe } from "../../api/kinds/schema/api/core.v1.js";
 
@@ -30,7 +30,7 @@ export interface ContainerExit {
 /** The field of each probe in a container's spec. */
 export const PROBES = { startup: "startupProbe", readiness: "readinessProbe", liveness: "livenessProbe" } as const;
 export type ProbeType = keyof typeof PROBES;
-export interface ProbeMemory {
+export interface ProbeState {
   /** The number of the next round. */
   round: number;
   /** How many probes in a row have passed or failed. */
@@ -39,7 +39,7 @@ export interface ProbeMemory {
   /** The answer of the container's program; `open` while the kubelet waits for it. */
   answer?: ProbeResult | "open";
 }
-type ProbeMemories = { [T in ProbeType]?: ProbeMemory };
+type ProbeStates = { [T in ProbeType]?: ProbeState };
 
 /** What the simulated container runtime knows of one container. */
 export interface ContainerRuntime {
@@ -58,8 +58,8 @@ export interface ContainerRuntime {
   /** Set when the runtime has created the container. */
   id?: string;
   /** What was known of the container at its start, and the image that it started with. */
-  course?: ContainerCourse;
-  image?: Held;
+  prediction?: ContainerPrediction;
+  image?: ResolvedImage;
   /** The program in the container; undefined where mockube has none for it. */
   program?: ContainerProgram;
   /** Whether a part of its command was not really run; undefined until that is first needed. */
@@ -73,11 +73,11 @@ export interface ContainerRuntime {
   /** When it restarts after a failure, in milliseconds. */
   retryAt?: number;
   /** It was stopped to be restarted, whatever its exit code. */
-  again?: true;
+  forceRestart?: true;
   /** The results of its probes since its start. */
-  probes?: ProbeMemories;
+  probes?: ProbeStates;
   /** When the kubelet checks again for the objects that its environment needs, in milliseconds. */
-  configAt?: number;
+  configRetryAt?: number;
   /** The failed image pull: the number of failures, and the time of the next try in milliseconds. */
   pull?: {
     readonly failures: number;
@@ -121,11 +121,11 @@ export interface PodRuntime {
   /** Why the kubelet has failed the pod. `disruption`: the status gets a `DisruptionTarget` condition. */
   failure?: { readonly reason: string; readonly message: string; readonly disruption?: true };
   /** When the pod's disk usage is checked next, in milliseconds. */
-  countAt?: number;
+  usageCheckAt?: number;
   /** Failed mounts: the number of failures, and the time of the next try in milliseconds. */
   mounting?: { readonly failures: number; readonly retryAt: number };
   /** When the pod's devices are tried next after a failure, in milliseconds. */
-  preparesAt?: number;
+  devicesRetryAt?: number;
   /** When the sandbox is tried again after a failure, in milliseconds. */
   sandboxRetryAt?: number;
   /** The cause of that failure, unless no address was left for the sandbox. */
@@ -139,7 +139,7 @@ export function statusesOf({ status }: Pod): core.ContainerStatus[] {
 }
 
 /** Whether a Job controls the pod. */
-export const isOfJob = (pod: Pod): boolean =>
+export const isJobPod = (pod: Pod): boolean =>
   pod.metadata.ownerReferences?.some((ref) => ref.controller === true && ref.kind === "Job") ?? false;
 
 /** Helm waits for the end of its hooks, and Tekton for the end of its tasks. */
@@ -147,8 +147,8 @@ const isAwaited = ({ metadata }: Pod): boolean =>
   (metadata.annotations?.["helm.sh/hook"] ?? metadata.labels?.["tekton.dev/taskRun"]) !== undefined;
 
 /** Whether the pod does work that ends. */
-export const isWork = (pod: Pod): boolean =>
-  isOfJob(pod) || ((pod.spec.restartPolicy ?? "Always") !== "Always" && isAwaited(pod));
+export const isBatchPod = (pod: Pod): boolean =>
+  isJobPod(pod) || ((pod.spec.restartPolicy ?? "Always") !== "Always" && isAwaited(pod));
 
 /**
  * A container that has never started. With init containers, all containers first wait as PodInitializing. Source:
@@ -188,14 +188,14 @@ export function newRuntime(pod: Pod, now: number): PodRuntime {
 }
 
 /** All containers of the pod, with the ephemeral ones. */
-export const allOf = ({ containers, ephemeral }: PodRuntime): readonly ContainerRuntime[] =>
+export const allContainers = ({ containers, ephemeral }: PodRuntime): readonly ContainerRuntime[] =>
   ephemeral.length > 0 ? [...containers, ...ephemeral] : containers;
 
 /** Marks a container as running. */
 export function startContainer(runtime: PodRuntime, container: ContainerRuntime, at: string): void {
   // Source: kuberuntime_container.go startContainer: it counts as a restart when the container existed before
   if (container.id) container.restarts++;
-  if (container.image?.name !== container.spec.image) container.image = heldImage(container.spec.image ?? "");
+  if (container.image?.name !== container.spec.image) container.image = resolveImage(container.spec.image ?? "");
   container.id = containerID(runtime.uid, container.spec.name, container.restarts);
   container.state = { kind: "running", startedAt: at };
   // prober_manager.go: an init container has no startup probe, and counts as started while it runs.
@@ -210,7 +210,7 @@ export function startContainer(runtime: PodRuntime, container: ContainerRuntime,
  * kuberuntime_termination_order.go.
  */
 export const inStopOrder = (runtime: PodRuntime): ContainerRuntime[] => {
-  const running = allOf(runtime).filter((c) => c.state.kind === "running");
+  const running = allContainers(runtime).filter((c) => c.state.kind === "running");
   const isInit = (c: ContainerRuntime): boolean => c.role === "init" || c.role === "sidecar";
   return [...running.filter((c) => !isInit(c)), ...running.filter(isInit).reverse()];
 };
@@ -227,14 +227,14 @@ export function stopContainer(
   message?: string,
 ): void {
   if (container.state.kind !== "running") return;
-  const said = container.program?.end(exitCode);
-  const words = message ?? said;
+  const terminationMessage = container.program?.end(exitCode);
+  const text = message ?? terminationMessage;
   delete container.program;
   container.state = {
     kind: "terminated",
     exitCode,
     reason: reason ?? (exitCode === 0 ? "Completed" : "Error"),
-    ...(words === undefined ? {} : { message: words }),
+    ...(text === undefined ? {} : { message: text }),
     startedAt: container.state.startedAt,
     finishedAt: at,
     containerID: container.id ?? "",

@@ -40,8 +40,8 @@ function ensureImage(
   needed: NeededImage,
   events: PodEvent[],
 ): boolean {
-  const { events: said, fault } = images.ensureImageExists({ pod, container: c, needed, behaviour, now });
-  events.push(...said);
+  const { events: pullEvents, fault } = images.ensureImageExists({ pod, container: c, needed, behaviour, now });
+  events.push(...pullEvents);
   if (!fault) return true;
   c.pull = fault.pull;
   c.state = { kind: "waiting", reason: fault.reason, message: fault.pull.message };
@@ -54,26 +54,26 @@ export function startPodContainer(view: PodView, c: ContainerRuntime): PodEvent[
   if (!neededImages(pod, c.spec).every((needed) => ensureImage(view, c, needed, events))) return events;
   delete c.pull;
   const course = behaviour.course(pod, c.spec, c.role);
-  const unconfigured = view.runtimes.environmentFault(pod, c) ?? verifyRunAsNonRoot(pod, c.spec, course.user);
-  const fault = unconfigured ?? view.runtimes.creationFault(pod, c);
+  const configError = view.runtimes.environmentFault(pod, c) ?? verifyRunAsNonRoot(pod, c.spec, course.user);
+  const fault = configError ?? view.runtimes.creationFault(pod, c);
   if (fault !== undefined) {
-    c.configAt = now + SYNC_MS;
+    c.configRetryAt = now + SYNC_MS;
     c.state = {
       kind: "waiting",
-      reason: unconfigured === undefined ? "CreateContainerError" : "CreateContainerConfigError",
+      reason: configError === undefined ? "CreateContainerError" : "CreateContainerConfigError",
       message: fault,
     };
     return [...events, creationFailed(c, fault)];
   }
-  c.course = course;
+  c.prediction = course;
   startContainer(runtime, c, timestamp(now));
-  const unstartable =
+  const startError =
     view.runtimes.mountFault(pod, c) ?? (view.runner ? view.runner.start(pod, runtime, c) : course.fault);
-  if (unstartable === undefined) {
+  if (startError === undefined) {
     view.runner?.afterStart(runtime, c);
     return [...events, ...created(c)];
   }
   c.state = { kind: "running", startedAt: NEVER };
-  stopContainer(c, NOT_STARTED, timestamp(now), START_ERROR, unstartable);
-  return [...events, ...notStarted(c, unstartable)];
+  stopContainer(c, NOT_STARTED, timestamp(now), START_ERROR, startError);
+  return [...events, ...notStarted(c, startError)];
 }

@@ -4,17 +4,18 @@ import { milliseconds } from "../../api/machinery/int64.js";
 import type { Pod } from "../../client/api.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { readCommand } from "../command.js";
-import { KILLED } from "../course.js";
 import { killing } from "../events.js";
-import { AT_ONCE, atPace, type Pace, type PacedDuration } from "../pace.js";
+import { atPace, NO_DELAY, type Pace, type PacedDuration } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
-import { allOf, type ContainerRuntime, inStopOrder, stopContainer } from "./runtime.js";
+import { KILLED } from "../prediction.js";
+import { allContainers, type ContainerRuntime, inStopOrder, stopContainer } from "./runtime.js";
 
 /** Whether the container's program runs, and was not told to stop yet. The stand-in of an unknown one is never told. */
-export const isUntold = ({ program }: ContainerRuntime): boolean =>
-  program?.isOurs === true && program.isAwake && !program.stopping;
-export const untold = ({ runtime }: PodView): ContainerRuntime[] => inStopOrder(runtime).filter(isUntold);
+export const needsStopSignal = ({ program }: ContainerRuntime): boolean =>
+  program?.runsCommand === true && program.isRunning && !program.stopping;
+export const containersToSignal = ({ runtime }: PodView): ContainerRuntime[] =>
+  inStopOrder(runtime).filter(needsStopSignal);
 
 /** The time that the containers of a pod have to stop, in milliseconds. */
 export const graceOf = ({ spec }: Pod): number => milliseconds(spec.terminationGracePeriodSeconds ?? 30);
@@ -44,7 +45,7 @@ function hookMs({ spec: { lifecycle } }: ContainerRuntime): number {
  * A container has at least this time after SIGTERM, also where its preStop hook has used up the grace period. Source:
  * minimumGracePeriodInSeconds.
  */
-const LEAST_MS = 2000;
+const MIN_GRACE_MS = 2000;
 
 /**
  * How long a container takes to stop, in milliseconds. At pace `real`, one that ignores SIGTERM uses its whole grace
@@ -55,8 +56,8 @@ export function stopMs(view: PodView, c: ContainerRuntime, grace: number, pace: 
   const code = view.behaviour.stopCode(view.pod, c);
   const stopping = c.program?.stopping;
   const termMs = stopping ? (stopping.termMs ?? grace) : Math.min(grace, hookMs(c));
-  const longest = Math.max(grace, termMs + LEAST_MS);
-  if (code === undefined || stopping?.isBusy || (pace === "real" && c.course?.isDeaf && code === KILLED))
+  const longest = Math.max(grace, termMs + MIN_GRACE_MS);
+  if (code === undefined || stopping?.isBusy || (pace === "real" && c.prediction?.isDeaf && code === KILLED))
     return longest;
   return Math.min(longest, termMs + ms);
 }
@@ -74,12 +75,12 @@ export function stoppedAt(view: PodView, c: ContainerRuntime): number | undefine
  * Pods stop at multiples of this time, so that pods that are deleted together are gone together. kubectl waits for them
  * one by one, and would miss the deletion of a pod whose name is used again at once.
  */
-const GONE_TOGETHER_MS = 100;
+const STOP_ALIGNMENT_MS = 100;
 
 const stopTime = (view: PodView): PacedDuration => {
   const grace = Number(view.pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
   const at = (pace: Pace, ms: number): number =>
-    allOf(view.runtime).reduce((most, c) => Math.max(most, stopMs(view, c, grace, pace, ms)), 0);
+    allContainers(view.runtime).reduce((max, c) => Math.max(max, stopMs(view, c, grace, pace, ms)), 0);
   return { instant: at("instant", view.shortestStopMs), brisk: at("brisk", 300), real: at("real", 1500) };
 };
 
@@ -88,7 +89,7 @@ export const STOPPING: readonly PodStage[] = [
   {
     name: "told to stop",
     match: ({ runtime }) => !runtime.killed,
-    duration: () => AT_ONCE,
+    duration: () => NO_DELAY,
     apply: ({ runtime, runner, pod }) => {
       runtime.killed = true;
       const running = inStopOrder(runtime);
@@ -103,8 +104,8 @@ export const STOPPING: readonly PodStage[] = [
     duration: stopTime,
     // containers that do not run are gone at once, also where the clock stands still
     notBefore: (view) => {
-      const takes = view.shortestStopMs > 0 ? atPace(stopTime(view), view.pace) : 0;
-      return takes > 0 ? Math.ceil((view.runtime.since + takes) / GONE_TOGETHER_MS) * GONE_TOGETHER_MS : 0;
+      const duration = view.shortestStopMs > 0 ? atPace(stopTime(view), view.pace) : 0;
+      return duration > 0 ? Math.ceil((view.runtime.since + duration) / STOP_ALIGNMENT_MS) * STOP_ALIGNMENT_MS : 0;
     },
     apply: (view) => {
       endPod(view);

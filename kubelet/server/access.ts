@@ -22,17 +22,17 @@ const SUBRESOURCES: Readonly<Record<string, readonly string[]>> = {
   statusz: ["statusz"],
 };
 
-interface Needed {
+interface RequiredAccess {
   readonly verb: string;
   /** Subresources of the node. */
   readonly subresources: readonly string[];
 }
 
-export const neededFor = (method: string, root: string): Needed => ({
+export const requiredAccess = (method: string, root: string): RequiredAccess => ({
   verb: VERBS[method] ?? "",
   subresources: Object.hasOwn(SUBRESOURCES, root) ? (SUBRESOURCES[root] as readonly string[]) : ["proxy"],
 });
 
 /** Source: InstallAuthFilter. */
-export const forbidden = (user: string, { verb, subresources }: Needed): string =>
+export const forbidden = (user: string, { verb, subresources }: RequiredAccess): string =>
   `Forbidden (user=${user}, verb=${verb}, resource=nodes, subresource(s)=[${subresources.join(" ")}])\n`;

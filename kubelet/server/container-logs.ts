@@ -49,7 +49,7 @@ export function containerLog(
   const pod = host.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
   if (!pod) throw new ContainerLogError(404, `pod ${JSON.stringify(name)} does not exist`);
   const { initContainers = [], containers = [], ephemeralContainers = [] } = pod.spec ?? {};
-  if (![...initContainers, ...containers, ...ephemeralContainers].some((one) => one.name === container))
+  if (![...initContainers, ...containers, ...ephemeralContainers].some((spec) => spec.name === container))
     throw new ContainerLogError(404, `container ${JSON.stringify(container)} not found in pod ${JSON.stringify(name)}`);
   return host.log({ namespace, pod: name, uid: pod.metadata.uid ?? "", container }, options);
 }

@@ -4,12 +4,12 @@
  */
 import { quantityValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
-import { isOnDisk } from "../inside/storage.js";
+import { isOnDisk } from "../programs/storage.js";
 import { statusesOf } from "../runtime-manager/runtime.js";
 import type { KubeletHost } from "./host.js";
 import type { Summary } from "./summary.js";
 
-const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
+const sum = (numbers: readonly number[]): number => numbers.reduce((all, value) => all + value, 0);
 
 /** The bytes of a pod's containers, of their logs, and of its emptyDirs. */
 function usageOf(pod: Pod, { disk }: KubeletHost) {

@@ -50,11 +50,11 @@ type LogFileResponse =
 
 /** `path`: the part after `/logs/`. */
 export function findLog(host: KubeletHost, path: string): LogFileResponse {
-  const words = path.split("/").filter(Boolean);
+  const segments = path.split("/").filter(Boolean);
   let entry: LogTreeEntry | undefined = folderOf(host);
-  for (const word of words) entry = entry && isFolder(entry) ? entry.get(word) : undefined;
-  const isOpen = path === "" || path.endsWith("/");
+  for (const segment of segments) entry = entry && isFolder(entry) ? entry.get(segment) : undefined;
+  const endsWithSlash = path === "" || path.endsWith("/");
   if (!entry) return undefined;
-  if (!isFolder(entry)) return isOpen ? { redirect: `../${words.at(-1)}` } : { file: entry() };
-  return isOpen ? { page: listing(entry) } : { redirect: `${words.at(-1)}/` };
+  if (!isFolder(entry)) return endsWithSlash ? { redirect: `../${segments.at(-1)}` } : { file: entry() };
+  return endsWithSlash ? { page: listing(entry) } : { redirect: `${segments.at(-1)}/` };
 }

@@ -1,8 +1,8 @@
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node, Pod } from "../../client/api.js";
 import type { Clock } from "../../client/component/types.js";
-import type { ContainerAttempt } from "../inside/types.js";
 import type { LogChunks } from "../logs/index.js";
+import type { ContainerAttempt } from "../programs/types.js";
 import type { ContainerKey } from "../serving.js";
 import type { TerminationCounts } from "../status-manager/terminations.js";
 import type { Usages } from "../usage.js";

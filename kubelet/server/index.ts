@@ -7,7 +7,7 @@ import { withDisks } from "./disks.js";
 import { findLog } from "./files.js";
 import type { KubeletHost } from "./host.js";
 import { podsText, runningPodsText } from "./lists.js";
-import { cadvisorMetrics, ownMetrics, resourceMetrics } from "./metrics.js";
+import { cadvisorMetrics, kubeletMetrics, resourceMetrics } from "./metrics.js";
 import { summaryOf } from "./summary.js";
 
 interface KubeletResponse {
@@ -63,8 +63,8 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
   configz: (host) => json(JSON.stringify(configOf(host))),
   logs: (host, _rest, _query, path) => logs(host, path.slice("/logs/".length)),
   metrics(host, [what]) {
-    const made = what === undefined ? ownMetrics : { cadvisor: cadvisorMetrics, resource: resourceMetrics }[what];
-    return made ? metrics(made(host)) : NOT_FOUND;
+    const render = what === undefined ? kubeletMetrics : { cadvisor: cadvisorMetrics, resource: resourceMetrics }[what];
+    return render ? metrics(render(host)) : NOT_FOUND;
   },
   async containerLogs(host, [namespace = "", pod = "", container = "", ...more], query) {
     if (!container || more.length > 0) return text("404: Page Not Found", 404);
@@ -76,7 +76,7 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
 const ABSENT = ["checkpoint", "debug", "flagz", "statusz"];
 
 /** Splits a request's path, without the empty part after a last slash. */
-export function wordsOf({ url = "/" }: IncomingMessage): {
+export function parsePath({ url = "/" }: IncomingMessage): {
   readonly path: string;
   readonly words: readonly string[];
   readonly query: URLSearchParams;
@@ -93,7 +93,7 @@ export function wordsOf({ url = "/" }: IncomingMessage): {
 
 async function answer(host: KubeletHost, request: IncomingMessage): Promise<KubeletResponse> {
   const { method = "GET" } = request;
-  const { path, words, query } = wordsOf(request);
+  const { path, words, query } = parsePath(request);
   const [root = "", ...rest] = words;
   if (ABSENT.includes(root)) return text(`mockube does not support /${root} of a kubelet\n`, 501);
   const route = Object.hasOwn(ROUTES, root) ? ROUTES[root] : undefined;

@@ -6,7 +6,7 @@ const listOf = (items: readonly object[]): string =>
   `${JSON.stringify({ kind: "PodList", apiVersion: "v1", metadata: {}, items })}\n`;
 
 /** The pod with the annotations that the kubelet adds to its copy. Source: pkg/kubelet/config. */
-function received({ metadata, spec, status }: Pod): object {
+function withConfigAnnotations({ metadata, spec, status }: Pod): object {
   const { ownerReferences, finalizers, managedFields, annotations, ...head } = metadata;
   const notes = {
     "kubernetes.io/config.seen": status?.startTime ?? metadata.creationTimestamp,
@@ -19,7 +19,7 @@ function received({ metadata, spec, status }: Pod): object {
   };
 }
 
-export const podsText = (pods: readonly Pod[]): string => listOf(pods.map(received));
+export const podsText = (pods: readonly Pod[]): string => listOf(pods.map(withConfigAnnotations));
 
 /** The pod as the container runtime knows it. Source: kubecontainer ToAPIPod. */
 function running(pod: Pod): object[] {
@@ -28,8 +28,8 @@ function running(pod: Pod): object[] {
   const { name, namespace, uid } = pod.metadata;
   const all = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
   const containers = all
-    .filter((one) => names.includes(one.name))
-    .map((one) => ({ name: one.name, image: one.image, resources: {} }));
+    .filter((container) => names.includes(container.name))
+    .map((container) => ({ name: container.name, image: container.image, resources: {} }));
   return [{ metadata: { name, namespace, uid }, spec: { containers }, status: {} }];
 }
 

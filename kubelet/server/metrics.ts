@@ -65,12 +65,12 @@ export function resourceMetrics(host: KubeletHost): string {
 
 /** cadvisor's labels for the containers of a pod. */
 function cadvisorLabels({ metadata, spec, status }: Pod, name: string): Readonly<Record<string, string>> {
-  const found = status?.containerStatuses?.find((one) => one.name === name);
+  const found = status?.containerStatuses?.find((container) => container.name === name);
   const id = found?.containerID?.replace(/^.*:\/\//, "") ?? "";
   const qos = status?.qosClass === "Guaranteed" ? "" : `-${(status?.qosClass ?? "BestEffort").toLowerCase()}`;
   const slice = `kubepods${qos}`;
   const uid = (metadata.uid ?? "").replaceAll("-", "_");
-  const image = found?.image ?? spec?.containers?.find((one) => one.name === name)?.image ?? "";
+  const image = found?.image ?? spec?.containers?.find((container) => container.name === name)?.image ?? "";
   const parents = qos ? `/kubepods.slice/${slice}.slice` : "/kubepods.slice";
   return {
     id: `${parents}/${slice}-pod${uid}.slice/cri-containerd-${id}.scope`,
@@ -97,12 +97,12 @@ export function cadvisorMetrics(host: KubeletHost): string {
     const pod = host.pods.find(({ metadata }) => metadata.uid === podRef.uid) as Pod;
     return all.map((used) => ({ used, labels: cadvisorLabels(pod, used.name) }));
   });
-  type Of = (typeof containers)[number];
-  const ofContainers = (name: string, help: string, value: (of: Of) => number): MetricFamily =>
+  type ContainerSample = (typeof containers)[number];
+  const ofContainers = (name: string, help: string, value: (sample: ContainerSample) => number): MetricFamily =>
     gauge(
       `container_${name}`,
       help,
-      containers.map((of) => ({ labels: of.labels, value: value(of), time })),
+      containers.map((sample) => ({ labels: sample.labels, value: value(sample), time })),
     );
   return formatMetrics([
     gauge(
@@ -144,20 +144,20 @@ export function cadvisorMetrics(host: KubeletHost): string {
 }
 
 /** Serves `/metrics`. */
-export function ownMetrics(host: KubeletHost): string {
+export function kubeletMetrics(host: KubeletHost): string {
   const { pods } = summaryOf(host);
   const running = pods.reduce((sum, { containers }) => sum + containers.length, 0);
   // several pods can use the same volume
   const volumes = new Map(
-    pods.flatMap(({ volume = [] }) => volume.map((one) => [`${one.pvcRef.namespace}/${one.pvcRef.name}`, one])),
+    pods.flatMap(({ volume = [] }) => volume.map((stats) => [`${stats.pvcRef.namespace}/${stats.pvcRef.name}`, stats])),
   );
-  const ofVolumes = (name: string, help: string, value: (of: VolumeStats) => number): MetricFamily =>
+  const ofVolumes = (name: string, help: string, value: (sample: VolumeStats) => number): MetricFamily =>
     gauge(
       `kubelet_volume_stats_${name}`,
       `[ALPHA] ${help}`,
-      [...volumes.values()].map((of) => ({
-        labels: { namespace: of.pvcRef.namespace, persistentvolumeclaim: of.pvcRef.name },
-        value: value(of),
+      [...volumes.values()].map((sample) => ({
+        labels: { namespace: sample.pvcRef.namespace, persistentvolumeclaim: sample.pvcRef.name },
+        value: value(sample),
       })),
     );
   return formatMetrics([

@@ -10,7 +10,7 @@ import { type ComputeUsage, sumOfUsage } from "../usage.js";
 import type { KubeletHost } from "./host.js";
 import { type VolumeStats, volumesOf } from "./volumes.js";
 
-export interface Used {
+export interface UsageStats {
   readonly cpu: { readonly time: string; readonly usageNanoCores: number; readonly usageCoreNanoSeconds: number };
   readonly memory: {
     readonly time: string;
@@ -21,12 +21,12 @@ export interface Used {
   };
 }
 
-interface ContainerStats extends Used {
+interface ContainerStats extends UsageStats {
   readonly name: string;
   readonly startTime: string;
 }
 
-interface PodStats extends Used {
+interface PodStats extends UsageStats {
   readonly podRef: { readonly name: string; readonly namespace: string; readonly uid: string };
   readonly startTime: string;
   readonly containers: readonly ContainerStats[];
@@ -34,12 +34,12 @@ interface PodStats extends Used {
 }
 
 export interface Summary {
-  readonly node: Used & { readonly nodeName: string; readonly startTime: string };
+  readonly node: UsageStats & { readonly nodeName: string; readonly startTime: string };
   readonly pods: readonly PodStats[];
 }
 
 /** The totals assume the same usage since the start. `limit`: the available memory. */
-function amounts({ cpu, memory }: ComputeUsage, startTime: string, now: number, limit: string | undefined): Used {
+function amounts({ cpu, memory }: ComputeUsage, startTime: string, now: number, limit: string | undefined): UsageStats {
   const time = formatTime(now);
   const seconds = Math.max(0, (now - Date.parse(startTime)) / 1000);
   const available = limit === undefined ? {} : { availableBytes: Math.max(0, quantityValue(limit) - memory) };

@@ -30,7 +30,7 @@ export class Expiry {
     return this.now() - this.ownSeenAt >= STALE_MS;
   }
 
-  see({ metadata: { name = "" }, spec }: NodeLease): void {
+  observe({ metadata: { name = "" }, spec }: NodeLease): void {
     const known = this.seen.get(name);
     if (known && known.renewTime === spec?.renewTime) return;
     const at = this.now();
@@ -44,7 +44,7 @@ export class Expiry {
     this.seen.delete(metadata.name ?? "");
   }
 
-  isOver({ metadata, spec }: NodeLease): boolean {
+  isExpired({ metadata, spec }: NodeLease): boolean {
     const since = Math.max(this.seen.get(metadata.name ?? "")?.at ?? 0, this.reconnectedAt);
     return !this.isStale && this.now() - since >= (spec?.leaseDurationSeconds ?? 0) * 1000;
   }

@@ -48,7 +48,7 @@ const MEMBER = "mockube.dev/nodes";
 const BY_KIND = "sharing/member";
 /** A failed renewal is retried at a random moment within this time. */
 const RETRY_MS = 5000;
-const RENEWALS_AT_ONCE = 50;
+const MAX_CONCURRENT_RENEWALS = 50;
 
 export function shareByLeases({
   informers,
@@ -57,9 +57,9 @@ export function shareByLeases({
   identity,
   own,
   isShared,
-  ...around
+  ...timing
 }: SharingOptions): Sharing {
-  const { clock, log } = around;
+  const { clock, log } = timing;
   const now = (): number => clock.now();
   const nodes = informers.informer<Node>(NODES);
   const leases = informers.informer<NodeLease>(LEASES);
@@ -86,12 +86,12 @@ export function shareByLeases({
     }
   };
   const renewals = new Map<string, Promise<unknown>>();
-  const inTurn = createLimiter(RENEWALS_AT_ONCE);
+  const limit = createLimiter(MAX_CONCURRENT_RENEWALS);
   /** Does not wait for the renewals, so that a request without a response delays no other node. */
   const startRenewals = async (): Promise<void> => {
     for (const name of held.due()) {
       if (renewals.has(name)) continue;
-      const renewal = inTurn(() => renew(name)).finally(() => renewals.delete(name));
+      const renewal = limit(() => renew(name)).finally(() => renewals.delete(name));
       renewals.set(name, renewal);
     }
   };
@@ -100,7 +100,7 @@ export function shareByLeases({
     if (!member.has(memberName)) await member.take(memberName, metadata);
     else if (member.due().length > 0) await member.renew(memberName, metadata);
     // a process that starts later would count a killed one as alive, until it has observed the expiry itself
-    const expired = leases.byIndex(BY_KIND, MEMBER).filter((lease) => expiry.isOver(lease));
+    const expired = leases.byIndex(BY_KIND, MEMBER).filter((lease) => expiry.isExpired(lease));
     await forEachConcurrently(expired, ({ metadata: { name = "", resourceVersion } }) =>
       client
         .delete(LEASE_NAMESPACE, name, { preconditions: { resourceVersion } })
@@ -112,7 +112,7 @@ export function shareByLeases({
     const { name = "" } = node.metadata;
     if (held.has(name)) return identity;
     const lease = held.find(name);
-    return lease && (isStopped(node) || !expiry.isOver(lease)) ? lease.spec?.holderIdentity : undefined;
+    return lease && (isStopped(node) || !expiry.isExpired(lease)) ? lease.spec?.holderIdentity : undefined;
   };
   const share = async (): Promise<void> => {
     const shared = nodes.list().filter((node) => isShared(node) && !node.metadata.deletionTimestamp);
@@ -126,7 +126,7 @@ export function shareByLeases({
     }
     const members = leases
       .byIndex(BY_KIND, MEMBER)
-      .flatMap((lease) => (expiry.isOver(lease) ? [] : (lease.spec?.holderIdentity ?? [])));
+      .flatMap((lease) => (expiry.isExpired(lease) ? [] : (lease.spec?.holderIdentity ?? [])));
     const { take, pass } = shareNodes(seen, [...new Set([identity, ...members])], identity);
     await forEachConcurrently(take, async (name) => {
       const node = nodes.get("", name);
@@ -139,25 +139,25 @@ export function shareByLeases({
     });
   };
 
-  const unfollow = leases.handle({
-    add: (lease) => expiry.see(lease),
+  const unsubscribe = leases.handle({
+    add: (lease) => expiry.observe(lease),
     update(lease) {
-      expiry.see(lease);
+      expiry.observe(lease);
       if (held.isLost(lease)) lose(lease.metadata.name ?? "");
     },
     delete: (lease) => expiry.forget(lease),
   });
-  const membership = repeat(renewMember, RENEWING_MS, "cannot renew the Lease of this process", around);
-  const renewing = repeat(startRenewals, RENEWING_MS, "cannot renew the Leases of nodes", around);
+  const membership = repeat(renewMember, RENEWING_MS, "cannot renew the Lease of this process", timing);
+  const renewing = repeat(startRenewals, RENEWING_MS, "cannot renew the Leases of nodes", timing);
   const sharing = membership.begun.then(() =>
-    repeat(share, SHARING_MS, "cannot share the nodes with other processes", around),
+    repeat(share, SHARING_MS, "cannot share the nodes with other processes", timing),
   );
   return {
     begun: sharing.then(({ begun }) => begun),
     async stop() {
       isStopping = true;
       await Promise.all([sharing.then(({ stop }) => stop()), membership.stop(), renewing.stop(), ...renewals.values()]);
-      unfollow();
+      unsubscribe();
       const names = held.names();
       for (const name of names) own.delete(name);
       try {

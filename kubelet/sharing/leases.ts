@@ -34,7 +34,7 @@ export const ownedBy = ({ metadata: { name = "", uid = "" } }: Node): object => 
 export class HeldLeases {
   private readonly held = new Map<string, HeldLease>();
   /** The Leases with which this process has given nodes away: its informer may show older ones. */
-  private readonly given = new Map<string, NodeLease>();
+  private readonly handedOver = new Map<string, NodeLease>();
 
   constructor(private readonly options: LeaseWriterOptions) {}
 
@@ -47,9 +47,9 @@ export class HeldLeases {
 
   /** The latest state that is known. */
   find(name: string): NodeLease | undefined {
-    const [shown, given] = [this.options.shown.get(LEASE_NAMESPACE, name), this.given.get(name)];
-    if (given && (!shown || versionOf(shown) <= versionOf(given))) return given;
-    this.given.delete(name);
+    const [shown, handedOver] = [this.options.shown.get(LEASE_NAMESPACE, name), this.handedOver.get(name)];
+    if (handedOver && (!shown || versionOf(shown) <= versionOf(handedOver))) return handedOver;
+    this.handedOver.delete(name);
     return shown;
   }
 
@@ -114,7 +114,7 @@ export class HeldLeases {
     const known = this.held.get(name);
     this.held.delete(name);
     const passed = known && (await this.write(known.lease, to).catch(ignoreErrors(isConflict, isNotFound)));
-    if (passed) this.given.set(name, passed);
+    if (passed) this.handedOver.set(name, passed);
   }
 
   private create(name: string, metadata: object): Promise<NodeLease> {
@@ -130,8 +130,8 @@ export class HeldLeases {
 
   private write(lease: NodeLease, holderIdentity: string | undefined): Promise<NodeLease> {
     const renewTime = microTimestamp(this.options.now());
-    const isNews = lease.spec?.holderIdentity !== holderIdentity;
-    const transition = isNews
+    const isNewHolder = lease.spec?.holderIdentity !== holderIdentity;
+    const transition = isNewHolder
       ? { acquireTime: renewTime, leaseTransitions: (lease.spec?.leaseTransitions ?? 0) + 1 }
       : {};
     const spec = { ...lease.spec, ...transition, holderIdentity, leaseDurationSeconds: LEASE_SECONDS, renewTime };

@@ -28,16 +28,16 @@ class OwnObjects<T extends Node | Pod> implements Informer<T> {
   ) {
     all.addIndex(BY_NODE, (object) => [nodeOf(object)]);
     all.handle({
-      add: (object) => this.tell(undefined, object),
-      update: (object, old) => this.tell(old, object),
-      delete: (object) => this.tell(object, undefined),
+      add: (object) => this.dispatch(undefined, object),
+      update: (object, old) => this.dispatch(old, object),
+      delete: (object) => this.dispatch(object, undefined),
     });
   }
 
   private readonly isOwn = (object: T | undefined): object is T =>
     object !== undefined && this.own.has(this.nodeOf(object));
 
-  private tell(old: T | undefined, object: T | undefined): void {
+  private dispatch(old: T | undefined, object: T | undefined): void {
     for (const handler of this.handlers) {
       if (this.isOwn(object)) {
         if (this.isOwn(old)) handler.update?.(object, old);

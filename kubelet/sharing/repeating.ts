@@ -13,20 +13,20 @@ export interface RepeatingWork {
 export function repeat(
   work: () => Promise<void>,
   ms: number,
-  what: string,
+  failureMessage: string,
   { clock, log }: { readonly clock: Clock; readonly log: Logger },
 ): RepeatingWork {
   let timer: Timer;
   let isStopped = false;
   const run = (): Promise<void> =>
     work()
-      .catch((error: unknown) => log.warn({ error: describeError(error) }, what))
+      .catch((error: unknown) => log.warn({ error: describeError(error) }, failureMessage))
       .then(() => {
-        if (!isStopped) timer = clock.setTimeout(again, ms, "periodic");
+        if (!isStopped) timer = clock.setTimeout(runAgain, ms, "periodic");
       });
   const begun = run();
   let last = begun;
-  const again = (): void => {
+  const runAgain = (): void => {
     last = run();
   };
   return {

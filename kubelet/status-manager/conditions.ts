@@ -24,7 +24,7 @@ const DISRUPTION_TARGET = "DisruptionTarget";
 
 type ConditionState = Pick<PodCondition, "status" | "reason" | "message">;
 const TRUE: ConditionState = { status: "True" };
-const because = (reason: string, message?: string): ConditionState => ({
+const falseBecause = (reason: string, message?: string): ConditionState => ({
   status: "False",
   reason,
   ...(message ? { message } : {}),
@@ -39,16 +39,18 @@ export function initialized(runtime: PodRuntime, phase: string): ConditionState 
     .filter((c) => (c.role === "init" ? !c.ready : c.role === "sidecar" && !c.started))
     .map((c) => c.spec.name);
   return incomplete.length > 0
-    ? because("ContainersNotInitialized", `containers with incomplete status: ${names(incomplete)}`)
+    ? falseBecause("ContainersNotInitialized", `containers with incomplete status: ${names(incomplete)}`)
     : TRUE;
 }
 
 /** Source: GenerateContainersReadyCondition. */
 function containersReady(runtime: PodRuntime, phase: string): ConditionState {
-  if (phase === "Succeeded") return because("PodCompleted");
-  if (phase === "Failed") return because("PodFailed");
+  if (phase === "Succeeded") return falseBecause("PodCompleted");
+  if (phase === "Failed") return falseBecause("PodFailed");
   const unready = runtime.containers.filter((c) => c.role !== "init" && !c.ready).map((c) => c.spec.name);
-  return unready.length > 0 ? because("ContainersNotReady", `containers with unready status: ${names(unready)}`) : TRUE;
+  return unready.length > 0
+    ? falseBecause("ContainersNotReady", `containers with unready status: ${names(unready)}`)
+    : TRUE;
 }
 
 /** `others`: conditions that readiness gates can name. Source: GeneratePodReadyCondition. */
@@ -62,13 +64,13 @@ export function ready(pod: Pod, runtime: PodRuntime, phase: string, others: read
     else if (found.status !== "True")
       missing.push(`the status of pod readiness gate "${gate.conditionType}" is not "True", but ${found.status}`);
   }
-  return missing.length > 0 ? because("ReadinessGatesNotReady", missing.join(", ")) : TRUE;
+  return missing.length > 0 ? falseBecause("ReadinessGatesNotReady", missing.join(", ")) : TRUE;
 }
 
 /** Source: GenerateAllContainersRestartingCondition. */
 function allRestarting(runtime: PodRuntime, phase: string): ConditionState {
-  if (phase === "Succeeded") return because("PodCompleted");
-  if (phase === "Failed") return because("PodFailed");
+  if (phase === "Succeeded") return falseBecause("PodCompleted");
+  if (phase === "Failed") return falseBecause("PodFailed");
   if (!needsPodRestart(runtime)) return { status: "False" };
   return {
     status: "True",

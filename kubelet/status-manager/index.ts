@@ -9,7 +9,7 @@ import type { PodRejection } from "../allocation/admission.js";
 import type { Resizing } from "../allocation/resizing.js";
 import { withClaimedDevices } from "../devices/claimed.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
-import { podStatus, refusedStatus } from "./status.js";
+import { podStatus, rejectedStatus } from "./status.js";
 import type { TerminationCounts } from "./terminations.js";
 
 interface StatusManagerOptions {
@@ -54,7 +54,12 @@ export function createStatusManager({
       let written: readonly [before: PodStatus | undefined, after: PodStatus] | undefined;
       try {
         await write(pod, runtime, (current) => {
-          const status = podStatus(resizing.shown(current, runtime), runtime, hostIP(runtime.node), timestamp(now()));
+          const status = podStatus(
+            resizing.podForStatus(current, runtime),
+            runtime,
+            hostIP(runtime.node),
+            timestamp(now()),
+          );
           const claimOf = (name: string) => deviceClaim(runtime.namespace, name);
           const after = withClaimedDevices(resizing.complete(status, current, runtime), current, claimOf);
           written = [current.status, after];
@@ -67,6 +72,6 @@ export function createStatusManager({
       }
     },
     reject: (pod, runtime, refusal) =>
-      write(pod, runtime, (current) => refusedStatus(current, refusal, timestamp(now()))),
+      write(pod, runtime, (current) => rejectedStatus(current, refusal, timestamp(now()))),
   };
 }

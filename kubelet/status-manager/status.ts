@@ -18,15 +18,15 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
   let waiting = 0;
   let running = 0;
   let stopped = 0;
-  let stoppedForGood = 0;
+  let stoppedPermanently = 0;
   let succeeded = 0;
-  const isForGood = (c: ContainerRuntime, { exitCode, reason }: ContainerExit): boolean =>
-    reason !== RESTARTING_ALL && !c.again && !shouldRestartContainer(c, policy, exitCode);
+  const isPermanent = (c: ContainerRuntime, { exitCode, reason }: ContainerExit): boolean =>
+    reason !== RESTARTING_ALL && !c.forceRestart && !shouldRestartContainer(c, policy, exitCode);
   for (const c of runtime.containers) {
     const ended = c.state.kind === "terminated" ? c.state : c.state.kind === "waiting" ? c.last : undefined;
     if (c.role === "init") {
       if (!ended) pendingInit++;
-      else if (ended.exitCode !== 0 && isForGood(c, ended)) return "Failed";
+      else if (ended.exitCode !== 0 && isPermanent(c, ended)) return "Failed";
     } else if (c.role === "sidecar") {
       if (c.state.kind === "running") {
         running++;
@@ -38,7 +38,7 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
     } else if (c.state.kind === "running") running++;
     else if (ended) {
       stopped++;
-      if (isForGood(c, ended)) stoppedForGood++;
+      if (isPermanent(c, ended)) stoppedPermanently++;
       if (c.state.kind === "terminated" && ended.exitCode === 0) succeeded++;
     } else waiting++;
   }
@@ -48,7 +48,7 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
   if (running > 0) return "Running";
   if (stopped === 0) return "Pending";
   if (terminal) return stopped === succeeded ? "Succeeded" : "Failed";
-  if (stopped !== stoppedForGood) return "Running";
+  if (stopped !== stoppedPermanently) return "Running";
   return stopped === succeeded ? "Succeeded" : "Failed";
 }
 
@@ -94,7 +94,7 @@ function containerStatus(pod: Pod, known: ContainerRuntime): ContainerStatus {
               ...(c.state.message ? { message: c.state.message } : {}),
             },
           };
-  const user = exists ? userOf(pod, c.spec, c.course?.user) : undefined;
+  const user = exists ? userOf(pod, c.spec, c.prediction?.user) : undefined;
   return {
     name: c.spec.name,
     state,
@@ -130,19 +130,19 @@ const byName = (a: ContainerRuntime, b: ContainerRuntime): number =>
  * Fields of a pod's status that other clients write, and that the kubelet keeps. Source: status_manager.go
  * mergePodStatus.
  */
-const OF_OTHERS = [
+const FOREIGN_FIELDS = [
   "resourceClaimStatuses",
   "extendedResourceClaimStatus",
   "nodeAllocatableResourceClaimStatuses",
 ] as const;
-const ofOthers = (status: PodStatus): Partial<PodStatus> =>
-  Object.fromEntries(OF_OTHERS.flatMap((name) => (status[name] === undefined ? [] : [[name, status[name]]])));
+const foreignFields = (status: PodStatus): Partial<PodStatus> =>
+  Object.fromEntries(FOREIGN_FIELDS.flatMap((name) => (status[name] === undefined ? [] : [[name, status[name]]])));
 
 /**
  * The kubelet reports a container as waiting until its postStart hook is done. Source: kuberuntime_container.go
  * startContainer.
  */
-function asSeen(runtime: PodRuntime): PodRuntime {
+function withPendingHooks(runtime: PodRuntime): PodRuntime {
   if (!runtime.containers.some((c) => c.postStart === "open")) return runtime;
   const state = {
     kind: "waiting",
@@ -156,7 +156,7 @@ function asSeen(runtime: PodRuntime): PodRuntime {
  * transition times stay. `hostIP` is the node's address. Source: kubelet_pods.go generateAPIPodStatus.
  */
 export function podStatus(pod: Pod, known: PodRuntime, hostIP: string, now: string): PodStatus {
-  const runtime = asSeen(known);
+  const runtime = withPendingHooks(known);
   const old = pod.status ?? {};
   let phase = podPhase(pod, runtime);
   // A pod never leaves a terminal phase, whichever client has set it.
@@ -164,7 +164,7 @@ export function podStatus(pod: Pod, known: PodRuntime, hostIP: string, now: stri
   const inits = runtime.containers.filter((c) => c.role !== "main");
   const mains = runtime.containers.filter((c) => c.role === "main").sort(byName);
   const ip = runtime.ip ?? (pod.spec?.hostNetwork ? hostIP : undefined);
-  const said = (what: "message" | "reason"): object => {
+  const failureField = (what: "message" | "reason"): object => {
     const text = runtime.failure?.[what] ?? (old.phase === phase && old[what]);
     return text ? { [what]: text } : {};
   };
@@ -172,8 +172,8 @@ export function podStatus(pod: Pod, known: PodRuntime, hostIP: string, now: stri
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
     phase,
     conditions: podConditions(pod, runtime, phase, now),
-    ...said("message"),
-    ...said("reason"),
+    ...failureField("message"),
+    ...failureField("reason"),
     hostIP,
     hostIPs: [{ ip: hostIP }],
     ...(ip ? { podIP: ip, podIPs: [{ ip }] } : {}),
@@ -184,7 +184,7 @@ export function podStatus(pod: Pod, known: PodRuntime, hostIP: string, now: stri
       ? { ephemeralContainerStatuses: [...runtime.ephemeral].sort(byName).map((c) => containerStatus(pod, c)) }
       : {}),
     qosClass: old.qosClass ?? "BestEffort",
-    ...ofOthers(old),
+    ...foreignFields(old),
   };
   // InPlacePodLevelResourcesVerticalScaling (on in 1.36): every pod reports its pod-level resources.
   const [requests, limits] = [podRequirements(pod, "requests"), podRequirements(pod, "limits")];
@@ -200,7 +200,7 @@ export function podStatus(pod: Pod, known: PodRuntime, hostIP: string, now: stri
  * The status of a pod that its node has rejected. Sources: kubelet.go rejectPod, status_manager.go
  * updateStatusInternal, mergePodStatus.
  */
-export function refusedStatus(pod: Pod, { reason, message }: PodRejection, now: string): PodStatus {
+export function rejectedStatus(pod: Pod, { reason, message }: PodRejection, now: string): PodStatus {
   const { conditions = [], qosClass, startTime = now, ...old } = pod.status ?? {};
   const others = conditions.filter((c) => !(KUBELET_CONDITIONS as readonly string[]).includes(c.type));
   return {
@@ -211,6 +211,6 @@ export function refusedStatus(pod: Pod, { reason, message }: PodRejection, now: 
     reason,
     startTime,
     ...(qosClass ? { qosClass } : {}),
-    ...ofOthers(old),
+    ...foreignFields(old),
   };
 }

@@ -20,7 +20,7 @@ import type { ControllerContext, RunningController } from "../../client/componen
 import { isNotFound } from "../../client/errors.js";
 import { getAttachableVolume, isControllerAttached } from "../../client/helpers/attachable-volumes.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
-import { isBack, isStopped } from "../node/status.js";
+import { hasRecovered, isStopped } from "../node/status.js";
 
 interface AttachmentsOptions {
   client(node: string): Client;
@@ -108,7 +108,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
     add: (node) => queue.add(node.metadata.name ?? ""),
     update(node, old) {
       const name = node.metadata.name ?? "";
-      if (isBack(node, old) || isControllerAttached(node) !== isControllerAttached(old)) queue.add(name);
+      if (hasRecovered(node, old) || isControllerAttached(node) !== isControllerAttached(old)) queue.add(name);
       const waits = waiting.get(name);
       if (!waits || namesIn(node.status?.volumesAttached) === namesIn(old.status?.volumesAttached)) return;
       for (const { name: volume } of node.status?.volumesAttached ?? []) {

@@ -28,7 +28,7 @@ const SYSTEM = [
 const ABSENT = ["/run/docker.sock", "/var/run/docker.sock", "/var/lib/docker", "/run/crio", "/var/run/crio"];
 const ROOTS = new Set(["/", "/media", "/mnt", "/opt", "/root", "/srv", "/tmp"]);
 
-const WORDS: Readonly<Record<string, string>> = {
+const TYPE_DESCRIPTIONS: Readonly<Record<string, string>> = {
   Directory: "a directory",
   DirectoryOrCreate: "a directory",
   File: "a file",
@@ -50,7 +50,7 @@ export class NodeDisk {
 
   constructor(
     /** Finds what is at a path on the machine's disk. */
-    private readonly look: (path: string) => HostPathKind | "link" | undefined = () => undefined,
+    private readonly stat: (path: string) => HostPathKind | "link" | undefined = () => undefined,
     /** Creates a path there, so that it outlives this kubelet even if no program ever mounts it. */
     private readonly create: (path: string, kind: HostPathKind) => void = () => {},
   ) {}
@@ -61,8 +61,8 @@ export class NodeDisk {
    */
   setUp({ path, type = "" }: HostPath): string | undefined {
     const at = clean(path);
-    const word = WORDS[type];
-    if (word === undefined) return undefined;
+    const description = TYPE_DESCRIPTIONS[type];
+    if (description === undefined) return undefined;
     if (type.endsWith("OrCreate") && this.kindOf(at) === undefined) {
       if (type === "DirectoryOrCreate") this.make(at, "directory");
       else if (this.kindOf(parentOf(at)) === undefined) return `open ${path}: no such file or directory`;
@@ -71,8 +71,8 @@ export class NodeDisk {
     const kind = this.kindOf(at);
     // a simulated file can stand for a socket or a device of the system
     const isStandIn = kind === "file" && type !== "Directory" && type !== "DirectoryOrCreate" && isSystem(at);
-    const isRight = kind === "any" || isStandIn || (kind !== undefined && word === `a ${kind}`);
-    return isRight ? undefined : `hostPath type check failed: ${path} is not ${word}`;
+    const isRight = kind === "any" || isStandIn || (kind !== undefined && description === `a ${kind}`);
+    return isRight ? undefined : `hostPath type check failed: ${path} is not ${description}`;
   }
 
   /** Why the path of a local volume cannot be mounted. Source: pkg/volume/local getGlobalLocalPath. */
@@ -88,7 +88,7 @@ export class NodeDisk {
   }
 
   private kindOf(path: string): HostPathKind | "any" | undefined {
-    const real = this.look(path);
+    const real = this.stat(path);
     // the target of the link is not checked
     if (real === "link") return "any";
     const made = real ?? this.made.get(path);

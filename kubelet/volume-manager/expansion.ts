@@ -22,7 +22,7 @@ import { claimOf } from "./volumes.js";
 
 const MIGRATED_TO = "pv.kubernetes.io/migrated-to";
 /** How long a file system takes to grow. */
-const GROWS = { brisk: 300, real: 1500 };
+const EXPANSION_DURATION = { brisk: 300, real: 1500 };
 
 /**
  * The size to which a node must grow the claim's file system; undefined where it need not. Only CSI volumes grow on the
@@ -31,8 +31,8 @@ const GROWS = { brisk: 300, real: 1500 };
 export function nodeExpansion(claim: PersistentVolumeClaim, volume: PersistentVolume): string | undefined {
   if (claim.status?.phase !== "Bound" || volume.spec.claimRef?.uid !== claim.metadata.uid) return undefined;
   if (!volume.spec.csi && !volume.metadata.annotations?.[MIGRATED_TO]) return undefined;
-  const [has, holds] = [claim.status.capacity?.storage, volume.spec.capacity?.storage];
-  if (has === undefined || holds === undefined || compareQuantity(has, holds) >= 0) return undefined;
+  const [claimSize, holds] = [claim.status.capacity?.storage, volume.spec.capacity?.storage];
+  if (claimSize === undefined || holds === undefined || compareQuantity(claimSize, holds) >= 0) return undefined;
   const state = resizeState(claim);
   const allocated = claim.status.allocatedResources?.storage;
   if (!state && allocated === undefined) return holds;
@@ -40,7 +40,7 @@ export function nodeExpansion(claim: PersistentVolumeClaim, volume: PersistentVo
 }
 
 /** Whether the pod mounts the claim as writable. Volumes that are mounted read-only do not grow. */
-const writes = (pod: Pod, name: string): boolean =>
+const mountsWritable = (pod: Pod, name: string): boolean =>
   pod.spec.volumes?.some((v) => claimOf(pod, v) === name && !v.persistentVolumeClaim?.readOnly) === true;
 
 interface ExpansionOptions {
@@ -62,36 +62,41 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
   const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
   const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
   /** When a node has begun to grow a claim. */
-  const begun = new Map<string, number>();
+  const startedAt = new Map<string, number>();
 
   const sizeFor = (claim: PersistentVolumeClaim | undefined): string | undefined => {
     const volume = claim?.spec?.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
     return claim && volume && nodeExpansion(claim, volume);
   };
 
-  const grow = async (key: string): Promise<ReconcileResult> => {
+  const expand = async (key: string): Promise<ReconcileResult> => {
     const [namespace, name] = key.split("/");
     const claim = claims.get(namespace, name);
     const size = sizeFor(claim);
-    const pod = claim && size && options.users(namespace, name).find((p) => writes(p, name));
+    const pod = claim && size && options.users(namespace, name).find((p) => mountsWritable(p, name));
     if (!claim || !size || !pod) {
-      begun.delete(key);
+      startedAt.delete(key);
       return undefined;
     }
     const node = pod.spec.nodeName as string;
-    const write = (change: (now: PersistentVolumeClaim) => PersistentVolumeClaim): Promise<PersistentVolumeClaim> =>
+    const write = (change: (current: PersistentVolumeClaim) => PersistentVolumeClaim): Promise<PersistentVolumeClaim> =>
       options
         .client(node)
         .resource<PersistentVolumeClaim>(CLAIMS)
-        .modify(namespace, name, (now) => (now.metadata.uid === claim.metadata.uid ? change(now) : undefined), {
-          subresource: "status",
-        });
-    const since = begun.get(key);
+        .modify(
+          namespace,
+          name,
+          (current) => (current.metadata.uid === claim.metadata.uid ? change(current) : undefined),
+          {
+            subresource: "status",
+          },
+        );
+    const since = startedAt.get(key);
     if (since === undefined) {
-      begun.set(key, ctx.clock.now());
+      startedAt.set(key, ctx.clock.now());
       if (resizeState(claim) === "NodeResizePending") await write(markNodeResizeInProgress);
     }
-    const left = (since ?? ctx.clock.now()) + atPace(GROWS, options.pace) - ctx.clock.now();
+    const left = (since ?? ctx.clock.now()) + atPace(EXPANSION_DURATION, options.pace) - ctx.clock.now();
     if (left > 0) return { requeueAfterMs: left };
     const text = `MountVolume.NodeExpandVolume succeeded for volume "${claim.spec.volumeName}" ${node}`;
     const events = options.recorder(node);
@@ -102,8 +107,8 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
       "FileSystemResizeSuccessful",
       text,
     );
-    await write((now) => markResizeFinished(now, size));
-    begun.delete(key);
+    await write((current) => markResizeFinished(current, size));
+    startedAt.delete(key);
     return undefined;
   };
 
@@ -112,26 +117,26 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     workers: 64,
     reconcile: async (key) => {
       try {
-        return await grow(key);
+        return await expand(key);
       } catch (error) {
         if (isNotFound(error)) return undefined;
         throw error;
       }
     },
   });
-  const look = (claim: PersistentVolumeClaim): void => {
+  const enqueue = (claim: PersistentVolumeClaim): void => {
     if (sizeFor(claim)) queue.add(keyOf(claim));
   };
   const stop = claims.handle({
     canWait: true,
-    add: look,
-    update: look,
-    delete: (claim) => void begun.delete(keyOf(claim)),
+    add: enqueue,
+    update: enqueue,
+    delete: (claim) => void startedAt.delete(keyOf(claim)),
   });
   return {
     holds(pod, name) {
       const { namespace = "" } = pod.metadata;
-      if (!sizeFor(claims.get(namespace, name)) || !writes(pod, name)) return false;
+      if (!sizeFor(claims.get(namespace, name)) || !mountsWritable(pod, name)) return false;
       queue.add(`${namespace}/${name}`);
       return true;
     },

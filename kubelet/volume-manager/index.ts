@@ -55,7 +55,7 @@ interface VolumeManagerOptions {
 }
 
 /** Why a pod does not have its volumes yet. */
-interface LackOfVolumes {
+interface VolumeBlockers {
   /** Claims that are not bound. */
   readonly unbound: readonly string[];
   /** PersistentVolumes that are not attached to the pod's node. */
@@ -74,7 +74,7 @@ export interface VolumeManager extends RunningController {
   /** Volumes that cannot be set up. */
   faults(pod: Pod): readonly SetUpFailure[];
   setUp(pod: Pod): PodEvent[];
-  lackOf(pod: Pod): LackOfVolumes;
+  blockersOf(pod: Pod): VolumeBlockers;
   /** The pod has mounted or unmounted its volumes. */
   changed(pod: Pod): void;
   forgetNode(name: string): void;
@@ -159,15 +159,16 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     unattached(pod) {
       const names = attachments.missing(pod);
       if (names.length === 0) return [];
-      const behind = (claim = ""): string => claims.get(pod.metadata.namespace ?? "", claim)?.spec?.volumeName ?? "";
-      return usedVolumes(pod).flatMap((v) => (names.includes(behind(claimOf(pod, v))) ? [v.name] : []));
+      const boundVolume = (claim = ""): string =>
+        claims.get(pod.metadata.namespace ?? "", claim)?.spec?.volumeName ?? "";
+      return usedVolumes(pod).flatMap((v) => (names.includes(boundVolume(claimOf(pod, v))) ? [v.name] : []));
     },
     faults: (pod) => [
       ...findConfigFailures(pod).map(({ volume, message }) => ({ volume, event: notMounted(volume, message) })),
       ...setUpFailuresOf(pod),
     ],
     setUp: (pod) => setUp(pod, storageOf(pod)),
-    lackOf: (pod) => ({
+    blockersOf: (pod) => ({
       unbound: claimsOf(pod).filter(
         (name) => claims.get(pod.metadata.namespace ?? "", name)?.status?.phase !== "Bound",
       ),

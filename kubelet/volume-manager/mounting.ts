@@ -1,17 +1,17 @@
 /** The stages in which a pod's volumes are mounted. */
 import type { PodEvent } from "../events.js";
-import { AT_ONCE } from "../pace.js";
+import { NO_DELAY } from "../pace.js";
 import type { Interrupt } from "../pod-workers/interrupts.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
-import { backedOff } from "../runtime-manager/turns.js";
+import { backedOff } from "../runtime-manager/start-order.js";
 import { createFailedMountEvent } from "./volumes.js";
 
 /**
  * A missing pull secret is only a warning, as the image may be public. Source: kubelet_pods.go getPullSecretsForPod.
  */
-function withoutSecrets({ images, pod }: PodView): PodEvent[] {
+function missingSecretEvents({ images, pod }: PodView): PodEvent[] {
   const missing = images.missingSecrets(pod);
   if (missing.length === 0) return [];
   const message = `Unable to retrieve some image pull secrets (${missing.join(", ")}); attempting to pull the image may not succeed.`;
@@ -23,7 +23,7 @@ export const MOUNTING: readonly PodStage[] = [
   {
     name: "volumes fail",
     match: ({ runtime, volumes, pod }) => !runtime.mounted && !runtime.terminated && volumes.faults(pod).length > 0,
-    duration: () => AT_ONCE,
+    duration: () => NO_DELAY,
     notBefore: ({ runtime }) => runtime.mounting?.retryAt ?? 0,
     apply: ({ runtime, now, volumes, pod }) => {
       const failures = runtime.mounting?.failures ?? 0;
@@ -39,14 +39,14 @@ export const MOUNTING: readonly PodStage[] = [
     duration: () => ({ brisk: 200, real: 1000 }),
     apply: (view) => {
       view.runtime.mounted = true;
-      return [...view.volumes.setUp(view.pod), ...withoutSecrets(view)];
+      return [...view.volumes.setUp(view.pod), ...missingSecretEvents(view)];
     },
     silent: true,
   },
 ];
 
 /** How long the kubelet waits before it first checks the volumes: podAttachAndMountRetryInterval. */
-const FIRST_LOOK_MS = 300;
+const FIRST_CHECK_MS = 300;
 /**
  * How often the kubelet checks a pod again, after a failure (backOffPeriod) and without one (resyncInterval). Source:
  * pod_workers.go.
@@ -58,24 +58,24 @@ const RESYNC_MS = 60_000;
  * Repeats events while their cause lasts: volumes that cannot be mounted, and missing pull secrets. Returns the next
  * time; undefined where there is no such cause.
  */
-export function createSyncs(): (view: PodView) => Interrupt | undefined {
-  const looks = new WeakMap<PodRuntime, { readonly isMounted: boolean; readonly at: number }>();
+export function createEventRepeater(): (view: PodView) => Interrupt | undefined {
+  const checks = new WeakMap<PodRuntime, { readonly isMounted: boolean; readonly at: number }>();
   return (view) => {
     const { runtime, now, pod, volumes, images } = view;
     if (!runtime.startTime || runtime.terminated || pod.metadata.deletionTimestamp) return undefined;
     const isMounted = runtime.mounted;
     if (isMounted ? images.missingSecrets(pod).length === 0 : volumes.unprocessed(pod).length === 0) return undefined;
     const period = isMounted && !runtime.containers.some(backedOff) ? RESYNC_MS : BACK_OFF_MS;
-    let look = looks.get(runtime);
-    if (look?.isMounted !== isMounted) {
-      look = { isMounted, at: now + (isMounted ? period : FIRST_LOOK_MS) };
-      looks.set(runtime, look);
+    let check = checks.get(runtime);
+    if (check?.isMounted !== isMounted) {
+      check = { isMounted, at: now + (isMounted ? period : FIRST_CHECK_MS) };
+      checks.set(runtime, check);
     }
     return {
-      at: look.at,
+      at: check.at,
       apply() {
-        looks.set(runtime, { isMounted, at: now + period });
-        if (isMounted) return { events: withoutSecrets(view), silent: true };
+        checks.set(runtime, { isMounted, at: now + period });
+        if (isMounted) return { events: missingSecretEvents(view), silent: true };
         const failed = volumes.faults(pod).map((f) => f.volume);
         return {
           events: [createFailedMountEvent(volumes.unprocessed(pod), failed, volumes.unattached(pod))],

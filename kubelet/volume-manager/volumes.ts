@@ -24,18 +24,20 @@ function usesOf({ spec }: Pod): VolumeUses {
 }
 
 /** A cache by pod spec, as each pod is asked several times, and specs never change in place. */
-const known = new WeakMap<object, readonly core.Volume[]>();
+const fallibleBySpec = new WeakMap<object, readonly core.Volume[]>();
 const NONE: readonly core.Volume[] = [];
 
 /** The ConfigMap that every namespace gets just after its creation. Pods do not wait for it. */
 export const ROOT_CA = "kube-root-ca.crt";
-const needs = ({ configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume): boolean =>
+const hasReferences = ({ configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume): boolean =>
   (configMap !== undefined && configMap.name !== ROOT_CA) ||
   secret !== undefined ||
   !!downwardAPI?.items?.some((file) => file.resourceFieldRef);
 
 const isFallible = (v: core.Volume): boolean =>
-  needs(v) || !!v.projected?.sources?.some(needs) || !!(v.persistentVolumeClaim ?? v.ephemeral ?? v.hostPath ?? v.csi);
+  hasReferences(v) ||
+  !!v.projected?.sources?.some(hasReferences) ||
+  !!(v.persistentVolumeClaim ?? v.ephemeral ?? v.hostPath ?? v.csi);
 
 /** The volumes that a container uses. Others are ignored, even invalid ones. */
 export function usedVolumes(pod: Pod): core.Volume[] {
@@ -47,10 +49,10 @@ export function usedVolumes(pod: Pod): core.Volume[] {
 export function findFallibleVolumes(pod: Pod): readonly core.Volume[] {
   const { spec } = pod;
   if (!spec?.volumes?.some(isFallible)) return NONE;
-  let found = known.get(spec);
+  let found = fallibleBySpec.get(spec);
   if (!found) {
     found = usedVolumes(pod).filter(isFallible);
-    known.set(spec, found);
+    fallibleBySpec.set(spec, found);
   }
   return found;
 }

@@ -5,8 +5,8 @@ import { Disks } from "../../containers/files/disk.js";
 import type { ProcessFiles } from "../../containers/files/files.js";
 import { type HostFileSystem, THIS_HOST, withExactInode } from "../../containers/files/host.js";
 import { escapeName, isPortableName, unescapeName } from "../../containers/files/stored-name.js";
-import { createFolders } from "../../kubelet/inside/folders.js";
-import { nodeFolder } from "../../kubelet/inside/recipe/folders.js";
+import { createFolders } from "../../kubelet/programs/folders.js";
+import { nodeFolder } from "../../kubelet/programs/launch-config/folders.js";
 import { HOSTS, type SimulatedHost } from "../support/hosts.js";
 import { machine, mounted, scratch, TIME, text } from "./files-mounted.js";
 
@@ -128,7 +128,7 @@ describe.each(Object.entries(HOSTS))("a volume on %s", (_, host) => {
         const folder = nodeFolder({ folders }, "n", `/srv/${name}`);
         expect(text(node.read(`/m/srv/${name}/${part}/f`))).toBe(name + part);
         expect(folders.read(folder, `${part}/f`)).toBe(name + part);
-        expect([folders.holds(folder, part), folders.holds(folder, `${part}/f/x`)]).toEqual([true, false]);
+        expect([folders.contains(folder, part), folders.contains(folder, `${part}/f/x`)]).toEqual([true, false]);
       }
     expect(["/srv/a:b", "/srv/DATA"].map((path) => folders.onNode("n", path))).toEqual(["directory", undefined]);
     expect(impossiblePaths(host, join(state, "nodes", "n"))).toEqual([]);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { exitOf } from "../../kubelet/told.js";
+import { exitOf } from "../../kubelet/annotations.js";
 import { onePod, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 

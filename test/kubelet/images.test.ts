@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { factsOf, missing } from "../../kubelet/images/index.js";
+import { factsOf, findMissingPart } from "../../kubelet/images/index.js";
 import { type ImageReference, parseReference } from "../../kubelet/images/reference.js";
 
 const DIGEST = `sha256:${"0123456789abcdef".repeat(4)}`;
@@ -44,11 +44,9 @@ describe("parseReference", () => {
 
 describe("the simulated registry", () => {
   it("treats localhost as unreachable unless it has a port", () => {
-    expect(["localhost/app", "localhost/app:dev", "localhost:5000/app"].map((image) => missing(known(image)))).toEqual([
-      "registry",
-      "registry",
-      undefined,
-    ]);
+    expect(
+      ["localhost/app", "localhost/app:dev", "localhost:5000/app"].map((image) => findMissingPart(known(image))),
+    ).toEqual(["registry", "registry", undefined]);
   });
   it.each([
     [
@@ -97,7 +95,7 @@ describe("the simulated registry", () => {
     ],
     ["images pinned by digest", `nginx@${DIGEST} nginx:1.161@${DIGEST}`],
   ])("has %s", (_title, images) =>
-    expect(images.split(" ").filter((image) => missing(known(image)) !== undefined)).toEqual([]),
+    expect(images.split(" ").filter((image) => findMissingPart(known(image)) !== undefined)).toEqual([]),
   );
   it.each([
     [
@@ -117,19 +115,19 @@ describe("the simulated registry", () => {
       "alpine:3.20-slim busybox:1.36-alpine ubuntu:22.04-lts debian:12-slimm node:22-fpm mysql:8.0-alpine openjdk:17-jdkk docker:28-in registry.k8s.io/kube-proxy:v1.36.0-dev eclipse-temurin:9",
     ],
   ])("does not have %s", (_title, images) =>
-    expect(images.split(" ").filter((image) => missing(known(image)) !== "tag")).toEqual([]),
+    expect(images.split(" ").filter((image) => findMissingPart(known(image)) !== "tag")).toEqual([]),
   );
   it("does not have well-known misspelt repositories", () =>
     expect(
       ["ngnix", "postgress:16", "docker.io/library/busybx", "mysq"].filter(
-        (image) => missing(known(image)) !== "repository",
+        (image) => findMissingPart(known(image)) !== "repository",
       ),
     ).toEqual([]));
   it("has any other repository, even with a similar name", () =>
     expect(
       "cart store app nginy nginx2 my/ngnix registry.local/ngnix:1 redis-cart web:1.161 constructor"
         .split(" ")
-        .filter((i) => missing(known(i))),
+        .filter((i) => findMissingPart(known(i))),
     ).toEqual([]));
 });
 

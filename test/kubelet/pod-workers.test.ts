@@ -68,7 +68,7 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
       reject: async (_pod, _runtime, { reason }) => void calls.push(`rejected: ${reason}`),
     },
     allocations: { admit: () => undefined, release: () => calls.push("released") },
-    resizing: { isDue: () => false, look: (pod) => ({ pod, events: [] }), next: () => undefined },
+    resizing: { isDue: () => false, sync: (pod) => ({ pod, events: [] }), next: () => undefined },
     ...neighbours,
   });
   /** Syncs the pod, and returns the recorded calls. */

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import type { Probe } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import { createImageBehaviour, type Failing } from "../../kubelet/behaviour.js";
-import type { ProbeResult } from "../../kubelet/inside/asking.js";
-import type { Runner } from "../../kubelet/inside/runner.js";
+import { createImageBehaviour, type ProbeFailureWindow } from "../../kubelet/behaviour.js";
 import { nextProbe } from "../../kubelet/prober.js";
+import type { ProbeResult } from "../../kubelet/programs/run-probe.js";
+import type { Runner } from "../../kubelet/programs/runner.js";
 import {
   type ContainerRuntime,
   newRuntime,
@@ -14,14 +14,14 @@ import {
 } from "../../kubelet/runtime-manager/runtime.js";
 
 const START = Date.parse("2025-01-01T00:00:00Z");
-const NEVER_PASSES: Failing = { from: 0, until: Number.POSITIVE_INFINITY };
+const NEVER_PASSES: ProbeFailureWindow = { from: 0, until: Number.POSITIVE_INFINITY };
 
 interface Probed {
   readonly type: ProbeType;
   readonly probe?: Partial<Probe>;
   readonly before?: Partial<Pick<ContainerRuntime, "started" | "ready">>;
   /** When the probe fails; or else what the container's program answers. */
-  readonly failing?: Failing;
+  readonly failing?: ProbeFailureWindow;
   readonly answer?: ProbeResult;
 }
 
@@ -39,7 +39,7 @@ function probe({ type, probe, before = { started: true, ready: false }, failing,
   Object.assign(c, before);
   const runner =
     answer &&
-    ({ answers: () => true, ask: (_, __, ___, done) => done(answer), stop: () => {} } as Partial<Runner> as Runner);
+    ({ canProbe: () => true, probe: (_, __, ___, done) => done(answer), stop: () => {} } as Partial<Runner> as Runner);
   const behaviour = { ...createImageBehaviour("any"), failing: () => failing };
   const reasons: string[] = [];
   for (let now = START; now <= START + seconds * 1000; now += 1000)

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { Pod } from "../../client/api.js";
 import { createImageBehaviour } from "../../kubelet/behaviour.js";
-import type { Runner } from "../../kubelet/inside/runner.js";
 import { createNetwork } from "../../kubelet/network.js";
 import type { PodView } from "../../kubelet/pod-workers/view.js";
+import type { Runner } from "../../kubelet/programs/runner.js";
 import { createRuntimeManager } from "../../kubelet/runtime-manager/index.js";
 import { recoverRuntime } from "../../kubelet/runtime-manager/recover.js";
 import { backOff, crashLoopsAt } from "../../kubelet/runtime-manager/restarts.js";

@@ -63,7 +63,7 @@ describe("the volume manager", () => {
       fault === undefined ? [] : [`error processing PVC a/data: ${fault}`],
     );
     expect(manager.areReady(claimed)).toBe(fault === undefined);
-    expect(manager.lackOf(claimed).unbound).toEqual(objects[0]?.status.phase === "Bound" ? [] : ["data"]);
+    expect(manager.blockersOf(claimed).unbound).toEqual(objects[0]?.status.phase === "Bound" ? [] : ["data"]);
   });
   it.each<[string, Omit<Volume, "name">, string | undefined]>([
     ["mounts an existing ConfigMap", { configMap: { name: "there" } }, undefined],
@@ -96,7 +96,7 @@ describe("the volume manager", () => {
       claim("Bound"),
       volume({ csi: { driver: "d", volumeHandle: "h" } }),
     ]);
-    expect([manager.areReady(claimed), manager.unattached(claimed), manager.lackOf(claimed).unattached]).toEqual([
+    expect([manager.areReady(claimed), manager.unattached(claimed), manager.blockersOf(claimed).unattached]).toEqual([
       false,
       ["v"],
       ["pv"],

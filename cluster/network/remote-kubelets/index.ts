@@ -12,7 +12,7 @@ import { connect as connectSafely, type TLSSocket } from "node:tls";
 import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
 import { NODES, type Node, PODS, type Pod } from "../../../client/api.js";
 import type { Informers } from "../../../client/client.js";
-import type { KubeletPlace } from "../../../kubelet/node/status.js";
+import type { KubeletEndpoint } from "../../../kubelet/node/status.js";
 import type { KeyAndCert } from "../../../server/auth/ca.js";
 import type { ContainerReference, LogStream, StreamingRuntime } from "../../../server/streams/pods.js";
 import { execOverWebSocket, portForwardOverWebSocket } from "./streams.js";
@@ -20,7 +20,7 @@ import { execOverWebSocket, portForwardOverWebSocket } from "./streams.js";
 const DIAL_TIMEOUT_MS = 30_000;
 
 /** Where a node says that its kubelet is. Host names are not looked up. */
-function kubeletAddress(node: Node | undefined): KubeletPlace | undefined {
+function kubeletAddress(node: Node | undefined): KubeletEndpoint | undefined {
   const { addresses = [], daemonEndpoints } = node?.status ?? {};
   const address = addresses.find((one) => one.type === "InternalIP" && isIP(one.address) > 0)?.address;
   const port = daemonEndpoints?.kubeletEndpoint?.Port;
@@ -51,7 +51,7 @@ function logQuery(options: PodLogOptions): string {
 /** `identity`: the client certificate by which the kubelets know this API server. */
 export function createRemoteKubeletRuntime(informers: () => Informers, identity: () => KeyAndCert): StreamingRuntime {
   /** Like kube-apiserver without `--kubelet-certificate-authority`, this does not verify the kubelet's certificate. */
-  const dial = async ({ address: host, port }: KubeletPlace): Promise<TLSSocket> => {
+  const dial = async ({ address: host, port }: KubeletEndpoint): Promise<TLSSocket> => {
     const { key, cert } = identity();
     const socket = connectSafely({ host, port, key, cert, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] });
     const timer = setTimeout(() => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`)), DIAL_TIMEOUT_MS);

@@ -42,7 +42,7 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
   const metadataFile = (folder: string): string => join(folder, "about.json");
   /**
    * Fills a staging folder, then renames it. Leftovers such as `.pvc-1.gone` are removed at the next start
-   * (kubelet/inside/folders.ts).
+   * (kubelet/programs/folders.ts).
    */
   const createAtomically = (name: string, fill: (folder: string) => void): void => {
     const [staging, target] = [join(root, `.${name}.gone`), join(root, name)];

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { ProgramActivity } from "../../../containers/container.js";
-import { endsWell, isQuiet } from "../../../kubelet/command.js";
-import type { ContainerCourse } from "../../../kubelet/course.js";
-import { classifyContainer } from "../../../kubelet/inside/classify.js";
-import type { Recipe } from "../../../kubelet/inside/types.js";
+import { isQuiet, succeedsWithin } from "../../../kubelet/command.js";
+import type { ContainerPrediction } from "../../../kubelet/prediction.js";
+import { classifyContainer } from "../../../kubelet/programs/classify.js";
+import type { LaunchConfig } from "../../../kubelet/programs/types.js";
 import type { ContainerRuntime } from "../../../kubelet/runtime-manager/runtime.js";
 
 describe("isQuiet (commands that only wait or exit)", () => {
@@ -34,11 +34,11 @@ describe("an exec probe", () => {
     ["must be run for exit 1", ["sh", "-c", "exit 1"], false],
     ["must be run for a sleep above the timeout", ["sleep", "5"], false],
     ["must be run if it reads a file", ["cat", "/ready"], false],
-  ])("%s", (_title, words, expected) => expect(endsWell(words, 1)).toBe(expected));
+  ])("%s", (_title, words, expected) => expect(succeedsWithin(words, 1)).toBe(expected));
 });
 
 describe("classifyContainer", () => {
-  const recipe = (): Recipe => ({
+  const recipe = (): LaunchConfig => ({
     image: "",
     command: ["sleep", "5"],
     env: new Map(),
@@ -46,7 +46,7 @@ describe("classifyContainer", () => {
     address: "",
     mounts: [],
   });
-  const runtime = (container: object, course?: ContainerCourse): ContainerRuntime => {
+  const runtime = (container: object, course?: ContainerPrediction): ContainerRuntime => {
     const spec = { name: "c", image: "busybox:1.37", ...container };
     return {
       spec,
@@ -55,7 +55,7 @@ describe("classifyContainer", () => {
       restarts: 0,
       started: false,
       ready: false,
-      ...(course ? { course } : {}),
+      ...(course ? { prediction: course } : {}),
     };
   };
   const asked: unknown[] = [];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ConfigObject } from "../../../kubelet/config.js";
 import type { Pace } from "../../../kubelet/index.js";
-import { ConfigHistory } from "../../../kubelet/inside/config-history.js";
+import { ConfigHistory } from "../../../kubelet/programs/config-history.js";
 import { PODS } from "../one-pod.js";
 import { PROGRAMS } from "./programs.js";
 import { type Inhabited, inhabited } from "./world.js";

@@ -4,15 +4,15 @@ import type { RunningController } from "../../../client/component/types.js";
 import type { ProgramActivity } from "../../../containers/container.js";
 import type { Program } from "../../../containers/program.js";
 import { createKubelet, defaultNodes, type Kubelet, type Pace } from "../../../kubelet/index.js";
-import type { Folders } from "../../../kubelet/inside/folders.js";
-import type { ContainerAttempt, LogBook } from "../../../kubelet/inside/types.js";
+import type { Folders } from "../../../kubelet/programs/folders.js";
+import type { ContainerAttempt, LogStorage } from "../../../kubelet/programs/types.js";
 import { PODS } from "../one-pod.js";
 import { World } from "../world.js";
 import { fakeContainers } from "./containers.js";
 
 const NODES = { group: "", version: "v1", resource: "nodes" };
 /** Logs in memory, by container and restart: `c/0`. */
-function memoryLogs(): LogBook & { readonly texts: Record<string, string> } {
+function memoryLogs(): LogStorage & { readonly texts: Record<string, string> } {
   const texts: Record<string, string> = {};
   const keyOf = ({ container, restarts }: ContainerAttempt): string => `${container}/${restarts}`;
   return {
@@ -25,7 +25,7 @@ function memoryLogs(): LogBook & { readonly texts: Record<string, string> } {
           return () => {};
         },
       };
-      return { stdout: sink, stderr: sink, arrived() {}, end() {} };
+      return { stdout: sink, stderr: sink, endStartup() {}, end() {} };
     },
     skipped: { add() {}, list: () => [], clear() {} },
     tail: (attempt, lines, bytes) => (texts[keyOf(attempt)] ?? "").split("\n").slice(-lines).join("\n").slice(-bytes),
@@ -39,7 +39,7 @@ const folders: Folders = {
   ofVolume: ({ metadata: { name } }) => ({ disk: `/state/volumes/${name}`, folder: `/state/volumes/${name}` }),
   ofInlineVolume: () => undefined,
   read: () => undefined,
-  holds: () => true,
+  contains: () => true,
   onNode: () => undefined,
   pods: () => [],
   remove() {},

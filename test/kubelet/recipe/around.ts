@@ -7,9 +7,9 @@ import { hasUserPath } from "../../../client/helpers/disk-identity.js";
 import type { Mount, VolumeFile } from "../../../containers/container.js";
 import type { ConfigObject } from "../../../kubelet/config.js";
 import type { StoredService } from "../../../kubelet/endpoints.js";
-import { recipeOf } from "../../../kubelet/inside/recipe/index.js";
-import { takeStartSnapshot } from "../../../kubelet/inside/recipe/start.js";
-import type { PodEnvironment, Recipe } from "../../../kubelet/inside/types.js";
+import { recipeOf } from "../../../kubelet/programs/launch-config/index.js";
+import { takeStartSnapshot } from "../../../kubelet/programs/launch-config/start.js";
+import type { LaunchConfig, PodEnvironment } from "../../../kubelet/programs/types.js";
 import type { ContainerRuntime } from "../../../kubelet/runtime-manager/runtime.js";
 
 export const POD: Pod = {
@@ -69,7 +69,7 @@ export function around(pod: Pod, more: Partial<PodEnvironment> = {}): Around {
       ofVolume: (volume) => (hasUserPath(volume) ? undefined : wholeDisk(`/state/volumes/${volume.metadata.name}`)),
       ofInlineVolume: (source) => source.nfs && wholeDisk("/state/volumes/export"),
       read: () => undefined,
-      holds: () => true,
+      contains: () => true,
     },
     ...more,
   };
@@ -87,7 +87,7 @@ export function start(
   pod: Pod,
   world: PodEnvironment = around(pod),
   more: Partial<ContainerRuntime> = {},
-): () => Recipe {
+): () => LaunchConfig {
   const c = { spec: pod.spec.containers[0], ...more } as ContainerRuntime;
   const container = c.spec as Container;
   const kept = takeStartSnapshot(pod, container, world);
@@ -95,19 +95,19 @@ export function start(
 }
 
 /** The only container's mount at a path. */
-export function mountAt(recipe: Recipe, path: string): Mount {
+export function mountAt(recipe: LaunchConfig, path: string): Mount {
   const mount = recipe.mounts.find((m) => m.path === path);
   if (!mount) throw new Error(`nothing is mounted at ${path}`);
   return mount;
 }
 
-export function filesAt(recipe: Recipe, path: string): readonly VolumeFile[] {
+export function filesAt(recipe: LaunchConfig, path: string): readonly VolumeFile[] {
   const { source } = mountAt(recipe, path);
   if (source.kind !== "files") throw new Error(`${path} is a ${source.kind}`);
   return source.files();
 }
 
-export function textAt(recipe: Recipe, path: string): string {
+export function textAt(recipe: LaunchConfig, path: string): string {
   const { source } = mountAt(recipe, path);
   if (source.kind !== "file") throw new Error(`${path} is a ${source.kind}`);
   return source.content();

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { createFolders } from "../../../kubelet/inside/folders.js";
+import { createFolders } from "../../../kubelet/programs/folders.js";
 import { waitFor } from "../../support/wait-for.js";
 
 describe("folders of pods and nodes", () => {
@@ -74,7 +74,7 @@ describe("folders of pods and nodes", () => {
       for (const [name, target] of Object.entries(links)) symlinkSync(target, join(disk, "data", "volume", name));
       // the volume itself is behind a link
       symlinkSync("data/volume", join(disk, "link"));
-      return folders.holds(join(disk, "link"), path);
+      return folders.contains(join(disk, "link"), path);
     };
     expect([stays(folders.path("pod", "uid-1")), stays(folders.path("node", "node-1"))]).toEqual([expected, expected]);
   });

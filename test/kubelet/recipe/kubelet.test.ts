@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { validateContainerStart } from "../../../kubelet/inside/recipe/validate.js";
+import { validateContainerStart } from "../../../kubelet/programs/launch-config/validate.js";
 import { PROGRAMS } from "../inside/programs.js";
 import { inhabited } from "../inside/world.js";
 import { PODS } from "../one-pod.js";
@@ -94,7 +94,7 @@ describe("validateContainerStart", () => {
     expect(
       validateContainerStart(pod, pod.spec.containers[0], {
         ...world,
-        folders: { ...world.folders, holds: () => holds },
+        folders: { ...world.folders, contains: () => holds },
       }),
     ).toBe(expected);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Node, Pod } from "../../../client/api.js";
-import { limitsOf } from "../../../kubelet/inside/recipe/limits.js";
+import { limitsOf } from "../../../kubelet/programs/launch-config/limits.js";
 import { around, podWith, start } from "./around.js";
 
 const NODE: Node = { metadata: { name: "node-1" }, spec: {}, status: { capacity: { memory: "10Gi" } } };

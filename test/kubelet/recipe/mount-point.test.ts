@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createContainers } from "../../../containers/runtime.js";
-import { notMounted, validateMountpoints } from "../../../kubelet/inside/recipe/mount-point.js";
+import { notMounted, validateMountpoints } from "../../../kubelet/programs/launch-config/mount-point.js";
 import { around, podWith } from "./around.js";
 
 const images = createContainers({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Node } from "../../../client/api.js";
-import { nodeDisk } from "../../../kubelet/inside/recipe/node-disk.js";
+import { nodeDisk } from "../../../kubelet/programs/launch-config/node-disk.js";
 import { podWith, start } from "./around.js";
 
 describe("a node's disk", () => {

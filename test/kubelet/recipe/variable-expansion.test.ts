@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { valueIn } from "../../../kubelet/inside/recipe/env-file.js";
-import { expand } from "../../../kubelet/inside/recipe/expand.js";
+import { valueIn } from "../../../kubelet/programs/launch-config/env-file.js";
+import { expand } from "../../../kubelet/programs/launch-config/expand.js";
 
 describe("$(NAME) in commands and variables", () => {
   const values: Record<string, string> = { VAR_A: "A", VAR_B: "B", VAR_C: "C", VAR_REF: "$(VAR_A)", VAR_EMPTY: "" };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { pod } from "../../../../api/kinds/core/pod/index.js";
 import { internalEqual } from "../../../../api/kinds/core/pod/internal.js";
-import { takeStartSnapshot } from "../../../../kubelet/inside/recipe/start.js";
-import type { PodEnvironment } from "../../../../kubelet/inside/types.js";
+import { takeStartSnapshot } from "../../../../kubelet/programs/launch-config/start.js";
+import type { PodEnvironment } from "../../../../kubelet/programs/types.js";
 import { encodeMessage } from "../../../../server/codec/protobuf/members.js";
 import { validateCreate } from "../../../../server/pipeline/strategy.js";
 import type { Fixture } from "../../../support/fixture.js";

@@ -1,0 +1,125 @@
+/**
+ * Free resources of a node. The sums of requests and host ports are kept up to date, so that accepting a pod never
+ * scans the others.
+ */
+
+import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
+import { isSidecar } from "../../api/kinds/core/pod/visit.js";
+import type { Container, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
+import { quantityMilliValue, quantityValue } from "../../api/machinery/quantity.js";
+import type { Pod } from "../../client/api.js";
+
+/** Amounts by resource name: cpu in millicores, all else in units. */
+type ResourceTotals = Readonly<Record<string, number>>;
+
+interface HostPortMapping {
+  readonly ip: string;
+  readonly protocol: string;
+  readonly port: number;
+  readonly containerPort: number;
+}
+
+/** What one pod needs of its node. */
+export interface PodDemand {
+  readonly requests: ResourceTotals;
+  readonly ports: readonly HostPortMapping[];
+}
+
+/** Shared by the many pods that request nothing. */
+const NO_DEMAND: PodDemand = { requests: {}, ports: [] };
+
+const amountsOf = (list: Readonly<Record<string, unknown>> | undefined): ResourceTotals =>
+  Object.fromEntries(
+    Object.entries(list ?? {}).map(([name, q]) => [
+      name,
+      name === "cpu" ? quantityMilliValue(String(q)) : quantityValue(String(q)),
+    ]),
+  );
+
+/** All addresses of a node. */
+export const ANY_ADDRESS = "0.0.0.0";
+
+/** Source: pkg/scheduler/util GetHostPorts. */
+export function hostPorts({ spec }: Pod): HostPortMapping[] {
+  const containers: Container[] = [...(spec?.containers ?? []), ...(spec?.initContainers ?? []).filter(isSidecar)];
+  return containers.flatMap((c) =>
+    (c.ports ?? []).flatMap((p) =>
+      p.hostPort
+        ? [
+            {
+              ip: p.hostIP || ANY_ADDRESS,
+              protocol: p.protocol || "TCP",
+              port: p.hostPort,
+              containerPort: p.containerPort,
+            },
+          ]
+        : [],
+    ),
+  );
+}
+
+export function demandOf(pod: Pod): PodDemand {
+  const { containers, initContainers, overhead, resources }: PodSpec = pod.spec;
+  // Most pods have one container, and need no sum.
+  const isSingleContainer = containers.length === 1 && !initContainers?.length && !overhead && !resources;
+  const requests = isSingleContainer ? containers[0].resources?.requests : podRequirements(pod, "requests");
+  const ports = hostPorts(pod);
+  return !requests && ports.length === 0 ? NO_DEMAND : { requests: amountsOf(requests), ports };
+}
+
+/** Source: pkg/scheduler/framework HostPortInfo.CheckConflict. */
+const conflicts = (a: HostPortMapping, b: HostPortMapping): boolean =>
+  a.port === b.port && a.protocol === b.protocol && (a.ip === b.ip || a.ip === ANY_ADDRESS || b.ip === ANY_ADDRESS);
+
+export class NodeCapacity {
+  private readonly demands = new Map<string, PodDemand>();
+  private readonly withPorts = new Map<string, readonly HostPortMapping[]>();
+  private readonly used = new Map<string, number>();
+  private cachedCapacity?: { readonly list: object; readonly amounts: ResourceTotals };
+
+  /** What the node has, from the resource list in its status. */
+  capacity(list: Readonly<Record<string, string>>): ResourceTotals {
+    if (this.cachedCapacity?.list !== list) this.cachedCapacity = { list, amounts: amountsOf(list) };
+    return this.cachedCapacity.amounts;
+  }
+
+  /** Adds a pod, or replaces what it needed before. */
+  take(uid: string, demand: PodDemand): void {
+    this.free(uid);
+    this.demands.set(uid, demand);
+    if (demand.ports.length > 0) this.withPorts.set(uid, demand.ports);
+    for (const [name, amount] of Object.entries(demand.requests)) this.used.set(name, this.usedOf(name) + amount);
+  }
+
+  /** Removes a pod. Returns whether it was counted. */
+  free(uid: string): boolean {
+    const demand = this.demands.get(uid);
+    if (!demand) return false;
+    this.demands.delete(uid);
+    this.withPorts.delete(uid);
+    for (const [name, amount] of Object.entries(demand.requests)) this.used.set(name, this.usedOf(name) - amount);
+    return true;
+  }
+
+  /** The number of other pods. */
+  countOtherPods(uid: string): number {
+    return this.demands.size - (this.demands.has(uid) ? 1 : 0);
+  }
+
+  /** What the other pods request. */
+  usedByOtherPods(uid: string, name: string): number {
+    return this.usedOf(name) - (this.demands.get(uid)?.requests[name] ?? 0);
+  }
+
+  /** Whether no other pod uses any of the ports. */
+  arePortsFree(uid: string, ports: readonly HostPortMapping[]): boolean {
+    if (ports.length === 0) return true;
+    return ![...this.withPorts].some(
+      ([owner, taken]) => owner !== uid && taken.some((a) => ports.some((b) => conflicts(a, b))),
+    );
+  }
+
+  private usedOf(name: string): number {
+    return this.used.get(name) ?? 0;
+  }
+}

@@ -1,0 +1,110 @@
+import type { Pod } from "../client/api.js";
+import {
+  type Behaviour,
+  createImageBehaviour,
+  describeMissingTag,
+  type ImageChoice,
+  neverPulled,
+  noRepository,
+  type Pull,
+} from "./behaviour.js";
+import { UNITS } from "./command.js";
+import { canonicalImage } from "./identity.js";
+import type { ContainerEnding } from "./prediction.js";
+import { CONTAINER_MODES, type ContainerMode } from "./programs/types.js";
+import type { ContainerSpec } from "./runtime-manager/runtime.js";
+
+/**
+ * Prefix of the annotations that control simulated pods, for all containers or, with the suffix `.<container>`, for
+ * one. examples/failures/README.md has an example of each.
+ */
+const ANNOTATION = "simulate.mockube.dev/";
+
+/** Image names or tags that say that the image does not exist. */
+const MISSING = /does-?not-?exist|non-?existent|no-such|not-?found/;
+
+/** The annotation for this container comes before that for all containers. */
+export const readContainerAnnotation = (
+  { metadata: { annotations } }: Pick<Pod, "metadata">,
+  { name }: ContainerSpec,
+  what: string,
+): string | undefined =>
+  // every step of every pod asks, and most pods have no annotations
+  annotations && (annotations[`${ANNOTATION}${what}.${name}`] ?? annotations[`${ANNOTATION}${what}`]);
+
+export function containerModeOf(pod: Pod, container: ContainerSpec): ContainerMode | undefined {
+  const text = readContainerAnnotation(pod, container, "containers")?.trim();
+  return CONTAINER_MODES.find((mode) => mode === text);
+}
+
+const readSpecificAnnotation = (
+  { metadata: { annotations } }: Pod,
+  { name }: ContainerSpec,
+  what: string,
+): string | undefined => annotations?.[`${ANNOTATION}${what}.${name}`];
+
+/** Seconds of a duration; `never` is infinite. */
+const untilOf = (text: string | undefined): number | undefined =>
+  text?.trim() === "never" ? Number.POSITIVE_INFINITY : secondsOf(text);
+
+/** Seconds of `90`, `90s`, `5m` or `1h`; undefined where the text is invalid. */
+function secondsOf(text = ""): number | undefined {
+  const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([smh]?)$/.exec(text.trim()) ?? [];
+  return number === undefined ? undefined : Number(number) * UNITS[unit];
+}
+
+/** Parses `1` or `1 after 30s`: the exit code, and how long the container runs before. */
+export function exitOf(text = ""): ContainerEnding | undefined {
+  const [, code, after = "0"] = /^\s*(\d{1,3})(?:\s+after\s+(\S+))?\s*$/.exec(text) ?? [];
+  const seconds = secondsOf(after);
+  return code === undefined || Number(code) > 255 || seconds === undefined
+    ? undefined
+    : { exitCode: Number(code), seconds };
+}
+
+/** Docker Hub does not tell whether a repository is missing or private; other registries do. */
+function missingImageError(image: string): string {
+  const full = canonicalImage(image);
+  const [repository = ""] = full.split(/[:@][^/]*$/);
+  return full.startsWith("docker.io/") && MISSING.test(repository) ? noRepository(full) : describeMissingTag(full);
+}
+
+/**
+ * Behaviour that follows the annotations of a pod and its image names, then its images and commands. Invalid
+ * annotations are ignored.
+ */
+export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
+  const base = createImageBehaviour(images);
+  return {
+    ...base,
+    pull(pod, container, isHeld): Pull {
+      const message = readContainerAnnotation(pod, container, "pull-error");
+      const { image = "", imagePullPolicy } = container;
+      if (!message && !MISSING.test(image)) return base.pull(pod, container, isHeld);
+      return imagePullPolicy === "Never"
+        ? neverPulled(image)
+        : { ok: false, message: message ?? missingImageError(image) };
+    },
+    run(pod, c): ContainerEnding | undefined {
+      const readAnnotation = c.role === "main" ? readContainerAnnotation : readSpecificAnnotation;
+      const after = secondsOf(readAnnotation(pod, c.spec, "oom"));
+      if (after !== undefined) return { exitCode: 137, seconds: after, reason: "OOMKilled" };
+      return exitOf(readAnnotation(pod, c.spec, "exit")) ?? base.run(pod, c);
+    },
+    readyAfter: (pod, container) => untilOf(readContainerAnnotation(pod, container, "ready")) ?? 0,
+    failing(pod, c, probe) {
+      if (probe === "liveness") {
+        const from = secondsOf(readContainerAnnotation(pod, c.spec, "live"));
+        return from === undefined ? base.failing(pod, c, probe) : { from, until: Number.POSITIVE_INFINITY };
+      }
+      const until = untilOf(readContainerAnnotation(pod, c.spec, probe === "startup" ? "startup" : "ready"));
+      // also where the probe passes at once, so that the program is not asked
+      return until === undefined ? base.failing(pod, c, probe) : { from: 0, until };
+    },
+    evictedAfter: ({ metadata: { annotations } }) => annotations && secondsOf(annotations[`${ANNOTATION}evict`]),
+    stopCode(pod, c): number | undefined {
+      const text = readContainerAnnotation(pod, c.spec, "stop");
+      return text?.trim() === "ignored" ? undefined : (exitOf(text)?.exitCode ?? base.stopCode(pod, c));
+    },
+  };
+}

@@ -1,0 +1,39 @@
+/** Applies changes of a pod's spec to its containers. */
+import type { Pod } from "../../client/api.js";
+import {
+  type ContainerRuntime,
+  type ContainerSpec,
+  newContainer,
+  type PodRuntime,
+} from "../runtime-manager/runtime.js";
+
+/**
+ * Failures of the old image do not delay the new one. Source: kuberuntime_manager.go doBackOff, image_manager.go
+ * pullImage, whose keys have the image.
+ */
+function resetBackOff(c: ContainerRuntime): void {
+  if (c.state.kind === "waiting" && (c.pull ?? c.retryAt) !== undefined)
+    c.state = { kind: "waiting", reason: "ContainerCreating" };
+  delete c.pull;
+  delete c.retryAt;
+  delete c.crashes;
+}
+
+/** Takes over a changed spec. Later stages restart containers with a new image, and start new ephemeral containers. */
+export function applySpec(pod: Pod, runtime: PodRuntime): void {
+  if (runtime.generation === pod.metadata.generation) return;
+  const { initContainers = [], containers = [], ephemeralContainers = [] } = pod.spec ?? {};
+  const specs = new Map<string, ContainerSpec>();
+  for (const c of [...initContainers, ...containers]) specs.set(c.name, c);
+  for (const c of runtime.containers) {
+    const spec = specs.get(c.spec.name);
+    if (!spec || spec === c.spec) continue;
+    if (spec.image !== c.spec.image) resetBackOff(c);
+    (c as { spec: ContainerSpec }).spec = spec;
+  }
+  const known = new Set(runtime.ephemeral.map((c) => c.spec.name));
+  for (const spec of ephemeralContainers)
+    if (!known.has(spec.name)) runtime.ephemeral.push(newContainer(pod, spec, "ephemeral"));
+  runtime.generation = pod.metadata.generation;
+  runtime.dirty = true;
+}

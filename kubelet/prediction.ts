@@ -1,0 +1,141 @@
+/** Predicts how long a container runs and how it ends, from its command and its image. */
+import { isQuiet, isShell, readCommand } from "./command.js";
+import type { ImageFacts } from "./images/index.js";
+import { hasDefaultConfig } from "./ports.js";
+import type { ContainerRuntime, ContainerSpec } from "./runtime-manager/runtime.js";
+
+/** How a container ends by itself. */
+export interface ContainerEnding {
+  readonly exitCode: number;
+  /** Seconds on the cluster's clock; a slower pace can make it longer. Infinite: it never ends. */
+  readonly seconds: number;
+  /** A reason that the exit code does not give, such as OOMKilled. */
+  readonly reason?: string;
+}
+
+/** What is known of a container when it starts. */
+export interface ContainerPrediction {
+  /**
+   * Undefined where the end is not known: an init container then succeeds after a while, other containers run until
+   * they are stopped.
+   */
+  readonly run?: ContainerEnding;
+  /** Exit code after SIGTERM. */
+  readonly stopCode: number;
+  /** It ignores SIGTERM, and is killed after its grace period. */
+  readonly isDeaf?: true;
+  /** The user that its image sets. */
+  readonly user?: number | string;
+  /** The only ports on which it listens. */
+  readonly ports?: readonly number[];
+  /** Why the runtime cannot start it. */
+  readonly fault?: string;
+  /** The container keeps running after its program has ended. */
+  readonly outlives?: true;
+}
+
+/** Exit code after SIGKILL. */
+export const KILLED = 137;
+export const FOREVER: ContainerEnding = { exitCode: 0, seconds: Number.POSITIVE_INFINITY };
+const SUCCESS: ContainerEnding = { exitCode: 0, seconds: 0 };
+/** The kernel delivers SIGTERM to process 1 only where it has a handler: shells, `sleep` and `tail` have none. */
+const IGNORES_SIGTERM = { stopCode: KILLED, isDeaf: true } as const;
+const NO_PORTS: readonly number[] = [];
+
+/** Program names that say that the program does not exist. */
+const NO_PROGRAM = /(?:^|\/)(?:not-?exist(?:ing|s)?|does-?not-?exist|non-?existent|no-such-[\w-]*|not-?found)$/;
+
+/** runc's messages by error code. */
+const REASONS: Readonly<Record<string, string>> = {
+  EACCES: "permission denied",
+  ENOEXEC: "exec format error",
+  ENOTDIR: "not a directory",
+};
+
+/** runc's error for a container that cannot be created. */
+export const notCreated = (why: string): string =>
+  `failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: ${why}`;
+
+/**
+ * runc's reason why a program cannot start; by default it does not exist. Source: runc's standard_init_linux.go,
+ * os/exec LookPath.
+ */
+function notExecuted(program: string, code = "ENOENT"): string {
+  const missing = program.includes("/")
+    ? `stat ${program}: no such file or directory`
+    : "executable file not found in $PATH";
+  return `exec: ${JSON.stringify(program)}: ${REASONS[code] ?? missing}`;
+}
+
+/** The error for a container whose program cannot start, as containerd passes it on. */
+export const notStartable = (program: string, code?: string): string => notCreated(notExecuted(program, code));
+
+/**
+ * containerd's error for a command that cannot start in a container. `id`: 64 hex digits. Source:
+ * internal/cri/server/container_execsync.go execInternal.
+ */
+export const notExecutable = (id: string, program: string, code?: string): string =>
+  `failed to exec in container: failed to start exec "${id}": OCI runtime exec failed: exec failed: unable to start container process: ${notExecuted(program, code)}`;
+
+const isSet = ({ env, envFrom }: ContainerSpec, names: string): boolean =>
+  (envFrom?.length ?? 0) > 0 ||
+  names.split(" ").some((name) => env?.some((e) => e.name === name || e.name === `${name}_FILE`));
+
+/** Predicts a container that runs the image's own command. */
+function predictEntrypoint(
+  container: ContainerSpec,
+  facts: ImageFacts | undefined,
+  isWork: boolean,
+): ContainerPrediction {
+  // an unknown image succeeds at once where it does work
+  if (!facts) return isWork ? { run: SUCCESS, stopCode: KILLED } : { stopCode: 0 };
+  if (facts.needs && !isSet(container, facts.needs)) return { run: { exitCode: 1, seconds: 0 }, stopCode: KILLED };
+  if (facts.ends === "shell")
+    return container.stdin || container.tty
+      ? { run: FOREVER, ...IGNORES_SIGTERM }
+      : { run: SUCCESS, ...IGNORES_SIGTERM };
+  if (facts.ends !== undefined) return { run: { exitCode: facts.ends, seconds: 0 }, stopCode: KILLED };
+  return { run: FOREVER, stopCode: facts.stops ?? 0 };
+}
+
+function predictCommand(words: readonly string[], isWork: boolean): ContainerPrediction {
+  if (NO_PROGRAM.test(words[0] ?? "")) return { stopCode: KILLED, fault: notStartable(words[0] ?? "") };
+  const { exitCode, seconds, unknown, isServer } = readCommand(words);
+  if (isServer) return { run: FOREVER, stopCode: 0 };
+  const run = { exitCode, seconds };
+  if (!unknown) return isQuiet(words) ? { ports: NO_PORTS, run, ...IGNORES_SIGTERM } : { run, ...IGNORES_SIGTERM };
+  return isWork ? { run, stopCode: KILLED } : { stopCode: 0 };
+}
+
+/** `isWork`: the pod's work ends. `facts`: what the table knows of the image. */
+export function predictContainer(
+  container: ContainerSpec,
+  role: ContainerRuntime["role"],
+  isWork: boolean,
+  facts: ImageFacts | undefined,
+): ContainerPrediction {
+  const { command = [], args = [] } = container;
+  const usesEntrypoint =
+    command.length === 0 && (args.length === 0 || facts?.program === true || args[0].startsWith("-"));
+  const isMain = role === "main" && isWork;
+  const words = [...command, ...args];
+  const isInteractiveShell = (container.stdin || container.tty) && isShell(words);
+  const course = usesEntrypoint
+    ? predictEntrypoint(container, facts, isMain)
+    : isInteractiveShell
+      ? { run: FOREVER, ...IGNORES_SIGTERM }
+      : predictCommand(words, isMain);
+  if (!facts) return course;
+  const isPlain = usesEntrypoint && args.length === 0 && hasDefaultConfig(container);
+  // The spread stays last: properties after a spread give each object a V8 hidden class of its own, and every container
+  // keeps one of these.
+  return { user: facts.user ?? 0, ...(isPlain && facts.ports ? { ports: facts.ports } : {}), ...course };
+}
+
+/** The course of a container whose command does not run. What the table knows of its image's user and ports stays. */
+export const predictPlaceholder = (known: ContainerPrediction | undefined, isWork: boolean): ContainerPrediction => ({
+  user: known?.user,
+  ports: known?.ports,
+  run: isWork ? SUCCESS : undefined,
+  stopCode: isWork ? KILLED : 0,
+});

@@ -1,0 +1,87 @@
+import { posix } from "node:path";
+import type { PodSpec } from "../../api/kinds/schema/api/core.v1.js";
+import type { Containers, ProgramActivity, Where } from "../../containers/container.js";
+import { isQuiet, succeedsWithin } from "../command.js";
+import { resolveImage } from "../identity.js";
+import { hasDefaultConfig } from "../ports.js";
+import { type ContainerRuntime, type ContainerSpec, PROBES, type Probe } from "../runtime-manager/runtime.js";
+import type { LaunchConfig } from "./types.js";
+
+/**
+ * Whether the result of a probe is known without running it: a server with an unchanged image answers at `/`, and a
+ * silent program listens on no port.
+ */
+const isResultPredictable = (container: ContainerSpec, probe: Probe, isSilent: boolean): boolean => {
+  if (probe.exec) return succeedsWithin(probe.exec.command ?? [], probe.timeoutSeconds || 1);
+  const { path = "/", scheme = "HTTP" } = probe.httpGet ?? {};
+  return (
+    isSilent ||
+    (!probe.grpc &&
+      path === "/" &&
+      scheme === "HTTP" &&
+      !container.command &&
+      !container.args &&
+      hasDefaultConfig(container))
+  );
+};
+
+/** Whether a probe must ask the container's program for its result. */
+const needsRealProbe = (container: ContainerSpec, isSilent: boolean): boolean =>
+  Object.values(PROBES).some((type) => {
+    const probe = container[type];
+    return probe !== undefined && !isResultPredictable(container, probe, isSilent);
+  });
+
+/** Whether the container ends by itself, so that its log must be there afterwards. */
+export const runsToCompletion = ({ prediction: course, spec }: ContainerRuntime, policy: string): boolean => {
+  const { seconds = Number.POSITIVE_INFINITY } = course?.run ?? {};
+  return seconds === 0 || (Number.isFinite(seconds) && (spec.restartPolicy ?? policy) !== "Always");
+};
+
+/** What can keep the container's server from writing; undefined for most containers. */
+function restrictionOf(
+  pod: Pick<PodSpec, "securityContext" | "volumes">,
+  { securityContext, volumeMounts = [] }: ContainerSpec,
+): Where["restriction"] {
+  const uid = securityContext?.runAsUser ?? pod.securityContext?.runAsUser;
+  const isRootReadOnly = securityContext?.readOnlyRootFilesystem === true;
+  if (!uid && !isRootReadOnly) return undefined;
+  const isEmptyDir = (name: string): boolean =>
+    pod.volumes?.some((volume) => volume.name === name && volume.emptyDir !== undefined) === true;
+  return {
+    uid,
+    isRootReadOnly,
+    open: volumeMounts.flatMap(({ name, mountPath, readOnly }) => (!readOnly && isEmptyDir(name) ? [mountPath] : [])),
+  };
+}
+
+/** Whether a mount point lies in a read-only emptyDir. Only a start tells if it exists, as the runtime cannot create it. */
+export const hasMountBelowReadOnly = (
+  { volumes = [] }: Pick<PodSpec, "volumes">,
+  { volumeMounts = [] }: ContainerSpec,
+): boolean =>
+  volumeMounts.some(
+    (outer) =>
+      outer.readOnly &&
+      volumes.some(({ name, emptyDir }) => name === outer.name && emptyDir) &&
+      volumeMounts.some((inner) => inner !== outer && inner.mountPath.startsWith(posix.join(outer.mountPath, "/"))),
+  );
+
+/** Whether a container's program starts at once. One that only waits starts when a client or a probe needs it. */
+export function classifyContainer(
+  containers: Pick<Containers, "classifyCommand">,
+  c: ContainerRuntime,
+  pod: Pick<PodSpec, "restartPolicy" | "securityContext" | "volumes">,
+  recipe: () => LaunchConfig,
+): ProgramActivity {
+  const { spec } = c;
+  const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
+  const { command, args } = hasReferences ? recipe() : spec;
+  const where = { places: spec.volumeMounts, restriction: restrictionOf(pod, spec) };
+  const activity = containers.classifyCommand(resolveImage(spec.image ?? "").full, command, args, where);
+  if (activity === "none") return activity;
+  const isSilent = isQuiet([...(command ?? []), ...(args ?? [])]);
+  if (needsRealProbe(spec, isSilent)) return "acts";
+  if (isSilent) return "waits";
+  return runsToCompletion(c, pod.restartPolicy ?? "Always") ? "acts" : activity;
+}

@@ -1,0 +1,68 @@
+/**
+ * ConfigMaps and Secrets as the volumes of a pod show them: a kubelet hears of a change at once, and writes it into the
+ * volumes at the pod's next sync. Sources: pkg/kubelet/pod_workers.go completeWork,
+ * pkg/kubelet/util/manager/watch_based_manager.go.
+ */
+import type { Pod } from "../../client/api.js";
+import type { ConfigKind, ConfigObject } from "../config.js";
+import type { PodRuntime } from "../runtime-manager/runtime.js";
+
+/**
+ * A pod without changes is synced after this time, or up to half of it later. Source: workerResyncIntervalJitterFactor.
+ */
+const SYNC_MS = 60_000;
+const MAX_SYNC_MS = 1.5 * SYNC_MS;
+
+interface ConfigChange {
+  readonly at: number;
+  /** Undefined: there was no such object. */
+  readonly before: ConfigObject | undefined;
+}
+
+/** The changes that some pods may not show yet. */
+export class ConfigHistory {
+  /** By kind, namespace and name; those that changed last come last. */
+  private readonly changes = new Map<string, ConfigChange[]>();
+
+  constructor(private readonly now: () => number) {}
+
+  changed(kind: ConfigKind, { metadata: { namespace, name } }: ConfigObject, before: ConfigObject | undefined): void {
+    const at = this.now();
+    for (const [key, list] of this.changes) {
+      if ((list.at(-1)?.at ?? 0) >= at - MAX_SYNC_MS) break;
+      this.changes.delete(key);
+    }
+    const key = `${kind}/${namespace}/${name}`;
+    const recent = (this.changes.get(key) ?? []).filter((change) => change.at >= at - MAX_SYNC_MS);
+    this.changes.delete(key);
+    this.changes.set(key, [...recent, { at, before }]);
+  }
+
+  /** The object as it was at a time. `present`: as it is now. */
+  asOf(
+    kind: ConfigKind,
+    namespace: string,
+    name: string,
+    time: number,
+    present: ConfigObject | undefined,
+  ): ConfigObject | undefined {
+    const next = this.changes.get(`${kind}/${namespace}/${name}`)?.find(({ at }) => at > time);
+    return next ? next.before : present;
+  }
+}
+
+/** The latest of times that have whole seconds. */
+const latest = (times: readonly (string | undefined)[]): number =>
+  Math.max(0, ...times.map((time) => (time ? Date.parse(time) + 999 : 0)));
+
+/** When the kubelet last synced a pod: at its interval, when a container started, or when a client changed the pod. */
+export function lastSync({ metadata }: Pod, { uid, startTime, containers }: PodRuntime, now: number): number {
+  const startedAt = Date.parse(startTime ?? "") || now;
+  const interval = SYNC_MS + ((Number.parseInt(uid.slice(0, 4), 16) || 0) % (MAX_SYNC_MS - SYNC_MS));
+  const regular = startedAt + Math.floor((now - startedAt) / interval) * interval;
+  const started = latest(containers.map(({ state }) => (state.kind === "running" ? state.startedAt : undefined)));
+  const changed = latest(
+    (metadata.managedFields ?? []).map(({ subresource, time }) => (subresource === "status" ? undefined : time)),
+  );
+  return Math.max(regular, Math.min(now, Math.max(started, changed)));
+}

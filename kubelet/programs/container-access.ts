@@ -1,0 +1,67 @@
+/** Access to containers, for clients of the API and for other containers. */
+import type { RunningContainer } from "../../containers/container.js";
+import { allContainers, type ContainerRuntime, type PodRuntime } from "../runtime-manager/runtime.js";
+import { waitAtMost } from "./pod-work.js";
+import type { ContainerProgram } from "./program.js";
+import type { ContainerAccess } from "./types.js";
+
+/** Starts programs that wait for a client. `moved` is called then, as the program answers its probes from now on. */
+export function createLazyStarter(moved: (runtime: PodRuntime) => void) {
+  /** Programs that start now. Other clients wait for them as well. */
+  const starting = new Map<ContainerProgram, Promise<void>>();
+  return async (runtime: PodRuntime, { program }: ContainerRuntime): Promise<RunningContainer | undefined> => {
+    const wasRunning = program?.isRunning;
+    const container = program?.ensureStarted();
+    if (!program || !container) return undefined;
+    const finishStart = async (): Promise<void> => {
+      await waitAtMost(container.rest());
+      starting.delete(program);
+      moved(runtime);
+    };
+    if (!wasRunning) starting.set(program, finishStart());
+    await starting.get(program);
+    return container;
+  };
+}
+
+interface ContainerAccessDeps {
+  pods(): Iterable<PodRuntime>;
+  find(uid: string): PodRuntime | undefined;
+  readonly wake: ReturnType<typeof createLazyStarter>;
+  /** Whether the pod has `shareProcessNamespace`. */
+  isShared(runtime: PodRuntime): boolean;
+}
+
+export function createContainerAccess({
+  pods,
+  find,
+  wake,
+  isShared,
+}: ContainerAccessDeps): Omit<ContainerAccess, "skipped"> {
+  const wakeAll = (runtime: PodRuntime) =>
+    runtime.containers.map((c) => c.state.kind === "running" && wake(runtime, c));
+  return {
+    async container(uid, name) {
+      const runtime = find(uid);
+      const c =
+        runtime &&
+        allContainers(runtime).find((candidate) => candidate.spec.name === name && candidate.state.kind === "running");
+      if (c && isShared(runtime)) await Promise.allSettled(wakeAll(runtime));
+      return c && wake(runtime, c);
+    },
+    knows: (uid) => find(uid) !== undefined,
+    written(uid, name) {
+      const runtime = find(uid);
+      return (runtime && allContainers(runtime).find(({ spec }) => spec.name === name)?.program?.used) ?? 0;
+    },
+    podAt(address) {
+      for (const runtime of pods()) if (runtime.ip === address) return runtime;
+      return undefined;
+    },
+    async wakeAddress(address) {
+      const matching = [...pods()].filter((runtime) => runtime.ip === address && runtime.sandbox?.running);
+      await Promise.all(matching.flatMap(wakeAll));
+      return matching.length > 0;
+    },
+  };
+}

@@ -1,0 +1,56 @@
+/** Runs commands in a container for probes and hooks. */
+import { Writable } from "node:stream";
+import type { Clock } from "../../client/component/types.js";
+import type { OnSkipped, RunningContainer } from "../../containers/container.js";
+
+interface ExecOutcome {
+  readonly exitCode: number;
+  /** Standard output, then standard error: the first 10 KiB, as in a kubelet. */
+  readonly output: string;
+}
+
+/** Source: pkg/probe/exec maxReadLength. */
+const MAX_OUTPUT_BYTES = 10 * 1024;
+
+function collector(): { readonly stream: Writable; readonly chunks: Uint8Array[] } {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  const stream = new Writable({
+    write(chunk: Uint8Array, _, done) {
+      // copied, as the program may reuse the buffer
+      if (size < MAX_OUTPUT_BYTES) chunks.push(Uint8Array.from(chunk));
+      size += chunk.length;
+      done();
+    },
+  });
+  return { stream, chunks };
+}
+
+/** Runs a command to its end; undefined after a timeout. Throws SystemError where it cannot start. */
+export async function run(
+  container: RunningContainer,
+  command: readonly string[],
+  clock: Clock,
+  skipped: OnSkipped,
+  timeoutMs = Number.POSITIVE_INFINITY,
+): Promise<ExecOutcome | undefined> {
+  const [out, error] = [collector(), collector()];
+  const execution = container.exec(command, { stdout: out.stream, stderr: error.stream }, undefined, skipped);
+  let timer: unknown;
+  const timeout = new Promise<undefined>((resolve) => {
+    if (Number.isFinite(timeoutMs)) timer = clock.setTimeout(() => resolve(undefined), timeoutMs, "periodic");
+  });
+  const exitCode = await Promise.race([execution.exited, timeout]);
+  clock.clearTimeout(timer);
+  if (exitCode === undefined) {
+    execution.kill();
+    // a command that waited for something that mockube lacks still succeeds
+    return (await execution.exited) === 0 ? { exitCode: 0, output: "" } : undefined;
+  }
+  return {
+    exitCode,
+    output: Buffer.concat([...out.chunks, ...error.chunks])
+      .subarray(0, MAX_OUTPUT_BYTES)
+      .toString(),
+  };
+}

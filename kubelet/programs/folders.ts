@@ -1,0 +1,133 @@
+/**
+ * The folders of pods and nodes, below the state folder. Containers create them (containers/files); this file removes
+ * them.
+ */
+import { existsSync, lstatSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { PersistentVolume } from "../../client/api.js";
+import { createDiskFolders, type DiskLocation, hasFiles } from "../../client/helpers/disk-folders.js";
+import { hasUserPath, identifyDisk } from "../../client/helpers/disk-identity.js";
+import { normalizePath } from "./launch-config/folders.js";
+import { type FileKind, type HostPathOf, isWithinFolder, kindOf } from "./links.js";
+
+type FolderOwner = "pod" | "node";
+
+interface VolumeFolder {
+  /** The folder of the whole disk. */
+  readonly disk: string;
+  /** The part that the volume shows. Only an NFS export inside another one shows less than the whole. */
+  readonly folder: string;
+}
+
+export interface Folders {
+  /** The folder of a pod (by uid) or of a node (by name). It may not exist. */
+  path(owner: FolderOwner, name: string): string;
+  readonly hostPath: HostPathOf;
+  /** The folder of a volume's disk. Undefined if the volume is a path on the node's own disk. */
+  ofVolume(volume: PersistentVolume, node: string): VolumeFolder | undefined;
+  /**
+   * The folder of a disk or an NFS export in a pod's spec. Undefined if the source names neither, or if an earlier
+   * release has put the pod's files into `podFolder`.
+   */
+  ofInlineVolume(source: PersistentVolume["spec"], podFolder: string): VolumeFolder | undefined;
+  /** Reads a short text file; undefined where there is none. Does not follow links. */
+  read(folder: string, path: string): string | undefined;
+  /** Whether a path stays in the folder when its links are followed. The end of the path may be missing. */
+  contains(folder: string, path: string): boolean;
+  /** What containers have created at a path of a node's disk; undefined where that is not known. */
+  onNode(node: string, path: string): FileKind | undefined;
+  /** The uids of the pods that have a folder. */
+  pods(): readonly string[];
+  /** A pod or a node is deleted. */
+  remove(owner: "pod" | "node", name: string): void;
+}
+
+/** Larger than any environment file. */
+const MAX_READ_BYTES = 1024 * 1024;
+
+/** Whether a name is a pod's UID. The state folder may have had a `pods` folder with the user's files. */
+export const isPodFolder = (name: string): boolean => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(name);
+
+/** Names of folders that are being removed, such as `.worker.gone`. */
+const TRASH_NAME = /^\..+\.gone$/;
+/** What cannot be removed now is removed at the next start. */
+const sweep = (path: string): void => void rm(path, { recursive: true, force: true }).catch(() => {});
+
+/** `state`: the state folder. The provisioners own `volumes` in it (controllers/volume/provisioner/directory.ts). */
+export function createFolders(state: string, hostPath: HostPathOf = join): Folders {
+  const path = (owner: FolderOwner, name: string): string => {
+    if (!/^[a-z0-9][a-z0-9.-]*$/i.test(name)) throw new Error(`"${name}" is no name of a ${owner}`);
+    return join(state, `${owner}s`, name);
+  };
+  for (const group of ["pods", "nodes", "volumes"]) {
+    const folder = join(state, group);
+    if (existsSync(folder))
+      for (const name of readdirSync(folder)) if (TRASH_NAME.test(name)) sweep(join(folder, name));
+  }
+  const onNode: Folders["onNode"] = (node, file) => {
+    let at = path("node", node);
+    let kind = kindOf(at);
+    for (const name of normalizePath(file).split("/").filter(Boolean)) {
+      if (kind !== "directory") return kind === "link" ? kind : undefined;
+      at = hostPath(at, name);
+      kind = kindOf(at);
+    }
+    return kind;
+  };
+  const disks = createDiskFolders(join(state, "volumes"));
+  const locate = ({ folder, path }: DiskLocation): VolumeFolder => {
+    const disk = join(state, "volumes", folder);
+    return { disk, folder: path ? hostPath(disk, path) : disk };
+  };
+  return {
+    path,
+    hostPath,
+    ofVolume(volume, node) {
+      if (!hasUserPath(volume)) return locate(disks.assign(volume));
+      // The path can be that of a retained volume. Files that pods have written to the node's disk come first.
+      const file = (volume.spec.hostPath ?? volume.spec.local)?.path ?? "";
+      if (onNode(node, file) === "directory" && hasFiles(hostPath(path("node", node), normalizePath(file))))
+        return undefined;
+      const found = disks.find(volume);
+      return found && locate(found);
+    },
+    ofInlineVolume(spec, podFolder) {
+      const volume = { metadata: {}, spec };
+      return identifyDisk(volume) && !hasFiles(podFolder) ? locate(disks.assign(volume)) : undefined;
+    },
+    read(folder, file) {
+      const segments = file.split("/").filter((word) => word !== "" && word !== ".");
+      const last = segments.pop();
+      const at = (count: number): string => hostPath(folder, segments.slice(0, count).join("/"));
+      const isFolder = (place: string): boolean => kindOf(place) === "directory";
+      if (
+        last === undefined ||
+        [...segments, last].includes("..") ||
+        ![folder, ...segments.map((_, i) => at(i + 1))].every(isFolder)
+      )
+        return undefined;
+      const fullPath = hostPath(at(segments.length), last);
+      const stats = lstatSync(fullPath, { throwIfNoEntry: false });
+      return stats?.isFile() && stats.size <= MAX_READ_BYTES ? readFileSync(fullPath, "utf8") : undefined;
+    },
+    contains: (folder, path) => isWithinFolder(state, folder, path, hostPath),
+    onNode,
+    pods() {
+      const folder = join(state, "pods");
+      return existsSync(folder) ? readdirSync(folder).filter(isPodFolder) : [];
+    },
+    remove(owner, name) {
+      const folder = path(owner, name);
+      if (!existsSync(folder)) return;
+      // Renamed first, as for volumes (controllers/volume/provisioner/directory.ts), so that nothing in it can change
+      // any more.
+      const trash = join(state, `${owner}s`, `.${name}.gone`);
+      rmSync(trash, { recursive: true, force: true });
+      renameSync(folder, trash);
+      sweep(trash);
+      // the owners of the files in it (containers/files/disk.ts)
+      rmSync(join(state, `${owner}s`, `.${name}.owners`), { force: true });
+    },
+  };
+}

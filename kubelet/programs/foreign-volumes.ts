@@ -1,0 +1,23 @@
+import { isOfCommand, type SkippedCommands } from "../logs/skipped.js";
+import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
+import { normalizePath } from "./launch-config/folders.js";
+
+/**
+ * Whether another container of the pod can write to the volume at a mount path, and was not really run. The real one
+ * could have put anything there, as Tekton's init containers do with their programs.
+ */
+export function isForeignVolume(
+  { uid, containers }: PodRuntime,
+  container: ContainerRuntime,
+  path: string,
+  skipped: Pick<SkippedCommands, "list">,
+): boolean {
+  const volume = container.spec.volumeMounts?.find(({ mountPath }) => normalizePath(mountPath) === path)?.name;
+  return containers.some((other) => {
+    if (other === container || !other.spec.volumeMounts?.some(({ name, readOnly }) => name === volume && !readOnly))
+      return false;
+    // after a restart of mockube, only the record on disk knows
+    other.hasSkipped ??= skipped.list(uid, other.spec.name).some(isOfCommand);
+    return other.hasSkipped || other.program?.runsCommand === false;
+  });
+}

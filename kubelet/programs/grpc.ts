@@ -1,0 +1,79 @@
+/** The kubelet's client for gRPC's health protocol. Source: pkg/probe/grpc, grpc's health.proto. */
+import { connect } from "node:http2";
+import type { Duplex } from "node:stream";
+import { NEWEST } from "../../api/kinds/releases/index.js";
+import type { ProbeResult } from "./run-probe.js";
+
+const CHECK = "/grpc.health.v1.Health/Check";
+const STATES = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"];
+/** gRPC's status code UNIMPLEMENTED, and the names of all codes as Go prints them. */
+const UNIMPLEMENTED = 12;
+const CODES = ["OK", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound"];
+
+/** A gRPC message: five bytes with its length come first. */
+function framed(message: Uint8Array): Buffer {
+  const frame = Buffer.alloc(5 + message.length);
+  frame.writeUInt32BE(message.length, 1);
+  frame.set(message, 5);
+  return frame;
+}
+
+/** HealthCheckRequest, whose first field is the service. Two bytes are enough for the length of its name. */
+const encodeRequest = (service: string): Buffer => {
+  const name = Buffer.from(service);
+  const size = name.length < 128 ? [name.length] : [(name.length & 127) | 128, name.length >> 7];
+  return framed(name.length === 0 ? name : Buffer.concat([Buffer.from([0x0a, ...size]), name]));
+};
+
+/** HealthCheckResponse, whose first field is the status. The field is absent where it is 0. */
+const decodeStatus = (response: Buffer): string =>
+  STATES[response.length > 6 && response[5] === 0x08 ? response[6] : 0] ?? "UNKNOWN";
+
+/** Asks whether a service is healthy. Rejects where no answer comes. */
+export function isServing(connection: Duplex, service: string, signal: AbortSignal): Promise<ProbeResult> {
+  return new Promise((resolve, reject) => {
+    const session = connect("http://pod", { createConnection: () => connection });
+    const end = (): void => {
+      session.destroy();
+      connection.destroy();
+    };
+    const fail = (error: unknown): void => {
+      end();
+      reject(error);
+    };
+    session.on("error", fail);
+    signal.addEventListener("abort", () => fail(new Error("late")), { once: true });
+    const stream = session.request({
+      ":method": "POST",
+      ":path": CHECK,
+      "content-type": "application/grpc",
+      te: "trailers",
+      "user-agent": `kube-probe/${NEWEST.version}`,
+    });
+    const chunks: Buffer[] = [];
+    let [code, text] = [0, ""];
+    const read = (headers: Record<string, unknown>): void => {
+      code = Number(headers["grpc-status"] ?? code);
+      text = String(headers["grpc-message"] ?? text);
+    };
+    stream.on("response", read);
+    stream.on("trailers", read);
+    stream.on("data", (chunk: Buffer) => chunks.push(chunk));
+    stream.on("error", fail);
+    stream.on("end", () => {
+      end();
+      const state = decodeStatus(Buffer.concat(chunks));
+      if (code === UNIMPLEMENTED) {
+        const output = `error: this server does not implement the grpc health protocol (grpc.health.v1.Health): ${text}`;
+        resolve({ result: "failed", output });
+      } else if (code !== 0) {
+        resolve({
+          result: "failed",
+          output: `error: health rpc probe failed: rpc error: code = ${CODES[code] ?? `Code(${code})`} desc = ${text}`,
+        });
+      } else if (state === "SERVING") resolve({ result: "passed", output: "service healthy" });
+      else resolve({ result: "failed", output: `service unhealthy (responded with "${state}")` });
+    });
+    stream.end(encodeRequest(service));
+  });
+}

@@ -1,0 +1,79 @@
+/** Runs the postStart and preStop hooks of containers. Source: pkg/kubelet/lifecycle/handlers.go. */
+
+import { NEWEST } from "../../api/kinds/releases/index.js";
+import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
+import type { Clock } from "../../client/component/types.js";
+import type { Containers, OnSkipped } from "../../containers/container.js";
+import { type PodEvent, withoutTls } from "../events.js";
+import { portOf } from "../ports.js";
+import type { ContainerRuntime } from "../runtime-manager/runtime.js";
+import { run } from "./exec.js";
+import { gatewayOf, get, NotTlsError, type ProbeRequest } from "./http.js";
+
+interface HookContext {
+  readonly containers: Containers;
+  readonly clock: Clock;
+  readonly c: ContainerRuntime;
+  readonly ip: string;
+  /** The pod has `hostNetwork`. */
+  readonly isOnHost: boolean;
+  readonly skipped: OnSkipped;
+  tell(event: PodEvent): void;
+}
+
+const isLoopback = (host: string): boolean => host === "localhost" || host === "::1" || host.startsWith("127.");
+
+/**
+ * Any response is a success. A request to the hook's own pod also succeeds if no program of mockube listens there, as
+ * the real one might. The kubelet runs on the node: it reaches the IPs of pods and Services, but does not use cluster DNS.
+ */
+async function runHttpHook(
+  { containers, c, ip, isOnHost, tell, skipped }: HookContext,
+  { httpGet }: LifecycleHandler,
+): Promise<boolean> {
+  const { host: named, path = "/", scheme, httpHeaders: headers = [] } = httpGet ?? {};
+  if (named && isLoopback(named) && !isOnHost) return false;
+  const host = !named || isLoopback(named) ? ip : named;
+  const port = portOf(c.spec, { httpGet: httpGet && { ...httpGet, host: undefined } });
+  // Source: resolvePort. The hook names a port that the container does not declare.
+  if (port === undefined) return false;
+  const isSecure = scheme === "HTTPS";
+  const target = { isSecure, address: host, port, path, headers, agent: `kube-lifecycle/${NEWEST.version}` };
+  const network = host === ip ? containers : { connect: (to: string) => containers.dial(to, port, gatewayOf(ip)) };
+  const send = (request: ProbeRequest): Promise<unknown> => get(network, request, new AbortController().signal);
+  try {
+    await send(target).catch(async (error) => {
+      if (!(error instanceof NotTlsError && error.isHttp)) throw error;
+      await send({
+        ...target,
+        isSecure: false,
+        headers: headers.filter(({ name }) => name.toLowerCase() !== "authorization"),
+      });
+      tell(withoutTls(`${host}:${port}`));
+    });
+    return true;
+  } catch {
+    const isUnknown = host === ip && (!containers.listens(host) || c.program?.hasSkippedProgram === true);
+    if (isUnknown) skipped(undefined);
+    return isUnknown;
+  }
+}
+
+/** Whether the hook succeeded. */
+export async function runHook(context: HookContext, handler: LifecycleHandler): Promise<boolean> {
+  const { clock, c, skipped } = context;
+  if (handler.sleep) {
+    const ms = handler.sleep.seconds * 1000;
+    await new Promise<void>((resolve) => clock.setTimeout(resolve, ms));
+    return true;
+  }
+  if (handler.httpGet) return runHttpHook(context, handler);
+  const command = handler.exec?.command ?? [];
+  try {
+    const container = c.program?.ensureStarted();
+    const ended = container && handler.exec && (await run(container, command, clock, skipped));
+    return !ended || ended.exitCode === 0;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,102 @@
+/** HTTP requests to programs in pods, over the simulated network. */
+import { request } from "node:http";
+import type { Duplex } from "node:stream";
+import { connect as connectTls } from "node:tls";
+import type { Containers } from "../../containers/container.js";
+
+export interface ProbeRequest {
+  /** Uses TLS. The kubelet does not verify the certificate. */
+  readonly isSecure: boolean;
+  readonly address: string;
+  readonly port: number;
+  readonly path: string;
+  readonly headers: readonly { readonly name: string; readonly value: string }[];
+  /** The User-Agent, such as `kube-probe/1.36`. */
+  readonly agent: string;
+}
+
+export interface ProbeResponse {
+  readonly status: number;
+  readonly location: string | undefined;
+  /** The first 10 KiB. */
+  readonly body: string;
+}
+
+/** Source: pkg/probe/http maxRespBodyLength. */
+const MAX_BODY_BYTES = 10 * 1024;
+
+/** The address that a pod sees when its node connects to it: the first one of the node's range. */
+export const gatewayOf = (address: string): string => address.replace(/[^.:]+$/, "1");
+
+/** The server does not speak TLS. The message is Go's. */
+export class NotTlsError extends Error {
+  constructor(readonly isHttp: boolean) {
+    super(
+      isHttp
+        ? "http: server gave HTTP response to HTTPS client"
+        : "tls: first record does not look like a TLS handshake",
+    );
+  }
+}
+
+/** Whether a byte is the type of a TLS record. Source: RFC 8446, 5.1. */
+const isRecord = (type = 0): boolean => type >= 20 && type <= 24;
+
+/** Starts TLS on a connection. Errors: NotTls, and Node's errors of the connection. */
+function startTls(connection: Duplex): Promise<Duplex> {
+  return new Promise((resolve, reject) => {
+    const socket = connectTls({ socket: connection, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] });
+    let first: Buffer | undefined;
+    connection.once("data", (bytes: Buffer) => {
+      first = bytes;
+    });
+    const fail = (error: Error): void => {
+      connection.destroy();
+      reject(first && !isRecord(first[0]) ? new NotTlsError(first.toString("latin1", 0, 5) === "HTTP/") : error);
+    };
+    socket.once("error", fail);
+    socket.once("close", () => fail(new Error("EOF")));
+    socket.once("secureConnect", () => resolve(socket));
+  });
+}
+
+/** `signal` aborts the request. Errors: those of `connect`, NotTls, and later errors of the connection. */
+export async function get(
+  containers: Pick<Containers, "connect">,
+  { isSecure, address, port, path, headers, agent }: ProbeRequest,
+  signal: AbortSignal,
+): Promise<ProbeResponse> {
+  const socket = await containers.connect(address, port, gatewayOf(address));
+  const end = (): void => void socket.destroy();
+  signal.addEventListener("abort", end, { once: true });
+  const connection = isSecure ? await startTls(socket) : socket;
+  return new Promise((resolve, reject) => {
+    const customHeaders = Object.fromEntries(headers.map(({ name, value }) => [name, value]));
+    const outgoing = request({
+      createConnection: () => connection as never,
+      host: address,
+      port,
+      path: path.startsWith("/") ? path : `/${path}`,
+      headers: { "User-Agent": agent, Accept: "*/*", ...customHeaders },
+      signal,
+    });
+    outgoing.on("error", reject);
+    outgoing.on("response", (response) => {
+      const chunks: Buffer[] = [];
+      let size = 0;
+      const done = (): void => {
+        const body = Buffer.concat(chunks).subarray(0, MAX_BODY_BYTES).toString();
+        resolve({ status: response.statusCode ?? 0, location: response.headers.location, body });
+        connection.destroy();
+      };
+      response.on("data", (chunk: Buffer) => {
+        chunks.push(chunk);
+        size += chunk.length;
+        if (size >= MAX_BODY_BYTES) done();
+      });
+      response.on("end", done);
+      response.on("error", reject);
+    });
+    outgoing.end();
+  });
+}

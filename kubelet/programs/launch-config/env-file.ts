@@ -1,0 +1,45 @@
+/**
+ * Parses files of variables that a container writes for others of its pod: lines of `NAME='value'`. Source:
+ * pkg/kubelet/util/env ParseEnv.
+ */
+
+export interface EnvFileValue {
+  /** The value; "" where the name is absent. */
+  readonly text?: string;
+  /** The first error up to the line of the name. */
+  readonly fault?: string;
+}
+
+export function valueIn(content: string, key: string): EnvFileValue {
+  const lines = content.replace(/\n$/, "").split(/\r?\n/);
+  const invalid = (line: number, why: string): EnvFileValue => ({
+    fault: `invalid environment variable format at line ${line}: ${why}`,
+  });
+  for (let i = 0; i < lines.length; i++) {
+    const line = lines[i].replace(/^[ \t]+/, "");
+    if (line === "" || line.startsWith("#")) continue;
+    const equals = line.indexOf("=");
+    if (equals < 0) return invalid(i + 1, "missing '='");
+    const name = line.slice(0, equals);
+    if (name.trim() === "") return invalid(i + 1, "empty variable name");
+    if (/[ \t]$/.test(name)) return invalid(i + 1, "whitespace before '=' is not allowed");
+    let rest = line.slice(equals + 1);
+    // A shell reads this as an empty value with a command after it.
+    if (/^[ \t]/.test(rest)) {
+      if (name === key) return { text: "" };
+      continue;
+    }
+    if (!rest.startsWith("'")) return invalid(i + 1, "value must be enclosed in single quotes");
+    rest = rest.slice(1);
+    const first = i + 1;
+    while (!rest.includes("'")) {
+      if (++i === lines.length)
+        return { fault: `invalid environment variable format starting at line ${first}: unclosed single quote` };
+      rest += `\n${lines[i]}`;
+    }
+    const close = rest.indexOf("'");
+    if (!/^[ \t]*(#|$)/.test(rest.slice(close + 1))) return invalid(i + 1, "unexpected content after closing quote");
+    if (name === key) return { text: rest.slice(0, close) };
+  }
+  return { text: "" };
+}

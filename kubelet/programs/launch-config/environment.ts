@@ -1,0 +1,82 @@
+/** The environment variables of a container. Source: kubelet_pods.go makeEnvironmentVariables. */
+
+import { amountOf, type ResourceList } from "../../../api/kinds/resource-list.js";
+import type { EnvVarSource, ResourceFieldSelector } from "../../../api/kinds/schema/api/core.v1.js";
+import { isZeroQuantity } from "../../../api/machinery/quantity.js";
+import type { Node, Pod } from "../../../client/api.js";
+import type { ConfigKind, Lookup } from "../../config.js";
+import { expand } from "./expand.js";
+import { podField, resourceField } from "./fields.js";
+import { serviceVariables } from "./services.js";
+import { type ContainerStart, snapshotLookup } from "./start.js";
+
+const decoded = (value: string): string => Buffer.from(value, "base64").toString();
+
+/** All values of an object as text. The `binaryData` of a ConfigMap is left out. */
+const textsOf = (find: Lookup, kind: ConfigKind, name: string | undefined): [string, string][] =>
+  Object.entries<string>(find(kind, name ?? "")?.data ?? {}).map(([key, value]) => [
+    key,
+    kind === "Secret" ? decoded(value) : value,
+  ]);
+
+/**
+ * The default limits of a container: those of its pod, or what its node can allocate. Source: kubelet_resources.go
+ * defaultPodLimitsForDownwardAPI.
+ */
+function defaultLimits({ spec }: Pod, node: Node | undefined): ResourceList {
+  const allocatable: ResourceList = node?.status?.allocatable ?? {};
+  const limits = ["cpu", "memory"].flatMap((name) => {
+    const limit = amountOf(spec.resources?.limits, name);
+    return limit === undefined || isZeroQuantity(limit) || !(name in allocatable) ? [] : [[name, limit]];
+  });
+  return { ...allocatable, ...Object.fromEntries(limits) };
+}
+
+function resourceValue({ around, container }: ContainerStart, ref: ResourceFieldSelector): string | undefined {
+  const pod = around.pod();
+  const defaults = defaultLimits(pod, around.node());
+  if (!ref.containerName || ref.containerName === container.name) return resourceField(ref, container, defaults);
+  const isReferenced = ({ name }: { name: string }): boolean => name === ref.containerName;
+  const main = pod.spec.containers.find(isReferenced);
+  // Upstream applies no defaults to an init container that another container refers to.
+  const other = main ?? pod.spec.initContainers?.find(isReferenced);
+  return other && resourceField(ref, other, main ? defaults : undefined);
+}
+
+/** Undefined: the source is optional and does not exist. */
+function valueFrom(
+  start: ContainerStart,
+  { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef }: EnvVarSource,
+): string | undefined {
+  const pod = start.around.pod();
+  if (fieldRef) return podField(start.metadata ?? pod.metadata, pod, fieldRef.fieldPath);
+  if (resourceFieldRef) return resourceValue(start, resourceFieldRef);
+  if (fileKeyRef) return start.fileValues?.get(fileKeyRef)?.text || undefined;
+  const ref = configMapKeyRef ?? secretKeyRef;
+  const texts = ref && textsOf(snapshotLookup(start), configMapKeyRef ? "ConfigMap" : "Secret", ref.name);
+  return texts?.find(([key]) => key === ref?.key)?.[1];
+}
+
+export function environmentOf(start: ContainerStart): ReadonlyMap<string, string> {
+  const { metadata, spec } = start.around.pod();
+  const { env = [], envFrom = [] } = start.container;
+  const serviceEnv = serviceVariables(start.services, metadata.namespace, spec.enableServiceLinks !== false);
+  const containerEnv = new Map<string, string>();
+  for (const { prefix = "", configMapRef, secretRef } of envFrom) {
+    const texts = textsOf(
+      snapshotLookup(start),
+      configMapRef ? "ConfigMap" : "Secret",
+      (configMapRef ?? secretRef)?.name,
+    );
+    for (const [key, value] of texts) containerEnv.set(`${prefix}${key}`, value);
+  }
+  for (const { name, value, valueFrom: source } of env) {
+    const text = value
+      ? expand(value, (other) => containerEnv.get(other) ?? serviceEnv.get(other))
+      : source
+        ? valueFrom(start, source)
+        : "";
+    if (text !== undefined) containerEnv.set(name, text);
+  }
+  return new Map([...containerEnv, ...[...serviceEnv].filter(([name]) => !containerEnv.has(name))]);
+}

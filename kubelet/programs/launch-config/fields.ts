@@ -1,0 +1,87 @@
+/**
+ * Fields of a pod for the downward API. Sources: pkg/fieldpath, pkg/api/v1/resource/helpers.go, kubelet_pods.go
+ * podFieldSelectorRuntimeValue.
+ */
+
+import { amountOf, type SomeList } from "../../../api/kinds/resource-list.js";
+import type { Container, ResourceFieldSelector } from "../../../api/kinds/schema/api/core.v1.js";
+import { quote } from "../../../api/machinery/field.js";
+import { isZeroQuantity, quantityMilliValue, quantityValue } from "../../../api/machinery/quantity.js";
+import type { ObjectMeta, Pod } from "../../../client/api.js";
+
+const formatMap = (map: Readonly<Record<string, string>> = {}): string =>
+  Object.keys(map)
+    .sort()
+    .map((key) => `${key}=${quote(map[key])}`)
+    .join("\n");
+
+/** Matches `metadata.labels['app']`. */
+const SUBSCRIPT = /^metadata\.(annotations|labels)\['(.*)'\]$/s;
+
+/** The kubelet adds two annotations to its own copy of a pod. Source: pkg/kubelet/config/config.go. */
+const annotationsOf = ({ annotations, creationTimestamp }: ObjectMeta): Readonly<Record<string, string>> => ({
+  ...annotations,
+  "kubernetes.io/config.seen": creationTimestamp ?? "",
+  "kubernetes.io/config.source": "api",
+});
+
+export function metadataField(metadata: ObjectMeta, path: string): string {
+  const mapOf = (name: string): Readonly<Record<string, string>> | undefined =>
+    name === "labels" ? metadata.labels : annotationsOf(metadata);
+  const [, map, key] = SUBSCRIPT.exec(path) ?? [];
+  if (map !== undefined) {
+    const values = mapOf(map) ?? {};
+    return Object.hasOwn(values, key) ? values[key] : "";
+  }
+  if (path === "metadata.annotations" || path === "metadata.labels")
+    return formatMap(mapOf(path.slice("metadata.".length)));
+  const value = path.startsWith("metadata.")
+    ? metadata[path.slice("metadata.".length) as "name" | "namespace" | "uid"]
+    : undefined;
+  return value ?? "";
+}
+
+const joinIPs = (list: readonly { readonly ip?: string }[] = [], single?: string): string =>
+  list.map(({ ip }) => ip).join(",") || (single ?? "");
+
+/** A field for an environment variable, which can also be one of the node or the network. */
+export function podField(metadata: ObjectMeta, { spec, status = {} }: Pod, path: string): string {
+  switch (path) {
+    case "spec.nodeName":
+    case "spec.host":
+      return spec.nodeName ?? "";
+    case "spec.serviceAccountName":
+      return spec.serviceAccountName ?? "";
+    case "status.hostIP":
+      return status.hostIP ?? "";
+    case "status.hostIPs":
+      return joinIPs(status.hostIPs, status.hostIP);
+    case "status.podIP":
+      return status.podIP ?? "";
+    case "status.podIPs":
+      return joinIPs(status.podIPs, status.podIP);
+    default:
+      return metadataField(metadata, path);
+  }
+}
+
+/** Resources whose limit defaults to what the node can allocate. Huge pages have no such default. */
+const WITH_DEFAULT = new Set(["cpu", "memory", "ephemeral-storage"]);
+
+/**
+ * A resource of a container in units of the divisor, rounded up. `defaults`: the limits where the container has none.
+ */
+export function resourceField(
+  { resource, divisor }: ResourceFieldSelector,
+  { resources = {} }: Container,
+  defaults: SomeList,
+): string {
+  const dot = resource.indexOf(".");
+  const [list, name] = [resource.slice(0, dot) as "limits" | "requests", resource.slice(dot + 1)];
+  let amount = amountOf(resources[list], name) ?? "0";
+  if (list === "limits" && WITH_DEFAULT.has(name) && isZeroQuantity(amount))
+    amount = amountOf(defaults, name) ?? amount;
+  const unit = divisor === undefined || isZeroQuantity(divisor) ? "1" : divisor;
+  const value = name === "cpu" ? quantityMilliValue : quantityValue;
+  return `${Math.ceil(value(amount) / value(unit))}`;
+}

@@ -1,0 +1,102 @@
+/**
+ * All settings with which a container starts. Source: kubelet_pods.go GenerateRunContainerOptions,
+ * kuberuntime_container.go generateContainerConfig.
+ */
+
+import type { Container, PodSecurityContext } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../../client/api.js";
+import { containerGPUs } from "../../devices/claimed.js";
+import { canonicalImage } from "../../identity.js";
+import type { ContainerRuntime } from "../../runtime-manager/runtime.js";
+import type { LaunchConfig, PodEnvironment } from "../types.js";
+import { environmentOf } from "./environment.js";
+import { expand } from "./expand.js";
+import { limitsOf } from "./limits.js";
+import { mountsOf } from "./mounts.js";
+import { hostnameOf, namesOf } from "./names.js";
+import { securitySettings } from "./security.js";
+import type { ContainerStart, StartSnapshot } from "./start.js";
+
+/** The user and the groups of a container. What the pod does not set follows from the image. */
+function userOf(
+  { securityContext: containerContext = {} }: Container,
+  podContext: PodSecurityContext = {},
+): Pick<LaunchConfig, "uid" | "gid" | "groups"> {
+  const [uid, gid] = [
+    containerContext.runAsUser ?? podContext.runAsUser,
+    containerContext.runAsGroup ?? podContext.runAsGroup,
+  ];
+  const groups = [
+    ...(podContext.fsGroup === undefined ? [] : [podContext.fsGroup]),
+    ...(podContext.supplementalGroups ?? []),
+  ];
+  return {
+    ...(uid === undefined ? {} : { uid }),
+    ...(gid === undefined ? {} : { gid }),
+    ...(groups.length > 0 ? { groups } : {}),
+  };
+}
+
+function baseConfig(start: ContainerStart): LaunchConfig {
+  const { around, container } = start;
+  const pod = around.pod();
+  const env = environmentOf(start);
+  const names = namesOf(pod, around.dns.domain);
+  const expanded = (words: readonly string[] = []): readonly string[] =>
+    words.map((word) => expand(word, (name) => env.get(name)));
+  const gpus = containerGPUs(pod, container, around.node(), around.deviceClaim);
+  const sysctls = pod.spec.securityContext?.sysctls ?? [];
+  const { command, args, workingDir, stdin, stdinOnce, tty, terminationMessagePath, ports } = container;
+  return {
+    image: canonicalImage(container.image ?? ""),
+    ...(command?.length ? { command: expanded(command) } : {}),
+    ...(args?.length ? { args: expanded(args) } : {}),
+    env,
+    ...(workingDir ? { workingDir } : {}),
+    ...userOf(container, pod.spec.securityContext),
+    hostname: hostnameOf(pod, names),
+    address: pod.status?.podIP ?? "",
+    ...(pod.spec.hostNetwork ? { ports: (ports ?? []).map(({ containerPort }) => containerPort) } : {}),
+    mounts: mountsOf(start, env, names),
+    ...securitySettings(container, pod.spec.securityContext),
+    ...(sysctls.length > 0
+      ? { sysctls: new Map(sysctls.map(({ name, value }) => [name.replaceAll("/", "."), value])) }
+      : {}),
+    ...(gpus.length > 0 ? { gpus } : {}),
+    ...(stdin ? { stdin } : {}),
+    ...(stdinOnce ? { stdinOnce } : {}),
+    ...(tty ? { tty } : {}),
+    ...(terminationMessagePath ? { terminationMessagePath } : {}),
+  };
+}
+
+/**
+ * The containers whose processes this container sees. Source: kuberuntime_container_linux.go, pkg/kubelet/util
+ * PidNamespaceForPod.
+ */
+function processesOf(
+  { metadata, spec, status }: Pod,
+  { id = "", role, spec: container }: ContainerRuntime,
+): LaunchConfig["processes"] {
+  if (spec.shareProcessNamespace) return { name: metadata.uid ?? "", isPod: true };
+  const target = role === "ephemeral" ? container.targetContainerName : undefined;
+  return { name: status?.containerStatuses?.find(({ name }) => name === target)?.containerID ?? id, isPod: false };
+}
+
+/**
+ * Runs when the program starts, which can be long after the container's start. `container` and `kept` are from the
+ * container's start.
+ */
+export function recipeOf(
+  c: ContainerRuntime,
+  container: Container,
+  kept: StartSnapshot,
+  around: PodEnvironment,
+): LaunchConfig {
+  return {
+    ...baseConfig({ ...kept, around, container }),
+    processes: processesOf(around.pod(), c),
+    // A resize can change them while the container runs.
+    limits: () => limitsOf(around.pod(), c.spec, around.node()),
+  };
+}

@@ -1,0 +1,31 @@
+/** The size of an emptyDir in memory. Source: pkg/volume/emptydir calculateEmptyDirMemorySize. */
+
+import { aggregateContainers } from "../../../api/kinds/core/pod/requirements.js";
+import type { Container, EmptyDirVolumeSource } from "../../../api/kinds/schema/api/core.v1.js";
+import { quantityValue } from "../../../api/machinery/quantity.js";
+import type { Node, Pod } from "../../../client/api.js";
+
+const limitOf = ({ resources }: Pick<Container, "resources">): number =>
+  quantityValue(resources?.limits?.memory ?? "0");
+
+/** The memory limit of a pod; undefined where a container has none. Source: pkg/kubelet/cm ResourceConfigForPod. */
+function memoryOf({ spec }: Pod): number | undefined {
+  const podLimit = limitOf(spec);
+  if (podLimit > 0) return podLimit;
+  if ([...(spec.initContainers ?? []), ...spec.containers].some((c) => limitOf(c) === 0)) return undefined;
+  return quantityValue(aggregateContainers(spec, "limits").memory);
+}
+
+/** In bytes; undefined where there is no limit. */
+export function tmpfsSize(
+  pod: Pod,
+  node: Node | undefined,
+  { sizeLimit = "0" }: EmptyDirVolumeSource,
+): number | undefined {
+  const limits = [
+    quantityValue(node?.status?.allocatable?.memory ?? "0"),
+    memoryOf(pod) ?? 0,
+    quantityValue(sizeLimit),
+  ].filter((limit) => limit > 0);
+  return limits.length > 0 ? Math.min(...limits) : undefined;
+}

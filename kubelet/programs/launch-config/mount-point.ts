@@ -1,0 +1,91 @@
+/**
+ * Finds mounts that fail because the image has a file where a folder is to be mounted, or a folder in place of a file.
+ */
+
+import type { Container, Volume, VolumeMount } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../../client/api.js";
+import type { Containers } from "../../../containers/container.js";
+import { canonicalImage } from "../../identity.js";
+import { TOKEN_MOUNT } from "../../ports.js";
+import { notCreated } from "../../prediction.js";
+import { claimOf } from "../../volume-manager/volumes.js";
+import type { PodEnvironment } from "../types.js";
+import { normalizePath } from "./folders.js";
+import { filesOf } from "./payload.js";
+
+const PLUGINS = {
+  configMap: "configmap",
+  secret: "secret",
+  projected: "projected",
+  downwardAPI: "downward-api",
+  emptyDir: "empty-dir",
+} as const;
+const pluginOf = (volume: Volume): string | undefined => Object.entries(PLUGINS).find(([name]) => name in volume)?.[1];
+
+/** Undefined: the kind is known only when the program starts. */
+function kindOf(
+  volume: Volume,
+  { subPath = "", subPathExpr = "" }: VolumeMount,
+  around: PodEnvironment,
+): "file" | "directory" | undefined {
+  const { hostPath, emptyDir } = volume;
+  if (hostPath?.type)
+    return subPath || subPathExpr ? undefined : hostPath.type.startsWith("Directory") ? "directory" : "file";
+  if (hostPath || subPathExpr) return undefined;
+  if (subPath === "") return "directory";
+  if (emptyDir || !pluginOf(volume)) return undefined;
+  const sources = { around, find: around.object.bind(around), metadata: () => around.pod().metadata };
+  const files = filesOf(volume, sources, (get) => get());
+  // the kubelet creates a folder where the path is missing
+  return files && (files.some(({ path }) => path === subPath) ? "file" : "directory");
+}
+
+/** The path of a mount's source on the node. Sources: kubelet_getters.go, pkg/volume/util/subpath. */
+function sourceOf(
+  { metadata: { uid } }: Pod,
+  container: Container,
+  index: number,
+  volume: Volume,
+  around: PodEnvironment,
+): string {
+  const folder = `/var/lib/kubelet/pods/${uid}`;
+  if (container.volumeMounts?.[index].subPath)
+    return `${folder}/volume-subpaths/${volume.name}/${container.name}/${index}`;
+  if (volume.hostPath) return volume.hostPath.path ?? "";
+  const plugin = pluginOf(volume);
+  if (plugin) return `${folder}/volumes/kubernetes.io~${plugin}/${volume.name}`;
+  return `${folder}/volumes/kubernetes.io~csi/${around.volumeOf(claimOf(around.pod(), volume) ?? "")?.metadata.name ?? volume.name}/mount`;
+}
+
+/** runc's error for a mount point that it cannot create. */
+export function notMounted(pod: Pod, container: Container, around: PodEnvironment, place: string, why: string): string {
+  const index = (container.volumeMounts ?? []).findIndex(({ mountPath = "" }) => normalizePath(mountPath) === place);
+  const volume = pod.spec.volumes?.find(({ name }) => name === container.volumeMounts?.[index]?.name);
+  const source = volume ? sourceOf(pod, container, index, volume, around) : place;
+  return notCreated(
+    `error mounting "${source}" to rootfs at "${place}": create mountpoint for ${place} mount: make mountpoint "${place}": ${why.toLowerCase()}`,
+  );
+}
+
+/** Source: runc, libcontainer/rootfs_linux.go and mount_linux.go. */
+export function validateMountpoints(
+  pod: Pod,
+  container: Container,
+  around: PodEnvironment,
+  { kindAt }: Pick<Containers, "kindAt">,
+): string | undefined {
+  for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
+    // nearly every pod has this mount, and no image has files there
+    if (mount.mountPath === TOKEN_MOUNT) continue;
+    const path = normalizePath(mount.mountPath ?? "");
+    const kindInImage = kindAt(canonicalImage(container.image ?? ""), path);
+    const volume = kindInImage && pod.spec.volumes?.find(({ name }) => name === mount.name);
+    const kind = volume && kindOf(volume, mount, around);
+    if (!kind || kind === kindInImage) continue;
+    const source = sourceOf(pod, container, index, volume, around);
+    return notCreated(
+      `error mounting "${source}" to rootfs at "${path}": mount src=${source}, dst=${path}, dstFd=/proc/thread-self/fd/11, flags=MS_BIND|MS_REC: not a directory`,
+    );
+  }
+  return undefined;
+}

@@ -1,0 +1,111 @@
+/** The mounts of a container. Source: kubelet_pods.go makeMounts. */
+
+import type { Volume, VolumeMount } from "../../../api/kinds/schema/api/core.v1.js";
+import { quote } from "../../../api/machinery/field.js";
+import type { Pod } from "../../../client/api.js";
+import type { Mount } from "../../../containers/container.js";
+import { expand } from "./expand.js";
+import { normalizePath } from "./folders.js";
+import { hostsOf } from "./hosts.js";
+import { hostnameOf, type PodHostname } from "./names.js";
+import { resolverOf } from "./resolver.js";
+import type { ContainerStart } from "./start.js";
+import { sourceOf } from "./volumes.js";
+
+/** Whether the volume is read-only, whatever its mount says. */
+const isReadOnly = (volume: Volume): boolean =>
+  !!(volume.configMap ?? volume.secret ?? volume.downwardAPI ?? volume.projected ?? volume.image) ||
+  Object.values(volume).some((source) => (source as { readOnly?: boolean }).readOnly === true);
+
+const subPathOf = ({ subPath, subPathExpr }: VolumeMount, env: ReadonlyMap<string, string>): string =>
+  subPathExpr ? expand(subPathExpr, (name) => env.get(name)) : (subPath ?? "");
+
+/** Why a mount is invalid; undefined when it is valid. Sources: makeMounts, ExpandContainerVolumeMounts. */
+export function validateMount(mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
+  const missing = new Set<string>();
+  expand(mount.subPathExpr ?? "", (name) => {
+    if (!env.get(name)) missing.add(name);
+    return "";
+  });
+  if (missing.size > 0) return `missing value for ${[...missing].sort().join(", ")}`;
+  const path = subPathOf(mount, env);
+  if (path.startsWith("/")) return `error SubPath \`${path}\` must not be an absolute path`;
+  return path.split("/").includes("..") ? `unable to provision SubPath \`${path}\`: must not contain '..'` : undefined;
+}
+
+/** Why a `subPath` is invalid: a link in it leads out of the volume. */
+export function validateSubPath(
+  start: ContainerStart,
+  mount: VolumeMount,
+  env: ReadonlyMap<string, string>,
+): string | undefined {
+  const path = subPathOf(mount, env);
+  const volume = path === "" ? undefined : start.around.pod().spec.volumes?.find(({ name }) => name === mount.name);
+  const source = volume && sourceOf(start, volume, true);
+  if (source?.kind !== "folder" || start.around.folders.contains(source.folder, path)) return undefined;
+  return `failed to prepare subPath for volumeMount ${quote(mount.name)} of container ${quote(start.container.name)}`;
+}
+
+/** Files that the kubelet and the runtime write for every container, unless a volume is mounted there. */
+function managedFiles(start: ContainerStart, names: PodHostname): Mount[] {
+  const { around } = start;
+  const file = (path: string, content: (pod: Pod) => string): Mount => ({
+    path,
+    source: { kind: "file", content: () => content(around.pod()) },
+  });
+  return [
+    file("/etc/hosts", (pod) => hostsOf(pod, names)),
+    file("/etc/hostname", (pod) => `${hostnameOf(pod, names)}\n`),
+    file("/etc/resolv.conf", (pod) => resolverOf(pod, around.dns)),
+  ];
+}
+
+/**
+ * The folders of a node's programs, with the images that they come from. Busybox has programs that Debian's image
+ * lacks, such as `ps`.
+ */
+const PROGRAMS = [
+  ["bin", "debian", "usr/bin"],
+  ["usr/bin", "debian", "usr/bin"],
+  ["sbin", "busybox", "bin"],
+];
+
+/**
+ * The node's programs are not on its simulated disk. A container that mounts the whole disk needs them, as for
+ * `chroot /host`.
+ */
+const nodePrograms = (at: string): Mount[] =>
+  PROGRAMS.map(([folder, image, subPath]) => ({
+    path: normalizePath(`${at}/${folder}`),
+    source: { kind: "image", image: `docker.io/library/${image}:latest` },
+    subPath,
+    readOnly: true,
+  }));
+
+export function mountsOf(
+  start: ContainerStart,
+  env: ReadonlyMap<string, string>,
+  names: PodHostname,
+): readonly Mount[] {
+  const volumes = new Map<string, Volume>(
+    (start.around.pod().spec.volumes ?? []).map((volume) => [volume.name, volume]),
+  );
+  const mounts = (start.container.volumeMounts ?? []).flatMap((mount): Mount[] => {
+    const volume = volumes.get(mount.name);
+    if (!volume) return [];
+    const subPath = subPathOf(mount, env);
+    const readOnly = mount.readOnly || isReadOnly(volume);
+    const source = sourceOf(start, volume, subPath !== "");
+    const path = normalizePath(mount.mountPath);
+    const isNodeRoot = volume.hostPath !== undefined && subPath === "" && normalizePath(volume.hostPath.path) === "/";
+    const { mountPropagation: propagation = "None" } = mount;
+    const settings = {
+      ...(readOnly ? { readOnly } : {}),
+      ...(subPath === "" ? {} : { subPath }),
+      ...(propagation === "None" ? {} : { propagation }),
+    };
+    return [{ path, source, ...settings } as Mount, ...(isNodeRoot ? nodePrograms(path) : [])];
+  });
+  const taken = new Set(mounts.map(({ path }) => path));
+  return [...mounts, ...managedFiles(start, names).filter(({ path }) => !taken.has(path))];
+}

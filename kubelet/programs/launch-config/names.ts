@@ -1,0 +1,41 @@
+/**
+ * The host name and the domain of a pod. Sources: kubelet_pods.go GeneratePodHostNameAndDomain, pkg/kubelet/util
+ * GetNodenameForKernel.
+ */
+import type { Pod } from "../../../client/api.js";
+
+const MAX_HOSTNAME_LENGTH = 63;
+/** The longest host name that the kernel accepts. */
+const MAX_FQDN_LENGTH = 64;
+
+export interface PodHostname {
+  readonly host: string;
+  /** "" where the pod has no subdomain. */
+  readonly domain: string;
+}
+
+const shortened = (name: string): string =>
+  name.length > MAX_HOSTNAME_LENGTH ? name.slice(0, MAX_HOSTNAME_LENGTH).replace(/[-.]+$/, "") : name;
+
+/** `clusterDomain`: for example `cluster.local`. */
+export function namesOf({ metadata, spec }: Pod, clusterDomain: string): PodHostname {
+  if (spec.hostnameOverride) return { host: shortened(spec.hostnameOverride), domain: "" };
+  const domain = spec.subdomain ? `${spec.subdomain}.${metadata.namespace}.svc.${clusterDomain}` : "";
+  return { host: shortened(spec.hostname || metadata.name || ""), domain };
+}
+
+/** What `hostname` prints. A pod with `hostNetwork` has the node's name. */
+export function hostnameOf({ spec }: Pod, { host, domain }: PodHostname): string {
+  if (spec.hostNetwork) return spec.nodeName ?? "";
+  const full = `${host}.${domain}`;
+  return spec.setHostnameAsFQDN && domain !== "" && full.length <= MAX_FQDN_LENGTH ? full : host;
+}
+
+/** Why the kernel would refuse the pod's host name; undefined if it is valid. */
+export function validateHostname(pod: Pod, clusterDomain: string): string | undefined {
+  if (!pod.spec.setHostnameAsFQDN || pod.spec.hostNetwork) return undefined;
+  const { host, domain } = namesOf(pod, clusterDomain);
+  const full = `${host}.${domain}`;
+  if (domain === "" || full.length <= MAX_FQDN_LENGTH) return undefined;
+  return `failed to construct FQDN from pod hostname and cluster domain, FQDN ${full} is too long (${MAX_FQDN_LENGTH} characters is the max, ${full.length} characters requested)`;
+}

@@ -1,0 +1,86 @@
+/** The first files on a simulated node's disk: those of every Linux machine that containers often mount. */
+import type { Node } from "../../../client/api.js";
+import type { FirstFile } from "../../../containers/container.js";
+import { nodeHosts } from "./hosts.js";
+import { nodeResolver } from "./resolver.js";
+
+const FOLDERS = [
+  "bin",
+  "boot",
+  "dev",
+  "etc",
+  "home",
+  "lib",
+  "media",
+  "mnt",
+  "opt",
+  "proc",
+  "run",
+  "sbin",
+  "srv",
+  "sys",
+  "usr",
+  "var",
+];
+/** Folders that only root may read, or that all users may write to. */
+const SPECIAL: Readonly<Record<string, number>> = { root: 0o700, tmp: 0o1777, "var/tmp": 0o1777 };
+const SUBFOLDERS = [
+  "usr/bin",
+  "usr/lib",
+  "usr/local",
+  "usr/share",
+  "var/cache",
+  "var/lib",
+  "var/log",
+  "var/log/containers",
+  "var/log/pods",
+];
+
+/** The content of `/etc/localtime` for UTC. Source: RFC 8536. */
+function utc(): Uint8Array {
+  const counts = [0, 0, 0, 0, 1, 4].flatMap((count) => [0, 0, 0, count]);
+  const block = Buffer.from([
+    ...Buffer.from("TZif2"),
+    ...Array(15).fill(0),
+    ...counts,
+    ...Array(6).fill(0),
+    ...Buffer.from("UTC\0"),
+  ]);
+  return Buffer.concat([block, block, Buffer.from("\nUTC0\n")]);
+}
+
+/** The processes of a node that scripts look for, by their numbers. */
+const PROCESSES: Readonly<Record<number, string>> = {
+  1: "systemd",
+  104: "containerd",
+  221: "kubelet",
+  390: "kube-proxy",
+};
+
+export function nodeDisk(
+  name: string | undefined,
+  address: string | undefined,
+  node: Node | undefined,
+): readonly FirstFile[] {
+  const { machineID = "", osImage = "" } = node?.status?.nodeInfo ?? {};
+  const files: Readonly<Record<string, string | Uint8Array>> = {
+    group: "root:x:0:\n",
+    hostname: `${name}\n`,
+    hosts: nodeHosts(name, address),
+    localtime: utc(),
+    "machine-id": `${machineID}\n`,
+    "os-release": `PRETTY_NAME=${JSON.stringify(osImage)}\nNAME=${JSON.stringify(osImage)}\nID=linux\n`,
+    passwd: "root:x:0:0:root:/root:/bin/bash\n",
+    "resolv.conf": nodeResolver(),
+    timezone: "Etc/UTC\n",
+  };
+  return [
+    ...[...FOLDERS, ...SUBFOLDERS].map((path) => ({ path, mode: 0o755 })),
+    ...Object.entries(SPECIAL).map(([path, mode]) => ({ path, mode })),
+    ...Object.entries(files).map(([file, content]) => ({ path: `etc/${file}`, mode: 0o644, content })),
+    ...Object.entries(PROCESSES).flatMap(([pid, command]) => [
+      { path: `proc/${pid}`, mode: 0o555 },
+      { path: `proc/${pid}/comm`, mode: 0o444, content: `${command}\n` },
+    ]),
+  ];
+}

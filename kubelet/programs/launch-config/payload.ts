@@ -1,0 +1,113 @@
+/**
+ * The files of configMap, secret, downwardAPI and projected volumes. Sources:
+ * pkg/volume/{configmap,secret,downwardapi,projected} MakePayload, CollectData, collectData.
+ */
+import { posix } from "node:path";
+import type {
+  ConfigMapProjection,
+  DownwardAPIVolumeFile,
+  Volume,
+  VolumeProjection,
+} from "../../../api/kinds/schema/api/core.v1.js";
+import type { ObjectMeta, Pod } from "../../../client/api.js";
+import type { VolumeFile } from "../../../containers/container.js";
+import type { ConfigKind, ConfigObject, Lookup } from "../../config.js";
+import type { PodEnvironment } from "../types.js";
+import { metadataField, resourceField } from "./fields.js";
+import type { DependencyReader } from "./live-files.js";
+
+/** The objects from which the files are made, at present or as of the container's start. */
+export interface Sources {
+  readonly around: PodEnvironment;
+  readonly find: Lookup;
+  metadata(): ObjectMeta;
+}
+
+/** The API server's default. */
+const DEFAULT_MODE = 0o644;
+const TOKEN_SECONDS = 3600;
+
+const contentsOf = (kind: ConfigKind, { data = {}, binaryData = {} }: ConfigObject): Map<string, string | Uint8Array> =>
+  new Map<string, string | Uint8Array>([
+    ...Object.entries<string>(binaryData).map(([key, value]) => [key, Buffer.from(value, "base64")] as const),
+    ...Object.entries<string>(data).map(
+      ([key, value]) => [key, kind === "Secret" ? Buffer.from(value, "base64") : value] as const,
+    ),
+  ]);
+
+/** Undefined: one of the keys does not exist, and is not optional. */
+function objectFiles(
+  contents: ReturnType<typeof contentsOf>,
+  { items = [], optional }: ConfigMapProjection,
+  mode: number,
+): VolumeFile[] | undefined {
+  if (items.length === 0) return [...contents].map(([path, content]) => ({ path, content, mode }));
+  const files: VolumeFile[] = [];
+  for (const item of items) {
+    const content = contents.get(item.key);
+    if (content !== undefined) files.push({ path: item.path, content, mode: item.mode ?? mode });
+    else if (!optional) return undefined;
+  }
+  return files;
+}
+
+function downwardApiFile(
+  { around, metadata }: Sources,
+  read: DependencyReader,
+  { path, fieldRef, resourceFieldRef, mode }: DownwardAPIVolumeFile,
+  defaultMode: number,
+): VolumeFile {
+  const file = (content: string): VolumeFile => ({ path: posix.normalize(path), content, mode: mode ?? defaultMode });
+  if (fieldRef) return file(metadataField(read(metadata), fieldRef.fieldPath));
+  const spec = read(() => around.pod().spec);
+  const containers = [...spec.containers, ...(spec.initContainers ?? [])];
+  const container = containers.find(({ name }) => name === resourceFieldRef?.containerName);
+  const allocatable = read(() => around.node()?.status?.allocatable);
+  return file(resourceFieldRef && container ? resourceField(resourceFieldRef, container, allocatable) : "");
+}
+
+/**
+ * The owner of service account tokens; undefined where the pod's containers run as different users. Source:
+ * pkg/volume/util FsUserFrom.
+ */
+function userOf({ spec }: Pod): number | undefined {
+  const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
+  const users = new Set(containers.map((c) => c.securityContext?.runAsUser ?? spec.securityContext?.runAsUser));
+  return users.size === 1 ? [...users][0] : undefined;
+}
+
+/** Undefined: a source does not exist, and is not optional. */
+export function filesOf(volume: Volume, sources: Sources, read: DependencyReader): readonly VolumeFile[] | undefined {
+  const { around, find } = sources;
+  const { configMap, secret, downwardAPI, projected } = volume;
+  const mode = (configMap ?? secret ?? downwardAPI ?? projected)?.defaultMode ?? DEFAULT_MODE;
+  const ofObject = (kind: ConfigKind, source: ConfigMapProjection): VolumeFile[] | undefined => {
+    const object = read(() => find(kind, source.name ?? ""));
+    return object ? objectFiles(contentsOf(kind, object), source, mode) : source.optional ? [] : undefined;
+  };
+
+  const tokenFiles = ({
+    path,
+    audience,
+    expirationSeconds = TOKEN_SECONDS,
+  }: NonNullable<VolumeProjection["serviceAccountToken"]>): VolumeFile[] => {
+    const content = read(() => around.token?.(audience || undefined, expirationSeconds));
+    if (content === undefined) return [];
+    const pod = around.pod();
+    const uid = userOf(pod);
+    const isPrivate = uid !== undefined || pod.spec.securityContext?.fsGroup !== undefined;
+    return [{ path, content, mode: isPrivate ? 0o600 : mode, ...(uid === undefined ? {} : { uid }) }];
+  };
+  const projection = (source: VolumeProjection): readonly VolumeFile[] | undefined => {
+    if (source.configMap) return ofObject("ConfigMap", source.configMap);
+    if (source.secret) return ofObject("Secret", source.secret);
+    if (source.serviceAccountToken) return tokenFiles(source.serviceAccountToken);
+    return source.downwardAPI?.items?.map((item) => downwardApiFile(sources, read, item, mode)) ?? [];
+  };
+
+  const single: VolumeProjection = { configMap, downwardAPI, secret: secret && { ...secret, name: secret.secretName } };
+  const parts = projected ? (projected.sources ?? []).map(projection) : [projection(single)];
+  if (parts.includes(undefined)) return undefined;
+  // Of two files with the same path, the later source wins.
+  return [...new Map(parts.flatMap((files) => files ?? []).map((file) => [file.path, file])).values()];
+}

@@ -1,0 +1,28 @@
+/**
+ * What the programs of a container may do. Sources: pkg/kubelet/kuberuntime/security_context.go, helpers.go
+ * getSeccompProfile.
+ */
+import type { Container, PodSecurityContext } from "../../../api/kinds/schema/api/core.v1.js";
+import type { LaunchConfig } from "../types.js";
+
+type ContainerSecurity = Pick<
+  LaunchConfig,
+  "isRootReadOnly" | "isBound" | "isPrivileged" | "isFiltered" | "capabilities"
+>;
+
+export function securitySettings(
+  { securityContext: containerContext = {} }: Container,
+  podContext: PodSecurityContext = {},
+): ContainerSecurity {
+  const { privileged, capabilities } = containerContext;
+  // without a profile the container is unconfined, as mockube's nodes do not set seccompDefault
+  const { type = "Unconfined" } = containerContext.seccompProfile ?? podContext.seccompProfile ?? {};
+  return {
+    ...(containerContext.readOnlyRootFilesystem ? { isRootReadOnly: true } : {}),
+    ...(containerContext.allowPrivilegeEscalation === false ? { isBound: true } : {}),
+    ...(privileged ? { isPrivileged: true } : {}),
+    // containerd ignores the profile of a privileged container
+    ...(type !== "Unconfined" && !privileged ? { isFiltered: true } : {}),
+    ...(capabilities ? { capabilities } : {}),
+  };
+}

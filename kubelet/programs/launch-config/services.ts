@@ -1,0 +1,49 @@
+/**
+ * The environment variables for the cluster's services. Sources: kubelet_pods.go getServiceEnvVarMap,
+ * pkg/kubelet/envvars.
+ */
+import type { StoredService } from "../../endpoints.js";
+
+/** The service that has variables in every pod, in any namespace. */
+const MASTER = { namespace: "default", name: "kubernetes" } as const;
+
+const hasAddress = ({ spec }: StoredService): boolean => !!spec?.clusterIP && spec.clusterIP !== "None";
+const variableName = (text: string): string => text.replaceAll("-", "_").toUpperCase();
+
+function* variablesOf({ metadata, spec }: StoredService): Generator<[string, string]> {
+  const name = variableName(metadata.name ?? "");
+  const { clusterIP: address = "", ports = [] } = spec;
+  const host = address.includes(":") ? `[${address}]` : address;
+  if (ports.length === 0) return;
+  yield [`${name}_SERVICE_HOST`, address];
+  yield [`${name}_SERVICE_PORT`, `${ports[0].port}`];
+  for (const port of ports) if (port.name) yield [`${name}_SERVICE_PORT_${variableName(port.name)}`, `${port.port}`];
+  // The variables of Docker's former container links.
+  for (const [i, { port, protocol = "TCP" }] of ports.entries()) {
+    const [prefix, scheme] = [`${name}_PORT_${port}_${protocol.toUpperCase()}`, protocol.toLowerCase()];
+    if (i === 0) yield [`${name}_PORT`, `${scheme}://${host}:${port}`];
+    yield [prefix, `${scheme}://${host}:${port}`];
+    yield [`${prefix}_PROTO`, scheme];
+    yield [`${prefix}_PORT`, `${port}`];
+    yield [`${prefix}_ADDR`, address];
+  }
+}
+
+/**
+ * `links`: the pod has `enableServiceLinks`. A service `kubernetes` in the pod's namespace then replaces the cluster's.
+ */
+export function serviceVariables(
+  services: readonly StoredService[],
+  namespace: string | undefined,
+  links: boolean,
+): Map<string, string> {
+  const isMaster = ({ metadata }: StoredService): boolean =>
+    metadata.namespace === MASTER.namespace && metadata.name === MASTER.name;
+  const visible = new Map<string | undefined, StoredService>();
+  for (const service of services)
+    if (isMaster(service) && hasAddress(service)) visible.set(service.metadata.name, service);
+  if (links)
+    for (const service of services)
+      if (service.metadata.namespace === namespace && hasAddress(service)) visible.set(service.metadata.name, service);
+  return new Map([...visible.values()].flatMap((service) => [...variablesOf(service)]));
+}

@@ -1,0 +1,89 @@
+/** What is fixed at a container's start. All else is read when its program starts. */
+
+import type { Container, FileKeySelector, PodSpec, Volume } from "../../../api/kinds/schema/api/core.v1.js";
+import type { ObjectMeta, Pod } from "../../../client/api.js";
+import type { ConfigKind, ConfigObject, Lookup } from "../../config.js";
+import type { StoredService } from "../../endpoints.js";
+import { ROOT_CA } from "../../volume-manager/volumes.js";
+import type { PodEnvironment } from "../types.js";
+import { type EnvFileValue, valueIn } from "./env-file.js";
+import { emptyDirFolder } from "./folders.js";
+
+type ConfigSourceName = readonly [kind: ConfigKind, name: string | undefined];
+
+export interface StartSnapshot {
+  readonly services: readonly StoredService[];
+  /** ConfigMaps and Secrets of its environment and its volumes; undefined for most containers. */
+  readonly objects: ReadonlyMap<string, ConfigObject> | undefined;
+  /** Values from files in the pod's volumes. */
+  readonly fileValues: ReadonlyMap<FileKeySelector, EnvFileValue> | undefined;
+  /** The pod's metadata, where the container uses labels or annotations. */
+  readonly metadata: ObjectMeta | undefined;
+}
+
+export interface ContainerStart extends StartSnapshot {
+  readonly around: PodEnvironment;
+  /** The container's spec at its start. */
+  readonly container: Container;
+}
+
+function mountedBy({ volumeMounts = [] }: Container, { volumes = [] }: PodSpec): Volume[] {
+  const names = new Set(volumeMounts.map((mount) => mount.name));
+  return volumes.filter(({ name }) => names.has(name));
+}
+
+function* namesOf(container: Container, spec: PodSpec): Generator<ConfigSourceName> {
+  for (const { configMapRef, secretRef } of container.envFrom ?? []) {
+    if (configMapRef) yield ["ConfigMap", configMapRef.name];
+    if (secretRef) yield ["Secret", secretRef.name];
+  }
+  for (const { valueFrom } of container.env ?? []) {
+    if (valueFrom?.configMapKeyRef) yield ["ConfigMap", valueFrom.configMapKeyRef.name];
+    if (valueFrom?.secretKeyRef) yield ["Secret", valueFrom.secretKeyRef.name];
+  }
+  for (const { configMap, secret, projected } of mountedBy(container, spec)) {
+    if (configMap) yield ["ConfigMap", configMap.name];
+    if (secret) yield ["Secret", secret.secretName];
+    for (const source of projected?.sources ?? []) {
+      // Left out, as it never changes, and nearly every pod has it.
+      if (source.configMap && source.configMap.name !== ROOT_CA) yield ["ConfigMap", source.configMap.name];
+      if (source.secret) yield ["Secret", source.secret.name];
+    }
+  }
+}
+
+const usesMetadata = ({ env = [], volumeMounts = [] }: Container): boolean =>
+  env.some(({ valueFrom }) => /^metadata\.[al]/.test(valueFrom?.fieldRef?.fieldPath ?? "")) ||
+  volumeMounts.some((m) => m.subPath || m.subPathExpr);
+
+function fileValuesOf(
+  { env = [] }: Container,
+  pod: Pod,
+  around: PodEnvironment,
+): ReadonlyMap<FileKeySelector, EnvFileValue> | undefined {
+  const values = env.flatMap(({ valueFrom }): [FileKeySelector, EnvFileValue][] => {
+    const ref = valueFrom?.fileKeyRef;
+    const text = ref && around.folders.read(emptyDirFolder(around, pod, ref.volumeName), ref.path);
+    return ref && text !== undefined ? [[ref, valueIn(text, ref.key)]] : [];
+  });
+  return values.length > 0 ? new Map(values) : undefined;
+}
+
+export function takeStartSnapshot(pod: Pod, container: Container, around: PodEnvironment): StartSnapshot {
+  const objects = [...namesOf(container, pod.spec)].flatMap(([kind, name = ""]): [string, ConfigObject][] => {
+    const object = around.object(kind, name);
+    return object ? [[`${kind}/${name}`, object]] : [];
+  });
+  return {
+    services: around.services(),
+    objects: objects.length > 0 ? new Map(objects) : undefined,
+    fileValues: fileValuesOf(container, pod, around),
+    metadata: usesMetadata(container) ? pod.metadata : undefined,
+  };
+}
+
+/** Finds ConfigMaps and Secrets as they were at the container's start. */
+export const snapshotLookup =
+  ({ objects, around }: ContainerStart): Lookup =>
+  (kind, name) =>
+    name === ROOT_CA ? around.object(kind, name) : objects?.get(`${kind}/${name}`);

@@ -1,0 +1,111 @@
+/** The folder of each volume of a pod, or the files in it. */
+
+import type { HostPathVolumeSource, Volume } from "../../../api/kinds/schema/api/core.v1.js";
+import { quantityValue } from "../../../api/machinery/quantity.js";
+import type { PersistentVolume } from "../../../client/api.js";
+import type { VolumeSource } from "../../../containers/container.js";
+import { canonicalImage } from "../../identity.js";
+import { claimOf } from "../../volume-manager/volumes.js";
+import { emptyDirFolder, nodeFolder } from "./folders.js";
+import { liveFiles } from "./live-files.js";
+import { tmpfsSize } from "./memory.js";
+import { nodeDisk } from "./node-disk.js";
+import { filesOf, type Sources } from "./payload.js";
+import { type ContainerStart, snapshotLookup } from "./start.js";
+
+/** The mode of a new file system's root: without an fsGroup, only root can write there. */
+const NEW_FILESYSTEM_MODE = 0o755;
+/** The default mode of a tmpfs. */
+const TMPFS_MODE = 0o1777;
+const FOLDERS = new Set(["", "Directory", "DirectoryOrCreate"]);
+
+function hostPathSource(
+  { around }: ContainerStart,
+  { path, type = "" }: Pick<HostPathVolumeSource, "path" | "type">,
+): VolumeSource {
+  const {
+    spec: { nodeName = "" },
+    status,
+  } = around.pod();
+  const first = () => nodeDisk(nodeName, status?.hostIP, around.node());
+  return {
+    kind: "folder",
+    folder: nodeFolder(around, nodeName, path),
+    ...(FOLDERS.has(type) ? {} : { isFile: true }),
+    first,
+  };
+}
+
+/** The type of the file system on a volume's device; undefined for volumes without one, such as network volumes. */
+const fileSystemOf = ({ spec }: PersistentVolume): string | undefined =>
+  Object.values(spec as Record<string, { fsType?: string } | undefined>).find((source) => source?.fsType)?.fsType;
+
+function claimSource(
+  start: ContainerStart,
+  claim: string,
+  group: { readonly group?: number },
+): VolumeSource | undefined {
+  const { around } = start;
+  const volume = around.volumeOf(claim);
+  if (!volume) return undefined;
+  const path = volume.spec.hostPath ?? volume.spec.local;
+  const { folder } = around.folders.ofVolume(volume, around.pod().spec.nodeName ?? "") ?? {};
+  if (folder === undefined) return path && hostPathSource(start, path);
+  const type = fileSystemOf(volume);
+  // The kubelet changes no owner in volumes that several nodes or pods may share. Sources: Managed in
+  // pkg/volume/{hostpath,nfs}, csi_mounter.go supportsFSGroup.
+  if (!type) return { kind: "folder", folder, ...(volume.spec.local ? group : {}) };
+  // Read each time, as the volume can grow while it is mounted.
+  const size = (): number => quantityValue((around.volumeOf(claim) ?? volume).spec.capacity?.storage ?? "0");
+  return { kind: "folder", folder, type, size, mode: NEW_FILESYSTEM_MODE, ...group };
+}
+
+/** The volume as the container sees it. `isFixed`: later changes of its sources do not reach it. */
+export function sourceOf(start: ContainerStart, volume: Volume, isFixed: boolean): VolumeSource {
+  const { around } = start;
+  const pod = around.pod();
+  const { fsGroup } = pod.spec.securityContext ?? {};
+  const group = fsGroup === undefined ? {} : { group: fsGroup };
+  if (volume.configMap || volume.secret || volume.downwardAPI || volume.projected) {
+    const before: Sources = {
+      around,
+      find: snapshotLookup(start),
+      metadata: () => start.metadata ?? around.pod().metadata,
+    };
+    const current: Sources = {
+      around,
+      find: (kind, name) => around.mounted(kind, name),
+      metadata: () => around.pod().metadata,
+    };
+    const initial = () => filesOf(volume, before, (get) => get());
+    // as the wrappedVolumeSpec of each plugin
+    const medium = volume.configMap ? {} : { isInMemory: true };
+    return {
+      kind: "files",
+      files: liveFiles((read) => (isFixed ? undefined : filesOf(volume, current, read)), initial),
+      ...medium,
+      ...group,
+    };
+  }
+  if (volume.image) return { kind: "image", image: canonicalImage(volume.image.reference ?? "") };
+  if (volume.hostPath) return hostPathSource(start, volume.hostPath);
+  const claim = claimOf(pod, volume);
+  const claimed = claim === undefined ? undefined : claimSource(start, claim, group);
+  if (claimed) return claimed;
+  const folder = emptyDirFolder(around, pod, volume.name);
+  // An inline CSI volume has no handle, and lives as long as its pod.
+  const { csi: _, ...source } = volume;
+  const shared = around.folders.ofInlineVolume(source, folder);
+  if (shared) return { kind: "folder", folder: shared.folder, ...(volume.nfs ? {} : group) };
+  if (volume.emptyDir?.medium !== "Memory") return { kind: "folder", folder, ...group };
+  const { emptyDir } = volume;
+  return {
+    kind: "folder",
+    folder,
+    device: "tmpfs",
+    type: "tmpfs",
+    mode: TMPFS_MODE,
+    size: () => tmpfsSize(around.pod(), around.node(), emptyDir),
+    ...group,
+  };
+}

@@ -1,0 +1,83 @@
+/**
+ * Follows links that containers have created in their volumes, without the help of the operating system: on the real
+ * machine a link could lead anywhere.
+ */
+import { lstatSync, readlinkSync } from "node:fs";
+import { basename, join, relative, sep } from "node:path";
+
+export type FileKind = "directory" | "file" | "link";
+
+/** The machine's path for a container's path below a folder. The machine may store a file under another name. */
+export type HostPathOf = (folder: string, path: string) => string;
+
+/** Also undefined for invalid file names, as names come from users. */
+export function kindOf(path: string): FileKind | undefined {
+  try {
+    const stats = lstatSync(path);
+    return stats.isDirectory() ? "directory" : stats.isFile() ? "file" : stats.isSymbolicLink() ? "link" : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+const MAX_SYMLINKS = 40;
+
+const segmentsOf = (path: string, isFromLink = false) =>
+  path
+    .split("/")
+    .filter((name) => name !== "" && name !== ".")
+    .map((name) => ({ name, isOfLink: isFromLink, isStored: false }))
+    .reverse();
+
+/**
+ * The stored names below `root` to which the stored names `from` and then a container's path lead. Undefined: there is
+ * a broken link, or a file in place of a folder. `isNode`: `root` is the whole disk of a node, so that absolute links
+ * stay in it.
+ */
+function resolvePath(
+  root: string,
+  from: readonly string[],
+  path: string,
+  isNode: boolean,
+  hostPath: HostPathOf,
+): readonly string[] | undefined {
+  const resolved: string[] = [];
+  const pending = [...segmentsOf(path), ...from.map((name) => ({ name, isOfLink: false, isStored: true })).reverse()];
+  let kind = kindOf(root);
+  let links = 0;
+  for (let segment = pending.pop(); segment; segment = pending.pop()) {
+    if (segment.name === "..") {
+      resolved.pop();
+      kind = "directory";
+      continue;
+    }
+    if (kind === "file" || kind === "link") return undefined;
+    const at = (segment.isStored ? join : hostPath)(join(root, ...resolved), segment.name);
+    const next = kind && kindOf(at);
+    if (next === undefined && segment.isOfLink) return undefined;
+    if (next !== "link") {
+      resolved.push(basename(at));
+      kind = next;
+      continue;
+    }
+    const target = readlinkSync(at);
+    if (++links > MAX_SYMLINKS || (target.startsWith("/") && !isNode)) return undefined;
+    if (target.startsWith("/")) resolved.length = 0;
+    pending.push(...segmentsOf(target, true));
+  }
+  return resolved;
+}
+
+/**
+ * Whether a path stays in its volume. `folder` is the volume's, on a disk two levels below `state`. The end of the path
+ * may be missing, but not the target of a link. Source: pkg/volume/util/subpath SafeMakeDir, PrepareSafeSubpath.
+ */
+export function isWithinFolder(state: string, folder: string, path: string, hostPath: HostPathOf): boolean {
+  const [group = "", name = "", ...rest] = relative(state, folder).split(sep);
+  const root = join(state, group, name);
+  const volume = resolvePath(root, rest, "", group === "nodes", hostPath);
+  // a broken path to the volume itself has an error of its own
+  if (!volume) return true;
+  const part = resolvePath(root, volume, path, false, hostPath);
+  return part !== undefined && volume.every((segment, i) => segment === part[i]);
+}

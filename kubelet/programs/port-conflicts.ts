@@ -1,0 +1,33 @@
+/** Finds servers that want the same port: only the first one gets it, so both have to run before a client looks. */
+import type { Containers } from "../../containers/container.js";
+import { resolveImage } from "../identity.js";
+import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
+
+interface PortConflictSearch {
+  readonly containers: Pick<Containers, "portsOf">;
+  /** The pod has its node's address. */
+  readonly isOnHost: boolean;
+  pods(): Iterable<PodRuntime>;
+}
+
+/** The running containers with the same network and a port of this one's image. */
+export function findPortConflicts(
+  runtime: PodRuntime,
+  c: ContainerRuntime,
+  { containers, isOnHost, pods }: PortConflictSearch,
+): readonly (readonly [PodRuntime, ContainerRuntime])[] {
+  if (!isOnHost && runtime.containers.length === 1) return [];
+  const portsOf = ({ spec }: ContainerRuntime): readonly number[] =>
+    containers.portsOf(resolveImage(spec.image ?? "").full);
+  const ports = portsOf(c);
+  if (ports.length === 0) return [];
+  const conflicts = (candidate: ContainerRuntime): boolean =>
+    candidate !== c &&
+    candidate.state.kind === "running" &&
+    candidate.program?.runsCommand === true &&
+    portsOf(candidate).some((port) => ports.includes(port));
+  const sameNetwork = isOnHost ? [...pods()].filter(({ ip }) => ip === runtime.ip) : [runtime];
+  return sameNetwork.flatMap((other) =>
+    other.containers.filter(conflicts).map((candidate) => [other, candidate] as const),
+  );
+}

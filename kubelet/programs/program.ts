@@ -1,0 +1,241 @@
+/** The program of one container. Until a client needs it, it is only this small object, as there can be thousands. */
+import type { OnSkipped, RunningContainer, StandIn } from "../../containers/container.js";
+import type { Skip, SkipSource } from "../logs/skipped.js";
+import { type ContainerRuntime, NOT_STARTED, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
+import { isForeignVolume } from "./foreign-volumes.js";
+import type { StartSnapshot } from "./launch-config/start.js";
+import type { RuntimeHelper } from "./runtime-helper.js";
+import type { ContainerAttempt, LogWriter, ProgramOptions } from "./types.js";
+
+/** Source: pkg/kubelet/container/runtime.go MaxContainerTerminationMessageLength, …LogLines, …LogLength. */
+const MAX_TERMINATION_MESSAGE_BYTES = 4096;
+const LOG_LINES = 80;
+const LOG_BYTES = 2048;
+const MAX_RECORDED = 100;
+
+/** What programs need from the runner. */
+export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "recipeOf"> {
+  /** The program has ended by itself. */
+  ended(runtime: PodRuntime, c: ContainerRuntime, exitCode: number, reason: string | undefined): void;
+  /** A placeholder has taken over from the program. */
+  abandoned(runtime: PodRuntime, c: ContainerRuntime): void;
+  record(runtime: PodRuntime, c: ContainerRuntime, skip: Skip): void;
+}
+
+interface ProgramStart {
+  readonly kept: StartSnapshot;
+  readonly startedAt: number;
+  readonly isRoutine: boolean;
+  /** Why the container is a placeholder from its start. */
+  readonly placeholder: Skip | undefined;
+  /** See `ContainerConfig.mustEnd`. */
+  readonly mustEnd: boolean;
+  readonly standIn?: StandIn | undefined;
+}
+
+/** The state of a container that is being stopped. */
+export interface Stopping {
+  /** When it was told to stop, and its grace period, in milliseconds. */
+  readonly since: number;
+  readonly graceMs: number;
+  /** Its preStop hook runs, or its program handles SIGTERM and has not ended yet. */
+  readonly isBusy: boolean;
+  /** When it got SIGTERM, in milliseconds after `since`; undefined until then. */
+  readonly termMs?: number;
+}
+
+export class ContainerProgram {
+  /** The container runs its own command, so that probes and hooks reach it. False for a placeholder. */
+  runsCommand: boolean;
+  readonly placeholder: Skip | undefined;
+  stopping: Stopping | undefined;
+  hasExited = false;
+  /** No client has needed the program yet. */
+  private isUntouched = true;
+  private hasClients = false;
+  private isReleased = false;
+  private isUsageFinal = false;
+  private container: RunningContainer | undefined;
+  private log: LogWriter | undefined;
+  private readonly spec: ContainerRuntime["spec"];
+  private readonly kept: StartSnapshot;
+  private readonly startedAt: number;
+  private readonly isRoutine: boolean;
+  private readonly mustEnd: boolean;
+  /** What has been recorded, as probes skip the same things again and again. */
+  private recorded: Set<string> | undefined;
+  readonly standIn: StandIn | undefined;
+
+  constructor(
+    private readonly host: ProgramHost,
+    private readonly runtime: PodRuntime,
+    private readonly c: ContainerRuntime,
+    { kept, startedAt, isRoutine, placeholder, standIn, mustEnd }: ProgramStart,
+  ) {
+    this.spec = c.spec;
+    this.kept = kept;
+    this.startedAt = startedAt;
+    this.isRoutine = isRoutine;
+    this.runsCommand = placeholder === undefined;
+    this.placeholder = placeholder;
+    this.standIn = standIn;
+    this.mustEnd = mustEnd;
+  }
+
+  private get attempt(): ContainerAttempt {
+    return { uid: this.runtime.uid, container: this.spec.name, restarts: this.c.restarts };
+  }
+
+  /** The program has started, and has not ended. */
+  get isRunning(): boolean {
+    return this.container !== undefined && !this.hasExited;
+  }
+
+  /** The program waits for its first client. */
+  get isDeferred(): boolean {
+    return this.isUntouched && !this.hasExited;
+  }
+
+  /** Whether the real container may run a server that this one does not. */
+  get hasSkippedProgram(): boolean {
+    return !this.runsCommand || this.container?.hasSkippedProgram === true;
+  }
+
+  /** Records what a command, probe or hook skips. Nothing needs to be added for a placeholder. */
+  onSkipped(source: SkipSource): OnSkipped {
+    return (missing) => {
+      const key = `${source} ${missing}`;
+      this.recorded ??= new Set();
+      if (!this.runsCommand || this.hasExited || this.recorded.has(key)) return;
+      if (missing !== undefined && this.recorded.size >= MAX_RECORDED) return;
+      this.recorded.add(key);
+      this.host.record(this.runtime, this.c, { source, ...(missing === undefined ? {} : { missing }) });
+    };
+  }
+
+  /** Whether it may have written files since `counted` was called last. */
+  get needsUsageCheck(): boolean {
+    return this.isRunning || (this.container !== undefined && !this.isUsageFinal);
+  }
+
+  markUsageChecked(): void {
+    this.isUsageFinal = this.hasExited;
+  }
+
+  /** How many bytes it has written outside of its volumes. They are deleted with the container. */
+  get used(): number {
+    return this.isRunning ? (this.container?.used() ?? 0) : 0;
+  }
+
+  /**
+   * Starts the program if needed, and returns the running container. Undefined: it has ended. Throws SystemError where
+   * it cannot start.
+   */
+  ensureStarted(): RunningContainer | undefined {
+    if (this.hasExited) return undefined;
+    this.hasClients = true;
+    try {
+      return this.container ?? this.start();
+    } catch (error) {
+      // the container was reported as running, and must not stay ready without its program
+      if (this.runsCommand) {
+        this.hasExited = true;
+        this.host.ended(this.runtime, this.c, NOT_STARTED, START_ERROR);
+      }
+      throw error;
+    }
+  }
+
+  /** Throws SystemError where the program cannot start. */
+  start(): RunningContainer {
+    const { host, runtime, c, startedAt, isRoutine, standIn, mustEnd } = this;
+    this.isUntouched = false;
+    const log = host.logs.writer(this.attempt, startedAt);
+    try {
+      const recipe = host.recipeOf(runtime, c, this.spec, this.kept);
+      // with an open standard input, a shell waits for a client instead of ending
+      const stdin = recipe.stdin || c.prediction?.outlives;
+      this.container = host.containers.start({
+        ...recipe,
+        stdin,
+        startedAt,
+        isRoutine,
+        standIn,
+        mustEnd,
+        placeholder: this.isReleased ? "resumed" : this.placeholder?.source === "opaque" ? "new" : undefined,
+        isForeign: (mountPath) => isForeignVolume(runtime, c, mountPath, host.logs.skipped),
+        skipped: this.onSkipped("command"),
+        abandoned: () => {
+          if (!this.runsCommand) return;
+          this.runsCommand = false;
+          host.abandoned(runtime, c);
+          if (isRoutine && !mustEnd && !stdin && !recipe.processes?.isPod)
+            void this.whenIdle().then(() => this.release());
+        },
+        stdout: log.stdout,
+        stderr: log.stderr,
+      });
+    } catch (error) {
+      log.end();
+      throw error;
+    }
+    this.log = log;
+    void this.container.rest().then(() => log.endStartup());
+    const { container } = this;
+    void container.exited.then((code) => {
+      if (this.hasExited || this.container !== container) return;
+      this.hasExited = true;
+      host.ended(runtime, c, code, this.container?.isOomKilled ? "OOMKilled" : undefined);
+    });
+    return this.container;
+  }
+
+  /** Frees the process and files of a placeholder that has nothing to keep. It starts again when a client needs it. */
+  private release(): void {
+    const { container, log } = this;
+    if (!container || container.hasWritten || this.hasClients || this.hasExited || this.stopping) return;
+    this.container = undefined;
+    this.log = undefined;
+    this.isReleased = true;
+    container.kill();
+    log?.end();
+  }
+
+  async whenIdle(): Promise<void> {
+    await this.container?.rest();
+  }
+
+  async whenExited(): Promise<void> {
+    await this.container?.exited;
+  }
+
+  /** Whether its program has no handler for SIGTERM, and so ignores it. */
+  get isDeaf(): boolean {
+    return this.isRunning && this.container?.minds("TERM") === false;
+  }
+
+  /** Sends SIGTERM. Resolves when the program has ended, or at once where it ignores the signal. */
+  async terminate(): Promise<void> {
+    if (!this.container || this.hasExited) return;
+    const { isDeaf } = this;
+    this.container.signal("TERM");
+    if (!isDeaf) await this.container.exited;
+  }
+
+  /**
+   * Ends what still runs in the container, and returns its termination message. Source: kuberuntime_container.go
+   * getTerminationMessage.
+   */
+  end(exitCode: number): string | undefined {
+    this.hasExited = true;
+    if (!this.container) return undefined;
+    const { terminationMessagePath = "/dev/termination-log", terminationMessagePolicy } = this.c.spec;
+    this.container.kill();
+    const message = Buffer.from(
+      this.container.read(terminationMessagePath, MAX_TERMINATION_MESSAGE_BYTES) ?? [],
+    ).toString();
+    this.log?.end();
+    const usesLogTail = message === "" && exitCode !== 0 && terminationMessagePolicy === "FallbackToLogsOnError";
+    return (usesLogTail ? this.host.logs.tail(this.attempt, LOG_LINES, LOG_BYTES) : message) || undefined;
+  }
+}

@@ -1,0 +1,117 @@
+/** Sends a probe to the program of a container. Source: pkg/kubelet/prober/prober.go runProbe, with pkg/probe. */
+
+import { NEWEST } from "../../api/kinds/releases/index.js";
+import type { Clock } from "../../client/component/types.js";
+import type { Containers, OnSkipped, RunningContainer } from "../../containers/container.js";
+import { execID } from "../identity.js";
+import { portOf, refusal } from "../ports.js";
+import { notExecutable } from "../prediction.js";
+import type { Probe, ContainerSpec as Spec } from "../runtime-manager/runtime.js";
+import { run } from "./exec.js";
+import { gatewayOf, get, NotTlsError, type ProbeResponse } from "./http.js";
+
+export interface ProbeResult {
+  /** `errored`: the probe could not be sent, so that the result does not count. */
+  readonly result: "passed" | "warned" | "failed" | "errored";
+  readonly output: string;
+}
+
+/** The container that is probed. */
+interface ProbeTarget {
+  readonly container: RunningContainer;
+  readonly containers: Pick<Containers, "connect">;
+  readonly skipped: OnSkipped;
+  readonly spec: Spec;
+  readonly ip: string;
+  readonly clock: Clock;
+}
+
+const AGENT = `kube-probe/${NEWEST.version}`;
+/** Source: pkg/probe/http RedirectChecker. */
+const MAX_REDIRECTS = 10;
+
+const PASSED: ProbeResult = { result: "passed", output: "" };
+const failed = (output: string): ProbeResult => ({ result: "failed", output });
+
+async function execProbe(
+  { container, spec, clock, skipped }: ProbeTarget,
+  argv: readonly string[],
+  seconds: number,
+): Promise<ProbeResult> {
+  try {
+    const ended = await run(container, argv, clock, skipped, seconds * 1000);
+    if (!ended) return failed(`command timed out: ${JSON.stringify(argv.join(" "))} timed out after ${seconds}s`);
+    return { result: ended.exitCode === 0 ? "passed" : "failed", output: ended.output };
+  } catch (error) {
+    // the same each time, so that the Events are counted together
+    const id = execID(spec.name, argv, 0);
+    const output = `rpc error: code = Unknown desc = ${notExecutable(id, argv[0] ?? "", (error as { code?: string }).code)}`;
+    return { result: "errored", output };
+  }
+}
+
+function httpResult({ status, body }: ProbeResponse): ProbeResult {
+  if (status >= 200 && status < 300) return { result: "passed", output: body };
+  if (status >= 300 && status < 400)
+    return { result: "warned", output: `Probe terminated redirects, Response body: ${body}` };
+  return failed(`HTTP probe failed with statuscode: ${status}`);
+}
+
+/** Sends the request until `signal` aborts it. Redirects within the pod are followed. */
+async function httpProbe(
+  probed: ProbeTarget,
+  { httpGet }: Probe,
+  port: number,
+  signal: AbortSignal,
+): Promise<ProbeResult> {
+  const { path = "/", scheme = "HTTP", httpHeaders: headers = [] } = httpGet ?? {};
+  let url = new URL(path, `${scheme}://${probed.ip}:${port}`);
+  for (let redirects = 0; ; redirects++) {
+    const isSecure = url.protocol === "https:";
+    const target = {
+      isSecure,
+      address: probed.ip,
+      port: Number(url.port || (isSecure ? 443 : 80)),
+      path: `${url.pathname}${url.search}`,
+      headers,
+      agent: AGENT,
+    };
+    const reply = await get(probed.containers, target, signal);
+    const next = reply.status >= 300 && reply.status < 400 && reply.location ? new URL(reply.location, url) : undefined;
+    if (next?.hostname !== url.hostname) return httpResult(reply);
+    if (redirects === MAX_REDIRECTS) return failed(`Get "${next.href}": stopped after ${MAX_REDIRECTS} redirects`);
+    url = next;
+  }
+}
+
+/** Probes over the network. Errors have the texts of Go's net package. */
+async function networkProbe(probed: ProbeTarget, probe: Probe, seconds: number): Promise<ProbeResult> {
+  const port = probe.grpc?.port ?? portOf(probed.spec, probe);
+  if (port === undefined) return PASSED;
+  const timeout = new AbortController();
+  const timer = probed.clock.setTimeout(() => timeout.abort(), seconds * 1000, "periodic");
+  try {
+    if (probe.httpGet) return await httpProbe(probed, probe, port, timeout.signal);
+    // few probes need HTTP/2, which takes long to load
+    const grpc = probe.grpc && (await import("./grpc.js"));
+    const connection = await probed.containers.connect(probed.ip, port, gatewayOf(probed.ip));
+    if (grpc) return await grpc.isServing(connection, probe.grpc?.service ?? "", timeout.signal);
+    connection.destroy();
+    return PASSED;
+  } catch (error) {
+    const refused = refusal(probed.spec, probe, probed.ip);
+    if (probe.grpc || (error as { code?: string }).code === "ECONNREFUSED") return failed(refused);
+    const cause = error instanceof NotTlsError ? error.message : "EOF";
+    const why = timeout.signal.aborted
+      ? "context deadline exceeded (Client.Timeout exceeded while awaiting headers)"
+      : cause;
+    return failed(refused.replace(/dial tcp .*$/, why));
+  } finally {
+    probed.clock.clearTimeout(timer);
+  }
+}
+
+export function runProbe(probed: ProbeTarget, probe: Probe): Promise<ProbeResult> {
+  const seconds = probe.timeoutSeconds || 1;
+  return probe.exec ? execProbe(probed, probe.exec.command ?? [], seconds) : networkProbe(probed, probe, seconds);
+}

@@ -1,0 +1,291 @@
+/**
+ * Runs the programs of the containers on all nodes. Programs that only wait start when a client looks into their
+ * container.
+ */
+
+import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
+import type { Clock } from "../../client/component/types.js";
+import { containerModeOf } from "../annotations.js";
+import type { PodEvent } from "../events.js";
+import { resolveImage } from "../identity.js";
+import { isOfCommand, type Skip } from "../logs/skipped.js";
+import { portOf } from "../ports.js";
+import { FOREVER, KILLED, notStartable, predictPlaceholder } from "../prediction.js";
+import {
+  allContainers,
+  type ContainerRuntime,
+  isBatchPod,
+  type PodRuntime,
+  PROBES,
+  type Probe,
+  type ProbeType,
+} from "../runtime-manager/runtime.js";
+import { classifyContainer, hasMountBelowReadOnly, runsToCompletion } from "./classify.js";
+import { createContainerAccess, createLazyStarter } from "./container-access.js";
+import { runHook } from "./hooks.js";
+import { PodWork, waitAtMost } from "./pod-work.js";
+import { findPortConflicts } from "./port-conflicts.js";
+import { ContainerProgram, type ProgramHost } from "./program.js";
+import { type ProbeResult, runProbe } from "./run-probe.js";
+import type { RuntimeHelper } from "./runtime-helper.js";
+import { createStopper, startDeferred } from "./stopping.js";
+import type { ContainerAccess, LaunchConfig, ProgramOptions } from "./types.js";
+
+interface RunnerOptions extends ProgramOptions {
+  readonly clock: Clock;
+  readonly world: Pick<RuntimeHelper, "keep" | "podOf" | "recipeOf" | "notMounted">;
+  pods(): Iterable<PodRuntime>;
+  find(uid: string): PodRuntime | undefined;
+  /** Programs of the pod have changed something that the kubelet must look at. */
+  moved(runtime: PodRuntime): void;
+  tell(runtime: PodRuntime, events: readonly PodEvent[]): void;
+}
+
+export interface Runner extends ContainerAccess {
+  /** Starts the program of a container. Returns the error where that fails. */
+  start(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): string | undefined;
+  /** Runs the container's postStart hook. */
+  afterStart(runtime: PodRuntime, c: ContainerRuntime): void;
+  /**
+   * Stops containers: preStop hooks first, then SIGTERM, sidecars last. The kubelet kills what still runs after the
+   * grace period. If the pod remains, programs that wait for a client start first, so that they leave a log.
+   */
+  stop(runtime: PodRuntime, containers: readonly ContainerRuntime[], graceMs: number): void;
+  /** Starts a program that waits for a client, so that it leaves a log. `rest` waits for its first output. */
+  startIdle(runtime: PodRuntime, c: ContainerRuntime): void;
+  /** Whether the container's program answers the probe. */
+  canProbe(runtime: PodRuntime, c: ContainerRuntime, probe: Probe): boolean;
+  probe(
+    runtime: PodRuntime,
+    c: ContainerRuntime,
+    probe: Probe,
+    done: (answer: ProbeResult) => void,
+    type: ProbeType,
+  ): void;
+  /** Resolves when all work since the last call is idle or done. Undefined: there was none. */
+  whenIdle(runtime: PodRuntime): Promise<void> | undefined;
+  /** The pod is deleted. */
+  forget(runtime: PodRuntime): void;
+  /** Ends all programs. Their containers keep running for the next kubelet. */
+  stopAll(): void;
+}
+
+/**
+ * How long (real time) a first probe waits until the program is idle. A probe that comes too early would fail, and run
+ * again only after its period.
+ */
+const FIRST_PROBE_WAIT_MS = 5_000;
+
+/** Whether no client waits for the container's end, as it restarts or never ends. */
+const isRoutine = (pod: Pod, c: ContainerRuntime): boolean =>
+  c.role !== "init" &&
+  ((c.spec.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") === "Always" ||
+    c.prediction?.run?.seconds === Number.POSITIVE_INFINITY);
+
+/** Shared by all placeholders, of which there can be thousands. */
+const SKIPPED: Readonly<Record<"image" | "opaque" | "command", Skip>> = {
+  image: { source: "image" },
+  opaque: { source: "opaque" },
+  command: { source: "command" },
+};
+
+function createProgramHost(options: RunnerOptions, moved: RunnerOptions["moved"]): ProgramHost {
+  const { containers, logs, clock, world, find } = options;
+  return {
+    containers,
+    logs,
+    recipeOf: world.recipeOf,
+    record(runtime, c, skip) {
+      if (isOfCommand(skip)) c.hasSkipped = true;
+      logs.skipped.add(runtime.uid, c.spec.name, skip);
+      options.onSkip?.(world.podOf(runtime), c.spec.name, skip);
+    },
+    abandoned(runtime, c) {
+      const { isDeaf: _, ports: __, ...course } = c.prediction ?? {};
+      c.prediction = { ...course, stopCode: 0 };
+      moved(runtime);
+    },
+    ended(runtime, c, exitCode, reason) {
+      if (find(runtime.uid) !== runtime || c.state.kind !== "running" || c.prediction?.outlives) return;
+      const { isDeaf: _, ...course } = c.prediction ?? { stopCode: exitCode };
+      c.prediction = {
+        ...course,
+        run: { exitCode, reason, seconds: Math.max(0, clock.now() - Date.parse(c.state.startedAt)) / 1000 },
+        stopCode: exitCode,
+      };
+      moved(runtime);
+    },
+  };
+}
+
+export function createRunner(options: RunnerOptions): Runner {
+  const { containers, logs, clock, world, find } = options;
+  const work = new PodWork();
+  const moved = (runtime: PodRuntime): void => {
+    if (!work.isWatched(runtime)) options.moved(runtime);
+  };
+  /** Pods with `shareProcessNamespace`. */
+  const isShared = new WeakSet<PodRuntime>();
+  /** Pods with `hostNetwork`. */
+  const isOnHost = new WeakSet<PodRuntime>();
+  let hasStarted = false;
+
+  const host = createProgramHost(options, moved);
+
+  const hook = (
+    runtime: PodRuntime,
+    c: ContainerRuntime,
+    handler: LifecycleHandler,
+    type: "postStart" | "preStop",
+  ): Promise<boolean> => {
+    const skipped = c.program?.onSkipped(type) ?? (() => {});
+    const tell = (event: PodEvent): void => options.tell(runtime, [event]);
+    // a server that has just started does not listen yet
+    const ready = handler.httpGet && c.program?.isRunning ? waitAtMost(c.program.whenIdle()) : undefined;
+    const run = (): Promise<boolean> =>
+      runHook({ containers, clock, c, ip: runtime.ip ?? "", isOnHost: isOnHost.has(runtime), tell, skipped }, handler);
+    const done = ready ? ready.then(run) : run();
+    work.begin(runtime, handler.httpGet ? done : c.program?.whenIdle());
+    return done;
+  };
+
+  const isOpaque = (pod: Pod, { spec, role }: ContainerRuntime): boolean =>
+    // `kubectl debug` is a user's tool, as `kubectl exec` is
+    role !== "ephemeral" &&
+    (containerModeOf(pod, spec) ?? options.containerMode) === "opaque" &&
+    !containers.isOwn(resolveImage(spec.image ?? "").full);
+
+  const stop = createStopper({ clock, work, hook, moved, tell: options.tell });
+  const wake = createLazyStarter(moved);
+
+  return {
+    ...createContainerAccess({ pods: options.pods, find, wake, isShared: (runtime) => isShared.has(runtime) }),
+    skipped(uid, name) {
+      const runtime = find(uid);
+      const c = runtime && allContainers(runtime).find(({ spec }) => spec.name === name);
+      return c?.program?.placeholder ? [c.program.placeholder] : logs.skipped.list(uid, name);
+    },
+    start(pod, runtime, c) {
+      hasStarted = true;
+      if (pod.spec?.shareProcessNamespace) isShared.add(runtime);
+      if (pod.spec?.hostNetwork) isOnHost.add(runtime);
+      // an ephemeral container must find the processes of the container that it targets
+      const target =
+        c.role === "ephemeral" && runtime.containers.find(({ spec }) => spec.name === c.spec.targetContainerName);
+      if (target) void wake(runtime, target).catch(() => {});
+      const policy = pod.spec?.restartPolicy ?? "Always";
+      const kept = world.takeSnapshot(pod, c);
+      const recipe = (): LaunchConfig => world.recipeOf(runtime, c, c.spec, kept);
+      const standIn = options.standInFor?.(pod, c.spec);
+      const opaque = !standIn && isOpaque(pod, c);
+      const isAwaited = c.role === "main" && isBatchPod(pod);
+      if (opaque) c.prediction = predictPlaceholder(c.prediction, isAwaited);
+      if (c.prediction?.fault !== undefined) return c.prediction.fault;
+      const activity = standIn ? "acts" : opaque ? "none" : classifyContainer(containers, c, pod.spec ?? {}, recipe);
+      if (c.state.kind !== "running") return undefined;
+      if (c.restarts > 0) logs.skipped.clear(runtime.uid, c.spec.name);
+      const placeholder =
+        activity === "none" ? SKIPPED[opaque ? "opaque" : c.spec.command ? "command" : "image"] : undefined;
+      // a container that keeps running needs no record on disk, and there can be thousands
+      if (placeholder && (c.role === "init" || runsToCompletion(c, policy))) host.record(runtime, c, placeholder);
+      else if (placeholder) options.onSkip?.(pod, c.spec.name, placeholder);
+      const since = Date.parse(c.state.startedAt);
+      // The status has whole seconds. A program that starts at once has the present time, also where its container has
+      // run since before a restart.
+      const startedAt = activity === "acts" || clock.now() - since < 1000 ? clock.now() : since;
+      c.program = new ContainerProgram(host, runtime, c, {
+        kept,
+        startedAt,
+        isRoutine: isRoutine(pod, c),
+        placeholder,
+        // the kubelet ends a container that is a placeholder from its start
+        mustEnd: !placeholder && (c.role === "init" || isAwaited),
+        standIn,
+      });
+      const conflicts =
+        activity === "none"
+          ? []
+          : findPortConflicts(runtime, c, { containers, isOnHost: isOnHost.has(runtime), pods: options.pods });
+      const started = conflicts.map(([other, conflicting]) => wake(other, conflicting));
+      // the first one gets the port
+      if (started.length > 0)
+        work.begin(
+          runtime,
+          Promise.allSettled(started).then(() => (activity === "waits" ? wake(runtime, c).catch(() => {}) : undefined)),
+        );
+      const isIdle = activity === "waits" || (activity === "none" && !runsToCompletion(c, policy));
+      if (isIdle && !hasMountBelowReadOnly(pod.spec, c.spec)) return undefined;
+      try {
+        c.program.start();
+      } catch (error) {
+        delete c.program;
+        const { code, place, message } = error as { code?: string; place?: string; message: string };
+        if (place !== undefined) return world.notMounted(pod, c, place, message);
+        const { command, args } = recipe();
+        return notStartable(command?.[0] ?? args?.[0] ?? "", code);
+      }
+      if (activity === "acts") c.prediction = { ...c.prediction, run: FOREVER, stopCode: KILLED };
+      // a client attaches when it sees the container running, so that a program that ends at once must be reported as
+      // ended
+      work.begin(runtime, c.spec.stdin ? c.program.whenExited() : c.program.whenIdle());
+      // on a busy machine the program may not listen yet when the kubelet looks at the pod, so the kubelet looks again
+      if (Object.values(PROBES).some((type) => c.spec[type])) void c.program.whenIdle().then(() => moved(runtime));
+      return undefined;
+    },
+    afterStart(runtime, c) {
+      const { program, spec } = c;
+      const handler = spec.lifecycle?.postStart;
+      if (!program?.runsCommand || !handler) return;
+      c.postStart = "open";
+      void hook(runtime, c, handler, "postStart").then(async (succeeded) => {
+        // the command may be about to reach a program that mockube lacks, and that the hook needs
+        if (!succeeded && program.runsCommand) await waitAtMost(program.whenIdle());
+        if (c.program !== program) return;
+        if (succeeded || !program.runsCommand) delete c.postStart;
+        else c.postStart = "failed";
+        moved(runtime);
+      });
+    },
+    stop,
+    startIdle: (runtime, c) => work.begin(runtime, startDeferred(c)),
+    canProbe(runtime, { program, spec }, probe) {
+      // a container that stops for a restart is not probed; one whose pod is deleted still has its readiness probe
+      if (!program?.runsCommand || !program.isRunning || (program.stopping && !runtime.killed)) return false;
+      if (probe.exec) return true;
+      const hasPort = probe.grpc !== undefined || portOf(spec, probe) !== undefined;
+      // a program that mockube lacks might listen on the port
+      const isKnown =
+        program.standIn !== undefined ||
+        runtime.containers.every((c) => c.state.kind !== "running" || c.program?.hasSkippedProgram === false);
+      return hasPort && isKnown && runtime.ip !== undefined && containers.listens(runtime.ip);
+    },
+    probe(runtime, c, probe, done, type) {
+      const { program, spec } = c;
+      const container = program?.ensureStarted();
+      if (!program || !container) return;
+      const skipped = program.onSkipped(PROBES[type]);
+      const isFirst =
+        !c.probes || Object.values(c.probes).every(({ successes, failures }) => successes + failures === 0);
+      const ready = isFirst ? waitAtMost(container.rest(), FIRST_PROBE_WAIT_MS) : Promise.resolve();
+      const answered = ready
+        .then(() => runProbe({ container, containers, spec, ip: runtime.ip ?? "", clock, skipped }, probe))
+        .then((answer) => {
+          done(answer);
+          moved(runtime);
+        });
+      work.begin(runtime, probe.exec ? program?.whenIdle() : answered);
+    },
+    whenIdle: (runtime) => work.whenIdle(runtime),
+    forget(runtime) {
+      work.forget(runtime);
+      for (const c of allContainers(runtime)) c.program?.end(0);
+      logs.forget(runtime.uid);
+    },
+    stopAll() {
+      for (const runtime of options.pods()) for (const c of allContainers(runtime)) c.program?.end(0);
+      // the first use of `containers` loads all programs
+      if (hasStarted) containers.forgetProcesses();
+    },
+  };
+}

@@ -1,0 +1,180 @@
+/** What a pod's containers can learn about the cluster, read from the kubelet's informers. */
+
+import {
+  CLAIMS,
+  NODES,
+  type Node,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PODS,
+  type Pod,
+  VOLUMES,
+} from "../../client/api.js";
+import { CHANGES_ONLY } from "../../client/client.js";
+import type { ControllerContext } from "../../client/component/types.js";
+import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
+import type { Containers } from "../../containers/container.js";
+import type { ConfigKind, ConfigObject } from "../config.js";
+import { type StoredService, servicesIn } from "../endpoints.js";
+import type { RuntimeManagerOptions } from "../runtime-manager/index.js";
+import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
+import { lastSync } from "./config-history.js";
+import { recipeOf } from "./launch-config/index.js";
+import { notMounted, validateMountpoints } from "./launch-config/mount-point.js";
+import { type StartSnapshot, takeStartSnapshot } from "./launch-config/start.js";
+import { validateContainerStart } from "./launch-config/validate.js";
+import { createPodTokens } from "./tokens.js";
+import type { KubeletEnvironment, LaunchConfig, PodEnvironment } from "./types.js";
+
+export interface RuntimeHelper {
+  podOf(runtime: PodRuntime): Pod;
+  /** Why a container cannot be created, apart from missing ConfigMaps and Secrets. */
+  faultOf(pod: Pod, c: ContainerRuntime): string | undefined;
+  /** Why a mount does not fit the files of the container's image. */
+  mountFault(pod: Pod, c: ContainerRuntime, containers: Pick<Containers, "kindAt">): string | undefined;
+  /** The error for a container whose mount point cannot be created. */
+  notMounted(pod: Pod, c: ContainerRuntime, place: string, why: string): string;
+  /** Saves what is fixed at a container's start, and may change in the API later. */
+  takeSnapshot(pod: Pod, c: ContainerRuntime): StartSnapshot;
+  /** The container's settings, also long after its start. `spec` is the one at its start. */
+  recipeOf(runtime: PodRuntime, c: ContainerRuntime, spec: ContainerRuntime["spec"], kept: StartSnapshot): LaunchConfig;
+  /** The pod is deleted, and none of its programs runs any more. */
+  forget(pod: Pod): void;
+  stop(): void;
+}
+
+/** Where no programs run, there are no folders. */
+const EMPTY_ENVIRONMENT: KubeletEnvironment = {
+  dns: { address: "", domain: "" },
+  folders: {
+    path: () => "",
+    hostPath: () => "",
+    ofVolume: () => undefined,
+    ofInlineVolume: () => undefined,
+    read: () => undefined,
+    contains: () => true,
+    onNode: () => undefined,
+    pods: () => [],
+    remove() {},
+  },
+};
+
+export function createRuntimeHelper(
+  ctx: ControllerContext,
+  { network, lookup, history }: Pick<RuntimeManagerOptions, "network" | "lookup" | "history">,
+  place = EMPTY_ENVIRONMENT,
+): RuntimeHelper {
+  const nodes = ctx.informers.informer<Node>(NODES);
+  const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
+  const services = servicesIn(ctx.informers);
+  const pods = ctx.informers.informer<Pod>(PODS);
+  const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
+  const deviceClaims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
+  const tokens = createPodTokens(place.token ?? (() => undefined), () => ctx.clock.now());
+  let cachedServices: readonly StoredService[] | undefined;
+  /** Shared by containers without ConfigMaps and Secrets, which are most of them, until a service changes. */
+  let sharedSnapshot: StartSnapshot | undefined;
+  const changed = (): void => {
+    cachedServices = undefined;
+    sharedSnapshot = undefined;
+  };
+  // Removes the folders of pods that were deleted while no kubelet ran. Source: kubelet_pods.go cleanupOrphanedPodDirs.
+  const orphaned = new Set(place.folders.pods());
+  if (orphaned.size > 0) for (const pod of pods.list()) orphaned.delete(pod.metadata.uid ?? "");
+  for (const uid of orphaned) place.folders.remove("pod", uid);
+  const stops = [
+    services.handle({ add: changed, update: changed, delete: changed }, CHANGES_ONLY),
+    nodes.handle({ delete: ({ metadata }) => place.folders.remove("node", metadata.name ?? "") }),
+  ];
+
+  /** Adds the pod's addresses, which its status may not show yet. */
+  const withAddresses = (pod: Pod): Pod => {
+    if (pod.status?.podIP && pod.status.hostIP) return pod;
+    const { nodeName = "", hostNetwork } = pod.spec;
+    const hostIP = network.nodeIP(nodeName);
+    const podIP = hostNetwork ? hostIP : network.allocate(nodeName, pod.metadata.uid ?? "");
+    return {
+      ...pod,
+      status: { ...pod.status, hostIP, hostIPs: [{ ip: hostIP }], ...(podIP && { podIP, podIPs: [{ ip: podIP }] }) },
+    };
+  };
+
+  class InformerPodEnvironment implements PodEnvironment {
+    /** The pod as it was last read. */
+    private last: Pod | undefined;
+
+    readonly dns = place.dns;
+    readonly folders = place.folders;
+
+    constructor(
+      private readonly identity: Pick<PodRuntime, "namespace" | "name" | "uid" | "node">,
+      private readonly runtime?: PodRuntime,
+    ) {}
+
+    pod(): Pod {
+      const { namespace, name, uid, node: nodeName } = this.identity;
+      const pod = pods.get(namespace, name);
+      if (pod?.metadata.uid === uid) this.last = withAddresses(pod);
+      // The pod was deleted without a grace period, and its containers still stop.
+      return this.last ?? { metadata: { namespace, name, uid }, spec: { nodeName, containers: [] } };
+    }
+
+    object(kind: ConfigKind, name: string): ConfigObject | undefined {
+      return lookup(this.identity.namespace)(kind, name);
+    }
+
+    mounted(kind: ConfigKind, name: string): ConfigObject | undefined {
+      const present = this.object(kind, name);
+      if (!history || !this.runtime) return present;
+      return history.asOf(
+        kind,
+        this.identity.namespace,
+        name,
+        lastSync(this.pod(), this.runtime, ctx.clock.now()),
+        present,
+      );
+    }
+
+    services(): readonly StoredService[] {
+      cachedServices ??= services.list();
+      return cachedServices;
+    }
+
+    node(): Node | undefined {
+      return nodes.get("", this.identity.node);
+    }
+
+    volumeOf(claim: string): PersistentVolume | undefined {
+      return volumes.get("", claims.get(this.identity.namespace, claim)?.spec?.volumeName ?? "");
+    }
+
+    deviceClaim = (name: string): ResourceClaim | undefined => deviceClaims.get(this.identity.namespace, name);
+
+    token(audience: string | undefined, seconds: number): string | undefined {
+      return (place.renewsTokens ? place.token : tokens.of)?.(this.pod(), audience, seconds);
+    }
+  }
+
+  const around = ({ metadata: { namespace = "", name = "", uid = "" }, spec }: Pod): InformerPodEnvironment =>
+    new InformerPodEnvironment({ namespace, name, uid, node: spec.nodeName ?? "" });
+  return {
+    faultOf: (pod, c) => validateContainerStart(pod, c.spec, around(pod)),
+    mountFault: (pod, c, containers) => validateMountpoints(pod, c.spec, around(pod), containers),
+    notMounted: (pod, c, place, why) => notMounted(pod, c.spec, around(pod), place, why),
+    takeSnapshot(pod, c) {
+      const kept = takeStartSnapshot(pod, c.spec, around(pod));
+      if (kept.objects || kept.fileValues || kept.metadata) return kept;
+      sharedSnapshot ??= kept;
+      return sharedSnapshot;
+    },
+    podOf: (runtime) => new InformerPodEnvironment(runtime).pod(),
+    recipeOf: (runtime, c, spec, kept) => recipeOf(c, spec, kept, new InformerPodEnvironment(runtime, runtime)),
+    forget({ metadata: { uid = "" } }) {
+      place.folders.remove("pod", uid);
+      tokens.forget(uid);
+    },
+    stop() {
+      for (const stop of stops) stop();
+    },
+  };
+}

@@ -1,0 +1,112 @@
+/** Stops the programs of containers. Source: kuberuntime_container.go killContainer. */
+
+import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
+import type { Clock } from "../../client/component/types.js";
+import { succeedsWithin } from "../command.js";
+import { hookFailed, type PodEvent } from "../events.js";
+import { KILLED } from "../prediction.js";
+import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
+import type { PodWork } from "./pod-work.js";
+
+interface StopperOptions {
+  readonly clock: Clock;
+  readonly work: Pick<PodWork, "begin">;
+  /** Runs a container's hook. Resolves to false where it fails. */
+  hook(runtime: PodRuntime, c: ContainerRuntime, handler: LifecycleHandler, type: "preStop"): Promise<boolean>;
+  moved(runtime: PodRuntime): void;
+  tell(runtime: PodRuntime, events: readonly PodEvent[]): void;
+}
+
+/** Whether the container has a preStop hook that must really run. */
+function hasHook({ program, spec }: ContainerRuntime): boolean {
+  const handler = spec.lifecycle?.preStop;
+  if (!program?.runsCommand || !handler) return false;
+  return (
+    program.isRunning ||
+    handler.httpGet !== undefined ||
+    (handler.exec !== undefined && !succeedsWithin(handler.exec.command ?? []))
+  );
+}
+
+/** Starts a program that waits for a client. Resolves when it has written its first output and handles signals. */
+export function startDeferred({ program }: ContainerRuntime): Promise<void> | undefined {
+  try {
+    return program?.isDeferred ? program.ensureStarted()?.rest() : undefined;
+  } catch {
+    // the container ends without a log
+    return undefined;
+  }
+}
+
+const isSidecar = (c: ContainerRuntime): boolean => c.role === "sidecar";
+
+/** Resolves with the work, or after the grace period. */
+function withinGrace(clock: StopperOptions["clock"], graceMs: number) {
+  let expire = (): void => {};
+  const expired = new Promise<void>((resolve) => {
+    expire = resolve;
+  });
+  let timer: unknown;
+  return {
+    async wait(work: Promise<unknown>): Promise<void> {
+      timer ??= clock.setTimeout(expire, graceMs);
+      await Promise.race([work, expired]);
+    },
+    end: (): void => clock.clearTimeout(timer),
+  };
+}
+
+/**
+ * preStop hooks run first, then SIGTERM is sent, to sidecars last. Where these wait for longer than the grace period,
+ * they get SIGTERM when it is over.
+ */
+export function createStopper({ clock, work, hook, moved, tell }: StopperOptions) {
+  /** Runs a container's preStop hook. A hook that only waits needs no program. */
+  const runPreStop = async (runtime: PodRuntime, c: ContainerRuntime): Promise<void> => {
+    const handler = c.spec.lifecycle?.preStop;
+    if (handler && !(await hook(runtime, c, handler, "preStop"))) tell(runtime, [hookFailed(c, "PreStop")]);
+  };
+
+  const terminate = async (runtime: PodRuntime, c: ContainerRuntime): Promise<void> => {
+    const { program } = c;
+    if (!program?.stopping || c.state.kind !== "running") return;
+    const { isRunning: isAwake, isDeaf, stopping } = program;
+    if (isAwake) c.prediction = { ...c.prediction, stopCode: KILLED, ...(isDeaf ? { isDeaf } : {}) };
+    program.stopping = { ...stopping, isBusy: isAwake && !isDeaf, termMs: clock.now() - stopping.since };
+    moved(runtime);
+    await program.terminate();
+    program.stopping = { ...program.stopping, isBusy: false };
+  };
+
+  return (runtime: PodRuntime, containers: readonly ContainerRuntime[], graceMs: number): void => {
+    // `kubectl logs --previous` needs the log of a container that is restarted
+    const starts = runtime.killed ? [] : containers.flatMap((c) => startDeferred(c) ?? []);
+    if (starts.length > 0) work.begin(runtime, ...starts);
+    const toStop = containers.filter(
+      (c) => c.program?.runsCommand && !c.program.stopping && (c.program.isRunning || hasHook(c)),
+    );
+    if (toStop.length === 0) return;
+    const since = clock.now();
+    const grace = withinGrace(clock, graceMs);
+    const hooks = new Map<ContainerRuntime, Promise<void>>();
+    for (const c of toStop) {
+      if (c.program) c.program.stopping = { since, graceMs, isBusy: true };
+      if (graceMs > 0 && hasHook(c)) hooks.set(c, grace.wait(runPreStop(runtime, c)));
+    }
+    const end = async (c: ContainerRuntime): Promise<void> => {
+      await hooks.get(c);
+      await terminate(runtime, c);
+    };
+    const stopInOrder = async (): Promise<void> => {
+      if (starts.length > 0) await grace.wait(Promise.all(starts));
+      const [first, last] = [toStop.filter((c) => !isSidecar(c)), toStop.filter(isSidecar)];
+      const ended = Promise.all(first.map(end));
+      if (last.length > 0) await grace.wait(ended);
+      for (const c of last) await grace.wait(end(c));
+      await ended;
+      grace.end();
+    };
+    void stopInOrder();
+    work.begin(runtime, ...toStop.map((c) => c.program?.whenIdle()));
+  };
+}

@@ -1,0 +1,36 @@
+/**
+ * The service account tokens in pods' volumes. A token is issued when a container reads it. Source:
+ * pkg/kubelet/token/token_manager.go.
+ */
+import type { Pod } from "../../client/api.js";
+
+/** Issues a token for a pod; undefined where the pod or its service account is gone. */
+export type IssueToken = (pod: Pod, audience: string | undefined, seconds: number) => string | undefined;
+
+interface PodTokens {
+  /** Returns the same token until it must be renewed. */
+  of: IssueToken;
+  /** The pod is deleted. */
+  forget(uid: string): void;
+}
+
+/** A token is renewed after this part of its lifetime, or after a day. */
+const REFRESH_FRACTION = 0.8;
+const MAX_AGE_MS = 24 * 3600_000;
+
+export function createPodTokens(issue: IssueToken, now: () => number): PodTokens {
+  const pods = new Map<string, Map<string, { readonly token: string; readonly since: number }>>();
+  return {
+    of(pod, audience = "", seconds) {
+      const { uid = "" } = pod.metadata;
+      const key = `${seconds}/${audience}`;
+      const known = pods.get(uid)?.get(key);
+      if (known && now() - known.since <= Math.min(seconds * 1000 * REFRESH_FRACTION, MAX_AGE_MS)) return known.token;
+      const token = issue(pod, audience || undefined, seconds);
+      if (token === undefined) return known?.token;
+      pods.set(uid, (pods.get(uid) ?? new Map()).set(key, { token, since: now() }));
+      return token;
+    },
+    forget: (uid) => void pods.delete(uid),
+  };
+}

@@ -1,0 +1,112 @@
+/** Types that are shared by the parts of the kubelet that run programs. */
+
+import type { Container } from "../../api/kinds/schema/api/core.v1.js";
+import type { Node, PersistentVolume, Pod } from "../../client/api.js";
+import type { ContainerConfig, Containers, RunningContainer, Sink, StandIn } from "../../containers/container.js";
+import type { Lookup } from "../config.js";
+import type { ClaimLookup } from "../devices/claimed.js";
+import type { StoredService } from "../endpoints.js";
+import type { ContainerLogs } from "../logs/index.js";
+import type { Skip } from "../logs/skipped.js";
+import type { Folders } from "./folders.js";
+import type { IssueToken } from "./tokens.js";
+
+/** All settings with which a container starts, except the time and its output. */
+export type LaunchConfig = Omit<ContainerConfig, "stdout" | "stderr" | "startedAt">;
+
+/** What the containers of a pod can learn about the cluster. Each call returns the present state. */
+export interface PodEnvironment {
+  /** The pod with its present status. */
+  pod(): Pod;
+  /** An object in the pod's namespace. */
+  readonly object: Lookup;
+  /** The same object as the pod's volumes show it, which can be an older version. */
+  readonly mounted: Lookup;
+  /** All services of the cluster; the same array until one changes. */
+  services(): readonly StoredService[];
+  node(): Node | undefined;
+  /** The PersistentVolume that is bound to a claim in the pod's namespace. */
+  volumeOf(claim: string): PersistentVolume | undefined;
+  /** A claim on devices in the pod's namespace. */
+  readonly deviceClaim: ClaimLookup;
+  /** The address and the domain of the cluster's DNS. */
+  readonly dns: { readonly address: string; readonly domain: string };
+  readonly folders: Pick<Folders, "path" | "hostPath" | "ofVolume" | "ofInlineVolume" | "read" | "holds">;
+  /** A service account token for the pod, the same until it must be renewed; undefined where none can be issued. */
+  token?(audience: string | undefined, seconds: number): string | undefined;
+}
+
+/** What the cluster provides for the pods' programs. */
+export interface KubeletEnvironment extends Pick<PodEnvironment, "dns"> {
+  readonly folders: Folders;
+  /** Without it pods have no tokens. */
+  readonly token?: IssueToken;
+  /** `token` caches and renews the tokens itself, so it is asked at every read. */
+  readonly renewsTokens?: boolean;
+  /**
+   * Whether the files that the pod's programs need from elsewhere are there; if not, `wake` is called later. Absent:
+   * they always are.
+   */
+  isPrepared?(pod: Pod, wake: () => void): boolean;
+}
+
+/** One run of a container; each restart begins a new one. */
+export interface ContainerAttempt {
+  readonly uid: string;
+  readonly container: string;
+  readonly restarts: number;
+}
+
+/** Writes the output of a container into its log. */
+export interface LogWriter {
+  readonly stdout: Sink;
+  readonly stderr: Sink;
+  /**
+   * The program's first output is complete. Until then lines have the container's start time, as a program can start
+   * long after its container.
+   */
+  endStartup(): void;
+  /** The container has ended. */
+  end(): void;
+}
+
+/** The log functions that the kubelet needs. */
+export type LogStorage = Pick<ContainerLogs, "writer" | "tail" | "forget" | "skipped">;
+
+export const CONTAINER_MODES = ["simulated", "opaque"] as const;
+/** `simulated`: containers run mockube's built-in programs. `opaque`: they run none. */
+export type ContainerMode = (typeof CONTAINER_MODES)[number];
+
+export interface SimulationOptions {
+  /** `simulated` by default. A pod's annotation overrides it. */
+  readonly containerMode?: ContainerMode | undefined;
+  /** Called when something in a container is not really run. */
+  readonly onSkip?: ((pod: Pod, container: string, skip: Skip) => void) | undefined;
+}
+
+/** What the kubelet needs to run programs in containers. */
+export interface ProgramOptions extends SimulationOptions {
+  readonly containers: Containers;
+  readonly logs: LogStorage;
+  /** The program that runs in a new container in place of its image's; undefined for most containers. */
+  standInFor?(pod: Pod, container: Container): StandIn | undefined;
+}
+
+/** Access to containers for clients. */
+export interface ContainerAccess {
+  /**
+   * The running container; its program starts now if needed. Undefined: the container does not run, or mockube lacks
+   * its program.
+   */
+  container(uid: string, name: string): Promise<RunningContainer | undefined>;
+  /** Starts the waiting programs at an address of a pod or a node. False: no pod or node has the address. */
+  wakeAddress(address: string): Promise<boolean>;
+  /** Whether its kubelet has looked at the pod. */
+  knows(uid: string): boolean;
+  /** What was not really run in a container. */
+  skipped(uid: string, name: string): readonly Skip[];
+  /** How many bytes a container has written outside of its volumes. */
+  written(uid: string, name: string): number;
+  /** The running pod that has the address. */
+  podAt(address: string): { readonly namespace: string; readonly name: string } | undefined;
+}

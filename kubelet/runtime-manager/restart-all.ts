@@ -1,0 +1,54 @@
+/**
+ * Restarts all containers of a pod, init containers first, where a restart rule asks for it. Source:
+ * RestartAllContainersOnContainerExits (on in 1.36), in kuberuntime_manager.go computePodActions.
+ */
+import { timestamp } from "../../client/helpers/time.js";
+import { killing, type PodEvent } from "../events.js";
+import type { PodStage } from "../pod-workers/stages.js";
+import { KILLED } from "../prediction.js";
+import { needsPodRestart, RESTARTING_ALL, restartsAll } from "./restart-policy.js";
+import { type ContainerRuntime, stopContainer } from "./runtime.js";
+
+/** The kubelet checks its containers this often (PLEG). These restarts have no back-off. */
+const PLEG_PERIOD_MS = 1000;
+const MESSAGE = "The container is removed because RestartAllContainers in place";
+
+/**
+ * Resets a container to the state that the pod's status shows afterwards. Source: kubelet_pods.go
+ * convertToAPIContainerStatuses.
+ */
+function remove(c: ContainerRuntime): void {
+  c.last = {
+    exitCode: KILLED,
+    reason: RESTARTING_ALL,
+    message: MESSAGE,
+    startedAt: null,
+    finishedAt: null,
+    containerID: "",
+  };
+  c.state = { kind: "waiting", reason: RESTARTING_ALL, message: MESSAGE };
+  c.restarts++;
+  c.started = false;
+  c.ready = false;
+  for (const field of ["id", "image", "course", "again", "probes"] as const) delete c[field];
+}
+
+export const RESTART_ALL: PodStage = {
+  name: "all containers begin anew",
+  match: ({ runtime }) => needsPodRestart(runtime),
+  duration: () => ({ brisk: 1000, real: 2500 }),
+  notBefore: ({ runtime }) => {
+    const ends = runtime.containers
+      .filter(restartsAll)
+      .map(({ state }) => (state.kind === "terminated" ? Date.parse(state.finishedAt ?? "") : 0));
+    return Math.min(...ends) + PLEG_PERIOD_MS;
+  },
+  apply({ runtime, now }): PodEvent[] {
+    // a container that has never started just keeps waiting
+    const started = runtime.containers.filter((c) => c.state.kind !== "waiting");
+    const running = started.filter((c) => c.state.kind === "running");
+    for (const c of running) stopContainer(c, KILLED, timestamp(now));
+    for (const c of started) remove(c);
+    return running.map((c) => killing(c, "killing"));
+  },
+};
