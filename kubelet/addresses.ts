@@ -23,15 +23,15 @@ export function isWithin(network: string, address: string): boolean {
 const BY_ADDRESS = "addresses/address";
 
 /**
- * The node's own address. A node in another API server's cluster has it after the one at which that server reaches the
- * kubelet (node/status.ts).
+ * The node's InternalIP. A node in a remote cluster lists it last, after the address at which that cluster's API server
+ * reaches the kubelet (node/status.ts).
  */
 export function internalAddress(node: Pick<Node, "status"> | undefined): string | undefined {
   const all = (node?.status?.addresses ?? []).flatMap(({ type, address }) => (type === "InternalIP" ? [address] : []));
   return all.findLast((address) => !address.includes(":")) ?? all[0];
 }
 
-/** `early` finds a pod that already uses the address before its status shows it. */
+/** `findStartingPod` finds a pod that has an address which its status does not show yet. */
 export function createAddresses(
   informers: Informers,
   findStartingPod: (address: string) => { readonly namespace: string; readonly name: string } | undefined,

@@ -1,11 +1,10 @@
 import type { Place } from "../containers/container.js";
 
-/** How many clients of services are remembered. */
 const MAX_SESSIONS = 10_000;
 
 /**
- * Session affinity: puts the endpoint that served the client last first in `places`, until its timeout is over. Source:
- * the `recent` rules of pkg/proxy/iptables/proxier.go.
+ * Session affinity: moves a client's previous endpoint to the front, until the session times out. Source: the `recent`
+ * rules of pkg/proxy/iptables/proxier.go.
  */
 export function createAffinity(
   now: () => number,

@@ -29,7 +29,7 @@ export const readContainerAnnotation = (
   { name }: ContainerSpec,
   what: string,
 ): string | undefined =>
-  // every step of every pod asks, and most pods have no annotations
+  // This runs at every step of every pod, and most pods have no annotations.
   annotations && (annotations[`${ANNOTATION}${what}.${name}`] ?? annotations[`${ANNOTATION}${what}`]);
 
 export function containerModeOf(pod: Pod, container: ContainerSpec): ContainerMode | undefined {
@@ -47,7 +47,7 @@ const readSpecificAnnotation = (
 const untilOf = (text: string | undefined): number | undefined =>
   text?.trim() === "never" ? Number.POSITIVE_INFINITY : secondsOf(text);
 
-/** Seconds of `90`, `90s`, `5m` or `1h`; undefined where the text is invalid. */
+/** Seconds of `90`, `90s`, `5m` or `1h`; undefined if the text is invalid. */
 function secondsOf(text = ""): number | undefined {
   const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([smh]?)$/.exec(text.trim()) ?? [];
   return number === undefined ? undefined : Number(number) * UNITS[unit];
@@ -98,7 +98,7 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
         return from === undefined ? base.failing(pod, c, probe) : { from, until: Number.POSITIVE_INFINITY };
       }
       const until = untilOf(readContainerAnnotation(pod, c.spec, probe === "startup" ? "startup" : "ready"));
-      // also where the probe passes at once, so that the program is not asked
+      // Return a window even if it is empty, so that the annotation overrides the program.
       return until === undefined ? base.failing(pod, c, probe) : { from: 0, until };
     },
     evictedAfter: ({ metadata: { annotations } }) => annotations && secondsOf(annotations[`${ANNOTATION}evict`]),

@@ -30,26 +30,23 @@ export interface ProbeFailureWindow {
 /** `known`: images that the table lists must have the tag, and unlisted images exist. `any`: all images exist. */
 export type ImageChoice = "known" | "any";
 
-/**
- * How the containers of a pod behave where no program runs in them. Only told.ts reads annotations and special image
- * names.
- */
+/** Predicts the behaviour of containers that run no program. annotations.ts adds the effects of annotations. */
 export interface Behaviour {
-  /** `isPresent`: the node already has the image. */
+  /** `isPresent` is true if the node already has the image. */
   pull(pod: Pod, container: ContainerSpec, isPresent: boolean): Pull;
-  /** Read once, when the container starts. */
+  /** Predicts how the container will run. Called once, when it starts. */
   course(pod: Pod, container: ContainerSpec, role: ContainerRuntime["role"]): ContainerPrediction;
   /**
-   * How the container ends by itself. Undefined: it runs until it is stopped; an init container ends after its usual
+   * How the container ends by itself. Undefined if it runs until it is stopped; an init container ends after its usual
    * time.
    */
   run(pod: Pod, c: ContainerRuntime): ContainerEnding | undefined;
   /**
-   * Seconds from the start until a container without a readiness probe is ready; infinite where it never is. Without
-   * this function it is ready at once.
+   * Seconds from the start until a container without a readiness probe is ready; infinite if it never is. Without this
+   * function it is ready at once.
    */
   readyAfter?(pod: Pod, container: ContainerSpec): number;
-  /** When the probe fails. Undefined: it always passes. */
+  /** When the probe fails. Undefined if it always passes. */
   failing(pod: Pod, c: ContainerRuntime, probe: ProbeType): ProbeFailureWindow | undefined;
   /** Seconds from the pod's start until the node evicts it for lack of memory. */
   evictedAfter?(pod: Pod): number | undefined;
@@ -151,7 +148,7 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
         ? { from: 0, until: Number.POSITIVE_INFINITY, isRefused: true }
         : undefined;
     },
-    // work that is stopped early must not count as done
+    // A container that is stopped early must not count as succeeded.
     stopCode: (_, { prediction: course }) => course?.stopCode ?? KILLED,
   };
 }

@@ -116,7 +116,7 @@ export function isQuiet(words: readonly string[]): boolean {
   );
 }
 
-/** Whether the command is known to succeed within so many seconds. */
+/** Whether the command is known to succeed within `maxSeconds`. */
 export function succeedsWithin(words: readonly string[], maxSeconds = Number.POSITIVE_INFINITY): boolean {
   if (!isQuiet(words)) return false;
   const { exitCode, seconds } = predict(words);

@@ -42,7 +42,7 @@ export interface NeededImage {
   readonly isMounted?: true;
 }
 
-/** Events of a mounted image are about the pod. */
+/** Events for an image volume refer to the pod, not the container. */
 const eventTarget = (c: ContainerRuntime, { isMounted }: NeededImage): Pick<PodEvent, "fieldPath"> =>
   isMounted ? {} : { fieldPath: fieldPath(c) };
 

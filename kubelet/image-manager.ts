@@ -24,7 +24,7 @@ export interface ImageRequest {
   readonly container: ContainerRuntime;
   readonly needed: NeededImage;
   readonly behaviour: Pick<Behaviour, "pull">;
-  /** Milliseconds of the clock. */
+  /** The cluster's time, in milliseconds. */
   readonly now: number;
 }
 
@@ -38,7 +38,7 @@ interface ImagePullFailure {
 export interface ImageManager {
   /** Pulls an image where the pull policy asks for it. Source: EnsureImageExists. */
   ensureImageExists(request: ImageRequest): { readonly events: PodEvent[]; readonly fault?: ImagePullFailure };
-  /** Notes that the node has the image of a container that runs since before a restart. */
+  /** Records the image of a container that was already running before a restart. */
   adopt(node: string, image: string): void;
   /** Image pull secrets of the pod that do not exist. */
   missingSecrets(pod: Pod): readonly string[];

@@ -36,7 +36,7 @@ export interface KubeletOptions extends SimulationOptions {
   readonly shortestStopMs?: number;
   /** Runs programs in containers. Without it the end of a container is predicted from its command. */
   readonly inside?: NodePodsOptions["inside"];
-  /** Where an API server outside of this process reaches a node's kubelet; absent: at the node's own address. */
+  /** The address at which a remote API server reaches a node's kubelet. Default: the node's own address. */
   readonly reach?: (node: string) => KubeletEndpoint;
   /** Counts the containers that end. */
   readonly terminations?: NodePodsOptions["terminations"];

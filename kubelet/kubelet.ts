@@ -38,7 +38,7 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "inside"> {
   behaviourOn(node: Node | undefined): Behaviour;
   readonly network: AddressAllocator;
   readonly shortestStopMs: number;
-  /** A node evicts a pod for lack of memory. */
+  /** Called when a node evicts a pod for lack of memory. */
   evicts(node: string): void;
   /** The API server is in another process, so the informer of pods can lag behind that of nodes. */
   readonly isRemote?: boolean;
@@ -200,7 +200,7 @@ function watchPods(
       if (pod.metadata.uid !== old.metadata.uid) forget(old);
       if (isPodTerminal(pod) && !isPodTerminal(old)) allocations.release(pod);
       if (needsSync(pod, old)) workers.update(keyOf(pod));
-      // after an outage, the mark can arrive when the node is already back
+      // After an outage, the node controller's update can arrive when the node is already back.
       if (readinessGatesChanged(pod, old) || (isRemote && isMarkedUnready(pod, old))) {
         const runtime = runtimes.find(pod.metadata.uid ?? "");
         if (runtime) runtime.dirty = true;

@@ -1,6 +1,6 @@
 /**
- * The simulated processor load of a Service, from its annotation. Its ready endpoints share the load, so that more pods
- * have less each.
+ * The simulated CPU load of a Service, from its annotation. Its ready endpoints share the load, so that more pods have
+ * less each.
  */
 
 import type { Pod } from "../client/api.js";
@@ -10,7 +10,7 @@ import { type StoredService, serviceOf, servicesIn, slicesIn } from "./endpoints
 const LOADED = "load/namespace";
 const BY_SERVICE = "load/service";
 
-/** The load of a pod; undefined where no Service of the pod sets one. `loadOf` reads it from a Service. */
+/** The load of a pod; undefined if no Service of the pod sets one. `loadOf` reads it from a Service. */
 export function createLoad(
   informers: Informers,
   loadOf: (service: StoredService) => number | undefined,

@@ -8,10 +8,10 @@ import { createSubnets } from "./subnets.js";
 export interface AddressAllocator {
   /** The node's own address; it stays the same while the node exists. */
   nodeIP(node: string): string;
-  /** The node's /24 for its pods: `wanted`, its spec.podCIDR, where that is free. Undefined: no subnet is left. */
+  /** The node's /24 for its pods: `wanted`, its spec.podCIDR, where that is free. Undefined if no subnet is left. */
   podCIDR(node: string, wanted?: string): string | undefined;
   /**
-   * The pod's address; later calls return the same one. Undefined: the node's subnets are full, and no other is left.
+   * The pod's address; later calls return the same one. Undefined if the node's subnets are full, and no other is left.
    */
   allocate(node: string, podUID: string): string | undefined;
   /** Marks a pod's address as used, so that it is not given to another pod after a restart. */
@@ -36,7 +36,7 @@ class FreeNumbers {
     this.taken.add(this.next);
     return this.next++;
   }
-  /** False: the number is taken. */
+  /** False if the number is taken. */
   claim(number: number): boolean {
     if (this.taken.has(number)) return false;
     this.taken.add(number);

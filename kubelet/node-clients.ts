@@ -4,7 +4,7 @@ import type { ControllerContext, EventRecorder } from "../client/component/types
 import { isConflict, isNotFound } from "../client/errors.js";
 import { PerNode } from "./per-node.js";
 
-/** For writes: there is nothing left to do when the object is gone, or when another one has its name. */
+/** Ignores a write error that means that the object was deleted or replaced. */
 export function ignoreGone(error: unknown): undefined {
   if (!isNotFound(error) && !isConflict(error)) throw error;
 }

@@ -16,7 +16,7 @@ export const hasDefaultConfig = ({ env = [], envFrom = [], volumeMounts = [], li
   !lifecycle &&
   volumeMounts.every((mount) => mount.mountPath === TOKEN_MOUNT);
 
-/** The port of the probe; undefined where it has none, asks another host, or uses an unknown port name. */
+/** The port of the probe; undefined if it has none, asks another host, or uses an unknown port name. */
 export function portOf({ ports = [] }: ContainerSpec, { httpGet, tcpSocket }: Probe): number | undefined {
   const action = httpGet ?? tcpSocket;
   if (!action || action.host) return undefined;
@@ -31,7 +31,7 @@ export function portNameError({ ports = [] }: ContainerSpec, { httpGet, tcpSocke
 }
 
 /**
- * Whether the probe's connection is refused. `listens`: the only ports on which the container listens; undefined where
+ * Whether the probe's connection is refused. `listens`: the only ports on which the container listens; undefined if
  * they are not known.
  */
 export function isRefused(

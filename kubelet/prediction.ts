@@ -13,11 +13,11 @@ export interface ContainerEnding {
   readonly reason?: string;
 }
 
-/** What is known of a container when it starts. */
+/** The predicted behaviour of a container, determined when it starts. */
 export interface ContainerPrediction {
   /**
-   * Undefined where the end is not known: an init container then succeeds after a while, other containers run until
-   * they are stopped.
+   * Undefined if the end is not known: an init container then succeeds after a while, other containers run until they
+   * are stopped.
    */
   readonly run?: ContainerEnding;
   /** Exit code after SIGTERM. */
@@ -42,7 +42,7 @@ const SUCCESS: ContainerEnding = { exitCode: 0, seconds: 0 };
 const IGNORES_SIGTERM = { stopCode: KILLED, isDeaf: true } as const;
 const NO_PORTS: readonly number[] = [];
 
-/** Program names that say that the program does not exist. */
+/** Program names such as `does-not-exist`, which simulate a missing executable. */
 const NO_PROGRAM = /(?:^|\/)(?:not-?exist(?:ing|s)?|does-?not-?exist|non-?existent|no-such-[\w-]*|not-?found)$/;
 
 /** runc's messages by error code. */
@@ -87,7 +87,7 @@ function predictEntrypoint(
   facts: ImageFacts | undefined,
   isWork: boolean,
 ): ContainerPrediction {
-  // an unknown image succeeds at once where it does work
+  // In a batch pod, an unknown image succeeds immediately.
   if (!facts) return isWork ? { run: SUCCESS, stopCode: KILLED } : { stopCode: 0 };
   if (facts.needs && !isSet(container, facts.needs)) return { run: { exitCode: 1, seconds: 0 }, stopCode: KILLED };
   if (facts.ends === "shell")
@@ -107,7 +107,7 @@ function predictCommand(words: readonly string[], isWork: boolean): ContainerPre
   return isWork ? { run, stopCode: KILLED } : { stopCode: 0 };
 }
 
-/** `isWork`: the pod's work ends. `facts`: what the table knows of the image. */
+/** Predicts a container's behaviour. `facts` is its entry in the image table, if it has one. */
 export function predictContainer(
   container: ContainerSpec,
   role: ContainerRuntime["role"],
@@ -132,7 +132,7 @@ export function predictContainer(
   return { user: facts.user ?? 0, ...(isPlain && facts.ports ? { ports: facts.ports } : {}), ...course };
 }
 
-/** The course of a container whose command does not run. What the table knows of its image's user and ports stays. */
+/** The prediction for a placeholder, whose command does not run. Keeps the image's user and ports. */
 export const predictPlaceholder = (known: ContainerPrediction | undefined, isWork: boolean): ContainerPrediction => ({
   user: known?.user,
   ports: known?.ports,

@@ -69,7 +69,7 @@ function verdict(c: ContainerRuntime, type: ProbeType, isAgain: boolean): string
   return `Container ${c.spec.name} failed ${type} probe${isAgain ? ", will be restarted" : ""}`;
 }
 
-/** The next probe of any container of the pod; undefined where none is due. */
+/** The next probe of any container of the pod; undefined if none is due. */
 export function nextProbe(view: ProbedPod, types = TYPES): Interrupt | undefined {
   let next: Interrupt | undefined;
   let isRoutine = true;

@@ -83,7 +83,7 @@ export function createProxyPorts({ informers, addresses, now }: ProxyServerOptio
     return isChecked ? [`${healthCheckNodePort}`] : [];
   });
 
-  /** The addresses of ready endpoints on the node. */
+  /** Counts the distinct addresses of ready endpoints on the node. */
   const countOn = (node: Node, service: StoredService, isIPv6: boolean): number => {
     const slices = slicesOf(service).filter(({ addressType }) => (addressType === "IPv6") === isIPv6);
     const local = slices

@@ -24,8 +24,8 @@ interface ProxyOptions {
 }
 
 /**
- * `lost`: the packets are dropped, or leave the node for an address that does not exist. Undefined: the address belongs
- * to no service.
+ * `lost`: the packets are dropped, or leave the node for an address that does not exist. Undefined if the address
+ * belongs to no service.
  */
 export type ServiceProxy = (to: Place, from: string, protocol: Protocol) => Route | "lost" | undefined;
 
@@ -77,7 +77,7 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
             }));
       });
 
-  /** `choice` limits the endpoints. `as`: the source address that the endpoint sees. */
+  /** Routes to the endpoints that `origin` may use. `as` is the source address after SNAT. */
   const route = (
     service: StoredService,
     port: ServicePort,

@@ -7,7 +7,7 @@ import { type CommandList, type Pipeline, parseScript, type ShellCommand } from 
 /** How a command or script ends. */
 export interface ScriptOutcome {
   readonly exitCode: number;
-  /** How long it takes; infinite where it never ends by itself. */
+  /** How long it takes; infinite if it never ends by itself. */
   readonly seconds: number;
   /** Some of it could not be read. That part counts as an immediate success. */
   readonly unknown?: boolean;

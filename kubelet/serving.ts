@@ -31,7 +31,7 @@ export interface ServingOptions {
 const NOT_FOUND = 127;
 const NOT_RUN = 126;
 
-/** `isOfHost`: undefined where the pod is gone. Sources: cri-streaming's portforward, containerd's portForward. */
+/** `isOfHost`: undefined if the pod is gone. Sources: cri-streaming's portforward, containerd's portForward. */
 function notForwarded(uid: string, port: number, isOfHost: boolean | undefined): string {
   const id = sandboxID(uid);
   if (isOfHost === undefined)
@@ -57,7 +57,7 @@ export function createServing({ inside, logs, containers, pod: podOf, now }: Ser
   };
   return {
     async logs({ namespace, pod, uid, container }: ContainerKey, options: PodLogOptions): Promise<LogChunks> {
-      // a program that has waited for its first client starts now, and writes the output of its start
+      // Start a deferred program now, so that the log has its startup output.
       const awake = options.previous ? undefined : await inside.container(uid, container).catch(() => undefined);
       awake?.heard();
       const found = podOf(namespace, pod);

@@ -8,7 +8,7 @@ export interface Subnets {
   readonly count: number;
   /** `10.244.7` */
   prefixOf(number: number): string;
-  /** Undefined: nodes get no such network. */
+  /** Undefined if nodes get no such network. */
   numberOf(prefix: string): number | undefined;
 }
 
@@ -21,8 +21,7 @@ export function createSubnets(services = "10.96.0.0/16"): Subnets {
   const used = parseCIDRSloppy(services);
   const isFree = (second: number): boolean =>
     !used || !overlaps(parseCIDRSloppy(`10.${second}.0.0/16`) as ParsedCIDR, used);
-  // a cluster of the usual size keeps its range, whatever the addresses of Services are, and starts without a look at
-  // the others
+  // Computed lazily: the first 256 subnets are always in 10.244.0.0/16, whatever the Service CIDR is.
   let found: readonly number[] | undefined;
   const secondOctets = (): readonly number[] =>
     (found ??= [

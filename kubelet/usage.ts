@@ -26,7 +26,7 @@ const IDLE = { cpu: "1m", memory: "8Mi" } as const;
 const SCALE = { cpu: NANO, memory: 0 } as const;
 const inUnitsOf = (what: keyof ComputeUsage, amount: unknown): number => Number(inUnits(String(amount), SCALE[what]));
 
-/** The amount in an annotation; undefined where it is absent or invalid. */
+/** The amount in an annotation; undefined if it is absent or invalid. */
 function annotatedAmount(
   object: Pick<Pod, "metadata">,
   what: keyof ComputeUsage,
@@ -77,7 +77,7 @@ const SCRAPE_INTERVAL: PacedDuration = { brisk: 1000, real: 15_000 };
 
 /** The data for metrics. */
 export interface Usages {
-  /** Milliseconds between two collections; 0: each request gets the present values. */
+  /** Milliseconds between two collections; 0: each request gets the current values. */
   readonly every: number;
   /** Usage of the running containers by name. */
   containers(pod: Pod): ReadonlyMap<string, ComputeUsage>;

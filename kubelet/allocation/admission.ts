@@ -34,8 +34,7 @@ function checkOs({ metadata, spec }: Pod, node: Node): PodRejection | undefined 
 }
 
 /**
- * The first resource of which the node has too little. Not checked are resources that the node does not list, or that
- * the pod gets from a claim.
+ * Rejects the pod for the first insufficient resource. Skips resources that the node does not list or a claim provides.
  */
 function checkResources(
   { metadata, status }: Pod,

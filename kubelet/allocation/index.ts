@@ -8,7 +8,7 @@ interface AllocationsOptions {
   podsOn(node: string): readonly Pod[];
   /** Whether the node has accepted the pod, and still holds resources for it. */
   isAdmitted(pod: Pod): boolean;
-  /** A node has more room than before. */
+  /** Called when resources on a node may have become free. */
   onCapacityFreed(node: string): void;
 }
 
@@ -17,7 +17,7 @@ export interface Allocations {
   admit(pod: Pod, node: Node): PodRejection | undefined;
   /** Allocates the resources that a running pod now asks for, or returns why not. */
   resize(pod: Pod, node: Node): PodRejection | undefined;
-  /** The pod has ended or is deleted. */
+  /** Frees the resources of a pod that has finished or was deleted. */
   release(pod: Pod): void;
   forgetNode(name: string): void;
 }

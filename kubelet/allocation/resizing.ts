@@ -57,21 +57,18 @@ interface ResizingOptions {
 }
 
 export interface Resizing {
-  /** Restores the state that a kubelet before a restart has left: a resize can be under way. */
+  /** Restores a resize that was in progress before a restart. */
   recover(pod: Pod, runtime: PodRuntime): void;
-  /** Whether the pod's resources must be checked: the pod is new, or its resize waits for room. */
+  /** Whether `sync` is needed: the spec has changed, or a resize is deferred. */
   isDue(pod: Pod, runtime: PodRuntime): boolean;
-  /**
-   * Allocates what the pod asks for now, if the node has room. Returns the pod with its present resources, and the
-   * events of the resize.
-   */
+  /** Allocates the pod's requested resources if they fit. Returns the pod with its actual resources, and any Events. */
   sync(pod: Pod, runtime: PodRuntime): { readonly pod: Pod; readonly events: PodEvent[] };
-  /** When the containers get the allocated resources. */
+  /** The interrupt that applies the allocated resources to the containers. */
   next(pod: Pod, runtime: PodRuntime, runner?: Pick<Runner, "startIdle">): Interrupt | undefined;
-  /** The pods on a node whose resize waits for room, most urgent first. */
+  /** The pods on a node whose resize is deferred, most urgent first. */
   waitingOn(node: string): Pod[];
   forget(pod: Pod): void;
-  /** The pod with the resources from which its status is made. */
+  /** The pod with its allocated resources and resize conditions, as input for its status. */
   podForStatus(pod: Pod, runtime: PodRuntime): Pod;
   /** Adds the resources that the containers have at present to the status. */
   complete(status: PodStatus, pod: Pod, runtime: PodRuntime): PodStatus;

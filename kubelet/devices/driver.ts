@@ -17,7 +17,7 @@ import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js
 import { isStopped } from "../node/status.js";
 import { GPU_CLASS, GPU_DRIVER, gpuSlice, nodeGPUs, sliceName } from "./gpus.js";
 
-/** The slice with the node's present GPUs; undefined when it has them already. Taints that users have added stay. */
+/** Updates a slice's devices, keeping taints that users have added. Returns undefined if nothing changes. */
 function updatedSlice(current: ResourceSlice, wanted: ResourceSlice): ResourceSlice | undefined {
   const devices = wanted.spec.devices?.map((device) => {
     const taints = current.spec.devices?.find(({ name }) => name === device.name)?.taints;

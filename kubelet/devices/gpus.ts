@@ -11,7 +11,7 @@ export const GPU_DRIVER = "gpu.mockube.dev";
 /** Annotation of a Node: how many GPUs it has, and which: `4`, `8 NVIDIA H100 80GB HBM3`. */
 const GPUS = "simulate.mockube.dev/gpus";
 const MODEL = "NVIDIA A100-SXM4-80GB";
-/** A slice has no room for more. */
+/** The maximum number of devices in a ResourceSlice. */
 export const MAX_GPUS = 128;
 
 /** A GPU with an id that depends only on `seed`. */
@@ -22,7 +22,7 @@ export function makeGPU(seed: string, model = MODEL): ContainerGPU {
   return { uuid, model, memoryMiB: Number(gigabytes) * 1024 };
 }
 
-/** An annotation that cannot be read has no effect. */
+/** Reads a node's GPUs from its annotation. An invalid annotation means none. */
 export function nodeGPUs({ metadata: { name, annotations } }: Pick<Node, "metadata">): readonly ContainerGPU[] {
   const [, count, model] = /^\s*(\d{1,3})(?:\s+(\S.{0,62}\S))?\s*$/.exec(annotations?.[GPUS] ?? "") ?? [];
   if (count === undefined || Number(count) > MAX_GPUS) return [];
@@ -31,7 +31,7 @@ export function nodeGPUs({ metadata: { name, annotations } }: Pick<Node, "metada
 
 export const sliceName = (node: string): string => `${node}-${GPU_DRIVER}`;
 
-/** Undefined: the node has no GPUs. */
+/** Undefined if the node has no GPUs. */
 export function gpuSlice(node: Node): ResourceSlice | undefined {
   const gpus = nodeGPUs(node);
   const { name = "", uid = "" } = node.metadata;

@@ -29,7 +29,7 @@ function withVariant(facts: ImageFacts, tag: string): ImageFacts {
   return variant ? { ...facts, ...variants[variant] } : facts;
 }
 
-/** The facts of an image; undefined where the table does not list it. */
+/** The facts of an image; undefined if the table does not list it. */
 export function factsOf(reference: ImageReference): ImageFacts | undefined {
   const { domain, path } = resolveMirror(reference);
   const official = domain === "docker.io" ? OFFICIAL_PATH.exec(path)?.[1] : undefined;
@@ -39,9 +39,8 @@ export function factsOf(reference: ImageReference): ImageFacts | undefined {
 }
 
 /**
- * What is missing: a registry on the node itself, the whole repository, or only the tag. Images that the table does not
- * list exist. Podman gives images that it builds the domain `localhost`, and a node has no registry there; one with a
- * port may have been made.
+ * Returns which part of a reference does not exist, if any. Unlisted images are assumed to exist. Podman gives local
+ * builds the domain `localhost`, where nodes have no registry; `localhost:PORT` may be a real one.
  */
 export function findMissingPart(reference: ImageReference): "registry" | "repository" | "tag" | undefined {
   const { domain, path, tag = "latest", digest } = reference;

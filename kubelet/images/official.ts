@@ -10,14 +10,14 @@ const WINDOWS = "nanoserver windowsservercore";
 const ON_WINDOWS = `${WINDOWS} ltsc sac 0`;
 const SYSTEMS = `${ALPINE} ${DEBIAN}`;
 const PHP = `php apache fpm ${SYSTEMS} rc beta alpha`;
-/** What follows a dash in tags of Java images: the makers of Java, and their systems. */
+/** Tag suffixes of Java images: JDK vendors and operating systems. */
 const JAVA_VENDORS = `jdk jre openjdk temurin corretto hotspot openj slim al oraclelinux oracle ubi minimal ${SYSTEMS} ${UBUNTU}`;
 /** Tag words of programming languages. */
 const LANGUAGE = `${SYSTEMS} ${WINDOWS} slim rc onbuild`;
 const AFTER_LANGUAGE = `${SYSTEMS} ${ON_WINDOWS} slim rc onbuild`;
 const WEB = [80] as const;
 const SHELL = { ends: "shell" } as const;
-/** The Java machine ends with this code after SIGTERM. */
+/** The JVM's exit code after SIGTERM. */
 const JAVA = { stops: 143 } as const;
 
 /**

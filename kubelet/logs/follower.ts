@@ -1,7 +1,4 @@
-/**
- * Tells a reader at the end of a log when there is more. Output that comes between its last read and its question is
- * not missed.
- */
+/** Notifies a reader at the end of a log of new output, including output that arrived before it began to wait. */
 export class LogFollower {
   private hasData = false;
   private hasEnded = false;

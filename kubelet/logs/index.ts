@@ -10,9 +10,9 @@ import { readLog } from "./reading.js";
 import { fileOf, Segments, segmentsIn } from "./segments.js";
 import { createSkippedCommands, type SkippedCommands } from "./skipped.js";
 
-/** Pieces of a log. Each piece is valid only until the next one is read, as they share their memory. */
+/** Chunks of a log. They share a buffer, so each is valid only until the next one is read. */
 export interface LogChunks extends AsyncIterable<Uint8Array> {
-  /** The reader stops before the end. */
+  /** Stops reading early. */
   end(): void;
 }
 
@@ -20,7 +20,7 @@ export interface ContainerLogs {
   /** `startedAt`: the container's start in milliseconds. */
   writer(attempt: ContainerAttempt, startedAt?: number): LogWriter;
   /**
-   * Reads a log as `kubectl logs` shows it. With `follow` it ends with the container. Empty where the container has
+   * Reads a log as `kubectl logs` shows it. With `follow` it ends with the container. Empty if the container has
    * written nothing.
    */
   read(attempt: ContainerAttempt, options: PodLogOptions): LogChunks;
@@ -33,7 +33,7 @@ export interface ContainerLogs {
   readonly skipped: SkippedCommands;
   /** Writes buffered output to the disk. */
   flush(): void;
-  /** The pod is deleted. */
+  /** Removes the logs of a deleted pod. */
   forget(uid: string): void;
   stop(): void;
 }
@@ -50,7 +50,7 @@ interface LogsOptions {
 /** Output of one turn of the event loop is written together, up to this size. */
 const MAX_BUFFERED_BYTES = 256 * 1024;
 
-/** A container's start ends after this real time, also where its program never becomes idle. */
+/** Output is backdated to the container's start for at most this long, even if the program never becomes idle. */
 const START_MS = 200;
 
 /** A log that is being written. */
@@ -65,7 +65,7 @@ class OpenLog implements LogWriter {
   private readonly followers = new Set<LogFollower>();
 
   private readonly segments: Segments;
-  /** An earlier process has written to the log, so that the output of the container's start is there already. */
+  /** Whether an earlier process wrote this log, which then already has the container's startup output. */
   private readonly isResumed: boolean;
   private readonly openedAt = performance.now();
 

@@ -18,7 +18,7 @@ const RETURN = 13;
 const MAX_LINE_BYTES = 16_384;
 const END = Buffer.from("\n");
 
-/** Puts `head` before each line, without an object per line. Undefined: a line is too long. */
+/** Puts `head` before each line, without an object per line. Undefined if a line is too long. */
 function wholeLines(bytes: Uint8Array, head: string): Uint8Array | undefined {
   let count = 0;
   for (let from = 0; from < bytes.length; count++) {
@@ -67,7 +67,7 @@ export class Splitter {
     return parts.filter(({ length }) => length > 0);
   }
 
-  /** The slower way, line by line. */
+  /** The slow path, which also handles partial and overlong lines. */
   private splitEachLine(bytes: Uint8Array, now: number): Uint8Array[] {
     if (bytes.length === 0) return [];
     const lines: Uint8Array[] = [];
@@ -134,7 +134,7 @@ const STREAM_AT = STAMP_LENGTH + " std".length;
 const STDERR_LETTER = "e".charCodeAt(0);
 
 /**
- * Filters full log lines, and returns what is shown of them in the same memory. Source:
+ * Creates a filter that converts complete log lines to their displayed form, in place. Source:
  * pkg/kubelet/kuberuntime/logs/logs.go.
  */
 export function createFilter({ since, stream, timestamps, isRaw }: LogLineOptions): (bytes: Buffer) => Buffer {

@@ -11,7 +11,7 @@ interface LogReadOptions extends LogLineOptions {
   readonly tail?: number;
   readonly limitBytes?: number;
   /**
-   * Resolves to true when there is more, or to false at the end of the log. Without it, only the present output is
+   * Resolves to true when there is more, or to false at the end of the log. Without it, only the current output is
    * read.
    */
   more?(): Promise<boolean>;

@@ -40,7 +40,7 @@ export function restoreConditions(ctx: ControllerContext, isPressed: (node: stri
   const check = (node: Node): void => {
     if (overwritten(node).length > 0) queue.addAfter(node.metadata.name ?? "", STATUS_UPDATE_MS);
   };
-  // The nodes that are left out here get a whole new status at once (index.ts).
+  // The nodes that these handlers skip get a complete new status from index.ts.
   const stop = nodes.handle({
     canWait: true,
     add: (node) => {

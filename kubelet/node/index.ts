@@ -28,7 +28,7 @@ interface NodesOptions {
   readonly release: Release;
   /** Milliseconds between renewals of a node's Lease. */
   readonly leaseRenewMs: number;
-  /** Where an API server outside of this process reaches the node's kubelet; absent: at the node's own address. */
+  /** The address at which a remote API server reaches a node's kubelet. Default: the node's own address. */
   readonly reach?: ((node: string) => KubeletEndpoint) | undefined;
 }
 
@@ -60,7 +60,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     }
   };
 
-  /** Lets pods use as much of the extended resources as the node has. */
+  /** Updates `allocatable` to match the capacity of extended resources. */
   const syncAllocatable = async (node: Node): Promise<void> => {
     if (isStopped(node) || !changedAllocatable(node)) return;
     const name = node.metadata.name ?? "";
@@ -74,8 +74,8 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   /** Takes over the addresses that the node has already. */
   const adopt = ({ metadata: { name = "" }, spec, status }: Node): void => {
     const podCIDR = network.podCIDR(name, spec?.podCIDR);
-    // Processes that share a cluster do not know each other's addresses. The first one of its pods' network belongs to
-    // no other node.
+    // Processes that share a cluster do not know each other's addresses. So use the gateway of the node's pod CIDR,
+    // which is unique.
     const known = reach ? podCIDR && gatewayOf(podCIDR) : internalAddress({ status });
     if (known) network.adoptNode(name, known);
   };
@@ -101,7 +101,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
         subresource: "status",
       });
     starting.delete(name);
-    // a move to another process is no start of the kubelet
+    // Moving to another process does not count as a kubelet start.
     if (!reach || !isNodeReady(node)) recordStartEvents(node);
   };
 
@@ -116,7 +116,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   const stopReporting = nodes.handle({ canWait: true, add: (node) => statuses.add(node.metadata.name ?? "") });
   const stop = nodes.handle({
     add: (node) => {
-      // before any pod starts: else its node would get the first free addresses, which are those of another node
+      // Do this before any pod starts, or the node could be given addresses that belong to another node.
       if (reach || internalAddress(node)) adopt(node);
       // The condition is from before a restart, and the new kubelet sees no memory pressure.
       if (isUnderPressure(node) && Date.parse(node.metadata.creationTimestamp ?? "") < startedAt)

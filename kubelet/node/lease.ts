@@ -1,6 +1,6 @@
 /**
- * Renews the Leases by which clients know that nodes are alive, when a client looks at them
- * (client/component/heartbeats.ts). Source: component-helpers/apimachinery/lease/controller.go.
+ * Renews node Leases, but only while a client reads or watches them (client/component/heartbeats.ts). Source:
+ * component-helpers/apimachinery/lease/controller.go.
  */
 
 import type * as coordination from "../../api/kinds/schema/api/coordination.v1.js";
@@ -25,7 +25,6 @@ export const LEASE_SECONDS = 40;
 /** How often a stopped node is checked until it is NotReady: the node controller's --node-monitor-period. */
 const NODE_MONITOR_PERIOD_MS = 5000;
 
-/** Leases that are written at the same time. */
 const MAX_CONCURRENT_RENEWALS = 100;
 
 interface LeasesOptions {
@@ -35,7 +34,7 @@ interface LeasesOptions {
 }
 
 interface Leases extends RunningController {
-  /** The node is new, has stopped, or starts again. */
+  /** Call this when a node is added, stopped or restarted. */
   update(node: string): void;
   forget(node: string): void;
 }

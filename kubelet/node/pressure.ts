@@ -9,7 +9,7 @@ import { isStopped, isUnderPressure, nodeRef, withPressure } from "./status.js";
 const TRANSITION_MS = 300_000;
 
 interface Pressure extends RunningController {
-  /** A node has evicted a pod for lack of memory. */
+  /** Records that a node has evicted a pod for lack of memory. */
   evicts(node: string): void;
   isPressed(node: string): boolean;
 }

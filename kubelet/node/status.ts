@@ -88,12 +88,14 @@ export const KUBELET_PORT = 10250;
 const internal = (address: string): NodeAddress => ({ type: "InternalIP", address });
 
 /**
- * API servers take the first address of the type that they prefer. A host name would come before it, and they could not
- * look it up.
+ * The addresses of a remote cluster's node, the reachable one first. There is no Hostname, because the API server would
+ * prefer it and fail to resolve it.
  */
 const reachable = ({ address }: KubeletEndpoint, ip: string): NodeAddress[] => [internal(address), internal(ip)];
 
-/** Whether the node's kubelet is at another place than its status says, as after a move to another process. */
+/**
+ * Whether the node's kubelet has a different endpoint than in its status, for example after a move to another process.
+ */
 const hasMoved = ({ status }: Pick<Node, "status">, reach: KubeletEndpoint | undefined): boolean =>
   reach !== undefined &&
   (status?.addresses?.[0]?.address !== reach.address || status.daemonEndpoints?.kubeletEndpoint?.Port !== reach.port);

@@ -19,7 +19,7 @@ function resetBackOff(c: ContainerRuntime): void {
   delete c.crashes;
 }
 
-/** Takes over a changed spec. Later stages restart containers with a new image, and start new ephemeral containers. */
+/** Applies a changed spec. Later stages restart containers with a new image, and start new ephemeral containers. */
 export function applySpec(pod: Pod, runtime: PodRuntime): void {
   if (runtime.generation === pod.metadata.generation) return;
   const { initContainers = [], containers = [], ephemeralContainers = [] } = pod.spec ?? {};

@@ -25,7 +25,7 @@ import { retryNow, WaitingPods } from "./waiting.js";
 
 export interface PodWorkersOptions extends Pick<PodView, "pace" | "shortestStopMs" | "images" | "devices" | "evicts"> {
   podOf(namespace: string, name: string): Pod | undefined;
-  /** The pod's node; undefined where it does not exist or is stopped. */
+  /** The pod's node; undefined if it does not exist or is stopped. */
   nodeOf(pod: Pod): Node | undefined;
   /** A client with the identity of a node's kubelet. */
   client(node: string): Pick<ResourceClient<Pod>, "delete">;
@@ -39,19 +39,19 @@ export interface PodWorkersOptions extends Pick<PodView, "pace" | "shortestStopM
 }
 
 interface PodWorkers extends RunningController {
-  /** Something has changed for a pod (`namespace/name`). */
+  /** Enqueues a pod by its `namespace/name`. */
   update(key: string): void;
   /** Retries pods that wait for a claim, or for a ConfigMap or Secret of the namespace. */
   retry(what: "volumes" | "config", namespace: string | undefined): void;
-  /** When the pod's present stage ends, in milliseconds; undefined where only a change in the API can end it. */
+  /** When the pod's current stage ends, in milliseconds; undefined if only a change in the API can end it. */
   due(pod: Pod): number | undefined;
-  /** The pod is deleted. */
+  /** Stops tracking a deleted pod. */
   forget(pod: Pod): void;
 }
 
 /**
- * One queue for the pods of all nodes. A pod takes all steps that are due, has its status written once, and comes back
- * for the next step.
+ * One queue serves the pods of all nodes. A sync runs all steps that are due, writes the status once, and requeues the
+ * pod for its next step.
  */
 export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOptions): PodWorkers {
   const { pace, shortestStopMs, images, volumes, devices, runtimes, statuses, allocations, resizing, evicts, tell } =
@@ -86,7 +86,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     tell(pod, [{ type: "Warning", ...rejection }]);
   };
 
-  /** Takes all steps that are due, and returns the next one; undefined where none is left. */
+  /** Takes all steps that are due, and returns the next one; undefined if none is left. */
   const advance = async (pod: Pod, runtime: PodRuntime): Promise<PodStep | undefined> => {
     for (;;) {
       // A pod that a client has marked as finished stays as it is.

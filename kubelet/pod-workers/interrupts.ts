@@ -8,9 +8,9 @@ import { endPod } from "../runtime-manager/stopping.js";
 import type { PodView } from "./view.js";
 
 export interface Interrupt {
-  /** Milliseconds of the clock. */
+  /** When it is due, in milliseconds on the cluster's clock. */
   readonly at: number;
-  /** No client waits for it, as it repeats for as long as the pod lives. */
+  /** Whether it repeats for the pod's whole life, so that settling the cluster does not wait for it. */
   readonly isRoutine?: boolean;
   /** Changes the runtime. `silent`: the status does not change. */
   apply(): { readonly events: PodEvent[]; readonly silent?: true };
@@ -32,7 +32,7 @@ const DEADLINE = {
   message: "Pod was active on the node longer than the specified deadline",
 } as const;
 
-/** An interrupt so many seconds after the pod's start. */
+/** An interrupt that is due `seconds` after the pod's start. */
 const afterStart = (
   { runtime: { startTime } }: PodView,
   seconds: number | undefined,
@@ -103,11 +103,11 @@ function storageEviction(view: PodView): Interrupt | undefined {
   };
 }
 
-/** The next interrupt; undefined where there is none. */
+/** The next interrupt; undefined if there is none. */
 export function nextInterrupt(view: PodView): Interrupt | undefined {
   const { pod, runtime } = view;
   if (runtime.terminated) return undefined;
-  // of a pod that is being deleted, only readiness probes still run. Source: prober/worker.go doProbe
+  // A terminating pod only runs readiness probes. Source: prober/worker.go doProbe
   if (pod.metadata.deletionTimestamp) return nextProbe(view, ["readiness"]);
   let next: Interrupt | undefined;
   const all = [deadline(view), eviction(view), storageEviction(view), nextProbe(view)];

@@ -6,9 +6,9 @@ import { type PodStage, stageOf } from "./stages.js";
 import type { PodView } from "./view.js";
 
 export interface PodStep {
-  /** Milliseconds of the clock; infinite where only a change in the API can move the pod on. */
+  /** When the step is due, in milliseconds. Infinite if the pod waits for a change in the API. */
   readonly at: number;
-  /** No client waits for it, as it repeats for as long as the pod lives. */
+  /** Whether it repeats for the pod's whole life, so that settling the cluster does not wait for it. */
   isRoutine(): boolean;
   /** Changes the pod's runtime. */
   apply(): readonly PodEvent[];
@@ -23,7 +23,7 @@ export function sooner(a: Interrupt | undefined, b: Interrupt | undefined): Inte
 const endOf = (stage: PodStage, view: PodView): number =>
   Math.max(view.runtime.since + atPace(stage.duration(view), view.pace), stage.notBefore?.(view) ?? 0);
 
-/** When the pod's present stage ends; undefined where it is in none. */
+/** When the pod's current stage ends; undefined if it is in none. */
 export function endOfStage(view: PodView): number | undefined {
   const stage = stageOf(view);
   return stage && stage.name === view.runtime.waitingFor ? endOf(stage, view) : undefined;

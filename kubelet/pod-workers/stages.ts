@@ -16,8 +16,8 @@ import { MOUNTING } from "../volume-manager/mounting.js";
 import type { PodView } from "./view.js";
 
 /**
- * A stage in a pod's life. The pod is in the first stage of the table that matches. After its duration the stage
- * changes the runtime, from which the status follows. Stages without a duration share one status write.
+ * A stage of the pod lifecycle. A pod is in the first stage whose `match` is true. After `duration`, `apply` updates
+ * the runtime, from which the status is derived. Consecutive stages without a delay share one status write.
  */
 export interface PodStage {
   readonly name: string;
@@ -26,9 +26,9 @@ export interface PodStage {
   apply(view: PodView): PodEvent[];
   /** The earliest time of the stage in milliseconds, at any pace. */
   notBefore?(view: PodView): number;
-  /** Until `notBefore`, the stage does not delay later stages of the table, which can be about other containers. */
+  /** Lets later stages run while this one waits for `notBefore`. They may concern other containers. */
   readonly yields?: true;
-  /** No client waits for it, as it repeats for as long as the pod lives. */
+  /** Whether it repeats for the pod's whole life, so that settling the cluster does not wait for it. */
   isRoutine?(view: PodView): boolean;
   /** The stage does not change the status. */
   readonly silent?: true;
@@ -64,7 +64,7 @@ const STARTING: readonly PodStage[] = [
   ...RETRYING,
 ];
 
-/** The pod's present stage: the first one that matches and does not yield, or else the one that comes next. */
+/** The pod's current stage: the first match that is not yielding or, if all are, the one that is due first. */
 export function stageOf(view: PodView): PodStage | undefined {
   let next: PodStage | undefined;
   let soonest = Number.POSITIVE_INFINITY;

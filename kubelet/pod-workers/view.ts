@@ -7,11 +7,11 @@ import type { RuntimeManager } from "../runtime-manager/index.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 import type { VolumeManager } from "../volume-manager/index.js";
 
-/** A pod at one moment: everything that a step in its life may read, and the runtime that it changes. */
+/** The input of a lifecycle step: the pod, the services that the step may use, and the runtime that it updates. */
 export interface PodView {
   readonly pod: Pod;
   readonly runtime: PodRuntime;
-  /** Milliseconds of the clock. */
+  /** The cluster's time, in milliseconds. */
   readonly now: number;
   readonly behaviour: Behaviour;
   readonly pace: Pace;
@@ -25,8 +25,8 @@ export interface PodView {
     RuntimeManager,
     "sandboxFault" | "environmentFault" | "creationFault" | "mountFault" | "excess" | "address"
   >;
-  /** Runs programs in the containers; undefined where no programs run. */
+  /** Runs programs in the containers; undefined if no programs run. */
   readonly runner?: Runner;
-  /** The node evicts a pod for lack of memory. */
+  /** Called when the node evicts a pod for lack of memory. */
   evicts(node: string): void;
 }

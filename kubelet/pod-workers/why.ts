@@ -22,7 +22,7 @@ interface WhyFacts {
   readonly faults?: readonly VolumeFailure[];
   /** Image pull secrets that do not exist. */
   readonly pullSecrets?: readonly string[];
-  /** When the pod's present stage ends, in milliseconds; undefined where only a change in the API can end it. */
+  /** When the pod's current stage ends, in milliseconds; undefined if only a change in the API can end it. */
   readonly due?: number;
 }
 
@@ -40,7 +40,7 @@ const policyOf = ({ spec }: Pod): string => `restartPolicy ${spec.restartPolicy 
 const exitPhrase = (what: Phrase, { exitCode, reason }: ContainerExit): Phrase =>
   say`${what} exited with code ${exitCode}${reason ? ` (${reason})` : ""}`;
 
-/** `container`, with its name where the pod has several. */
+/** Names a container in a sentence: just "container" if the pod has only one. */
 function containerPhrase(c: ContainerRuntime, runtime: PodRuntime): Phrase {
   if (c.role === "init") return say`init container ${c.spec.name}`;
   if (runtime.containers.length === 1) return say`container`;
@@ -174,7 +174,7 @@ function notResized(pod: Pod): DecisionStatement[] {
     : [];
 }
 
-/** `pod` is bound to a node. */
+/** Explains why a scheduled pod is not Ready, or not deleted yet. */
 export function whyPod(facts: WhyFacts): DecisionStatement[] {
   const { pod, runtime, node, unbound } = facts;
   const about = refOf(pod);

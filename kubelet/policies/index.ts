@@ -17,7 +17,7 @@ import {
 } from "./plan.js";
 
 export interface Policies {
-  /** `as`: the source address that the other side sees. */
+  /** Whether the policies allow a connection. `as` is the source address after SNAT, if it differs. */
   lets(from: string, to: Place, protocol: PolicyProtocol, as?: string): boolean;
   stop(): void;
 }
@@ -34,7 +34,6 @@ export const NAME_SERVER: Place = { address: "10.244.0.1", port: 53 };
 const DNS_LABELS = { "k8s-app": "kube-dns" };
 
 const BY_NAMESPACE = "policies/namespace";
-/** How many blocked connections are remembered. */
 const MAX_TRACKED_CONNECTIONS = 100;
 
 interface TrackedConnection {

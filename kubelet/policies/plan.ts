@@ -39,7 +39,7 @@ export interface ConnectionAttempt {
 
 type Direction = "Egress" | "Ingress";
 
-/** The policies that select the pod for a direction, and of which none allows the connection. */
+/** A blocked connection: these policies select the pod for this direction, and none allows it. */
 export interface PolicyDenial {
   readonly direction: Direction;
   readonly pod: PolicyPod;
@@ -92,9 +92,9 @@ function allows({ metadata, spec = {} }: NetworkPolicy, direction: Direction, at
 }
 
 /**
- * Why a connection is blocked; undefined where it is allowed. The client's egress and the server's ingress must both
- * allow it. Connections of a pod to itself, and between a pod and its node, are always allowed. `policiesIn`: the
- * policies of a namespace.
+ * Why a connection is blocked; undefined if it is allowed. The client's egress and the server's ingress must both allow
+ * it. Connections of a pod to itself, and between a pod and its node, are always allowed. `policiesIn`: the policies of
+ * a namespace.
  */
 export function findBlockingPolicy(
   attempt: ConnectionAttempt,

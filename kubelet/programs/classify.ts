@@ -25,7 +25,7 @@ const isResultPredictable = (container: ContainerSpec, probe: Probe, isSilent: b
   );
 };
 
-/** Whether a probe must ask the container's program for its result. */
+/** Whether any probe needs the container's program to run. */
 const needsRealProbe = (container: ContainerSpec, isSilent: boolean): boolean =>
   Object.values(PROBES).some((type) => {
     const probe = container[type];
@@ -38,7 +38,7 @@ export const runsToCompletion = ({ prediction: course, spec }: ContainerRuntime,
   return seconds === 0 || (Number.isFinite(seconds) && (spec.restartPolicy ?? policy) !== "Always");
 };
 
-/** What can keep the container's server from writing; undefined for most containers. */
+/** The security settings that can prevent the container from writing files; undefined for most containers. */
 function restrictionOf(
   pod: Pick<PodSpec, "securityContext" | "volumes">,
   { securityContext, volumeMounts = [] }: ContainerSpec,
@@ -55,7 +55,10 @@ function restrictionOf(
   };
 }
 
-/** Whether a mount point lies in a read-only emptyDir. Only a start tells if it exists, as the runtime cannot create it. */
+/**
+ * Whether a mount point lies in a read-only emptyDir. The runtime cannot create such a mount point, so the container
+ * must start to find out whether it exists.
+ */
 export const hasMountBelowReadOnly = (
   { volumes = [] }: Pick<PodSpec, "volumes">,
   { volumeMounts = [] }: ContainerSpec,
@@ -67,7 +70,7 @@ export const hasMountBelowReadOnly = (
       volumeMounts.some((inner) => inner !== outer && inner.mountPath.startsWith(posix.join(outer.mountPath, "/"))),
   );
 
-/** Whether a container's program starts at once. One that only waits starts when a client or a probe needs it. */
+/** Decides whether a container's program starts immediately, or lazily when a client or probe needs it. */
 export function classifyContainer(
   containers: Pick<Containers, "classifyCommand">,
   c: ContainerRuntime,

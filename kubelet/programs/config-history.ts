@@ -1,21 +1,18 @@
 /**
- * ConfigMaps and Secrets as the volumes of a pod show them: a kubelet hears of a change at once, and writes it into the
- * volumes at the pod's next sync. Sources: pkg/kubelet/pod_workers.go completeWork,
- * pkg/kubelet/util/manager/watch_based_manager.go.
+ * Keeps recent versions of ConfigMaps and Secrets, because a kubelet only updates volumes at a pod's next sync.
+ * Sources: pkg/kubelet/pod_workers.go completeWork, pkg/kubelet/util/manager/watch_based_manager.go.
  */
 import type { Pod } from "../../client/api.js";
 import type { ConfigKind, ConfigObject } from "../config.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 
-/**
- * A pod without changes is synced after this time, or up to half of it later. Source: workerResyncIntervalJitterFactor.
- */
+/** The resync interval, before up to 50% of jitter. Source: workerResyncIntervalJitterFactor. */
 const SYNC_MS = 60_000;
 const MAX_SYNC_MS = 1.5 * SYNC_MS;
 
 interface ConfigChange {
   readonly at: number;
-  /** Undefined: there was no such object. */
+  /** Undefined if there was no such object. */
   readonly before: ConfigObject | undefined;
 }
 
@@ -51,7 +48,7 @@ export class ConfigHistory {
   }
 }
 
-/** The latest of times that have whole seconds. */
+/** The latest of these timestamps, rounded up to the end of its second. */
 const latest = (times: readonly (string | undefined)[]): number =>
   Math.max(0, ...times.map((time) => (time ? Date.parse(time) + 999 : 0)));
 

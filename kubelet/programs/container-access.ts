@@ -5,9 +5,11 @@ import { waitAtMost } from "./pod-work.js";
 import type { ContainerProgram } from "./program.js";
 import type { ContainerAccess } from "./types.js";
 
-/** Starts programs that wait for a client. `moved` is called then, as the program answers its probes from now on. */
+/**
+ * Creates the function that starts a deferred program. It then calls `onChange`, because probes now reach the program.
+ */
 export function createLazyStarter(moved: (runtime: PodRuntime) => void) {
-  /** Programs that start now. Other clients wait for them as well. */
+  /** Programs that are starting, so that concurrent clients wait for the same start. */
   const starting = new Map<ContainerProgram, Promise<void>>();
   return async (runtime: PodRuntime, { program }: ContainerRuntime): Promise<RunningContainer | undefined> => {
     const wasRunning = program?.isRunning;

@@ -26,7 +26,7 @@ function collector(): { readonly stream: Writable; readonly chunks: Uint8Array[]
   return { stream, chunks };
 }
 
-/** Runs a command to its end; undefined after a timeout. Throws SystemError where it cannot start. */
+/** Runs a command to its end; undefined after a timeout. Throws SystemError if it cannot start. */
 export async function run(
   container: RunningContainer,
   command: readonly string[],

@@ -31,15 +31,15 @@ export interface Folders {
    * release has put the pod's files into `podFolder`.
    */
   ofInlineVolume(source: PersistentVolume["spec"], podFolder: string): VolumeFolder | undefined;
-  /** Reads a short text file; undefined where there is none. Does not follow links. */
+  /** Reads a short text file; undefined if there is none. Does not follow links. */
   read(folder: string, path: string): string | undefined;
   /** Whether a path stays in the folder when its links are followed. The end of the path may be missing. */
   contains(folder: string, path: string): boolean;
-  /** What containers have created at a path of a node's disk; undefined where that is not known. */
+  /** What containers have created at a path of a node's disk; undefined if that is not known. */
   onNode(node: string, path: string): FileKind | undefined;
   /** The uids of the pods that have a folder. */
   pods(): readonly string[];
-  /** A pod or a node is deleted. */
+  /** Removes the folder of a deleted pod or node. */
   remove(owner: "pod" | "node", name: string): void;
 }
 

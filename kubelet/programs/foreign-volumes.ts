@@ -3,8 +3,8 @@ import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js
 import { normalizePath } from "./launch-config/folders.js";
 
 /**
- * Whether another container of the pod can write to the volume at a mount path, and was not really run. The real one
- * could have put anything there, as Tekton's init containers do with their programs.
+ * Whether a container whose command was skipped can write to the volume at this mount path. The real command could have
+ * put anything there, as Tekton's init containers do.
  */
 export function isForeignVolume(
   { uid, containers }: PodRuntime,

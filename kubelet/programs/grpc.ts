@@ -25,11 +25,11 @@ const encodeRequest = (service: string): Buffer => {
   return framed(name.length === 0 ? name : Buffer.concat([Buffer.from([0x0a, ...size]), name]));
 };
 
-/** HealthCheckResponse, whose first field is the status. The field is absent where it is 0. */
+/** HealthCheckResponse, whose first field is the status. The field is absent if it is 0. */
 const decodeStatus = (response: Buffer): string =>
   STATES[response.length > 6 && response[5] === 0x08 ? response[6] : 0] ?? "UNKNOWN";
 
-/** Asks whether a service is healthy. Rejects where no answer comes. */
+/** Asks whether a service is healthy. Rejects if no answer comes. */
 export function isServing(connection: Duplex, service: string, signal: AbortSignal): Promise<ProbeResult> {
   return new Promise((resolve, reject) => {
     const session = connect("http://pod", { createConnection: () => connection });

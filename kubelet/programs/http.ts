@@ -42,7 +42,7 @@ export class NotTlsError extends Error {
 /** Whether a byte is the type of a TLS record. Source: RFC 8446, 5.1. */
 const isRecord = (type = 0): boolean => type >= 20 && type <= 24;
 
-/** Starts TLS on a connection. Errors: NotTls, and Node's errors of the connection. */
+/** Starts TLS on a connection. Rejects with NotTlsError if the server does not speak it. */
 function startTls(connection: Duplex): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     const socket = connectTls({ socket: connection, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] });
@@ -60,7 +60,7 @@ function startTls(connection: Duplex): Promise<Duplex> {
   });
 }
 
-/** `signal` aborts the request. Errors: those of `connect`, NotTls, and later errors of the connection. */
+/** Sends a GET request. Rejects on a connection or TLS error, or when `signal` aborts. */
 export async function get(
   containers: Pick<Containers, "connect">,
   { isSecure, address, port, path, headers, agent }: ProbeRequest,

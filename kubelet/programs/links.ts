@@ -30,9 +30,9 @@ const segmentsOf = (path: string, isFromLink = false) =>
     .reverse();
 
 /**
- * The stored names below `root` to which the stored names `from` and then a container's path lead. Undefined: there is
- * a broken link, or a file in place of a folder. `isNode`: `root` is the whole disk of a node, so that absolute links
- * stay in it.
+ * Resolves a container's `path` relative to `from`, following symbolic links. `from` and the result are host path
+ * segments below `root`. Returns undefined for a broken link, or a file in place of a folder. With `isNode`, `root` is
+ * a node's whole disk, so absolute links resolve inside it.
  */
 function resolvePath(
   root: string,

@@ -13,7 +13,7 @@ export const waitAtMost = (work: Promise<unknown>, ms = IDLE_TIMEOUT_MS): Promis
     work.then(done, done);
   });
 
-/** Work that was started in the containers of pods, and for which the kubelet waits before it looks at them. */
+/** Tracks work in pods' containers that the kubelet waits for before it syncs the pod. */
 export class PodWork {
   private readonly pending = new Map<PodRuntime, Promise<unknown>[]>();
   private readonly watched = new Set<PodRuntime>();
@@ -24,12 +24,12 @@ export class PodWork {
     for (const promise of work) if (promise) known.push(promise);
   }
 
-  /** Whether the kubelet waits for the pod's programs now, and so looks at the pod afterwards. */
+  /** Whether the kubelet is already waiting for the pod's work, and will sync the pod afterwards. */
   isWatched(runtime: PodRuntime): boolean {
     return this.watched.has(runtime);
   }
 
-  /** Resolves when all work since the last call is idle or done. Undefined: there was none. */
+  /** Resolves when all work since the last call is idle or done. Undefined if there was none. */
   whenIdle(runtime: PodRuntime): Promise<void> | undefined {
     const work = this.pending.get(runtime);
     if (!work) return undefined;

@@ -1,4 +1,4 @@
-/** Finds servers that want the same port: only the first one gets it, so both have to run before a client looks. */
+/** Finds containers that would bind the same port. They must start in order, so that the first one gets it. */
 import type { Containers } from "../../containers/container.js";
 import { resolveImage } from "../identity.js";
 import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
@@ -10,7 +10,7 @@ interface PortConflictSearch {
   pods(): Iterable<PodRuntime>;
 }
 
-/** The running containers with the same network and a port of this one's image. */
+/** The running containers in the same network namespace whose images use one of this container's ports. */
 export function findPortConflicts(
   runtime: PodRuntime,
   c: ContainerRuntime,

@@ -1,4 +1,4 @@
-/** The program of one container. Until a client needs it, it is only this small object, as there can be thousands. */
+/** The program of one container. It starts lazily, so that thousands of idle containers need little memory. */
 import type { OnSkipped, RunningContainer, StandIn } from "../../containers/container.js";
 import type { Skip, SkipSource } from "../logs/skipped.js";
 import { type ContainerRuntime, NOT_STARTED, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
@@ -91,7 +91,7 @@ export class ContainerProgram {
     return this.container !== undefined && !this.hasExited;
   }
 
-  /** The program waits for its first client. */
+  /** Whether the program has not started yet, because no client has needed it. */
   get isDeferred(): boolean {
     return this.isUntouched && !this.hasExited;
   }
@@ -113,7 +113,7 @@ export class ContainerProgram {
     };
   }
 
-  /** Whether it may have written files since `counted` was called last. */
+  /** Whether it may have written files since the last `markUsageChecked`. */
   get needsUsageCheck(): boolean {
     return this.isRunning || (this.container !== undefined && !this.isUsageFinal);
   }
@@ -128,7 +128,7 @@ export class ContainerProgram {
   }
 
   /**
-   * Starts the program if needed, and returns the running container. Undefined: it has ended. Throws SystemError where
+   * Starts the program if needed, and returns the running container. Undefined if it has ended. Throws SystemError if
    * it cannot start.
    */
   ensureStarted(): RunningContainer | undefined {
@@ -146,7 +146,7 @@ export class ContainerProgram {
     }
   }
 
-  /** Throws SystemError where the program cannot start. */
+  /** Throws SystemError if the program cannot start. */
   start(): RunningContainer {
     const { host, runtime, c, startedAt, isRoutine, standIn, mustEnd } = this;
     this.isUntouched = false;

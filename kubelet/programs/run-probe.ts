@@ -43,7 +43,7 @@ async function execProbe(
     if (!ended) return failed(`command timed out: ${JSON.stringify(argv.join(" "))} timed out after ${seconds}s`);
     return { result: ended.exitCode === 0 ? "passed" : "failed", output: ended.output };
   } catch (error) {
-    // the same each time, so that the Events are counted together
+    // A constant ID lets repeated Events be aggregated.
     const id = execID(spec.name, argv, 0);
     const output = `rpc error: code = Unknown desc = ${notExecutable(id, argv[0] ?? "", (error as { code?: string }).code)}`;
     return { result: "errored", output };

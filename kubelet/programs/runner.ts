@@ -1,7 +1,4 @@
-/**
- * Runs the programs of the containers on all nodes. Programs that only wait start when a client looks into their
- * container.
- */
+/** Runs the programs of the containers on all nodes. Idle programs start lazily, when a client first needs them. */
 
 import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
@@ -37,7 +34,7 @@ interface RunnerOptions extends ProgramOptions {
   readonly world: Pick<RuntimeHelper, "keep" | "podOf" | "recipeOf" | "notMounted">;
   pods(): Iterable<PodRuntime>;
   find(uid: string): PodRuntime | undefined;
-  /** Programs of the pod have changed something that the kubelet must look at. */
+  /** Called when a program changes something that requires a sync of the pod. */
   moved(runtime: PodRuntime): void;
   tell(runtime: PodRuntime, events: readonly PodEvent[]): void;
 }
@@ -49,10 +46,10 @@ export interface Runner extends ContainerAccess {
   afterStart(runtime: PodRuntime, c: ContainerRuntime): void;
   /**
    * Stops containers: preStop hooks first, then SIGTERM, sidecars last. The kubelet kills what still runs after the
-   * grace period. If the pod remains, programs that wait for a client start first, so that they leave a log.
+   * grace period. If the pod remains, deferred programs start first, so that they leave a log.
    */
   stop(runtime: PodRuntime, containers: readonly ContainerRuntime[], graceMs: number): void;
-  /** Starts a program that waits for a client, so that it leaves a log. `rest` waits for its first output. */
+  /** Starts a deferred program, so that it leaves a log. `whenIdle` waits for its first output. */
   startIdle(runtime: PodRuntime, c: ContainerRuntime): void;
   /** Whether the container's program answers the probe. */
   canProbe(runtime: PodRuntime, c: ContainerRuntime, probe: Probe): boolean;
@@ -63,9 +60,9 @@ export interface Runner extends ContainerAccess {
     done: (answer: ProbeResult) => void,
     type: ProbeType,
   ): void;
-  /** Resolves when all work since the last call is idle or done. Undefined: there was none. */
+  /** Resolves when all work since the last call is idle or done. Undefined if there was none. */
   whenIdle(runtime: PodRuntime): Promise<void> | undefined;
-  /** The pod is deleted. */
+  /** Ends the programs of a deleted pod, and removes its logs. */
   forget(runtime: PodRuntime): void;
   /** Ends all programs. Their containers keep running for the next kubelet. */
   stopAll(): void;
@@ -77,7 +74,7 @@ export interface Runner extends ContainerAccess {
  */
 const FIRST_PROBE_WAIT_MS = 5_000;
 
-/** Whether no client waits for the container's end, as it restarts or never ends. */
+/** Whether the container restarts or runs forever, so that no client waits for it to exit. */
 const isRoutine = (pod: Pod, c: ContainerRuntime): boolean =>
   c.role !== "init" &&
   ((c.spec.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") === "Always" ||
@@ -191,8 +188,8 @@ export function createRunner(options: RunnerOptions): Runner {
       if (placeholder && (c.role === "init" || runsToCompletion(c, policy))) host.record(runtime, c, placeholder);
       else if (placeholder) options.onSkip?.(pod, c.spec.name, placeholder);
       const since = Date.parse(c.state.startedAt);
-      // The status has whole seconds. A program that starts at once has the present time, also where its container has
-      // run since before a restart.
+      // The status only has whole seconds, so an eagerly started program uses the current time, even after a restart of
+      // mockube.
       const startedAt = activity === "acts" || clock.now() - since < 1000 ? clock.now() : since;
       c.program = new ContainerProgram(host, runtime, c, {
         kept,
@@ -226,10 +223,10 @@ export function createRunner(options: RunnerOptions): Runner {
         return notStartable(command?.[0] ?? args?.[0] ?? "", code);
       }
       if (activity === "acts") c.prediction = { ...c.prediction, run: FOREVER, stopCode: KILLED };
-      // a client attaches when it sees the container running, so that a program that ends at once must be reported as
-      // ended
+      // Clients attach as soon as they see a running container, so a program that exits immediately must be reported as
+      // exited.
       work.begin(runtime, c.spec.stdin ? c.program.whenExited() : c.program.whenIdle());
-      // on a busy machine the program may not listen yet when the kubelet looks at the pod, so the kubelet looks again
+      // On a busy machine the program may not be listening yet at the first sync, so sync again once it is idle.
       if (Object.values(PROBES).some((type) => c.spec[type])) void c.program.whenIdle().then(() => moved(runtime));
       return undefined;
     },

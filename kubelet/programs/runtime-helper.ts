@@ -38,12 +38,12 @@ export interface RuntimeHelper {
   takeSnapshot(pod: Pod, c: ContainerRuntime): StartSnapshot;
   /** The container's settings, also long after its start. `spec` is the one at its start. */
   recipeOf(runtime: PodRuntime, c: ContainerRuntime, spec: ContainerRuntime["spec"], kept: StartSnapshot): LaunchConfig;
-  /** The pod is deleted, and none of its programs runs any more. */
+  /** Removes the folder and tokens of a deleted pod. Its programs must have ended. */
   forget(pod: Pod): void;
   stop(): void;
 }
 
-/** Where no programs run, there are no folders. */
+/** Used when the kubelet runs no programs. */
 const EMPTY_ENVIRONMENT: KubeletEnvironment = {
   dns: { address: "", domain: "" },
   folders: {

@@ -11,7 +11,7 @@ import type { PodWork } from "./pod-work.js";
 interface StopperOptions {
   readonly clock: Clock;
   readonly work: Pick<PodWork, "begin">;
-  /** Runs a container's hook. Resolves to false where it fails. */
+  /** Runs a container's hook. Resolves to false if it fails. */
   hook(runtime: PodRuntime, c: ContainerRuntime, handler: LifecycleHandler, type: "preStop"): Promise<boolean>;
   moved(runtime: PodRuntime): void;
   tell(runtime: PodRuntime, events: readonly PodEvent[]): void;
@@ -28,7 +28,7 @@ function hasHook({ program, spec }: ContainerRuntime): boolean {
   );
 }
 
-/** Starts a program that waits for a client. Resolves when it has written its first output and handles signals. */
+/** Starts a deferred program. Resolves when it has written its first output and handles signals. */
 export function startDeferred({ program }: ContainerRuntime): Promise<void> | undefined {
   try {
     return program?.isDeferred ? program.ensureStarted()?.rest() : undefined;
@@ -40,7 +40,7 @@ export function startDeferred({ program }: ContainerRuntime): Promise<void> | un
 
 const isSidecar = (c: ContainerRuntime): boolean => c.role === "sidecar";
 
-/** Resolves with the work, or after the grace period. */
+/** Creates a shared deadline: `wait` resolves when its work is done or the grace period ends. */
 function withinGrace(clock: StopperOptions["clock"], graceMs: number) {
   let expire = (): void => {};
   const expired = new Promise<void>((resolve) => {
@@ -57,8 +57,8 @@ function withinGrace(clock: StopperOptions["clock"], graceMs: number) {
 }
 
 /**
- * preStop hooks run first, then SIGTERM is sent, to sidecars last. Where these wait for longer than the grace period,
- * they get SIGTERM when it is over.
+ * Creates the function that stops containers: preStop hooks first, then SIGTERM. Sidecars get SIGTERM after the other
+ * containers have exited, or when the grace period ends.
  */
 export function createStopper({ clock, work, hook, moved, tell }: StopperOptions) {
   /** Runs a container's preStop hook. A hook that only waits needs no program. */

@@ -4,13 +4,13 @@
  */
 import type { Pod } from "../../client/api.js";
 
-/** Issues a token for a pod; undefined where the pod or its service account is gone. */
+/** Issues a token for a pod; undefined if the pod or its service account is gone. */
 export type IssueToken = (pod: Pod, audience: string | undefined, seconds: number) => string | undefined;
 
 interface PodTokens {
   /** Returns the same token until it must be renewed. */
   of: IssueToken;
-  /** The pod is deleted. */
+  /** Drops the tokens of a deleted pod. */
   forget(uid: string): void;
 }
 

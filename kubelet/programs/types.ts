@@ -14,9 +14,9 @@ import type { IssueToken } from "./tokens.js";
 /** All settings with which a container starts, except the time and its output. */
 export type LaunchConfig = Omit<ContainerConfig, "stdout" | "stderr" | "startedAt">;
 
-/** What the containers of a pod can learn about the cluster. Each call returns the present state. */
+/** What the containers of a pod can learn about the cluster. Each call returns the current state. */
 export interface PodEnvironment {
-  /** The pod with its present status. */
+  /** The pod with its current status. */
   pod(): Pod;
   /** An object in the pod's namespace. */
   readonly object: Lookup;
@@ -32,7 +32,7 @@ export interface PodEnvironment {
   /** The address and the domain of the cluster's DNS. */
   readonly dns: { readonly address: string; readonly domain: string };
   readonly folders: Pick<Folders, "path" | "hostPath" | "ofVolume" | "ofInlineVolume" | "read" | "holds">;
-  /** A service account token for the pod, the same until it must be renewed; undefined where none can be issued. */
+  /** A service account token for the pod, the same until it must be renewed; undefined if none can be issued. */
   token?(audience: string | undefined, seconds: number): string | undefined;
 }
 
@@ -44,8 +44,7 @@ export interface KubeletEnvironment extends Pick<PodEnvironment, "dns"> {
   /** `token` caches and renews the tokens itself, so it is asked at every read. */
   readonly renewsTokens?: boolean;
   /**
-   * Whether the files that the pod's programs need from elsewhere are there; if not, `wake` is called later. Absent:
-   * they always are.
+   * Whether the remote files that the pod needs have arrived. If not, `wake` is called once they have. Default: true.
    */
   isPrepared?(pod: Pod, wake: () => void): boolean;
 }
@@ -95,13 +94,13 @@ export interface ProgramOptions extends SimulationOptions {
 /** Access to containers for clients. */
 export interface ContainerAccess {
   /**
-   * The running container; its program starts now if needed. Undefined: the container does not run, or mockube lacks
+   * The running container; its program starts now if needed. Undefined if the container does not run, or mockube lacks
    * its program.
    */
   container(uid: string, name: string): Promise<RunningContainer | undefined>;
-  /** Starts the waiting programs at an address of a pod or a node. False: no pod or node has the address. */
+  /** Starts the deferred programs at an address of a pod or a node. False if no pod or node has the address. */
   wakeAddress(address: string): Promise<boolean>;
-  /** Whether its kubelet has looked at the pod. */
+  /** Whether the kubelet has synced the pod at least once. */
   knows(uid: string): boolean;
   /** What was not really run in a container. */
   skipped(uid: string, name: string): readonly Skip[];

@@ -26,17 +26,17 @@ export interface RuntimeManagerOptions {
   behaviourOn(node: string): Behaviour;
   /** ConfigMaps and Secrets of a namespace. */
   lookup(namespace: string): Lookup;
-  /** Changes of ConfigMaps and Secrets that volumes show only after a while. Undefined: they show them at once. */
+  /** Changes of ConfigMaps and Secrets that volumes show only after a while. Undefined if they show them at once. */
   readonly history?: ConfigHistory | undefined;
-  /** Called for each pod that the kubelet sees for the first time, also after a restart. */
+  /** Called for each pod that the kubelet sees for the first time, including after a restart. */
   recovered(pod: Pod, runtime: PodRuntime): void;
-  /** Programs of the pod have changed something by themselves. */
+  /** Called when a program changes something that requires a sync of the pod. */
   moved(runtime: PodRuntime): void;
   tell(runtime: PodRuntime, events: readonly PodEvent[]): void;
 }
 
 export interface RuntimeManager extends RunningController {
-  /** Runs programs in the containers; undefined where no programs run. */
+  /** Runs programs in the containers; undefined if no programs run. */
   readonly runner: Runner | undefined;
   /** The runtime of a pod, which is created on the first call. */
   of(pod: Pod): PodRuntime;
@@ -51,9 +51,9 @@ export interface RuntimeManager extends RunningController {
   mountFault(pod: Pod, c: ContainerRuntime): string | undefined;
   /** Why the pod is evicted for its disk usage; undefined when it can stay. */
   excess(pod: Pod, runtime: PodRuntime): string | undefined;
-  /** The pod's address: one of its own, or the node's with `hostNetwork`. Undefined: none is left. */
+  /** The pod's address: one of its own, or the node's with `hostNetwork`. Undefined if none is left. */
   address(pod: Pod): string | undefined;
-  /** The pod is deleted. */
+  /** Releases everything that a deleted pod holds. */
   forget(pod: Pod): void;
 }
 

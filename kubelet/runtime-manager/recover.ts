@@ -6,8 +6,7 @@ import { isOldID, resolveImage } from "../identity.js";
 import { allContainers, type ContainerExit, isJobPod, newRuntime, type PodRuntime, statusesOf } from "./runtime.js";
 
 /**
- * A container's exit and its probes are timed from these timestamps. One from the future, after the clock was set back,
- * would delay them as long.
+ * Clamps a timestamp to now. After the clock was set back, a future one would delay the container's exit and probes.
  */
 const notAfter = (now: number, time: string | null | undefined): string | null =>
   time && Date.parse(time) > now ? timestamp(now) : (time ?? null);

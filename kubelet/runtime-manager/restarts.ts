@@ -22,12 +22,12 @@ export function findContainersToRestart({ pod, runtime }: PodView): ContainerRun
   );
 }
 
-/** Whether all main containers have ended for good. */
+/** Whether all main containers have ended permanently. */
 export const hasFinished = (view: PodView): boolean =>
   view.runtime.containers.every((c) => c.role !== "main" || c.state.kind === "terminated") &&
   !findContainersToRestart(view).some((c) => c.role === "main");
 
-/** Whether an init container has failed for good. */
+/** Whether an init container has failed permanently. */
 export const hasInitFailed = (view: PodView): boolean => {
   const ended = view.runtime.containers.filter(
     (c) => c.role === "init" && c.state.kind === "terminated" && c.state.exitCode !== 0,

@@ -35,7 +35,7 @@ const isStarting = (view: PodView, c: ContainerRuntime): boolean =>
   !isProbed(view, c, "startup") &&
   !endsBeforeProbe(view, c, "startupProbe");
 
-/** When a running container ends by itself, in milliseconds. Infinite: never. Undefined: that is not known. */
+/** When a running container ends by itself, in milliseconds. Infinite: never. Undefined if that is not known. */
 function endOf(
   { pod, behaviour }: PodView,
   c: ContainerRuntime,
@@ -54,7 +54,7 @@ function endOf(
 }
 
 /**
- * When a container becomes ready, in milliseconds; infinite where it is ready already, never will be, or its readiness
+ * When a container becomes ready, in milliseconds; infinite if it is ready already, never will be, or its readiness
  * probe decides.
  */
 function readyAt(view: PodView, c: ContainerRuntime): number {
@@ -67,8 +67,8 @@ function readyAt(view: PodView, c: ContainerRuntime): number {
 const nextEnd = (view: PodView): number => earliest(allContainers(view.runtime), (c) => endOf(view, c)?.at);
 
 /**
- * Whether a program that ran has ended. Clients then see the end and not the start, as with a real kubelet, which
- * checks once a second: kubectl would attach to a container that is gone.
+ * Whether a program has already exited. Its exit is then reported without delay, or kubectl would see a running
+ * container and try to attach.
  */
 const hasProgramExited = (view: PodView, end: number): boolean =>
   allContainers(view.runtime).some((c) => c.program?.hasExited && endOf(view, c)?.at === end);

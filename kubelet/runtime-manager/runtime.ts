@@ -57,10 +57,10 @@ export interface ContainerRuntime {
   ready: boolean;
   /** Set when the runtime has created the container. */
   id?: string;
-  /** What was known of the container at its start, and the image that it started with. */
+  /** The behaviour that was predicted when the container started. */
   prediction?: ContainerPrediction;
   image?: ResolvedImage;
-  /** The program in the container; undefined where mockube has none for it. */
+  /** The program in the container; undefined if mockube has none for it. */
   program?: ContainerProgram;
   /** Whether a part of its command was not really run; undefined until that is first needed. */
   hasSkipped?: boolean;
@@ -106,7 +106,7 @@ export interface PodRuntime {
   readonly containers: ContainerRuntime[];
   /** Ephemeral containers start once, and do not affect the pod's phase. */
   readonly ephemeral: ContainerRuntime[];
-  /** When the pod came into its present stage, in milliseconds. */
+  /** When the pod came into its current stage, in milliseconds. */
   since: number;
   /** The name of that stage. */
   waitingFor?: string;
@@ -146,7 +146,7 @@ export const isJobPod = (pod: Pod): boolean =>
 const isAwaited = ({ metadata }: Pod): boolean =>
   (metadata.annotations?.["helm.sh/hook"] ?? metadata.labels?.["tekton.dev/taskRun"]) !== undefined;
 
-/** Whether the pod does work that ends. */
+/** Whether the pod is expected to run to completion. */
 export const isBatchPod = (pod: Pod): boolean =>
   isJobPod(pod) || ((pod.spec.restartPolicy ?? "Always") !== "Always" && isAwaited(pod));
 

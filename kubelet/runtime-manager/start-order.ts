@@ -26,6 +26,6 @@ export const startable = (r: PodRuntime): ContainerRuntime[] => {
 export const backedOff = (c: ContainerRuntime): boolean =>
   c.pull !== undefined || c.retryAt !== undefined || c.configRetryAt !== undefined;
 
-/** The earliest time of any container; infinite where none has one. */
+/** The earliest time of any container; infinite if none has one. */
 export const earliest = (list: readonly ContainerRuntime[], at: (c: ContainerRuntime) => number | undefined): number =>
   list.reduce((min, c) => Math.min(min, at(c) ?? Number.POSITIVE_INFINITY), Number.POSITIVE_INFINITY);

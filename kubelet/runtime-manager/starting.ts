@@ -33,7 +33,7 @@ function neededImages({ spec }: Pod, { image = "", imagePullPolicy, volumeMounts
   return [...mounted, { image, imagePullPolicy }];
 }
 
-/** Pulls an image if needed. False: that failed, and the container waits. */
+/** Pulls an image if needed. False if that failed, and the container waits. */
 function ensureImage(
   { pod, behaviour, now, images }: PodView,
   c: ContainerRuntime,

@@ -11,7 +11,7 @@ import type { PodView } from "../pod-workers/view.js";
 import { KILLED } from "../prediction.js";
 import { allContainers, type ContainerRuntime, inStopOrder, stopContainer } from "./runtime.js";
 
-/** Whether the container's program runs, and was not told to stop yet. The stand-in of an unknown one is never told. */
+/** Whether the container's program is running and not stopping yet. Placeholders are never signalled. */
 export const needsStopSignal = ({ program }: ContainerRuntime): boolean =>
   program?.runsCommand === true && program.isRunning && !program.stopping;
 export const containersToSignal = ({ runtime }: PodView): ContainerRuntime[] =>
@@ -26,7 +26,7 @@ export const endContainer = (
   c: ContainerRuntime,
 ): void => stopContainer(c, behaviour.stopCode(pod, c) ?? KILLED, timestamp(now));
 
-/** Ends all containers of a pod for good. */
+/** Ends all containers of a pod permanently. */
 export function endPod(view: PodView): void {
   const { runtime } = view;
   for (const c of inStopOrder(runtime)) endContainer(view, c);
@@ -42,7 +42,7 @@ function hookMs({ spec: { lifecycle } }: ContainerRuntime): number {
 }
 
 /**
- * A container has at least this time after SIGTERM, also where its preStop hook has used up the grace period. Source:
+ * A container has at least this time after SIGTERM, even if its preStop hook has used up the grace period. Source:
  * minimumGracePeriodInSeconds.
  */
 const MIN_GRACE_MS = 2000;
@@ -62,7 +62,7 @@ export function stopMs(view: PodView, c: ContainerRuntime, grace: number, pace: 
   return Math.min(longest, termMs + ms);
 }
 
-/** When a container has stopped whose pod keeps running, in milliseconds. */
+/** The time (ms) at which a container that is being stopped individually will have exited. */
 export function stoppedAt(view: PodView, c: ContainerRuntime): number | undefined {
   const stopping = c.state.kind === "running" ? c.program?.stopping : undefined;
   return (
@@ -102,7 +102,7 @@ export const STOPPING: readonly PodStage[] = [
     name: "stopped",
     match: ({ runtime }) => !runtime.terminated,
     duration: stopTime,
-    // containers that do not run are gone at once, also where the clock stands still
+    // A pod without running containers stops immediately, even on a manual clock.
     notBefore: (view) => {
       const duration = view.shortestStopMs > 0 ? atPace(stopTime(view), view.pace) : 0;
       return duration > 0 ? Math.ceil((view.runtime.since + duration) / STOP_ALIGNMENT_MS) * STOP_ALIGNMENT_MS : 0;

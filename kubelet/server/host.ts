@@ -15,7 +15,7 @@ export interface KubeletHost {
   readonly clock: Pick<Clock, "now">;
   readonly usage: Usages;
   readonly terminations: Pick<TerminationCounts, "of">;
-  /** The size and the usage of a claim's volume in bytes; undefined where the volume has no size of its own. */
+  /** The size and the usage of a claim's volume in bytes; undefined if the volume has no size of its own. */
   room(namespace: string, claim: string): { readonly capacity: number; readonly used: number } | undefined;
   /** The bytes that pods have on the node's disk. */
   readonly disk: {

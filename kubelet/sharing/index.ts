@@ -20,14 +20,14 @@ import { repeat } from "./repeating.js";
 interface SharingOptions {
   /** Informers of the whole cluster. */
   readonly informers: Informers;
-  /** A client that does not wait behind other writes: a late renewal costs the node. */
+  /** A client that does not wait behind other writes: a late renewal would lose the node. */
   readonly leases: ResourceClient<NodeLease>;
   readonly clock: Clock;
   readonly log: Logger;
   readonly random: () => number;
   /** The name of this process, which no other one has. */
   readonly identity: string;
-  /** Begins to run a node, and ends that. */
+  /** Starts and stops running a node in this process. */
   readonly own: { add(node: string): Promise<void> | void; delete(node: string): void };
   /** Whether these processes run the node. */
   isShared(node: Node): boolean;
@@ -117,7 +117,7 @@ export function shareByLeases({
   const share = async (): Promise<void> => {
     const shared = nodes.list().filter((node) => isShared(node) && !node.metadata.deletionTimestamp);
     const seen = shared.map((node) => ({ name: node.metadata.name ?? "", holder: holderOf(node) }));
-    // those that another process has given to this one
+    // Adopt the nodes that another process has handed over.
     for (const { name, holder } of seen) {
       const lease = holder === identity && !held.has(name) ? held.find(name) : undefined;
       if (!lease) continue;
@@ -133,7 +133,7 @@ export function shareByLeases({
       if (node && !isStopping && (await held.take(name, ownedBy(node), random() * SPREAD_MS))) await own.add(name);
     });
     await forEachConcurrently(pass, async ({ node, to }) => {
-      // its pods end here before they begin there
+      // Stop its pods here before the other process starts them.
       own.delete(node);
       await held.pass(node, to);
     });

@@ -75,7 +75,7 @@ export class HeldLeases {
     );
   }
 
-  /** Takes a Lease that is free, or makes it. `metadata`: of a new one. False: another process was faster. */
+  /** Acquires a free Lease, or creates one with `metadata`. Returns false if another process was faster. */
   async take(name: string, metadata: object, inMs?: number): Promise<boolean> {
     const { identity } = this.options;
     const lease = this.find(name);
@@ -86,7 +86,7 @@ export class HeldLeases {
     return taken !== undefined;
   }
 
-  /** False: another process has it. */
+  /** Renews a Lease. Returns false if another process holds it. */
   async renew(name: string, metadata: object): Promise<boolean> {
     const { client, identity } = this.options;
     const known = this.held.get(name);
@@ -109,7 +109,7 @@ export class HeldLeases {
     return true;
   }
 
-  /** Gives a Lease to another process, or to any. */
+  /** Hands a Lease to another process, or releases it if `to` is undefined. */
   async pass(name: string, to: string | undefined): Promise<void> {
     const known = this.held.get(name);
     this.held.delete(name);

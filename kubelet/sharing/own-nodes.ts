@@ -1,7 +1,4 @@
-/**
- * The API as a process sees it that runs only some of the nodes: their Node objects, the pods on them, and all objects
- * of other kinds.
- */
+/** Informers for a process that runs only some of the nodes. They hide the other Nodes and their pods. */
 
 import { NODES, type Node, PODS, type Pod } from "../../client/api.js";
 import type { Informer, InformerHandler, Informers, ResourceRef } from "../../client/client.js";
@@ -17,7 +14,7 @@ export interface OwnNodes {
 
 const BY_NODE = "ownnodes/node";
 
-/** An informer of the objects that belong to own nodes. */
+/** An informer that shows only the objects on this process's nodes. */
 class OwnObjects<T extends Node | Pod> implements Informer<T> {
   private readonly handlers = new Set<InformerHandler<T>>();
 
@@ -93,7 +90,7 @@ export function createOwnNodes(all: Informers): OwnNodes {
     },
     delete(node) {
       if (!own.has(node)) return;
-      // first, so that what hears of the end finds neither the node nor its pods
+      // Do this first, so that the delete handlers find neither the node nor its pods.
       own.delete(node);
       pods.disappear(node);
       nodes.disappear(node);

@@ -1,9 +1,9 @@
-/** Which process runs which node. All processes decide the same where they see the same. Pure. */
+/** Assigns nodes to processes. Pure and deterministic, so processes that see the same Leases agree. */
 
 /** A node, as its Lease shows it. */
 export interface SharedNode {
   readonly name: string;
-  /** The process that runs it; undefined where none does, or where its Lease has expired. */
+  /** The process that runs it; undefined if none does, or where its Lease has expired. */
   readonly holder: string | undefined;
 }
 
@@ -26,7 +26,7 @@ export function shareNodes(nodes: readonly SharedNode[], members: readonly strin
     else held.get(holder)?.push(name);
   }
   const count = (member: string): number => held.get(member)?.length ?? 0;
-  // those that have the most keep one more, so that nodes do not move without a reason
+  // The remainder goes to the processes with the most nodes, which avoids needless moves.
   const ranked = [...members].sort((a, b) => count(b) - count(a) || (a < b ? -1 : 1));
   const total = free.length + ranked.reduce((sum, member) => sum + count(member), 0);
   const share = (rank: number): number => Math.floor(total / ranked.length) + (rank < total % ranked.length ? 1 : 0);

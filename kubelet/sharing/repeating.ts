@@ -1,15 +1,15 @@
 import type { Clock, Logger, Timer } from "../../client/component/types.js";
 import { describeError } from "../../client/user-error.js";
 
-/** Work that is done now and again, never twice at a time. */
+/** Periodic work whose runs never overlap. */
 export interface RepeatingWork {
-  /** Resolves when it was done for the first time. */
+  /** Resolves after the first run. */
   readonly begun: Promise<void>;
   /** Resolves when it has ended. */
   stop(): Promise<void>;
 }
 
-/** `what`: the message for a failure, after which the work is tried again. */
+/** Runs `work` now, and `ms` after each run. A failure is logged with `failureMessage`. */
 export function repeat(
   work: () => Promise<void>,
   ms: number,

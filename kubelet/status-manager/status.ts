@@ -71,7 +71,7 @@ function volumeMounts(c: ContainerRuntime): Pick<ContainerStatus, "volumeMounts"
 }
 
 /**
- * The status has the kubelet's error for a container that could not start and is started again. Source: kubelet_pods.go
+ * Reports a container that failed to start, and will be retried, as RunContainerError. Source: kubelet_pods.go
  * convertToAPIContainerStatuses.
  */
 function withStartError(c: ContainerRuntime): ContainerRuntime {

@@ -35,7 +35,7 @@ interface AttachmentsOptions {
 interface Attachments extends RunningController {
   /** The pod's PersistentVolumes that are not attached to its node yet. `wake` is called when they are. */
   missing(pod: Pod): string[];
-  /** The pod has mounted or unmounted its volumes. */
+  /** Call this when the pod has mounted or unmounted its volumes. */
   changed(pod: Pod): void;
 }
 
@@ -127,7 +127,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       if (options.claimsOf(pod).length === 0 || !isControllerAttached(node)) return [];
       const attached = new Set((node?.status?.volumesAttached ?? []).map((v) => v.name));
       const wanted = [...attachables(pod)];
-      // also if the controller was faster than the kubelet, and has attached them already
+      // Report them as in use even if the controller has already attached them.
       if (wanted.some(([, uniqueName]) => !node?.status?.volumesInUse?.includes(uniqueName))) queue.add(name);
       const missing = wanted.filter(([, uniqueName]) => !attached.has(uniqueName));
       if (missing.length === 0) return [];

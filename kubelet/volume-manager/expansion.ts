@@ -25,7 +25,7 @@ const MIGRATED_TO = "pv.kubernetes.io/migrated-to";
 const EXPANSION_DURATION = { brisk: 300, real: 1500 };
 
 /**
- * The size to which a node must grow the claim's file system; undefined where it need not. Only CSI volumes grow on the
+ * The size to which a node must grow the claim's file system; undefined if it need not. Only CSI volumes grow on the
  * node. Old resizers set no resize status; the size of the PersistentVolume then counts.
  */
 export function nodeExpansion(claim: PersistentVolumeClaim, volume: PersistentVolume): string | undefined {
@@ -52,7 +52,7 @@ interface ExpansionOptions {
 }
 
 interface NodeExpansion {
-  /** Whether the pod must wait until the claim has grown. The call starts the growth. */
+  /** Whether the pod must wait for the claim's file system to be expanded. Also starts the expansion. */
   holds(pod: Pod, name: string): boolean;
   stop(): void;
 }

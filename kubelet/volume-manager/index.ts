@@ -75,7 +75,7 @@ export interface VolumeManager extends RunningController {
   faults(pod: Pod): readonly SetUpFailure[];
   setUp(pod: Pod): PodEvent[];
   blockersOf(pod: Pod): VolumeBlockers;
-  /** The pod has mounted or unmounted its volumes. */
+  /** Call this when the pod has mounted or unmounted its volumes. */
   changed(pod: Pod): void;
   forgetNode(name: string): void;
 }

@@ -18,7 +18,7 @@ function missingSecretEvents({ images, pod }: PodView): PodEvent[] {
   return [{ type: "Warning", reason: "FailedToRetrieveImagePullSecret", message }];
 }
 
-/** From an accepted pod to one whose volumes are mounted. */
+/** The stages between a pod's admission and the creation of its sandbox. */
 export const MOUNTING: readonly PodStage[] = [
   {
     name: "volumes fail",
@@ -55,8 +55,8 @@ const BACK_OFF_MS = 10_000;
 const RESYNC_MS = 60_000;
 
 /**
- * Repeats events while their cause lasts: volumes that cannot be mounted, and missing pull secrets. Returns the next
- * time; undefined where there is no such cause.
+ * Repeats events while their cause lasts: volumes that cannot be mounted, and missing pull secrets. The returned
+ * function gives the next repetition, if any.
  */
 export function createEventRepeater(): (view: PodView) => Interrupt | undefined {
   const checks = new WeakMap<PodRuntime, { readonly isMounted: boolean; readonly at: number }>();

@@ -1,5 +1,5 @@
 /**
- * Finds volumes that a node cannot set up, as by node affinity, hostPath type or CSI driver. Sources:
+ * Finds volumes that a node cannot set up, because of node affinity, hostPath type or CSI driver. Sources:
  * pkg/volume/util/operationexecutor, pkg/volume/{hostpath,csi}.
  */
 

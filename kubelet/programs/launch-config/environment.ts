@@ -43,7 +43,7 @@ function resourceValue({ around, container }: ContainerStart, ref: ResourceField
   return other && resourceField(ref, other, main ? defaults : undefined);
 }
 
-/** Undefined: the source is optional and does not exist. */
+/** Undefined if the source is optional and does not exist. */
 function valueFrom(
   start: ContainerStart,
   { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef }: EnvVarSource,

@@ -84,8 +84,8 @@ function processesOf(
 }
 
 /**
- * Runs when the program starts, which can be long after the container's start. `container` and `kept` are from the
- * container's start.
+ * Builds a container's config when its program starts, which can be long after the container did. `container` and
+ * `snapshot` date from the container's start.
  */
 export function recipeOf(
   c: ContainerRuntime,

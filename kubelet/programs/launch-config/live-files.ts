@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import type { VolumeFile } from "../../../containers/container.js";
 
-/** Calls `ask`, and remembers the answer. */
+/** Calls `get`, and records it as a dependency. */
 export type DependencyReader = <T>(get: () => T) => T;
 
 /**
- * Updates the files of a volume when their sources change. `make` runs again only when one of its answers has changed.
- * Where it returns undefined, as when an object was deleted, the files stay as they are.
+ * Returns a getter for a volume's files, which calls `build` again only when a dependency has changed. If `build`
+ * returns undefined, for example after an object was deleted, the previous files stay.
  */
 export function liveFiles(
   build: (read: DependencyReader) => readonly VolumeFile[] | undefined,

@@ -8,7 +8,7 @@ import type { Node, Pod } from "../../../client/api.js";
 const limitOf = ({ resources }: Pick<Container, "resources">): number =>
   quantityValue(resources?.limits?.memory ?? "0");
 
-/** The memory limit of a pod; undefined where a container has none. Source: pkg/kubelet/cm ResourceConfigForPod. */
+/** The memory limit of a pod; undefined if a container has none. Source: pkg/kubelet/cm ResourceConfigForPod. */
 function memoryOf({ spec }: Pod): number | undefined {
   const podLimit = limitOf(spec);
   if (podLimit > 0) return podLimit;
@@ -16,7 +16,7 @@ function memoryOf({ spec }: Pod): number | undefined {
   return quantityValue(aggregateContainers(spec, "limits").memory);
 }
 
-/** In bytes; undefined where there is no limit. */
+/** In bytes; undefined if there is no limit. */
 export function tmpfsSize(
   pod: Pod,
   node: Node | undefined,

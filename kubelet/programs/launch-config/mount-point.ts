@@ -22,7 +22,7 @@ const PLUGINS = {
 } as const;
 const pluginOf = (volume: Volume): string | undefined => Object.entries(PLUGINS).find(([name]) => name in volume)?.[1];
 
-/** Undefined: the kind is known only when the program starts. */
+/** Undefined if the kind is known only when the program starts. */
 function kindOf(
   volume: Volume,
   { subPath = "", subPathExpr = "" }: VolumeMount,

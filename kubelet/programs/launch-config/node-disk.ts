@@ -1,4 +1,4 @@
-/** The first files on a simulated node's disk: those of every Linux machine that containers often mount. */
+/** The initial files on a simulated node's disk: those of every Linux machine that containers often mount. */
 import type { Node } from "../../../client/api.js";
 import type { FirstFile } from "../../../containers/container.js";
 import { nodeHosts } from "./hosts.js";
@@ -49,7 +49,7 @@ function utc(): Uint8Array {
   return Buffer.concat([block, block, Buffer.from("\nUTC0\n")]);
 }
 
-/** The processes of a node that scripts look for, by their numbers. */
+/** The processes of a node that scripts look for, by PID. */
 const PROCESSES: Readonly<Record<number, string>> = {
   1: "systemd",
   104: "containerd",

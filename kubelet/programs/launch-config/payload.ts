@@ -35,7 +35,7 @@ const contentsOf = (kind: ConfigKind, { data = {}, binaryData = {} }: ConfigObje
     ),
   ]);
 
-/** Undefined: one of the keys does not exist, and is not optional. */
+/** Undefined if one of the keys does not exist, and is not optional. */
 function objectFiles(
   contents: ReturnType<typeof contentsOf>,
   { items = [], optional }: ConfigMapProjection,
@@ -67,7 +67,7 @@ function downwardApiFile(
 }
 
 /**
- * The owner of service account tokens; undefined where the pod's containers run as different users. Source:
+ * The owner of service account tokens; undefined if the pod's containers run as different users. Source:
  * pkg/volume/util FsUserFrom.
  */
 function userOf({ spec }: Pod): number | undefined {
@@ -76,7 +76,7 @@ function userOf({ spec }: Pod): number | undefined {
   return users.size === 1 ? [...users][0] : undefined;
 }
 
-/** Undefined: a source does not exist, and is not optional. */
+/** Undefined if a source does not exist, and is not optional. */
 export function filesOf(volume: Volume, sources: Sources, read: DependencyReader): readonly VolumeFile[] | undefined {
   const { around, find } = sources;
   const { configMap, secret, downwardAPI, projected } = volume;

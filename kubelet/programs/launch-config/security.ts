@@ -1,5 +1,5 @@
 /**
- * What the programs of a container may do. Sources: pkg/kubelet/kuberuntime/security_context.go, helpers.go
+ * Translates a container's security context. Sources: pkg/kubelet/kuberuntime/security_context.go, helpers.go
  * getSeccompProfile.
  */
 import type { Container, PodSecurityContext } from "../../../api/kinds/schema/api/core.v1.js";

@@ -1,4 +1,4 @@
-/** What is fixed at a container's start. All else is read when its program starts. */
+/** A snapshot of the inputs that are fixed when a container starts. The others are read when its program starts. */
 
 import type { Container, FileKeySelector, PodSpec, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import type { ObjectMeta, Pod } from "../../../client/api.js";
