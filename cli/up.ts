@@ -22,7 +22,7 @@ import { readTokenFile } from "../server/auth/token-file.js";
 import { StorageError, sqliteName } from "../storage/index.js";
 import { whenOrphaned } from "../testing/envtest/parent.js";
 import { quote, setVariableCommands } from "../testing/process/shell-quote.js";
-import { type ClusterPage, mustBeFree, openPage } from "../ui/server/index.js";
+import { assertPortFree, type ClusterPage, openPage } from "../ui/server/index.js";
 import { addAuditFlags } from "./audit.js";
 import { probePipe, untilBrokenPipe } from "./broken-pipe.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
@@ -248,7 +248,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
   const controllers = flags.controllers?.[0] === "none" ? false : flags.controllers;
   const pageAt = { host: flags.pageHost, port: flags.pagePort };
   try {
-    if (flags.page) await mustBeFree(pageAt);
+    if (flags.page) await assertPortFree(pageAt);
     restrainHeap();
     cluster = await startCluster({
       state: flags.memory ? undefined : flags.state,

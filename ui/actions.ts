@@ -1,4 +1,4 @@
-import type { LogAsked } from "./log.js";
+import type { LogRequest } from "./log.js";
 
 /** The actions on the page. */
 export interface Actions {
@@ -11,7 +11,7 @@ export interface Actions {
   pause(): void;
   setSpeed(speed: number): void;
   /** Returns a function that stops it. */
-  followLog(asked: LogAsked): () => void;
+  followLog(asked: LogRequest): () => void;
   ask(name: string, from: string, type: string): void;
   check(): void;
   hint(): void;

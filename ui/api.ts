@@ -10,7 +10,7 @@ export interface PageApi {
   socket(path: string): WebSocket;
 }
 
-export class PageRefusal extends Error {
+export class PageRequestError extends Error {
   constructor(
     message: string,
     readonly code: number,
@@ -19,7 +19,7 @@ export class PageRefusal extends Error {
   }
 }
 
-export function serverWith(token: string, base: string): PageApi {
+export function createPageApi(token: string, base: string): PageApi {
   const headers = { authorization: `Bearer ${token}` };
   async function get(path: string, init: RequestInit): Promise<Response> {
     const response = await fetch(base + path, { ...init, headers: { ...headers, ...init.headers } });
@@ -31,7 +31,7 @@ export function serverWith(token: string, base: string): PageApi {
     } catch {
       // the answer is not JSON, so its text is the message
     }
-    throw new PageRefusal(message, response.status);
+    throw new PageRequestError(message, response.status);
   }
   return {
     ask: async <T>(path: string, body?: object) =>
@@ -42,17 +42,17 @@ export function serverWith(token: string, base: string): PageApi {
       const reader = (response.body as ReadableStream<Uint8Array>).getReader();
       const decoder = new TextDecoder();
       // collected in a list, because the first line of a large cluster arrives in about a hundred pieces
-      let pieces: string[] = [];
+      let chunks: string[] = [];
       try {
         for (;;) {
           const { done, value } = await reader.read();
           if (done) break;
-          const [end = "", ...begun] = decoder.decode(value, { stream: true }).split("\n");
-          pieces.push(end);
-          if (begun.length === 0) continue;
-          yield pieces.join("");
-          pieces = [begun.pop() ?? ""];
-          yield* begun;
+          const [end = "", ...rest] = decoder.decode(value, { stream: true }).split("\n");
+          chunks.push(end);
+          if (rest.length === 0) continue;
+          yield chunks.join("");
+          chunks = [rest.pop() ?? ""];
+          yield* rest;
         }
       } finally {
         // ends the request if the caller stops reading

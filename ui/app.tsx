@@ -2,26 +2,26 @@
 import { render } from "preact";
 import type { Actions } from "./actions.js";
 import type { PageApi } from "./api.js";
-import { throttle } from "./calm.js";
 import type { Kit } from "./class/state.js";
 import { hasKit } from "./class/tokens.js";
-import { Film } from "./film/film.js";
-import { playerOf } from "./film/player.js";
-import { toldAt, withTold } from "./film/told.js";
-import { type FilmListener, follow, followWhileSeen } from "./follow.js";
+import { type FilmListener, follow, whileVisible } from "./follow.js";
+import { Film } from "./history/history.js";
+import { createPlayer } from "./history/player.js";
+import { appendReasons, recordedAt } from "./history/wait-reasons.js";
 import { detailsOf } from "./inspect.js";
-import { labDesk } from "./lab/desk.js";
+import { createLabActions } from "./lab/actions.js";
 import { FIRST_TAB, terminalTabs } from "./lab/terminals.js";
 import { initialLanguage, presetOf, saveLanguage } from "./language.js";
 import { followLog } from "./log.js";
 import { loadView, saveView } from "./saved-view.js";
-import { type DnsLookup, type PageState, shows } from "./state.js";
+import { type DnsLookup, namespaceFilter, type PageState } from "./state.js";
+import { wordsFor } from "./texts/index.js";
+import { throttle } from "./throttle.js";
 import { Notice } from "./views/notice.js";
 import { Page } from "./views/page.js";
-import { lookForWaits } from "./waits.js";
-import { wordsFor } from "./words/index.js";
+import { createWaitPoller } from "./waits.js";
 
-const LOOK_AGAIN_MS = 2000;
+const REFRESH_MS = 2000;
 
 /** For requests whose failure the page reports anyway, as a lost connection. */
 const ignore = (): void => {};
@@ -29,7 +29,7 @@ const ignore = (): void => {};
 function initialState(token: string): PageState {
   const { namespace, selected } = loadView(token);
   return {
-    ...speak(initialLanguage()),
+    ...applyLanguage(initialLanguage()),
     film: new Film({ at: Date.now(), scene: [], changes: [] }),
     isLive: true,
     moment: undefined,
@@ -50,14 +50,14 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   /** The language that was set with `--language`. */
   let preset: string | undefined;
   let isRefused = false;
-  let isDue = false;
+  let isDrawScheduled = false;
 
   /** Draws once for all changes before the next frame. */
   function draw(): void {
-    if (isDue || signal.aborted) return;
-    isDue = true;
+    if (isDrawScheduled || signal.aborted) return;
+    isDrawScheduled = true;
     requestAnimationFrame(() => {
-      isDue = false;
+      isDrawScheduled = false;
       const focused = document.activeElement as HTMLElement | null;
       render(isRefused ? <Notice text={state.words.noToken} /> : <Page state={state} actions={actions} />, root);
       // an element that was moved loses the focus
@@ -79,12 +79,12 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     draw();
   }
 
-  const waits = lookForWaits(server, (told) => {
+  const waits = createWaitPoller(server, (told) => {
     const { film } = state;
-    set({ told: withTold(state.told, { at: film.changes.at(-1)?.at ?? film.begins, waits: told }) });
+    set({ told: appendReasons(state.told, { at: film.changes.at(-1)?.at ?? film.begins, waits: told }) });
   });
-  const lookForReasons = (): void => {
-    if (state.moment === undefined) waits(state.film.now, shows(state), state.words);
+  const refreshReasons = (): void => {
+    if (state.moment === undefined) waits(state.film.now, namespaceFilter(state), state.words);
   };
   async function inspect(key: string): Promise<void> {
     // without an answer, the old details stay
@@ -93,36 +93,36 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
       set({ details });
   }
   const inspectAgain = throttle(inspect, 500);
-  function lookAgain(): void {
-    lookForReasons();
+  function refresh(): void {
+    refreshReasons();
     if (state.details && state.moment === undefined) inspectAgain(state.details.key);
   }
   // reasons contain remaining times, which change
   const timer = setInterval(() => {
-    if (!document.hidden && (toldAt(state.told).size > 0 || state.details)) lookAgain();
-  }, LOOK_AGAIN_MS);
+    if (!document.hidden && (recordedAt(state.told).size > 0 || state.details)) refresh();
+  }, REFRESH_MS);
   signal.addEventListener("abort", () => clearInterval(timer));
 
-  let before: Element | null = null;
-  const player = playerOf(() => state, set, signal);
-  const lab = labDesk(server, () => state, set, signal);
+  let previousFocus: Element | null = null;
+  const player = createPlayer(() => state, set, signal);
+  const lab = createLabActions(server, () => state, set, signal);
   const actions: Actions = {
     ...lab,
     ...player,
     ...terminalTabs(server, () => state, set),
     setLanguage(language) {
       saveLanguage({ language, overrides: preset });
-      set(speak(language));
+      set(applyLanguage(language));
       lab.translate();
-      lookAgain();
+      refresh();
     },
     choose(key) {
       if (key === undefined) {
         set({ details: undefined });
-        (before as HTMLElement | null)?.focus();
+        (previousFocus as HTMLElement | null)?.focus();
         return;
       }
-      if (!state.details) before = document.activeElement;
+      if (!state.details) previousFocus = document.activeElement;
       set({ details: { key } });
       // only after the details have been drawn
       requestAnimationFrame(() => document.getElementById("details")?.focus());
@@ -130,7 +130,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     },
     showNamespace(namespace) {
       set({ namespace });
-      lookForReasons();
+      refreshReasons();
     },
     goTo(moment) {
       player.pause();
@@ -155,16 +155,16 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
       actions.choose(undefined);
   });
 
-  const follower: FilmListener = {
+  const listener: FilmListener = {
     begin(film) {
       isRefused = false;
       const { moment } = state;
       set({ film, isLive: true, moment: moment !== undefined && moment >= film.begins ? moment : undefined });
-      lookAgain();
+      refresh();
     },
     changed() {
       draw();
-      lookAgain();
+      refresh();
     },
     lost: () => set({ isLive: false }),
     refused() {
@@ -172,17 +172,17 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
       draw();
     },
   };
-  followWhileSeen((seen) => void follow(server, seen, follower), signal);
+  whileVisible((visible) => void follow(server, visible, listener), signal);
   lab
     .begin((course) => {
       preset = presetOf(course);
-      set(speak(initialLanguage(course)));
+      set(applyLanguage(initialLanguage(course)));
     })
     .catch(ignore);
 }
 
 /** The texts for a language. Also sets the page's language for screen readers. */
-function speak(language: string): Pick<PageState, "language" | "words"> {
+function applyLanguage(language: string): Pick<PageState, "language" | "words"> {
   const words = wordsFor(language);
   document.documentElement.lang = words.language;
   return { language, words };

@@ -1,18 +1,18 @@
 /** Loads the details of an object from the server. */
 
-import { type PageApi, PageRefusal } from "./api.js";
+import { type PageApi, PageRequestError } from "./api.js";
+import { type Explained, summarizeFindings, summarizeReasons } from "./model/reasons.js";
 import { pathOf, whyPath } from "./paths.js";
-import { type Explained, summarizeFindings, summarizeReasons } from "./picture/reasons.js";
 import type { Details, PodContainer } from "./state.js";
-import type { Words } from "./words/index.js";
+import type { Words } from "./texts/index.js";
 
 /** Managed fields, which `kubectl get --output yaml` leaves out, too. */
 const MANAGED_FIELDS = /^ {2}managedFields:\n(?: {2}[- ].*\n)+/m;
 
 /** Undefined if the server refuses the request. */
-const ifThere = <T>(answer: Promise<T>): Promise<T | undefined> =>
+const unlessRejected = <T>(answer: Promise<T>): Promise<T | undefined> =>
   answer.catch((error) => {
-    if (error instanceof PageRefusal) return undefined;
+    if (error instanceof PageRequestError) return undefined;
     throw error;
   });
 
@@ -37,9 +37,9 @@ export async function detailsOf(server: PageApi, key: string, words: Words): Pro
   const path = pathOf(key);
   // an object that does not exist yet may also wait for something
   const [why, yaml, pod] = await Promise.all([
-    ifThere(server.ask<Explained>(whyPath(key, words.language))),
-    path && ifThere(server.text(path, "application/yaml")),
-    path && key.startsWith("Pod/") ? ifThere(server.ask<PodAnswer>(path)) : undefined,
+    unlessRejected(server.ask<Explained>(whyPath(key, words.language))),
+    path && unlessRejected(server.text(path, "application/yaml")),
+    path && key.startsWith("Pod/") ? unlessRejected(server.ask<PodAnswer>(path)) : undefined,
   ]);
   return {
     key,

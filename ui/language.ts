@@ -28,7 +28,7 @@ export function pickLanguage(choice: LanguageChoice, browser: readonly string[],
   const chosen = preset === undefined || preset === choice.overrides ? choice.language : undefined;
   const offered = offeredLanguages(lab);
   const wanted = [chosen, preset, ...browser.map((tag) => tag.split("-")[0]), lab?.language];
-  return wanted.find((one) => one !== undefined && offered.includes(one)) ?? "en";
+  return wanted.find((language) => language !== undefined && offered.includes(language)) ?? "en";
 }
 
 export const initialLanguage = (lab?: LabLanguages): string =>

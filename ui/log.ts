@@ -1,15 +1,15 @@
 /** Follows the log of a container. */
 
 import type { PageApi } from "./api.js";
-import { followWhileSeen } from "./follow.js";
+import { whileVisible } from "./follow.js";
 import { pathOf } from "./paths.js";
 
 /** The most lines that the page keeps, and those from before that it asks for. */
-const MOST = 500;
-const BEFORE = 200;
+const MAX_LINES = 500;
+const TAIL_LINES = 200;
 const PAUSE_MS = 100;
 
-export interface LogAsked {
+export interface LogRequest {
   /** The key of the pod. */
   readonly pod: string;
   /** Undefined for a pod with one container. */
@@ -19,28 +19,32 @@ export interface LogAsked {
 }
 
 /** Returns a function that stops it. A log ends with its container. */
-export function followLog(server: PageApi, { pod, container, hear }: LogAsked): () => void {
+export function followLog(server: PageApi, { pod, container, hear }: LogRequest): () => void {
   const end = new AbortController();
-  const query = new URLSearchParams({ follow: "true", tailLines: String(BEFORE), ...(container ? { container } : {}) });
-  async function read(seen: AbortSignal): Promise<void> {
+  const query = new URLSearchParams({
+    follow: "true",
+    tailLines: String(TAIL_LINES),
+    ...(container ? { container } : {}),
+  });
+  async function read(visible: AbortSignal): Promise<void> {
     let lines: string[] = [];
     let isDue = false;
-    const tell = (): void => {
+    const flush = (): void => {
       isDue = false;
       if (!end.signal.aborted) hear(lines);
     };
     try {
-      for await (const line of server.lines(`${pathOf(pod)}/log?${query}`, seen)) {
+      for await (const line of server.lines(`${pathOf(pod)}/log?${query}`, visible)) {
         lines.push(line);
-        if (lines.length > MOST * 2) lines = lines.slice(-MOST);
+        if (lines.length > MAX_LINES * 2) lines = lines.slice(-MAX_LINES);
         // a container can write faster than the page can draw
-        if (!isDue) setTimeout(tell, PAUSE_MS);
+        if (!isDue) setTimeout(flush, PAUSE_MS);
         isDue = true;
       }
     } catch (error) {
-      if (!seen.aborted) hear([(error as Error).message]);
+      if (!visible.aborted) hear([(error as Error).message]);
     }
   }
-  followWhileSeen((seen) => void read(seen), end.signal);
+  whileVisible((visible) => void read(visible), end.signal);
   return () => end.abort();
 }

@@ -1,7 +1,7 @@
-import { serverWith } from "./api.js";
+import { createPageApi } from "./api.js";
 import { startApp } from "./app.js";
 import { startBoard } from "./class/board.js";
-import { hasDoor, showDoor } from "./class/door.js";
+import { hasJoinPage, showJoinPage } from "./class/join.js";
 import { opensBoard } from "./class/tokens.js";
 import { useTheme } from "./theme.js";
 import { takeToken } from "./token.js";
@@ -11,9 +11,9 @@ useTheme();
 addEventListener("hashchange", () => location.reload());
 const root = document.getElementById("page") as HTMLElement;
 const token = takeToken();
-const server = serverWith(token, location.origin);
-if (token === "" && (await hasDoor(server))) {
+const server = createPageApi(token, location.origin);
+if (token === "" && (await hasJoinPage(server))) {
   // the page loads again with the learner's address
-  showDoor(root, server, (found) => void location.assign(`/#${found}`));
+  showJoinPage(root, server, (found) => void location.assign(`/#${found}`));
 } else if (opensBoard(token)) startBoard(root, server);
 else startApp(root, server, undefined, token);

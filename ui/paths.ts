@@ -1,8 +1,8 @@
 /** The paths of objects in the API. Pure. */
-import { parseSummaryKey } from "./film/summary.js";
+import { parseSummaryKey } from "./history/summary.js";
 
 const CORE = ["Pod", "Node", "Service", "PersistentVolumeClaim", "PersistentVolume", "ReplicationController"];
-const PLACES: ReadonlyMap<string, string> = new Map([
+const API_PREFIXES: ReadonlyMap<string, string> = new Map([
   ...CORE.map((kind) => [kind, "/api/v1"] as const),
   ...["StatefulSet", "Deployment", "ReplicaSet", "DaemonSet"].map((kind) => [kind, "/apis/apps/v1"] as const),
   ...["Job", "CronJob"].map((kind) => [kind, "/apis/batch/v1"] as const),
@@ -15,10 +15,10 @@ const pluralOf = (kind: string): string =>
 /** Undefined for kinds that the page does not load. */
 export function pathOf(key: string): string | undefined {
   const { kind, namespace, name } = parseSummaryKey(key);
-  const group = PLACES.get(kind);
+  const group = API_PREFIXES.get(kind);
   if (!group) return undefined;
-  const place = namespace ? `/namespaces/${encodeURIComponent(namespace)}` : "";
-  return `${group}${place}/${pluralOf(kind)}/${encodeURIComponent(name)}`;
+  const scope = namespace ? `/namespaces/${encodeURIComponent(namespace)}` : "";
+  return `${group}${scope}/${pluralOf(kind)}/${encodeURIComponent(name)}`;
 }
 
 /** `language`: of the answer. */

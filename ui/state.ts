@@ -1,10 +1,10 @@
 /** The state of the page: data from the server, and the user's choices. */
 import type { Kit } from "./class/state.js";
-import type { Film, Scene } from "./film/film.js";
-import type { ToldReasons } from "./film/told.js";
+import type { Film, Scene } from "./history/history.js";
+import type { RecordedReasons } from "./history/wait-reasons.js";
 import type { LabState } from "./lab/state.js";
 import type { TerminalTabs } from "./lab/terminals.js";
-import type { Words } from "./words/index.js";
+import type { Words } from "./texts/index.js";
 
 export interface PodContainer {
   readonly name: string;
@@ -53,7 +53,7 @@ export interface PageState {
   /** How many changes are played in a second. */
   readonly speed: number;
   /** What workloads and pods waited for, since the page was opened. */
-  readonly told: readonly ToldReasons[];
+  readonly told: readonly RecordedReasons[];
   readonly asked: DnsLookup | undefined;
   /** Undefined if no lab has begun. */
   readonly lab: LabState | undefined;
@@ -70,7 +70,7 @@ export const namespaceShown = (state: Pick<PageState, "namespace">, namespace: s
   state.namespace === "" && namespace !== "default" ? namespace || undefined : undefined;
 
 /** Whether a namespace is visible. Objects without a namespace always are. */
-export const shows =
+export const namespaceFilter =
   ({ namespace }: Pick<PageState, "namespace">) =>
-  (one: string): boolean =>
-    one === "" || (namespace === "" ? !one.startsWith("kube-") : one === namespace);
+  (candidate: string): boolean =>
+    candidate === "" || (namespace === "" ? !candidate.startsWith("kube-") : candidate === namespace);

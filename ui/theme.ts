@@ -1,9 +1,9 @@
 /** The light or dark theme: that of the system until the user chooses one. */
-const KEPT = "mockube-theme";
+const STORAGE_KEY = "mockube-theme";
 
 export function useTheme(): void {
   try {
-    const chosen = localStorage.getItem(KEPT);
+    const chosen = localStorage.getItem(STORAGE_KEY);
     if (chosen) document.documentElement.dataset.theme = chosen;
   } catch {
     // the browser does not allow storage
@@ -15,7 +15,7 @@ export function switchTheme(): void {
   const isDark = dataset.theme ? dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
   dataset.theme = isDark ? "light" : "dark";
   try {
-    localStorage.setItem(KEPT, dataset.theme);
+    localStorage.setItem(STORAGE_KEY, dataset.theme);
   } catch {
     // without storage, the choice lasts until the page is loaded again
   }

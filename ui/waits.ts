@@ -1,30 +1,30 @@
 /** Asks the server what workloads and pods wait for. */
 
 import type { PageApi } from "./api.js";
-import { throttle } from "./calm.js";
-import type { Scene } from "./film/film.js";
-import type { WaitReasons } from "./film/told.js";
+import type { Scene } from "./history/history.js";
+import type { WaitReasons } from "./history/wait-reasons.js";
+import { type Explained, type WaitReason, waitReason } from "./model/reasons.js";
+import { groupsOf, waitingIn } from "./model/workloads.js";
 import { whyPath } from "./paths.js";
-import { type Explained, type WaitReason, waitReason } from "./picture/reasons.js";
-import { groupsOf, waitingIn } from "./picture/workloads.js";
-import type { Words } from "./words/index.js";
+import type { Words } from "./texts/index.js";
+import { throttle } from "./throttle.js";
 
 /** The most objects to ask about at a time, and the pause in between. */
-const MOST = 8;
+const MAX_QUERIES = 8;
 const PAUSE_MS = 250;
 
 /** Controllers need a moment to go on, and only then it is certain that they do not. */
 const SETTLED_MS = 1500;
 
 /** Returns a function to call after each change. `told` is called with what the objects wait for, by key. */
-export function lookForWaits(server: PageApi, told: (waits: WaitReasons) => void) {
+export function createWaitPoller(server: PageApi, onReasons: (waits: WaitReasons) => void) {
   let known = "[]";
   let causes = new Map<string, { readonly short: string; readonly since: number }>();
   return throttle(async (scene: Scene, isShown: (namespace: string) => boolean, words: Words) => {
     const waits = new Map<string, WaitReason>();
     const before = causes;
     causes = new Map();
-    for (const key of waitingIn(groupsOf(scene, isShown)).slice(0, MOST)) {
+    for (const key of waitingIn(groupsOf(scene, isShown)).slice(0, MAX_QUERIES)) {
       const why = await server.ask<Explained>(whyPath(key, words.language)).catch(() => undefined);
       if (!why || why.reasons.length === 0) continue;
       const reason = waitReason(why, { scene, words });
@@ -34,7 +34,7 @@ export function lookForWaits(server: PageApi, told: (waits: WaitReasons) => void
       waits.set(key, { ...reason, isStuck: reason.isStuck && Date.now() - cause.since >= SETTLED_MS });
     }
     const now = JSON.stringify([...waits]);
-    if (now !== known) told(waits);
+    if (now !== known) onReasons(waits);
     known = now;
   }, PAUSE_MS);
 }

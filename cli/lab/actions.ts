@@ -5,18 +5,18 @@ import { UserError } from "../../client/user-error.js";
 import {
   checkStep,
   finishExam,
-  goOn,
   goTo,
   isAtEnd,
   labAfter,
   nextHint,
+  nextStep,
   restartStep,
   sessionWith,
   solutions,
   solveStep,
 } from "../../labs/engine/course.js";
 import { isDone } from "../../labs/engine/done.js";
-import { findLab, inLanguage, ownLabs, wordsAt } from "../../labs/engine/format.js";
+import { builtInLabs, findLab, inLanguage, wordsAt } from "../../labs/engine/format.js";
 import { createLab } from "../../labs/engine/new.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
 import { playAll } from "../../labs/engine/play.js";
@@ -29,7 +29,7 @@ import { codeText, failureText, lastTaskText, readable, resultText, stepText, ta
 export { startLab } from "./start.js";
 
 export async function listLabs(language: string, asJson = false): Promise<void> {
-  const labs = await ownLabs();
+  const labs = await builtInLabs();
   if (asJson) {
     const rows = labs.map((lab) => {
       const { name, level, minutes } = lab;
@@ -88,11 +88,11 @@ async function solve(session: LabSession): Promise<LabSession> {
 export async function next(session: LabSession, { anyway }: { readonly anyway?: boolean }): Promise<void> {
   const { lab, progress } = session;
   if (lab.exam && isAtEnd(session)) return print(...lastTaskText(lab, progress));
-  if (lab.exam || !stepAt(session)) return show(await goOn(session));
+  if (lab.exam || !stepAt(session)) return show(await nextStep(session));
   const done = anyway ? await solve(session) : session;
   if (!anyway) await requireStepDone(session);
   print(`✓ ${phrasesFor(progress).done}`);
-  return show(await goOn(done));
+  return show(await nextStep(done));
 }
 
 export async function step(session: LabSession, { number }: { readonly number: number }): Promise<void> {
@@ -124,7 +124,7 @@ export async function newLab(folder: string): Promise<void> {
 
 export async function testLabs(names: readonly string[], isQuick: boolean): Promise<void> {
   requirePosixShell("mockube lab test");
-  const labs = names.length > 0 ? await Promise.all(names.map(findLab)) : await ownLabs();
+  const labs = names.length > 0 ? await Promise.all(names.map(findLab)) : await builtInLabs();
   let failed = 0;
   for (const [i, played] of playAll(labs, { isQuick }).entries()) {
     const problems = await played;

@@ -2,10 +2,10 @@
 
 import type { CheckFailure } from "../../labs/engine/check.js";
 import { type ExamResult, minutesLeft } from "../../labs/engine/exam.js";
-import { inLanguage, type Lab, placeOf, wordsAt } from "../../labs/engine/format.js";
+import { inLanguage, type Lab, labReference, wordsAt } from "../../labs/engine/format.js";
 import { type LabPhrases, phrasesFor } from "../../labs/engine/phrases.js";
 import type { Progress } from "../../labs/engine/progress.js";
-import type { StepWords } from "../../labs/engine/words.js";
+import type { StepWords } from "../../labs/engine/texts.js";
 import { bold, cyan, dim, green, linesOf, red } from "../print.js";
 import { wrap } from "./wrap.js";
 
@@ -50,7 +50,7 @@ export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly st
       `${green("✓")} ${phrases.allDone}: ${bold(title)}`,
       "",
       ...next,
-      ...readable(phrases.again(placeOf(lab))),
+      ...readable(phrases.again(labReference(lab))),
     ];
   }
   const isOver = progress.finished > 0;
@@ -107,7 +107,7 @@ export function resultText(lab: Lab, progress: Pick<Progress, "language">, resul
     "",
     `${passed ? green(phrases.passed) : red(phrases.notPassed)}: ${phrases.points(points, all, took, minutes, pass)}`,
     "",
-    ...readable(`${phrases.over}\n${phrases.examAgain(placeOf(lab))}`),
+    ...readable(`${phrases.over}\n${phrases.examAgain(labReference(lab))}`),
   ];
 }
 

@@ -3,9 +3,9 @@
 import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { Board, ResultsFile } from "../../ui/class/state.js";
+import { wordsFor } from "../../ui/class/texts.js";
 import { visitToken } from "../../ui/class/tokens.js";
-import { wordsFor } from "../../ui/class/words.js";
-import { findAgain, inLanguage, type Lab, ownLabs, placeOf } from "../engine/format.js";
+import { builtInLabs, findByReference, inLanguage, type Lab, labReference } from "../engine/format.js";
 import type { Classroom } from "./classroom.js";
 import type { Enrollment } from "./enrollment.js";
 import { resultsCsv } from "./results.js";
@@ -28,18 +28,20 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
   let offered: Promise<readonly Lab[]> | undefined;
   /** The built-in labs in course order, after the teacher's own if the class began with one. */
   function labs(): Promise<readonly Lab[]> {
-    offered ??= ownLabs().then((own) => (own.some(({ folder }) => folder === first.folder) ? own : [first, ...own]));
+    offered ??= builtInLabs().then((own) =>
+      own.some(({ folder }) => folder === first.folder) ? own : [first, ...own],
+    );
     return offered;
   }
   async function board(): Promise<Board> {
-    const choices = (await labs()).map((lab) => ({ id: placeOf(lab), title: inLanguage(lab, language).title }));
+    const choices = (await labs()).map((lab) => ({ id: labReference(lab), title: inLanguage(lab, language).title }));
     const { lab } = classroom.round.lesson;
     return {
       title: inLanguage(lab, language).title,
       steps: lab.steps.length,
       minutes: lab.minutes,
       isExam: lab.exam !== undefined,
-      lab: placeOf(lab),
+      lab: labReference(lab),
       round: classroom.round.number,
       labs: choices,
       isStarting: classroom.isStarting,
@@ -69,8 +71,8 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
     async "POST board/start"(query) {
       const [wanted, round] = [requiredParameter(query, "lab"), requiredParameter(query, "round")];
       // a lab runs commands on this machine, so a request cannot name just any folder
-      if (!(await labs()).some((lab) => placeOf(lab) === wanted)) throw new UserError("there is no such lab");
-      await classroom.startLab(await findAgain(wanted), Number(round));
+      if (!(await labs()).some((lab) => labReference(lab) === wanted)) throw new UserError("there is no such lab");
+      await classroom.startLab(await findByReference(wanted), Number(round));
       return board();
     },
     async "POST board/retry"() {

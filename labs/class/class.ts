@@ -8,7 +8,7 @@ import type { ClusterOptions } from "../../cluster/index.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
 import { boardToken } from "../../ui/class/tokens.js";
 import { openPages, type PageServer } from "../../ui/server/server.js";
-import { findAgain, findLab, type Lab, ownLabs, placeOf } from "../engine/format.js";
+import { builtInLabs, findByReference, findLab, type Lab, labReference } from "../engine/format.js";
 import type { ClassAddress } from "./address.js";
 import { boardRoutes } from "./board.js";
 import { createClassroom } from "./classroom.js";
@@ -39,7 +39,7 @@ interface ClassSettings {
   readonly onProgress?: (ready: number, all: number) => void;
 }
 
-export interface Linked extends LearnerName, Pick<LearnerAccess, "port" | "kubeconfig"> {
+export interface LearnerLinks extends LearnerName, Pick<LearnerAccess, "port" | "kubeconfig"> {
   readonly link: string;
   /** Leads to the page from the address of the class. */
   readonly code: string;
@@ -52,26 +52,26 @@ export interface LabClass {
   readonly url: string;
   /** Opens the board. */
   readonly link: string;
-  readonly learners: readonly Linked[];
+  readonly learners: readonly LearnerLinks[];
   /** Learners whose cluster did not start, and why. */
   readonly failed: readonly { readonly name: string; readonly error: Error }[];
   stop(): Promise<void>;
 }
 
 /** Thirty learners who press "check" must not stop the server. */
-const CHECKS_AT_ONCE = 2;
+const MAX_CONCURRENT_CHECKS = 2;
 /** More than checks: no learner works yet, and preparing is mostly waiting for pods. */
-const PREPARED_AT_ONCE = 8;
+const MAX_CONCURRENT_SETUPS = 8;
 
 /** The requested lab, or else the one that the class already works on. Changing the lab needs `again`. */
-async function chooseLab(wanted: string | undefined, known: Roster | undefined, again: boolean): Promise<Lab> {
-  if (known && wanted === undefined) return findAgain(known.lab);
-  const lab = await findLab(wanted ?? (await ownLabs()).find(({ level }) => level === "beginner")?.name ?? "");
-  if (!known || again) return lab;
-  const current = await findAgain(known.lab).catch(() => undefined);
+async function chooseLab(wanted: string | undefined, roster: Roster | undefined, again: boolean): Promise<Lab> {
+  if (roster && wanted === undefined) return findByReference(roster.lab);
+  const lab = await findLab(wanted ?? (await builtInLabs()).find(({ level }) => level === "beginner")?.name ?? "");
+  if (!roster || again) return lab;
+  const current = await findByReference(roster.lab).catch(() => undefined);
   if (current?.folder === lab.folder) return lab;
   throw new UserError(
-    `this class is working on ${known.lab}. Use --again to start ${lab.name} instead and discard the learners' work, or another --state for a separate class`,
+    `this class is working on ${roster.lab}. Use --again to start ${lab.name} instead and discard the learners' work, or another --state for a separate class`,
   );
 }
 
@@ -90,22 +90,22 @@ export async function openClass({
   onProgress,
 }: ClassSettings): Promise<LabClass> {
   await makeFolder(folder);
-  const known = await readRoster(folder);
-  const names = wanted ?? known?.names ?? [];
+  const roster = await readRoster(folder);
+  const names = wanted ?? roster?.names ?? [];
   if (names.length === 0)
     throw new UserError("specify the learners by number, as in --learners 30, or by name, as in --names ana,ben");
   const all = learnersOf(names);
-  const lab = await chooseLab(wantedLab, known, again);
-  const ports = await portsFor(all, port, known, address.listen);
+  const lab = await chooseLab(wantedLab, roster, again);
+  const ports = await portsFor(all, port, roster, address.listen);
 
   const homes = path.join(folder, "homes");
-  const [inTurn, preparing] = [createLimiter(CHECKS_AT_ONCE), createLimiter(PREPARED_AT_ONCE)];
+  const [inTurn, preparing] = [createLimiter(MAX_CONCURRENT_CHECKS), createLimiter(MAX_CONCURRENT_SETUPS)];
   const roundFor = (lab: Lab, number: number): ClassRound => ({
     number,
     lesson: { lab, language, isLanguageSet, inTurn, preparing },
     laptops: sandbox && createLaptops(homes, sandbox),
   });
-  const first = roundFor(lab, (known?.round ?? 0) + (again ? 1 : 0));
+  const first = roundFor(lab, (roster?.round ?? 0) + (again ? 1 : 0));
   let ready = 0;
   let pages: PageServer | undefined;
   const url = (): string => `http://${urlHost(address.host)}:${pages?.port}/`;
@@ -123,13 +123,13 @@ export async function openClass({
   const started = enrolled.flatMap((learner) => (learner.access ? { learner, ...learner.access } : []));
   const learners = started.map(({ learner }) => learner);
   const failed = enrolled.flatMap(({ name, error }) => (error ? { name, error } : []));
-  const token = known?.token ?? boardToken(randomBytes(24).toString("base64url"));
-  const others = known?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
+  const token = roster?.token ?? boardToken(randomBytes(24).toString("base64url"));
+  const others = roster?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
   const commit = (lab: Lab, round: number): Promise<void> =>
     writeRoster(folder, {
       token,
       port: pages?.port ?? ports.pages,
-      lab: placeOf(lab),
+      lab: labReference(lab),
       round,
       names,
       ports: [...others, ...started.map(({ learner: { id }, port }) => ({ id, port }))],
@@ -142,7 +142,7 @@ export async function openClass({
   try {
     if (learners.length === 0) throw failed[0]?.error;
     // only now: a page that is still open from the last time continues as soon as the server answers
-    const codes = codesOf(started.map((one) => one.token));
+    const codes = codesOf(started.map((entry) => entry.token));
     const routes = boardRoutes({ token, classroom, learners, enrolled, codes, url });
     const tokens = new Map(codes.map((code, i) => [code, started[i].token]));
     pages = await openPages(

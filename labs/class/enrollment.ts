@@ -55,7 +55,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
   let error: Error | undefined;
   let routeNames: readonly string[] = [];
   /** Set from `leave` to the end of `join`. */
-  let between: Promise<void> | undefined;
+  let transition: Promise<void> | undefined;
   let joined = (): void => {};
 
   async function start({ number, lesson, laptops }: ClassRound, again: boolean): Promise<Learner> {
@@ -79,7 +79,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
   const routeFor =
     (name: string, isTeacher: boolean): ControlRoutes[string] =>
     async (query, body) => {
-      if (WAITING_ROUTES.includes(name)) await between;
+      if (WAITING_ROUTES.includes(name)) await transition;
       return use(({ site }) => site(isTeacher).routes[name](query, body));
     };
 
@@ -100,7 +100,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       } catch (failure) {
         error = failure as Error;
       }
-      between = undefined;
+      transition = undefined;
       joined();
     },
     async conclude() {
@@ -111,7 +111,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     async leave() {
       const previous = running;
       running = undefined;
-      between = new Promise((resolve) => {
+      transition = new Promise((resolve) => {
         joined = resolve;
       });
       await Promise.allSettled(requests);

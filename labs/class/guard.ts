@@ -4,38 +4,38 @@
  */
 interface Budget {
   /** Wrong tries at once. */
-  readonly tries: number;
+  readonly burst: number;
   /** After that, one in this time. */
-  readonly eachMs: number;
+  readonly refillMs: number;
 }
 
 /** With 30 learners, who have 30 of 86 million codes, guessing finds one after a month on average. */
-const ALL: Budget = { tries: 500, eachMs: 1000 };
-const ADDRESS: Budget = { tries: 100, eachMs: 2000 };
-const EVERYWHERE = "";
+const GLOBAL_BUDGET: Budget = { burst: 500, refillMs: 1000 };
+const ADDRESS_BUDGET: Budget = { burst: 100, refillMs: 2000 };
+const GLOBAL_KEY = "";
 
 export interface CodeGuard {
   /** How many milliseconds an address has to wait before its next try; 0: none. */
   waitFor(address: string): number;
   /** A try from this address was wrong. */
-  blame(address: string): void;
+  recordFailure(address: string): void;
 }
 
 export function createCodeGuard(now: () => number = () => performance.now()): CodeGuard {
   /** The time at which the tries of an address are all there again. */
-  const full = new Map<string, number>();
-  const budgetOf = (address: string): Budget => (address === EVERYWHERE ? ALL : ADDRESS);
+  const refilledAt = new Map<string, number>();
+  const budgetOf = (address: string): Budget => (address === GLOBAL_KEY ? GLOBAL_BUDGET : ADDRESS_BUDGET);
   const wait = (address: string): number => {
-    const { tries, eachMs } = budgetOf(address);
-    return Math.max(0, (full.get(address) ?? 0) - now() - (tries - 1) * eachMs);
+    const { burst, refillMs } = budgetOf(address);
+    return Math.max(0, (refilledAt.get(address) ?? 0) - now() - (burst - 1) * refillMs);
   };
   const charge = (address: string): void =>
-    void full.set(address, Math.max(full.get(address) ?? 0, now()) + budgetOf(address).eachMs);
+    void refilledAt.set(address, Math.max(refilledAt.get(address) ?? 0, now()) + budgetOf(address).refillMs);
   return {
-    waitFor: (address) => Math.max(wait(EVERYWHERE), wait(address)),
-    blame(address) {
-      for (const [one, time] of full) if (time <= now()) full.delete(one);
-      charge(EVERYWHERE);
+    waitFor: (address) => Math.max(wait(GLOBAL_KEY), wait(address)),
+    recordFailure(address) {
+      for (const [key, time] of refilledAt) if (time <= now()) refilledAt.delete(key);
+      charge(GLOBAL_KEY);
       charge(address);
     },
   };

@@ -2,10 +2,10 @@
 import path from "node:path";
 import { oneLine } from "../../api/kinds/text.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
-import type { Linked } from "./class.js";
+import type { LearnerLinks } from "./class.js";
 
 /** A line for each learner: the name, the code and the link. */
-export function table(learners: readonly Linked[]): readonly string[] {
+export function table(learners: readonly LearnerLinks[]): readonly string[] {
   const width = Math.max(...learners.map(({ name }) => name.length));
   return learners.map(({ name, code, link }) => oneLine(`${name.padEnd(width)}  ${code}  ${link}`));
 }
@@ -15,7 +15,7 @@ export interface Handouts {
   readonly kubeconfigs: string;
 }
 
-export async function writeHandouts(folder: string, learners: readonly Linked[]): Promise<Handouts> {
+export async function writeHandouts(folder: string, learners: readonly LearnerLinks[]): Promise<Handouts> {
   const links = path.join(folder, "links.txt");
   const kubeconfigs = path.join(folder, "kubeconfigs");
   await writeFileAtomic(links, `${table(learners).join("\n")}\n`);

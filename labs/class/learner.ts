@@ -14,7 +14,7 @@ import { type Progress, stepIn } from "../engine/progress.js";
 import { labRoutes } from "../engine/routes.js";
 import type { LabSession } from "../engine/steps.js";
 import type { ClassAddress } from "./address.js";
-import { count, filesOf, type Lesson, openLesson } from "./lesson.js";
+import { clampCount, filesOf, type Lesson, openLesson } from "./lesson.js";
 import type { LearnerName } from "./names.js";
 import { type Notebook, recordCheck, recordExam, recordStep } from "./notes.js";
 import { recordingExam, recordingHelp, recordingLanguage } from "./recording.js";
@@ -96,15 +96,15 @@ async function withLab(
   }
   // earlier releases kept the result of an exam only in the cluster
   if (exam && (await session()).progress.score) await finish();
-  const goesOn = ({ step, begun }: Pick<Progress, "step" | "begun">): void =>
+  const noteStep = ({ step, begun }: Pick<Progress, "step" | "begun">): void =>
     void notebook.change((notes, now) =>
-      recordStep(notes, { step: count(step, lesson.lab.steps.length), begun: count(begun) }, now),
+      recordStep(notes, { step: clampCount(step, lesson.lab.steps.length), begun: clampCount(begun) }, now),
     );
-  const look = (object: Parameters<typeof stepIn>[0]): void => {
+  const onConfigMap = (object: Parameters<typeof stepIn>[0]): void => {
     const found = stepIn(object);
-    if (found) goesOn(found);
+    if (found) noteStep(found);
   };
-  const unfollow = cluster.informers.informer(CONFIG_MAPS).handle({ add: look, update: look });
+  const unsubscribe = cluster.informers.informer(CONFIG_MAPS).handle({ add: onConfigMap, update: onConfigMap });
   const kubeconfig = renderKubeconfig({
     server: `https://${urlHost(address.host)}:${cluster.port}`,
     ca: cluster.ca,
@@ -144,10 +144,10 @@ async function withLab(
     site: (isTeacher) => (isTeacher ? teacherSite : ownSite),
     finishExam: finish,
     async reset() {
-      goesOn((await reset(await session())).progress);
+      noteStep((await reset(await session())).progress);
     },
     async stop() {
-      unfollow();
+      unsubscribe();
       site.stop();
       await cluster.stop();
     },

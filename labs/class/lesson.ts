@@ -7,8 +7,15 @@ import { connect } from "../../client/remote/cluster-api.js";
 import { environmentFor } from "../../cluster/identity/environment.js";
 import type { Cluster } from "../../cluster/index.js";
 import type { Kit } from "../../ui/class/state.js";
-import { type Lab, layOut } from "../engine/format.js";
-import { firstStep, isMarked, keepProgress, markStep, type Progress, progressOf } from "../engine/progress.js";
+import { copyLabFiles, type Lab } from "../engine/format.js";
+import {
+  firstStep,
+  hasStepSnapshot,
+  keepProgress,
+  type Progress,
+  progressOf,
+  snapshotStep,
+} from "../engine/progress.js";
 import { begin, type LabSession } from "../engine/steps.js";
 
 export interface Lesson {
@@ -23,8 +30,8 @@ export interface Lesson {
 }
 
 /** Keeps a number from the cluster within the bounds of the lab, because learners can change it. */
-export const count = (given: number, most = Number.MAX_SAFE_INTEGER): number =>
-  Math.min(Math.max(Math.trunc(given) || 0, 0), most);
+export const clampCount = (value: number, max = Number.MAX_SAFE_INTEGER): number =>
+  Math.min(Math.max(Math.trunc(value) || 0, 0), max);
 
 /**
  * Begins the lab if it has not begun, and returns a function that reads the progress. Only numbers are read from the
@@ -50,21 +57,21 @@ export async function openLesson(
   const known = await progressOf(api).catch(() => undefined);
   if (!known) {
     await rm(files, { recursive: true, force: true });
-    await layOut(lab, files);
+    await copyLabFiles(lab, files);
     await begin({ ...fresh, desk: { ...fresh.desk, inTurn: preparing } }, 0);
-  } else if (!(await isMarked(api))) await markStep(api);
+  } else if (!(await hasStepSnapshot(api))) await snapshotStep(api);
   const progressSaved = keepProgress(cluster, api);
   return async () => {
     await progressSaved();
     const { step, prepared, begun, hints, started, finished, score } = await progressOf(api);
     const progress: Progress = {
       ...fresh.progress,
-      step: count(step, lab.steps.length),
-      prepared: prepared.slice(0, lab.steps.length).map((one) => count(one, lab.steps.length)),
-      begun: count(begun),
-      hints: count(hints),
-      started: count(started),
-      finished: count(finished),
+      step: clampCount(step, lab.steps.length),
+      prepared: prepared.slice(0, lab.steps.length).map((index) => clampCount(index, lab.steps.length)),
+      begun: clampCount(begun),
+      hints: clampCount(hints),
+      started: clampCount(started),
+      finished: clampCount(finished),
       ...(score ? { score } : {}),
     };
     return { ...fresh, progress };

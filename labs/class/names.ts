@@ -7,7 +7,7 @@ export interface LearnerName {
   readonly id: string;
 }
 
-const LONGEST = 60;
+const MAX_NAME_LENGTH = 60;
 
 export const numbered = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, i) => `learner-${i + 1}`);
@@ -25,8 +25,8 @@ export function learnersOf(names: readonly string[]): readonly LearnerName[] {
   return names.map((name) => {
     const id = idOf(name);
     if (id === "") throw new UserError(`${JSON.stringify(name)} is not a valid name: it needs a letter or a digit`);
-    if ([...name].length > LONGEST)
-      throw new UserError(`${JSON.stringify(name)} is too long for a name: the limit is ${LONGEST} characters`);
+    if ([...name].length > MAX_NAME_LENGTH)
+      throw new UserError(`${JSON.stringify(name)} is too long for a name: the limit is ${MAX_NAME_LENGTH} characters`);
     const other = known.get(id);
     if (other !== undefined)
       throw new UserError(

@@ -4,7 +4,7 @@ import type { LearnerName } from "./names.js";
 import type { Roster } from "./roster.js";
 
 /** The port of the pages; those of the clusters follow. */
-const FIRST = 6500;
+const DEFAULT_PORT = 6500;
 
 interface ClassPorts {
   /** The port of the pages. */
@@ -26,7 +26,7 @@ export async function portsFor(
   known: Roster | undefined,
   host: string,
 ): Promise<ClassPorts> {
-  const pages = wanted ?? known?.port ?? FIRST;
+  const pages = wanted ?? known?.port ?? DEFAULT_PORT;
   if (pages !== 0 && !(await isFree(host, pages)))
     throw new UserError(
       `port ${pages} is in use: this class may already be running. Otherwise choose another with --port (0 picks a free port)`,

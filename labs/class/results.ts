@@ -1,6 +1,6 @@
 /** The results of a class as a CSV file for spreadsheets. Pure. */
 import { stringify } from "csv-stringify/sync";
-import type { BoardWords } from "../../ui/class/words.js";
+import type { BoardWords } from "../../ui/class/texts.js";
 import { countHelp, type LabRecord } from "./notes.js";
 
 const MONTH =

@@ -3,7 +3,7 @@
  * a token there is the door, which exchanges a code for a token.
  */
 import { requiredParameter } from "../../server/http/control.js";
-import type { DoorAnswer } from "../../ui/class/state.js";
+import type { JoinResponse } from "../../ui/class/state.js";
 import { visitToken } from "../../ui/class/tokens.js";
 import { type PageSite, type SiteFinder, sitesBy } from "../../ui/server/server.js";
 import { readCode } from "./codes.js";
@@ -28,17 +28,17 @@ export function finderOf({ token, board, learners, codes }: ClassSites): SiteFin
       [visitToken(token, learner.id), () => learner.site(true)] as const,
     ]),
   ]);
-  const doorFor = (address: string): PageSite => ({
+  const joinSiteFor = (address: string): PageSite => ({
     routes: {
       "GET door": () => ({}),
-      "POST door": (query): DoorAnswer => {
+      "POST door": (query): JoinResponse => {
         const waitMs = guard.waitFor(address);
         if (waitMs > 0) return { waitMs };
         const found = codes.get(readCode(requiredParameter(query, "code")));
-        if (found === undefined) guard.blame(address);
+        if (found === undefined) guard.recordFailure(address);
         return found === undefined ? {} : { token: found };
       },
     },
   });
-  return (shown, address) => (shown === "" ? doorFor(address) : find(shown));
+  return (presented, address) => (presented === "" ? joinSiteFor(address) : find(presented));
 }

@@ -4,9 +4,9 @@ import { CALL_LIMIT, type CelProgram, programOf } from "../../api/cel/evaluate/p
 import { CelEnvironment } from "../../api/cel/index.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
-import { type CommandEnvironment, inTurnAt, type Ran, run } from "./commands.js";
+import { type CommandEnvironment, run, type ScriptResult, withLimit } from "./commands.js";
 import type { LabCheck, StepDefinition } from "./format.js";
-import { type Got, get } from "./get.js";
+import { type GetResult, get } from "./get.js";
 import { savedUids, saveUids } from "./variables/before.js";
 import { VARIABLES } from "./variables/index.js";
 
@@ -16,8 +16,8 @@ const ENVIRONMENT = new CelEnvironment({
 });
 /** Comparing two roles as large as `edit` takes a good part of the API server's limit. */
 const COST_LIMIT = 5 * CALL_LIMIT;
-const SHORTEST_PAUSE_MS = 50;
-const LONGEST_PAUSE_MS = 1000;
+const MIN_POLL_MS = 50;
+const MAX_POLL_MS = 1000;
 
 /** Why a check fails. */
 export interface CheckFailure {
@@ -50,76 +50,77 @@ export interface LabCheckContext {
   readonly api: ClusterApi;
   readonly desk: CommandEnvironment;
   /** Runs a command in the learner's own folder, where that is not the one of `desk`. */
-  readonly runAtHome?: (script: string) => Promise<Ran>;
+  readonly runAtHome?: (script: string) => Promise<ScriptResult>;
   /** The step that is checked. */
   readonly progress: { readonly step: number };
 }
 
 /** Commands that ask the cluster run at the desk, where kubectl is set up for it whatever the learner does. */
-const runCheck = (script: string, { desk, runAtHome }: LabCheckContext): Promise<Ran> =>
+const runCheck = (script: string, { desk, runAtHome }: LabCheckContext): Promise<ScriptResult> =>
   runAtHome && !/\bkubectl\b/.test(script) ? runAtHome(script) : run(script, desk);
 
-async function gotten(what: string, { api, desk }: LabCheckContext): Promise<Got> {
-  const got = await get(api, what);
-  if (got) return got;
+async function getObjects(what: string, { api, desk }: LabCheckContext): Promise<GetResult> {
+  const result = await get(api, what);
+  if (result) return result;
   const { code, stdout, stderr } = await run(`kubectl get ${what} -o json`, desk);
   return code === 0 ? { object: JSON.parse(stdout) } : { error: stderr.trim() };
 }
 
 /** Records `before` for the checks of a step that read it. */
-export async function recordStart({ checks }: StepDefinition, place: LabCheckContext): Promise<void> {
+export async function recordStart({ checks }: StepDefinition, context: LabCheckContext): Promise<void> {
   const results = new Map<string, unknown>();
   for (const { get, holds = "" } of checks) {
     // compiling every expression here would let a mistake in one keep the step from starting
     if (!get || !/\bbefore\b/.test(holds)) continue;
-    const got = await gotten(get, place);
-    results.set(get, "object" in got ? got.object : undefined);
+    const result = await getObjects(get, context);
+    results.set(get, "object" in result ? result.object : undefined);
   }
-  if (results.size > 0) await saveUids(place.api, place.progress.step, results);
+  if (results.size > 0) await saveUids(context.api, context.progress.step, results);
 }
 
 async function isTrue(
   { get = "", holds = "false" }: LabCheck,
   object: unknown,
-  place: LabCheckContext,
+  context: LabCheckContext,
 ): Promise<boolean> {
   const program = compile(holds);
   const variables: Record<string, unknown> = { object };
   for (const name of program.variables) {
     if (name === "before") {
-      variables.before = await savedUids(place.api, place.progress.step, get);
+      variables.before = await savedUids(context.api, context.progress.step, get);
       // without a record, the learner could never finish the step
       if (!variables.before) return true;
-    } else if (Object.hasOwn(VARIABLES, name)) variables[name] = await VARIABLES[name](object as ApiObject, place.api);
+    } else if (Object.hasOwn(VARIABLES, name))
+      variables[name] = await VARIABLES[name](object as ApiObject, context.api);
   }
   return evaluate(program, variables) === true;
 }
 
-async function lookAt(check: LabCheck, place: LabCheckContext): Promise<CheckFailure | undefined> {
+async function evaluateCheck(check: LabCheck, context: LabCheckContext): Promise<CheckFailure | undefined> {
   if (check.run !== undefined) {
-    const { stdout, stderr, isCutOff } = await runCheck(check.run, place);
+    const { stdout, stderr, timedOut: isCutOff } = await runCheck(check.run, context);
     const wanted = String(check.prints).trim();
     return stdout.trim() === wanted && !isCutOff
       ? undefined
       : { check, found: `$ ${check.run.trim()}\n${(stdout + stderr).trim()}` };
   }
-  const got = await gotten(check.get ?? "", place);
-  if ("error" in got) return { check, found: got.error };
-  return (await isTrue(check, got.object, place)) ? undefined : { check, found: "" };
+  const result = await getObjects(check.get ?? "", context);
+  if ("error" in result) return { check, found: result.error };
+  return (await isTrue(check, result.object, context)) ? undefined : { check, found: "" };
 }
 
 /** Whether all checks succeed at this moment. Stops at the first that fails. */
-export async function isDone({ checks }: StepDefinition, place: LabCheckContext): Promise<boolean> {
-  for (const check of checks) if (await lookAt(check, place)) return false;
+export async function isDone({ checks }: StepDefinition, context: LabCheckContext): Promise<boolean> {
+  for (const check of checks) if (await evaluateCheck(check, context)) return false;
   return true;
 }
 
-async function failuresNow({ checks }: StepDefinition, place: LabCheckContext): Promise<readonly CheckFailure[]> {
+async function failuresNow({ checks }: StepDefinition, context: LabCheckContext): Promise<readonly CheckFailure[]> {
   const failures: CheckFailure[] = [];
   for (const check of checks) {
     // checks with the same name share one message
     if (failures.some((failure) => failure.check.name === check.name)) continue;
-    const failure = await lookAt(check, place);
+    const failure = await evaluateCheck(check, context);
     if (failure) failures.push(failure);
   }
   return failures;
@@ -130,26 +131,26 @@ const revisionOf = async ({ api }: LabCheckContext): Promise<string> =>
   (await api.ask("GET", "/api/v1/namespaces?limit=1")).body.metadata?.resourceVersion;
 
 /**
- * All checks that fail. A cluster needs time to do what the learner asked for, so they are repeated for `patienceMs`,
- * less and less often. `stillMs`: stops earlier when the cluster has not changed for so long.
+ * All checks that fail. A cluster needs time to do what the learner asked for, so they are repeated for `timeoutMs`,
+ * less and less often. `quietMs`: stops earlier when the cluster has not changed for so long.
  */
 export async function failuresOf(
   step: StepDefinition,
-  place: LabCheckContext,
-  patienceMs: number,
-  stillMs?: number,
+  context: LabCheckContext,
+  timeoutMs: number,
+  quietMs?: number,
 ): Promise<readonly CheckFailure[]> {
-  const { desk } = place;
-  const deadline = performance.now() + patienceMs;
+  const { desk } = context;
+  const deadline = performance.now() + timeoutMs;
   let last = { revision: "", since: 0 };
-  for (let pause = SHORTEST_PAUSE_MS; performance.now() < deadline; pause = Math.min(1.5 * pause, LONGEST_PAUSE_MS)) {
-    if (await inTurnAt(desk, () => isDone(step, place))) return [];
-    if (stillMs !== undefined) {
-      const revision = await revisionOf(place);
+  for (let pause = MIN_POLL_MS; performance.now() < deadline; pause = Math.min(1.5 * pause, MAX_POLL_MS)) {
+    if (await withLimit(desk, () => isDone(step, context))) return [];
+    if (quietMs !== undefined) {
+      const revision = await revisionOf(context);
       if (revision !== last.revision) last = { revision, since: performance.now() };
-      else if (performance.now() - last.since >= stillMs) break;
+      else if (performance.now() - last.since >= quietMs) break;
     }
     await sleep(pause);
   }
-  return inTurnAt(desk, () => failuresNow(step, place));
+  return withLimit(desk, () => failuresNow(step, context));
 }

@@ -3,12 +3,12 @@ import { type ChildProcess, spawn } from "node:child_process";
 import type { Limiter } from "../../client/limiter.js";
 
 /** What came of a command. */
-export interface Ran {
+export interface ScriptResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
   /** The command was ended at the time limit. */
-  readonly isCutOff: boolean;
+  readonly timedOut: boolean;
 }
 
 /** The folder in which commands run, and the environment in which kubectl finds the cluster. */
@@ -19,14 +19,14 @@ export interface CommandEnvironment {
   readonly inTurn?: Limiter;
 }
 
-export const inTurnAt = <T>({ inTurn }: CommandEnvironment, work: () => Promise<T>): Promise<T> =>
+export const withLimit = <T>({ inTurn }: CommandEnvironment, work: () => Promise<T>): Promise<T> =>
   inTurn ? inTurn(work) : work();
 
 /** Far more time than any command of a lab needs. */
-export const LIMIT_MS = 60_000;
+export const SCRIPT_TIMEOUT_MS = 60_000;
 
 /** Ends a command and all processes that it has started: they are one process group. */
-export function end({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): void {
+export function killGroup({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): void {
   try {
     if (pid) process.kill(-pid, signal);
   } catch {
@@ -38,23 +38,27 @@ const running = new Set<ChildProcess>();
 
 /** Ctrl-C in the terminal does not reach other process groups, so this ends them. */
 function stop(signal: NodeJS.Signals): void {
-  for (const child of running) end(child);
+  for (const child of running) killGroup(child);
   process.off("SIGINT", stop).off("SIGTERM", stop);
   process.kill(process.pid, signal);
 }
 
-function begins(child: ChildProcess): void {
+function track(child: ChildProcess): void {
   if (running.size === 0) process.on("SIGINT", stop).on("SIGTERM", stop);
   running.add(child);
 }
 
-function ends(child: ChildProcess): void {
+function untrack(child: ChildProcess): void {
   running.delete(child);
   if (running.size === 0) process.off("SIGINT", stop).off("SIGTERM", stop);
 }
 
 /** Runs a script until its first command that fails. */
-export function run(script: string, { folder, env }: CommandEnvironment, limitMs = LIMIT_MS): Promise<Ran> {
+export function run(
+  script: string,
+  { folder, env }: CommandEnvironment,
+  limitMs = SCRIPT_TIMEOUT_MS,
+): Promise<ScriptResult> {
   return new Promise((resolve, reject) => {
     const child = spawn("sh", ["-e", "-c", script], {
       cwd: folder,
@@ -62,27 +66,27 @@ export function run(script: string, { folder, env }: CommandEnvironment, limitMs
       stdio: ["ignore", "pipe", "pipe"],
       detached: true,
     });
-    begins(child);
-    const said = { stdout: "", stderr: "" };
+    track(child);
+    const output = { stdout: "", stderr: "" };
     for (const name of ["stdout", "stderr"] as const)
-      child[name].setEncoding("utf8").on("data", (piece: string) => (said[name] += piece));
-    let isCutOff = false;
+      child[name].setEncoding("utf8").on("data", (chunk: string) => (output[name] += chunk));
+    let timedOut = false;
     const timer = setTimeout(() => {
-      isCutOff = true;
-      end(child);
+      timedOut = true;
+      killGroup(child);
     }, limitMs);
-    const isOver = (): void => {
+    const cleanUp = (): void => {
       clearTimeout(timer);
-      ends(child);
+      untrack(child);
     };
     child.on("error", (error) => {
-      isOver();
+      cleanUp();
       reject(error);
     });
     child.on("close", (code) => {
-      isOver();
-      if (isCutOff) said.stderr += `the command timed out after ${limitMs / 1000} s\n`;
-      resolve({ code: code ?? 1, ...said, isCutOff });
+      cleanUp();
+      if (timedOut) output.stderr += `the command timed out after ${limitMs / 1000} s\n`;
+      resolve({ code: code ?? 1, ...output, timedOut });
     });
   });
 }

@@ -5,20 +5,20 @@ import type { CheckFailure } from "./check.js";
 import { run } from "./commands.js";
 import { isDone, markDone } from "./done.js";
 import { type ExamResult, resultOf } from "./exam.js";
-import { findAgain, type Lab, ownLabs, wordsAt } from "./format.js";
+import { builtInLabs, findByReference, type Lab, wordsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
-import { backToStep, progressOf, saveProgress } from "./progress.js";
+import { progressOf, restoreStep, saveProgress } from "./progress.js";
 import { begin, type LabSession, localized, prepare, scoreNow, stepAt, waitForStep } from "./steps.js";
 
 /** How long a check waits for the cluster to do what the learner asked for. */
-const PATIENCE_MS = 5000;
+const CHECK_TIMEOUT_MS = 5000;
 /** Longer than a simulated pod stays in one stage here. */
-const STILL_MS = 2000;
+const QUIET_MS = 2000;
 
 /** The lab that has begun in a cluster. `env` is for its commands, and says where kubectl finds that cluster. */
 export async function sessionWith(api: ClusterApi, env: NodeJS.ProcessEnv): Promise<LabSession> {
   const progress = await progressOf(api);
-  return { api, progress, lab: await findAgain(progress.lab), desk: { folder: progress.desk, env } };
+  return { api, progress, lab: await findByReference(progress.lab), desk: { folder: progress.desk, env } };
 }
 
 /** There is no help while an exam runs. */
@@ -30,7 +30,7 @@ function refuseInExam(session: LabSession): void {
 export async function checkStep(session: LabSession): Promise<readonly CheckFailure[]> {
   refuseInExam(session);
   if (!stepAt(session)) throw new UserError(phrasesFor(localized(session)).allDone);
-  return waitForStep(session, PATIENCE_MS, STILL_MS);
+  return waitForStep(session, CHECK_TIMEOUT_MS, QUIET_MS);
 }
 
 /** Each call returns the next hint, up to the last. */
@@ -65,11 +65,11 @@ export function solutions(session: LabSession): readonly { readonly title: strin
 export async function solveStep(session: LabSession): Promise<{ readonly solved: LabSession; readonly ran?: string }> {
   const step = stepAt(session);
   if (!step || (await waitForStep(session, 0)).length === 0) return { solved: session };
-  const begun = await restartStep(session);
-  const { code, stderr } = await run(step.solution, begun.desk);
-  if (code !== 0) throw new UserError(phrasesFor(begun.progress).cannotSolve(stderr.trim()));
-  await waitForStep(begun, PATIENCE_MS);
-  return { solved: begun, ran: step.solution.trim() };
+  const restarted = await restartStep(session);
+  const { code, stderr } = await run(step.solution, restarted.desk);
+  if (code !== 0) throw new UserError(phrasesFor(restarted.progress).cannotSolve(stderr.trim()));
+  await waitForStep(restarted, CHECK_TIMEOUT_MS);
+  return { solved: restarted, ran: step.solution.trim() };
 }
 
 /** Whether `next` has nowhere to go. An exam ends only with `finish`, so it stays at its last task. */
@@ -77,7 +77,7 @@ export const isAtEnd = ({ lab, progress }: LabSession): boolean =>
   progress.step >= (lab.exam ? lab.steps.length - 1 : lab.steps.length);
 
 /** Goes on to the next step. */
-export const goOn = async (session: LabSession): Promise<LabSession> => {
+export const nextStep = async (session: LabSession): Promise<LabSession> => {
   const { progress } = session;
   if (isAtEnd(session)) return session;
   const next = await begin(session, progress.step + 1);
@@ -96,7 +96,7 @@ export async function goTo(session: LabSession, number: number): Promise<LabSess
 
 /** The lab that a learner takes after this one: the next of the course that is not done. */
 export async function labAfter({ name }: Lab): Promise<Lab | undefined> {
-  const labs = await ownLabs();
+  const labs = await builtInLabs();
   const at = labs.findIndex((lab) => lab.name === name);
   return [...labs.slice(at + 1), ...labs.slice(0, Math.max(at, 0))].find((lab) => !isDone(lab));
 }
@@ -124,7 +124,7 @@ export async function finishExam(session: LabSession): Promise<ExamResult> {
 export async function restartStep(session: LabSession): Promise<LabSession> {
   const { api } = session;
   if (session.lab.exam && stepAt(session)?.namespace) await prepare(session, session.progress.step);
-  else await backToStep(api);
+  else await restoreStep(api);
   // these may have changed since the step began
   const { lab, desk, language, finished, score } = session.progress;
   const progress = {

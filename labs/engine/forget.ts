@@ -6,7 +6,7 @@ import { claimStore } from "../../storage/index.js";
 
 const STORE = "store.db";
 /** The file with all that links and kubeconfigs depend on. */
-const KEPT = "credentials.json";
+const CREDENTIALS = "credentials.json";
 /** What `mockube lab start` makes next to the files of its cluster. */
 const LAB_FOLDERS = ["bin", "files", "shell"];
 
@@ -15,7 +15,9 @@ const LAB_FOLDERS = ["bin", "files", "shell"];
  * StorageError when the cluster runs.
  */
 export async function forget(folder: string, isRemoved = (_name: string): boolean => true): Promise<void> {
-  const names = (await readdir(folder).catch((): string[] => [])).filter((name) => name !== KEPT && isRemoved(name));
+  const names = (await readdir(folder).catch((): string[] => [])).filter(
+    (name) => name !== CREDENTIALS && isRemoved(name),
+  );
   if (names.length === 0) return;
   const release = claimStore(path.join(folder, STORE));
   try {
@@ -29,6 +31,6 @@ export async function forget(folder: string, isRemoved = (_name: string): boolea
 
 /** The same for a folder that the user has chosen, which may hold other files, or no lab at all. */
 export async function forgetLab(folder: string): Promise<void> {
-  if ([STORE, KEPT].some((name) => existsSync(path.join(folder, name))))
+  if ([STORE, CREDENTIALS].some((name) => existsSync(path.join(folder, name))))
     await forget(folder, (name) => isClusterFile(name) || LAB_FOLDERS.includes(name));
 }

@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { type Document, isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
 import { UserError } from "../../client/user-error.js";
 import { readTextFile } from "../../cluster/options/text-file.js";
-import { type LabWords, type StepWords, wordsOf } from "./words.js";
+import { type LabWords, type StepWords, wordsOf } from "./texts.js";
 
 /** A condition that must be true when a step is done. */
 export interface LabCheck {
@@ -73,14 +73,14 @@ const isFields = (value: unknown): value is LabFields =>
 
 type LabFieldPath = readonly (string | number)[];
 /** A field, and the rest of a sentence about it. */
-type LabMistake = readonly [field: LabFieldPath, problem: string];
+type LabProblem = readonly [field: LabFieldPath, problem: string];
 
-function* unknownFields(fields: LabFields, known: ReadonlySet<string>, at: LabFieldPath): Generator<LabMistake> {
+function* unknownFields(fields: LabFields, known: ReadonlySet<string>, at: LabFieldPath): Generator<LabProblem> {
   for (const key of Object.keys(fields))
     if (!known.has(key)) yield [[...at, key], `is not a known field; valid fields: ${[...known].join(", ")}`];
 }
 
-function* mistakesOf(lab: LabFields): Generator<LabMistake> {
+function* validateLab(lab: LabFields): Generator<LabProblem> {
   const { level, minutes, exam, steps } = lab;
   yield* unknownFields(lab, LAB, []);
   if (exam !== undefined && !(isFields(exam) && Number(exam.pass) > 0 && Number(exam.pass) <= 100))
@@ -145,7 +145,7 @@ function parseDefinition(text: string): { readonly fields?: LabFields; readonly 
   if (mistakes.length > 0) return { mistakes };
   const fields: unknown = document.toJS();
   if (!isFields(fields)) return { mistakes: [at(offsetOf(document, []), "must be a mapping")] };
-  for (const [field, problem] of mistakesOf(fields))
+  for (const [field, problem] of validateLab(fields))
     mistakes.push(at(offsetOf(document, field), `${formatField(field)} ${problem}`));
   return { fields, mistakes };
 }
@@ -174,8 +174,8 @@ export async function readLab(folder: string): Promise<Lab> {
   }
   if (words.size === 0) mistakes.push("en.md is missing");
   if (mistakes.length === 0)
-    for (const [language, one] of words)
-      for (const missing of missingIn(lab, one)) mistakes.push(`${language}.md: ${missing}`);
+    for (const [language, texts] of words)
+      for (const missing of missingIn(lab, texts)) mistakes.push(`${language}.md: ${missing}`);
   if (mistakes.length > 0)
     throw new UserError([`${folder} is not a valid lab:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
   const { level, minutes, order, exam, steps } = lab;
@@ -194,7 +194,7 @@ export async function findLab(name: string): Promise<Lab> {
   const moved = path.dirname(folder) === path.dirname(LESSONS) ? [path.join(LESSONS, path.basename(folder))] : [];
   const found = [path.join(LESSONS, name), folder, ...moved].find(isLab);
   if (found) return readLab(found);
-  const names = (await ownLabs()).map((lab) => lab.name);
+  const names = (await builtInLabs()).map((lab) => lab.name);
   throw new UserError(`there is no lab "${name}"; available labs: ${names.join(", ")}`);
 }
 
@@ -202,31 +202,32 @@ export async function findLab(name: string): Promise<Lab> {
  * How a lab is stored: a built-in lab by its name, because mockube may be reinstalled elsewhere, any other by its
  * folder.
  */
-export const placeOf = ({ name, folder }: Lab): string => (path.dirname(folder) === LESSONS ? name : folder);
+export const labReference = ({ name, folder }: Lab): string => (path.dirname(folder) === LESSONS ? name : folder);
 
 /**
  * Finds a lab by its stored name or folder. Earlier releases stored a built-in lab's full path, ending in labs/NAME.
  */
-export function findAgain(place: string): Promise<Lab> {
-  const name = path.basename(place);
-  const isOldPath = path.isAbsolute(place) && path.basename(path.dirname(place)) === "labs" && !isLab(place);
-  return findLab(isOldPath && isLab(path.join(LESSONS, name)) ? name : place);
+export function findByReference(reference: string): Promise<Lab> {
+  const name = path.basename(reference);
+  const isOldPath =
+    path.isAbsolute(reference) && path.basename(path.dirname(reference)) === "labs" && !isLab(reference);
+  return findLab(isOldPath && isLab(path.join(LESSONS, name)) ? name : reference);
 }
 
 /** mockube's labs in the order of the course: by level, then by their place, and short ones first. */
-export async function ownLabs(): Promise<readonly Lab[]> {
+export async function builtInLabs(): Promise<readonly Lab[]> {
   const labs = await Promise.all((await readdir(LESSONS)).sort().map((name) => readLab(path.join(LESSONS, name))));
-  const placeIn = ({ order = Number.MAX_SAFE_INTEGER }: Lab): number => order;
+  const orderOf = ({ order = Number.MAX_SAFE_INTEGER }: Lab): number => order;
   return labs.sort(
-    (a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level) || placeIn(a) - placeIn(b) || a.minutes - b.minutes,
+    (a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level) || orderOf(a) - orderOf(b) || a.minutes - b.minutes,
   );
 }
 
 /** Makes the learner's folder, with the lab's files. */
-export async function layOut({ folder }: Lab, desk: string): Promise<void> {
-  await mkdir(desk);
+export async function copyLabFiles({ folder }: Lab, workDir: string): Promise<void> {
+  await mkdir(workDir);
   const files = path.join(folder, "files");
-  if (await stat(files).catch(() => undefined)) await cp(files, desk, { recursive: true });
+  if (await stat(files).catch(() => undefined)) await cp(files, workDir, { recursive: true });
 }
 
 /** The texts in the wanted language, else in English, else in any language. */

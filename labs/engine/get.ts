@@ -2,7 +2,7 @@
 import { kindNamed, type NamedKind } from "../../api/kinds/resource-name.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 
-export type Got = { readonly object: unknown } | { readonly error: string };
+export type GetResult = { readonly object: unknown } | { readonly error: string };
 
 interface ServedKind extends NamedKind {
   readonly kind: string;
@@ -10,7 +10,7 @@ interface ServedKind extends NamedKind {
 }
 
 /** The objects that a check asks for. */
-export interface Wish {
+export interface GetRequest {
   readonly type: string;
   readonly name?: string;
   readonly namespace?: string;
@@ -19,7 +19,7 @@ export interface Wish {
   readonly fields?: string;
 }
 
-const FLAGS: Readonly<Record<string, (value: string) => Partial<Wish>>> = {
+const FLAGS: Readonly<Record<string, (value: string) => Partial<GetRequest>>> = {
   "-n": (namespace) => ({ namespace }),
   "--namespace": (namespace) => ({ namespace }),
   "-l": (labels) => ({ labels }),
@@ -28,28 +28,28 @@ const FLAGS: Readonly<Record<string, (value: string) => Partial<Wish>>> = {
 };
 
 /** Undefined for arguments that only kubectl understands: several objects or types, quotes, other flags. */
-export function wishOf(text: string): Wish | undefined {
+export function parseGetArgs(text: string): GetRequest | undefined {
   if (!/^[\w\s./=,:-]+$/.test(text)) return undefined;
   const words = text.trim().split(/\s+/);
-  const [plain, wish]: [string[], Partial<Wish>] = [[], {}];
+  const [plain, request]: [string[], Partial<GetRequest>] = [[], {}];
   while (words.length > 0) {
     const word = words.shift() as string;
     const [flag, value] = /^(--[\w-]+)=(.+)$/.exec(word)?.slice(1) ?? [word];
-    if (word === "-A" || word === "--all-namespaces") Object.assign(wish, { everywhere: true });
+    if (word === "-A" || word === "--all-namespaces") Object.assign(request, { everywhere: true });
     else if (!word.startsWith("-")) plain.push(...word.split("/"));
-    else if (Object.hasOwn(FLAGS, flag)) Object.assign(wish, FLAGS[flag](value ?? words.shift() ?? ""));
+    else if (Object.hasOwn(FLAGS, flag)) Object.assign(request, FLAGS[flag](value ?? words.shift() ?? ""));
     else return undefined;
   }
   const [type, name] = plain;
   return !type || plain.length > 2 || plain.some((part) => part === "" || part.includes(","))
     ? undefined
-    : { ...wish, type, ...(name ? { name } : {}) };
+    : { ...request, type, ...(name ? { name } : {}) };
 }
 
 const DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
 /** All resources that can be listed, in the order in which kubectl searches them for a name. */
-async function served(api: ClusterApi): Promise<readonly ServedKind[]> {
+async function discoverKinds(api: ClusterApi): Promise<readonly ServedKind[]> {
   const kinds: ServedKind[] = [];
   for (const root of ["/api", "/apis"]) {
     const { body } = await api.ask("GET", root, undefined, undefined, DISCOVERY);
@@ -65,31 +65,34 @@ async function served(api: ClusterApi): Promise<readonly ServedKind[]> {
 }
 
 /** Undefined if kubectl has to be used. */
-export async function get(api: ClusterApi, text: string): Promise<Got | undefined> {
+export async function get(api: ClusterApi, text: string): Promise<GetResult | undefined> {
   const [, types, flags = ""] = /^([\w.]+(?:,[\w.]+)+)( +-.*)?$/.exec(text.trim()) ?? [];
   if (!types) return getOneType(api, text);
   const items: unknown[] = [];
   for (const type of types.split(",")) {
-    const got = await getOneType(api, type + flags);
-    if (!got || "error" in got) return got;
-    items.push(...(got.object as { items: unknown[] }).items);
+    const result = await getOneType(api, type + flags);
+    if (!result || "error" in result) return result;
+    items.push(...(result.object as { items: unknown[] }).items);
   }
   return { object: { apiVersion: "v1", kind: "List", metadata: { resourceVersion: "" }, items } };
 }
 
-async function getOneType(api: ClusterApi, text: string): Promise<Got | undefined> {
-  const wish = wishOf(text);
-  const kind = wish && kindNamed(await served(api), wish.type);
+async function getOneType(api: ClusterApi, text: string): Promise<GetResult | undefined> {
+  const request = parseGetArgs(text);
+  const kind = request && kindNamed(await discoverKinds(api), request.type);
   if (!kind) return undefined;
   const apiVersion = kind.group ? `${kind.group}/${kind.version}` : kind.version;
-  const namespace = kind.isNamespaced && !wish.everywhere ? `/namespaces/${wish.namespace ?? api.namespace}` : "";
-  const place = `${kind.group ? "/apis" : "/api"}/${apiVersion}${namespace}/${kind.resource}`;
-  const selection = new URLSearchParams({ labelSelector: wish.labels ?? "", fieldSelector: wish.fields ?? "" });
-  const { code, body } = await api.ask("GET", wish.name ? `${place}/${wish.name}` : `${place}?${selection}`);
+  const namespace = kind.isNamespaced && !request.everywhere ? `/namespaces/${request.namespace ?? api.namespace}` : "";
+  const collection = `${kind.group ? "/apis" : "/api"}/${apiVersion}${namespace}/${kind.resource}`;
+  const selection = new URLSearchParams({ labelSelector: request.labels ?? "", fieldSelector: request.fields ?? "" });
+  const { code, body } = await api.ask(
+    "GET",
+    request.name ? `${collection}/${request.name}` : `${collection}?${selection}`,
+  );
   if (code !== 200) return { error: `Error from server (${body.reason}): ${body.message}` };
   // as in kubectl's lists, each object has its kind and apiVersion
   return {
-    object: wish.name
+    object: request.name
       ? body
       : { ...body, items: body.items.map((item: object) => ({ apiVersion, kind: kind.kind, ...item })) },
   };

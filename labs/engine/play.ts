@@ -6,15 +6,15 @@ import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { removeFolder, temporaryFolder } from "../../cluster/state/temporary/index.js";
 import { isDone } from "./check.js";
 import { run } from "./commands.js";
-import { type Lab, layOut } from "./format.js";
-import { backToStep, firstStep } from "./progress.js";
+import { copyLabFiles, type Lab } from "./format.js";
+import { firstStep, restoreStep } from "./progress.js";
 import { begin, type LabSession, waitForStep } from "./steps.js";
 
 /** The cluster's clock skips waiting times, so these are long times for it. */
-const PATIENCE_MS = 10_000;
+const CHECK_TIMEOUT_MS = 10_000;
 /** A near miss may pass only once its pods have started, so it is checked until the cluster is still, or for this long. */
 const NEAR_MISS_MS = 2000;
-const STILL_MS = 300;
+const QUIET_MS = 300;
 
 interface PlayOptions {
   readonly patienceMs?: number;
@@ -25,12 +25,12 @@ interface PlayOptions {
 /** Plays a lab in a new cluster. Returns the problems found in it. */
 export async function playLab(
   lab: Lab,
-  { patienceMs = PATIENCE_MS, isQuick = false }: PlayOptions = {},
+  { patienceMs = CHECK_TIMEOUT_MS, isQuick = false }: PlayOptions = {},
 ): Promise<readonly string[]> {
   const { startCluster } = await import("../../cluster/index.js");
   const folder = temporaryFolder();
-  const desk = path.join(folder, "files");
-  await layOut(lab, desk);
+  const workDir = path.join(folder, "files");
+  await copyLabFiles(lab, workDir);
   const kubeconfig = path.join(folder, "kubeconfig");
   const cluster = await startCluster({
     kubeconfig,
@@ -44,23 +44,23 @@ export async function playLab(
     // kubectl stores a cache for every cluster
     const env = { ...environmentFor(cluster, kubeconfig), KUBECACHEDIR: path.join(folder, "cache") };
     const api = await connect(kubeconfig, true);
-    let session: LabSession = { api, lab, desk: { folder: desk, env }, progress: firstStep(lab, desk, "en") };
+    let session: LabSession = { api, lab, desk: { folder: workDir, env }, progress: firstStep(lab, workDir, "en") };
     for (const [i, step] of lab.steps.entries()) {
       session = await begin(session, i);
       const report = (what: string): number => problems.push(`${lab.name}, step ${i + 1}: ${what}`);
       if (await isDone(step, session)) report("its checks pass before anything is done");
       for (const commands of isQuick ? [] : (step.wrong ?? [])) {
         await run(commands, session.desk);
-        if ((await waitForStep(session, NEAR_MISS_MS, STILL_MS)).length === 0)
+        if ((await waitForStep(session, NEAR_MISS_MS, QUIET_MS)).length === 0)
           report(`its checks accept a wrong answer: ${commands.trim()}`);
-        await backToStep(api);
+        await restoreStep(api);
       }
       for (const commands of isQuick ? [] : (step.also ?? [])) {
         const { code, stderr } = await run(commands, session.desk);
         const [failure] = await waitForStep(session, patienceMs);
         if (code !== 0 || failure)
           report(`its checks reject a correct answer (${failure?.check.name ?? stderr.trim()}): ${commands.trim()}`);
-        await backToStep(api);
+        await restoreStep(api);
       }
       const { code, stderr } = await run(step.solution, session.desk);
       if (code !== 0) report(`the solution fails: ${stderr.trim()}`);

@@ -7,7 +7,7 @@ import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
 import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import type { Cluster } from "../../cluster/index.js";
-import { type Lab, placeOf } from "./format.js";
+import { type Lab, labReference } from "./format.js";
 
 export interface Progress {
   /** The lab's name, or its folder if it is not one of mockube's. */
@@ -37,12 +37,12 @@ export interface Progress {
 export type ExamScore = readonly (readonly number[] | undefined)[];
 
 const NOT_BEGUN = "-";
-const writtenScore = (score: ExamScore): string => score.map((failed) => failed?.join(",") ?? NOT_BEGUN).join(";");
+const formatScore = (score: ExamScore): string => score.map((failed) => failed?.join(",") ?? NOT_BEGUN).join(";");
 const readScore = (text: string): ExamScore =>
   text.split(";").map((failed) => (failed === NOT_BEGUN ? undefined : failed.split(",").filter(Boolean).map(Number)));
 
 export const firstStep = (lab: Lab, desk: string, language: string): Progress => ({
-  lab: placeOf(lab),
+  lab: labReference(lab),
   step: 0,
   prepared: [],
   begun: Date.now(),
@@ -53,14 +53,14 @@ export const firstStep = (lab: Lab, desk: string, language: string): Progress =>
   finished: 0,
 });
 
-const PLACE = "/api/v1/namespaces/kube-system/configmaps";
+const COLLECTION_PATH = "/api/v1/namespaces/kube-system/configmaps";
 const NAME = "mockube-lab";
 const SNAPSHOT = "lab-step";
 /** More than any lab has. Learners can edit the ConfigMap, so its numbers must not size anything. */
 const MAX_STEPS = 1000;
 
 export async function progressOf(api: ClusterApi): Promise<Progress> {
-  const { code, body } = await api.ask("GET", `${PLACE}/${NAME}`);
+  const { code, body } = await api.ask("GET", `${COLLECTION_PATH}/${NAME}`);
   if (code === 404)
     throw new UserError(
       "no lab has been started in this cluster: see `mockube lab list`, and start one with `mockube lab start NAME`",
@@ -95,10 +95,15 @@ export const stepIn = ({ metadata, data }: ConfigMap): Pick<Progress, "step" | "
 
 export async function saveProgress(api: ClusterApi, { score, ...progress }: Progress): Promise<void> {
   const data = Object.fromEntries(Object.entries(progress).map(([name, value]) => [name, String(value)]));
-  if (score) data.score = writtenScore(score);
+  if (score) data.score = formatScore(score);
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: NAME }, data };
   await requireSuccess(
-    api.ask("PATCH", `${PLACE}/${NAME}?fieldManager=mockube-lab&force=true`, object, "application/apply-patch+yaml"),
+    api.ask(
+      "PATCH",
+      `${COLLECTION_PATH}/${NAME}?fieldManager=mockube-lab&force=true`,
+      object,
+      "application/apply-patch+yaml",
+    ),
   );
 }
 
@@ -118,17 +123,17 @@ export function keepProgress({ informers }: Pick<Cluster, "informers">, api: Clu
 }
 
 /** Makes the snapshot to which `reset` returns. */
-export async function markStep(api: ClusterApi): Promise<void> {
+export async function snapshotStep(api: ClusterApi): Promise<void> {
   await api.ask("DELETE", `/mockube/snapshots?name=${SNAPSHOT}`);
   await requireSuccess(api.ask("POST", `/mockube/snapshots?name=${SNAPSHOT}`));
 }
 
 /** Whether that snapshot exists. It does not if the process was killed while the step began. */
-export async function isMarked(api: ClusterApi): Promise<boolean> {
+export async function hasStepSnapshot(api: ClusterApi): Promise<boolean> {
   const { snapshots } = await requireSuccess(api.ask("GET", "/mockube/snapshots"));
   return snapshots.some(({ name }: { name: string }) => name === SNAPSHOT);
 }
 
-export async function backToStep(api: ClusterApi): Promise<void> {
+export async function restoreStep(api: ClusterApi): Promise<void> {
   await requireSuccess(api.ask("POST", `/mockube/snapshots/restore?name=${SNAPSHOT}`));
 }

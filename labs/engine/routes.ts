@@ -4,13 +4,13 @@ import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { CheckResult, ExamSummary, LabCourse } from "../../ui/lab/state.js";
 import type { CheckFailure } from "./check.js";
-import { checkStep, finishExam, goOn, goTo, nextHint, restartStep, solutions } from "./course.js";
+import { checkStep, finishExam, goTo, nextHint, nextStep, restartStep, solutions } from "./course.js";
 import { minutesLeft } from "./exam.js";
-import { inLanguage, type Lab, placeOf, wordsAt } from "./format.js";
+import { inLanguage, type Lab, labReference, wordsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
 import { type LabSession, localized, stepAt, whyOf } from "./steps.js";
 
-interface LabPlace {
+interface LabRouteOptions {
   /** The lab and its current progress. */
   readonly session: () => Promise<LabSession>;
   /** Whether the lab's language was set with `--language`. Otherwise, a page starts in that of the browser. */
@@ -25,7 +25,7 @@ interface LabPlace {
   readonly reset?: (session: LabSession) => Promise<LabSession>;
 }
 
-async function courseOf(session: LabSession, { terminal, after, isLanguageSet }: LabPlace): Promise<LabCourse> {
+async function courseOf(session: LabSession, { terminal, after, isLanguageSet }: LabRouteOptions): Promise<LabCourse> {
   const { lab } = session;
   const progress = localized(session);
   const { title, intro, steps } = inLanguage(lab, progress.language);
@@ -45,12 +45,12 @@ async function courseOf(session: LabSession, { terminal, after, isLanguageSet }:
           exam: {
             minutesLeft: minutesLeft(lab, progress),
             finished: progress.finished > 0,
-            tasks: steps.map((one) => one.title),
+            tasks: steps.map((task) => task.title),
           },
         }
       : {}),
     ...(next ? { next: { name: next.name, title: inLanguage(next, progress.language).title } } : {}),
-    ...(after ? { again: `mockube lab start ${placeOf(lab)} --again` } : {}),
+    ...(after ? { again: `mockube lab start ${labReference(lab)} --again` } : {}),
     terminal,
     language: progress.language,
     languages: [...lab.words.keys()],
@@ -101,36 +101,36 @@ export const languageIn = (query: URLSearchParams): string | undefined =>
   /^[a-z]{2}$/.exec(query.get("language") ?? "")?.[0];
 
 /** Each route responds in the language of its `language` parameter, or else in that of the lab. */
-export function labRoutes(place: LabPlace): ControlRoutes {
-  const { onChecked, reset = restartStep } = place;
+export function labRoutes(options: LabRouteOptions): ControlRoutes {
+  const { onChecked, reset = restartStep } = options;
   const lastCheck = createLastCheck();
   const session = async (query: URLSearchParams): Promise<LabSession> => ({
-    ...(await place.session()),
+    ...(await options.session()),
     language: languageIn(query),
   });
-  async function course(one: LabSession): Promise<LabCourse> {
-    const checked = await lastCheck.resultFor(one);
-    return { ...(await courseOf(one, place)), ...(checked ? { checked } : {}) };
+  async function course(current: LabSession): Promise<LabCourse> {
+    const checked = await lastCheck.resultFor(current);
+    return { ...(await courseOf(current, options)), ...(checked ? { checked } : {}) };
   }
   return {
     "GET lab": async (query) => course(await session(query)),
     async "POST lab/check"(query) {
-      const one = await session(query);
-      const failures = await checkStep(one);
-      lastCheck.record(one, failures);
+      const current = await session(query);
+      const failures = await checkStep(current);
+      lastCheck.record(current, failures);
       // in the language of the lab, which is that of the teacher's board
-      const messages = wordsAt(one.lab, one.progress)?.missing;
+      const messages = wordsAt(current.lab, current.progress)?.missing;
       onChecked?.(failures.map(({ check }) => messages?.get(check.name) ?? check.name));
-      return (await lastCheck.resultFor(one)) as CheckResult;
+      return (await lastCheck.resultFor(current)) as CheckResult;
     },
     "POST lab/hint": async (query) => nextHint(await session(query)),
     "GET lab/solution": async (query) => ({ commands: solutionText(await session(query)) }),
     async "POST lab/next"(query) {
-      const one = await session(query);
-      const failures = !one.lab.exam && stepAt(one) ? await checkStep(one) : [];
-      if (failures.length === 0) return course(await goOn(one));
-      lastCheck.record(one, failures);
-      throw new UserError(phrasesFor(localized(one)).notDone);
+      const current = await session(query);
+      const failures = !current.lab.exam && stepAt(current) ? await checkStep(current) : [];
+      if (failures.length === 0) return course(await nextStep(current));
+      lastCheck.record(current, failures);
+      throw new UserError(phrasesFor(localized(current)).notDone);
     },
     "POST lab/step": async (query) =>
       course(await goTo(await session(query), Number(requiredParameter(query, "number")))),

@@ -9,11 +9,11 @@ import { environmentFor } from "../../cluster/identity/environment.js";
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
 import { quote } from "../../testing/process/shell-quote.js";
-import { type ClusterPage, mustBeFree, openPage } from "../../ui/server/index.js";
+import { assertPortFree, type ClusterPage, openPage } from "../../ui/server/index.js";
 import { type ShellInvocation, terminalsFor } from "../../ui/server/terminal.js";
 import { labAfter, sessionWith } from "./course.js";
 import { stateFolder } from "./done.js";
-import { findLab, type Lab, layOut } from "./format.js";
+import { copyLabFiles, findLab, type Lab } from "./format.js";
 import { firstStep, keepProgress, type Progress, progressOf, saveProgress } from "./progress.js";
 import { labRoutes } from "./routes.js";
 import { shellFor } from "./shell.js";
@@ -75,7 +75,7 @@ export async function openLab(
   const lab = await findLab(name);
   const folder = path.resolve(state ?? stateFolder(lab));
   // before anything is discarded
-  if (pagePort !== undefined) await mustBeFree({ port: pagePort });
+  if (pagePort !== undefined) await assertPortFree({ port: pagePort });
   if (again) await discardProgress(folder);
   await makeFolder(folder);
   const desk = path.join(folder, "files");
@@ -97,7 +97,7 @@ export async function openLab(
     await cluster.stop();
   };
   try {
-    if (isNew) await layOut(lab, desk);
+    if (isNew) await copyLabFiles(lab, desk);
     const bin = await createBin(folder, executable);
     const PATH = [bin, process.env.PATH].join(path.delimiter);
     const env = { ...environmentFor(cluster, kubeconfig), PATH };

@@ -1,10 +1,10 @@
 /** What learners do in a lab, independent of the terminal. */
 import { UserError } from "../../client/user-error.js";
 import { type CheckFailure, failuresOf, type LabCheckContext, recordStart } from "./check.js";
-import { inTurnAt, run } from "./commands.js";
+import { run, withLimit } from "./commands.js";
 import type { Lab, StepDefinition } from "./format.js";
-import { wishOf } from "./get.js";
-import { type ExamScore, markStep, type Progress, saveProgress } from "./progress.js";
+import { parseGetArgs } from "./get.js";
+import { type ExamScore, type Progress, saveProgress, snapshotStep } from "./progress.js";
 
 /** A lab that a learner works on. */
 export interface LabSession extends LabCheckContext {
@@ -29,11 +29,11 @@ const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...ses
 export async function prepare(session: LabSession, step: number): Promise<void> {
   const { desk, lab } = session;
   const { before = "", namespace } = lab.steps[step] ?? {};
-  const anew = namespace
+  const recreate = namespace
     ? `kubectl delete namespace ${namespace} --ignore-not-found\nkubectl create namespace ${namespace}\n`
     : "";
-  if (anew || before) {
-    const { code, stderr } = await inTurnAt(desk, () => run(anew + before, desk));
+  if (recreate || before) {
+    const { code, stderr } = await withLimit(desk, () => run(recreate + before, desk));
     if (code !== 0) throw new UserError(`step ${step + 1} could not be prepared: ${stderr.trim()}`);
   }
   if (lab.steps[step]) await recordStart(lab.steps[step], atStep(session, step));
@@ -56,7 +56,7 @@ export async function begin(session: LabSession, step: number): Promise<LabSessi
     prepared: isPrepared ? prepared : [...prepared, step],
   };
   await saveProgress(api, progress);
-  await markStep(api);
+  await snapshotStep(api);
   return { ...session, progress };
 }
 
@@ -85,11 +85,11 @@ export async function scoreNow(session: LabSession): Promise<ExamScore> {
 /** What `mockube why` says about the object of a check. Undefined if it waits for nothing. */
 export async function whyOf(session: LabSession, { check }: CheckFailure): Promise<string | undefined> {
   const { api } = session;
-  const wish = check.get ? wishOf(check.get) : undefined;
-  if (!wish?.name) return undefined;
+  const request = check.get ? parseGetArgs(check.get) : undefined;
+  if (!request?.name) return undefined;
   const query = new URLSearchParams({
-    object: `${wish.type}/${wish.name}`,
-    namespace: wish.namespace ?? api.namespace,
+    object: `${request.type}/${request.name}`,
+    namespace: request.namespace ?? api.namespace,
     language: localized(session).language,
   });
   const { code, body } = await api.ask("GET", `/mockube/why?${query}`);

@@ -1,16 +1,16 @@
 import { h, render } from "preact";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Actions } from "../../ui/actions.js";
-import { type PageApi, PageRefusal } from "../../ui/api.js";
+import { type PageApi, PageRequestError } from "../../ui/api.js";
 import { startApp } from "../../ui/app.js";
-import { Film, type FilmChange } from "../../ui/film/film.js";
-import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/film/summary.js";
+import { Film, type FilmChange } from "../../ui/history/history.js";
+import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/history/summary.js";
 import { detailsOf } from "../../ui/inspect.js";
 import { Markdown } from "../../ui/lab/markdown.js";
 import type { LabCourse } from "../../ui/lab/state.js";
 import type { PageState } from "../../ui/state.js";
+import { en } from "../../ui/texts/en.js";
 import { Details } from "../../ui/views/details.js";
-import { en } from "../../ui/words/en.js";
 import { openBrowser, readAloud } from "./browser.js";
 
 const pod = (name: string, owner?: string): PodSummary => ({
@@ -49,7 +49,7 @@ class FakeServer implements PageApi {
   ask<T>(path: string): Promise<T> {
     this.asked.push(path);
     const answer = [...this.answers].find(([start]) => path.startsWith(start))?.[1];
-    return answer ? Promise.resolve(answer as T) : Promise.reject(new PageRefusal("there is nothing here", 404));
+    return answer ? Promise.resolve(answer as T) : Promise.reject(new PageRequestError("there is nothing here", 404));
   }
   async text(path: string): Promise<string> {
     this.asked.push(path);

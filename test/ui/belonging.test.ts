@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { keyOf, type ObjectSummary, type PodSummary, parseSummaryKey, summaryKey } from "../../ui/film/summary.js";
-import { belongingTo } from "../../ui/picture/belonging.js";
-import { ingressesIn } from "../../ui/picture/ingresses.js";
-import { relationsOf } from "../../ui/picture/relations.js";
-import { volumesIn } from "../../ui/picture/volumes.js";
+import { keyOf, type ObjectSummary, type PodSummary, parseSummaryKey, summaryKey } from "../../ui/history/summary.js";
+import { ingressesIn } from "../../ui/model/ingresses.js";
+import { relatedTo } from "../../ui/model/related.js";
+import { relationsOf } from "../../ui/model/relations.js";
+import { volumesIn } from "../../ui/model/volumes.js";
 
 const sceneOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
 const everywhere = () => true;
@@ -128,7 +128,7 @@ describe("what belongs to an object", () => {
     node("b"),
   );
   const namesOf = (key: string): string =>
-    [...belongingTo(scene, key)]
+    [...relatedTo(scene, key)]
       .map((one) => parseSummaryKey(one).name)
       .sort()
       .join(" ");
@@ -182,7 +182,7 @@ describe("what belongs to an object", () => {
     ["a workload that a policy lets through", summaryKey(api), "manages api-x; runsOn b; leadsTo limit"],
     ["a policy", summaryKey(policy), "leadsTo b db db-x; usedBy api"],
   ])("says how it belongs to %s", (_, key, told) => {
-    const others = [...belongingTo(limited, key)].filter((one) => one !== key).sort();
+    const others = [...relatedTo(limited, key)].filter((one) => one !== key).sort();
     const nameOf = (one: string): string => parseSummaryKey(one).name;
     expect(
       relationsOf(limited, key, others)

@@ -2,12 +2,12 @@ import { h, render } from "preact";
 import { act } from "preact/test-utils";
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Actions } from "../../ui/actions.js";
-import { Film } from "../../ui/film/film.js";
-import { type ObjectSummary, type PodSummary, type ServiceSummary, summaryKey } from "../../ui/film/summary.js";
+import { Film } from "../../ui/history/history.js";
+import { type ObjectSummary, type PodSummary, type ServiceSummary, summaryKey } from "../../ui/history/summary.js";
 import type { PageState } from "../../ui/state.js";
+import { en } from "../../ui/texts/en.js";
 import { Cluster } from "../../ui/views/cluster.js";
 import { Details } from "../../ui/views/details.js";
-import { en } from "../../ui/words/en.js";
 import { openBrowser, readAloud } from "./browser.js";
 
 const named = (name: string) => ({ namespace: "default", name });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { Film, type FilmChange } from "../../ui/film/film.js";
-import { momentsOf } from "../../ui/film/moments.js";
-import type { NodeObjectSummary } from "../../ui/film/summary.js";
+import { Film, type FilmChange } from "../../ui/history/history.js";
+import { momentsOf } from "../../ui/history/moments.js";
+import type { NodeObjectSummary } from "../../ui/history/summary.js";
 
 const node = (name: string, ready = true): NodeObjectSummary => ({ kind: "Node", namespace: "", name, ready });
 const change = (at: number, name: string, now?: NodeObjectSummary): FilmChange => ({ at, key: `Node//${name}`, now });

@@ -1,10 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { keyOf, type ObjectSummary, type PodSummary, type PolicySummary, summaryKey } from "../../ui/film/summary.js";
-import type { ShownReason } from "../../ui/film/told.js";
-import { belongingTo } from "../../ui/picture/belonging.js";
-import { mapsOf } from "../../ui/picture/map/map.js";
-import { pictureOf } from "../../ui/picture/picture.js";
-import { policiesIn } from "../../ui/picture/policies.js";
+import {
+  keyOf,
+  type ObjectSummary,
+  type PodSummary,
+  type PolicySummary,
+  summaryKey,
+} from "../../ui/history/summary.js";
+import type { ShownReason } from "../../ui/history/wait-reasons.js";
+import { mapsOf } from "../../ui/model/map/map.js";
+import { policiesIn } from "../../ui/model/policies.js";
+import { relatedTo } from "../../ui/model/related.js";
+import { pictureOf } from "../../ui/model/view-model.js";
 
 const sceneOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
 const everywhere = () => true;
@@ -342,11 +348,11 @@ describe("NetworkPolicies", () => {
   it("belong to the pods that they select", () => {
     const policy = to(app("db"), []);
     const all = new Map([...scene, [summaryKey(policy), policy]]);
-    expect([...belongingTo(all, summaryKey(policy))].sort()).toEqual([
+    expect([...relatedTo(all, summaryKey(policy))].sort()).toEqual([
       "NetworkPolicy/default/limit",
       "Node//node-0",
       "Pod/default/db",
     ]);
-    expect(belongingTo(all, keyOf("Pod", "default", "db")).has(summaryKey(policy))).toBe(true);
+    expect(relatedTo(all, keyOf("Pod", "default", "db")).has(summaryKey(policy))).toBe(true);
   });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { type ObjectSummary, type PodSummary, summaryKey, type WorkloadSummary } from "../../ui/film/summary.js";
-import { machinesOf } from "../../ui/picture/nodes.js";
-import { lookOf } from "../../ui/picture/pods.js";
-import { type ReasonSummary, summarizeReasons } from "../../ui/picture/reasons.js";
-import { answeringIn, podAt } from "../../ui/picture/services.js";
-import { groupsOf, waitingIn } from "../../ui/picture/workloads.js";
-import { en } from "../../ui/words/en.js";
+import { type ObjectSummary, type PodSummary, summaryKey, type WorkloadSummary } from "../../ui/history/summary.js";
+import { nodesOf } from "../../ui/model/nodes.js";
+import { lookOf } from "../../ui/model/pods.js";
+import { type ReasonSummary, summarizeReasons } from "../../ui/model/reasons.js";
+import { answeringIn, podAt } from "../../ui/model/services.js";
+import { groupsOf, waitingIn } from "../../ui/model/workloads.js";
+import { en } from "../../ui/texts/en.js";
 
 const sceneOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
 const everywhere = () => true;
@@ -115,7 +115,7 @@ describe("the picture of nodes and Services", () => {
       name: "n1",
       ready: true,
     });
-    expect(machinesOf(scene, everywhere).map(({ name, pods }) => `${name}: ${pods.map((one) => one.name)}`)).toEqual([
+    expect(nodesOf(scene, everywhere).map(({ name, pods }) => `${name}: ${pods.map((one) => one.name)}`)).toEqual([
       "n1: ",
       "n2: b",
       ": c",

@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { Film, type FilmChange } from "../../ui/film/film.js";
-import { failuresOf, MAX_MARKS, marksOf } from "../../ui/film/marks.js";
-import { lastSeries, stopsOf } from "../../ui/film/moments.js";
-import { playerOf } from "../../ui/film/player.js";
-import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/film/summary.js";
-import { reasonsAt, toldAt, withTold } from "../../ui/film/told.js";
-import { waitReason } from "../../ui/picture/reasons.js";
-import { storyOf } from "../../ui/picture/story.js";
+import { Film, type FilmChange } from "../../ui/history/history.js";
+import { failuresOf, MAX_MARKS, marksOf } from "../../ui/history/marks.js";
+import { lastSeries, stopsOf } from "../../ui/history/moments.js";
+import { createPlayer } from "../../ui/history/player.js";
+import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/history/summary.js";
+import { appendReasons, reasonsAt, recordedAt } from "../../ui/history/wait-reasons.js";
+import { summarizeChanges } from "../../ui/model/changes.js";
+import { waitReason } from "../../ui/model/reasons.js";
 import type { PageState } from "../../ui/state.js";
-import { en } from "../../ui/words/en.js";
+import { en } from "../../ui/texts/en.js";
 
 const named = (name: string) => ({ namespace: "default", name });
 const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
@@ -61,7 +61,7 @@ describe("what happened at a moment", () => {
     [20, 30, ["a", "web 1/2", "web 1 answers"]],
     [30, 40, ["c starting Pending"]],
   ])("between %i and %i", (from, moment, texts) => {
-    const { happenings, events } = storyOf(film, { from, moment, isShown: everywhere });
+    const { happenings, events } = summarizeChanges(film, { from, moment, isShown: everywhere });
     const said = happenings.map(({ name, look, status, answers }) =>
       [name, look, status, answers !== undefined && `${answers} answers`].filter(Boolean).join(" "),
     );
@@ -101,7 +101,7 @@ describe("a replay", () => {
       speed: 1,
       words: en,
     } as unknown as PageState;
-    const player = playerOf(
+    const player = createPlayer(
       () => state,
       (change) => {
         state = { ...state, ...change };
@@ -135,13 +135,13 @@ describe("the reasons of the past", () => {
     );
   const told = [100, 100, 200].reduce(
     (all, time, i) =>
-      withTold(all, { at: time, waits: new Map([["Pod/default/web", reason(`web is not Ready ${i}`)]]) }),
-    [] as ReturnType<typeof withTold>,
+      appendReasons(all, { at: time, waits: new Map([["Pod/default/web", reason(`web is not Ready ${i}`)]]) }),
+    [] as ReturnType<typeof appendReasons>,
   );
   it("are the last ones that the server gave before", () => {
-    expect(toldAt(told, 99).size).toBe(0);
-    expect(toldAt(told, 150).get("Pod/default/web")?.text).toBe("web is not Ready 1");
-    expect(toldAt(told).get("Pod/default/web")?.text).toBe("web is not Ready 2");
+    expect(recordedAt(told, 99).size).toBe(0);
+    expect(recordedAt(told, 150).get("Pod/default/web")?.text).toBe("web is not Ready 1");
+    expect(recordedAt(told).get("Pod/default/web")?.text).toBe("web is not Ready 2");
   });
   it("never contradict the picture: a text is old as soon as its pod changes", () => {
     const key = "Pod/default/web";

@@ -1,9 +1,9 @@
 import { afterEach, expect, it, vi } from "vitest";
 import type { PageApi } from "../../ui/api.js";
-import { type ObjectSummary, summaryKey } from "../../ui/film/summary.js";
-import type { WaitReasons } from "../../ui/film/told.js";
-import { lookForWaits } from "../../ui/waits.js";
-import { en } from "../../ui/words/en.js";
+import { type ObjectSummary, summaryKey } from "../../ui/history/summary.js";
+import type { WaitReasons } from "../../ui/history/wait-reasons.js";
+import { en } from "../../ui/texts/en.js";
+import { createWaitPoller } from "../../ui/waits.js";
 
 afterEach(() => void vi.useRealTimers());
 
@@ -21,7 +21,7 @@ it.each([
   };
   const server = { ask: async () => ({ reasons: [cause], text: "" }) } as unknown as PageApi;
   const told: WaitReasons[] = [];
-  const look = lookForWaits(server, (waits) => void told.push(waits));
+  const look = createWaitPoller(server, (waits) => void told.push(waits));
   for (let i = 0; i < 3; i++) {
     look(new Map([[summaryKey(web), web]]), () => true, en);
     await vi.advanceTimersByTimeAsync(1000);

@@ -1,14 +1,14 @@
 /** Starts the teacher's board, and follows the class. */
 import { render } from "preact";
-import { type PageApi, PageRefusal } from "../api.js";
+import { type PageApi, PageRequestError } from "../api.js";
 import { Notice } from "../views/notice.js";
 import { saveFile } from "./save-file.js";
 import type { Board, ResultsFile } from "./state.js";
 import { isFinished } from "./stuck.js";
+import { wordsFor } from "./texts.js";
 import { type BoardActions, BoardPage, type BoardState } from "./view.js";
-import { wordsFor } from "./words.js";
 
-const PAUSE_MS = 2000;
+const POLL_MS = 2000;
 
 /** Runs until the signal is aborted. */
 export function startBoard(root: HTMLElement, server: PageApi, signal = new AbortController().signal): void {
@@ -22,12 +22,12 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
   };
 
   /** False if the token is invalid. */
-  async function look(): Promise<boolean> {
+  async function refresh(): Promise<boolean> {
     try {
       const board = await server.ask<Board>("/board");
       set({ board, words: wordsFor(board.language), trouble: failure });
     } catch (error) {
-      if (error instanceof PageRefusal && error.code === 401) {
+      if (error instanceof PageRequestError && error.code === 401) {
         render(<Notice text={state.words.refused} />, root);
         return false;
       }
@@ -40,7 +40,7 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
     await request.catch((error: Error) => {
       failure = error.message;
     });
-    await look();
+    await refresh();
   }
   const actions: BoardActions = {
     reset({ id, name }) {
@@ -49,7 +49,7 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
     },
     start({ id, title }) {
       const board = state.board as Board;
-      const working = board.learners.filter((one) => one.hasCome && !isFinished(one, board)).length;
+      const working = board.learners.filter((learner) => learner.hasCome && !isFinished(learner, board)).length;
       if (!confirm(state.words.sureToStart(title, working, board.isExam))) return;
       set({ board: { ...board, isStarting: true } });
       void act(server.ask(`/board/start?${new URLSearchParams({ lab: id, round: String(board.round) })}`, {}));
@@ -57,9 +57,9 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
     retry: () => void act(server.ask("/board/retry", {})),
     download: () => void act(server.ask<ResultsFile>("/board/results").then(({ csv }) => saveFile("results.csv", csv))),
   };
-  async function follow(): Promise<void> {
-    while (!signal.aborted && (document.hidden || (await look())))
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+  async function poll(): Promise<void> {
+    while (!signal.aborted && (document.hidden || (await refresh())))
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
-  void follow();
+  void poll();
 }

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { Code, Markdown } from "../lab/markdown.js";
 import type { Kit } from "./state.js";
-import { wordsFor } from "./words.js";
+import { wordsFor } from "./texts.js";
 
 export const KUBECONFIG = "kubeconfig";
 

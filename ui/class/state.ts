@@ -56,7 +56,7 @@ export interface ResultsFile {
 }
 
 /** The answer to `POST door`: the token for a code, or nothing for a wrong one. */
-export interface DoorAnswer {
+export interface JoinResponse {
   readonly token?: string;
   /** There were too many wrong codes: the page tries again after this time. */
   readonly waitMs?: number;

@@ -1,7 +1,7 @@
 import type { Board, LearnerRow } from "./state.js";
 
-const CHECKS = 3;
-const TIMES = 2;
+const MAX_FAILED_CHECKS = 3;
+const STEP_TIME_FACTOR = 2;
 const MINUTE_MS = 60_000;
 
 export const isFinished = ({ step, exam }: LearnerRow, { steps }: Pick<Board, "steps">): boolean =>
@@ -14,5 +14,5 @@ export const isFinished = ({ step, exam }: LearnerRow, { steps }: Pick<Board, "s
 export function isStuck(learner: LearnerRow, { steps, minutes }: Pick<Board, "steps" | "minutes">): boolean {
   const { missing, vain, quietMs, hasCome } = learner;
   if (!hasCome || isFinished(learner, { steps }) || missing?.length === 0) return false;
-  return vain >= CHECKS || quietMs > (TIMES * minutes * MINUTE_MS) / steps;
+  return vain >= MAX_FAILED_CHECKS || quietMs > (STEP_TIME_FACTOR * minutes * MINUTE_MS) / steps;
 }

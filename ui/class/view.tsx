@@ -4,7 +4,7 @@ import { inline } from "../lab/markdown.js";
 import { ThemeButton } from "../views/theme.js";
 import type { Board, LearnerRow } from "./state.js";
 import { isFinished, isStuck } from "./stuck.js";
-import type { BoardWords } from "./words.js";
+import type { BoardWords } from "./texts.js";
 
 const MINUTE_MS = 60_000;
 
@@ -44,8 +44,8 @@ function LastCheck({ of, board, words }: Omit<LearnerProps, "actions">) {
   return (
     <td>
       <ul>
-        {missing.map((one) => (
-          <li key={one}>{inline(one)}</li>
+        {missing.map((message) => (
+          <li key={message}>{inline(message)}</li>
         ))}
       </ul>
     </td>
@@ -133,8 +133,8 @@ export interface BoardState {
 
 export function BoardPage({ words, board, trouble, actions }: BoardState & Pick<LearnerProps, "actions">) {
   const learners = board?.learners ?? [];
-  const done = learners.filter((one) => board && isFinished(one, board)).length;
-  const stuck = learners.filter((one) => board && isStuck(one, board)).length;
+  const done = learners.filter((learner) => board && isFinished(learner, board)).length;
+  const stuck = learners.filter((learner) => board && isStuck(learner, board)).length;
   return (
     <>
       <header>

@@ -1,9 +1,9 @@
-import type { Words } from "../words/index.js";
+import type { Words } from "../texts/index.js";
 import { inline } from "./markdown.js";
-import type { ExamSummary as Reached } from "./state.js";
+import type { ExamSummary as ExamSummary } from "./state.js";
 
 interface ResultProps {
-  readonly of: Reached;
+  readonly of: ExamSummary;
   /** The command that begins the exam again, if the learner can. */
   readonly again: string | undefined;
   readonly words: Words;
@@ -27,8 +27,8 @@ export const Result = ({ of: { steps, points, all, passed, pass }, again, words 
           {isNotBegun && ` · ${words.notBegun}`}
           {missing.length > 0 && (
             <ul>
-              {missing.map((one) => (
-                <li key={one}>{inline(one)}</li>
+              {missing.map((message) => (
+                <li key={message}>{inline(message)}</li>
               ))}
             </ul>
           )}

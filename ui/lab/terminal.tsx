@@ -1,6 +1,6 @@
 import { useEffect, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import type { Words } from "../words/index.js";
+import type { Words } from "../texts/index.js";
 import type { TerminalTabs } from "./terminals.js";
 
 interface ScreenProps {

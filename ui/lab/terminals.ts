@@ -45,7 +45,7 @@ export function terminalTabs(
     showTerminal,
     closeTerminal(id) {
       const { ids, shown } = get().terminals;
-      const rest = ids.filter((one) => one !== id);
+      const rest = ids.filter((other) => other !== id);
       const last = rest.at(-1);
       if (last !== undefined) showTerminal(id === shown ? last : shown, rest);
     },

@@ -2,7 +2,7 @@
 import type { ComponentChild, ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import type { Words } from "../words/index.js";
+import type { Words } from "../texts/index.js";
 import { Code, inline, Markdown } from "./markdown.js";
 import { Result } from "./result.js";
 import type { LabState } from "./state.js";

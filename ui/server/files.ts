@@ -12,7 +12,7 @@ const TYPES: Readonly<Record<string, string>> = { ".html": "text/html", ".js": "
 interface PageFile {
   readonly type: string;
   readonly plain: Buffer;
-  readonly small: () => Buffer | Promise<Buffer>;
+  readonly gzipped: () => Buffer | Promise<Buffer>;
 }
 
 let files: ReadonlyMap<string, PageFile> | undefined;
@@ -22,28 +22,28 @@ function readAll(): ReadonlyMap<string, PageFile> {
   for (const name of readdirSync(FOLDER)) {
     const plain = readFileSync(new URL(name, FOLDER));
     const type = `${TYPES[path.extname(name)]}; charset=utf-8`;
-    all.set(name === "index.html" ? "/" : `/${name}`, { type, plain, small: loadOnce(() => promisify(gzip)(plain)) });
+    all.set(name === "index.html" ? "/" : `/${name}`, { type, plain, gzipped: loadOnce(() => promisify(gzip)(plain)) });
   }
   return all;
 }
 
-export function fileAt(place: string): PageFile | undefined {
+export function fileAt(pathname: string): PageFile | undefined {
   files ??= readAll();
-  return files.get(place);
+  return files.get(pathname);
 }
 
 /** Sends the compressed file to browsers that accept it, for slow networks. */
 export async function sendFile(
-  { type, plain, small }: PageFile,
+  { type, plain, gzipped }: PageFile,
   { headers }: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const isSmall = /\bgzip\b/.test(String(headers["accept-encoding"]));
+  const acceptsGzip = /\bgzip\b/.test(String(headers["accept-encoding"]));
   response
     .writeHead(200, {
       "content-type": type,
       vary: "accept-encoding",
-      ...(isSmall ? { "content-encoding": "gzip" } : {}),
+      ...(acceptsGzip ? { "content-encoding": "gzip" } : {}),
     })
-    .end(isSmall ? await small() : plain);
+    .end(acceptsGzip ? await gzipped() : plain);
 }

@@ -5,7 +5,7 @@ import os from "node:os";
 import { isUnspecifiedAddress } from "../../cluster/identity/certificate-names.js";
 
 /** The host name without its port, as browsers write it. */
-const nameIn = (host: string): string =>
+const hostnameOf = (host: string): string =>
   URL.canParse(`http://${host}`) ? new URL(`http://${host}`).hostname.replace(/\.$/, "") : "";
 
 /**
@@ -13,8 +13,8 @@ const nameIn = (host: string): string =>
  * machine (DNS rebinding), but not an IP address. A page that is open to other machines accepts the names by which they
  * reach it.
  */
-export function isNameOf(host: string, asked = ""): boolean {
-  const name = nameIn(asked);
+export function isAllowedHost(host: string, header = ""): boolean {
+  const name = hostnameOf(header);
   const own = ["localhost", host.toLowerCase(), os.hostname().toLowerCase()];
   return (
     isUnspecifiedAddress(host) ||
@@ -28,5 +28,5 @@ export function isNameOf(host: string, asked = ""): boolean {
  * Whether a page of another site sent the request. The browser would hide the answer from it, but the request itself
  * could change something.
  */
-export const isFromElsewhere = ({ headers: { origin, host } }: IncomingMessage): boolean =>
+export const isCrossOrigin = ({ headers: { origin, host } }: IncomingMessage): boolean =>
   origin !== undefined && origin !== `http://${host}`;

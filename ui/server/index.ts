@@ -4,12 +4,12 @@ import type { Cluster } from "../../cluster/index.js";
 import { listenTcp } from "../../cluster/network/tcp-listener.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { NoCourse } from "../lab/state.js";
-import { type FilmStream, follow } from "./films.js";
+import { type FilmStream, recordHistory } from "./history.js";
 import { openPages, type PageSite, sitesBy } from "./server.js";
 import type { Terminals } from "./terminal.js";
 
 /** The default port of the page; any free port if it is in use. */
-const USUAL_PORT = 6480;
+const DEFAULT_PORT = 6480;
 
 export interface ClusterPage {
   readonly url: string;
@@ -29,18 +29,18 @@ interface ClusterSite extends PageSite {
 
 /** What the page of a cluster shows. The cluster is followed from the first request on. */
 export function siteOfCluster(cluster: Cluster, more: ControlRoutes = {}): ClusterSite {
-  let following: FilmStream | undefined;
+  let stream: FilmStream | undefined;
   return {
     cluster,
     routes: {
       "GET lab": (): NoCourse => ({}),
       ...more,
       "GET film": () => {
-        following ??= follow(cluster);
-        return following.lines();
+        stream ??= recordHistory(cluster);
+        return stream.lines();
       },
     },
-    stop: () => following?.stop(),
+    stop: () => stream?.stop(),
   };
 }
 
@@ -55,7 +55,7 @@ interface PageSettings {
 /**
  * Checks the port before the cluster starts, so that a start does not fail at the end. Error: the operating system's.
  */
-export async function mustBeFree({ host = "127.0.0.1", port = 0 }: PageSettings): Promise<void> {
+export async function assertPortFree({ host = "127.0.0.1", port = 0 }: PageSettings): Promise<void> {
   (await listenTcp(host, port, (socket) => socket.destroy())).close();
 }
 
@@ -66,7 +66,7 @@ export async function openPage(
   const token = pageToken(cluster);
   const site = { ...siteOfCluster(cluster, more), terminals };
   const open = (at: number) => openPages(host, at, sitesBy([[token, () => site]]));
-  const pages = await open(port ?? USUAL_PORT).catch((error: NodeJS.ErrnoException) => {
+  const pages = await open(port ?? DEFAULT_PORT).catch((error: NodeJS.ErrnoException) => {
     if (port !== undefined || error.code !== "EADDRINUSE") throw error;
     return open(0);
   });

@@ -9,7 +9,7 @@ import type { Cluster } from "../../cluster/index.js";
 import { ApiError } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import { fileAt, sendFile } from "./files.js";
-import { isFromElsewhere, isNameOf } from "./hosts.js";
+import { isAllowedHost, isCrossOrigin } from "./hosts.js";
 import { acceptSockets } from "./sockets.js";
 import type { Terminals } from "./terminal.js";
 
@@ -103,11 +103,11 @@ export async function openPages(host: string, port: number, siteOf: SiteFinder):
       );
       if (!site)
         return answer(response, 401, { message: "this link does not work any more: `mockube ui` opens a new one" });
-      if (!isNameOf(host, request.headers.host))
+      if (!isAllowedHost(host, request.headers.host))
         return answer(response, 403, {
           message: "the web UI is not served at this address: `mockube ui` prints its URL",
         });
-      if (isFromElsewhere(request)) return answer(response, 403, { message: "cross-origin requests are not allowed" });
+      if (isCrossOrigin(request)) return answer(response, 403, { message: "cross-origin requests are not allowed" });
       await serve(site, request, response, url);
     } catch (error) {
       if (response.headersSent) response.destroy();

@@ -3,11 +3,11 @@ import type { Server } from "node:http";
 import { unescape as percentDecode } from "node:querystring";
 import type { WebSocketServer } from "ws";
 import { SOCKET_PROTOCOL } from "../terminal/protocol.js";
-import { isFromElsewhere, isNameOf } from "./hosts.js";
+import { isAllowedHost, isCrossOrigin } from "./hosts.js";
 import type { SiteFinder } from "./server.js";
 
 /** More than a user pastes into a terminal. */
-const MOST_MESSAGE_BYTES = 1024 * 1024;
+const MAX_MESSAGE_BYTES = 1024 * 1024;
 
 /** Returns a function that closes all connections. */
 export function acceptSockets(server: Server, host: string, siteOf: SiteFinder): () => void {
@@ -15,14 +15,14 @@ export function acceptSockets(server: Server, host: string, siteOf: SiteFinder):
   server.on("upgrade", async (request, connection, head) => {
     const [protocol, token = ""] = (request.headers["sec-websocket-protocol"] ?? "").split(/, */);
     const { terminals } = siteOf(percentDecode(token), request.socket.remoteAddress ?? "") ?? {};
-    const isOurs = isNameOf(host, request.headers.host) && !isFromElsewhere(request);
-    if (!terminals || protocol !== SOCKET_PROTOCOL || request.url !== "/terminal" || !isOurs)
+    const isSameOrigin = isAllowedHost(host, request.headers.host) && !isCrossOrigin(request);
+    if (!terminals || protocol !== SOCKET_PROTOCOL || request.url !== "/terminal" || !isSameOrigin)
       return connection.end("HTTP/1.1 403 Forbidden\r\n\r\n");
     connection.on("error", () => {});
     const { WebSocketServer } = await import("ws");
     sockets ??= new WebSocketServer({
       noServer: true,
-      maxPayload: MOST_MESSAGE_BYTES,
+      maxPayload: MAX_MESSAGE_BYTES,
       handleProtocols: () => SOCKET_PROTOCOL,
     });
     sockets.handleUpgrade(request, connection, head, terminals);

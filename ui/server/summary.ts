@@ -41,7 +41,7 @@ import {
 import { REVISION } from "../../controllers/deployment/annotations.js";
 import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import { isStopped } from "../../kubelet/node/status.js";
-import { keyOf, type ObjectSummary, type SummaryBase, type WorkloadSummary } from "../film/summary.js";
+import { keyOf, type ObjectSummary, type SummaryBase, type WorkloadSummary } from "../history/summary.js";
 
 function summarizeMetadata({ metadata }: ApiObject): SummaryBase {
   const { namespace = "", name = "", ownerReferences = [], deletionTimestamp } = metadata;
@@ -179,7 +179,7 @@ function summarizeEvent(event: Event): ObjectSummary {
 const portText = ({ port, protocol }: { port: number; protocol?: string }): string => `${port}/${protocol ?? "TCP"}`;
 
 /** The resources that the page shows, and how each object is reduced. */
-export const SEEN: readonly {
+export const WATCHED_RESOURCES: readonly {
   readonly resource: ResourceRef;
   glimpse(object: ApiObject): ObjectSummary;
 }[] = [

@@ -5,11 +5,11 @@ import type { TerminalMessage } from "../terminal/protocol.js";
 export type Terminals = (socket: WebSocket) => void;
 
 /** The most characters on their way to the page. The shell waits for a slow page, so that Ctrl-C takes effect soon. */
-const MOST_UNREAD = 128 * 1024;
+const MAX_UNACKNOWLEDGED = 128 * 1024;
 
 /** A shell with a terminal. */
 export interface TerminalShell {
-  onData(hear: (text: string) => void): unknown;
+  onData(listener: (text: string) => void): unknown;
   onExit(done: () => void): unknown;
   write(keys: string): void;
   resize(columns: number, rows: number): void;
@@ -21,19 +21,19 @@ export interface TerminalShell {
 }
 
 /** Connects a page with a shell until one of them ends. */
-export function joinPage(socket: WebSocket, shell: TerminalShell): void {
+export function attachShell(socket: WebSocket, shell: TerminalShell): void {
   let unread = 0;
   shell.onData((text) => {
     socket.send(text);
     unread += text.length;
-    if (unread > MOST_UNREAD) shell.pause();
+    if (unread > MAX_UNACKNOWLEDGED) shell.pause();
   });
   shell.onExit(() => socket.close());
   const handle = (message: TerminalMessage): void => {
     if ("keys" in message) shell.write(message.keys);
     else if ("read" in message) {
       unread -= message.read;
-      if (unread <= MOST_UNREAD) shell.resume();
+      if (unread <= MAX_UNACKNOWLEDGED) shell.resume();
     } else shell.resize(message.columns, message.rows);
   };
   socket.on("error", () => {});
@@ -61,5 +61,5 @@ export async function terminalsFor(
 ): Promise<Terminals | undefined> {
   const library = await import("@lydell/node-pty").catch(() => undefined);
   if (!library) return undefined;
-  return (socket) => joinPage(socket, library.spawn(command, args, { name: "xterm-256color", cwd: folder, env }));
+  return (socket) => attachShell(socket, library.spawn(command, args, { name: "xterm-256color", cwd: folder, env }));
 }

@@ -1,7 +1,7 @@
 /** The terminal of the page. It is loaded only for a lab, because the library is larger than the rest of the page. */
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
-import type { Words } from "../words/index.js";
+import type { Words } from "../texts/index.js";
 import type { TerminalMessage } from "./protocol.js";
 
 export interface TerminalScreen {
@@ -27,7 +27,7 @@ interface ScreenOptions {
  * Accepts text that is not typed with a key, for example from an emoji menu. In screen reader mode, the library ignores
  * such text (CoreBrowserTerminal _inputEvent).
  */
-function takeText(terminal: Terminal): void {
+function acceptInsertedText(terminal: Terminal): void {
   let isTyped = false;
   const field = terminal.textarea as HTMLTextAreaElement;
   field.addEventListener("keydown", () => {
@@ -48,7 +48,7 @@ const DELETE_LINE = "\x15";
 const LEAVE_FULL_SCREEN = "\x1b[?1049l\x1b[!p";
 
 /** Opens a terminal. After its shell has ended, the next key starts another one. */
-export function openScreen(place: HTMLElement, { connect, words, onInput }: ScreenOptions): TerminalScreen {
+export function openScreen(element: HTMLElement, { connect, words, onInput }: ScreenOptions): TerminalScreen {
   const terminal = new Terminal({
     // always dark, because programs choose their colours for a dark terminal
     theme: { background: "#111418", foreground: "#e6e9ed" },
@@ -60,15 +60,15 @@ export function openScreen(place: HTMLElement, { connect, words, onInput }: Scre
   });
   const fit = new FitAddon();
   terminal.loadAddon(fit);
-  terminal.open(place);
+  terminal.open(element);
   terminal.textarea?.setAttribute("aria-label", words().terminal);
   // the tab key goes to the shell, so Shift+Tab leaves the terminal for keyboard users
   terminal.attachCustomKeyEventHandler(({ key, shiftKey }) => !(key === "Tab" && shiftKey));
-  takeText(terminal);
+  acceptInsertedText(terminal);
   // not onData, which also reports the terminal's own answers to the shell
-  for (const type of ["keydown", "input", "paste"]) place.addEventListener(type, onInput, { capture: true });
+  for (const type of ["keydown", "input", "paste"]) element.addEventListener(type, onInput, { capture: true });
   const refit = (): void => {
-    if (!place.hidden) fit.fit();
+    if (!element.hidden) fit.fit();
   };
   refit();
 
@@ -78,22 +78,22 @@ export function openScreen(place: HTMLElement, { connect, words, onInput }: Scre
   /** Whether the last input came from `paste`, and is therefore still at the prompt. */
   let hasPasted = false;
   /** The input before the shell is connected. */
-  let early: TerminalMessage[] = [];
-  function say(said: TerminalMessage): void {
-    if (shell?.readyState === WebSocket.OPEN) shell.send(JSON.stringify(said));
-    else early.push(said);
+  let queued: TerminalMessage[] = [];
+  function send(message: TerminalMessage): void {
+    if (shell?.readyState === WebSocket.OPEN) shell.send(JSON.stringify(message));
+    else queued.push(message);
   }
-  const saySize = (): void => say({ columns: terminal.cols, rows: terminal.rows });
+  const sendSize = (): void => send({ columns: terminal.cols, rows: terminal.rows });
 
   /** Resolves with the first prompt: if text were inserted earlier, the shell would run it at once. */
   function begin(): Promise<void> {
     if (terminal.buffer.active.type === "alternate") terminal.write(LEAVE_FULL_SCREEN);
     const socket = connect();
     shell = socket;
-    early = [];
+    queued = [];
     socket.onopen = () => {
-      saySize();
-      for (const said of early) say(said);
+      sendSize();
+      for (const message of queued) send(message);
     };
     socket.onclose = () => {
       shell = undefined;
@@ -103,7 +103,7 @@ export function openScreen(place: HTMLElement, { connect, words, onInput }: Scre
       socket.onmessage = ({ data }: { data: string }) =>
         terminal.write(data, () => {
           marksPrompt ||= terminal.modes.bracketedPasteMode;
-          say({ read: data.length });
+          send({ read: data.length });
           resolve();
         });
     });
@@ -111,13 +111,13 @@ export function openScreen(place: HTMLElement, { connect, words, onInput }: Scre
   let prompt = begin();
   terminal.onData((keys) => {
     hasPasted = false;
-    if (shell) return say({ keys });
+    if (shell) return send({ keys });
     prompt = begin();
     // text is the start of a command, but a key such as Ctrl-D would end the new shell, too
-    if (keys >= " ") say({ keys });
+    if (keys >= " ") send({ keys });
   });
   function insert(text: string): void {
-    if (hasPasted) say({ keys: DELETE_LINE });
+    if (hasPasted) send({ keys: DELETE_LINE });
     terminal.paste(text);
     hasPasted = true;
   }
@@ -127,16 +127,16 @@ export function openScreen(place: HTMLElement, { connect, words, onInput }: Scre
     if (isFullScreen()) event.preventDefault();
   };
   addEventListener("beforeunload", protectEditor);
-  terminal.onResize(saySize);
+  terminal.onResize(sendSize);
   const sizes = new ResizeObserver(refit);
-  sizes.observe(place);
+  sizes.observe(element);
   return {
     paste(text) {
       if (!shell) prompt = begin();
       if (text) void prompt.then(() => insert(text));
       terminal.focus();
       // on a phone, the terminal may be far from the button
-      place.scrollIntoView({ block: "nearest" });
+      element.scrollIntoView({ block: "nearest" });
     },
     isFullScreen,
     isBusy: () => shell !== undefined && marksPrompt && !terminal.modes.bracketedPasteMode,

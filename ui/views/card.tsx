@@ -1,11 +1,11 @@
-import { keyOf, parseSummaryKey } from "../film/summary.js";
-import type { PodNotes } from "../picture/notes.js";
-import { SIGNS } from "../picture/pods.js";
-import type { PodSlot } from "../picture/workloads.js";
-import type { Words } from "../words/index.js";
-import { Choose } from "./choose.js";
+import { keyOf, parseSummaryKey } from "../history/summary.js";
+import type { PodNotes } from "../model/notes.js";
+import { SYMBOLS } from "../model/pods.js";
+import type { PodSlot } from "../model/workloads.js";
+import type { Words } from "../texts/index.js";
 import { List } from "./list.js";
 import { Notes } from "./notes.js";
+import { ObjectButton } from "./object-button.js";
 
 /** The state of the pod: a short text of the page's own, or kubectl's status if something is wrong. */
 export function stateText({ look, pod }: Pick<PodSlot, "look" | "pod">, words: Words): string {
@@ -30,12 +30,12 @@ export function Card({ of: slot, notes, words }: CardProps) {
   const { namespace } = parseSummaryKey(key);
   return (
     <li class={`slot ${look}`}>
-      <Choose of={key} class="pod">
+      <ObjectButton of={key} class="pod">
         <span class="sign" aria-hidden="true">
-          {SIGNS[look]}
+          {SYMBOLS[look]}
         </span>
         <strong class="pod-name">{name}</strong> <span class="state">{stateText(slot, words)}</span>
-      </Choose>
+      </ObjectButton>
       <Notes of={notes} words={words} />
       <List class="facts">
         {pod && pod.restarts > 0 && <li class="restarts">{words.restarts(pod.restarts)}</li>}
@@ -45,9 +45,10 @@ export function Card({ of: slot, notes, words }: CardProps) {
             {nodeTrouble && ` (${words[nodeTrouble]})`}
           </li>
         )}
-        {claims.map((one) => (
-          <li key={one.name}>
-            PVC <Choose of={keyOf("PersistentVolumeClaim", namespace, one.name)}>{claimText(one)}</Choose>
+        {claims.map((claim) => (
+          <li key={claim.name}>
+            PVC{" "}
+            <ObjectButton of={keyOf("PersistentVolumeClaim", namespace, claim.name)}>{claimText(claim)}</ObjectButton>
           </li>
         ))}
       </List>

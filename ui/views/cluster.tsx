@@ -2,18 +2,18 @@
 import type { ComponentChild } from "preact";
 import { useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import { reasonsAt } from "../film/told.js";
+import { reasonsAt } from "../history/wait-reasons.js";
 import { Code } from "../lab/markdown.js";
-import { problemsIn, search } from "../picture/filter.js";
-import { countMaps } from "../picture/map/map.js";
-import { pictureOf, type ScenePicture } from "../picture/picture.js";
-import { type PageState, sceneOf, shows } from "../state.js";
+import { problemsIn, search } from "../model/filter.js";
+import { countMaps } from "../model/map/map.js";
+import { pictureOf, type ScenePicture } from "../model/view-model.js";
+import { namespaceFilter, type PageState, sceneOf } from "../state.js";
 import { loadChoice, saveChoice } from "../storage.js";
-import { Belonging } from "./choose.js";
+import { DnsQueryForm } from "./dns-query.js";
 import { Events, filterEvents, latestEvents } from "./events.js";
 import { NamespaceMaps } from "./map/map.js";
 import { Nodes } from "./nodes.js";
-import { Question } from "./question.js";
+import { RelatedKeys } from "./object-button.js";
 import { Roving, useRovingFocus } from "./roving.js";
 import { Services } from "./services.js";
 import { Toolbar, VIEWS, type ViewFilter, type ViewName } from "./toolbar.js";
@@ -25,7 +25,7 @@ const NO_FILTER: ViewFilter = { query: "", problemsOnly: false };
 /** The view survives a reload. */
 function useView(): readonly [ViewName, (view: ViewName) => void] {
   const [view, setView] = useState<ViewName>(
-    () => VIEWS.find((one) => one === loadChoice("sessionStorage", "view")) ?? "map",
+    () => VIEWS.find((name) => name === loadChoice("sessionStorage", "view")) ?? "map",
   );
   const show = (next: ViewName): void => {
     setView(next);
@@ -68,7 +68,7 @@ function useContent(view: ViewName, state: PageState, filter: ViewFilter): Compo
   const { film, namespace, details, words, told, moment } = state;
   const scene = sceneOf(state);
   // the present scene is changed in place
-  const picture = useMemo(() => pictureOf(scene, shows(state)), [scene, film.changes.at(-1), namespace]);
+  const picture = useMemo(() => pictureOf(scene, namespaceFilter(state)), [scene, film.changes.at(-1), namespace]);
   const selected = picture.services.find(({ key }) => key === details?.key);
   return useMemo(
     () => contentOf(view, state, { ...picture, selected }, filter),
@@ -123,7 +123,7 @@ export function Cluster({ state, actions }: ClusterProps) {
   useLayoutEffect(() => {
     panel.current?.parentElement?.scrollTo(0, 0);
   }, [view, filter]);
-  const belonging = useContext(Belonging);
+  const belonging = useContext(RelatedKeys);
   const clear = (): void => {
     setFilter(NO_FILTER);
     // the button that had the focus is about to disappear
@@ -134,7 +134,7 @@ export function Cluster({ state, actions }: ClusterProps) {
       <Toolbar view={view} filter={filter} words={state.words} onView={setView} onFilter={setFilter} />
       <div key={view} ref={panel} id="view" class="view" role="tabpanel" aria-labelledby={`tab-${view}`} {...roving}>
         <Roving.Provider value={true}>
-          {view === "services" && <Question state={state} actions={actions} />}
+          {view === "services" && <DnsQueryForm state={state} actions={actions} />}
           {content || <Empty view={view} state={state} filter={filter} onClear={clear} />}
         </Roving.Provider>
       </div>

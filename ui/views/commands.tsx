@@ -1,6 +1,6 @@
 import type { Actions } from "../actions.js";
-import { parseSummaryKey } from "../film/summary.js";
-import type { Words } from "../words/index.js";
+import { parseSummaryKey } from "../history/summary.js";
+import type { Words } from "../texts/index.js";
 
 interface CommandsProps {
   /** The key of an object of the cluster, whose names the API server has checked. */

@@ -1,5 +1,5 @@
 import { useRef, useState } from "preact/hooks";
-import type { Words } from "../words/index.js";
+import type { Words } from "../texts/index.js";
 import { Icon } from "./icon.js";
 
 /** The name of an object, with a button that copies it. */

@@ -1,41 +1,41 @@
 import { Fragment } from "preact";
 import { useContext } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import { type ObjectSummary, parseSummaryKey } from "../film/summary.js";
-import { lookOf } from "../picture/pods.js";
-import { relationsOf } from "../picture/relations.js";
-import { type Details as Known, type PageState, sceneOf } from "../state.js";
-import type { Words } from "../words/index.js";
-import { Belonging, Choose } from "./choose.js";
+import { type ObjectSummary, parseSummaryKey } from "../history/summary.js";
+import { lookOf } from "../model/pods.js";
+import { relationsOf } from "../model/relations.js";
+import { type Details as ObjectDetails, type PageState, sceneOf } from "../state.js";
+import type { Words } from "../texts/index.js";
 import { Commands } from "./commands.js";
 import { CopyName } from "./copy-name.js";
 import { EventList, latestEvents } from "./events.js";
 import { Icon } from "./icon.js";
 import { List } from "./list.js";
 import { Log } from "./log.js";
+import { ObjectButton, RelatedKeys } from "./object-button.js";
 import { PodFacts } from "./pod-facts.js";
 import { Reason } from "./reason.js";
 import { ServiceFacts } from "./service-facts.js";
 import { ShortName } from "./short-name.js";
 
 interface DetailsProps {
-  readonly of: Known;
+  readonly of: ObjectDetails;
   readonly state: PageState;
   readonly actions: Actions;
 }
 
 /** The most objects to name in each relation; on a large node, hundreds of pods belong to it. */
-const MOST = 20;
-const MOST_EVENTS = 30;
+const MAX_RELATED = 20;
+const MAX_EVENTS = 30;
 
 const SHORT_KINDS: Readonly<Record<string, string>> = { PersistentVolumeClaim: "PVC", PersistentVolume: "PV" };
 
 /**
  * The names of what belongs to the object, for users who do not see it light up: with a screen reader, or on a phone.
  */
-function Together({ of, state }: { readonly of: string; readonly state: PageState }) {
+function RelatedObjects({ of, state }: { readonly of: string; readonly state: PageState }) {
   const { words } = state;
-  const belonging = useContext(Belonging);
+  const belonging = useContext(RelatedKeys);
   const scene = sceneOf(state);
   const others = [...belonging].filter((key) => key !== of && scene.has(key));
   if (others.length === 0) return null;
@@ -48,16 +48,16 @@ function Together({ of, state }: { readonly of: string; readonly state: PageStat
             <dt>{words.relations[relation]}</dt>
             <dd>
               <List class="chips">
-                {keys.slice(0, MOST).map((key) => (
+                {keys.slice(0, MAX_RELATED).map((key) => (
                   <li key={key}>
-                    <Choose of={key} title={parseSummaryKey(key).name}>
+                    <ObjectButton of={key} title={parseSummaryKey(key).name}>
                       <ShortName of={key} scene={scene} />
-                    </Choose>{" "}
+                    </ObjectButton>{" "}
                     <small>{SHORT_KINDS[parseSummaryKey(key).kind] ?? parseSummaryKey(key).kind}</small>
                   </li>
                 ))}
               </List>
-              {keys.length > MOST && <span class="empty">{words.more(keys.length - MOST)}</span>}
+              {keys.length > MAX_RELATED && <span class="empty">{words.more(keys.length - MAX_RELATED)}</span>}
             </dd>
           </Fragment>
         ))}
@@ -67,7 +67,7 @@ function Together({ of, state }: { readonly of: string; readonly state: PageStat
 }
 
 /** That nothing is missing. A pod says this among its facts. */
-function Rest({ of, words }: { readonly of: ObjectSummary; readonly words: Words }) {
+function ReadyCount({ of, words }: { readonly of: ObjectSummary; readonly words: Words }) {
   if (of.kind === "Pod" || of.kind === "CronJob" || !("wanted" in of)) return null;
   return (
     <p class="answer">● {of.kind === "Job" ? words.doneOf(of.ready, of.wanted) : words.readyOf(of.ready, of.wanted)}</p>
@@ -82,8 +82,8 @@ export function Details({
 }: DetailsProps) {
   const { words, moment, film, lab } = state;
   const { kind, namespace, name } = parseSummaryKey(key);
-  const one = film.now.get(key);
-  const own = latestEvents(state, key).slice(0, MOST_EVENTS);
+  const object = film.now.get(key);
+  const own = latestEvents(state, key).slice(0, MAX_EVENTS);
   // the explanation and the YAML always show the present
   const present = moment !== undefined && <small> ({words.now})</small>;
   return (
@@ -103,16 +103,16 @@ export function Details({
         <small>{namespace && namespace !== "default" ? `${kind} · ${namespace}` : kind}</small>
       </h2>
       {gone && <p class="empty">{gone}</p>}
-      {one?.kind === "Pod" && <PodFacts of={one} containers={containers} scene={film.now} words={words} />}
-      {one?.kind === "Service" && <ServiceFacts of={one} scene={film.now} words={words} />}
-      {isAtRest && one && <Rest of={one} words={words} />}
+      {object?.kind === "Pod" && <PodFacts of={object} containers={containers} scene={film.now} words={words} />}
+      {object?.kind === "Service" && <ServiceFacts of={object} scene={film.now} words={words} />}
+      {isAtRest && object && <ReadyCount of={object} words={words} />}
       {why && !isAtRest && (
         <>
           <h3>
             {words.why}
             {present}
           </h3>
-          <Reason text={why} isFault={one?.kind === "Pod" && lookOf(one) === "failing"} />
+          <Reason text={why} isFault={object?.kind === "Pod" && lookOf(object) === "failing"} />
         </>
       )}
       {findings?.map((text) => (
@@ -123,9 +123,9 @@ export function Details({
           {sentence}
         </p>
       ))}
-      {lab?.course.terminal && one && <Commands of={key} words={words} type={actions.addTerminal} />}
-      {one?.kind === "Pod" && <Log key={key} of={key} pod={one} words={words} follow={actions.followLog} />}
-      <Together of={key} state={state} />
+      {lab?.course.terminal && object && <Commands of={key} words={words} type={actions.addTerminal} />}
+      {object?.kind === "Pod" && <Log key={key} of={key} pod={object} words={words} follow={actions.followLog} />}
+      <RelatedObjects of={key} state={state} />
       {own.length > 0 && (
         <>
           <h3>{words.events}</h3>

@@ -1,8 +1,8 @@
 import { Component } from "preact";
-import { areCounted, type PodLook, SIGNS } from "../picture/pods.js";
-import type { Words } from "../words/index.js";
-import { Choose } from "./choose.js";
+import { areCounted, type PodLook, SYMBOLS } from "../model/pods.js";
+import type { Words } from "../texts/index.js";
 import { List } from "./list.js";
+import { ObjectButton } from "./object-button.js";
 
 interface DotProps {
   readonly of: string;
@@ -20,9 +20,9 @@ class Dot extends Component<DotProps> {
     const label = `${name}: ${words.looks[look]}`;
     return (
       <li>
-        <Choose of={of} class={`dot ${look}`} aria-label={label} title={label}>
-          {SIGNS[look]}
-        </Choose>
+        <ObjectButton of={of} class={`dot ${look}`} aria-label={label} title={label}>
+          {SYMBOLS[look]}
+        </ObjectButton>
       </li>
     );
   }
@@ -50,7 +50,7 @@ export function Counts({ pods, words }: DotsProps) {
     <p class="counts">
       {[...counts].map(([look, count]) => (
         <span key={look} class={look}>
-          {SIGNS[look]} {count} {words.looks[look]}{" "}
+          {SYMBOLS[look]} {count} {words.looks[look]}{" "}
         </span>
       ))}
     </p>
@@ -58,7 +58,7 @@ export function Counts({ pods, words }: DotsProps) {
 }
 
 /** The most signs beside a count. */
-const MOST_PROBLEMS = 10;
+const MAX_PROBLEM_DOTS = 10;
 
 /** A sign for each pod. Too many are counted instead, and only some that are not ready keep theirs. */
 export function ManyPods({ pods, podsInView, words }: DotsProps & { readonly podsInView: number }) {
@@ -67,7 +67,7 @@ export function ManyPods({ pods, podsInView, words }: DotsProps & { readonly pod
   return (
     <>
       <Counts pods={pods} words={words} />
-      <Dots pods={problems.slice(0, MOST_PROBLEMS)} words={words} />
+      <Dots pods={problems.slice(0, MAX_PROBLEM_DOTS)} words={words} />
     </>
   );
 }

@@ -1,9 +1,9 @@
-import { type EventSummary, parseSummaryKey } from "../film/summary.js";
-import { matcherOf } from "../picture/filter.js";
-import { type PageState, sceneOf, shows } from "../state.js";
-import type { Words } from "../words/index.js";
-import { Choose } from "./choose.js";
+import { type EventSummary, parseSummaryKey } from "../history/summary.js";
+import { matcherOf } from "../model/filter.js";
+import { namespaceFilter, type PageState, sceneOf } from "../state.js";
+import type { Words } from "../texts/index.js";
 import { List } from "./list.js";
+import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 import { clockTime } from "./timeline.js";
 import type { ViewFilter } from "./toolbar.js";
@@ -11,14 +11,17 @@ import type { ViewFilter } from "./toolbar.js";
 const PAGE = 50;
 
 /** Normal Events of nodes are left out, because they would hide those of pods. */
-const isNews = ({ about, warning }: EventSummary): boolean => warning === true || !about.startsWith("Node/");
+const isNoteworthy = ({ about, warning }: EventSummary): boolean => warning === true || !about.startsWith("Node/");
 
 export function latestEvents(state: PageState, about?: string): EventSummary[] {
-  const isShown = shows(state);
+  const isShown = namespaceFilter(state);
   const events: EventSummary[] = [];
-  for (const one of sceneOf(state).values())
-    if (one.kind === "Event" && (about === undefined ? isShown(one.namespace) && isNews(one) : one.about === about))
-      events.push(one);
+  for (const event of sceneOf(state).values())
+    if (
+      event.kind === "Event" &&
+      (about === undefined ? isShown(event.namespace) && isNoteworthy(event) : event.about === about)
+    )
+      events.push(event);
   // reversed first, so that within one second the latest Event comes first
   return events.reverse().sort((a, b) => b.last - a.last);
 }
@@ -35,7 +38,7 @@ function Line({ last, about, warning, reason, message, count }: EventSummary) {
   const { name } = parseSummaryKey(about);
   return (
     <li class={warning ? "warning" : undefined}>
-      <time>{clockTime(last)}</time> {name === "" ? <span /> : <Choose of={about}>{name}</Choose>}
+      <time>{clockTime(last)}</time> {name === "" ? <span /> : <ObjectButton of={about}>{name}</ObjectButton>}
       {name !== "" && " "}
       <strong>
         {warning && "⚠\u00a0"}
@@ -49,8 +52,8 @@ function Line({ last, about, warning, reason, message, count }: EventSummary) {
 
 export const EventList = ({ events }: { readonly events: readonly EventSummary[] }) => (
   <List as="ol" class="list events">
-    {events.map((one) => (
-      <Line key={`${one.namespace}/${one.name}`} {...one} />
+    {events.map((event) => (
+      <Line key={`${event.namespace}/${event.name}`} {...event} />
     ))}
   </List>
 );

@@ -3,11 +3,11 @@ import type { Actions } from "../actions.js";
 import { offeredLanguages } from "../language.js";
 import type { PageState } from "../state.js";
 import { ThemeButton } from "./theme.js";
-import { StoryLine, TimeLine } from "./timeline.js";
+import { ChangeCaption, TimeLine } from "./timeline.js";
 
 function namespacesIn({ film, namespace }: PageState): string[] {
   const names = new Set<string>(namespace === "" ? [] : [namespace]);
-  for (const { namespace: one, kind } of film.now.values()) if (one !== "" && kind !== "Event") names.add(one);
+  for (const { namespace: name, kind } of film.now.values()) if (name !== "" && kind !== "Event") names.add(name);
   return [...names].sort();
 }
 
@@ -47,9 +47,9 @@ export function Header({ state, actions }: HeaderProps) {
         <span>{words.namespace}</span>
         <select value={namespace} onChange={(event) => actions.showNamespace(event.currentTarget.value)}>
           <option value="">{words.ownNamespaces}</option>
-          {namespacesIn(state).map((one) => (
-            <option key={one} value={one}>
-              {one}
+          {namespacesIn(state).map((name) => (
+            <option key={name} value={name}>
+              {name}
             </option>
           ))}
         </select>
@@ -60,7 +60,7 @@ export function Header({ state, actions }: HeaderProps) {
       <p role="status" class="trouble">
         {isLive ? "" : words.lost}
       </p>
-      {state.moment !== undefined && <StoryLine state={state} actions={actions} moment={state.moment} />}
+      {state.moment !== undefined && <ChangeCaption state={state} actions={actions} moment={state.moment} />}
     </header>
   );
 }

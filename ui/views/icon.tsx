@@ -1,6 +1,6 @@
 /** The signs of kinds: lines in a square of 16, drawn for this page. */
-import type { ServiceSummary } from "../film/summary.js";
-import { isHeadless } from "../picture/services.js";
+import type { ServiceSummary } from "../history/summary.js";
+import { isHeadless } from "../model/services.js";
 
 const CIRCLE = "M8 2.2a5.8 5.8 0 1 0 0 11.6a5.8 5.8 0 0 0 0-11.6";
 

@@ -1,8 +1,8 @@
-import type { IngressPicture, RoutePicture } from "../picture/ingresses.js";
+import type { IngressPicture, RoutePicture } from "../model/ingresses.js";
 import { namespaceShown, type PageState } from "../state.js";
-import type { Words } from "../words/index.js";
-import { Choose } from "./choose.js";
+import type { Words } from "../texts/index.js";
 import { List } from "./list.js";
+import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 
 const PAGE = 60;
@@ -16,7 +16,7 @@ const Route = ({ of: { from, to, name, isMissing }, words }: RouteProps) => (
   <li>
     <code>{from}</code>
     {to && " → "}
-    {to && <Choose of={to}>{name}</Choose>}
+    {to && <ObjectButton of={to}>{name}</ObjectButton>}
     {isMissing && <span class="nobody"> ({words.notThere})</span>}
   </li>
 );
@@ -28,13 +28,13 @@ interface IngressProps {
 
 const Ingress = ({ of: { key, ingress, routes }, state }: IngressProps) => (
   <li>
-    <Choose of={key} class="name">
+    <ObjectButton of={key} class="name">
       {ingress.name}
-    </Choose>{" "}
+    </ObjectButton>{" "}
     <small>{namespaceShown(state, ingress.namespace)}</small>
     <List class="routes">
-      {routes.map((one) => (
-        <Route key={`${one.from} ${one.name}`} of={one} words={state.words} />
+      {routes.map((route) => (
+        <Route key={`${route.from} ${route.name}`} of={route} words={state.words} />
       ))}
     </List>
   </li>
@@ -48,8 +48,8 @@ export function Ingresses({ all, state }: { readonly all: readonly IngressPictur
     <div class="ingresses">
       <h3>{state.words.ingresses}</h3>
       <List class="list">
-        {shown.map((one) => (
-          <Ingress key={one.key} of={one} state={state} />
+        {shown.map((ingress) => (
+          <Ingress key={ingress.key} of={ingress} state={state} />
         ))}
       </List>
       {more}

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import type { PodSummary } from "../film/summary.js";
-import type { Words } from "../words/index.js";
+import type { PodSummary } from "../history/summary.js";
+import type { Words } from "../texts/index.js";
 
 interface LogProps {
   readonly of: string;
@@ -11,7 +11,7 @@ interface LogProps {
 }
 
 /** Scrolls to the end. The room below the last line lets the first visible line be a whole one. */
-function showEnd(log: HTMLElement): void {
+function scrollToEnd(log: HTMLElement): void {
   log.style.paddingBottom = "";
   const hidden = log.scrollHeight - log.clientHeight;
   let first = log.lastElementChild as HTMLElement | null;
@@ -30,7 +30,7 @@ export function Log({ of, pod: { containers, status, restarts }, words, follow }
   const [lines, setLines] = useState<readonly string[]>([]);
   const [chosen, choose] = useState<string>();
   const container = chosen ?? containers?.[0];
-  const place = useRef<HTMLPreElement>(null);
+  const element = useRef<HTMLPreElement>(null);
   const isAtEnd = useRef(true);
   // a log ends with its container, and the status and the number of restarts say that there is another one
   useEffect(
@@ -38,11 +38,11 @@ export function Log({ of, pod: { containers, status, restarts }, words, follow }
     [follow, of, container, status, restarts],
   );
   useEffect(() => {
-    const { current } = place;
-    if (current && isAtEnd.current) showEnd(current);
+    const { current } = element;
+    if (current && isAtEnd.current) scrollToEnd(current);
   }, [lines]);
   const noticeEnd = (): void => {
-    const { scrollTop = 0, clientHeight = 0, scrollHeight = 0 } = place.current ?? {};
+    const { scrollTop = 0, clientHeight = 0, scrollHeight = 0 } = element.current ?? {};
     isAtEnd.current = scrollTop + clientHeight > scrollHeight - 20;
   };
   return (
@@ -55,16 +55,16 @@ export function Log({ of, pod: { containers, status, restarts }, words, follow }
             value={container}
             onChange={(event) => choose(event.currentTarget.value)}
           >
-            {containers.map((one) => (
-              <option key={one} value={one}>
-                {one}
+            {containers.map((name) => (
+              <option key={name} value={name}>
+                {name}
               </option>
             ))}
           </select>
         )}
       </div>
       <pre
-        ref={place}
+        ref={element}
         class="log"
         role="log"
         aria-live="off"

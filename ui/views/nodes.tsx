@@ -1,9 +1,9 @@
-import { type NodePicture, troubleOf } from "../picture/nodes.js";
-import type { ScenePicture } from "../picture/picture.js";
-import type { Words } from "../words/index.js";
-import { Choose } from "./choose.js";
+import { type NodePicture, nodeProblem } from "../model/nodes.js";
+import type { ScenePicture } from "../model/view-model.js";
+import type { Words } from "../texts/index.js";
 import { ManyPods } from "./dots.js";
 import { List } from "./list.js";
+import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 
 const PAGE = 36;
@@ -15,11 +15,12 @@ interface NodeProps {
 }
 
 function Node({ of: { key, name, node, pods }, podsInView, words }: NodeProps) {
-  const trouble = node && troubleOf(node);
+  const trouble = node && nodeProblem(node);
   return (
     <li class={(node && !trouble) || name === "" ? "machine" : "machine down"}>
       <h3>
-        {name === "" ? words.noNode : <Choose of={key}>{name}</Choose>} <small>{words.podCount(pods.length)}</small>
+        {name === "" ? words.noNode : <ObjectButton of={key}>{name}</ObjectButton>}{" "}
+        <small>{words.podCount(pods.length)}</small>
       </h3>
       {trouble && <span class="state">✕ {words[trouble]}</span>}
       {node?.stopped && node.ready && <p class="empty">{words.notNoticed}</p>}
@@ -35,8 +36,8 @@ export function Nodes({ picture: { machines }, words }: { readonly picture: Scen
   return (
     <div class="nodes">
       <List class="machines">
-        {shown.map((one) => (
-          <Node key={one.key} of={one} podsInView={podsInView} words={words} />
+        {shown.map((node) => (
+          <Node key={node.key} of={node} podsInView={podsInView} words={words} />
         ))}
       </List>
       {more}

@@ -1,7 +1,7 @@
 /** The DNS names and labels of pods. */
-import type { PodNotes } from "../picture/notes.js";
-import { type LabelMatch, shortDnsName } from "../picture/services.js";
-import type { Words } from "../words/index.js";
+import type { PodNotes } from "../model/notes.js";
+import { type LabelMatch, shortDnsName } from "../model/services.js";
+import type { Words } from "../texts/index.js";
 
 /** The domain is left out where it does not fit, because the short name resolves, too. */
 export function DnsName({ of }: { readonly of: string }) {

@@ -3,12 +3,12 @@ import type { Actions } from "../actions.js";
 import { KitBar } from "../class/show-kit.js";
 import { Terminal } from "../lab/terminal.js";
 import { Lab } from "../lab/view.js";
-import { belongingFinder } from "../picture/belonging.js";
+import { relatedFinder } from "../model/related.js";
 import { type PageState, sceneOf } from "../state.js";
-import { Belonging, Chosen } from "./choose.js";
 import { Cluster } from "./cluster.js";
 import { Details } from "./details.js";
 import { Header } from "./header.js";
+import { RelatedKeys, SelectedKey } from "./object-button.js";
 import { Pane } from "./pane.js";
 
 interface PageProps {
@@ -22,11 +22,11 @@ const NONE: ReadonlySet<string> = new Set();
  * What belongs to the chosen object. The same set as before if it has the same content, because each new set draws all
  * names again.
  */
-function useBelonging(state: PageState): ReadonlySet<string> {
+function useRelatedKeys(state: PageState): ReadonlySet<string> {
   const before = useRef(NONE);
   const [scene, key] = [sceneOf(state), state.details?.key];
   // the present scene is changed in place
-  const find = useMemo(() => belongingFinder(scene), [scene, state.film.changes.at(-1)]);
+  const find = useMemo(() => relatedFinder(scene), [scene, state.film.changes.at(-1)]);
   const now = useMemo(() => (key ? find(key) : NONE), [find, key]);
   if (now.size !== before.current.size || [...now].some((key) => !before.current.has(key))) before.current = now;
   return before.current;
@@ -34,10 +34,10 @@ function useBelonging(state: PageState): ReadonlySet<string> {
 
 export function Page({ state, actions }: PageProps) {
   const { lab, kit, details, words } = state;
-  const belonging = useBelonging(state);
+  const belonging = useRelatedKeys(state);
   return (
-    <Chosen.Provider value={details?.key}>
-      <Belonging.Provider value={belonging}>
+    <SelectedKey.Provider value={details?.key}>
+      <RelatedKeys.Provider value={belonging}>
         <Header state={state} actions={actions} />
         <div class="workspace">
           {lab && (
@@ -66,7 +66,7 @@ export function Page({ state, actions }: PageProps) {
             )}
           </div>
         </div>
-      </Belonging.Provider>
-    </Chosen.Provider>
+      </RelatedKeys.Provider>
+    </SelectedKey.Provider>
   );
 }

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
-import type { Words } from "../words/index.js";
+import type { Words } from "../texts/index.js";
 
 interface ShowMoreProps {
   /** How many items are not shown yet. */
@@ -27,7 +27,7 @@ export function ShowMore({ left, words, onMore }: ShowMoreProps) {
 
 /** The first items of a list that can be long, and a button that adds the next ones. */
 export function usePaging<T>(all: readonly T[], size: number, words: Words): readonly [readonly T[], ComponentChild] {
-  const [most, setMost] = useState(size);
-  const more = <ShowMore left={all.length - most} words={words} onMore={() => setMost(most + size)} />;
-  return [all.slice(0, most), more];
+  const [limit, setLimit] = useState(size);
+  const more = <ShowMore left={all.length - limit} words={words} onMore={() => setLimit(limit + size)} />;
+  return [all.slice(0, limit), more];
 }

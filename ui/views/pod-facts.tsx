@@ -1,11 +1,11 @@
-import type { Scene } from "../film/film.js";
-import { keyOf, type PodSummary, summaryKey } from "../film/summary.js";
-import { lookOf, SIGNS } from "../picture/pods.js";
-import { answeringIn, dnsNamesOf, hostnameProblem } from "../picture/services.js";
+import type { Scene } from "../history/history.js";
+import { keyOf, type PodSummary, summaryKey } from "../history/summary.js";
+import { lookOf, SYMBOLS } from "../model/pods.js";
+import { answeringIn, dnsNamesOf, hostnameProblem } from "../model/services.js";
 import type { PodContainer } from "../state.js";
-import type { Words } from "../words/index.js";
+import type { Words } from "../texts/index.js";
 import { stateText } from "./card.js";
-import { Choose } from "./choose.js";
+import { ObjectButton } from "./object-button.js";
 
 interface PodFactsProps {
   readonly of: PodSummary;
@@ -20,7 +20,7 @@ export function PodFacts({ of: pod, containers, scene, words }: PodFactsProps) {
   const { facts } = words;
   const look = lookOf(pod);
   const isFine = look === "ready" && pod.status === "Running";
-  const ports = [...new Set(containers?.flatMap((one) => one.ports))];
+  const ports = [...new Set(containers?.flatMap((container) => container.ports))];
   const services = answeringIn(scene, (namespace) => namespace === pod.namespace);
   const dnsNames = dnsNamesOf(services).get(summaryKey(pod)) ?? [];
   const problem = hostnameProblem(pod, services);
@@ -34,14 +34,15 @@ export function PodFacts({ of: pod, containers, scene, words }: PodFactsProps) {
       </dd>
       <dt>{facts.state}</dt>
       <dd class={`state ${look}`}>
-        <span aria-hidden="true">{SIGNS[look]}</span> {isFine ? words.runningAndReady : stateText({ look, pod }, words)}
+        <span aria-hidden="true">{SYMBOLS[look]}</span>{" "}
+        {isFine ? words.runningAndReady : stateText({ look, pod }, words)}
       </dd>
       <dt>{facts.restarts}</dt>
       <dd>{pod.restarts}</dd>
       <dt>{facts.ports}</dt>
       <dd>{containers && (ports.join(", ") || words.noPorts)}</dd>
       <dt>{facts.node}</dt>
-      <dd>{pod.node ? <Choose of={keyOf("Node", "", pod.node)}>{pod.node}</Choose> : words.noNode}</dd>
+      <dd>{pod.node ? <ObjectButton of={keyOf("Node", "", pod.node)}>{pod.node}</ObjectButton> : words.noNode}</dd>
       <dt>{facts.address}</dt>
       <dd>{pod.ip ?? "–"}</dd>
       {(dnsNames.length > 0 || problem) && (

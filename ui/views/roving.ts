@@ -13,23 +13,23 @@ const DIRECTIONS: Readonly<Record<string, readonly [x: number, y: number]>> = {
   ArrowUp: [0, -1],
 };
 /** A button that is exactly in the direction is better than one that is close. */
-const ASIDE = 8;
+const OFF_AXIS_PENALTY = 8;
 /** Buttons in the same column or row differ by fewer pixels. */
-const SAME = 12;
+const ALIGNMENT_PX = 12;
 
-function placeOf(element: Element): readonly [x: number, y: number] {
+function positionOf(element: Element): readonly [x: number, y: number] {
   const { left, top, height } = element.getBoundingClientRect();
   return [left, top + height / 2];
 }
 
 function nearest(from: Element, items: readonly HTMLElement[], [dx, dy]: readonly [number, number]) {
-  const [x, y] = placeOf(from);
+  const [x, y] = positionOf(from);
   let best: { readonly to: HTMLElement; readonly distance: number } | undefined;
   for (const to of items) {
-    const [tx, ty] = placeOf(to);
+    const [tx, ty] = positionOf(to);
     const ahead = (tx - x) * dx + (ty - y) * dy;
-    const distance = ahead + ASIDE * Math.abs((tx - x) * dy + (ty - y) * dx);
-    if (ahead > SAME && distance < (best?.distance ?? Number.POSITIVE_INFINITY)) best = { to, distance };
+    const distance = ahead + OFF_AXIS_PENALTY * Math.abs((tx - x) * dy + (ty - y) * dx);
+    if (ahead > ALIGNMENT_PX && distance < (best?.distance ?? Number.POSITIVE_INFINITY)) best = { to, distance };
   }
   return best?.to;
 }

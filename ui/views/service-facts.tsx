@@ -1,20 +1,13 @@
-import type { Scene } from "../film/film.js";
-import { parseSummaryKey, type ServiceSummary } from "../film/summary.js";
-import {
-  answeringIn,
-  compareLabels,
-  dnsNamesOf,
-  isHeadless,
-  type LabelMatch,
-  selectorOf,
-} from "../picture/services.js";
-import type { Words } from "../words/index.js";
-import { Choose } from "./choose.js";
+import type { Scene } from "../history/history.js";
+import { parseSummaryKey, type ServiceSummary } from "../history/summary.js";
+import { answeringIn, compareLabels, dnsNamesOf, isHeadless, type LabelMatch, selectorOf } from "../model/services.js";
+import type { Words } from "../texts/index.js";
 import { List } from "./list.js";
 import { DnsName, Labels } from "./notes.js";
+import { ObjectButton } from "./object-button.js";
 
 /** The most pods to name in each list. */
-const MOST = 10;
+const MAX_LISTED = 10;
 
 interface ComparedPod {
   readonly key: string;
@@ -36,15 +29,15 @@ function Pods({
     <>
       <h3>{title}</h3>
       <List class="list compared">
-        {of.slice(0, MOST).map(({ key, labels, dnsName }) => (
+        {of.slice(0, MAX_LISTED).map(({ key, labels, dnsName }) => (
           <li key={key}>
-            <Choose of={key} class="pod-name">
+            <ObjectButton of={key} class="pod-name">
               {parseSummaryKey(key).name}
-            </Choose>
+            </ObjectButton>
             <Labels of={labels} words={words} /> {dnsName && <DnsName of={dnsName} />}
           </li>
         ))}
-        {of.length > MOST && <li class="empty">{words.more(of.length - MOST)}</li>}
+        {of.length > MAX_LISTED && <li class="empty">{words.more(of.length - MAX_LISTED)}</li>}
       </List>
     </>
   );
@@ -58,7 +51,7 @@ interface ServiceFactsProps {
 
 /** How a Service is reached, and which pods its selector matches. */
 export function ServiceFacts({ of: { name, namespace }, scene, words }: ServiceFactsProps) {
-  const [found] = answeringIn(scene, (one) => one === namespace, name);
+  const [found] = answeringIn(scene, (candidate) => candidate === namespace, name);
   if (!found) return null;
   const { service, condition } = found;
   const dnsNames = dnsNamesOf([found]);

@@ -1,24 +1,24 @@
-import type { ScenePicture } from "../picture/picture.js";
-import { type Answering, isHeadless, selectorOf, shortDnsName } from "../picture/services.js";
+import { type Answering, isHeadless, selectorOf, shortDnsName } from "../model/services.js";
+import type { ScenePicture } from "../model/view-model.js";
 import { namespaceShown, type PageState } from "../state.js";
-import type { Words } from "../words/index.js";
-import { Choose } from "./choose.js";
+import type { Words } from "../texts/index.js";
 import { Icon, serviceIcon } from "./icon.js";
 import { Ingresses } from "./ingresses.js";
 import { List } from "./list.js";
+import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 
 const PAGE = 60;
 /** The most endpoints to name for a Service. */
-const MOST_ENDPOINTS = 6;
+const MAX_ENDPOINTS = 6;
 
-interface AnswererProps {
+interface EndpointProps {
   readonly of: Answering["answers"][number];
   readonly words: Words;
 }
 
 /** An endpoint of a service. An address without a pod has no link. */
-function Answerer({ of: { key, name, ready, dnsName }, words }: AnswererProps) {
+function Endpoint({ of: { key, name, ready, dnsName }, words }: EndpointProps) {
   const look = ready ? "answer" : "answer silent";
   const text = (
     <>
@@ -31,9 +31,9 @@ function Answerer({ of: { key, name, ready, dnsName }, words }: AnswererProps) {
   return key === "" ? (
     <span class={look}>{text}</span>
   ) : (
-    <Choose of={key} class={look}>
+    <ObjectButton of={key} class={look}>
       {text}
-    </Choose>
+    </ObjectButton>
   );
 }
 
@@ -45,14 +45,14 @@ interface ServiceProps {
 function Service({ of: { key, service, condition, answers }, state }: ServiceProps) {
   const { words } = state;
   const { name, namespace, ip, type, ports } = service;
-  const shown = answers.toSorted((a, b) => Number(a.ready) - Number(b.ready)).slice(0, MOST_ENDPOINTS);
+  const shown = answers.toSorted((a, b) => Number(a.ready) - Number(b.ready)).slice(0, MAX_ENDPOINTS);
   return (
     <li>
       <span>
         <Icon of={serviceIcon(service)} />{" "}
-        <Choose of={key} class="name">
+        <ObjectButton of={key} class="name">
           {name}
-        </Choose>
+        </ObjectButton>
       </span>{" "}
       <small>
         {[namespaceShown(state, namespace), isHeadless(service) ? words.headless : (ip ?? type), ...ports]
@@ -62,9 +62,9 @@ function Service({ of: { key, service, condition, answers }, state }: ServicePro
       <code>{selectorOf(service).join(", ")}</code>{" "}
       <span class="endpoints">
         {condition !== "serving" && <span class="lacks">{words.serviceConditions[condition]} </span>}
-        {shown.map((one) => (
+        {shown.map((endpoint) => (
           <>
-            <Answerer of={one} words={words} />{" "}
+            <Endpoint of={endpoint} words={words} />{" "}
           </>
         ))}
         {answers.length > shown.length && <span class="empty">{words.more(answers.length - shown.length)}</span>}
@@ -83,8 +83,8 @@ export function Services({ state, picture: { services, ingresses } }: ServicesPr
   return (
     <div class="services">
       <List class="list rows">
-        {shown.map((one) => (
-          <Service key={one.key} of={one} state={state} />
+        {shown.map((service) => (
+          <Service key={service.key} of={service} state={state} />
         ))}
       </List>
       {more}

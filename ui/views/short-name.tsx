@@ -1,5 +1,5 @@
-import type { Scene } from "../film/film.js";
-import { parseSummaryKey } from "../film/summary.js";
+import type { Scene } from "../history/history.js";
+import { parseSummaryKey } from "../history/summary.js";
 
 /** What provisioners call the volumes that they make: `pvc-` and the UID of the claim. */
 const GENERATED_NAME = /^pvc-[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
@@ -13,9 +13,9 @@ export function volumeFacts(
   scene: Scene,
   key: string,
 ): { readonly size: string; readonly storageClass?: string } | undefined {
-  const one = scene.get(key);
-  return one?.kind === "PersistentVolume" && one.size && isGenerated(one.name)
-    ? { size: one.size, storageClass: one.storageClass }
+  const object = scene.get(key);
+  return object?.kind === "PersistentVolume" && object.size && isGenerated(object.name)
+    ? { size: object.size, storageClass: object.storageClass }
     : undefined;
 }
 

@@ -1,15 +1,15 @@
 import type { TargetedMouseEvent } from "preact";
 import { useEffect } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import { failuresOf, marksOf } from "../film/marks.js";
-import { stopsOf } from "../film/moments.js";
-import { SPEEDS } from "../film/player.js";
-import { parseSummaryKey } from "../film/summary.js";
-import { SIGNS } from "../picture/pods.js";
-import { type Happening, storyOf } from "../picture/story.js";
-import { type PageState, shows } from "../state.js";
-import type { Words } from "../words/index.js";
-import { Choose } from "./choose.js";
+import { failuresOf, marksOf } from "../history/marks.js";
+import { stopsOf } from "../history/moments.js";
+import { SPEEDS } from "../history/player.js";
+import { parseSummaryKey } from "../history/summary.js";
+import { type ObjectChange, summarizeChanges } from "../model/changes.js";
+import { SYMBOLS } from "../model/pods.js";
+import { namespaceFilter, type PageState } from "../state.js";
+import type { Words } from "../texts/index.js";
+import { ObjectButton } from "./object-button.js";
 
 /** Made once, because making it takes longer than all its uses. */
 const CLOCK = new Intl.DateTimeFormat(undefined, { timeStyle: "medium" });
@@ -26,10 +26,10 @@ interface TimeProps {
  */
 export function TimeLine({ state, actions }: TimeProps) {
   const { words, film, moment, isLive, isPlaying } = state;
-  const stops = stopsOf(film, shows(state));
-  const found = moment === undefined ? -1 : stops.findIndex((one) => one >= moment);
+  const stops = stopsOf(film, namespaceFilter(state));
+  const found = moment === undefined ? -1 : stops.findIndex((stop) => stop >= moment);
   const place = found < 0 ? stops.length : found;
-  const failures = failuresOf(film, stops, shows(state));
+  const failures = failuresOf(film, stops, namespaceFilter(state));
   const failed = failures.get(place);
   const time = moment === undefined ? words.live : clockTime(moment);
   const choose = (chosen: number): void => actions.goTo(stops[chosen]);
@@ -90,7 +90,7 @@ export function TimeLine({ state, actions }: TimeProps) {
   );
 }
 
-function textOf({ key, look, status, answers }: Happening, words: Words): string {
+function textOf({ key, look, status, answers }: ObjectChange, words: Words): string {
   if (answers !== undefined) return words.answering(answers);
   if (!key.startsWith("Pod/")) return status ?? "";
   if (!look) return words.goneNow;
@@ -98,7 +98,7 @@ function textOf({ key, look, status, answers }: Happening, words: Words): string
 }
 
 /** While changes are played, the first object that changes is scrolled into view. */
-function useSight(key: string | undefined, isPlaying: boolean): void {
+function useScrollIntoView(key: string | undefined, isPlaying: boolean): void {
   useEffect(() => {
     if (isPlaying && key)
       document
@@ -108,14 +108,14 @@ function useSight(key: string | undefined, isPlaying: boolean): void {
 }
 
 /** What changed at the moment of the past that is shown. */
-export function StoryLine({ state, actions, moment }: TimeProps & { readonly moment: number }) {
+export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly moment: number }) {
   const { words, film, speed, isPlaying } = state;
-  const isShown = shows(state);
+  const isShown = namespaceFilter(state);
   const stops = stopsOf(film, isShown);
-  const before = stops.findLast((one) => one < moment);
+  const before = stops.findLast((stop) => stop < moment);
   const from = before ?? film.begins;
-  const { happenings, events } = storyOf(film, { from, moment, isShown });
-  useSight(happenings[0]?.key, isPlaying);
+  const { happenings, events } = summarizeChanges(film, { from, moment, isShown });
+  useScrollIntoView(happenings[0]?.key, isPlaying);
   return (
     <div class="story">
       <div class="steps">
@@ -132,7 +132,7 @@ export function StoryLine({ state, actions, moment }: TimeProps & { readonly mom
           type="button"
           aria-label={words.stepOn}
           title={words.stepOn}
-          onClick={() => actions.goTo(stops.find((one) => one > moment))}
+          onClick={() => actions.goTo(stops.find((stop) => stop > moment))}
         >
           ▸
         </button>
@@ -150,10 +150,10 @@ export function StoryLine({ state, actions, moment }: TimeProps & { readonly mom
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
       <p class="caption" tabIndex={0}>
         {happenings.length + events.length === 0 && (before === undefined ? words.recordingBegins : words.minorChange)}
-        {happenings.map((one) => (
-          <Choose key={one.key} of={one.key} class={one.look}>
-            {one.look && SIGNS[one.look]} <b>{one.name}</b> {textOf(one, words)}
-          </Choose>
+        {happenings.map((change) => (
+          <ObjectButton key={change.key} of={change.key} class={change.look}>
+            {change.look && SYMBOLS[change.look]} <b>{change.name}</b> {textOf(change, words)}
+          </ObjectButton>
         ))}
         {events
           .toSorted((a, b) => Number(b.warning ?? false) - Number(a.warning ?? false))

@@ -1,5 +1,5 @@
 /** The tabs of the views, and the filters that apply to all of them. */
-import type { Words } from "../words/index.js";
+import type { Words } from "../texts/index.js";
 
 export const VIEWS = ["map", "workloads", "services", "volumes", "nodes", "events"] as const;
 export type ViewName = (typeof VIEWS)[number];
@@ -30,18 +30,18 @@ function Tabs({ view, words, onView }: Pick<ToolbarProps, "view" | "words" | "on
   };
   return (
     <div role="tablist" aria-label={words.views} onKeyDown={move}>
-      {VIEWS.map((one) => (
+      {VIEWS.map((name) => (
         <button
-          key={one}
+          key={name}
           type="button"
           role="tab"
-          id={`tab-${one}`}
-          aria-selected={one === view}
+          id={`tab-${name}`}
+          aria-selected={name === view}
           aria-controls="view"
-          tabIndex={one === view ? 0 : -1}
-          onClick={() => onView(one)}
+          tabIndex={name === view ? 0 : -1}
+          onClick={() => onView(name)}
         >
-          {words[one]}
+          {words[name]}
         </button>
       ))}
     </div>

@@ -1,16 +1,16 @@
-import { keyOf, parseSummaryKey } from "../film/summary.js";
-import type { ScenePicture } from "../picture/picture.js";
-import type { ClaimPicture, LooseVolume } from "../picture/volumes.js";
+import { keyOf, parseSummaryKey } from "../history/summary.js";
+import type { ScenePicture } from "../model/view-model.js";
+import type { ClaimPicture, UnboundVolume } from "../model/volumes.js";
 import { namespaceShown, type PageState } from "../state.js";
-import type { Words } from "../words/index.js";
-import { Choose } from "./choose.js";
+import type { Words } from "../texts/index.js";
 import { List } from "./list.js";
+import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 import { isGenerated } from "./short-name.js";
 
 const PAGE = 100;
 /** The most pods to name for a claim. */
-const MOST_USERS = 8;
+const MAX_LISTED_PODS = 8;
 
 interface ClaimProps {
   readonly of: ClaimPicture;
@@ -40,9 +40,9 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
   const { name, namespace, size, storageClass, volume } = claim;
   return (
     <li>
-      <Choose of={key} class="name">
+      <ObjectButton of={key} class="name">
         {name}
-      </Choose>{" "}
+      </ObjectButton>{" "}
       <small>{[namespaceShown(state, namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
       <span>
         {condition !== "bound" && (
@@ -51,24 +51,24 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
           </>
         )}
         {volume && (
-          <Choose
+          <ObjectButton
             of={keyOf("PersistentVolume", "", volume)}
             class={condition === "bound" ? "state ready" : undefined}
             title={volume}
           >
             {condition === "bound" ? <BoundTo volume={volume} words={words} /> : volume}
-          </Choose>
+          </ObjectButton>
         )}
       </span>{" "}
       {condition !== "waitsForPod" && (
         <span class="users">
           {pods.length === 0 ? words.noUser : words.usedBy}{" "}
-          {pods.slice(0, MOST_USERS).map((pod) => (
+          {pods.slice(0, MAX_LISTED_PODS).map((pod) => (
             <>
-              <Choose of={pod}>{parseSummaryKey(pod).name}</Choose>{" "}
+              <ObjectButton of={pod}>{parseSummaryKey(pod).name}</ObjectButton>{" "}
             </>
           ))}
-          {pods.length > MOST_USERS && words.more(pods.length - MOST_USERS)}
+          {pods.length > MAX_LISTED_PODS && words.more(pods.length - MAX_LISTED_PODS)}
         </span>
       )}
     </li>
@@ -76,7 +76,7 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
 }
 
 interface VolumeProps {
-  readonly of: LooseVolume;
+  readonly of: UnboundVolume;
   readonly state: PageState;
 }
 
@@ -87,11 +87,11 @@ function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
   const text = words.volumeStates[condition](before.name);
   return (
     <li>
-      <Choose of={key} class="name">
+      <ObjectButton of={key} class="name">
         {name}
-      </Choose>{" "}
+      </ObjectButton>{" "}
       <small>{[namespaceShown(state, before.namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
-      {claim ? <Choose of={claim}>{text}</Choose> : text}
+      {claim ? <ObjectButton of={claim}>{text}</ObjectButton> : text}
     </li>
   );
 }
@@ -104,11 +104,11 @@ export function Volumes({ state, picture }: { readonly state: PageState; readonl
   return (
     <div class="volumes">
       <List class="list rows">
-        {shown.map((one) =>
-          "claim" in one ? (
-            <Claim key={one.key} of={one} state={state} />
+        {shown.map((item) =>
+          "claim" in item ? (
+            <Claim key={item.key} of={item} state={state} />
           ) : (
-            <Volume key={one.key} of={one} state={state} />
+            <Volume key={item.key} of={item} state={state} />
           ),
         )}
       </List>

@@ -1,21 +1,21 @@
-import { summaryKey } from "../film/summary.js";
-import type { ShownReason } from "../film/told.js";
-import { faultOf } from "../picture/faults.js";
-import { isLarge, podsIn } from "../picture/map/groups.js";
-import { notesOf } from "../picture/notes.js";
-import type { ScenePicture } from "../picture/picture.js";
-import { type WorkloadPicture, waitingIn } from "../picture/workloads.js";
+import { summaryKey } from "../history/summary.js";
+import type { ShownReason } from "../history/wait-reasons.js";
+import { faultOf } from "../model/faults.js";
+import { isLarge, podsIn } from "../model/map/groups.js";
+import { notesOf } from "../model/notes.js";
+import type { ScenePicture } from "../model/view-model.js";
+import { type WorkloadPicture, waitingIn } from "../model/workloads.js";
 import { namespaceShown, type PageState } from "../state.js";
 import { Card } from "./card.js";
-import { Choose } from "./choose.js";
 import { ManyPods } from "./dots.js";
 import { Icon } from "./icon.js";
 import { List } from "./list.js";
+import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 import { Reason } from "./reason.js";
 
 /** The most pods that are shown as cards; more are shown as dots. */
-const MOST_CARDS = 24;
+const MAX_CARDS = 24;
 const PAGE = 60;
 
 interface WorkloadProps {
@@ -33,11 +33,12 @@ function Title({
   look,
 }: Pick<WorkloadProps, "of" | "state"> & { readonly look: string }) {
   const { words } = state;
-  const apart = namespaceShown(state, namespace);
-  if (name === "") return <h3>{[words.loosePods, apart].filter(Boolean).join(" · ")}</h3>;
+  const shownNamespace = namespaceShown(state, namespace);
+  if (name === "") return <h3>{[words.loosePods, shownNamespace].filter(Boolean).join(" · ")}</h3>;
   return (
     <h3>
-      <Icon of={kind} /> <Choose of={key}>{name}</Choose> <small>{[kind, apart].filter(Boolean).join(" · ")}</small>{" "}
+      <Icon of={kind} /> <ObjectButton of={key}>{name}</ObjectButton>{" "}
+      <small>{[kind, shownNamespace].filter(Boolean).join(" · ")}</small>{" "}
       {kind !== "CronJob" && (
         <span class={`count ${look}`}>
           {kind === "Job" ? words.doneOf(ready, wanted) : words.readyOf(ready, wanted)}
@@ -76,7 +77,7 @@ function Workload({ of, state, picture, mostCards, podsInView, waits }: Workload
           {words.keptClaims}:{" "}
           {kept.map((claim) => (
             <>
-              <Choose of={summaryKey(claim)}>{claim.name}</Choose>{" "}
+              <ObjectButton of={summaryKey(claim)}>{claim.name}</ObjectButton>{" "}
             </>
           ))}
         </p>
@@ -90,14 +91,14 @@ export function Workloads({ state, picture, waits }: Omit<WorkloadProps, "of" | 
   const [shown, more] = usePaging(groups, PAGE, state.words);
   const isCrowded = groups.length > 1 && isLarge(groups);
   const podsInView = podsIn(groups);
-  const mostCards = isCrowded ? 0 : MOST_CARDS;
+  const mostCards = isCrowded ? 0 : MAX_CARDS;
   return (
     <>
       <div class={isCrowded ? "workloads crowded" : "workloads"}>
-        {shown.map((one) => (
+        {shown.map((group) => (
           <Workload
-            key={one.key}
-            of={one}
+            key={group.key}
+            of={group}
             state={state}
             picture={picture}
             mostCards={mostCards}

@@ -44,7 +44,7 @@ function hasOtherHeading(rows: readonly ListRow[], index: number): boolean {
   const [row, below] = [rows[index], rows.slice(index + 1, index + 3)];
   return (
     row.every((cell) => !/^\d+$|@/.test(cell)) &&
-    row.some((cell, column) => OTHER.test(keyOf(cell)) && below.some((one) => /[\d@]/.test(one[column] ?? "")))
+    row.some((cell, column) => OTHER.test(keyOf(cell)) && below.some((next) => /[\d@]/.test(next[column] ?? "")))
   );
 }
 
@@ -118,10 +118,12 @@ export function findByContent(rows: readonly ListRow[]): NameColumns {
 
 /** `wanted` has headings, or numbers counted from 1. Undefined if the list has no such columns. */
 export function findChosen(rows: readonly ListRow[], wanted: readonly string[]): NameColumns | undefined {
-  const isNumber = (one: string): boolean => /^\d+$/.test(one);
+  const isNumber = (selector: string): boolean => /^\d+$/.test(selector);
   const columnsIn = (row: ListRow): number[] =>
-    wanted.map((one) =>
-      isNumber(one) ? Number(one) - 1 : row.findIndex((cell) => normalizeHeading(cell) === normalizeHeading(one)),
+    wanted.map((selector) =>
+      isNumber(selector)
+        ? Number(selector) - 1
+        : row.findIndex((cell) => normalizeHeading(cell) === normalizeHeading(selector)),
     );
   if (wanted.every(isNumber)) {
     const columns = columnsIn([]);

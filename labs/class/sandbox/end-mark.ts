@@ -11,10 +11,10 @@ export interface MarkedOutput {
  * Returns a function that takes each piece. It keeps back only what may be the beginning of the mark, which must have
  * its first character once.
  */
-export function createEndFinder(mark: string): (piece: Uint8Array) => MarkedOutput {
+export function createEndFinder(mark: string): (chunk: Uint8Array) => MarkedOutput {
   let kept = Buffer.alloc(0);
-  return (piece) => {
-    const all = Buffer.concat([kept, piece]);
+  return (chunk) => {
+    const all = Buffer.concat([kept, chunk]);
     const at = all.lastIndexOf(mark[0] ?? "");
     const rest = at < 0 ? "" : all.toString("latin1", at);
     const isPart = rest !== "" && (mark.startsWith(rest) || rest.startsWith(mark));

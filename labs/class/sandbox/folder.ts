@@ -8,11 +8,11 @@ import path from "node:path";
 
 const { O_DIRECTORY = 0, O_NOFOLLOW = 0 } = constants;
 /** As many links as Linux follows in one path. */
-const MOST_LINKS = 40;
+const MAX_SYMLINKS = 40;
 
 /** Opens the folder below `above`, or says where the link leads that has its name. */
-function enter(above: number, name: string): number | string {
-  const file = `/proc/self/fd/${above}/${name}`;
+function enter(parent: number, name: string): number | string {
+  const file = `/proc/self/fd/${parent}/${name}`;
   try {
     return openSync(file, O_DIRECTORY | O_NOFOLLOW);
   } catch (error) {
@@ -29,13 +29,13 @@ function walk(root: string, folder: string): number | string {
   const names = folder.split("/").filter(Boolean);
   let opened = openSync(root, O_DIRECTORY);
   for (const [i, name] of names.entries()) {
-    const above = opened;
+    const parent = opened;
     try {
-      const next = enter(above, name);
+      const next = enter(parent, name);
       if (typeof next === "string") return path.posix.resolve("/", ...names.slice(0, i), next, ...names.slice(i + 1));
       opened = next;
     } finally {
-      closeSync(above);
+      closeSync(parent);
     }
   }
   return opened;
@@ -48,7 +48,7 @@ function walk(root: string, folder: string): number | string {
 export function openFolder(root: string, folder: string): number {
   let found: number | string = path.posix.resolve("/", folder);
   try {
-    for (let links = 0; typeof found === "string" && links <= MOST_LINKS; links++) found = walk(root, found);
+    for (let links = 0; typeof found === "string" && links <= MAX_SYMLINKS; links++) found = walk(root, found);
   } catch {
     // it is missing, or a file
   }

@@ -7,7 +7,7 @@ import path from "node:path";
 import { text } from "node:stream/consumers";
 import { removeFolder, temporaryFolder } from "../../../cluster/state/temporary/index.js";
 import { findTools, type SandboxTools } from "../../../testing/namespaces/tools.js";
-import { createPlaces } from "./places.js";
+import { createCommandSlots } from "./command-slots.js";
 import { createSandbox } from "./sandbox.js";
 import type { Sandbox, SandboxOptions } from "./types.js";
 
@@ -19,11 +19,11 @@ async function tryOnce(tools: SandboxTools, kubectl: string): Promise<string | u
   const sandbox = createSandbox(
     tools,
     { kubectl, home: { source: folder, path: "/home" }, ports: {} },
-    createPlaces()(),
+    createCommandSlots()(),
   );
   try {
     const child = await sandbox.run({ args: ["version", "--client"], folder: "/", env: {} });
-    const [complaint, code] = await Promise.all([
+    const [stderr, code] = await Promise.all([
       child.stderr ? text(child.stderr) : "",
       child.exited,
       child.stdout.resume(),
@@ -31,7 +31,7 @@ async function tryOnce(tools: SandboxTools, kubectl: string): Promise<string | u
     // nsenter found the file, but the loader or the interpreter that it names is not there
     if (code === 127)
       return `${kubectl} depends on other files on this machine: install kubectl from https://kubernetes.io/docs/tasks/tools/`;
-    return code === 0 ? undefined : `${kubectl} does not run in a sandbox: ${complaint.trim()}`;
+    return code === 0 ? undefined : `${kubectl} does not run in a sandbox: ${stderr.trim()}`;
   } catch (error) {
     // Ubuntu does so by default since 24.04
     const isForbidden = (
@@ -59,6 +59,6 @@ export async function sandboxFor(
   const program = path.resolve(kubectl);
   const why = await tryOnce(tools, program);
   if (why !== undefined) return why;
-  const placesOf = createPlaces();
-  return async (options) => createSandbox(tools, { ...options, kubectl: program }, placesOf());
+  const createSlots = createCommandSlots();
+  return async (options) => createSandbox(tools, { ...options, kubectl: program }, createSlots());
 }

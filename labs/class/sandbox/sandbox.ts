@@ -4,11 +4,11 @@ import type { Server, Socket } from "node:net";
 import { release } from "node:os";
 import { createSocketBroker, type SocketBroker } from "../../../testing/namespaces/socket-broker.js";
 import type { SandboxTools } from "../../../testing/namespaces/tools.js";
-import { variablesOf, wordsToEnter } from "./entrance.js";
+import { sandboxCommandLine, variablesOf } from "./command-line.js";
+import type { CommandSlots } from "./command-slots.js";
 import { openFolder } from "./folder.js";
 import { openNamespaces, type SandboxNamespaces } from "./namespaces.js";
 import { startPiped } from "./piped.js";
-import type { SandboxPlaces } from "./places.js";
 import { startOnTerminal } from "./terminal.js";
 import {
   type Sandbox,
@@ -19,7 +19,7 @@ import {
 } from "./types.js";
 
 /** The longest time for one command: `kubectl get --watch`, or a shell in a pod. */
-const LONGEST_MS = 60 * 60 * 1000;
+const COMMAND_TIMEOUT_MS = 60 * 60 * 1000;
 
 interface OpenedSandbox {
   readonly namespaces: SandboxNamespaces;
@@ -45,7 +45,7 @@ async function open(tools: SandboxTools, { ports, ...options }: SandboxOptions):
   }
 }
 
-export function createSandbox(tools: SandboxTools, options: SandboxOptions, places: SandboxPlaces): Sandbox {
+export function createSandbox(tools: SandboxTools, options: SandboxOptions, slots: CommandSlots): Sandbox {
   let opened: Promise<OpenedSandbox> | undefined;
   let isClosed = false;
 
@@ -70,7 +70,7 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, plac
     const { namespaces } = await opened;
     const descriptor = openFolder(`/proc/${namespaces.owner}/root`, folder);
     const command = {
-      words: [...wordsToEnter(tools, namespaces, release()), ...args],
+      words: [...sandboxCommandLine(tools, namespaces, release()), ...args],
       folder: `/proc/${process.pid}/fd/${descriptor}`,
       env: variablesOf(env),
     };
@@ -86,17 +86,17 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, plac
 
   return {
     async run(command) {
-      const leave = places.take();
+      const releaseSlot = slots.take();
       try {
-        const child = await places.inTurn((nice) => start(command, nice));
-        const timer = setTimeout(() => child.signal("SIGTERM"), LONGEST_MS).unref();
+        const child = await slots.inTurn((nice) => start(command, nice));
+        const timer = setTimeout(() => child.signal("SIGTERM"), COMMAND_TIMEOUT_MS).unref();
         void child.exited.then(() => {
           clearTimeout(timer);
-          leave();
+          releaseSlot();
         });
         return child;
       } catch (error) {
-        leave();
+        releaseSlot();
         throw error;
       }
     },

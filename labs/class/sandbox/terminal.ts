@@ -7,7 +7,7 @@ import { childrenOf, controlsOf, type SandboxStart, signalAll } from "./start.js
 import type { SandboxedProcess } from "./types.js";
 
 /** The most bytes that wait for a slow reader, so that Ctrl-C takes effect soon. */
-const MOST_UNREAD = 128 * 1024;
+const MAX_UNREAD_BYTES = 128 * 1024;
 
 /**
  * Keeps the terminal open after the command until mockube has read all: Node drops the rest when a terminal closes
@@ -32,23 +32,23 @@ export async function startOnTerminal(
   };
   const pty = spawn("/bin/sh", ["-c", SCRIPT, mark, folder, ...words], shell);
   const kubectl = (): readonly number[] => childrenOf(pty.pid).flatMap(childrenOf);
-  let isHeld = false;
+  let isPaused = false;
   /** Stops kubectl while the reader is slow. */
-  function hold(wanted: boolean): void {
-    if (isHeld === wanted) return;
-    isHeld = wanted;
+  function setPaused(wanted: boolean): void {
+    if (isPaused === wanted) return;
+    isPaused = wanted;
     signalAll(kubectl(), wanted ? "SIGSTOP" : "SIGCONT");
   }
-  const stdout = new Readable({ highWaterMark: MOST_UNREAD, read: () => hold(false) });
+  const stdout = new Readable({ highWaterMark: MAX_UNREAD_BYTES, read: () => setPaused(false) });
   const ended = new Promise<number>((resolve) => {
     const find = createEndFinder(mark);
     const end = (code: number): void => {
       stdout.push(null);
       resolve(code);
     };
-    pty.onData((piece) => {
-      const { bytes, code } = find(piece as unknown as Uint8Array);
-      if (bytes.length > 0 && !stdout.push(bytes)) hold(true);
+    pty.onData((chunk) => {
+      const { bytes, code } = find(chunk as unknown as Uint8Array);
+      if (bytes.length > 0 && !stdout.push(bytes)) setPaused(true);
       if (code === undefined) return;
       end(code);
       signalAll([pty.pid], "SIGKILL");
@@ -64,14 +64,14 @@ export async function startOnTerminal(
       if (bytes) pty.write(bytes as unknown as string);
       else signal("SIGKILL");
       // it may be Ctrl-C
-      hold(false);
+      setPaused(false);
       return true;
     },
     ready: () => Promise.resolve(),
     resize: ({ columns, rows }) => pty.resize(columns, rows),
     signal(name) {
       signal(name);
-      hold(false);
+      setPaused(false);
     },
     exited,
   };

@@ -6,7 +6,7 @@ import type { Process } from "../../../containers/program.js";
 import { readsInput } from "./input.js";
 
 /** Only `apply` knows these. */
-const OF_APPLY = /^--(?:server-side|force-conflicts|field-manager|concurrency|prune)\b/;
+const APPLY_ONLY_FLAG = /^--(?:server-side|force-conflicts|field-manager|concurrency|prune)\b/;
 
 /** $1: whether it reads standard input; $2: how many of the arguments are for `get`; those of `apply` follow. */
 const SCRIPT = `
@@ -24,7 +24,7 @@ diff -u -N LIVE MERGED`;
 
 /** The exit code is that of kubectl: 1 when there are differences, more after an error. */
 export function runDiff(process: Process, args: readonly string[]): Promise<number> {
-  const toGet = args.filter((arg) => !OF_APPLY.test(arg));
+  const toGet = args.filter((arg) => !APPLY_ONLY_FLAG.test(arg));
   return process.until(
     process.run({
       args: ["bash", "-c", SCRIPT, "kubectl", String(readsInput(args)), String(toGet.length), ...toGet, ...args],

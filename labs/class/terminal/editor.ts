@@ -8,24 +8,24 @@ import path from "node:path";
 import type { Duplex } from "node:stream";
 import type { Process } from "../../../containers/program.js";
 
-interface OpenEditing {
+interface EditorSession {
   /** For kubectl. */
   readonly env: Readonly<Record<string, string>>;
   close(): void;
 }
 
-export interface EditorDoor {
+export interface EditorBridge {
   /** The port in the sandbox. */
   readonly port: number;
   /** Takes a connection from the sandbox. */
   enter(connection: Duplex): void;
   /** Lets kubectl open editors on the terminal of a process. */
-  open(process: Process): OpenEditing;
+  open(process: Process): EditorSession;
   close(): void;
 }
 
 /** `folder`: where kubectl puts the files, which the shell sees, too. */
-export function createEditorDoor(port: number, folder: string): EditorDoor {
+export function createEditorBridge(port: number, folder: string): EditorBridge {
   const waiting = new Map<string, Process>();
   let last = 0;
 
@@ -51,7 +51,8 @@ export function createEditorDoor(port: number, folder: string): EditorDoor {
     open(process) {
       const id = String(++last);
       const { files } = process;
-      for (const one of [path.posix.dirname(folder), folder]) if (!files.kind(one)) files.makeFolder(one);
+      for (const directory of [path.posix.dirname(folder), folder])
+        if (!files.kind(directory)) files.makeFolder(directory);
       waiting.set(id, process);
       return {
         env: { KUBE_EDITOR: `kubectl --server=http://127.0.0.1:${port} --as=${id} get --raw`, TMPDIR: folder },

@@ -15,11 +15,11 @@ interface NewHome {
 export async function makeHome({ folder, files, kubeconfig }: NewHome): Promise<void> {
   if (await stat(folder).catch(() => undefined)) return;
   // under its name only when it is complete
-  const begun = `${folder}.new`;
-  await rm(begun, { recursive: true, force: true });
-  await mkdir(path.dirname(begun), { recursive: true });
-  if (await stat(files).catch(() => undefined)) await cp(files, begun, { recursive: true });
-  await mkdir(path.join(begun, ".kube", "tmp"), { recursive: true });
-  await writeFileAtomic(path.join(begun, ".kube", "config"), kubeconfig);
-  await rename(begun, folder);
+  const staging = `${folder}.new`;
+  await rm(staging, { recursive: true, force: true });
+  await mkdir(path.dirname(staging), { recursive: true });
+  if (await stat(files).catch(() => undefined)) await cp(files, staging, { recursive: true });
+  await mkdir(path.join(staging, ".kube", "tmp"), { recursive: true });
+  await writeFileAtomic(path.join(staging, ".kube", "config"), kubeconfig);
+  await rename(staging, folder);
 }

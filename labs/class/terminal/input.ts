@@ -2,25 +2,25 @@
  * What kubectl reads, as its arguments say. Pure. A program that reads more than kubectl does takes input away from the
  * shell.
  */
-const before = (args: readonly string[]): readonly string[] =>
+const ownArgs = (args: readonly string[]): readonly string[] =>
   args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
 
 /** `-f -`, `--filename=-`, `-i`, `-it`, `--stdin`. */
 export const readsInput = (args: readonly string[]): boolean =>
-  before(args).some((arg) =>
+  ownArgs(args).some((arg) =>
     /^(?:-|--[\w-]+=-|-f-|--stdin(?:=true)?|--interactive(?:=true)?|-[tq]*i.*)$|\/dev\/stdin$/.test(arg),
   );
 
 /** `-t`, `-it`, `--tty`: kubectl changes the mode of its terminal, and needs its size. */
 export const needsTerminal = (args: readonly string[]): boolean =>
-  before(args).some((arg) => /^(?:--tty(?:=true)?|-[iq]*t.*)$/.test(arg));
+  ownArgs(args).some((arg) => /^(?:--tty(?:=true)?|-[iq]*t.*)$/.test(arg));
 
 const FILES = /^(?:-[fk]|--(?:filename|kustomize|from-file|from-env-file|patch-file|kubeconfig))$/;
 
 /** The files that the arguments name: `-f web.yaml`, `--from-file=key=web.yaml`, `cp notes web:/`. */
 export function filesIn([command, ...args]: readonly string[]): readonly string[] {
   const copied = command === "cp" ? args.filter((arg) => !arg.startsWith("-") && !arg.includes(":")) : [];
-  const named = before(args).flatMap((arg, i, all) => {
+  const named = ownArgs(args).flatMap((arg, i, all) => {
     const [option, ...value] = arg.split("=");
     if (!FILES.test(option)) return [];
     return value.length > 0 ? (value.at(-1) ?? []) : (all[i + 1] ?? []);

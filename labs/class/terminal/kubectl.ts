@@ -4,14 +4,14 @@ import type { Descriptor } from "../../../containers/kernel/descriptor.js";
 import type { Process, Program, ProgramOutput } from "../../../containers/program.js";
 import { type Sandbox, SandboxBusy, type SandboxedProcess } from "../sandbox/types.js";
 import { runDiff } from "./diff.js";
-import type { EditorDoor } from "./editor.js";
+import type { EditorBridge } from "./editor.js";
 import { filesIn, needsTerminal, readsInput } from "./input.js";
 
 /** The part of a learner's machine that kubectl needs. */
-export interface KubectlPlace {
+export interface KubectlHost {
   /** The learner's home folder: the only one that kubectl sees, too. */
   readonly home: string;
-  readonly editors: EditorDoor;
+  readonly editors: EditorBridge;
   sandbox(): Promise<Sandbox>;
 }
 
@@ -19,38 +19,38 @@ const isBelow = (folder: string, path: string): boolean => `${path}/`.startsWith
 
 /** Gives kubectl what a descriptor reads. The returned function stops this, and leaves the rest to the next reader. */
 function feed({ source }: Descriptor, child: SandboxedProcess): () => void {
-  let isOver = false;
+  let isDone = false;
   let cancel = (): void => {};
   const next = (): Promise<Uint8Array | undefined> =>
     new Promise((resolve) => {
       cancel = source?.take(resolve) ?? cancel;
     });
   void (async () => {
-    while (!isOver) {
+    while (!isDone) {
       const bytes = await next();
-      if (isOver && bytes) source?.untake(bytes);
+      if (isDone && bytes) source?.untake(bytes);
       else if (!child.write(bytes)) await child.ready();
       if (!bytes) return;
     }
   })();
   return () => {
-    isOver = true;
+    isDone = true;
     cancel();
   };
 }
 
 async function copy(process: Process, from: Readable | undefined, to: ProgramOutput): Promise<void> {
   if (!from) return;
-  const pieces = from[Symbol.asyncIterator]() as AsyncIterator<Uint8Array>;
+  const chunks = from[Symbol.asyncIterator]() as AsyncIterator<Uint8Array>;
   for (;;) {
-    const { done, value } = await process.until(pieces.next());
+    const { done, value } = await process.until(chunks.next());
     if (done) return;
     await to.write(value);
   }
 }
 
 /** Connects kubectl with the streams of the process, and waits for its end. */
-async function join(process: Process, child: SandboxedProcess, hasTerminal: boolean): Promise<number> {
+async function attach(process: Process, child: SandboxedProcess, hasTerminal: boolean): Promise<number> {
   const input = process.descriptors.get(0);
   const { terminal } = input ?? {};
   process.on("INT", () => child.signal("SIGINT"));
@@ -79,10 +79,10 @@ async function fail({ stderr }: Process, why: string): Promise<number> {
 }
 
 export const kubectlIn =
-  (placeOf: (process: Process) => KubectlPlace): Program =>
+  (hostOf: (process: Process) => KubectlHost): Program =>
   async (process) => {
-    const place = placeOf(process);
-    const { home, editors } = place;
+    const host = hostOf(process);
+    const { home, editors } = host;
     const [, ...args] = process.args;
     if (filesIn(args).some((file) => isOutside(process, home, file)))
       return fail(process, `only files in ${home} can be used`);
@@ -92,7 +92,7 @@ export const kubectlIn =
     const hasTerminal =
       terminal !== undefined && process.descriptors.get(1)?.terminal === terminal && needsTerminal(args);
     const editing = editors.open(process);
-    const started = place.sandbox().then((sandbox) =>
+    const started = host.sandbox().then((sandbox) =>
       sandbox.run({
         args,
         folder: isBelow(home, process.files.folder) ? process.files.folder : home,
@@ -100,19 +100,19 @@ export const kubectlIn =
         ...(hasTerminal ? { terminal: { columns: terminal.columns, rows: terminal.rows } } : {}),
       }),
     );
-    let isOver = false;
+    let isDone = false;
     try {
       const child = await process.until(started).catch(async (error: Error) => {
         if (error instanceof SandboxBusy) return error.message;
         throw error;
       });
       if (typeof child === "string") return await fail(process, child);
-      const code = await join(process, child, hasTerminal);
-      isOver = true;
+      const code = await attach(process, child, hasTerminal);
+      isDone = true;
       return code;
     } finally {
       editing.close();
-      if (!isOver)
+      if (!isDone)
         started.then(
           (child) => child.signal("SIGKILL"),
           () => {},

@@ -11,9 +11,9 @@ import type { Containers, RunningContainer, Sink } from "../../../containers/con
 import { quote } from "../../../testing/process/shell-quote.js";
 import type { LearnerName } from "../names.js";
 import type { Sandbox, SandboxOptions } from "../sandbox/types.js";
-import { createEditorDoor } from "./editor.js";
+import { createEditorBridge } from "./editor.js";
 import { makeHome } from "./home.js";
-import type { KubectlPlace } from "./kubectl.js";
+import type { KubectlHost } from "./kubectl.js";
 import { runScript } from "./script.js";
 
 /** Makes the sandbox of one learner. */
@@ -28,7 +28,7 @@ export interface LaptopOwner {
   language(): string;
 }
 
-export interface Laptop extends KubectlPlace {
+export interface Laptop extends KubectlHost {
   readonly owner: LaptopOwner;
   /** Connects to a port of `localhost`. Undefined: no program listens there. */
   connect(port: number): Promise<Duplex | undefined>;
@@ -48,11 +48,11 @@ interface LaptopParts {
 }
 
 /** The most that a home folder may hold. */
-const MOST_BYTES = 100 * 1024 * 1024;
+const MAX_HOME_BYTES = 100 * 1024 * 1024;
 /** A port that no learner forwards. */
 const EDITOR_PORT = 61_000;
 /** The log of a program that only waits. */
-const NOWHERE: Sink = {
+const DISCARD: Sink = {
   put(_, done) {
     done(true);
     return () => {};
@@ -60,7 +60,7 @@ const NOWHERE: Sink = {
 };
 
 /** What each shell runs first. A learner's own lines go into `~/.bashrc`. */
-const startFile = (name: string): string => `PS1='${name}:\\w$ '
+const bashrc = (name: string): string => `PS1='${name}:\\w$ '
 export EDITOR=nano
 alias k=kubectl ls='ls --color=auto' grep='grep --color=auto'
 complete -o default -F __start_kubectl kubectl k
@@ -75,7 +75,7 @@ chmod 600 "$folder/config"
 `;
 
 /** Leads a connection to a port of this machine. */
-function lead(connection: Duplex, host: string, port: number): void {
+function proxyTo(connection: Duplex, host: string, port: number): void {
   const server = connect(port, host);
   const end = (): void => {
     connection.destroy();
@@ -90,7 +90,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
   const { learner, cluster } = owner;
   const host = new URL(cluster.url).hostname.replace(/^\[(.*)\]$/, "$1");
   const home = `/home/${learner.id}`;
-  const editors = createEditorDoor(EDITOR_PORT, `${home}/.kube/tmp`);
+  const editors = createEditorBridge(EDITOR_PORT, `${home}/.kube/tmp`);
   const server = `https://127.0.0.1:${cluster.port}`;
   const kubeconfig = renderKubeconfig({ server, ca: cluster.ca, token: cluster.token });
   let sandbox: Promise<Sandbox> | undefined;
@@ -105,14 +105,14 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
       address,
       workingDir: home,
       mounts: [
-        { path: home, source: { kind: "folder", folder, mode: 0o755, size: () => MOST_BYTES } },
+        { path: home, source: { kind: "folder", folder, mode: 0o755, size: () => MAX_HOME_BYTES } },
         // the learner is root, to whom the files belong that kubectl writes
         { path: "/etc/passwd", source: { kind: "file", content: () => `${learner.id}:x:0:0::${home}:/bin/bash\n` } },
-        { path: "/etc/bash.bashrc", source: { kind: "file", content: () => startFile(learner.id) } },
+        { path: "/etc/bash.bashrc", source: { kind: "file", content: () => bashrc(learner.id) } },
       ],
       startedAt: Date.now(),
-      stdout: NOWHERE,
-      stderr: NOWHERE,
+      stdout: DISCARD,
+      stderr: DISCARD,
     });
   }
   return {
@@ -123,7 +123,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
       sandbox ??= openSandbox({
         home: { source: folder, path: home },
         ports: {
-          [cluster.port]: (connection) => lead(connection, host, cluster.port),
+          [cluster.port]: (connection) => proxyTo(connection, host, cluster.port),
           [EDITOR_PORT]: (connection) => editors.enter(connection),
         },
       });

@@ -8,8 +8,8 @@ import { systemClock } from "../../../client/clock/clock.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js";
 import type { Process } from "../../../containers/program.js";
 import { createContainers } from "../../../containers/runtime.js";
-import { joinPage, type Terminals } from "../../../ui/server/terminal.js";
-import type { Ran } from "../../engine/commands.js";
+import { attachShell, type Terminals } from "../../../ui/server/terminal.js";
+import type { ScriptResult } from "../../engine/commands.js";
 import { kubectlIn } from "./kubectl.js";
 import { createLaptop, type Laptop, type LaptopOwner, type OpenSandbox } from "./laptop.js";
 import { openShell } from "./screen.js";
@@ -20,7 +20,7 @@ interface OpenLaptop extends Pick<Laptop, "restoreKubeconfig"> {
   /** For the learner's page. */
   readonly terminals: Terminals;
   /** Runs a script in the learner's home folder. */
-  run(script: string): Promise<Ran>;
+  run(script: string): Promise<ScriptResult>;
 }
 
 export interface Laptops {
@@ -29,10 +29,10 @@ export interface Laptops {
 }
 
 /** Terminals that a learner can have open at a time. */
-const MOST_OPEN = 10;
+const MAX_TERMINALS = 10;
 
 /** The answer of a name server that knows no name. Source: RFC 1035, 4.1.1. */
-function unknownName(question: Uint8Array): Uint8Array {
+function nxdomain(question: Uint8Array): Uint8Array {
   const answer = Uint8Array.from(question);
   answer[2] |= 0x80;
   answer[3] = (answer[3] & 0xf0) | 3;
@@ -48,7 +48,7 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
     time: systemClock,
     memory: DEFAULT_PROGRAM_MEMORY,
     state: path.dirname(folder),
-    ask: async (question) => unknownName(question),
+    ask: async (question) => nxdomain(question),
     lets: (from, to) => from === to.address,
     beyond: async (address, port) => laptops.get(address)?.connect(port),
     laptop: { kubectl: kubectlIn(laptopOf), mockube: mockubeIn((process) => laptopOf(process).owner) },
@@ -66,7 +66,7 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
       laptops.set(address, laptop);
       let open = 0;
       const terminals: Terminals = (socket) => {
-        if (open === MOST_OPEN) {
+        if (open === MAX_TERMINALS) {
           socket.send(`You already have ${open} terminals open: close one first.\r\n`);
           return socket.close();
         }
@@ -76,7 +76,7 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
         socket.pause();
         laptop
           .container()
-          .then((container) => joinPage(socket, openShell(container, ["bash"])))
+          .then((container) => attachShell(socket, openShell(container, ["bash"])))
           .catch(({ message }: Error) => {
             socket.send(`${message}\r\n`);
             socket.close();

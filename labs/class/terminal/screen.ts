@@ -5,9 +5,9 @@ import type { ContainerCommand, RunningContainer, WindowSize } from "../../../co
 import type { TerminalShell } from "../../../ui/server/terminal.js";
 
 /** For a page that does not say its size. */
-const SIZE = { columns: 80, rows: 24 };
+const DEFAULT_SIZE = { columns: 80, rows: 24 };
 /** How many characters are sent together at most. Many programs write a few at a time. */
-const MOST_TOGETHER = 16 * 1024;
+const MAX_BATCH_LENGTH = 16 * 1024;
 
 /**
  * Collects what programs write in one turn of the event loop, and gives it to the page. A program waits when there is
@@ -15,40 +15,40 @@ const MOST_TOGETHER = 16 * 1024;
  */
 function createOutput() {
   const decoder = new StringDecoder();
-  let hear = (_: string): void => {};
+  let onText = (_: string): void => {};
   let text = "";
   let isPaused = false;
-  let go: (() => void) | undefined;
-  const goOn = (): void => {
-    const next = go;
-    go = undefined;
+  let pendingWrite: (() => void) | undefined;
+  const releaseWriter = (): void => {
+    const next = pendingWrite;
+    pendingWrite = undefined;
     next?.();
   };
   function flush(): void {
     const ready = text;
     text = "";
-    hear(ready);
-    if (!isPaused) goOn();
+    onText(ready);
+    if (!isPaused) releaseWriter();
   }
   const stream = new Writable({
     write(bytes: Buffer, _, done) {
       if (text === "") setImmediate(flush);
       text += decoder.write(bytes);
-      if (isPaused || text.length > MOST_TOGETHER) go = done;
+      if (isPaused || text.length > MAX_BATCH_LENGTH) pendingWrite = done;
       else done();
     },
   });
   return {
     stream,
     onData(listener: (text: string) => void): void {
-      hear = listener;
+      onText = listener;
     },
     pause(): void {
       isPaused = true;
     },
     resume(): void {
       isPaused = false;
-      goOn();
+      releaseWriter();
     },
   };
 }
@@ -58,20 +58,20 @@ export function openShell(container: RunningContainer, command: readonly string[
   const stdin = new PassThrough();
   const { stream: stdout, ...output } = createOutput();
   let shell: ContainerCommand | undefined;
-  let over = (): void => {};
+  let notifyExit = (): void => {};
   function begin(size: WindowSize): ContainerCommand {
-    const begun = container.exec(command, { stdin, stdout }, size);
+    const started = container.exec(command, { stdin, stdout }, size);
     // after what it has written last
-    void begun.exited.then(() => setImmediate(() => over()));
-    return begun;
+    void started.exited.then(() => setImmediate(() => notifyExit()));
+    return started;
   }
   return {
     ...output,
     onExit(done) {
-      over = done;
+      notifyExit = done;
     },
     write(keys) {
-      shell ??= begin(SIZE);
+      shell ??= begin(DEFAULT_SIZE);
       stdin.write(keys);
     },
     resize(columns, rows) {

@@ -1,9 +1,9 @@
 import { Writable } from "node:stream";
 import type { RunningContainer } from "../../../containers/container.js";
-import { LIMIT_MS, type Ran } from "../../engine/commands.js";
+import { SCRIPT_TIMEOUT_MS, type ScriptResult } from "../../engine/commands.js";
 
 /** Far more than a check compares. */
-const MOST_CHARACTERS = 1024 * 1024;
+const MAX_OUTPUT_LENGTH = 1024 * 1024;
 
 function collector() {
   let text = "";
@@ -11,7 +11,7 @@ function collector() {
     decodeStrings: true,
     write(bytes: Buffer, _, done) {
       // a program that writes more gets no answer, and is stopped at the time limit
-      if (text.length > MOST_CHARACTERS) return;
+      if (text.length > MAX_OUTPUT_LENGTH) return;
       text += bytes.toString();
       done();
     },
@@ -23,15 +23,15 @@ function collector() {
  * Runs a script in a learner's container until its first command that fails, as `run` of labs/engine/commands.ts does
  * on this machine.
  */
-export async function runScript(container: RunningContainer, script: string): Promise<Ran> {
+export async function runScript(container: RunningContainer, script: string): Promise<ScriptResult> {
   const [stdout, stderr] = [collector(), collector()];
   const command = container.exec(["sh", "-e", "-c", script], { stdout: stdout.stream, stderr: stderr.stream });
   let isCutOff = false;
   const timer = setTimeout(() => {
     isCutOff = true;
     command.kill();
-  }, LIMIT_MS);
+  }, SCRIPT_TIMEOUT_MS);
   const code = await command.exited;
   clearTimeout(timer);
-  return { code, stdout: stdout.text(), stderr: stderr.text(), isCutOff };
+  return { code, stdout: stdout.text(), stderr: stderr.text(), timedOut: isCutOff };
 }

@@ -3,14 +3,14 @@ import { decodeKubeconfig } from "../../../client/kubeconfig/fields.js";
 import { parseTargetArguments } from "../../../cluster/calls/target-arguments.js";
 import type { Process, Program } from "../../../containers/program.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
-import { type Words, wordsFor } from "../../../ui/words/index.js";
+import { type Words, wordsFor } from "../../../ui/texts/index.js";
 import type { LaptopOwner } from "./laptop.js";
 
 /** The `mockube lab` commands that lessons mention, which have buttons with the same keys in `Words`. */
 const BUTTONS = ["check", "hint", "solution", "reset", "finish"] as const;
 
 function usage([, command, action]: readonly string[], words: Words): string {
-  const button = command === "lab" && BUTTONS.find((one) => one === action);
+  const button = command === "lab" && BUTTONS.find((name) => name === action);
   return button ? words.useButton(words[button]) : words.onlyWhy;
 }
 
@@ -31,12 +31,12 @@ export const mockubeIn =
     const language = owner.language();
     const [, command, ...words] = args;
     const at = words.findIndex((word) => /^(?:-n|--namespace)$/.test(word));
-    const [, given] = at < 0 ? [] : words.splice(at, 2);
+    const [, namespaceArg] = at < 0 ? [] : words.splice(at, 2);
     if (command !== "why" || words.length === 0 || words.some((word) => word.startsWith("-"))) {
       await stderr.write(`${usage(args, wordsFor(language))}\n`);
       return 1;
     }
-    const namespace = given ?? (await process.until(namespaceOf(process)));
+    const namespace = namespaceArg ?? (await process.until(namespaceOf(process)));
     for (const object of parseTargetArguments(words)) {
       const { text } = await process.until(owner.cluster.why(object, { namespace, language }));
       await stdout.write(`${text.trimEnd()}\n`);

@@ -7,7 +7,7 @@ import type { ApiObject } from "../../../api/kinds/object.js";
 import { type ClusterApi, requireSuccess } from "../../../client/remote/cluster-api.js";
 
 const NAME = "mockube-lab-uids";
-const PLACE = `/api/v1/namespaces/kube-system/configmaps/${NAME}`;
+const CONFIG_MAP_PATH = `/api/v1/namespaces/kube-system/configmaps/${NAME}`;
 
 /** A lab may be edited while it is in progress, so a record belongs to a `get`, not to the position of a check. */
 const keyOf = (step: number, get: string): string =>
@@ -22,12 +22,12 @@ export async function saveUids(api: ClusterApi, step: number, results: ReadonlyM
   }
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: NAME }, data };
   // a manager for each step, because the tasks of an exam are all in progress at once
-  const route = `${PLACE}?fieldManager=mockube-lab-${step}&force=true`;
+  const route = `${CONFIG_MAP_PATH}?fieldManager=mockube-lab-${step}&force=true`;
   await requireSuccess(api.ask("PATCH", route, object, "application/apply-patch+yaml"));
 }
 
 /** Undefined if the step began without a record, as in an earlier release, or if the learner deleted it. */
 export async function savedUids(api: ClusterApi, step: number, get: string): Promise<string[] | undefined> {
-  const { body } = await api.ask("GET", PLACE);
+  const { body } = await api.ask("GET", CONFIG_MAP_PATH);
   return body.data?.[keyOf(step, get)]?.split(" ").filter(Boolean);
 }

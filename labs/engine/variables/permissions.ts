@@ -56,8 +56,8 @@ function grantsIn(objects: readonly RbacObject[]): GrantedPermissions[] {
     const role = `${roleRef.kind}/${roleRef.name}`;
     const found = rules.get(`${roleRef.kind === "Role" ? namespace : ""}/${role}`) as PolicyRule[] | null | undefined;
     const actions = actionsOf(found ?? []);
-    return subjects.map((one) => ({
-      subject: subjectName(one, namespace),
+    return subjects.map((subject) => ({
+      subject: subjectName(subject, namespace),
       namespace: namespace ?? "*",
       role,
       actions,

@@ -18,7 +18,7 @@ export interface AllowedTraffic {
   readonly protocol: string;
 }
 
-interface PolicedCluster {
+interface TrafficCluster {
   readonly pods: readonly Pod[];
   readonly namespaces: readonly ApiObject[];
   readonly policies: readonly NetworkPolicy[];
@@ -48,7 +48,7 @@ function labelsFor({ podSelector }: NetworkPolicyPeer): Record<string, string>[]
 export function allowedTraffic(
   direction: "ingress" | "egress",
   own: readonly Pod[],
-  { pods, namespaces, policies }: PolicedCluster,
+  { pods, namespaces, policies }: TrafficCluster,
 ): AllowedTraffic[] {
   const labelsOf = new Map(namespaces.map(({ metadata }) => [metadata.name ?? "", metadata.labels ?? {}]));
   const peerIn = (namespace: string, labels: Readonly<Record<string, string>>, pod?: Pod): PolicyPeer => ({

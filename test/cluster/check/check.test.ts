@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import { summarizeReasons } from "../../../ui/picture/reasons.js";
-import { en } from "../../../ui/words/en.js";
+import { summarizeReasons } from "../../../ui/model/reasons.js";
+import { en } from "../../../ui/texts/en.js";
 import { Control } from "../../support/control.js";
 import {
   check,

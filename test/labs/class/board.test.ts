@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { connect } from "../../../client/remote/cluster-api.js";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
 import { CHROMIUM } from "../../../scripts/bench/browser.js";
-import { type PageApi, serverWith } from "../../../ui/api.js";
+import { createPageApi, type PageApi } from "../../../ui/api.js";
 import type { Board, ResultsFile } from "../../../ui/class/state.js";
 import type { LabCourse } from "../../../ui/lab/state.js";
 import { buildOnce } from "../../cli/mockube.js";
@@ -56,7 +56,7 @@ async function restart(settings?: Settings): Promise<void> {
   await resume(settings);
 }
 
-const at = (link: string): PageApi => serverWith(link.split("/#")[1], link.split("/#")[0]);
+const at = (link: string): PageApi => createPageApi(link.split("/#")[1], link.split("/#")[0]);
 const pageOf = (index: number): PageApi => at(opened.learners[index].link);
 const board = (): Promise<Board> => at(opened.link).ask("/board");
 const start = (lab: string, round: number): Promise<Board> =>
@@ -151,7 +151,7 @@ describe("the teacher's board", () => {
 
   it("lets only the teacher start a lab or download results, and starts only the labs that it offers", async () => {
     await open("maps", ["ana"]);
-    for (const page of [pageOf(0), serverWith("", opened.url.slice(0, -1))])
+    for (const page of [pageOf(0), createPageApi("", opened.url.slice(0, -1))])
       for (const [route, body] of [["results"], ["start?lab=first-pod&round=0", {}], ["retry", {}]] as const)
         await expect(page.ask(`/board/${route}`, body)).rejects.toThrow("there is nothing here");
     await expect(start(path.join(folder, "quiz"), 0)).rejects.toThrow("there is no such lab");

@@ -7,7 +7,7 @@ import { connect } from "../../../client/remote/cluster-api.js";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
 import { writeHandouts } from "../../../labs/class/handouts.js";
 import { forget } from "../../../labs/engine/forget.js";
-import { type PageApi, serverWith } from "../../../ui/api.js";
+import { createPageApi, type PageApi } from "../../../ui/api.js";
 import type { Board, Kit } from "../../../ui/class/state.js";
 import type { CheckResult, LabCourse } from "../../../ui/lab/state.js";
 import { buildOnce, mockube } from "../../cli/mockube.js";
@@ -29,7 +29,7 @@ let lab: string;
 let opened: LabClass;
 const at = (link: string): PageApi => {
   const [base, token] = link.split("/#") as [string, string];
-  return serverWith(token, base);
+  return createPageApi(token, base);
 };
 const learner = (name: string) => opened.learners.find((one) => one.name === name) ?? opened.learners[0];
 const kubeconfigOf = (of: string, id: string): string => path.join(of, "kubeconfigs", id);

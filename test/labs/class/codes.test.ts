@@ -22,18 +22,18 @@ describe("who guesses codes", () => {
   it("waits after many wrong ones, and another address does not", () => {
     let now = 0;
     const guard = createCodeGuard(() => now);
-    for (let i = 0; i < 99; i++) guard.blame("a");
+    for (let i = 0; i < 99; i++) guard.recordFailure("a");
     expect(guard.waitFor("a")).toBe(0);
-    guard.blame("a");
+    guard.recordFailure("a");
     expect([guard.waitFor("a"), guard.waitFor("b")]).toEqual([2000, 0]);
     now += 2000;
     expect(guard.waitFor("a")).toBe(0);
-    guard.blame("a");
+    guard.recordFailure("a");
     expect(guard.waitFor("a")).toBe(2000);
   });
   it("does not get further with many addresses", () => {
     const guard = createCodeGuard(() => 0);
-    for (let i = 0; i < 500; i++) guard.blame(String(i));
+    for (let i = 0; i < 500; i++) guard.recordFailure(String(i));
     expect(guard.waitFor("new")).toBe(1000);
   });
 });

@@ -20,9 +20,9 @@ import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, inject, it, vi } from "vitest";
 import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { createCommandSlots } from "../../../labs/class/sandbox/command-slots.js";
 import { createEndFinder } from "../../../labs/class/sandbox/end-mark.js";
 import { sandboxFor } from "../../../labs/class/sandbox/index.js";
-import { createPlaces } from "../../../labs/class/sandbox/places.js";
 import type { Sandbox, SandboxedCommand, SandboxedProcess, SandboxOptions } from "../../../labs/class/sandbox/types.js";
 import { bundle } from "../../crash/child.js";
 import { until } from "../../support/cluster.js";
@@ -335,7 +335,7 @@ describe("the end of a command on a terminal", () => {
 
 describe("a class", () => {
   it("runs only as many commands as the machine bears", () => {
-    const placesOf = createPlaces(3);
+    const placesOf = createCommandSlots(3);
     const [ana, ben] = [placesOf(), placesOf()];
     const leave = [ana.take(), ana.take(), ben.take()];
     expect(() => ben.take()).toThrow("the class is running 3 kubectl commands");
@@ -344,7 +344,7 @@ describe("a class", () => {
     expect(() => ana.take()).toThrow("try again soon");
   });
   it("starts two commands for each processor, and the next when one of them has ended", async () => {
-    const { inTurn } = createPlaces()();
+    const { inTurn } = createCommandSlots()();
     const atOnce = 2 * availableParallelism();
     const ends: (() => void)[] = [];
     const start = async (): Promise<SandboxedProcess> =>
@@ -357,7 +357,7 @@ describe("a class", () => {
     expect(ends).toHaveLength(atOnce + 1);
   });
   it("lowers the priority of commands only while they crowd, and never so far that they starve", async () => {
-    const { inTurn } = createPlaces()();
+    const { inTurn } = createCommandSlots()();
     const levels: number[] = [];
     const start = async (nice: number): Promise<SandboxedProcess> => {
       levels.push(nice);

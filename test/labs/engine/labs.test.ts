@@ -7,13 +7,13 @@ import { connect } from "../../../client/remote/cluster-api.js";
 import { startCluster } from "../../../cluster/index.js";
 import { failuresOf, holds } from "../../../labs/engine/check.js";
 import { run } from "../../../labs/engine/commands.js";
-import { findAgain, findLab, readLab } from "../../../labs/engine/format.js";
-import { get, type Wish, wishOf } from "../../../labs/engine/get.js";
+import { findByReference, findLab, readLab } from "../../../labs/engine/format.js";
+import { type GetRequest, get, parseGetArgs } from "../../../labs/engine/get.js";
 import { playAll, playLab } from "../../../labs/engine/play.js";
 import { firstStep } from "../../../labs/engine/progress.js";
 import { shellFor } from "../../../labs/engine/shell.js";
 import { type LabSession, whyOf } from "../../../labs/engine/steps.js";
-import { wordsOf } from "../../../labs/engine/words.js";
+import { wordsOf } from "../../../labs/engine/texts.js";
 import { buildOnce, mockube } from "../../cli/mockube.js";
 import { ROOT } from "../../repository/files.js";
 
@@ -63,12 +63,12 @@ describe("a lab that has begun, when mockube has moved", () => {
     const lab = await findLab("volumes");
     expect(firstStep(lab, "/desk", "en").lab).toBe("volumes");
     expect(firstStep({ ...lab, folder: "/mine/volumes" }, "/desk", "en").lab).toBe("/mine/volumes");
-    expect((await findAgain("/gone/mockube/labs/volumes")).folder).toBe(lab.folder);
-    await expect(findAgain("/gone/volumes")).rejects.toThrow('there is no lab "/gone/volumes"');
+    expect((await findByReference("/gone/mockube/labs/volumes")).folder).toBe(lab.folder);
+    await expect(findByReference("/gone/volumes")).rejects.toThrow('there is no lab "/gone/volumes"');
   });
   it("is found by its path in this installation from before the lessons moved to labs/lessons", async () => {
     const oldPath = path.join(ROOT, "labs/volumes");
-    expect((await findAgain(oldPath)).folder).toBe(path.join(LABS, "volumes"));
+    expect((await findByReference(oldPath)).folder).toBe(path.join(LABS, "volumes"));
     expect((await findLab(oldPath)).folder).toBe(path.join(LABS, "volumes"));
     await expect(findLab("/gone/labs/volumes")).rejects.toThrow('there is no lab "/gone/labs/volumes"');
   });
@@ -184,7 +184,7 @@ describe("commands of a lab", () => {
 });
 
 describe("what a check gets", () => {
-  it.each<[string, Wish | undefined]>([
+  it.each<[string, GetRequest | undefined]>([
     ["deployment/web -n shop", { type: "deployment", name: "web", namespace: "shop" }],
     ["pod web-0 --namespace=shop", { type: "pod", name: "web-0", namespace: "shop" }],
     ["pods -A -l app=web,tier=front", { type: "pods", everywhere: true, labels: "app=web,tier=front" }],
@@ -194,7 +194,7 @@ describe("what a check gets", () => {
     ["pods --field-selector spec.nodeName=a", { type: "pods", fields: "spec.nodeName=a" }],
     ["pods --sort-by=.metadata.name", undefined],
   ])("%s is asked for without kubectl where that is as good", (text, wish) => {
-    expect(wishOf(text)).toEqual(wish);
+    expect(parseGetArgs(text)).toEqual(wish);
   });
   it("is also what the cluster is asked about when the check fails", async () => {
     const asked: string[] = [];

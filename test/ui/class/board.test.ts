@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { type PageApi, PageRefusal } from "../../../ui/api.js";
+import { type PageApi, PageRequestError } from "../../../ui/api.js";
 import { startBoard } from "../../../ui/class/board.js";
 import { waitFor } from "../../support/wait-for.js";
 import { openBrowser, readAloud } from "../browser.js";
@@ -42,7 +42,7 @@ describe("the board in a browser", () => {
   });
   it("names the learners whose lab did not start, and keeps showing why a retry was refused", async () => {
     const { page, shown } = open((path) => {
-      if (path === "/board/retry") throw new PageRefusal("a lab is already starting", 409);
+      if (path === "/board/retry") throw new PageRequestError("a lab is already starting", 409);
       return boardWith({ learners: [row({ error: "the disk is full" })] });
     });
     await shown("The lab did not start for Ana.");
@@ -56,7 +56,7 @@ describe("the board in a browser", () => {
     });
     await lost.shown("The class server is not responding.");
     const wrong = open(() => {
-      throw new PageRefusal("no", 401);
+      throw new PageRequestError("no", 401);
     });
     await wrong.shown("This page needs the link that mockube class prints.");
   });

@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest";
 import { KitView } from "../../../ui/class/kit.js";
 import type { LearnerRow } from "../../../ui/class/state.js";
 import { isStuck } from "../../../ui/class/stuck.js";
+import { wordsFor } from "../../../ui/class/texts.js";
 import { boardToken, hasKit, learnerToken, opensBoard, visitToken } from "../../../ui/class/tokens.js";
 import { BoardPage } from "../../../ui/class/view.js";
-import { wordsFor } from "../../../ui/class/words.js";
 import { openBrowser } from "../browser.js";
 import { boardWith, row } from "./samples.js";
 

@@ -1,21 +1,21 @@
 import { afterEach, expect, it, vi } from "vitest";
 import type { PageApi } from "../../../ui/api.js";
-import { showDoor } from "../../../ui/class/door.js";
-import type { DoorAnswer } from "../../../ui/class/state.js";
+import { showJoinPage } from "../../../ui/class/join.js";
+import type { JoinResponse } from "../../../ui/class/state.js";
 import { openBrowser, readAloud } from "../browser.js";
 
 afterEach(() => void vi.useRealTimers());
 
 it("a learner types the code until the page opens, and waits when others have guessed", async () => {
   vi.useFakeTimers();
-  const answers: DoorAnswer[] = [{}, { waitMs: 5000 }, { token: "learner.x" }];
+  const answers: JoinResponse[] = [{}, { waitMs: 5000 }, { token: "learner.x" }];
   const [asked, opened]: [string[], string[]] = [[], []];
   const ask = async (path: string): Promise<never> => {
     asked.push(path);
     return answers.shift() as never;
   };
   const page = openBrowser();
-  showDoor(page, { ask } as unknown as PageApi, (token) => void opened.push(token));
+  showJoinPage(page, { ask } as unknown as PageApi, (token) => void opened.push(token));
   const type = async (code: string): Promise<void> => {
     (page.querySelector("input") as HTMLInputElement).value = code;
     page.querySelector("button")?.click();

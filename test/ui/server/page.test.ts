@@ -2,9 +2,9 @@ import { get } from "node:http";
 import { hostname } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { serverWith } from "../../../ui/api.js";
-import type { FilmChange, FilmStart } from "../../../ui/film/film.js";
-import { isNameOf } from "../../../ui/server/hosts.js";
+import { createPageApi } from "../../../ui/api.js";
+import type { FilmChange, FilmStart } from "../../../ui/history/history.js";
+import { isAllowedHost } from "../../../ui/server/hosts.js";
 import { type ClusterPage, openPage } from "../../../ui/server/index.js";
 import { Api } from "../../support/http.js";
 
@@ -38,7 +38,7 @@ async function codeOf(path: string, { url, ca, token }: Pick<Cluster, "url" | "c
 
 describe("the page's server", () => {
   it("tells what is there, and then what changes", async () => {
-    const lines = serverWith(token, base).lines("/film")[Symbol.asyncIterator]();
+    const lines = createPageApi(token, base).lines("/film")[Symbol.asyncIterator]();
     const start = JSON.parse((await lines.next()).value) as FilmStart;
     expect(start.scene.find(([key]) => key === "Node//node-0")?.[1]).toMatchObject({ kind: "Node", ready: true });
     await cluster.apply({
@@ -113,7 +113,7 @@ describe("the page is safe", () => {
     // a user who opens the page to other machines does not know all names that they have for this one
     ["0.0.0.0", "box.example:6480", true],
     ["127.0.0.1", "", false],
-  ])("a page at %s, asked as %j: %s", (host, asked, is) => expect(isNameOf(host, asked)).toBe(is));
+  ])("a page at %s, asked as %j: %s", (host, asked, is) => expect(isAllowedHost(host, asked)).toBe(is));
   it("has a token that the API does not know", async () => {
     expect(await codeOf("/api/v1/nodes", { ...cluster, token })).toBe(401);
   });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { SEEN } from "../../../ui/server/summary.js";
+import { WATCHED_RESOURCES } from "../../../ui/server/summary.js";
 import type { Fixture } from "../../support/fixture.js";
 
 const glimpse = (resource: string, spec: object, more: object = {}) =>
-  SEEN.find((one) => one.resource.resource === resource)?.glimpse({
+  WATCHED_RESOURCES.find((one) => one.resource.resource === resource)?.glimpse({
     metadata: { name: "one", namespace: "default" },
     spec,
     ...more,

@@ -1,11 +1,11 @@
 /** The cards beside the pods of a map. */
-import { parseSummaryKey } from "../../film/summary.js";
-import { GAP, type MapCard, type MapColumn } from "../../picture/map/cards.js";
-import type { ScenePicture } from "../../picture/picture.js";
-import type { Words } from "../../words/index.js";
-import { Choose } from "../choose.js";
+import { parseSummaryKey } from "../../history/summary.js";
+import { GAP, type MapCard, type MapColumn } from "../../model/map/cards.js";
+import type { ScenePicture } from "../../model/view-model.js";
+import type { Words } from "../../texts/index.js";
 import { Icon } from "../icon.js";
 import { List } from "../list.js";
+import { ObjectButton } from "../object-button.js";
 import { ShortName, volumeFacts } from "../short-name.js";
 import { type CardText, textsOf } from "./texts.js";
 import { lengthOf } from "./units.js";
@@ -30,7 +30,7 @@ function Card({
   const { detail, look = "", icon = kind, ports, warning, selector } = text;
   const isTall = kind === "Service" || kind === "Ingress";
   return (
-    <Choose of={of} class={`tile ${isTall ? "tall" : "flat"} ${look}`} title={name}>
+    <ObjectButton of={of} class={`tile ${isTall ? "tall" : "flat"} ${look}`} title={name}>
       <span class="line">
         <Icon of={icon} />
         <strong>
@@ -54,7 +54,7 @@ function Card({
           </code>
         </span>
       ))}
-    </Choose>
+    </ObjectButton>
   );
 }
 

@@ -1,15 +1,15 @@
 /** What is broken or does not go on, above maps that are too large to see it at once. */
-import { parseSummaryKey } from "../../film/summary.js";
-import type { ShownReason } from "../../film/told.js";
-import { type FaultPicture, faultOf, kubeletMessage } from "../../picture/faults.js";
-import { type PodLook, SIGNS } from "../../picture/pods.js";
-import type { WorkloadPicture } from "../../picture/workloads.js";
-import type { Words } from "../../words/index.js";
-import { Choose } from "../choose.js";
+import { parseSummaryKey } from "../../history/summary.js";
+import type { ShownReason } from "../../history/wait-reasons.js";
+import { type FaultPicture, faultOf, kubeletMessage } from "../../model/faults.js";
+import { type PodLook, SYMBOLS } from "../../model/pods.js";
+import type { WorkloadPicture } from "../../model/workloads.js";
+import type { Words } from "../../texts/index.js";
 import { List } from "../list.js";
+import { ObjectButton } from "../object-button.js";
 
 /** The most workloads to name. */
-const MOST = 3;
+const MAX_LISTED = 3;
 
 export const faultText = (fault: FaultPicture, reason: ShownReason | undefined, { faults }: Words): string =>
   fault.name ? faults[fault.name] : kubeletMessage(fault, reason?.short);
@@ -28,7 +28,7 @@ interface TroublePicture {
 }
 
 /** Pods without a workload are named one by one. */
-const apart = (group: WorkloadPicture): readonly WorkloadPicture[] =>
+const splitStandalonePods = (group: WorkloadPicture): readonly WorkloadPicture[] =>
   group.name === ""
     ? group.slots.filter(({ look }) => look !== "ready").map((slot) => ({ ...group, key: slot.key, slots: [slot] }))
     : [group];
@@ -37,11 +37,11 @@ const apart = (group: WorkloadPicture): readonly WorkloadPicture[] =>
 function troublesIn({ groups, waits, words }: FaultsProps) {
   const broken: TroublePicture[] = [];
   const stuck: TroublePicture[] = [];
-  for (const group of groups.flatMap(apart)) {
+  for (const group of groups.flatMap(splitStandalonePods)) {
     const { key } = group;
     const fault = faultOf(group);
-    const told = waits.get(key);
-    const reason = told?.isOld ? undefined : told;
+    const recorded = waits.get(key);
+    const reason = recorded?.isOld ? undefined : recorded;
     if (fault) broken.push({ key, look: "failing", text: faultText(fault, reason, words) });
     else if (reason?.isStuck) stuck.push({ key, look: "starting", text: reason.short });
   }
@@ -56,14 +56,14 @@ export function Faults(props: FaultsProps) {
   };
   return (
     <List class="faults">
-      {troubles.slice(0, MOST).map(({ key, look, text }) => (
+      {troubles.slice(0, MAX_LISTED).map(({ key, look, text }) => (
         <li key={key}>
-          <Choose of={key} class={look}>
-            <span aria-hidden="true">{SIGNS[look]}</span> <strong>{nameOf(key)}</strong>: {text}
-          </Choose>
+          <ObjectButton of={key} class={look}>
+            <span aria-hidden="true">{SYMBOLS[look]}</span> <strong>{nameOf(key)}</strong>: {text}
+          </ObjectButton>
         </li>
       ))}
-      {troubles.length > MOST && <li class="empty">{props.words.more(troubles.length - MOST)}</li>}
+      {troubles.length > MAX_LISTED && <li class="empty">{props.words.more(troubles.length - MAX_LISTED)}</li>}
     </List>
   );
 }

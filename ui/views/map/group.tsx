@@ -1,17 +1,17 @@
 /** The pods of a workload in a map. */
-import { parseSummaryKey } from "../../film/summary.js";
-import { LINE } from "../../picture/map/cards.js";
-import type { MapGroup, MapSection, MapSlot } from "../../picture/map/groups.js";
-import type { ScenePicture } from "../../picture/picture.js";
-import { SIGNS } from "../../picture/pods.js";
-import type { PolicyPicture } from "../../picture/policies.js";
-import type { Words } from "../../words/index.js";
+import { parseSummaryKey } from "../../history/summary.js";
+import { LINE } from "../../model/map/cards.js";
+import type { MapGroup, MapSection, MapSlot } from "../../model/map/groups.js";
+import { SYMBOLS } from "../../model/pods.js";
+import type { PolicyPicture } from "../../model/policies.js";
+import type { ScenePicture } from "../../model/view-model.js";
+import type { Words } from "../../texts/index.js";
 import { stateText } from "../card.js";
-import { Choose } from "../choose.js";
 import { Counts, Dots } from "../dots.js";
 import { Icon } from "../icon.js";
 import { List } from "../list.js";
 import { Labels, Notes } from "../notes.js";
+import { ObjectButton } from "../object-button.js";
 import { faultText } from "./faults.js";
 import { lengthOf } from "./units.js";
 
@@ -19,30 +19,30 @@ import { lengthOf } from "./units.js";
 function Reach({ of, words }: { readonly of: readonly PolicyPicture[]; readonly words: Words }) {
   const [first] = of;
   if (!first) return null;
-  const sources = [...new Set(of.flatMap((one) => one.sources ?? []))].join(", ");
+  const sources = [...new Set(of.flatMap((policy) => policy.sources ?? []))].join(", ");
   const text = of.some(({ isOpen }) => isOpen)
     ? words.reachedFromEverywhere
     : sources
       ? words.reachedFrom(sources)
       : words.reachedFromNowhere;
   return (
-    <Choose
+    <ObjectButton
       of={first.key}
       class="reach"
       title={`NetworkPolicy ${of.map(({ policy }) => policy.name).join(", ")}: ${text}`}
     >
       {text}
-    </Choose>
+    </ObjectButton>
   );
 }
 
 function Pod({ of: { slot, isKept, notes }, words }: { readonly of: MapSlot; readonly words: Words }) {
   const { key, name, look, pod, nodeTrouble } = slot;
   return (
-    <Choose of={key} class={`tile slot-tile ${look}`} title={name}>
+    <ObjectButton of={key} class={`tile slot-tile ${look}`} title={name}>
       <span class="line">
         <span class="sign" aria-hidden="true">
-          {SIGNS[look]}
+          {SYMBOLS[look]}
         </span>
         <strong class="pod-name">{name}</strong>{" "}
         {pod && pod.restarts > 0 && (
@@ -62,7 +62,7 @@ function Pod({ of: { slot, isKept, notes }, words }: { readonly of: MapSlot; rea
         {isKept ? words.notThere : stateText(slot, words)}
       </small>
       {notes && <Notes of={notes} words={words} />}
-    </Choose>
+    </ObjectButton>
   );
 }
 
@@ -87,11 +87,11 @@ function Section({
   return (
     <>
       {labelTop !== undefined && (
-        <Choose of={key} class="owner" style={style(labelTop)}>
+        <ObjectButton of={key} class="owner" style={style(labelTop)}>
           <span class="kind">{kind} </span>
           <b>{name.startsWith(`${group.group.name}-`) ? name.slice(group.group.name.length + 1) : name}</b>
           {revision !== undefined && ` · ${words.revision(revision)}`}
-        </Choose>
+        </ObjectButton>
       )}
       {form !== "names" && (
         <div class="many" style={style(top)}>
@@ -105,9 +105,9 @@ function Section({
       )}
       {form === "names" && (
         <List class="cards">
-          {slots.map((one) => (
-            <li key={one.slot.key} style={{ ...style(one.top), height: lengthOf(one.height) }}>
-              <Pod of={one} words={words} />
+          {slots.map((entry) => (
+            <li key={entry.slot.key} style={{ ...style(entry.top), height: lengthOf(entry.height) }}>
+              <Pod of={entry} words={words} />
             </li>
           ))}
         </List>
@@ -128,7 +128,7 @@ export function Group({ of, picture, words, turn }: GroupProps) {
     >
       <p class="title">
         <Icon of={kind} />
-        {name === "" ? <b>{words.loosePods}</b> : <Choose of={key}>{name}</Choose>}{" "}
+        {name === "" ? <b>{words.loosePods}</b> : <ObjectButton of={key}>{name}</ObjectButton>}{" "}
         <small class="note">
           <span />
           <span>{name !== "" && kind}</span>

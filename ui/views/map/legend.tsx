@@ -1,7 +1,7 @@
 /** Explains each style of line and border that a map contains. */
-import type { MapSheet } from "../../picture/map/map.js";
-import { isHeadless } from "../../picture/services.js";
-import type { Words } from "../../words/index.js";
+import type { MapSheet } from "../../model/map/map.js";
+import { isHeadless } from "../../model/services.js";
+import type { Words } from "../../texts/index.js";
 
 interface LegendProps {
   readonly of: readonly MapSheet[];

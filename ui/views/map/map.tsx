@@ -1,14 +1,14 @@
 /** The map of each namespace: objects in columns, and lines between those that belong together. */
 import { useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { ShownReason } from "../../film/told.js";
-import { belongingTo } from "../../picture/belonging.js";
-import type { MapColumn } from "../../picture/map/cards.js";
-import { type MapBand, type MapSheet, mapsOf, type NamespaceMap } from "../../picture/map/map.js";
-import type { ScenePicture } from "../../picture/picture.js";
-import type { Words } from "../../words/index.js";
-import { Belonging } from "../choose.js";
+import type { ShownReason } from "../../history/wait-reasons.js";
+import type { MapColumn } from "../../model/map/cards.js";
+import { type MapBand, type MapSheet, mapsOf, type NamespaceMap } from "../../model/map/map.js";
+import { relatedTo } from "../../model/related.js";
+import type { ScenePicture } from "../../model/view-model.js";
+import type { Words } from "../../texts/index.js";
 import { Icon } from "../icon.js";
 import { List } from "../list.js";
+import { RelatedKeys } from "../object-button.js";
 import { ShowMore } from "../paging.js";
 import { Cards } from "./cards.js";
 import { Faults } from "./faults.js";
@@ -31,8 +31,8 @@ function Sheet({ of: { picture, columns, height, groups, cards, tracks }, words,
           <div key={column} class={`column of-${column}`}>
             {column === "pods" ? (
               <List class="boxes" label={words.mapColumns.pods}>
-                {groups.map((one) => (
-                  <Group key={one.group.key} of={one} picture={picture} words={words} turn={turn} />
+                {groups.map((group) => (
+                  <Group key={group.group.key} of={group} picture={picture} words={words} turn={turn} />
                 ))}
               </List>
             ) : (
@@ -58,7 +58,7 @@ const KINDS: Readonly<Record<MapColumn, string>> = {
 const longestAddress = (sheets: readonly MapSheet[]): number =>
   sheets
     .flatMap(({ picture }) => picture.services)
-    .reduce((most, { service: { ip, ports } }) => Math.max(most, ip ? `${ip} · ${ports.join(", ")}`.length : 0), 0);
+    .reduce((max, { service: { ip, ports } }) => Math.max(max, ip ? `${ip} · ${ports.join(", ")}`.length : 0), 0);
 
 /** `ui/map.css` has a minimum width for each column. A track behind the pods has room for the arrows of policies. */
 function widthsOf({ columns, characters, sheets }: MapBand) {
@@ -75,7 +75,7 @@ function widthsOf({ columns, characters, sheets }: MapBand) {
   };
 }
 
-const Heads = ({ columns, words }: { readonly columns: readonly MapColumn[]; readonly words: Words }) => (
+const ColumnHeadings = ({ columns, words }: { readonly columns: readonly MapColumn[]; readonly words: Words }) => (
   <div class="heads" aria-hidden="true">
     {columns.map((column, i) => (
       <span key={column} style={{ gridColumn: i * 2 + 1 }}>
@@ -91,7 +91,7 @@ function Band({
   hasHeads,
   words,
   turn,
-}: { readonly of: MapBand } & Pick<LandProps, "hasHeads" | "words" | "turn">) {
+}: { readonly of: MapBand } & Pick<NamespaceSectionProps, "hasHeads" | "words" | "turn">) {
   const element = useRef<HTMLDivElement>(null);
   // a map that is wider than the screen starts with its pods in view
   useLayoutEffect(() => {
@@ -102,7 +102,7 @@ function Band({
   }, [of.characters, of.columns.length, hasHeads]);
   return (
     <div ref={element} class="band" style={widthsOf(of)}>
-      {hasHeads && <Heads columns={of.columns} words={words} />}
+      {hasHeads && <ColumnHeadings columns={of.columns} words={words} />}
       {of.sheets.map((sheet) => (
         <Sheet key={hasHeads ? "" : sheet.key} of={sheet} words={words} turn={turn} />
       ))}
@@ -110,14 +110,21 @@ function Band({
   );
 }
 
-interface LandProps extends Pick<SheetProps, "words" | "turn"> {
+interface NamespaceSectionProps extends Pick<SheetProps, "words" | "turn"> {
   readonly of: NamespaceMap;
   readonly onMore: () => void;
   readonly hasTitle: boolean;
   readonly hasHeads: boolean;
 }
 
-function Land({ of: { namespace, bands, hidden }, hasTitle, hasHeads, words, turn, onMore }: LandProps) {
+function NamespaceSection({
+  of: { namespace, bands, hidden },
+  hasTitle,
+  hasHeads,
+  words,
+  turn,
+  onMore,
+}: NamespaceSectionProps) {
   const mostColumns = Math.max(...bands.map(({ columns, sheets }) => (columns.length + 0.5) * sheets.length));
   return (
     <div class="land" style={{ "--most-columns": mostColumns }}>
@@ -131,7 +138,7 @@ function Land({ of: { namespace, bands, hidden }, hasTitle, hasHeads, words, tur
 }
 
 /** In a scene with more objects, finding what belongs together takes too long for each move of the pointer. */
-const MOST_POINTED = 3000;
+const MAX_OBJECTS_FOR_HOVER = 3000;
 
 interface MapProps {
   readonly picture: ScenePicture;
@@ -142,18 +149,20 @@ interface MapProps {
 }
 
 /** The object below the pointer, so that its way lights up before it is chosen. */
-function usePointed() {
+function useHovered() {
   const [pointed, setPointed] = useState<string>();
-  const look = ({ target }: Event): void =>
+  const onHover = ({ target }: Event): void =>
     setPointed((target as Element).closest("[data-choose]")?.getAttribute("data-choose") ?? undefined);
-  return { pointed, onPointerOver: look, onPointerLeave: () => setPointed(undefined) };
+  return { pointed, onPointerOver: onHover, onPointerLeave: () => setPointed(undefined) };
 }
 
 export function NamespaceMaps({ picture, waits, words, showsNamespaces }: MapProps) {
-  const chosen = useContext(Belonging);
-  const { pointed, ...pointer } = usePointed();
+  const chosen = useContext(RelatedKeys);
+  const { pointed, ...pointer } = useHovered();
   const lit =
-    chosen.size === 0 && pointed && picture.scene.size < MOST_POINTED ? belongingTo(picture.scene, pointed) : chosen;
+    chosen.size === 0 && pointed && picture.scene.size < MAX_OBJECTS_FOR_HOVER
+      ? relatedTo(picture.scene, pointed)
+      : chosen;
   const [turned, setTurned] = useState<ReadonlySet<string>>(new Set());
   const [pages, setPages] = useState(1);
   const { maps, hidden, isDense } = useMemo(
@@ -161,17 +170,17 @@ export function NamespaceMaps({ picture, waits, words, showsNamespaces }: MapPro
     [picture, waits, turned, pages],
   );
   const turn = (key: string): void =>
-    setTurned((before) => new Set(before.has(key) ? [...before].filter((one) => one !== key) : [...before, key]));
+    setTurned((before) => new Set(before.has(key) ? [...before].filter((other) => other !== key) : [...before, key]));
   const sheets = maps.flatMap(({ bands }) => bands.flatMap((band) => band.sheets));
   return (
     <div class={isDense ? "map dense" : "map"} {...pointer}>
-      <Belonging.Provider value={lit}>
+      <RelatedKeys.Provider value={lit}>
         {isDense && <Faults showsNamespaces={showsNamespaces} groups={picture.groups} waits={waits} words={words} />}
         <div class="lands">
-          {maps.map((one) => (
-            <Land
-              key={one.namespace}
-              of={one}
+          {maps.map((map) => (
+            <NamespaceSection
+              key={map.namespace}
+              of={map}
               hasTitle={showsNamespaces}
               hasHeads={!isDense}
               onMore={() => setPages(pages + 1)}
@@ -180,7 +189,7 @@ export function NamespaceMaps({ picture, waits, words, showsNamespaces }: MapPro
             />
           ))}
         </div>
-      </Belonging.Provider>
+      </RelatedKeys.Provider>
       {hidden > 0 && <p class="empty">{words.moreNamespaces(hidden)}</p>}
       <Legend of={sheets} hasSelection={chosen.size > 0} words={words} />
     </div>

@@ -1,10 +1,10 @@
 /** What stands on the cards of a map besides their names. */
-import { keyOf } from "../../film/summary.js";
-import type { MapColumn } from "../../picture/map/cards.js";
-import type { ScenePicture } from "../../picture/picture.js";
-import { isHeadless, selectorOf } from "../../picture/services.js";
-import type { VolumeCondition } from "../../picture/volumes.js";
-import type { Words } from "../../words/index.js";
+import { keyOf } from "../../history/summary.js";
+import type { MapColumn } from "../../model/map/cards.js";
+import { isHeadless, selectorOf } from "../../model/services.js";
+import type { ScenePicture } from "../../model/view-model.js";
+import type { VolumeCondition } from "../../model/volumes.js";
+import type { Words } from "../../texts/index.js";
 import { serviceIcon } from "../icon.js";
 import { CLAIM_LOOKS } from "../volumes.js";
 

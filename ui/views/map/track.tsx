@@ -1,12 +1,12 @@
 /** The lines behind a column of a map. */
 import { useContext } from "preact/hooks";
-import type { MapEnd, MapStroke } from "../../picture/map/lines.js";
-import { Belonging } from "../choose.js";
+import type { MapEnd, MapStroke } from "../../model/map/lines.js";
+import { RelatedKeys } from "../object-button.js";
 import { lengthOf } from "./units.js";
 
 const classesOf = (all: Readonly<Record<string, boolean>>): string | undefined =>
   Object.keys(all)
-    .filter((one) => all[one])
+    .filter((name) => all[name])
     .join(" ") || undefined;
 
 interface TrackProps {
@@ -15,26 +15,26 @@ interface TrackProps {
 }
 
 export function Track({ strokes, height }: TrackProps) {
-  const belonging = useContext(Belonging);
+  const belonging = useContext(RelatedKeys);
   const isEndLit = ({ keys }: MapEnd): boolean => keys.some((key) => belonging.has(key));
   const isLit = ({ line: { from, to } }: MapStroke): boolean => belonging.size > 0 && isEndLit(from) && isEndLit(to);
   // several workloads can reach the same pods. An arrowhead in the stretched drawing would be stretched, too
   const tips = new Map<string, { readonly top: number; readonly isLit: boolean }>();
-  for (const one of strokes) {
-    const { to, isPolicy } = one.line;
-    if (isPolicy) tips.set(to.id, { top: to.middle, isLit: isLit(one) || tips.get(to.id)?.isLit === true });
+  for (const stroke of strokes) {
+    const { to, isPolicy } = stroke.line;
+    if (isPolicy) tips.set(to.id, { top: to.middle, isLit: isLit(stroke) || tips.get(to.id)?.isLit === true });
   }
   return (
     <div class="between">
       <svg class="track" viewBox={`0 0 100 ${height}`} preserveAspectRatio="none" aria-hidden="true">
-        {strokes.map((one) => (
+        {strokes.map((stroke) => (
           <path
-            key={one.id}
-            d={one.path}
+            key={stroke.id}
+            d={stroke.path}
             class={classesOf({
-              silent: one.line.isSilent,
-              allowed: one.line.isPolicy === true,
-              "lit-line": isLit(one),
+              silent: stroke.line.isSilent,
+              allowed: stroke.line.isPolicy === true,
+              "lit-line": isLit(stroke),
             })}
           />
         ))}

@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { WebSocket } from "ws";
 import { type LabClass, openClass } from "../../../../labs/class/class.js";
-import { serverWith } from "../../../../ui/api.js";
+import { createPageApi } from "../../../../ui/api.js";
 import type { CheckResult } from "../../../../ui/lab/state.js";
 import { SOCKET_PROTOCOL, type TerminalMessage } from "../../../../ui/terminal/protocol.js";
 import { WAIT_MS } from "../../../support/wait-for.js";
@@ -133,9 +133,9 @@ describeSandboxed("a learner's terminal", () => {
   });
   it("answers mockube commands in the language of the learner's page, not the teacher's", async () => {
     const { origin, hash } = new URL(opened.learners[0].link);
-    const own = serverWith(hash.slice(1), origin);
+    const own = createPageApi(hash.slice(1), origin);
     await own.ask("/lab?language=ko");
-    await serverWith(`${new URL(opened.link).hash.slice(1)}/you`, origin).ask("/lab?language=en");
+    await createPageApi(`${new URL(opened.link).hash.slice(1)}/you`, origin).ask("/lab?language=en");
     expect(await screen.run("mockube why namespace/default")).toMatch(/[가-힣]/);
     expect(await screen.run("mockube lab reset")).toContain('"이 단계를 처음부터" 버튼');
     await own.ask("/lab?language=en");
@@ -159,7 +159,7 @@ describeSandboxed("a learner's terminal", () => {
   });
   it("has the files that a check looks at", async () => {
     const { origin, hash } = new URL(opened.learners[0].link);
-    const page = serverWith(hash.slice(1), origin);
+    const page = createPageApi(hash.slice(1), origin);
     expect((await page.ask<CheckResult>("/lab/check", {})).missing).toMatchObject([
       { text: "no note", found: "$ cat note\ncat: note: No such file or directory" },
     ]);
@@ -252,7 +252,7 @@ describeSandboxed("a learner's terminal", () => {
     [": > ~/.kube/config", "/board/reset?learner=you"],
   ])("has a kubeconfig again after %s and %s", async (line, route) => {
     const { origin, hash } = new URL(route === "/lab/reset" ? opened.learners[0].link : opened.link);
-    const reset = () => serverWith(hash.slice(1), origin).ask(route, {});
+    const reset = () => createPageApi(hash.slice(1), origin).ask(route, {});
     await screen.run(line);
     await reset();
     expect(await screen.run("kubectl get namespace default -o name")).toBe("namespace/default\n=0=");

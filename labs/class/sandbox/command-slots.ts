@@ -1,0 +1,81 @@
+/** How many commands run at once, of one learner and of all, and at which priority. */
+import { availableParallelism, totalmem } from "node:os";
+import { setTimeout as pause } from "node:timers/promises";
+import { createLimiter } from "../../../client/limiter.js";
+import { SandboxBusy, type SandboxedProcess } from "./types.js";
+
+const MAX_COMMANDS_PER_LEARNER = 8;
+/** What a kubectl uses on average while it watches. Half of the machine's memory is for them. */
+const BYTES_PER_COMMAND = 64 * 1024 ** 2;
+
+/** After this time, a command that still runs mostly waits: it watches, or is a shell in a pod. */
+const BUSY_MS = 200;
+/** The same on a crowded machine, where commands take longer. */
+const COMPETING_MS = 3000;
+
+/** Each nice level divides a process's share of the CPU by this factor; see sched(7). */
+const NICE_FACTOR = 1.25;
+/** Next to a busy program, this level still gets a tenth of a core. Level 19 gets a seventieth, and starves. */
+const MAX_NICE = 10;
+
+/**
+ * The nice level at which this many commands together get the CPU share of one ordinary program. A single command
+ * competes equally with the rest of the machine, and a crowd leaves mockube the time to echo what learners type.
+ */
+const niceFor = (commands: number): number =>
+  Math.min(Math.round(Math.log(commands) / Math.log(NICE_FACTOR)), MAX_NICE);
+
+const endOrTimeout = (started: Promise<SandboxedProcess>, ms: number): Promise<unknown> =>
+  started.then(
+    ({ exited }) => Promise.race([exited, pause(ms, undefined, { ref: false })]),
+    () => {},
+  );
+
+export interface CommandSlots {
+  /** Returns a function that gives the place back. Error: SandboxBusy. */
+  take(): () => void;
+  /**
+   * Starts a command in its turn. When a whole class presses Enter, few commands share the processors, so most learners
+   * see their output sooner, and mockube still answers others at once. `start` gets the command's nice level.
+   */
+  inTurn(start: (nice: number) => Promise<SandboxedProcess>): Promise<SandboxedProcess>;
+}
+
+/** Returns a function that makes the places of one learner. */
+export function createCommandSlots(
+  maxTotal = Math.max(MAX_COMMANDS_PER_LEARNER, Math.floor(totalmem() / 2 / BYTES_PER_COMMAND)),
+): () => CommandSlots {
+  const inTurn = createLimiter(2 * availableParallelism());
+  let all = 0;
+  /** Commands that wait for their turn or have just started. Those that only watch do not count. */
+  let competing = 0;
+  return () => {
+    let own = 0;
+    return {
+      take() {
+        if (own >= MAX_COMMANDS_PER_LEARNER)
+          throw new SandboxBusy(`you already have ${own} kubectl commands running: stop one with Ctrl-C first`);
+        if (all >= maxTotal)
+          throw new SandboxBusy(
+            `the class is running ${all} kubectl commands, the limit for this machine: try again soon`,
+          );
+        own++;
+        all++;
+        return () => {
+          own--;
+          all--;
+        };
+      },
+      inTurn: (start) =>
+        new Promise((resolve, reject) => {
+          competing++;
+          void inTurn(async () => {
+            const started = start(niceFor(competing));
+            started.then(resolve, reject);
+            void endOrTimeout(started, COMPETING_MS).then(() => competing--);
+            await endOrTimeout(started, BUSY_MS);
+          });
+        }),
+    };
+  };
+}

@@ -1,0 +1,63 @@
+/** Asks for a learner's code, and opens the learner's page. */
+import { render } from "preact";
+import type { PageApi } from "../api.js";
+import { initialLanguage } from "../language.js";
+import type { JoinResponse } from "./state.js";
+import { type BoardWords, wordsFor } from "./texts.js";
+
+interface JoinFormProps {
+  readonly words: BoardWords;
+  /** What came of the last code. */
+  readonly trouble: string | undefined;
+  readonly enter: (code: string) => void;
+}
+
+export const JoinForm = ({ words, trouble, enter }: JoinFormProps) => (
+  <main class="alone">
+    <h1>mockube</h1>
+    <form
+      class="door"
+      onSubmit={(event) => {
+        event.preventDefault();
+        enter((event.currentTarget.elements.namedItem("code") as HTMLInputElement).value);
+      }}
+    >
+      <label for="code">{words.code}</label>
+      <input id="code" name="code" required autocomplete="off" autocapitalize="none" spellcheck={false} size={8} />
+      <button type="submit" class="main">
+        {words.enter}
+      </button>
+    </form>
+    <p role="alert" class="undone">
+      {trouble}
+    </p>
+  </main>
+);
+
+/** Whether learners can enter here without a link. */
+export const hasJoinPage = (server: PageApi): Promise<boolean> =>
+  server.ask("/door").then(
+    () => true,
+    () => false,
+  );
+
+/** `open` gets the token of the learner's page. */
+export function showJoinPage(root: HTMLElement, server: PageApi, open: (token: string) => void): void {
+  const words = wordsFor(initialLanguage());
+  document.documentElement.lang = words.language;
+  const draw = (trouble?: string): void =>
+    render(<JoinForm words={words} trouble={trouble} enter={(code) => void enter(code)} />, root);
+  async function enter(code: string): Promise<void> {
+    try {
+      const { token, waitMs } = await server.ask<JoinResponse>(`/door?${new URLSearchParams({ code })}`, {});
+      if (token) return open(token);
+      if (!waitMs) return draw(words.wrongCode);
+      draw(words.manyCodes);
+      setTimeout(() => void enter(code), waitMs);
+    } catch {
+      draw(words.lost);
+    }
+  }
+  draw();
+  document.getElementById("code")?.focus();
+}

@@ -1,0 +1,50 @@
+/** The marks on the time slider. Pure. */
+import { nodeProblem } from "../model/nodes.js";
+import { lookOf } from "../model/pods.js";
+import type { Film } from "./history.js";
+import type { ObjectSummary } from "./summary.js";
+
+/** More marks would merge into a line. */
+export const MAX_MARKS = 60;
+
+export interface SliderMark {
+  /** The slider's value: an index into the stops, or their number for now. */
+  readonly place: number;
+  /** The name of an object that began to fail there. */
+  readonly failed?: string;
+}
+
+function isFailing(object: ObjectSummary | undefined): boolean {
+  if (object?.kind === "Pod") return lookOf(object) === "failing";
+  if (object?.kind === "Node") return Boolean(nodeProblem(object));
+  return object?.kind === "PersistentVolumeClaim" && object.status === "Lost";
+}
+
+/** The first object that began to fail at each place of the slider. */
+export function failuresOf(
+  { first, changes }: Film,
+  stops: readonly number[],
+  isShown: (namespace: string) => boolean,
+): ReadonlyMap<number, string> {
+  const failures = new Map<number, string>();
+  const failing = new Map<string, boolean>();
+  let place = 0;
+  for (const { at, key, now } of changes) {
+    while (place < stops.length && (stops[place] as number) < at) place++;
+    const before = failing.get(key) ?? isFailing(first.get(key));
+    const after = isFailing(now);
+    if (after !== before) failing.set(key, after);
+    if (now && after && !before && isShown(now.namespace) && !failures.has(place)) failures.set(place, now.name);
+  }
+  return failures;
+}
+
+/** A mark for each change. If there are too many, neighbours share one, which shows their first failure. */
+export function marksOf(changes: number, failures: ReadonlyMap<number, string>): readonly SliderMark[] {
+  const marks = new Map<number, SliderMark>();
+  for (let place = 1; place <= changes; place++) {
+    const slot = Math.ceil((place * MAX_MARKS) / changes);
+    if (!marks.get(slot)?.failed) marks.set(slot, { place, failed: failures.get(place) });
+  }
+  return [...marks.values()];
+}

@@ -1,0 +1,40 @@
+/** The moments at which the picture changed, to which the user can go back. Pure. */
+import type { Film, FilmChange } from "./history.js";
+
+/** Changes within this time are shown as one. */
+const MERGE_WINDOW_MS = 120;
+/** A pause between two series of changes, such as two rollouts. */
+const PAUSE_MS = 10_000;
+/** A shorter series is no rollout, but for example another attempt to pull an image. */
+const MIN_SERIES_LENGTH = 5;
+
+export function momentsOf(changes: readonly FilmChange[], isShown: (namespace: string) => boolean): number[] {
+  const moments: number[] = [];
+  for (const { at, key } of changes) {
+    // An Event only reports a change. This runs for each frame with thousands of changes, so the keys are not split
+    // completely.
+    const from = key.indexOf("/") + 1;
+    if (key.startsWith("Event/") || !isShown(key.slice(from, key.indexOf("/", from)))) continue;
+    const last = moments.length - 1;
+    if (last >= 0 && at - (moments[last] as number) < MERGE_WINDOW_MS) moments[last] = at;
+    else moments.push(at);
+  }
+  return moments;
+}
+
+/** Where the time line stops: before the first change, and after each one but the last, which leads to now. */
+export const stopsOf = ({ begins, changes }: Film, isShown: (namespace: string) => boolean): readonly number[] => [
+  begins,
+  ...momentsOf(changes, isShown).slice(0, -1),
+];
+
+/** The stop before the last long series of changes, which is where a replay begins. */
+export function lastSeries(stops: readonly number[]): number | undefined {
+  let end = stops.length;
+  for (let i = stops.length - 1; i > 0; i--) {
+    if ((stops[i] as number) - (stops[i - 1] as number) < PAUSE_MS) continue;
+    if (end - i >= MIN_SERIES_LENGTH) return stops[i - 1];
+    end = i;
+  }
+  return stops[0];
+}

@@ -1,0 +1,46 @@
+/** Keeps what objects waited for, so that past moments can show it. Pure. */
+import { isOutdated, type WaitReason } from "../model/reasons.js";
+import type { Scene } from "./history.js";
+
+export type WaitReasons = ReadonlyMap<string, WaitReason>;
+
+/** What the server said after the last change before `at`. */
+export interface RecordedReasons {
+  readonly at: number;
+  readonly waits: WaitReasons;
+}
+
+const MAX_RECORDS = 2000;
+const NONE: WaitReasons = new Map();
+
+/** Of several answers about the same moment, only the last one counts: they differ in the remaining time. */
+export function appendReasons(before: readonly RecordedReasons[], record: RecordedReasons): readonly RecordedReasons[] {
+  const earlier = before.at(-1)?.at === record.at ? before.slice(0, -1) : before;
+  return [...earlier.slice(-MAX_RECORDS), record];
+}
+
+export const recordedAt = (all: readonly RecordedReasons[], moment = Number.POSITIVE_INFINITY): WaitReasons =>
+  all.findLast(({ at }) => at <= moment)?.waits ?? NONE;
+
+export interface ShownReason {
+  readonly text: string;
+  readonly short: string;
+  readonly isStuck: boolean;
+  /** The text may contradict the picture, until the server has given a new one. */
+  readonly isOld: boolean;
+}
+
+/** The reasons for a moment; undefined means now. For the past there will be no new text, so old ones are left out. */
+export function reasonsAt(
+  all: readonly RecordedReasons[],
+  scene: Scene,
+  moment: number | undefined,
+): ReadonlyMap<string, ShownReason> {
+  const shown = new Map<string, ShownReason>();
+  for (const [key, reason] of recordedAt(all, moment)) {
+    const isOld = isOutdated(reason, scene);
+    if (!isOld || moment === undefined)
+      shown.set(key, { text: reason.text, short: reason.short, isStuck: reason.isStuck, isOld });
+  }
+  return shown;
+}

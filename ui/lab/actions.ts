@@ -1,0 +1,117 @@
+/** The actions of a lab's buttons. */
+import type { Actions } from "../actions.js";
+import { type PageApi, PageRequestError } from "../api.js";
+import type { Words } from "../texts/index.js";
+import type { CheckResult, ExamSummary, LabCourse, LabState, NoCourse } from "./state.js";
+
+interface LabView {
+  readonly lab: LabState | undefined;
+  readonly words: Words;
+  readonly language: string;
+}
+
+/** How often the page checks whether the learner has continued in another terminal. */
+const POLL_MS = 3000;
+
+interface LabActions extends Pick<Actions, "check" | "hint" | "solution" | "next" | "task" | "reset" | "finish"> {
+  /** Loads the lab, if there is one. `onFound` gets it in the server's language, and can still set the page's. */
+  begin(onFound: (course: LabCourse) => void): Promise<void>;
+  /** Loads the texts again after the language has changed. */
+  translate(): void;
+}
+
+export function createLabActions(
+  server: PageApi,
+  get: () => LabView,
+  set: (change: Pick<LabView, "lab">) => void,
+  signal: AbortSignal,
+): LabActions {
+  /** Counts the requests for the lab and the actions, so that a late response does not undo a newer one. */
+  let sequence = 0;
+  const ask = <T>(path: string, body?: object, query: Record<string, string> = {}): Promise<T> =>
+    server.ask<T>(`${path}?${new URLSearchParams({ ...query, language: get().language })}`, body);
+  const change = (part: Partial<LabState>): void => {
+    const { lab } = get();
+    if (lab) set({ lab: { ...lab, ...part } });
+  };
+  /** The result of an exam stays when the learner looks at its tasks again. */
+  const showStep = (course: LabCourse): void => {
+    const result = course.exam?.finished ? get().lab?.result : undefined;
+    set({ lab: { course, isBusy: false, ...(result ? { result } : {}) } });
+  };
+
+  async function load(): Promise<LabCourse> {
+    const requestNumber = ++sequence;
+    const course = await ask<LabCourse>("/lab");
+    if (requestNumber !== sequence) return course;
+    const { lab } = get();
+    if (!lab || lab.course.begun !== course.begun) showStep(course);
+    else if (JSON.stringify(course) !== JSON.stringify(lab.course)) change({ course });
+    return course;
+  }
+  /** Ends an exam, or shows the result of a finished one again. */
+  async function showResult(): Promise<void> {
+    const result = await ask<ExamSummary>("/lab/finish", {});
+    await load();
+    change({ result });
+  }
+  /** The lab comes first: a class may have gone on to another exam, which asking for the result would end. */
+  async function refresh(isResultStale = false): Promise<void> {
+    const { exam } = await load();
+    if (exam?.finished && (isResultStale || !get().lab?.result)) await showResult();
+  }
+  /** Runs one action at a time. */
+  const exclusive = (work: () => Promise<void>) => (): void => {
+    if (get().lab?.isBusy) return;
+    sequence++;
+    change({ isBusy: true, trouble: undefined });
+    void work()
+      .catch((error: Error) =>
+        change({ trouble: error instanceof PageRequestError ? error.message : get().words.noResponse }),
+      )
+      .finally(() => change({ isBusy: false }));
+  };
+  const move = async (path: string, query?: Record<string, string>): Promise<void> => {
+    const course = await ask<LabCourse>(path, {}, query);
+    sequence++;
+    showStep(course);
+  };
+
+  return {
+    async begin(onFound) {
+      const course = await server.ask<LabCourse | NoCourse>("/lab");
+      if (course.title === undefined) return;
+      onFound(course);
+      const timer = setInterval(() => {
+        if (!document.hidden && !get().lab?.isBusy) refresh().catch(() => {});
+      }, POLL_MS);
+      signal.addEventListener("abort", () => clearInterval(timer));
+      if (course.language === get().language) showStep(course);
+      else await load();
+      if (course.exam?.finished) exclusive(showResult)();
+    },
+    translate() {
+      if (!get().lab) return;
+      change({ trouble: undefined });
+      refresh(true).catch(() => {});
+    },
+    check: exclusive(async () => {
+      const checked = await ask<CheckResult>("/lab/check", {});
+      const { lab } = get();
+      if (lab) change({ course: { ...lab.course, checked }, checks: (lab.checks ?? 0) + 1 });
+    }),
+    hint: exclusive(async () => {
+      await ask("/lab/hint", {});
+      await load();
+    }),
+    solution: exclusive(async () => change({ solution: (await ask<{ commands: string }>("/lab/solution")).commands })),
+    next: exclusive(() => move("/lab/next")),
+    task: (number) => exclusive(() => move("/lab/step", { number: String(number) }))(),
+    reset() {
+      if (!get().lab?.isBusy && confirm(get().words.sureToReset)) exclusive(() => move("/lab/reset"))();
+    },
+    finish() {
+      if (confirm(get().words.sureToFinish)) exclusive(showResult)();
+    },
+  };
+}

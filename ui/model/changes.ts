@@ -1,0 +1,83 @@
+/**
+ * Tells what changed at a moment of the past: the states of pods, workloads and Services, and what the cluster says
+ * about it. Pure.
+ */
+import type { Film } from "../history/history.js";
+import { type EventSummary, keyOf, type ObjectSummary } from "../history/summary.js";
+import { nodeProblem } from "./nodes.js";
+import { lookOf, type PodLook } from "./pods.js";
+
+export interface ObjectChange {
+  readonly key: string;
+  readonly name: string;
+  /** The new state of a pod; undefined if it is gone, and for other objects. */
+  readonly look?: PodLook;
+  /** kubectl's status of the pod, or the state of another object. */
+  readonly status?: string;
+  /** How many pods answer for the Service. */
+  readonly answers?: number;
+}
+
+export interface ChangeSummary {
+  readonly happenings: readonly ObjectChange[];
+  readonly events: readonly EventSummary[];
+}
+
+const MAX_ITEMS = 4;
+
+interface ChangeInterval {
+  /** The moment before. */
+  readonly from: number;
+  readonly moment: number;
+  isShown(namespace: string): boolean;
+}
+
+const readyEndpoints = (object: ObjectSummary | undefined): number =>
+  object?.kind === "EndpointSlice" ? object.answers.filter(({ ready }) => ready).length : 0;
+/** The state of a workload, a claim or a node. A ReplicaSet only repeats what its Deployment says. */
+function stateOf(object: ObjectSummary | undefined): string {
+  if (object?.kind === "PersistentVolumeClaim") return object.status;
+  if (object?.kind === "Node") return nodeProblem(object) ? "NotReady" : "Ready";
+  return object && object.kind !== "ReplicaSet" && "ready" in object && typeof object.ready === "number"
+    ? `${object.ready}/${object.wanted ?? "?"}`
+    : "";
+}
+
+function changeOf(key: string, before: ObjectSummary | undefined, now: ObjectSummary | undefined): ObjectChange[] {
+  const object = now ?? before;
+  if (object?.kind === "Pod") {
+    const look = now?.kind === "Pod" ? lookOf(now) : undefined;
+    const status = now?.kind === "Pod" ? now.status : undefined;
+    const isSame = before?.kind === "Pod" && look === lookOf(before) && status === before.status;
+    return isSame ? [] : [{ key, name: object.name, look, status }];
+  }
+  if (object?.kind === "EndpointSlice") {
+    const answers = readyEndpoints(now);
+    return answers === readyEndpoints(before)
+      ? []
+      : [{ key: keyOf("Service", object.namespace, object.service), name: object.service, answers }];
+  }
+  const status = stateOf(now);
+  return !object || status === "" || status === stateOf(before) ? [] : [{ key, name: object.name, status }];
+}
+
+const orderOf = ({ key }: ObjectChange): number => (key.startsWith("Pod/") ? 0 : 1);
+
+/** What happened after `from`, until `moment`. */
+export function summarizeChanges(film: Film, { from, moment, isShown }: ChangeInterval): ChangeSummary {
+  const before = film.at(from);
+  const scene = film.at(moment);
+  const keys = new Set(film.changes.flatMap(({ at, key }) => (at > from && at <= moment ? key : [])));
+  const happenings: ObjectChange[] = [];
+  const events: EventSummary[] = [];
+  for (const key of keys) {
+    const now = scene.get(key);
+    if (!isShown((now ?? before.get(key))?.namespace ?? "")) continue;
+    if (now?.kind === "Event") events.push(now);
+    else happenings.push(...changeOf(key, before.get(key), now));
+  }
+  return {
+    happenings: happenings.sort((a, b) => orderOf(a) - orderOf(b)).slice(0, MAX_ITEMS),
+    events: events.slice(-MAX_ITEMS),
+  };
+}

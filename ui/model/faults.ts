@@ -1,0 +1,36 @@
+/** Finds the workloads that a broken pod holds up. Pure. */
+import type { PodSlot, WorkloadPicture } from "./workloads.js";
+
+export type FaultName = "image" | "imageName" | "crashes" | "memory" | "error";
+
+/** A broken pod, and what is wrong with it if this has a name. */
+export interface FaultPicture {
+  readonly slot: PodSlot;
+  readonly name: FaultName | undefined;
+}
+
+const NAMES: ReadonlyMap<string, FaultName> = new Map([
+  ["ErrImagePull", "image"],
+  ["ImagePullBackOff", "image"],
+  ["InvalidImageName", "imageName"],
+  ["CrashLoopBackOff", "crashes"],
+  ["OOMKilled", "memory"],
+  ["Error", "error"],
+]);
+
+/**
+ * A pod that ended before the others came is no fault: a Deployment keeps evicted pods, and a Job those that it tried
+ * again.
+ */
+export function faultOf({ slots, wanted, ready }: WorkloadPicture): FaultPicture | undefined {
+  const isComplete = wanted !== undefined && ready >= wanted;
+  const slot = slots.find(({ look, pod }) => look === "failing" && !(isComplete && pod?.ended));
+  return slot && { slot, name: NAMES.get(slot.pod?.status.replace("Init:", "") ?? "") };
+}
+
+/** What the kubelet says after the status in a reason: `configmap "settings" not found`. */
+export function kubeletMessage({ slot }: FaultPicture, reason = ""): string {
+  const status = slot.pod?.status ?? "";
+  const [, ...details] = reason.slice(Math.max(0, reason.indexOf(status))).split(": ");
+  return details.join(": ") || status;
+}

@@ -1,0 +1,123 @@
+/** Reduces a picture to the results of a search, or to what has problems. Pure. */
+import { keyOf, type ObjectSummary, summaryKey } from "../history/summary.js";
+import type { ShownReason } from "../history/wait-reasons.js";
+import { nodeProblem } from "./nodes.js";
+import type { ScenePicture } from "./view-model.js";
+import type { PodSlot, WorkloadPicture } from "./workloads.js";
+
+/** Returns a test for texts that contain every word of the query, in any case. */
+export function matcherOf(query: string): (text: string) => boolean {
+  const terms = query.toLowerCase().split(/\s+/).filter(Boolean);
+  return (text) => {
+    const lower = text.toLowerCase();
+    return terms.every((term) => lower.includes(term));
+  };
+}
+
+/** Everything that an object can be found by. */
+function searchTextOf(object: ObjectSummary): string {
+  const parts = [object.name];
+  if ("status" in object) parts.push(object.status);
+  if ("ip" in object && object.ip) parts.push(object.ip);
+  if ("storageClass" in object && object.storageClass) parts.push(object.storageClass);
+  if (object.kind === "Pod" && object.node) parts.push(object.node);
+  if (object.kind === "Ingress") parts.push(...object.routes.map(({ from }) => from));
+  const labels = object.kind === "Service" ? object.selector : "labels" in object ? object.labels : undefined;
+  for (const name in labels) parts.push(`${name}=${labels[name]}`);
+  return parts.join(" ");
+}
+
+const volumeKey = (name = ""): string => keyOf("PersistentVolume", "", name);
+
+/**
+ * Keeps the objects with the given keys, and the workloads, Services and nodes of the given pods. With `withRelated`,
+ * it also keeps their Ingresses and claims.
+ */
+function keepOnly(picture: ScenePicture, keys: ReadonlySet<string>, withRelated: boolean): ScenePicture {
+  const isKept = ({ key }: { readonly key: string }): boolean => keys.has(key);
+  const services = picture.services.flatMap((service) => {
+    const answers = isKept(service) ? service.answers : service.answers.filter(isKept);
+    return isKept(service) || answers.length > 0 ? { ...service, answers } : [];
+  });
+  const serviceKeys = new Set(services.map(({ key }) => key));
+  const groups = picture.groups.flatMap((group) => {
+    const slots = group.slots.filter(isKept);
+    const kept = group.kept.filter((claim) => keys.has(summaryKey(claim)));
+    return isKept(group) || slots.length > 0 ? { ...group, slots, kept } : [];
+  });
+  const usedClaims = new Set(
+    groups.flatMap(({ namespace, slots }) =>
+      slots.flatMap(({ claims }) => claims.map(({ name }) => keyOf("PersistentVolumeClaim", namespace, name))),
+    ),
+  );
+  return {
+    ...picture,
+    services,
+    groups,
+    ingresses: picture.ingresses.filter(
+      (ingress) => isKept(ingress) || (withRelated && ingress.routes.some(({ to = "" }) => serviceKeys.has(to))),
+    ),
+    volumes: {
+      claims: picture.volumes.claims.filter((claim) => isKept(claim) || (withRelated && usedClaims.has(claim.key))),
+      loose: picture.volumes.loose.filter(isKept),
+    },
+    machines: picture.machines.flatMap((node) => {
+      const pods = node.pods.filter(isKept);
+      return isKept(node) || pods.length > 0 ? { ...node, pods } : [];
+    }),
+  };
+}
+
+/** The objects that match, with their pods, and whatever routes to these pods or stores their data. */
+export function search(picture: ScenePicture, query: string): ScenePicture {
+  if (query.trim() === "") return picture;
+  const matches = matcherOf(query);
+  const keys = new Set<string>();
+  for (const [key, object] of picture.scene)
+    if (object.kind !== "Event" && matches(searchTextOf(object))) keys.add(key);
+  // only on request, because every DNS name contains "svc", "cluster" and "local"
+  if (query.includes(".")) {
+    for (const [key, names] of picture.dnsNames) if (names.some(matches)) keys.add(key);
+    for (const { key, service } of picture.services) if (service.dnsName && matches(service.dnsName)) keys.add(key);
+  }
+
+  for (const { key, routes } of picture.ingresses) if (keys.has(key)) for (const { to } of routes) if (to) keys.add(to);
+  for (const { key, answers } of picture.services)
+    if (keys.has(key)) for (const pod of answers) if (pod.key) keys.add(pod.key);
+  for (const { key, claim, pods } of picture.volumes.claims)
+    if (keys.has(key) || keys.has(volumeKey(claim.volume))) for (const related of [key, ...pods]) keys.add(related);
+  for (const { key, slots, kept } of picture.groups) {
+    const isFound = keys.has(key);
+    for (const slot of slots) if (isFound || (!slot.pod && matches(slot.name))) keys.add(slot.key);
+    if (isFound) for (const claim of kept) keys.add(summaryKey(claim));
+  }
+  return keepOnly(picture, keys, true);
+}
+
+/** A pod that has ended is not a problem if its workload is complete without it. */
+function hasProblem({ look, pod, nodeTrouble }: PodSlot, { wanted, ready }: WorkloadPicture): boolean {
+  if (pod?.ended) return look === "failing" && (wanted === undefined || ready < wanted);
+  return look !== "ready" || nodeTrouble !== undefined;
+}
+
+/** The objects that have a problem. `withRelated` adds the Ingresses and claims of their pods, which a map needs. */
+export function problemsIn(
+  picture: ScenePicture,
+  waits: ReadonlyMap<string, ShownReason>,
+  withRelated: boolean,
+): ScenePicture {
+  const keys = new Set<string>();
+  for (const group of picture.groups) {
+    const { key, kind, slots, wanted = 0, ready } = group;
+    // a Job counts completions, which a healthy one lacks while it runs
+    if ((kind !== "Job" && ready < wanted) || waits.get(key)?.isStuck) keys.add(key);
+    for (const slot of slots) if (hasProblem(slot, group)) keys.add(slot.key);
+  }
+  for (const { key, condition } of picture.services) if (condition !== "serving") keys.add(key);
+  for (const { key, routes } of picture.ingresses) if (routes.some(({ isMissing }) => isMissing)) keys.add(key);
+  for (const { key, condition } of picture.volumes.claims)
+    if (condition !== "bound" && condition !== "waitsForPod") keys.add(key);
+  for (const { key, condition } of picture.volumes.loose) if (condition === "failed") keys.add(key);
+  for (const { key, node } of picture.machines) if (node && (nodeProblem(node) || node.cordoned)) keys.add(key);
+  return keepOnly(picture, keys, withRelated);
+}

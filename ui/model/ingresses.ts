@@ -1,0 +1,38 @@
+/** Finds the hosts and paths of Ingresses, and the Services that they lead to. Pure. */
+import type { Scene } from "../history/history.js";
+import { type IngressSummary, keyOf } from "../history/summary.js";
+
+export interface RoutePicture {
+  /** The host with the path: `shop.example/cart`. */
+  readonly from: string;
+  /** The key of the Service; undefined if the backend is none. */
+  readonly to: string | undefined;
+  /** `cart:80` */
+  readonly name: string;
+  /** The Ingress names a Service that does not exist. */
+  readonly isMissing: boolean;
+}
+
+export interface IngressPicture {
+  readonly key: string;
+  readonly ingress: IngressSummary;
+  readonly routes: readonly RoutePicture[];
+}
+
+export function ingressesIn(scene: Scene, isShown: (namespace: string) => boolean): readonly IngressPicture[] {
+  const ingresses: IngressPicture[] = [];
+  for (const [key, ingress] of scene) {
+    if (ingress.kind !== "Ingress" || !isShown(ingress.namespace)) continue;
+    const routes = ingress.routes.map(({ from, service, port }): RoutePicture => {
+      const to = service && keyOf("Service", ingress.namespace, service);
+      return {
+        from,
+        to,
+        name: [service, port].filter(Boolean).join(":"),
+        isMissing: to !== undefined && !scene.has(to),
+      };
+    });
+    ingresses.push({ key, ingress, routes });
+  }
+  return ingresses.sort((a, b) => (a.key < b.key ? -1 : 1));
+}

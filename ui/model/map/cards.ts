@@ -1,0 +1,84 @@
+/** Places Services and Ingresses before the pods of a map. Pure. */
+
+import { type Answering, selectorOf } from "../services.js";
+import type { ScenePicture } from "../view-model.js";
+
+export type MapColumn = "ingresses" | "services" | "pods" | "claims" | "volumes";
+
+/** An object beside the pods, or several that are folded into one card. */
+export interface MapCard {
+  readonly key: string;
+  readonly top: number;
+  /** With the gap below. */
+  readonly height: number;
+  readonly folded?: readonly string[];
+}
+
+/** The height of a Service or an Ingress, which have two lines, with the gap below. */
+const TALL_CARD_HEIGHT = 3.15;
+/** An additional line of text in a card. */
+export const LINE = 1.1;
+export const GAP = 0.3;
+const MAX_CARDS = 60;
+
+/** Whether a Service leads to pods, or to nothing. One that leads out of the cluster has no place in the map. */
+export const targetsPods = ({ answers }: Answering): boolean =>
+  answers.length === 0 || answers.some(({ key }) => key !== "");
+
+/** Puts cards as close as possible to where they want to be, without changing their order. */
+function spread(
+  cards: readonly { readonly key: string; readonly middle: number; readonly height: number }[],
+): MapCard[] {
+  let free = 0;
+  return cards.map(({ key, middle, height }) => {
+    const top = Math.max(free, middle - (height - GAP) / 2);
+    free = top + height;
+    return { key, top, height };
+  });
+}
+
+const mean = (all: readonly number[]): number => all.reduce((sum, value) => sum + value, 0) / all.length;
+
+interface CardTargets {
+  readonly key: string;
+  readonly height: number;
+  /** The middles of what it leads to. */
+  readonly middles: readonly number[];
+}
+
+/** Puts cards beside the middle of what they lead to. Those that lead to nothing follow directly after them. */
+function placeBeside(all: readonly CardTargets[]): MapCard[] {
+  // many pods in one folded section count once
+  const connected = all.flatMap((card) =>
+    card.middles.length > 0 ? { ...card, middle: mean([...new Set(card.middles)]) } : [],
+  );
+  const rest = all.flatMap((card) => (card.middles.length > 0 ? [] : { ...card, middle: 0 }));
+  return spread([...connected.sort((a, b) => a.middle - b.middle), ...rest]);
+}
+
+interface PodPlaces {
+  readonly middleOf: (pod: string) => number | undefined;
+  /** Where the workloads behind a Service are, also without pods. */
+  readonly middlesBehind: (service: string) => readonly number[];
+}
+
+export function placeServicesAndIngresses(
+  { services, ingresses, selected }: ScenePicture,
+  { middleOf, middlesBehind }: PodPlaces,
+) {
+  const inside = services.filter(targetsPods).slice(0, MAX_CARDS);
+  const targets = inside.map(({ key, service, condition, answers }): CardTargets => {
+    const middles = answers.flatMap((pod) => middleOf(pod.key) ?? []);
+    const lines =
+      Number(condition !== "serving") + (key === selected?.key ? Math.max(1, selectorOf(service).length) : 0);
+    return { key, height: TALL_CARD_HEIGHT + lines * LINE, middles: middles.length > 0 ? middles : middlesBehind(key) };
+  });
+  const placed = placeBeside(targets);
+  const places = new Map(placed.map(({ key, top, height }) => [key, top + (height - GAP) / 2]));
+  const routes = ingresses.slice(0, MAX_CARDS).map((ingress) => ({
+    key: ingress.key,
+    height: TALL_CARD_HEIGHT,
+    middles: ingress.routes.flatMap(({ to }) => places.get(to ?? "") ?? []),
+  }));
+  return { services: placed, ingresses: placeBeside(routes) };
+}

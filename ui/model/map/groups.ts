@@ -1,0 +1,212 @@
+/** Places the pods of a map, one below the other, in boxes for their workloads. Lengths are in rem. Pure. */
+import type { Scene } from "../../history/history.js";
+import { keyOf } from "../../history/summary.js";
+import type { ShownReason } from "../../history/wait-reasons.js";
+import { type FaultPicture, faultOf, kubeletMessage } from "../faults.js";
+import { addTo } from "../lists.js";
+import { notesOf, type PodNotes } from "../notes.js";
+import { areCounted, MAX_SYMBOLS, ordinalOf } from "../pods.js";
+import type { PolicyPicture } from "../policies.js";
+import { compareLabels, type LabelMatch, shortDnsName } from "../services.js";
+import type { ScenePicture } from "../view-model.js";
+import type { PodSlot, WorkloadPicture } from "../workloads.js";
+import { GAP as CARD_GAP, LINE } from "./cards.js";
+
+/** From one pod to the next. */
+export const ROW = 1.95;
+const TITLE = 2.1;
+const LABEL = 1.35;
+/** How many characters of a cause fit in a line on a phone, and the most lines. */
+const CAUSE = { characters: 26, lines: 5, padding: 0.3 };
+const DOT = 1.6;
+const END = 0.4;
+const GAP = 0.8;
+
+/** How many signs of pods are in a line. */
+export const DOTS_IN_LINE = 10;
+/** A section with more pods is folded: to signs in a large map, and to fewer in a small one. */
+const FOLDS_FROM = { small: 8, large: 3, crowded: 1 };
+/** A map is large with more pods, and crowded with more workloads. */
+const LARGE_MAP = 24;
+
+/** How a workload shows its pods: with names, with a sign for each, or only their number in each state. */
+export type PodsForm = "names" | "signs" | "counts";
+
+export interface MapSlot {
+  readonly slot: PodSlot;
+  readonly top: number;
+  /** The height of its card. */
+  readonly height: number;
+  readonly isKept: boolean;
+  /** Undefined if the pod is folded. */
+  readonly notes: PodNotes | undefined;
+}
+
+/** Pods with the same owner: of a Deployment, those of one ReplicaSet. */
+export interface MapSection {
+  readonly key: string;
+  /** Where its label is, if it has one. */
+  readonly labelTop: number | undefined;
+  readonly top: number;
+  readonly height: number;
+  readonly form: PodsForm;
+  readonly slots: readonly MapSlot[];
+  /** For folded pods: their labels, compared with the selector of the selected Service. */
+  readonly labels: readonly LabelMatch[];
+}
+
+export interface MapGroup {
+  readonly group: WorkloadPicture;
+  readonly policies: readonly PolicyPicture[];
+  /** What the workload waits for. */
+  readonly reason: ShownReason | undefined;
+  /** The broken pod that holds it up. */
+  readonly fault: FaultPicture | undefined;
+  /** The lines of text for the fault or the reason. */
+  readonly causeLines: number;
+  readonly top: number;
+  readonly height: number;
+  /** Where the names of the workload and of its policies are. */
+  readonly titleMiddle: number;
+  readonly reachMiddle: number;
+  readonly sections: readonly MapSection[];
+  readonly canFold: boolean;
+}
+
+export interface GroupLayoutInput {
+  readonly picture: ScenePicture;
+  /** Of all maps together, which decides when workloads are folded. */
+  readonly size: { readonly pods: number; readonly groups: number };
+  readonly waits: ReadonlyMap<string, ShownReason>;
+  /** The keys of workloads that the user has folded or unfolded. */
+  readonly turned: ReadonlySet<string>;
+}
+
+/** The places of pods that a StatefulSet no longer has, but whose claims it keeps. */
+function keptSlots({ namespace, name, kept }: WorkloadPicture): PodSlot[] {
+  const slots = new Map<string, PodSlot>();
+  for (const claim of kept) {
+    const pod = `${name}-${ordinalOf(claim.name)}`;
+    const claims = [...(slots.get(pod)?.claims ?? []), { name: claim.name, claim }];
+    slots.set(pod, { key: keyOf("Pod", namespace, pod), name: pod, look: "missing", claims });
+  }
+  return [...slots.values()];
+}
+
+const reasonOf = (
+  { key, name, slots }: WorkloadPicture,
+  waits: ReadonlyMap<string, ShownReason>,
+): ShownReason | undefined => (name === "" ? slots.flatMap((slot) => waits.get(slot.key) ?? [])[0] : waits.get(key));
+
+/** The revision of a ReplicaSet, or 0 for other owners. */
+function revisionOf(scene: Scene, key: string): number {
+  const owner = scene.get(key);
+  return owner?.kind === "ReplicaSet" ? (owner.revision ?? 0) : 0;
+}
+
+/** The status has a line of its own, so that neither it nor the name is cut. */
+const linesOf = ({ look }: PodSlot, { dnsNames, lacksDnsName, labels }: PodNotes): number =>
+  Number(look !== "ready") + dnsNames.length + Number(lacksDnsName) + labels.length;
+
+/** Of the pods that are folded together, the one that is closest to the selector. */
+function closestLabels({ selected }: ScenePicture, slots: readonly PodSlot[]): readonly LabelMatch[] {
+  if (!selected) return [];
+  const all = slots.map(({ pod }) => (pod ? compareLabels(selected, pod) : [])).filter(({ length }) => length > 0);
+  return all.find((labels) => labels.every(({ isMatch }) => isMatch)) ?? all[0] ?? [];
+}
+
+/** The sections of a workload from `from` on, the oldest revision first. */
+function sectionsOf(picture: ScenePicture, group: WorkloadPicture, from: number, form: PodsForm): MapSection[] {
+  const { scene } = picture;
+  const owners = new Map<string, PodSlot[]>();
+  for (const slot of group.slots) addTo(owners, slot.pod?.owner ?? group.key, slot);
+  const kept = new Set(keptSlots(group));
+  if (kept.size > 0) owners.set(group.key, [...(owners.get(group.key) ?? []), ...kept]);
+  let free = from;
+  const sorted = [...owners].sort(([a], [b]) => revisionOf(scene, a) - revisionOf(scene, b));
+  return sorted.map(([key, slots]): MapSection => {
+    // among folded pods, a single ReplicaSet says nothing that its Deployment does not
+    const hasLabel = key !== group.key && group.name !== "" && (form === "names" || owners.size > 1);
+    const labelTop = hasLabel ? free : undefined;
+    const top = free + (hasLabel ? LABEL : 0);
+    let next = top;
+    const places = slots.map((slot): MapSlot => {
+      const notes = form === "names" ? notesOf(picture, slot) : undefined;
+      const height = ROW + (notes ? linesOf(slot, notes) * LINE : 0);
+      const place = { slot, top: next, height: height - CARD_GAP, isKept: kept.has(slot), notes };
+      // a pod with several claims has a row for each of them
+      if (notes) next += Math.max(height, ROW * slot.claims.length);
+      return place;
+    });
+    const labels = form === "names" ? [] : closestLabels(picture, slots);
+    const rows = form === "signs" ? Math.ceil(slots.length / DOTS_IN_LINE) : Math.ceil(looksIn(slots) / 2);
+    const height = form === "names" ? next - top : DOT * rows + labels.length * LINE;
+    free = top + height + (form === "names" ? 0 : END);
+    return { key, labelTop, top, height, form, slots: places, labels };
+  });
+}
+
+const looksIn = (slots: readonly PodSlot[]): number => new Set(slots.map(({ look }) => look)).size;
+
+export const podsIn = (groups: readonly WorkloadPicture[]): number =>
+  groups.reduce((sum, { slots }) => sum + slots.length, 0);
+export const isLarge = (groups: readonly WorkloadPicture[]): boolean => podsIn(groups) > LARGE_MAP;
+
+/** The length of the longest name, status or label of a pod, which the column must have room for. */
+export function longestText(groups: readonly MapGroup[]): number {
+  let longest = 0;
+  for (const { slots, labels } of groups.flatMap(({ sections }) => sections)) {
+    const texts = slots.flatMap(({ slot, notes }) =>
+      notes
+        ? [
+            slot.name,
+            slot.pod?.status ?? "",
+            ...notes.dnsNames.map(shortDnsName),
+            ...notes.labels.map(({ text }) => text),
+          ]
+        : [],
+    );
+    for (const { length } of [...texts, ...labels.map(({ text }) => text)]) longest = Math.max(longest, length);
+  }
+  return longest;
+}
+
+function causeLinesOf(fault: FaultPicture | undefined, reason: ShownReason | undefined): number {
+  if (fault?.name) return 1;
+  const text = fault ? kubeletMessage(fault, reason?.short) : (reason?.short ?? "");
+  return Math.min(CAUSE.lines, Math.ceil(text.length / CAUSE.characters));
+}
+
+export function placeGroups({ picture, size, waits, turned }: GroupLayoutInput): readonly MapGroup[] {
+  const { groups, policies } = picture;
+  const foldThreshold = FOLDS_FROM[size.groups > LARGE_MAP ? "crowded" : size.pods > LARGE_MAP ? "large" : "small"];
+  let top = 0;
+  return groups.map((group): MapGroup => {
+    const own = policies.filter((policy) => policy.sources && group.slots.some(({ key }) => policy.pods.has(key)));
+    const reason = reasonOf(group, waits);
+    const fault = faultOf(group);
+    const causeLines = causeLinesOf(fault, reason);
+    const isHuge = group.slots.length > MAX_SYMBOLS.together;
+    const folds = isHuge || group.slots.length > foldThreshold !== turned.has(group.key);
+    const folded = areCounted(group.slots.length, size.pods) ? "counts" : "signs";
+    const from = top + TITLE + (own.length > 0 ? LABEL : 0) + (causeLines > 0 ? causeLines * LINE + CAUSE.padding : 0);
+    const sections = sectionsOf(picture, group, from, folds ? folded : "names");
+    const last = sections.at(-1);
+    const height = (last ? last.top + last.height : from) + END - top;
+    const placed = {
+      group,
+      policies: own,
+      reason,
+      fault,
+      causeLines,
+      top,
+      height,
+      titleMiddle: top + TITLE / 2,
+      reachMiddle: top + TITLE + LABEL / 2,
+      sections,
+      canFold: group.slots.length > Math.min(foldThreshold, FOLDS_FROM.large) && !isHuge,
+    };
+    top += height + GAP;
+    return placed;
+  });
+}

@@ -1,0 +1,128 @@
+/** The lines of a map, from column to column. Pure. */
+import { keyOf } from "../../history/summary.js";
+import type { ScenePicture } from "../view-model.js";
+import { GAP, type MapCard } from "./cards.js";
+import { type MapGroup, ROW } from "./groups.js";
+
+/** Where lines begin and end: a card, or a section of folded pods. */
+export interface MapEnd {
+  readonly id: string;
+  readonly column: number;
+  readonly middle: number;
+  /** The objects that it stands for. */
+  readonly keys: readonly string[];
+}
+
+export interface MapLine {
+  readonly from: MapEnd;
+  readonly to: MapEnd;
+  /** It leads to a pod that does not answer, or from a pod that is not there. */
+  readonly isSilent: boolean;
+  /** A policy lets one workload reach the other. */
+  readonly isPolicy?: true;
+}
+
+export type MapEnds = ReadonlyMap<string, MapEnd>;
+
+/** The ends of pods, by the keys of the pods. */
+export function endsOfPods(groups: readonly MapGroup[], column: number): MapEnds {
+  const ends = new Map<string, MapEnd>();
+  for (const { sections } of groups)
+    for (const { key, top, height, form, slots } of sections) {
+      const all: MapEnd = { id: key, column, middle: top + height / 2, keys: slots.map(({ slot }) => slot.key) };
+      for (const { slot, top: own } of slots)
+        ends.set(
+          slot.key,
+          form !== "names" ? all : { id: slot.key, column, middle: own + (ROW - GAP) / 2, keys: [slot.key] },
+        );
+    }
+  return ends;
+}
+
+export function endsOfCards(cards: readonly MapCard[], column: number): MapEnds {
+  const ends = new Map<string, MapEnd>();
+  for (const { key, top, height, folded } of cards) {
+    const end: MapEnd = { id: key, column, middle: top + (height - GAP) / 2, keys: folded ?? [key] };
+    for (const member of end.keys) ends.set(member, end);
+  }
+  return ends;
+}
+
+export function linesBetween(
+  { ingresses, services, volumes }: ScenePicture,
+  groups: readonly MapGroup[],
+  ends: MapEnds,
+): readonly MapLine[] {
+  // thousands of folded pods have few lines, so a text for each pair would take too long
+  const lines = new Map<MapEnd, Map<MapEnd, MapLine>>();
+  const draw = (fromKey: string, toKey: string, isSilent = false): void => {
+    const [from, to] = [ends.get(fromKey), ends.get(toKey)];
+    if (!from || !to) return;
+    const own = lines.get(from) ?? new Map<MapEnd, MapLine>();
+    if (own.size === 0) lines.set(from, own);
+    const drawn = own.get(to);
+    // one pod that answers is enough for a line to folded pods
+    if (!drawn || (drawn.isSilent && !isSilent)) own.set(to, { from, to, isSilent });
+  };
+  for (const { key, routes } of ingresses) for (const { to } of routes) if (to) draw(key, to);
+  for (const { key, answers } of services) for (const pod of answers) draw(key, pod.key, !pod.ready);
+  for (const { key, claim } of volumes.claims) if (claim.volume) draw(key, keyOf("PersistentVolume", "", claim.volume));
+  for (const { group, sections } of groups)
+    for (const { slots } of sections)
+      for (const { slot } of slots)
+        for (const { name } of slot.claims)
+          draw(slot.key, keyOf("PersistentVolumeClaim", group.namespace, name), !slot.pod);
+  return [...lines.values()].flatMap((own) => [...own.values()]);
+}
+
+/** From the workloads that policies let in, to those that they protect. */
+export function reachLines(groups: readonly MapGroup[], column: number): readonly MapLine[] {
+  const titles = new Map(
+    groups.map(({ group, titleMiddle }) => [
+      group.key,
+      { id: group.key, column, middle: titleMiddle, keys: [group.key] },
+    ]),
+  );
+  return groups.flatMap(({ group, policies, reachMiddle }) => {
+    const to: MapEnd = {
+      id: `${group.key} policies`,
+      column,
+      middle: reachMiddle,
+      keys: policies.map(({ key }) => key),
+    };
+    const sources = new Set(policies.flatMap(({ allowed }) => [...allowed]));
+    sources.delete(group.key);
+    return [...sources].flatMap((source): MapLine[] => {
+      const from = titles.get(source);
+      return from ? [{ from, to, isSilent: false, isPolicy: true }] : [];
+    });
+  });
+}
+
+/** How a line is drawn. */
+export interface MapStroke {
+  readonly id: string;
+  readonly path: string;
+  readonly line: MapLine;
+}
+
+const rounded = (value: number): number => Math.round(value * 100) / 100;
+
+/**
+ * The strokes in the room behind each column. Each track is 100 wide, however wide it is drawn, so that lines always
+ * meet their cards.
+ */
+export function strokesOf(lines: readonly MapLine[], columns: number): readonly (readonly MapStroke[])[] {
+  const tracks: MapStroke[][] = Array.from({ length: columns }, () => []);
+  for (const line of lines) {
+    const { from, to } = line;
+    const [begin, end] = [rounded(from.middle), rounded(to.middle)];
+    // a line within a column leaves it on the right, and comes back
+    const path =
+      from.column === to.column
+        ? `M0 ${begin}C70 ${begin} 70 ${end} 0 ${end}`
+        : `M0 ${begin}C50 ${begin} 50 ${end} 100 ${end}`;
+    tracks[from.column]?.push({ id: `${from.id} ${to.id}`, path, line });
+  }
+  return tracks;
+}

@@ -1,0 +1,179 @@
+/** Lays out the map of a namespace: what leads to its pods, and what these use. Pure. */
+import { parseSummaryKey } from "../../history/summary.js";
+import type { ShownReason } from "../../history/wait-reasons.js";
+import { addTo } from "../lists.js";
+import type { ScenePicture } from "../view-model.js";
+import { type MapCard, type MapColumn, placeServicesAndIngresses, targetsPods } from "./cards.js";
+import { type GroupLayoutInput, isLarge, longestText, type MapGroup, placeGroups, podsIn } from "./groups.js";
+import { endsOfCards, endsOfPods, linesBetween, type MapStroke, reachLines, strokesOf } from "./lines.js";
+import { type MapOrder, orderOf } from "./order.js";
+import { partsOf } from "./parts.js";
+import { placeStorage } from "./storage.js";
+
+/** Objects in columns, with the lines between them. */
+export interface MapSheet {
+  /** The key of its first object. */
+  readonly key: string;
+  /** The part of the picture that it shows. */
+  readonly picture: ScenePicture;
+  /** The columns that have content. */
+  readonly columns: readonly MapColumn[];
+  readonly height: number;
+  readonly groups: readonly MapGroup[];
+  readonly cards: Readonly<Record<Exclude<MapColumn, "pods">, readonly MapCard[]>>;
+  readonly tracks: readonly (readonly MapStroke[])[];
+}
+
+/** Sheets with the same columns, which are shown side by side. */
+export interface MapBand {
+  readonly columns: readonly MapColumn[];
+  /** How many characters must fit in the column of pods. */
+  readonly characters: number;
+  readonly sheets: readonly MapSheet[];
+}
+
+export interface NamespaceMap {
+  readonly namespace: string;
+  readonly bands: readonly MapBand[];
+  /** How many workloads, and objects without one, are left out. */
+  readonly hidden: number;
+}
+
+const MAX_MAPS = 20;
+/** The workloads that large maps share, until the user asks for more. */
+const PAGE = 48;
+/** A map with more workloads is split into its unconnected parts. */
+const FEW_GROUPS = 4;
+/** The room between pods and what belongs to none of them. */
+const UNUSED_STORAGE_GAP = 1;
+const COLUMNS: readonly MapColumn[] = ["ingresses", "services", "pods", "claims", "volumes"];
+
+/** The part of the picture that is about one namespace. */
+function inNamespace(picture: ScenePicture, namespace: string): ScenePicture {
+  const begin = `${namespace}/`;
+  const isOwn = ({ key }: { readonly key: string }): boolean => key.startsWith(begin, key.indexOf("/") + 1);
+  const { claims, loose } = picture.volumes;
+  return {
+    ...picture,
+    ingresses: picture.ingresses.filter(isOwn),
+    services: picture.services.filter((service) => isOwn(service) && targetsPods(service)),
+    groups: picture.groups.filter(isOwn),
+    policies: picture.policies.filter(isOwn),
+    volumes: {
+      claims: claims.filter(isOwn),
+      loose: loose.filter(({ volume }) => parseSummaryKey(volume.claim ?? "").namespace === namespace),
+    },
+  };
+}
+
+export interface MapLayoutInput {
+  readonly picture: ScenePicture;
+  readonly waits: ReadonlyMap<string, ShownReason>;
+  readonly turned: ReadonlySet<string>;
+  /** How many pages of workloads to draw; one by default. */
+  readonly pages?: number;
+}
+
+function layOut(input: GroupLayoutInput, behind: MapOrder["behind"]): MapSheet {
+  const { picture } = input;
+  const groups = placeGroups(input);
+  const bottom = groups.reduce((max, { top, height }) => Math.max(max, top + height), 0);
+  const storage = placeStorage(picture, groups, bottom === 0 ? 0 : bottom + UNUSED_STORAGE_GAP);
+  const sizes = {
+    ingresses: picture.ingresses.length,
+    services: picture.services.length,
+    pods: groups.length,
+    claims: storage.claims.length,
+    volumes: storage.volumes.length,
+  };
+  const columns = COLUMNS.filter((column) => sizes[column] > 0);
+  const at = (column: MapColumn): number => columns.indexOf(column);
+  const pods = endsOfPods(groups, at("pods"));
+  const boxes = new Map(groups.map(({ group, top, height }) => [group, top + height / 2]));
+  const middleOf = (key: string): number | undefined => pods.get(key)?.middle;
+  const middlesBehind = (service: string): readonly number[] =>
+    (behind.get(service) ?? []).flatMap((group) => boxes.get(group) ?? []);
+  const cards = { ...placeServicesAndIngresses(picture, { middleOf, middlesBehind }), ...storage };
+  const all = Object.values(cards).flat();
+  const height = all.reduce((max, card) => Math.max(max, card.top + card.height), bottom);
+  const ends = new Map([
+    ...pods,
+    ...endsOfCards(cards.ingresses, at("ingresses")),
+    ...endsOfCards(cards.services, at("services")),
+    ...endsOfCards(cards.claims, at("claims")),
+    ...endsOfCards(cards.volumes, at("volumes")),
+  ]);
+  const tracks = strokesOf([...linesBetween(picture, groups, ends), ...reachLines(groups, at("pods"))], columns.length);
+  return { key: groups[0]?.group.key ?? all[0]?.key ?? "", picture, columns, height, groups, cards, tracks };
+}
+
+/** Leaves out the workloads beyond a limit, with the Services and claims that only they use. */
+function limited(picture: ScenePicture, max: number, behind: MapOrder["behind"]): ScenePicture {
+  if (picture.groups.length <= max) return picture;
+  const groups = new Set(picture.groups.slice(0, max));
+  const pods = new Set([...groups].flatMap(({ slots }) => slots.map(({ key }) => key)));
+  return {
+    ...picture,
+    groups: [...groups],
+    services: picture.services.filter(({ key }) => behind.get(key)?.some((group) => groups.has(group))),
+    volumes: { claims: picture.volumes.claims.filter((claim) => claim.pods.some((pod) => pods.has(pod))), loose: [] },
+  };
+}
+
+function mapOf(namespace: string, input: MapLayoutInput, max: number, isDense: boolean): NamespaceMap {
+  const own = inNamespace(input.picture, namespace);
+  const { groups, behind } = orderOf(own);
+  const whole = { ...own, groups };
+  const size = { pods: podsIn(input.picture.groups), groups: input.picture.groups.length };
+  const bands = new Map<string, MapSheet[]>();
+  let remaining = max;
+  for (const part of isDense ? partsOf(whole, behind) : [whole]) {
+    if (remaining > 0) {
+      const sheet = layOut({ ...input, picture: limited(part, remaining, behind), size }, behind);
+      addTo(bands, sheet.columns.join(), sheet);
+    }
+    remaining -= Math.max(1, part.groups.length);
+  }
+  return {
+    namespace,
+    bands: [...bands.values()].map((sheets) => ({
+      columns: sheets[0]?.columns ?? [],
+      characters: longestText(sheets.flatMap((sheet) => sheet.groups)),
+      sheets,
+    })),
+    hidden: Math.max(0, -remaining),
+  };
+}
+
+export interface AllMaps {
+  readonly maps: readonly NamespaceMap[];
+  /** There is so much to show that unconnected parts are placed side by side. */
+  readonly isDense: boolean;
+  /** How many namespaces are left out. */
+  readonly hidden: number;
+}
+
+const namespacesOf = ({ ingresses, services, groups, volumes }: ScenePicture): ReadonlySet<string> =>
+  new Set(
+    [...groups, ...volumes.claims, ...ingresses, ...services.filter(targetsPods)].map(
+      ({ key }) => parseSummaryKey(key).namespace,
+    ),
+  );
+
+/** How many namespaces have something to draw. */
+export const countMaps = (picture: ScenePicture): number => namespacesOf(picture).size;
+
+/** A map for each namespace with pods, Services or claims. */
+export function mapsOf(input: MapLayoutInput): AllMaps {
+  const { groups } = input.picture;
+  const namespaces = namespacesOf(input.picture);
+  const shown = [...namespaces].sort().slice(0, MAX_MAPS);
+  const isDense = groups.length > FEW_GROUPS || (groups.length > 1 && isLarge(groups));
+  // a small namespace leaves its share to the others
+  const sizes = new Map<string, number>();
+  for (const { namespace } of groups) sizes.set(namespace, (sizes.get(namespace) ?? 0) + 1);
+  const large = shown.filter((namespace) => (sizes.get(namespace) ?? 0) > PAGE / shown.length).length;
+  const max = (input.pages ?? 1) * Math.max(FEW_GROUPS, Math.floor(PAGE / Math.max(1, large)));
+  const maps = shown.map((namespace) => mapOf(namespace, input, max, isDense));
+  return { maps, isDense, hidden: namespaces.size - maps.length };
+}

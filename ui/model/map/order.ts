@@ -1,0 +1,118 @@
+/**
+ * The order of workloads in a map. It follows what Services and policies select, not which pods are there, so it stays
+ * while pods come and go. Pure.
+ */
+import type { Scene } from "../../history/history.js";
+import type { LabelPairs, LabelPicker } from "../../history/summary.js";
+import { type PolicyPicture, peerNamespaces, picks } from "../policies.js";
+import type { ScenePicture } from "../view-model.js";
+import type { WorkloadPicture } from "../workloads.js";
+
+type WorkloadsByService = ReadonlyMap<string, readonly WorkloadPicture[]>;
+
+/** The labels of the pods that a workload makes. */
+function labelsOf(scene: Scene, { key, slots }: WorkloadPicture): readonly LabelPairs[] {
+  const own = scene.get(key);
+  if (own && "labels" in own && own.labels) return [own.labels];
+  return slots.flatMap(({ pod }) => (pod?.labels ? [pod.labels] : []));
+}
+
+type Labelled = readonly { readonly group: WorkloadPicture; readonly labels: readonly LabelPairs[] }[];
+
+/**
+ * Finds workloads whose pods have all of the labels. It looks only at those that share the rarest one, because there
+ * can be thousands.
+ */
+function finderOf(all: Labelled): (selector: LabelPairs) => readonly WorkloadPicture[] {
+  const byPair = new Map<string, Set<Labelled[number]>>();
+  for (const entry of all)
+    for (const labels of entry.labels)
+      for (const name in labels) {
+        const pair = `${name}=${labels[name]}`;
+        const own = byPair.get(pair);
+        if (own) own.add(entry);
+        else byPair.set(pair, new Set([entry]));
+      }
+  return (selector) => {
+    const sharing = Object.entries(selector).map(
+      ([name, value]) => byPair.get(`${name}=${value}`) ?? new Set<Labelled[number]>(),
+    );
+    const [rarest = []] = sharing.sort((a, b) => a.size - b.size);
+    return [...rarest]
+      .filter(({ labels }) => labels.some((own) => picks({ matchLabels: selector }, own)))
+      .map(({ group }) => group);
+  };
+}
+
+/** The workloads behind each Service, by the key of the Service. */
+function behindServices({ services }: ScenePicture, all: Labelled): WorkloadsByService {
+  const find = finderOf(all);
+  let byPod: ReadonlyMap<string, WorkloadPicture> | undefined;
+  return new Map(
+    services.map(({ key, service: { selector }, answers }) => {
+      if (selector) return [key, find(selector)];
+      // the endpoints of a Service without a selector come from elsewhere
+      byPod ??= new Map(all.flatMap(({ group }) => group.slots.map((slot) => [slot.key, group] as const)));
+      const pods = byPod;
+      return [key, [...new Set(answers.flatMap((pod) => pods.get(pod.key) ?? []))]];
+    }),
+  );
+}
+
+/** What a policy lets some workloads reach. */
+interface PolicyReach {
+  readonly from: ReadonlySet<WorkloadPicture>;
+  readonly to: readonly WorkloadPicture[];
+}
+
+function reachesOf(scene: Scene, policies: readonly PolicyPicture[], all: Labelled): readonly PolicyReach[] {
+  const selectedBy = (selector: LabelPicker) =>
+    all.filter(({ labels }) => labels.some((own) => picks(selector, own))).map(({ group }) => group);
+  return policies.map(({ policy: { namespace, pods, ingress = [] } }) => {
+    const peers = ingress.flatMap(({ from = [] }) => from).filter(({ ipBlock }) => !ipBlock);
+    const near = peers.filter(({ namespaceSelector }) =>
+      peerNamespaces(scene, namespace, namespaceSelector)(namespace),
+    );
+    return { from: new Set(near.flatMap(({ podSelector = {} }) => selectedBy(podSelector))), to: selectedBy(pods) };
+  });
+}
+
+export interface MapOrder {
+  /**
+   * What the first Ingress leads to comes first, then what this reaches. Databases and workloads without a Service come
+   * last.
+   */
+  readonly groups: readonly WorkloadPicture[];
+  readonly behind: WorkloadsByService;
+}
+
+/** The picture is that of one namespace. */
+export function orderOf(picture: ScenePicture): MapOrder {
+  const { scene, groups, ingresses, policies } = picture;
+  const all = groups.map((group) => ({ group, labels: labelsOf(scene, group) }));
+  const behind = behindServices(picture, all);
+  const reaches = reachesOf(scene, policies, all);
+  const isBehind = new Set([...behind.values()].flat());
+  const isReached = new Set(
+    reaches.flatMap(({ from, to }) => to.filter((workload) => from.size > (from.has(workload) ? 1 : 0))),
+  );
+  const rank = (workload: WorkloadPicture): number =>
+    (isBehind.has(workload) ? 0 : 4) + (isReached.has(workload) ? 2 : 0) + (workload.kind === "StatefulSet" ? 1 : 0);
+  const placed = new Set<WorkloadPicture>();
+  const open = new Set(reaches);
+  const placeWithReached = (begin: readonly WorkloadPicture[]): void => {
+    const next = [...begin];
+    for (const workload of next) {
+      if (placed.has(workload)) continue;
+      placed.add(workload);
+      for (const reach of open) {
+        if (!reach.from.has(workload)) continue;
+        open.delete(reach);
+        next.push(...reach.to);
+      }
+    }
+  };
+  for (const { routes } of ingresses) placeWithReached(routes.flatMap(({ to }) => behind.get(to ?? "") ?? []));
+  for (const workload of [...groups].sort((a, b) => rank(a) - rank(b))) placeWithReached([workload]);
+  return { groups: [...placed], behind };
+}

@@ -1,0 +1,78 @@
+/** Splits the map of a namespace into parts that no line connects. Pure. */
+import { keyOf, summaryKey } from "../../history/summary.js";
+import type { IngressPicture } from "../ingresses.js";
+import { addTo } from "../lists.js";
+import type { ScenePicture } from "../view-model.js";
+import type { MapOrder } from "./order.js";
+
+/** Claims and volumes without a pod share a part. */
+const UNUSED = "unused storage";
+
+/** Returns a function that gives the same key for all objects that are linked. */
+function rootFinder(links: Iterable<readonly [string, string]>): (key: string) => string {
+  const parents = new Map<string, string>();
+  const rootOf = (key: string): string => {
+    let root = key;
+    for (let next = parents.get(root); next !== undefined; next = parents.get(root)) root = next;
+    if (root !== key) parents.set(key, root);
+    return root;
+  };
+  for (const [a, b] of links) if (rootOf(a) !== rootOf(b)) parents.set(rootOf(b), rootOf(a));
+  return rootOf;
+}
+
+function* linksIn(picture: ScenePicture, behind: MapOrder["behind"]): Iterable<readonly [string, string]> {
+  const used = new Set<string>();
+  const groupOf = new Map<string, string>();
+  for (const { key, namespace, slots, kept } of picture.groups) {
+    for (const slot of slots) groupOf.set(slot.key, key);
+    const claims = slots.flatMap((slot) =>
+      slot.claims.map(({ name }) => keyOf("PersistentVolumeClaim", namespace, name)),
+    );
+    for (const claim of [...claims, ...kept.map(summaryKey)]) {
+      used.add(claim);
+      yield [key, claim];
+    }
+  }
+  for (const { key, answers } of picture.services) {
+    for (const group of behind.get(key) ?? []) yield [group.key, key];
+    for (const group of new Set(answers.map((pod) => groupOf.get(pod.key) ?? key))) yield [group, key];
+  }
+  for (const { key, pods, allowed } of picture.policies)
+    if (allowed.size > 0) for (const other of [...pods, ...allowed]) yield [groupOf.get(other) ?? other, key];
+  for (const { key } of [...picture.volumes.claims, ...picture.volumes.loose]) if (!used.has(key)) yield [UNUSED, key];
+}
+
+/** The parts, in the order of their workloads. Those without a workload come last. */
+export function partsOf(picture: ScenePicture, behind: MapOrder["behind"]): readonly ScenePicture[] {
+  const rootOf = rootFinder(linksIn(picture, behind));
+  const roots = new Set<string>();
+  const byRoot = <T extends { readonly key: string }>(all: readonly T[]): ((root: string) => readonly T[]) => {
+    const lists = new Map<string, T[]>();
+    for (const item of all) addTo(lists, rootOf(item.key), item);
+    for (const root of lists.keys()) roots.add(root);
+    return (root) => lists.get(root) ?? [];
+  };
+  const groups = byRoot(picture.groups);
+  const services = byRoot(picture.services);
+  // an Ingress is repeated in each part that it routes to, because it would often join all of them
+  const ingresses = new Map<string, IngressPicture[]>();
+  for (const ingress of picture.ingresses) {
+    const targets = new Set(
+      ingress.routes.map(({ to = "" }) => rootOf(to)).filter((root) => services(root).length > 0),
+    );
+    for (const root of targets.size > 0 ? targets : [ingress.key]) {
+      addTo(ingresses, root, ingress);
+      roots.add(root);
+    }
+  }
+  const claims = byRoot(picture.volumes.claims);
+  const loose = byRoot(picture.volumes.loose);
+  return [...roots].map((root) => ({
+    ...picture,
+    groups: groups(root),
+    services: services(root),
+    ingresses: ingresses.get(root) ?? [],
+    volumes: { claims: claims(root), loose: loose(root) },
+  }));
+}

@@ -1,0 +1,77 @@
+/** Places claims in the rows of their pods, and volumes in those of their claims. Pure. */
+import { keyOf } from "../../history/summary.js";
+import type { ScenePicture } from "../view-model.js";
+import { GAP, type MapCard } from "./cards.js";
+import { type MapGroup, ROW } from "./groups.js";
+
+/** All cards for storage are one row high. */
+type RowCard = Omit<MapCard, "height">;
+const withHeight = (card: RowCard): MapCard => ({ ...card, height: ROW });
+
+interface StorageCards {
+  readonly claims: readonly MapCard[];
+  readonly volumes: readonly MapCard[];
+}
+
+/** If more cards belong to no pod, they are folded into one. */
+const MAX_UNUSED_CARDS = 12;
+
+function stack(name: string, keys: readonly string[], top: number): readonly RowCard[] {
+  return keys.length > MAX_UNUSED_CARDS
+    ? [{ key: name, top, folded: keys }]
+    : keys.map((key, i) => ({ key, top: top + i * ROW }));
+}
+
+/** The claims that pods name, whether they are there or not. A claim of several pods is beside the first. */
+function claimsOfPods(groups: readonly MapGroup[]): {
+  readonly cards: readonly RowCard[];
+  readonly placed: ReadonlySet<string>;
+} {
+  const cards: RowCard[] = [];
+  const placed = new Set<string>();
+  for (const { group, sections } of groups)
+    for (const { key: section, top: begins, height, form, slots } of sections) {
+      const folded: string[] = [];
+      for (const { slot, top } of slots)
+        for (const [i, { name }] of slot.claims.entries()) {
+          const key = keyOf("PersistentVolumeClaim", group.namespace, name);
+          if (placed.has(key)) continue;
+          placed.add(key);
+          if (form === "names") cards.push({ key, top: top + i * ROW });
+          else folded.push(key);
+        }
+      if (folded.length > 0) cards.push({ key: `${section} claims`, top: begins + (height - ROW + GAP) / 2, folded });
+    }
+  return { cards, placed };
+}
+
+/** `below` is where the room for claims and volumes without a pod begins. */
+export function placeStorage(
+  { volumes: { claims, loose } }: ScenePicture,
+  groups: readonly MapGroup[],
+  below: number,
+): StorageCards {
+  const { cards, placed } = claimsOfPods(groups);
+  const unused = claims.filter(({ key }) => !placed.has(key)).map(({ key }) => key);
+  const beside = [...cards, ...stack("claims", unused, below)];
+  const volumeOf = new Map(
+    claims.map(({ key, claim }) => [key, claim.volume && keyOf("PersistentVolume", "", claim.volume)]),
+  );
+  const bound = beside.flatMap(({ key, top, folded }): RowCard[] => {
+    const volumes = (folded ?? [key]).flatMap((claim) => volumeOf.get(claim) || []);
+    if (folded) return volumes.length > 0 ? [{ key: `${key} volumes`, top, folded: volumes }] : [];
+    return volumes.map((volume) => ({ key: volume, top }));
+  });
+  const free = below + Math.min(unused.length, MAX_UNUSED_CARDS) * ROW;
+  return {
+    claims: beside.map(withHeight),
+    volumes: [
+      ...bound,
+      ...stack(
+        "volumes",
+        loose.map(({ key }) => key),
+        free,
+      ),
+    ].map(withHeight),
+  };
+}

@@ -1,0 +1,34 @@
+/** Decides how a pod looks in the picture. */
+import type { PodSummary } from "../history/summary.js";
+
+export type PodLook = "ready" | "starting" | "failing" | "ended" | "leaving" | "missing";
+
+/** Statuses of kubectl for pods that do not recover by themselves. */
+const FAILING = /BackOff|Err|Invalid|OOMKilled|Unknown|Evicted|ExitCode|Signal|Failed|Deadline|Unschedulable/;
+
+export function lookOf({ deleting, ended, ready, status }: PodSummary): PodLook {
+  if (deleting) return "leaving";
+  if (ended) return status === "Completed" ? "ended" : "failing";
+  if (ready) return "ready";
+  return FAILING.test(status) ? "failing" : "starting";
+}
+
+/** Each state has its own sign, because not all users can tell the colours apart. */
+export const SYMBOLS: Readonly<Record<PodLook, string>> = {
+  ready: "●",
+  starting: "◐",
+  failing: "✕",
+  ended: "✓",
+  leaving: "◌",
+  missing: "·",
+};
+
+/** The number at the end of a StatefulSet's pod name; -1 if there is none. */
+export const ordinalOf = (name: string): number => Number(/-(\d+)$/.exec(name)?.[1] ?? -1);
+
+/** The most pods with a sign of their own, in one workload or node, and in a whole view. */
+export const MAX_SYMBOLS = { together: 100, inView: 400 };
+
+/** Whether pods are only counted, because drawing a sign for each would make the page slow. */
+export const areCounted = (pods: number, podsInView: number): boolean =>
+  pods > MAX_SYMBOLS.together || podsInView > MAX_SYMBOLS.inView;

@@ -1,0 +1,138 @@
+/** Finds which pods NetworkPolicies select, and from where these may be reached. Pure. */
+import type { Scene } from "../history/history.js";
+import {
+  keyOf,
+  type LabelPairs,
+  type LabelPicker,
+  type PodSummary,
+  type PolicySummary,
+  parseSummaryKey,
+  type ReachPeer,
+} from "../history/summary.js";
+import { rootOwner } from "./workloads.js";
+
+export interface PolicyPicture {
+  readonly key: string;
+  readonly policy: PolicySummary;
+  /** The keys of the pods that it selects. */
+  readonly pods: ReadonlySet<string>;
+  /**
+   * Who may reach these pods: names of workloads, selectors without a pod, and addresses. Undefined if the policy does
+   * not limit this.
+   */
+  readonly sources: readonly string[] | undefined;
+  /** The keys of the workloads and pods among them. */
+  readonly allowed: ReadonlySet<string>;
+  /** A rule allows all connections. */
+  readonly isOpen: boolean;
+}
+
+const NO_LABELS: LabelPairs = {};
+
+/** Source: staging/src/k8s.io/apimachinery/pkg/labels/selector.go, Requirement.Matches. */
+function meets(
+  labels: LabelPairs,
+  { key, operator, values = [] }: NonNullable<LabelPicker["matchExpressions"]>[number],
+): boolean {
+  const has = Object.hasOwn(labels, key);
+  if (operator === "Exists") return has;
+  if (operator === "DoesNotExist") return !has;
+  const isIn = has && values.includes(labels[key] as string);
+  return operator === "In" ? isIn : !isIn;
+}
+
+export const picks = (
+  { matchLabels = {}, matchExpressions = [] }: LabelPicker,
+  labels: LabelPairs = NO_LABELS,
+): boolean =>
+  Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
+  matchExpressions.every((requirement) => meets(labels, requirement));
+
+/** `app=api, tier in (back)`, as kubectl writes selectors. */
+function formatSelector({ matchLabels = {}, matchExpressions = [] }: LabelPicker): string {
+  const pairs = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
+  return [
+    ...pairs,
+    ...matchExpressions.map(
+      ({ key, operator, values }) => `${key} ${operator}${values ? ` (${values.join(", ")})` : ""}`,
+    ),
+  ].join(", ");
+}
+
+type PodsByNamespace = ReadonlyMap<string, readonly (readonly [string, PodSummary])[]>;
+
+function podsIn(scene: Scene): PodsByNamespace {
+  const pods = new Map<string, [string, PodSummary][]>();
+  for (const [key, glimpse] of scene) {
+    if (glimpse.kind !== "Pod") continue;
+    const own = pods.get(glimpse.namespace);
+    if (own) own.push([key, glimpse]);
+    else pods.set(glimpse.namespace, [[key, glimpse]]);
+  }
+  return pods;
+}
+
+/** Whether a peer of a policy in the namespace `home` can be in another one. */
+export const peerNamespaces =
+  (scene: Scene, home: string, selector: LabelPicker | undefined) =>
+  (namespace: string): boolean => {
+    if (!selector) return namespace === home;
+    const object = scene.get(keyOf("Namespace", "", namespace));
+    return object?.kind === "Namespace" && picks(selector, object.labels);
+  };
+
+/** The names that a peer of a policy stands for, with the keys of pods and workloads. */
+function sourcesOf(
+  scene: Scene,
+  pods: PodsByNamespace,
+  home: string,
+  { podSelector = {}, namespaceSelector, ipBlock }: ReachPeer,
+): ReadonlyMap<string, string | undefined> {
+  if (ipBlock) return new Map([[ipBlock.cidr, undefined]]);
+  const matchesNamespace = peerNamespaces(scene, home, namespaceSelector);
+  const sources = new Map<string, string>();
+  for (const [namespace, own] of pods) {
+    if (!matchesNamespace(namespace)) continue;
+    for (const [key, pod] of own) {
+      if (!picks(podSelector, pod.labels)) continue;
+      const top = rootOwner(scene, pod) ?? key;
+      sources.set(`${namespace === home ? "" : `${namespace}/`}${parseSummaryKey(top).name}`, top);
+    }
+  }
+  if (sources.size > 0) return sources;
+  return new Map([
+    [
+      [formatSelector(podSelector), namespaceSelector && formatSelector(namespaceSelector)].filter(Boolean).join(" · "),
+      undefined,
+    ],
+  ]);
+}
+
+export function policiesIn(scene: Scene, isShown: (namespace: string) => boolean): readonly PolicyPicture[] {
+  const policies: PolicyPicture[] = [];
+  let pods: PodsByNamespace | undefined;
+  for (const [key, policy] of scene) {
+    if (policy.kind !== "NetworkPolicy" || !isShown(policy.namespace)) continue;
+    pods ??= podsIn(scene);
+    const all = pods;
+    const selected = (all.get(policy.namespace) ?? []).filter(([, { labels }]) => picks(policy.pods, labels));
+    const allowed = new Set<string>();
+    const sources = policy.ingress?.flatMap(({ from = [], ports }) =>
+      from.flatMap((peer) =>
+        [...sourcesOf(scene, all, policy.namespace, peer)].map(([name, source]) => {
+          if (source) allowed.add(source);
+          return [name, ...ports].join(" ");
+        }),
+      ),
+    );
+    policies.push({
+      key,
+      policy,
+      pods: new Set(selected.map(([pod]) => pod)),
+      sources: sources && [...new Set(sources)].sort(),
+      allowed,
+      isOpen: policy.ingress?.some(({ from }) => !from) ?? false,
+    });
+  }
+  return policies.sort((a, b) => (a.key < b.key ? -1 : 1));
+}

@@ -1,0 +1,100 @@
+/**
+ * Shortens the explanation of `mockube why` for users who see the picture: the cause comes first, then its effects.
+ * Pure.
+ */
+import type { Scene } from "../history/history.js";
+import { keyOf } from "../history/summary.js";
+import type { Words } from "../texts/index.js";
+import { lookOf } from "./pods.js";
+
+/** The fields of a reason that the page uses. */
+export interface ReasonSummary {
+  readonly about?: { readonly kind: string; readonly namespace?: string; readonly name: string };
+  readonly because: string;
+  readonly rule?: string;
+  readonly unblocks?: string;
+  readonly sentence: string;
+  /** What comes by itself, such as the next try. */
+  readonly next?: object;
+  /** The reasons of the objects that it waits for. */
+  readonly below: readonly ReasonSummary[];
+}
+
+export interface Explained {
+  readonly reasons: readonly ReasonSummary[];
+  readonly skipped?: readonly string[];
+  readonly findings?: readonly { readonly code: string; readonly message: string; readonly fix: string }[];
+  readonly timeStandsStill?: true;
+  readonly text: string;
+}
+
+/** The reasons at the end of the chain. */
+const causes = (reason: ReasonSummary): ReasonSummary[] =>
+  reason.below.length === 0 ? [reason] : reason.below.flatMap(causes);
+
+/** The reason's own part of its sentence, without the reasons below. */
+function ownSentence({ sentence, because, rule }: ReasonSummary): string {
+  const cause = because.replace(/\.$/, "");
+  return `${sentence.slice(0, sentence.indexOf(cause))}${cause}${rule ? ` (${rule})` : ""}`;
+}
+
+/** The explanation in lines, with the cause first. "" if the object waits for nothing. */
+export function summarizeReasons(
+  { reasons, timeStandsStill, text }: Explained,
+  { continues }: Pick<Words, "continues">,
+): string {
+  const lines = reasons.flatMap((reason) => [
+    ...causes(reason).flatMap(({ sentence, unblocks }) => [sentence, ...(unblocks ? [continues(unblocks)] : [])]),
+    // without a rule, the line would only repeat what the picture shows
+    ...(reason.below.length > 0 && reason.rule ? [ownSentence(reason)] : []),
+  ]);
+  // one line of the text says how to move the clock
+  const advice = timeStandsStill && text.split("\n").find((line) => line.includes("mockube clock"));
+  if (advice) lines.push(advice.trim());
+  return [...new Set(lines)].join("\n");
+}
+
+/** Findings that the reasons or the skipped commands already show. */
+const REDUNDANT_FINDINGS: ReadonlySet<string> = new Set(["NotReady", "Failed", "UnboundClaim", "NotRun"]);
+
+/** The other findings of `mockube check`, each with its fix in a second line. */
+export const summarizeFindings = ({ findings = [] }: Explained): string[] =>
+  findings.filter(({ code }) => !REDUNDANT_FINDINGS.has(code)).map(({ message, fix }) => `${message}\n${fix}`);
+
+/** What an object waits for. */
+export interface WaitReason {
+  readonly text: string;
+  /** The cause without the name of its object, where there is little room. */
+  readonly short: string;
+  /** The cause does not pass by itself. */
+  readonly isStuck: boolean;
+  /** The pods that cause it, with their states when the server said so. */
+  readonly causes: readonly (readonly [pod: string, state: string])[];
+}
+
+function stateIn(scene: Scene, key: string): string {
+  const pod = scene.get(key);
+  return pod?.kind === "Pod" ? `${lookOf(pod)} ${pod.status}` : "";
+}
+
+export function waitReason(
+  explained: Explained,
+  { scene, words }: { readonly scene: Scene; readonly words: Pick<Words, "continues"> },
+): WaitReason {
+  const all = explained.reasons.flatMap(causes);
+  const pods = all.flatMap(({ about }) =>
+    about?.kind === "Pod" ? keyOf("Pod", about.namespace ?? "", about.name) : [],
+  );
+  const [first] = all;
+  const short = (first?.because ?? "").replace(/\.$/, "");
+  return {
+    text: summarizeReasons(explained, words),
+    short,
+    isStuck: !first?.next,
+    causes: [...new Set(pods)].map((pod) => [pod, stateIn(scene, pod)]),
+  };
+}
+
+/** Whether a pod has changed since the server gave the reason, so that the text may contradict the picture. */
+export const isOutdated = ({ causes: pods }: WaitReason, scene: Scene): boolean =>
+  pods.some(([pod, state]) => stateIn(scene, pod) !== state);

@@ -1,0 +1,76 @@
+/** Finds what belongs to an object: what leads to its pods, and what these use. Pure. */
+import type { Scene } from "../history/history.js";
+import { keyOf } from "../history/summary.js";
+import { ingressesIn } from "./ingresses.js";
+import { policiesIn } from "./policies.js";
+import { answeringIn } from "./services.js";
+import { volumesIn } from "./volumes.js";
+import { groupsOf } from "./workloads.js";
+
+const everywhere = (): boolean => true;
+
+/** Each Service with the Ingresses that lead to it, by the key of the Service. */
+function ingressesByService(scene: Scene): ReadonlyMap<string, readonly string[]> {
+  const entrances = new Map<string, string[]>();
+  for (const { key, routes } of ingressesIn(scene, everywhere))
+    for (const { to } of routes) if (to) entrances.set(to, [...(entrances.get(to) ?? [to]), key]);
+  return entrances;
+}
+
+/** The keys of objects that belong together: one list for each pod, and lists for objects that have none. */
+function* relatedGroups(scene: Scene): Iterable<readonly string[]> {
+  const entrances = ingressesByService(scene);
+  const upstream = new Map<string, string[]>();
+  for (const { key, pods, allowed } of policiesIn(scene, everywhere)) {
+    yield [key, ...allowed];
+    for (const pod of pods) upstream.set(pod, [...(upstream.get(pod) ?? []), key]);
+  }
+  for (const { key, answers } of answeringIn(scene, everywhere)) {
+    const entrance = entrances.get(key) ?? [key];
+    yield entrance;
+    for (const pod of answers) upstream.set(pod.key, [...(upstream.get(pod.key) ?? []), ...entrance]);
+  }
+
+  const storageByClaim = new Map<string, readonly string[]>();
+  const { claims, loose } = volumesIn(scene, everywhere);
+  for (const { key, claim } of claims) {
+    const storage = claim.volume ? [key, keyOf("PersistentVolume", "", claim.volume)] : [key];
+    storageByClaim.set(key, storage);
+    yield storage;
+  }
+  for (const { key, volume } of loose) yield volume.claim ? [key, volume.claim] : [key];
+
+  for (const { key, namespace, name, slots, kept } of groupsOf(scene, everywhere)) {
+    const storageOf = (claim: { readonly name: string }): readonly string[] => {
+      const of = keyOf("PersistentVolumeClaim", namespace, claim.name);
+      return storageByClaim.get(of) ?? [of];
+    };
+    const top = name === "" ? [] : [key];
+    yield top;
+    for (const claim of kept) yield [...top, ...storageOf(claim)];
+    for (const { key: own, pod, claims: used } of slots) {
+      const ownerAndNode = [...(pod?.owner ? [pod.owner] : []), ...(pod?.node ? [keyOf("Node", "", pod.node)] : [])];
+      yield [...top, own, ...ownerAndNode, ...used.flatMap(storageOf), ...(upstream.get(own) ?? [])];
+    }
+  }
+}
+
+/**
+ * The keys of the object and of all that belongs to it; nothing for an object that the page does not draw. Another
+ * object of its kind only shares something with it.
+ */
+export const relatedTo = (scene: Scene, key: string): ReadonlySet<string> => relatedFinder(scene)(key);
+
+/** Returns `relatedTo` for a scene that does not change. It goes through the scene only once, when first asked. */
+export function relatedFinder(scene: Scene): (key: string) => ReadonlySet<string> {
+  let lists: readonly (readonly string[])[] | undefined;
+  return (key) => {
+    lists ??= [...relatedGroups(scene)];
+    const kind = key.slice(0, key.indexOf("/") + 1);
+    const found = new Set<string>();
+    for (const group of lists)
+      if (group.includes(key))
+        for (const other of group) if (other === key || !other.startsWith(kind)) found.add(other);
+    return found;
+  };
+}

@@ -1,0 +1,147 @@
+/** Finds the endpoints of Services, and the DNS names that they give to pods. Pure. */
+import type { Scene } from "../history/history.js";
+import { type EndpointsSummary, keyOf, type PodSummary, type ServiceSummary } from "../history/summary.js";
+import { addTo } from "./lists.js";
+import { picks } from "./policies.js";
+
+/** `noMatch`: the selector matches no pod. `noEndpoints`: there is no selector, and nobody has added endpoints. */
+export type ServiceCondition = "serving" | "notReady" | "noMatch" | "noEndpoints";
+
+export interface EndpointPicture {
+  /** The key of its pod, or "" for a plain address. */
+  readonly key: string;
+  readonly name: string;
+  readonly ready: boolean;
+  /** The fully qualified name that resolves to this endpoint. */
+  readonly dnsName: string | undefined;
+}
+
+export interface Answering {
+  readonly key: string;
+  readonly service: ServiceSummary;
+  readonly condition: ServiceCondition;
+  readonly answers: readonly EndpointPicture[];
+}
+
+type SliceAnswer = EndpointsSummary["answers"][number];
+
+export const isHeadless = ({ ip, type }: ServiceSummary): boolean => !ip && type !== "ExternalName";
+
+/**
+ * DNS publishes ready endpoints by hostname, or else by their address with dashes. The EndpointSlice already reflects
+ * the pod's subdomain and `publishNotReadyAddresses`. Source: CoreDNS plugin/kubernetes endpointHostname.
+ */
+function dnsNameOf(service: ServiceSummary, { address, hostname, ready }: SliceAnswer): string | undefined {
+  if (!ready || !service.dnsName || service.type === "ExternalName") return undefined;
+  // nobody uses the address-based names of a Service with a cluster IP
+  if (!hostname && !isHeadless(service)) return undefined;
+  return `${hostname ?? address.replaceAll(/[.:]/g, "-").replace(/-$/, "-0")}.${service.dnsName}`;
+}
+
+function conditionOf(
+  { type, selector }: ServiceSummary,
+  answers: readonly SliceAnswer[],
+  pods: readonly PodSummary[],
+): ServiceCondition {
+  if (type === "ExternalName" || answers.some(({ ready }) => ready)) return "serving";
+  if (answers.length > 0) return "notReady";
+  if (!selector) return "noEndpoints";
+  // a pod without an address matches, but is not an endpoint yet
+  return pods.some(({ labels }) => picks({ matchLabels: selector }, labels)) ? "notReady" : "noMatch";
+}
+
+/** `only`: the name of the one Service to look at. */
+export function answeringIn(
+  scene: Scene,
+  isShown: (namespace: string) => boolean,
+  only?: string,
+): readonly Answering[] {
+  const answers = new Map<string, SliceAnswer[]>();
+  const pods = new Map<string, PodSummary[]>();
+  const services: [string, ServiceSummary][] = [];
+  for (const [key, object] of scene) {
+    if (!isShown(object.namespace)) continue;
+    if (object.kind === "Service" && (only ?? object.name) === object.name) services.push([key, object]);
+    else if (object.kind === "Pod") addTo(pods, object.namespace, object);
+    else if (object.kind === "EndpointSlice" && (only ?? object.service) === object.service)
+      for (const answer of object.answers) addTo(answers, keyOf("Service", object.namespace, object.service), answer);
+  }
+  return services
+    .map(([key, service]): Answering => {
+      const own = answers.get(key) ?? [];
+      const endpoints = own.map((answer) => ({
+        key: answer.pod ? keyOf("Pod", service.namespace, answer.pod) : "",
+        name: answer.pod ?? answer.address,
+        ready: answer.ready,
+        dnsName: dnsNameOf(service, answer),
+      }));
+      return {
+        key,
+        service,
+        condition: conditionOf(service, own, pods.get(service.namespace) ?? []),
+        answers: endpoints.sort((a, b) => (a.name < b.name ? -1 : 1)),
+      };
+    })
+    .sort((a, b) => (a.key < b.key ? -1 : 1));
+}
+
+/** The DNS names of pods, by the keys of the pods. */
+export function dnsNamesOf(services: readonly Answering[]): ReadonlyMap<string, readonly string[]> {
+  const names = new Map<string, string[]>();
+  // a dual-stack pod is in two EndpointSlices
+  for (const { answers } of services)
+    for (const { key, dnsName } of answers)
+      if (key && dnsName && !names.get(key)?.includes(dnsName)) addTo(names, key, dnsName);
+  return names;
+}
+
+/** `web-0.nginx`, which resolves within the namespace. */
+export const shortDnsName = (name: string): string => name.split(".", 2).join(".");
+
+/** Why DNS does not publish the hostname of a pod that has a subdomain. Undefined if it does. */
+export function hostnameProblem(
+  { name, subdomain, labels }: PodSummary,
+  /** The Services of the pod's namespace. */
+  services: readonly Answering[],
+): "noService" | "notSelected" | "notReady" | undefined {
+  if (!subdomain) return undefined;
+  const found = services.find(({ service }) => service.name === subdomain);
+  if (!found) return "noService";
+  if (found.answers.some((endpoint) => endpoint.name === name && endpoint.dnsName)) return undefined;
+  const { selector } = found.service;
+  return selector && picks({ matchLabels: selector }, labels) ? "notReady" : "notSelected";
+}
+
+export interface LabelMatch {
+  /** `app=web` */
+  readonly text: string;
+  readonly isMatch: boolean;
+}
+
+export const selectorOf = ({ selector = {} }: ServiceSummary): readonly string[] =>
+  Object.entries(selector).map(([name, value]) => `${name}=${value}`);
+
+/**
+ * Compares a pod's labels with the selector of a Service. Near misses are included, because they explain a missing
+ * endpoint: pods that match a part of the selector, and all pods with its keys if none matches.
+ */
+export function compareLabels({ service, condition }: Answering, pod: PodSummary): readonly LabelMatch[] {
+  if (pod.namespace !== service.namespace) return [];
+  const { labels = {} } = pod;
+  const pairs = Object.entries(service.selector ?? {});
+  const isClose = pairs.some(
+    ([name, value]) => labels[name] === value || (condition === "noMatch" && Object.hasOwn(labels, name)),
+  );
+  if (!isClose) return [];
+  return pairs.map(([name, value]) => ({
+    text: `${name}=${Object.hasOwn(labels, name) ? labels[name] : "<none>"}`,
+    isMatch: labels[name] === value,
+  }));
+}
+
+/** The pod at an address. */
+export function podAt(scene: Scene, address: string): string | undefined {
+  for (const [key, glimpse] of scene)
+    if (glimpse.kind === "Pod" && glimpse.ip === address && !glimpse.ended) return key;
+  return undefined;
+}

@@ -1,0 +1,153 @@
+/** Groups pods by workload, as the picture shows them. Pure. */
+import type { Scene } from "../history/history.js";
+import {
+  type ClaimSummary,
+  keyOf,
+  type ObjectSummary,
+  type PodSummary,
+  parseSummaryKey,
+  summaryKey,
+  type WorkloadSummary,
+} from "../history/summary.js";
+import { addTo } from "./lists.js";
+import { nodeProblem } from "./nodes.js";
+import { lookOf, ordinalOf, type PodLook } from "./pods.js";
+
+/** The place of a pod. A StatefulSet has one for each number, even before the pod exists. */
+export interface PodSlot {
+  readonly key: string;
+  readonly name: string;
+  readonly look: PodLook;
+  readonly pod?: PodSummary;
+  /** What is wrong with its node. */
+  readonly nodeTrouble?: "stopped" | "notReady";
+  readonly claims: readonly { readonly name: string; readonly claim?: ClaimSummary }[];
+}
+
+export interface WorkloadPicture {
+  readonly key: string;
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace: string;
+  readonly wanted: number | undefined;
+  readonly ready: number;
+  readonly slots: readonly PodSlot[];
+  /** Claims of pods that the StatefulSet no longer has. */
+  readonly kept: readonly ClaimSummary[];
+}
+
+/** The most places to draw, because a user may ask for a million pods. */
+const MAX_SLOTS = 1000;
+
+const isWorkload = (object: ObjectSummary | undefined): object is WorkloadSummary =>
+  object !== undefined && "ready" in object && object.kind !== "Pod" && object.kind !== "Node";
+
+/** The topmost owner that the page shows: the Deployment, not its ReplicaSet. */
+export function rootOwner(scene: Scene, { owner }: ObjectSummary): string | undefined {
+  let top = owner;
+  // limited, because the owners in a broken object can form a loop
+  for (let i = 0; i < 5; i++) {
+    const next = scene.get(top ?? "")?.owner;
+    if (next === undefined || !scene.has(next)) break;
+    top = next;
+  }
+  return top;
+}
+
+function slotOf(scene: Scene, pod: PodSummary): PodSlot {
+  const claims = pod.claims.map((name) => ({
+    name,
+    claim: scene.get(keyOf("PersistentVolumeClaim", pod.namespace, name)) as ClaimSummary | undefined,
+  }));
+  const node = scene.get(keyOf("Node", "", pod.node ?? ""));
+  return {
+    key: summaryKey(pod),
+    name: pod.name,
+    look: lookOf(pod),
+    pod,
+    claims,
+    nodeTrouble: node?.kind === "Node" ? nodeProblem(node) : undefined,
+  };
+}
+
+/** The places of a StatefulSet by number. */
+function ordinalSlots(scene: Scene, set: WorkloadSummary, pods: readonly PodSummary[]): PodSlot[] {
+  const { namespace, name, first = 0, wanted = 0, claims = [] } = set;
+  const slots = new Map(pods.map((pod) => [pod.name, slotOf(scene, pod)]));
+  for (let i = first; i < first + Math.min(wanted, MAX_SLOTS); i++) {
+    const missing = `${name}-${i}`;
+    if (slots.has(missing)) continue;
+    const own = claims.flatMap((template) => {
+      const claim = scene.get(keyOf("PersistentVolumeClaim", namespace, `${template}-${missing}`)) as
+        | ClaimSummary
+        | undefined;
+      return claim ? { name: claim.name, claim } : [];
+    });
+    slots.set(missing, { key: keyOf("Pod", namespace, missing), name: missing, look: "missing", claims: own });
+  }
+  return [...slots.values()].sort((a, b) => ordinalOf(a.name) - ordinalOf(b.name));
+}
+
+function keptClaims(
+  claims: readonly ClaimSummary[],
+  { claims: templates = [], name }: WorkloadSummary,
+  slots: readonly PodSlot[],
+): ClaimSummary[] {
+  const used = new Set(slots.flatMap((slot) => slot.claims.map((claim) => claim.name)));
+  const own = new Set(templates.map((template) => `${template}-${name}`));
+  return claims.filter((claim) => !used.has(claim.name) && own.has(claim.name.replace(/-\d+$/, "")));
+}
+
+/** All workloads in the visible namespaces, by kind; those with missing pods come first. */
+export function groupsOf(scene: Scene, isShown: (namespace: string) => boolean): readonly WorkloadPicture[] {
+  const pods = new Map<string, PodSummary[]>();
+  const claims = new Map<string, ClaimSummary[]>();
+  const workloads = new Map<string, WorkloadSummary | undefined>();
+  for (const [key, glimpse] of scene) {
+    if (!isShown(glimpse.namespace)) continue;
+    if (glimpse.kind === "Pod") {
+      const top = rootOwner(scene, glimpse) ?? keyOf("Pod", glimpse.namespace, "");
+      addTo(pods, top, glimpse);
+      if (!workloads.has(top)) workloads.set(top, undefined);
+    } else if (glimpse.kind === "PersistentVolumeClaim") addTo(claims, glimpse.namespace, glimpse);
+    else if (isWorkload(glimpse) && !scene.has(glimpse.owner ?? "")) workloads.set(key, glimpse);
+  }
+  const groups = [...workloads].map(([key, workload]): WorkloadPicture => {
+    const { kind, namespace, name } = parseSummaryKey(key);
+    const own = pods.get(key) ?? [];
+    const isNumbered = workload?.kind === "StatefulSet";
+    const slots = isNumbered
+      ? ordinalSlots(scene, workload, own)
+      : own.map((pod) => slotOf(scene, pod)).sort((a, b) => (a.name < b.name ? -1 : 1));
+    const kept = isNumbered ? keptClaims(claims.get(namespace) ?? [], workload, slots) : [];
+    const ready = workload ? workload.ready : own.filter((pod) => pod.ready).length;
+    return { key, kind, namespace, name, wanted: workload?.wanted, ready, slots, kept };
+  });
+  const order = (group: WorkloadPicture): string =>
+    `${ORDER.indexOf(group.kind) + 1 || 9} ${group.namespace} ${group.name}`;
+  return groups.sort((a, b) => (order(a) < order(b) ? -1 : 1));
+}
+
+const isSettled = ({ look }: PodSlot): boolean => look === "ready" || look === "ended";
+
+/**
+ * The keys of objects that may wait for something: workloads, even with all their pods, because a new revision may be
+ * stuck, and pods without a workload.
+ */
+export function waitingIn(groups: readonly WorkloadPicture[]): string[] {
+  return groups.flatMap(({ key, wanted, ready, slots }) => {
+    if (wanted === undefined) return slots.filter((slot) => !isSettled(slot)).map((slot) => slot.key);
+    return ready < wanted || !slots.every(isSettled) ? [key] : [];
+  });
+}
+
+const ORDER = [
+  "StatefulSet",
+  "Deployment",
+  "ReplicaSet",
+  "ReplicationController",
+  "DaemonSet",
+  "Job",
+  "CronJob",
+  "Pod",
+];

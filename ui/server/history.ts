@@ -1,0 +1,86 @@
+/** Follows a cluster for the pages that show it. */
+import { Readable } from "node:stream";
+import type { Cluster } from "../../cluster/index.js";
+import { Film, type FilmChange } from "../history/history.js";
+import { summaryKey } from "../history/summary.js";
+import { WATCHED_RESOURCES } from "./summary.js";
+
+/** The most that a page may leave unread. A page that is disconnected connects again. */
+const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
+
+export interface FilmStream {
+  /** The history so far, then all changes: a line of JSON with a `Start`, then lines with changes. */
+  lines(): Readable;
+  stop(): void;
+}
+
+/** Begins to follow a cluster. Changes that do not alter the picture, such as the heartbeat of a node, are left out. */
+export function recordHistory({ informers }: Pick<Cluster, "informers">): FilmStream {
+  let film: Film | undefined;
+  const texts = new Map<string, string>();
+  const readers = new Set<Readable>();
+  let pending: FilmChange[] = [];
+
+  function flush(): void {
+    const changes = pending;
+    pending = [];
+    film?.add(changes);
+    if (readers.size === 0) return;
+    const line = `${JSON.stringify(changes)}\n`;
+    for (const reader of readers)
+      if (reader.readableLength > MAX_UNREAD_BYTES) reader.destroy();
+      else reader.push(line);
+  }
+  // all changes of one turn of the event loop become one line
+  function record(change: FilmChange): void {
+    if (pending.push(change) === 1 && film) setImmediate(flush);
+  }
+
+  const handlers = WATCHED_RESOURCES.map(({ resource, glimpse }) => {
+    const onObject = (object: Parameters<typeof glimpse>[0]): void => {
+      const now = glimpse(object);
+      const [key, text] = [summaryKey(now), JSON.stringify(now)];
+      if (texts.get(key) === text) return;
+      texts.set(key, text);
+      record({ at: Date.now(), key, now });
+    };
+    return informers.informer(resource).handle({
+      add: onObject,
+      update: onObject,
+      delete(object) {
+        const key = summaryKey(glimpse(object));
+        texts.delete(key);
+        record({ at: Date.now(), key });
+      },
+    });
+  });
+
+  // existing objects are the beginning, not a change
+  const initial = new Film({
+    at: Date.now(),
+    scene: pending.flatMap(({ key, now }) => (now ? [[key, now] as const] : [])),
+    changes: [],
+  });
+  pending = [];
+  film = initial;
+
+  return {
+    lines() {
+      const lines = new Readable({
+        read() {},
+        destroy(error, done) {
+          readers.delete(lines);
+          done(error);
+        },
+      });
+      // changes of this turn come with the next line
+      lines.push(`${JSON.stringify(initial.start())}\n`);
+      readers.add(lines);
+      return lines;
+    },
+    stop() {
+      for (const end of handlers) end();
+      for (const reader of readers) reader.push(null);
+    },
+  };
+}

@@ -1,0 +1,86 @@
+/** A form that sends a query to the cluster's DNS as a pod would. */
+import type { TargetedSubmitEvent } from "preact";
+import type { Actions } from "../actions.js";
+import { podAt } from "../model/services.js";
+import { type DnsLookup, type PageState, sceneOf } from "../state.js";
+import { ObjectButton } from "./object-button.js";
+import { Reason } from "./reason.js";
+
+const TYPES = ["A", "AAAA", "SRV", "PTR"];
+
+interface AnswerProps {
+  readonly of: DnsLookup;
+  readonly state: PageState;
+}
+
+/** Shows each name that was tried, and the pod of each address. */
+function Answer({ of: { tried, answers, rule }, state }: AnswerProps) {
+  const scene = sceneOf(state);
+  return (
+    <div class="answers">
+      <ul>
+        {tried.map(({ name, rcode }) => (
+          <li key={name}>
+            <code>{name}</code> {rcode}
+          </li>
+        ))}
+      </ul>
+      {answers.map((record) => {
+        const pod = podAt(scene, record.split(/\s+/).at(-1) ?? "");
+        return (
+          <p key={record}>
+            <code>{record}</code>
+            {pod && " → "}
+            {pod && <ObjectButton of={pod}>{pod.split("/")[2]}</ObjectButton>}
+          </p>
+        );
+      })}
+      {rule && <Reason text={rule} />}
+    </div>
+  );
+}
+
+interface DnsQueryFormProps {
+  readonly state: PageState;
+  readonly actions: Actions;
+}
+
+export function DnsQueryForm({ state, actions }: DnsQueryFormProps) {
+  const { words, namespace, asked } = state;
+  const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    const { elements } = event.currentTarget;
+    const fieldValue = (name: string): string =>
+      (elements.namedItem(name) as HTMLInputElement | HTMLSelectElement).value.trim();
+    actions.ask(fieldValue("name"), fieldValue("from"), fieldValue("type"));
+  };
+  return (
+    <form class="question" onSubmit={submit}>
+      <h3>{words.ask}</h3>
+      <label>
+        {words.askName}{" "}
+        <input
+          name="name"
+          required
+          autocomplete="off"
+          autocapitalize="off"
+          spellcheck={false}
+          placeholder="web-0.nginx"
+        />
+      </label>{" "}
+      <label>
+        {words.askFrom}{" "}
+        <input name="from" required autocapitalize="off" spellcheck={false} defaultValue={namespace || "default"} />
+      </label>{" "}
+      <select name="type" aria-label="type">
+        {TYPES.map((type) => (
+          <option key={type} value={type}>
+            {type}
+          </option>
+        ))}
+      </select>{" "}
+      <button type="submit">{words.askNow}</button>
+      <div role="status">{asked && <Answer of={asked} state={state} />}</div>
+    </form>
+  );
+}

@@ -1,0 +1,22 @@
+import { type ButtonHTMLAttributes, createContext } from "preact";
+import { useContext } from "preact/hooks";
+import { Roving } from "./roving.js";
+
+/** The keys of the chosen object and of all that belongs to it. Empty if none is chosen. */
+export const RelatedKeys = createContext<ReadonlySet<string>>(new Set());
+/** The key of the chosen object. */
+export const SelectedKey = createContext<string | undefined>(undefined);
+
+interface ObjectButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
+  /** The key of the object whose details it opens. */
+  readonly of: string;
+}
+
+/** A button with the name of an object. One listener for the whole page handles all clicks. */
+export function ObjectButton({ of, class: look, ...more }: ObjectButtonProps) {
+  const isHighlighted = useContext(RelatedKeys).has(of);
+  const isChosen = useContext(SelectedKey) === of;
+  const tabIndex = useContext(Roving) ? -1 : undefined;
+  const classes = [look, isHighlighted && "lit", isChosen && "chosen"].filter(Boolean).join(" ");
+  return <button {...more} type="button" tabIndex={tabIndex} class={classes || undefined} data-choose={of} />;
+}
