@@ -5,12 +5,12 @@ export interface Actions {
   /** Shows the details of an object; undefined closes them. */
   choose(key: string | undefined): void;
   showNamespace(namespace: string): void;
-  /** undefined means now. */
+  /** Shows the cluster at a past time, or live if `moment` is undefined. */
   goTo(moment: number | undefined): void;
   play(): void;
   pause(): void;
   setSpeed(speed: number): void;
-  /** Returns a function that stops it. */
+  /** Streams a container's log. Returns a function that stops the stream. */
   followLog(asked: LogRequest): () => void;
   ask(name: string, from: string, type: string): void;
   check(): void;

@@ -1,10 +1,10 @@
-/** Follows the cluster, and connects again after it was stopped. */
+/** Streams the cluster's changes, and reconnects when the connection is lost. */
 
 import { type PageApi, PageRequestError } from "./api.js";
 import { Film, type FilmChange, type FilmStart } from "./history/history.js";
 
 export interface FilmListener {
-  /** Called with a new film after each connection. */
+  /** Called with a new history after each connection. */
   begin(film: Film): void;
   changed(): void;
   lost(): void;

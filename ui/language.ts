@@ -16,7 +16,7 @@ export const offeredLanguages = (lab?: LabLanguages): readonly string[] => [
   ...new Set([...PAGE_LANGUAGES, ...(lab?.languages ?? [])]),
 ];
 
-/** The language that `--language` has set, given the lab as it is served when the page asks for no language. */
+/** The language set by `--language`, if any. `lab` must have been requested without a language. */
 export const presetOf = (lab?: LabLanguages): string | undefined => (lab?.isLanguageSet ? lab.language : undefined);
 
 /**

@@ -4,7 +4,7 @@ import type { PageApi } from "./api.js";
 import { whileVisible } from "./follow.js";
 import { pathOf } from "./paths.js";
 
-/** The most lines that the page keeps, and those from before that it asks for. */
+/** Older lines are dropped from the page. */
 const MAX_LINES = 500;
 const TAIL_LINES = 200;
 const PAUSE_MS = 100;

@@ -16,14 +16,14 @@ export interface PodContainer {
 export interface Details {
   readonly key: string;
   readonly why?: string;
-  /** The explanation only says that it waits for nothing. */
+  /** Whether the object is not waiting for anything. */
   readonly isAtRest?: boolean;
   /** The findings of `mockube check`. */
   readonly findings?: readonly string[];
   /** A sentence for each command that was not really run. */
   readonly skipped?: readonly string[];
   readonly yaml?: string;
-  /** Of a pod. */
+  /** Only for pods. */
   readonly containers?: readonly PodContainer[];
   /** The reason if there is neither YAML nor an explanation. */
   readonly gone?: string;
@@ -39,7 +39,7 @@ export interface DnsLookup {
 }
 
 export interface PageState {
-  /** A lab can have a language that the page has no words for. */
+  /** A lab can have a language that the page has no translation for. */
   readonly language: string;
   readonly words: Words;
   readonly film: Film;

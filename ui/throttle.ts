@@ -1,4 +1,4 @@
-/** Runs work once at a time, with a pause after it. Of the calls in between, only the last one runs. */
+/** Runs work one call at a time, with a pause after it. Of the calls in between, only the last one runs. */
 export function throttle<Args extends readonly unknown[]>(
   work: (...args: Args) => Promise<void>,
   pauseMs: number,

@@ -3,8 +3,8 @@ import { opensLearner } from "./class/tokens.js";
 const STORAGE_KEY = "mockube-token";
 
 /**
- * Reads the token behind the # of the link. A learner's stays in the address, which works again in every tab. Others
- * are kept for this tab only and removed from the address, which can be seen on a projector.
+ * Reads the token from the URL fragment. A learner's token stays there, so that the link works in any tab. Others move
+ * to session storage, because the address bar may be visible on a projector.
  */
 export function takeToken(): string {
   const fragment = location.hash.slice(1);

@@ -9,14 +9,14 @@ import { whyPath } from "./paths.js";
 import type { Words } from "./texts/index.js";
 import { throttle } from "./throttle.js";
 
-/** The most objects to ask about at a time, and the pause in between. */
+/** The maximum number of objects to ask about in one round. */
 const MAX_QUERIES = 8;
 const PAUSE_MS = 250;
 
-/** Controllers need a moment to go on, and only then it is certain that they do not. */
+/** A reason counts as stuck only after this long, because controllers need a moment to react. */
 const SETTLED_MS = 1500;
 
-/** Returns a function to call after each change. `told` is called with what the objects wait for, by key. */
+/** Returns a function to call after each change. `onReasons` is called with what the objects wait for, by key. */
 export function createWaitPoller(server: PageApi, onReasons: (waits: WaitReasons) => void) {
   let known = "[]";
   let causes = new Map<string, { readonly short: string; readonly since: number }>();

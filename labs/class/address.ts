@@ -5,7 +5,7 @@ import { UserError } from "../../client/user-error.js";
 import { isUnspecifiedAddress } from "../../cluster/identity/certificate-names.js";
 
 export interface ClassAddress {
-  /** An address of this machine, or one that stands for all its addresses. */
+  /** An address of this machine, or a wildcard address. */
   readonly listen: string;
   /** The host in links and kubeconfigs. */
   readonly host: string;
@@ -23,12 +23,12 @@ const isLoopback = (host: string): boolean =>
 /** Whether only this machine can open the links. */
 export const isLocal = ({ host }: ClassAddress): boolean => isLoopback(host);
 
-/** Errors: UserError for an address that stands for all addresses, because no browser can open it. */
+/** Throws UserError for a wildcard address, which no browser can open. */
 export function addressOf(host: string, own = ownAddresses()): ClassAddress {
   if (isUnspecifiedAddress(host)) {
     const choice = own.length > 0 ? `: --host ${own.join(", or --host ")}` : "";
     throw new UserError(`the links need an address at which learners can reach this machine${choice}`);
   }
-  // a name, or an address that a router forwards here: it does not tell which address of this machine is meant
+  // For a host name or a forwarded address, the local interface is unknown, so listen on all of them.
   return { host, listen: isLoopback(host) || own.includes(host) ? host : isIP(host) === 6 ? "::" : "0.0.0.0" };
 }

@@ -1,4 +1,4 @@
-/** What the teacher sees and does. */
+/** The routes of the teacher's board. */
 
 import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
@@ -11,7 +11,7 @@ import type { Enrollment } from "./enrollment.js";
 import { resultsCsv } from "./results.js";
 
 interface BoardParts {
-  /** Opens the board. */
+  /** The token for the board. */
   readonly token: string;
   readonly classroom: Classroom;
   readonly learners: readonly Enrollment[];

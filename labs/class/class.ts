@@ -24,16 +24,16 @@ import { createLaptops } from "./terminal/laptops.js";
 interface ClassSettings {
   readonly folder: string;
   readonly address: ClassAddress;
-  /** Names, lab and port are those of the last time by default. */
+  /** `names`, `lab` and `port` default to those of the previous run. */
   readonly names?: readonly string[];
   readonly lab?: string;
   readonly port?: number;
-  /** Begins the lab again. Links and kubeconfigs stay valid. */
+  /** Restarts the lab. Links and kubeconfigs stay valid. */
   readonly again?: boolean;
   readonly language: string;
   readonly isLanguageSet?: boolean;
   readonly pace: ClusterOptions["pace"];
-  /** Makes the sandboxes for kubectl. Without it, the pages have no terminals. */
+  /** Creates the sandboxes for kubectl. Without it, the pages have no terminals. */
   readonly sandbox?: OpenSandbox;
   /** Called with the number of learners' clusters that are ready. */
   readonly onProgress?: (ready: number, all: number) => void;
@@ -41,7 +41,7 @@ interface ClassSettings {
 
 export interface LearnerLinks extends LearnerName, Pick<LearnerAccess, "port" | "kubeconfig"> {
   readonly link: string;
-  /** Leads to the page from the address of the class. */
+  /** The short code that the learner enters on the join page. */
   readonly code: string;
 }
 
@@ -50,7 +50,7 @@ export interface LabClass {
   readonly lab: Lab;
   /** Where learners type their codes. */
   readonly url: string;
-  /** Opens the board. */
+  /** The link to the teacher's board. */
   readonly link: string;
   readonly learners: readonly LearnerLinks[];
   /** Learners whose cluster did not start, and why. */
@@ -58,9 +58,9 @@ export interface LabClass {
   stop(): Promise<void>;
 }
 
-/** Thirty learners who press "check" must not stop the server. */
+/** Keeps the server responsive when a whole class presses Check. */
 const MAX_CONCURRENT_CHECKS = 2;
-/** More than checks: no learner works yet, and preparing is mostly waiting for pods. */
+/** Higher than the limit for checks: nobody is working yet, and setup mostly waits for pods. */
 const MAX_CONCURRENT_SETUPS = 8;
 
 /** The requested lab, or else the one that the class already works on. Changing the lab needs `again`. */
@@ -75,7 +75,7 @@ async function chooseLab(wanted: string | undefined, roster: Roster | undefined,
   );
 }
 
-/** Errors: UserError, or the operating system's for ports and folders. */
+/** Starts a class. Throws UserError for invalid settings, or a system error for a port or folder. */
 export async function openClass({
   folder,
   address,
@@ -141,7 +141,7 @@ export async function openClass({
   };
   try {
     if (learners.length === 0) throw failed[0]?.error;
-    // only now: a page that is still open from the last time continues as soon as the server answers
+    // Listen only once the clusters are ready, because pages from the previous run reconnect immediately.
     const codes = codesOf(started.map((entry) => entry.token));
     const routes = boardRoutes({ token, classroom, learners, enrolled, codes, url });
     const tokens = new Map(codes.map((code, i) => [code, started[i].token]));

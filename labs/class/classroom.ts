@@ -6,7 +6,7 @@ import type { ClassRound, Enrollment } from "./enrollment.js";
 
 export interface Classroom {
   readonly round: ClassRound;
-  /** Whether `startLab` or `retry` is at work. */
+  /** Whether `startLab` or `retry` is in progress. */
   readonly isStarting: boolean;
   /**
    * Replaces the lab of round `after` for everyone, so a second click or an outdated board discards nothing. Learners
@@ -51,7 +51,7 @@ export function createClassroom({ learners, first, roundFor, commit }: Classroom
       starting(async () => {
         if (after !== round.number) throw new UserError("another lab was started in the meantime");
         await everyone((learner) => learner.conclude());
-        // nothing is deleted before this, and after it even a restart continues with the new lab
+        // The commit point: nothing is deleted before it, and a restart after it continues with the new lab.
         await commit(lab, after + 1);
         const { laptops } = round;
         round = roundFor(lab, after + 1);

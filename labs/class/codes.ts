@@ -1,4 +1,4 @@
-/** Short codes that lead learners to their pages. Pure. */
+/** Short join codes for learners. Pure. */
 import { createHmac } from "node:crypto";
 
 /** No two of these look or sound alike. */
@@ -23,7 +23,7 @@ export function codesOf(tokens: readonly string[]): readonly string[] {
   });
 }
 
-/** The code in what a learner has typed. */
+/** Normalizes a code that a learner has typed. */
 export function readCode(text: string): string {
   const characters = text.toLowerCase().replace(/[^a-z0-9]/g, "");
   return `${characters.slice(0, 3)}-${characters.slice(3)}`;

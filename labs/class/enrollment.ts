@@ -24,11 +24,11 @@ export interface Enrollment extends LearnerName {
   readonly error: Error | undefined;
   /** Starts the cluster. It is emptied first if it is from an earlier round, or with `again`. Never rejects. */
   join(round: ClassRound, again?: boolean): Promise<void>;
-  /** Ends a running exam, and saves the results. Error: the operating system's. */
+  /** Ends a running exam, and saves the results. Throws if they cannot be written. */
   conclude(): Promise<void>;
   /** Stops the cluster when the learner's requests are answered. Pages wait for the next `join`. */
   leave(): Promise<void>;
-  /** `isTeacher`: the teacher looks at the page, which counts neither as a visit nor as help used. */
+  /** The learner's page. A teacher's access counts neither as a visit nor as help used. */
   site(isTeacher: boolean): PageSite;
   row(): Omit<LearnerRow, "page" | "code">;
   records(): readonly LabRecord[];
@@ -62,7 +62,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     if (again || notebook.now.round < number) {
       await forget(folder, (name) => name !== NOTES);
       await rm(home, { recursive: true, force: true });
-      // only now, so that the next start finishes the deletion after a crash
+      // Record the round last, so that after a crash the next start repeats the deletion.
       await notebook.save((notes, now) => recordRound(notes, number, now));
     }
     return startLearner({ ...seat, port: access?.port ?? seat.port, round: number, lesson, laptops, notebook });

@@ -1,11 +1,11 @@
 /**
- * Makes guessing codes slow. Right codes cost nothing, so a class behind one address gets in, also with many typing
- * mistakes.
+ * Rate-limits wrong join codes with token buckets. Correct codes are free, so a class behind one address can still
+ * join.
  */
 interface Budget {
-  /** Wrong tries at once. */
+  /** The number of wrong codes that are allowed without a delay. */
   readonly burst: number;
-  /** After that, one in this time. */
+  /** The time after which one more attempt is allowed. */
   readonly refillMs: number;
 }
 
@@ -17,12 +17,11 @@ const GLOBAL_KEY = "";
 export interface CodeGuard {
   /** How many milliseconds an address has to wait before its next try; 0: none. */
   waitFor(address: string): number;
-  /** A try from this address was wrong. */
   recordFailure(address: string): void;
 }
 
 export function createCodeGuard(now: () => number = () => performance.now()): CodeGuard {
-  /** The time at which the tries of an address are all there again. */
+  /** The time at which each address's bucket is full again. */
   const refilledAt = new Map<string, number>();
   const budgetOf = (address: string): Budget => (address === GLOBAL_KEY ? GLOBAL_BUDGET : ADDRESS_BUDGET);
   const wait = (address: string): number => {

@@ -25,7 +25,7 @@ export interface Lesson {
   readonly isLanguageSet?: boolean;
   /** Limits how many checks run at once, because they run on the teacher's machine. */
   readonly inTurn: Limiter;
-  /** The same for the commands that prepare the first step. */
+  /** Limits how many learners' first steps are prepared at once. */
   readonly preparing: Limiter;
 }
 

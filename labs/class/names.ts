@@ -3,7 +3,7 @@ import { UserError } from "../../client/user-error.js";
 
 export interface LearnerName {
   readonly name: string;
-  /** The name as it stands in files and URLs. */
+  /** The name in a form that is safe for file names and URLs. */
   readonly id: string;
 }
 
@@ -19,7 +19,7 @@ const idOf = (name: string): string =>
     .replace(/[^\p{L}\p{M}\p{N}]+/gu, "-")
     .replace(/^-|-$/g, "");
 
-/** Errors: UserError for an invalid name, and for two names that are too similar. */
+/** Throws UserError for an invalid name, and for two names that are too similar. */
 export function learnersOf(names: readonly string[]): readonly LearnerName[] {
   const known = new Map<string, string>();
   return names.map((name) => {

@@ -23,7 +23,7 @@ export interface LabRecord extends Pick<LearnerRow, "step" | "hasCome" | "exam">
 export interface LearnerNotes extends Omit<LabRecord, "lab">, Pick<LearnerRow, "missing" | "vain"> {
   /** Absent until the lab has started, and in the files of earlier releases. */
   readonly lab?: LabRecord["lab"];
-  /** When the step began last. */
+  /** When the step was last started or reset. */
   readonly begun: number;
   /** The time of the last progress, in milliseconds since the epoch. */
   readonly since: number;
@@ -46,17 +46,17 @@ export function countHelp({ help }: Pick<LabRecord, "help">): Pick<LearnerRow, "
   return { hints, solutions: help.length - hints };
 }
 
-/** The learner's cluster and files were emptied for another lab. */
+/** Archives the current lab, after the learner's cluster and files were emptied for another one. */
 export const recordRound = (notes: LearnerNotes, round: number, now: number): LearnerNotes => ({
   ...emptyNotes(round, now),
   earlier: recordsOf(notes),
 });
 
-/** The learner has opened the page. */
+/** Records that the learner has opened the page. */
 export const recordVisit = (notes: LearnerNotes, now: number): LearnerNotes =>
   notes.hasCome ? notes : { ...notes, hasCome: true, since: now };
 
-/** The next step has begun, or the same step again. */
+/** Records that a step was started or reset. */
 export function recordStep(
   notes: LearnerNotes,
   { step, begun }: Pick<LearnerNotes, "step" | "begun">,
@@ -67,7 +67,7 @@ export function recordStep(
   return { ...kept, step, begun, vain: 0, since: now };
 }
 
-/** Fewer missing things than at the last check count as progress, too. */
+/** Records a check. Fewer failures than last time count as progress. */
 export function recordCheck(notes: LearnerNotes, missing: readonly string[], now: number): LearnerNotes {
   const isForward = missing.length === 0 || missing.length < (notes.missing?.length ?? 0);
   return { ...notes, missing, ...(isForward ? { vain: 0, since: now } : { vain: notes.vain + 1 }) };
@@ -87,7 +87,7 @@ export interface Notebook {
   readonly now: LearnerNotes;
   /** Resolves when the file is written, or could not be: the board works without it. */
   change(change: (notes: LearnerNotes, now: number) => LearnerNotes): Promise<void>;
-  /** Like `change`, for notes that must not be lost. Error: the operating system's. */
+  /** Like `change`, but rejects if the file cannot be written. */
   save(change?: (notes: LearnerNotes, now: number) => LearnerNotes): Promise<void>;
   /** Resolves when all notes are in the file. */
   flush(): Promise<void>;

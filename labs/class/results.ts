@@ -6,7 +6,7 @@ import { countHelp, type LabRecord } from "./notes.js";
 const MONTH =
   "jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sep(?:t|tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?";
 
-/** How the cells begin that a spreadsheet converts or evaluates, even in quotes. */
+/** Patterns for cells that a spreadsheet would convert or evaluate, even in quotes. */
 const NOT_TEXT = [
   // formulas and error values; importers may first strip white space and invisible characters
   /^[\s\p{C}=+\-−@#]/u,

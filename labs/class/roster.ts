@@ -8,7 +8,7 @@ import { UserError } from "../../client/user-error.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 
 export interface Roster {
-  /** Opens the board. */
+  /** The token for the board. */
   readonly token: string;
   /** The port of the pages. */
   readonly port: number;
@@ -18,7 +18,7 @@ export interface Roster {
    * Earlier releases did not write it.
    */
   readonly round?: number;
-  /** The learners of the last time. */
+  /** The learners of the previous run. */
   readonly names: readonly string[];
   /** The cluster ports of all learners that the class has ever had. */
   readonly ports: readonly { readonly id: string; readonly port: number }[];

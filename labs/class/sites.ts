@@ -1,6 +1,6 @@
 /**
  * Which pages a token opens: the teacher's opens the board and every page, a learner's only the learner's own. Without
- * a token there is the door, which exchanges a code for a token.
+ * a token there is only the join page, which exchanges a code for a token.
  */
 import { requiredParameter } from "../../server/http/control.js";
 import type { JoinResponse } from "../../ui/class/state.js";
@@ -11,7 +11,7 @@ import type { Enrollment } from "./enrollment.js";
 import { createCodeGuard } from "./guard.js";
 
 interface ClassSites {
-  /** Opens the board. */
+  /** The token for the board. */
   readonly token: string;
   readonly board: PageSite;
   readonly learners: readonly { readonly learner: Enrollment; readonly token: string }[];

@@ -45,7 +45,7 @@ function evaluate(program: CelProgram, variables: Readonly<Record<string, unknow
 export const holds = (expression: string, object: unknown): boolean | string =>
   evaluate(compile(expression), { object });
 
-/** Where checks look: the cluster, and the learner's folder. */
+/** What checks can access: the cluster, and the learner's folder. */
 export interface LabCheckContext {
   readonly api: ClusterApi;
   readonly desk: CommandEnvironment;
@@ -55,7 +55,7 @@ export interface LabCheckContext {
   readonly progress: { readonly step: number };
 }
 
-/** Commands that ask the cluster run at the desk, where kubectl is set up for it whatever the learner does. */
+/** kubectl commands use the lab's own kubeconfig, which the learner cannot break. */
 const runCheck = (script: string, { desk, runAtHome }: LabCheckContext): Promise<ScriptResult> =>
   runAtHome && !/\bkubectl\b/.test(script) ? runAtHome(script) : run(script, desk);
 
@@ -131,8 +131,8 @@ const revisionOf = async ({ api }: LabCheckContext): Promise<string> =>
   (await api.ask("GET", "/api/v1/namespaces?limit=1")).body.metadata?.resourceVersion;
 
 /**
- * All checks that fail. A cluster needs time to do what the learner asked for, so they are repeated for `timeoutMs`,
- * less and less often. `quietMs`: stops earlier when the cluster has not changed for so long.
+ * Polls the checks with backoff for up to `timeoutMs`, and returns those that still fail. Stops early if the cluster
+ * has not changed for `quietMs`.
  */
 export async function failuresOf(
   step: StepDefinition,

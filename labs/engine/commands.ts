@@ -2,12 +2,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Limiter } from "../../client/limiter.js";
 
-/** What came of a command. */
 export interface ScriptResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
-  /** The command was ended at the time limit. */
   readonly timedOut: boolean;
 }
 

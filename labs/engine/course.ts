@@ -12,7 +12,7 @@ import { begin, type LabSession, localized, prepare, scoreNow, stepAt, waitForSt
 
 /** How long a check waits for the cluster to do what the learner asked for. */
 const CHECK_TIMEOUT_MS = 5000;
-/** Longer than a simulated pod stays in one stage here. */
+/** A check gives up after this long without changes, which is longer than any stage of a simulated pod. */
 const QUIET_MS = 2000;
 
 /** The lab that has begun in a cluster. `env` is for its commands, and says where kubectl finds that cluster. */
@@ -76,7 +76,6 @@ export async function solveStep(session: LabSession): Promise<{ readonly solved:
 export const isAtEnd = ({ lab, progress }: LabSession): boolean =>
   progress.step >= (lab.exam ? lab.steps.length - 1 : lab.steps.length);
 
-/** Goes on to the next step. */
 export const nextStep = async (session: LabSession): Promise<LabSession> => {
   const { progress } = session;
   if (isAtEnd(session)) return session;

@@ -5,14 +5,14 @@ import { isClusterFile, isStoreFile, removeStoreFiles } from "../../cluster/stat
 import { claimStore } from "../../storage/index.js";
 
 const STORE = "store.db";
-/** The file with all that links and kubeconfigs depend on. */
+/** The credentials that links and kubeconfigs depend on. */
 const CREDENTIALS = "credentials.json";
 /** What `mockube lab start` makes next to the files of its cluster. */
 const LAB_FOLDERS = ["bin", "files", "shell"];
 
 /**
- * Empties the folder of a cluster, which then starts as new with the same token and certificate authority. Error:
- * StorageError when the cluster runs.
+ * Empties the folder of a cluster, which then starts as new with the same token and certificate authority. Throws
+ * StorageError if the cluster is running.
  */
 export async function forget(folder: string, isRemoved = (_name: string): boolean => true): Promise<void> {
   const names = (await readdir(folder).catch((): string[] => [])).filter(
@@ -29,7 +29,7 @@ export async function forget(folder: string, isRemoved = (_name: string): boolea
   }
 }
 
-/** The same for a folder that the user has chosen, which may hold other files, or no lab at all. */
+/** Like `forget`, for a folder that the user has chosen, which may hold other files, or no lab at all. */
 export async function forgetLab(folder: string): Promise<void> {
   if ([STORE, CREDENTIALS].some((name) => existsSync(path.join(folder, name))))
     await forget(folder, (name) => isClusterFile(name) || LAB_FOLDERS.includes(name));

@@ -29,10 +29,7 @@ export interface LabCheck {
 export interface StepDefinition {
   /** Its points in an exam; 1 by default. */
   readonly points?: number;
-  /**
-   * The namespace that an exam's task has to itself. mockube makes it, and makes it anew when the learner starts the
-   * task again.
-   */
+  /** The namespace reserved for an exam task. mockube creates it, and recreates it when the task is reset. */
   readonly namespace?: string;
   /** The lab that teaches what an exam's task asks for. */
   readonly lesson?: string;
@@ -159,7 +156,7 @@ function* missingIn({ steps }: Pick<Lab, "steps">, words: LabWords): Generator<s
         yield `step ${i + 1} has no "### Missing: ${name}" section`;
 }
 
-/** Errors: UserError with all mistakes. */
+/** Throws a UserError that lists all problems. */
 export async function readLab(folder: string): Promise<Lab> {
   const { readYamlText } = await import("../../cluster/copies/import-export/documents.js");
   const text = await readYamlText(path.join(folder, "lab.yaml"), (message) => {
@@ -214,7 +211,7 @@ export function findByReference(reference: string): Promise<Lab> {
   return findLab(isOldPath && isLab(path.join(LESSONS, name)) ? name : reference);
 }
 
-/** mockube's labs in the order of the course: by level, then by their place, and short ones first. */
+/** mockube's labs in the order of the course: by level, then by `order`, and short ones first. */
 export async function builtInLabs(): Promise<readonly Lab[]> {
   const labs = await Promise.all((await readdir(LESSONS)).sort().map((name) => readLab(path.join(LESSONS, name))));
   const orderOf = ({ order = Number.MAX_SAFE_INTEGER }: Lab): number => order;
@@ -223,7 +220,7 @@ export async function builtInLabs(): Promise<readonly Lab[]> {
   );
 }
 
-/** Makes the learner's folder, with the lab's files. */
+/** Creates the learner's folder, with the lab's files. */
 export async function copyLabFiles({ folder }: Lab, workDir: string): Promise<void> {
   await mkdir(workDir);
   const files = path.join(folder, "files");

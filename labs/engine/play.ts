@@ -10,9 +10,12 @@ import { copyLabFiles, type Lab } from "./format.js";
 import { firstStep, restoreStep } from "./progress.js";
 import { begin, type LabSession, waitForStep } from "./steps.js";
 
-/** The cluster's clock skips waiting times, so these are long times for it. */
+/** This is generous, because the cluster's clock skips idle time. */
 const CHECK_TIMEOUT_MS = 10_000;
-/** A near miss may pass only once its pods have started, so it is checked until the cluster is still, or for this long. */
+/**
+ * A near miss may pass only once its pods have started, so it is checked until the cluster stops changing, or for this
+ * long.
+ */
 const NEAR_MISS_MS = 2000;
 const QUIET_MS = 300;
 

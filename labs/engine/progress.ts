@@ -16,7 +16,7 @@ export interface Progress {
   readonly step: number;
   /** The tasks of an exam that are prepared. */
   readonly prepared: readonly number[];
-  /** When the step began last, in milliseconds since the epoch. */
+  /** When the step was last started or reset, in milliseconds since the epoch. */
   readonly begun: number;
   readonly hints: number;
   readonly language: string;
@@ -26,7 +26,7 @@ export interface Progress {
   readonly started: number;
   /** When the exam ended; 0 while it runs. */
   readonly finished: number;
-  /** Its result, from then on. */
+  /** The result of a finished exam. */
   readonly score?: ExamScore;
 }
 
@@ -87,7 +87,7 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
   };
 }
 
-/** The step in the object that keeps the progress; undefined for all other objects. */
+/** The step in the progress ConfigMap; undefined for any other object. */
 export const stepIn = ({ metadata, data }: ConfigMap): Pick<Progress, "step" | "begun"> | undefined =>
   metadata.namespace === "kube-system" && metadata.name === NAME
     ? { step: Number(data?.step), begun: Number(data?.begun) }
@@ -122,13 +122,13 @@ export function keepProgress({ informers }: Pick<Cluster, "informers">, api: Clu
   return () => saved;
 }
 
-/** Makes the snapshot to which `reset` returns. */
+/** Creates the snapshot to which `reset` returns. */
 export async function snapshotStep(api: ClusterApi): Promise<void> {
   await api.ask("DELETE", `/mockube/snapshots?name=${SNAPSHOT}`);
   await requireSuccess(api.ask("POST", `/mockube/snapshots?name=${SNAPSHOT}`));
 }
 
-/** Whether that snapshot exists. It does not if the process was killed while the step began. */
+/** Whether the step's snapshot exists. It does not if the process was killed while the step began. */
 export async function hasStepSnapshot(api: ClusterApi): Promise<boolean> {
   const { snapshots } = await requireSuccess(api.ask("GET", "/mockube/snapshots"));
   return snapshots.some(({ name }: { name: string }) => name === SNAPSHOT);

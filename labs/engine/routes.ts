@@ -19,7 +19,7 @@ interface LabRouteOptions {
   readonly terminal: boolean;
   /** The lab that follows. Absent in a class, where the teacher begins labs. */
   readonly after?: () => Promise<Lab | undefined>;
-  /** Called with the missing things when a learner has had a step checked. */
+  /** Called after each check, with the messages of its failures. */
   readonly onChecked?: (missing: readonly string[]) => void;
   /** Replaces `restartStep` where a reset repairs more than the cluster. */
   readonly reset?: (session: LabSession) => Promise<LabSession>;

@@ -4,9 +4,8 @@ import { quote } from "../../testing/process/shell-quote.js";
 import type { ShellInvocation } from "../../ui/server/terminal.js";
 
 /**
- * The learner's own shell, in which the lab's cluster and commands are found. Many users set KUBECONFIG in the file
- * that their shell reads at its start; this overrides it, so that they do not work on that cluster. `bin` comes first
- * in the PATH; `folder` is for the files that this needs.
+ * Prepares the learner's own shell for a lab. KUBECONFIG is set after the shell's startup file, where many users point
+ * it at a real cluster. `bin` goes first in PATH, and `folder` holds the generated startup files.
  */
 export async function shellFor(
   shell: string,
@@ -46,7 +45,7 @@ export async function shellFor(
         env,
       };
     default:
-      // these shells read the file that this variable names
+      // POSIX shells read the file that ENV names.
       return { words: [shell], env: { ...env, ENV: await write(path.join(folder, "shrc"), exported) } };
   }
 }

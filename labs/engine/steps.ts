@@ -25,7 +25,7 @@ export const stepAt = ({ lab, progress }: LabSession): StepDefinition | undefine
 /** The session as the checks of any step see it. */
 const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...session, progress: { step } });
 
-/** Runs the commands that prepare a step, and records its objects. The namespace of an exam's task is made anew. */
+/** Runs the commands that prepare a step, and records its objects. The namespace of an exam's task is recreated. */
 export async function prepare(session: LabSession, step: number): Promise<void> {
   const { desk, lab } = session;
   const { before = "", namespace } = lab.steps[step] ?? {};

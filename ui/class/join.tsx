@@ -7,7 +7,7 @@ import { type BoardWords, wordsFor } from "./texts.js";
 
 interface JoinFormProps {
   readonly words: BoardWords;
-  /** What came of the last code. */
+  /** The error for the last code. */
   readonly trouble: string | undefined;
   readonly enter: (code: string) => void;
 }

@@ -8,7 +8,7 @@ export const KUBECONFIG = "kubeconfig";
 
 interface KitProps {
   readonly of: Kit;
-  /** Whether the steps are folded, because the learner knows them already. */
+  /** Whether the steps are collapsed, because the learner knows them already. */
   readonly isKnown: boolean;
   /** Called with the name and the text of a file. */
   readonly save: (name: string, text: string) => void;

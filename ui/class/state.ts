@@ -4,7 +4,7 @@ export interface LearnerRow {
   readonly name: string;
   /** The token that opens the learner's page for the teacher. */
   readonly page: string;
-  /** Leads the learner to the same page. */
+  /** The learner's join code. */
   readonly code: string;
   /** Counts from 0. After the last step it is the number of steps. */
   readonly step: number;

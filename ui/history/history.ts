@@ -26,7 +26,7 @@ export interface FilmStart {
 const MAX_CHANGES = 8000;
 const KEPT_CHANGES = MAX_CHANGES / 2;
 
-/** The most Events that a page gets at its start, the latest ones, because large clusters have thousands. */
+/** A new page gets only this many of the latest Events, because large clusters have thousands. */
 const MAX_INITIAL_EVENTS = 1000;
 
 function withoutOldEvents(scene: Scene): FilmStart["scene"] {
@@ -95,7 +95,7 @@ export class Film {
     return scene;
   }
 
-  /** The data from which another film can start with the same content. */
+  /** Serializes the history, for the constructor of a copy. */
   start(): FilmStart {
     return { at: this.#begins, scene: withoutOldEvents(this.#first), changes: this.#changes };
   }

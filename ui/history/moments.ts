@@ -1,11 +1,11 @@
-/** The moments at which the picture changed, to which the user can go back. Pure. */
+/** The moments that the timeline can go back to. Pure. */
 import type { Film, FilmChange } from "./history.js";
 
 /** Changes within this time are shown as one. */
 const MERGE_WINDOW_MS = 120;
 /** A pause between two series of changes, such as two rollouts. */
 const PAUSE_MS = 10_000;
-/** A shorter series is no rollout, but for example another attempt to pull an image. */
+/** A shorter series is probably not a rollout, but something like an image pull retry. */
 const MIN_SERIES_LENGTH = 5;
 
 export function momentsOf(changes: readonly FilmChange[], isShown: (namespace: string) => boolean): number[] {
@@ -22,7 +22,7 @@ export function momentsOf(changes: readonly FilmChange[], isShown: (namespace: s
   return moments;
 }
 
-/** Where the time line stops: before the first change, and after each one but the last, which leads to now. */
+/** The timeline's positions: the start, and the time after each change except the last, which is the live view. */
 export const stopsOf = ({ begins, changes }: Film, isShown: (namespace: string) => boolean): readonly number[] => [
   begins,
   ...momentsOf(changes, isShown).slice(0, -1),

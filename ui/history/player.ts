@@ -1,4 +1,4 @@
-/** Plays the past moments one after the other. */
+/** Replays the history, one moment at a time. */
 import { summarizeChanges } from "../model/changes.js";
 import { namespaceFilter, type PageState } from "../state.js";
 import type { Film } from "./history.js";
@@ -20,7 +20,7 @@ function nextOf(film: Film, moment: number, isShown: (namespace: string) => bool
 }
 
 interface Player {
-  /** Begins with the moment that is shown; if that is now, with the last series of changes. */
+  /** Plays from the moment that is shown or, in the live view, from the last series of changes. */
   play(): void;
   pause(): void;
   setSpeed(speed: number): void;

@@ -1,4 +1,4 @@
-/** What the page knows about an object, which is only what the picture shows. */
+/** The fields of each kind that the web UI displays. */
 export interface SummaryBase {
   readonly namespace: string;
   readonly name: string;
@@ -96,7 +96,7 @@ export interface IngressSummary extends SummaryBase {
   readonly routes: readonly {
     /** The host with the path: `shop.example/cart`. */
     readonly from: string;
-    /** Undefined if the backend is no Service. */
+    /** Undefined if the backend is not a Service. */
     readonly service?: string;
     readonly port?: string | number;
   }[];

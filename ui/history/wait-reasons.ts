@@ -4,7 +4,7 @@ import type { Scene } from "./history.js";
 
 export type WaitReasons = ReadonlyMap<string, WaitReason>;
 
-/** What the server said after the last change before `at`. */
+/** The reasons that the server reported for the state at time `at`. */
 export interface RecordedReasons {
   readonly at: number;
   readonly waits: WaitReasons;
@@ -26,7 +26,7 @@ export interface ShownReason {
   readonly text: string;
   readonly short: string;
   readonly isStuck: boolean;
-  /** The text may contradict the picture, until the server has given a new one. */
+  /** Whether the objects have changed since the server reported this reason. */
   readonly isOld: boolean;
 }
 

@@ -55,7 +55,9 @@ export function createLabActions(
     await load();
     change({ result });
   }
-  /** The lab comes first: a class may have gone on to another exam, which asking for the result would end. */
+  /**
+   * Loads the lab before the result. The class may have moved to another exam, and requesting its result would end it.
+   */
   async function refresh(isResultStale = false): Promise<void> {
     const { exam } = await load();
     if (exam?.finished && (isResultStale || !get().lab?.result)) await showResult();

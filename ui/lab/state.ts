@@ -11,7 +11,9 @@ export interface LabCourse {
   readonly intro: string;
   /** Counts from 0. */
   readonly step: number;
-  /** When the step began last, in milliseconds since the epoch. Results from before that are out of date. */
+  /**
+   * When the step was last started or reset, in milliseconds since the epoch. Results from before that are out of date.
+   */
   readonly begun: number;
   readonly steps: number;
   /** Absent after the last step. */

@@ -1,4 +1,4 @@
-/** The lab next to the picture: the current step and the progress. */
+/** The lab panel: the current step and the progress. */
 import type { ComponentChild, ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";

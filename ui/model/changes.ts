@@ -1,7 +1,4 @@
-/**
- * Tells what changed at a moment of the past: the states of pods, workloads and Services, and what the cluster says
- * about it. Pure.
- */
+/** Summarizes the state changes and Events at a past moment. Pure. */
 import type { Film } from "../history/history.js";
 import { type EventSummary, keyOf, type ObjectSummary } from "../history/summary.js";
 import { nodeProblem } from "./nodes.js";
@@ -14,7 +11,7 @@ export interface ObjectChange {
   readonly look?: PodLook;
   /** kubectl's status of the pod, or the state of another object. */
   readonly status?: string;
-  /** How many pods answer for the Service. */
+  /** The Service's number of ready endpoints. */
   readonly answers?: number;
 }
 

@@ -1,9 +1,9 @@
-/** Finds the workloads that a broken pod holds up. Pure. */
+/** Finds the workloads that a broken pod blocks. Pure. */
 import type { PodSlot, WorkloadPicture } from "./workloads.js";
 
 export type FaultName = "image" | "imageName" | "crashes" | "memory" | "error";
 
-/** A broken pod, and what is wrong with it if this has a name. */
+/** A failing pod, and the category of its failure if it has one. */
 export interface FaultPicture {
   readonly slot: PodSlot;
   readonly name: FaultName | undefined;
@@ -19,8 +19,8 @@ const NAMES: ReadonlyMap<string, FaultName> = new Map([
 ]);
 
 /**
- * A pod that ended before the others came is no fault: a Deployment keeps evicted pods, and a Job those that it tried
- * again.
+ * Ignores finished pods once the workload is complete: a Deployment keeps evicted pods, and a Job keeps failed
+ * attempts.
  */
 export function faultOf({ slots, wanted, ready }: WorkloadPicture): FaultPicture | undefined {
   const isComplete = wanted !== undefined && ready >= wanted;

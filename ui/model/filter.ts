@@ -1,4 +1,4 @@
-/** Reduces a picture to the results of a search, or to what has problems. Pure. */
+/** Filters the view model by a search query, or to the objects with problems. Pure. */
 import { keyOf, type ObjectSummary, summaryKey } from "../history/summary.js";
 import type { ShownReason } from "../history/wait-reasons.js";
 import { nodeProblem } from "./nodes.js";
@@ -75,7 +75,7 @@ export function search(picture: ScenePicture, query: string): ScenePicture {
   const keys = new Set<string>();
   for (const [key, object] of picture.scene)
     if (object.kind !== "Event" && matches(searchTextOf(object))) keys.add(key);
-  // only on request, because every DNS name contains "svc", "cluster" and "local"
+  // Search DNS names only if the query has a dot, because all of them contain "svc", "cluster" and "local".
   if (query.includes(".")) {
     for (const [key, names] of picture.dnsNames) if (names.some(matches)) keys.add(key);
     for (const { key, service } of picture.services) if (service.dnsName && matches(service.dnsName)) keys.add(key);

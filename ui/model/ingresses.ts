@@ -5,7 +5,7 @@ import { type IngressSummary, keyOf } from "../history/summary.js";
 export interface RoutePicture {
   /** The host with the path: `shop.example/cart`. */
   readonly from: string;
-  /** The key of the Service; undefined if the backend is none. */
+  /** The key of the Service; undefined if the backend is not a Service. */
   readonly to: string | undefined;
   /** `cart:80` */
   readonly name: string;

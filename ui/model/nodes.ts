@@ -10,9 +10,7 @@ export interface NodePicture {
   readonly pods: readonly { readonly key: string; readonly name: string; readonly look: PodLook }[];
 }
 
-/**
- * Why a node cannot run its pods. It is stopped at once, but the control plane says only later that it is not ready.
- */
+/** Why a node cannot run its pods. A stopped node only becomes NotReady after a delay. */
 export function nodeProblem(node: NodeObjectSummary): "stopped" | "notReady" | undefined {
   if (node.stopped) return "stopped";
   return node.ready ? undefined : "notReady";

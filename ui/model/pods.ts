@@ -1,4 +1,4 @@
-/** Decides how a pod looks in the picture. */
+/** Classifies pods into the states that the web UI displays. */
 import type { PodSummary } from "../history/summary.js";
 
 export type PodLook = "ready" | "starting" | "failing" | "ended" | "leaving" | "missing";
@@ -13,7 +13,7 @@ export function lookOf({ deleting, ended, ready, status }: PodSummary): PodLook 
   return FAILING.test(status) ? "failing" : "starting";
 }
 
-/** Each state has its own sign, because not all users can tell the colours apart. */
+/** Each state has its own symbol, because not all users can tell the colours apart. */
 export const SYMBOLS: Readonly<Record<PodLook, string>> = {
   ready: "●",
   starting: "◐",
@@ -26,9 +26,9 @@ export const SYMBOLS: Readonly<Record<PodLook, string>> = {
 /** The number at the end of a StatefulSet's pod name; -1 if there is none. */
 export const ordinalOf = (name: string): number => Number(/-(\d+)$/.exec(name)?.[1] ?? -1);
 
-/** The most pods with a sign of their own, in one workload or node, and in a whole view. */
+/** The maximum number of pods with their own symbol, per workload or node and per view. */
 export const MAX_SYMBOLS = { together: 100, inView: 400 };
 
-/** Whether pods are only counted, because drawing a sign for each would make the page slow. */
+/** Whether pods are only counted, because drawing a symbol for each would make the page slow. */
 export const areCounted = (pods: number, podsInView: number): boolean =>
   pods > MAX_SYMBOLS.together || podsInView > MAX_SYMBOLS.inView;

@@ -72,7 +72,7 @@ function podsIn(scene: Scene): PodsByNamespace {
   return pods;
 }
 
-/** Whether a peer of a policy in the namespace `home` can be in another one. */
+/** Returns a test for the namespaces that a peer selects. `home` is the policy's namespace. */
 export const peerNamespaces =
   (scene: Scene, home: string, selector: LabelPicker | undefined) =>
   (namespace: string): boolean => {

@@ -1,7 +1,4 @@
-/**
- * Shortens the explanation of `mockube why` for users who see the picture: the cause comes first, then its effects.
- * Pure.
- */
+/** Shortens the explanation of `mockube why` for the web UI: the cause comes first, then its effects. Pure. */
 import type { Scene } from "../history/history.js";
 import { keyOf } from "../history/summary.js";
 import type { Words } from "../texts/index.js";
@@ -14,7 +11,7 @@ export interface ReasonSummary {
   readonly rule?: string;
   readonly unblocks?: string;
   readonly sentence: string;
-  /** What comes by itself, such as the next try. */
+  /** The next scheduled event, such as a retry. */
   readonly next?: object;
   /** The reasons of the objects that it waits for. */
   readonly below: readonly ReasonSummary[];
@@ -45,7 +42,7 @@ export function summarizeReasons(
 ): string {
   const lines = reasons.flatMap((reason) => [
     ...causes(reason).flatMap(({ sentence, unblocks }) => [sentence, ...(unblocks ? [continues(unblocks)] : [])]),
-    // without a rule, the line would only repeat what the picture shows
+    // without a rule, the line would only repeat what the map shows
     ...(reason.below.length > 0 && reason.rule ? [ownSentence(reason)] : []),
   ]);
   // one line of the text says how to move the clock
@@ -66,7 +63,7 @@ export interface WaitReason {
   readonly text: string;
   /** The cause without the name of its object, where there is little room. */
   readonly short: string;
-  /** The cause does not pass by itself. */
+  /** Whether the cause will not resolve by itself. */
   readonly isStuck: boolean;
   /** The pods that cause it, with their states when the server said so. */
   readonly causes: readonly (readonly [pod: string, state: string])[];
@@ -95,6 +92,6 @@ export function waitReason(
   };
 }
 
-/** Whether a pod has changed since the server gave the reason, so that the text may contradict the picture. */
+/** Whether a pod has changed since the server gave the reason, so that the text may be wrong. */
 export const isOutdated = ({ causes: pods }: WaitReason, scene: Scene): boolean =>
   pods.some(([pod, state]) => stateIn(scene, pod) !== state);

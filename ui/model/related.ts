@@ -1,4 +1,4 @@
-/** Finds what belongs to an object: what leads to its pods, and what these use. Pure. */
+/** Finds an object's related objects: those that route to its pods, and those that the pods use. Pure. */
 import type { Scene } from "../history/history.js";
 import { keyOf } from "../history/summary.js";
 import { ingressesIn } from "./ingresses.js";
@@ -17,7 +17,7 @@ function ingressesByService(scene: Scene): ReadonlyMap<string, readonly string[]
   return entrances;
 }
 
-/** The keys of objects that belong together: one list for each pod, and lists for objects that have none. */
+/** Groups of related keys: one for each pod, and others for objects without pods. */
 function* relatedGroups(scene: Scene): Iterable<readonly string[]> {
   const entrances = ingressesByService(scene);
   const upstream = new Map<string, string[]>();
@@ -55,13 +55,10 @@ function* relatedGroups(scene: Scene): Iterable<readonly string[]> {
   }
 }
 
-/**
- * The keys of the object and of all that belongs to it; nothing for an object that the page does not draw. Another
- * object of its kind only shares something with it.
- */
+/** The keys of an object and its related objects, except others of its own kind. Empty if the page does not draw it. */
 export const relatedTo = (scene: Scene, key: string): ReadonlySet<string> => relatedFinder(scene)(key);
 
-/** Returns `relatedTo` for a scene that does not change. It goes through the scene only once, when first asked. */
+/** Like `relatedTo`, for repeated lookups in one snapshot, which is scanned only once. */
 export function relatedFinder(scene: Scene): (key: string) => ReadonlySet<string> {
   let lists: readonly (readonly string[])[] | undefined;
   return (key) => {

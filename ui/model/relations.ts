@@ -1,4 +1,4 @@
-/** How objects belong to the one that the user has chosen. Pure. */
+/** Classifies how other objects relate to the selected one. Pure. */
 import type { Scene } from "../history/history.js";
 import { parseSummaryKey } from "../history/summary.js";
 import { picks } from "./policies.js";
@@ -53,7 +53,7 @@ function relationOf(kind: string, other: string): Relation {
   return OWNERS.indexOf(other) < OWNERS.indexOf(kind) ? "managedBy" : "manages";
 }
 
-/** Whether a policy lets a workload reach others, instead of limiting who reaches its pods. */
+/** Whether a workload is related to a policy as an allowed peer, rather than as its target. */
 function isAllowedPeer(scene: Scene, policy: string, key: string): boolean {
   const [networkPolicy, object] = [scene.get(policy), scene.get(key)];
   return (
@@ -76,7 +76,7 @@ function relationIn(scene: Scene, key: string, other: string): Relation {
 const ORDER = [...ROUTING_KINDS, "Pod", ...OWNERS, "Node", ...STORAGE];
 const sortKey = (key: string): string => `${ORDER.indexOf(parseSummaryKey(key).kind) + 10} ${key}`;
 
-/** The keys of what belongs to an object, by how it does. */
+/** Groups the keys of related objects by relation. */
 export function relationsOf(
   scene: Scene,
   key: string,

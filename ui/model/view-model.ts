@@ -1,4 +1,4 @@
-/** Everything that the page draws of a moment, found once for all its parts. Pure. */
+/** The view model of a snapshot, computed once and shared by all views. Pure. */
 import type { Scene } from "../history/history.js";
 import { type IngressPicture, ingressesIn } from "./ingresses.js";
 import { type NodePicture, nodesOf } from "./nodes.js";

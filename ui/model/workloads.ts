@@ -1,4 +1,4 @@
-/** Groups pods by workload, as the picture shows them. Pure. */
+/** Groups pods by workload. Pure. */
 import type { Scene } from "../history/history.js";
 import {
   type ClaimSummary,
@@ -13,7 +13,7 @@ import { addTo } from "./lists.js";
 import { nodeProblem } from "./nodes.js";
 import { lookOf, ordinalOf, type PodLook } from "./pods.js";
 
-/** The place of a pod. A StatefulSet has one for each number, even before the pod exists. */
+/** A pod or a placeholder for one. A StatefulSet has a slot for each ordinal, even before the pod exists. */
 export interface PodSlot {
   readonly key: string;
   readonly name: string;
@@ -36,7 +36,7 @@ export interface WorkloadPicture {
   readonly kept: readonly ClaimSummary[];
 }
 
-/** The most places to draw, because a user may ask for a million pods. */
+/** Limits the placeholders, because a user may ask for a million replicas. */
 const MAX_SLOTS = 1000;
 
 const isWorkload = (object: ObjectSummary | undefined): object is WorkloadSummary =>
@@ -70,7 +70,7 @@ function slotOf(scene: Scene, pod: PodSummary): PodSlot {
   };
 }
 
-/** The places of a StatefulSet by number. */
+/** A StatefulSet's slots, by ordinal. */
 function ordinalSlots(scene: Scene, set: WorkloadSummary, pods: readonly PodSummary[]): PodSlot[] {
   const { namespace, name, first = 0, wanted = 0, claims = [] } = set;
   const slots = new Map(pods.map((pod) => [pod.name, slotOf(scene, pod)]));
@@ -98,7 +98,7 @@ function keptClaims(
   return claims.filter((claim) => !used.has(claim.name) && own.has(claim.name.replace(/-\d+$/, "")));
 }
 
-/** All workloads in the visible namespaces, by kind; those with missing pods come first. */
+/** All workloads in the visible namespaces, sorted by kind, namespace and name. */
 export function groupsOf(scene: Scene, isShown: (namespace: string) => boolean): readonly WorkloadPicture[] {
   const pods = new Map<string, PodSummary[]>();
   const claims = new Map<string, ClaimSummary[]>();
@@ -130,10 +130,7 @@ export function groupsOf(scene: Scene, isShown: (namespace: string) => boolean):
 
 const isSettled = ({ look }: PodSlot): boolean => look === "ready" || look === "ended";
 
-/**
- * The keys of objects that may wait for something: workloads, even with all their pods, because a new revision may be
- * stuck, and pods without a workload.
- */
+/** The keys of the objects that may be blocked: workloads with missing or unready pods, and unready standalone pods. */
 export function waitingIn(groups: readonly WorkloadPicture[]): string[] {
   return groups.flatMap(({ key, wanted, ready, slots }) => {
     if (wanted === undefined) return slots.filter((slot) => !isSettled(slot)).map((slot) => slot.key);

@@ -1,20 +1,20 @@
-/** Follows a cluster for the pages that show it. */
+/** Records a cluster's changes, and streams them to browsers. */
 import { Readable } from "node:stream";
 import type { Cluster } from "../../cluster/index.js";
 import { Film, type FilmChange } from "../history/history.js";
 import { summaryKey } from "../history/summary.js";
 import { WATCHED_RESOURCES } from "./summary.js";
 
-/** The most that a page may leave unread. A page that is disconnected connects again. */
+/** A browser that falls this far behind is disconnected, and then reconnects. */
 const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
 
 export interface FilmStream {
-  /** The history so far, then all changes: a line of JSON with a `Start`, then lines with changes. */
+  /** Streams JSON lines: a `HistoryStart`, then arrays of changes. */
   lines(): Readable;
   stop(): void;
 }
 
-/** Begins to follow a cluster. Changes that do not alter the picture, such as the heartbeat of a node, are left out. */
+/** Starts recording. Changes that do not affect an object's summary, such as node heartbeats, are skipped. */
 export function recordHistory({ informers }: Pick<Cluster, "informers">): FilmStream {
   let film: Film | undefined;
   const texts = new Map<string, string>();
@@ -55,7 +55,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): FilmSt
     });
   });
 
-  // existing objects are the beginning, not a change
+  // Existing objects form the initial snapshot.
   const initial = new Film({
     at: Date.now(),
     scene: pending.flatMap(({ key, now }) => (now ? [[key, now] as const] : [])),

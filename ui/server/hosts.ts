@@ -1,4 +1,4 @@
-/** Decides which requests the page answers: only those of its own pages, under a name that belongs to it. */
+/** Checks the Host and Origin headers of requests. */
 import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import os from "node:os";
@@ -9,9 +9,8 @@ const hostnameOf = (host: string): string =>
   URL.canParse(`http://${host}`) ? new URL(`http://${host}`).hostname.replace(/\.$/, "") : "";
 
 /**
- * Whether a browser may use this name for a page that listens at `host`. Another site can point its own name at this
- * machine (DNS rebinding), but not an IP address. A page that is open to other machines accepts the names by which they
- * reach it.
+ * Whether a Host header is acceptable for a server that listens on `host`. Unknown names are rejected to prevent DNS
+ * rebinding, which cannot use an IP address. A server on a wildcard address accepts any name.
  */
 export function isAllowedHost(host: string, header = ""): boolean {
   const name = hostnameOf(header);

@@ -1,4 +1,4 @@
-/** The page about one cluster. */
+/** Serves the web UI of one cluster. */
 import { createHmac } from "node:crypto";
 import type { Cluster } from "../../cluster/index.js";
 import { listenTcp } from "../../cluster/network/tcp-listener.js";
@@ -27,7 +27,7 @@ interface ClusterSite extends PageSite {
   stop(): void;
 }
 
-/** What the page of a cluster shows. The cluster is followed from the first request on. */
+/** The routes for a cluster. Its history is recorded from the first request for it. */
 export function siteOfCluster(cluster: Cluster, more: ControlRoutes = {}): ClusterSite {
   let stream: FilmStream | undefined;
   return {
@@ -52,9 +52,7 @@ interface PageSettings {
   readonly terminals?: Terminals;
 }
 
-/**
- * Checks the port before the cluster starts, so that a start does not fail at the end. Error: the operating system's.
- */
+/** Throws if the port is in use. Call it before starting the cluster, to fail early. */
 export async function assertPortFree({ host = "127.0.0.1", port = 0 }: PageSettings): Promise<void> {
   (await listenTcp(host, port, (socket) => socket.destroy())).close();
 }

@@ -1,4 +1,4 @@
-/** Serves the page. Its files are public; what it shows needs a token. */
+/** The web UI's HTTP server. Static files are public; everything else needs a token. */
 import { createHash } from "node:crypto";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -13,7 +13,7 @@ import { isAllowedHost, isCrossOrigin } from "./hosts.js";
 import { acceptSockets } from "./sockets.js";
 import type { Terminals } from "./terminal.js";
 
-/** What a token opens. */
+/** The resources that one token gives access to. */
 export interface PageSite {
   /** The routes by method and path, such as `GET film`. */
   readonly routes: ControlRoutes;
@@ -22,7 +22,7 @@ export interface PageSite {
   readonly terminals?: Terminals;
 }
 
-/** What a token opens. `address`: the client's. */
+/** Finds the site for a token. `address` is the client's IP address. */
 export type SiteFinder = (token: string, address: string) => PageSite | undefined;
 
 export interface PageServer {
@@ -89,7 +89,7 @@ async function serve(site: PageSite, request: IncomingMessage, response: ServerR
   said.on("error", () => response.destroy()).pipe(response);
 }
 
-/** Error: the operating system's. */
+/** Starts the server. Throws if the port cannot be opened. */
 export async function openPages(host: string, port: number, siteOf: SiteFinder): Promise<PageServer> {
   const server = createServer(async (request, response) => {
     for (const [name, value] of Object.entries(HEADERS)) response.setHeader(name, value);

@@ -1,4 +1,4 @@
-/** Reduces objects to what the picture shows. */
+/** Reduces objects to what the web UI shows. */
 
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import { podSummary } from "../../api/kinds/core/pod/printer.js";

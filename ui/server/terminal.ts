@@ -4,7 +4,10 @@ import type { TerminalMessage } from "../terminal/protocol.js";
 
 export type Terminals = (socket: WebSocket) => void;
 
-/** The most characters on their way to the page. The shell waits for a slow page, so that Ctrl-C takes effect soon. */
+/**
+ * The maximum number of characters on their way to the page. The shell waits for a slow page, so that Ctrl-C takes
+ * effect soon.
+ */
 const MAX_UNACKNOWLEDGED = 128 * 1024;
 
 /** A shell with a terminal. */
@@ -13,10 +16,10 @@ export interface TerminalShell {
   onExit(done: () => void): unknown;
   write(keys: string): void;
   resize(columns: number, rows: number): void;
-  /** It waits with its output. */
+  /** Pauses the shell's output. */
   pause(): void;
   resume(): void;
-  /** Its terminal has gone. */
+  /** Ends the shell, as closing its terminal would. */
   kill(): void;
 }
 

@@ -9,7 +9,9 @@ export interface TerminalScreen {
   paste(text: string): void;
   /** Whether a program such as an editor has taken over the screen. */
   isFullScreen(): boolean;
-  /** Whether the shell has left its prompt to run a command. Always false for shells that do not tell. */
+  /**
+   * Whether the shell has left its prompt to run a command. Always false for shells that do not use bracketed paste.
+   */
   isBusy(): boolean;
   focus(): void;
   close(): void;

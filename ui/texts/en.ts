@@ -126,7 +126,7 @@ export const en = {
     leaving: () => "terminating",
   },
   belonging: "Related objects",
-  /** Each stands before the names of objects. */
+  /** Headings for lists of related objects. */
   relations: {
     managedBy: "Managed by",
     manages: "Manages",

@@ -24,7 +24,7 @@ interface CardProps {
   readonly words: Words;
 }
 
-/** A pod, or the place for a missing one. */
+/** A pod, or a placeholder for a missing one. */
 export function Card({ of: slot, notes, words }: CardProps) {
   const { key, name, look, pod, claims, nodeTrouble } = slot;
   const { namespace } = parseSummaryKey(key);

@@ -67,7 +67,7 @@ function contentOf(view: ViewName, state: PageState, whole: ScenePicture, filter
 function useContent(view: ViewName, state: PageState, filter: ViewFilter): ComponentChild {
   const { film, namespace, details, words, told, moment } = state;
   const scene = sceneOf(state);
-  // the present scene is changed in place
+  // The live snapshot is mutated in place, so depend on the last change too.
   const picture = useMemo(() => pictureOf(scene, namespaceFilter(state)), [scene, film.changes.at(-1), namespace]);
   const selected = picture.services.find(({ key }) => key === details?.key);
   return useMemo(

@@ -24,15 +24,13 @@ interface DetailsProps {
   readonly actions: Actions;
 }
 
-/** The most objects to name in each relation; on a large node, hundreds of pods belong to it. */
+/** The limit for each relation. A large node has hundreds of related pods. */
 const MAX_RELATED = 20;
 const MAX_EVENTS = 30;
 
 const SHORT_KINDS: Readonly<Record<string, string>> = { PersistentVolumeClaim: "PVC", PersistentVolume: "PV" };
 
-/**
- * The names of what belongs to the object, for users who do not see it light up: with a screen reader, or on a phone.
- */
+/** Lists the related objects, for users who cannot see them highlighted: with a screen reader, or on a phone. */
 function RelatedObjects({ of, state }: { readonly of: string; readonly state: PageState }) {
   const { words } = state;
   const belonging = useContext(RelatedKeys);
@@ -66,7 +64,7 @@ function RelatedObjects({ of, state }: { readonly of: string; readonly state: Pa
   );
 }
 
-/** That nothing is missing. A pod says this among its facts. */
+/** The ready count of a workload that is not waiting for anything. */
 function ReadyCount({ of, words }: { readonly of: ObjectSummary; readonly words: Words }) {
   if (of.kind === "Pod" || of.kind === "CronJob" || !("wanted" in of)) return null;
   return (

@@ -33,7 +33,7 @@ interface DotsProps {
   readonly words: Words;
 }
 
-/** Pods as small signs. */
+/** Pods as small symbols. */
 export const Dots = ({ pods, words }: DotsProps) => (
   <List class="dots">
     {pods.map(({ key, name, look }) => (
@@ -42,7 +42,7 @@ export const Dots = ({ pods, words }: DotsProps) => (
   </List>
 );
 
-/** How many pods are in which state, where there are too many for a sign each. */
+/** How many pods are in which state, where there are too many for a symbol each. */
 export function Counts({ pods, words }: DotsProps) {
   const counts = new Map<PodLook, number>();
   for (const { look } of pods) counts.set(look, (counts.get(look) ?? 0) + 1);
@@ -57,10 +57,10 @@ export function Counts({ pods, words }: DotsProps) {
   );
 }
 
-/** The most signs beside a count. */
+/** The maximum number of unready pods to show beside the counts. */
 const MAX_PROBLEM_DOTS = 10;
 
-/** A sign for each pod. Too many are counted instead, and only some that are not ready keep theirs. */
+/** Shows a symbol for each pod or, if there are too many, counts and a few unready pods. */
 export function ManyPods({ pods, podsInView, words }: DotsProps & { readonly podsInView: number }) {
   if (!areCounted(pods.length, podsInView)) return <Dots pods={pods} words={words} />;
   const problems = pods.filter(({ look }) => look !== "ready" && look !== "ended");

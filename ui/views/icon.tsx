@@ -1,4 +1,4 @@
-/** The signs of kinds: lines in a square of 16, drawn for this page. */
+/** Line icons for kinds, on a 16 by 16 grid. */
 import type { ServiceSummary } from "../history/summary.js";
 import { isHeadless } from "../model/services.js";
 
@@ -27,7 +27,7 @@ const PATHS: Readonly<Record<string, string>> = {
 
 export const serviceIcon = (service: ServiceSummary): string => (isHeadless(service) ? "HeadlessService" : "Service");
 
-/** Nothing for a kind without a sign. */
+/** Renders nothing for a kind without an icon. */
 export const Icon = ({ of }: { readonly of: string }) =>
   Object.hasOwn(PATHS, of) ? (
     <svg class="icon" viewBox="0 0 16 16" aria-hidden="true">

@@ -8,7 +8,10 @@ interface ListProps {
   readonly children: ComponentChildren;
 }
 
-/** A list without marks, if it has items. It sets its role, because Safari otherwise does not announce such a list. */
+/**
+ * A list without bullets, rendered only if it has items. It sets its role, because Safari otherwise does not announce
+ * such a list.
+ */
 export const List = ({ as: Tag = "ul", label, children, ...more }: ListProps) =>
   toChildArray(children).length > 0 && (
     <Tag {...more} role="list" aria-label={label}>

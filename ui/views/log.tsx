@@ -10,7 +10,7 @@ interface LogProps {
   readonly follow: Actions["followLog"];
 }
 
-/** Scrolls to the end. The room below the last line lets the first visible line be a whole one. */
+/** Scrolls to the end, and pads the bottom so that the first visible line is not cut off. */
 function scrollToEnd(log: HTMLElement): void {
   log.style.paddingBottom = "";
   const hidden = log.scrollHeight - log.clientHeight;
@@ -32,7 +32,7 @@ export function Log({ of, pod: { containers, status, restarts }, words, follow }
   const container = chosen ?? containers?.[0];
   const element = useRef<HTMLPreElement>(null);
   const isAtEnd = useRef(true);
-  // a log ends with its container, and the status and the number of restarts say that there is another one
+  // A log ends with its container, so reconnect when the status or the restart count changes.
   useEffect(
     () => follow({ pod: of, container, hear: (now) => setLines([...now]) }),
     [follow, of, container, status, restarts],

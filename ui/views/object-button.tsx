@@ -2,9 +2,8 @@ import { type ButtonHTMLAttributes, createContext } from "preact";
 import { useContext } from "preact/hooks";
 import { Roving } from "./roving.js";
 
-/** The keys of the chosen object and of all that belongs to it. Empty if none is chosen. */
+/** The keys of the selected object and its related objects. Empty without a selection. */
 export const RelatedKeys = createContext<ReadonlySet<string>>(new Set());
-/** The key of the chosen object. */
 export const SelectedKey = createContext<string | undefined>(undefined);
 
 interface ObjectButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {

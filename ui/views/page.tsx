@@ -19,13 +19,12 @@ interface PageProps {
 const NONE: ReadonlySet<string> = new Set();
 
 /**
- * What belongs to the chosen object. The same set as before if it has the same content, because each new set draws all
- * names again.
+ * The keys related to the selection. Returns the previous set if it is equal, because a new one re-renders every name.
  */
 function useRelatedKeys(state: PageState): ReadonlySet<string> {
   const before = useRef(NONE);
   const [scene, key] = [sceneOf(state), state.details?.key];
-  // the present scene is changed in place
+  // The live snapshot is mutated in place, so depend on the last change too.
   const find = useMemo(() => relatedFinder(scene), [scene, state.film.changes.at(-1)]);
   const now = useMemo(() => (key ? find(key) : NONE), [find, key]);
   if (now.size !== before.current.size || [...now].some((key) => !before.current.has(key))) before.current = now;

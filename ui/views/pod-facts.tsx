@@ -15,7 +15,7 @@ interface PodFactsProps {
   readonly words: Words;
 }
 
-/** What `docker ps` would say of the pod. */
+/** A pod's image, state, ports and addresses. */
 export function PodFacts({ of: pod, containers, scene, words }: PodFactsProps) {
   const { facts } = words;
   const look = lookOf(pod);

@@ -1,6 +1,6 @@
 interface ReasonProps {
   readonly text: string;
-  /** The text keeps its room until there is a new one, so that the page does not jump. */
+  /** An outdated text keeps its space until it is replaced, so that the layout does not shift. */
   readonly isOld?: boolean;
   /** It waits for something that is broken. */
   readonly isFault?: boolean;

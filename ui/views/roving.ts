@@ -12,9 +12,9 @@ const DIRECTIONS: Readonly<Record<string, readonly [x: number, y: number]>> = {
   ArrowDown: [0, 1],
   ArrowUp: [0, -1],
 };
-/** A button that is exactly in the direction is better than one that is close. */
+/** Weights sideways distance, so that an aligned button wins over a closer one. */
 const OFF_AXIS_PENALTY = 8;
-/** Buttons in the same column or row differ by fewer pixels. */
+/** Buttons within this distance count as being in the same row or column. */
 const ALIGNMENT_PX = 12;
 
 function positionOf(element: Element): readonly [x: number, y: number] {

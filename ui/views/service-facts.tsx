@@ -6,7 +6,7 @@ import { List } from "./list.js";
 import { DnsName, Labels } from "./notes.js";
 import { ObjectButton } from "./object-button.js";
 
-/** The most pods to name in each list. */
+/** The maximum number of pods to name in each list. */
 const MAX_LISTED = 10;
 
 interface ComparedPod {

@@ -19,7 +19,7 @@ export function volumeFacts(
     : undefined;
 }
 
-/** The name of an object. Of a generated one, only screen readers get all of it, and others see what it stands for. */
+/** An object's name. A volume with a generated name shows its size instead, except to screen readers. */
 export function ShortName({ of, scene }: { readonly of: string; readonly scene: Scene }) {
   const { name } = parseSummaryKey(of);
   const volume = volumeFacts(scene, of);

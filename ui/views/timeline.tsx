@@ -11,7 +11,7 @@ import { namespaceFilter, type PageState } from "../state.js";
 import type { Words } from "../texts/index.js";
 import { ObjectButton } from "./object-button.js";
 
-/** Made once, because making it takes longer than all its uses. */
+/** Shared, because creating a formatter is slow. */
 const CLOCK = new Intl.DateTimeFormat(undefined, { timeStyle: "medium" });
 export const clockTime = (moment: number): string => CLOCK.format(moment);
 
@@ -21,8 +21,7 @@ interface TimeProps {
 }
 
 /**
- * A slider with one step for the beginning and for each change, so that the arrow keys go through them. Now is after
- * the last change.
+ * A slider with a step for each change, so that the arrow keys move between changes. The last step is the live view.
  */
 export function TimeLine({ state, actions }: TimeProps) {
   const { words, film, moment, isLive, isPlaying } = state;

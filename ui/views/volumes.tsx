@@ -9,7 +9,7 @@ import { usePaging } from "./paging.js";
 import { isGenerated } from "./short-name.js";
 
 const PAGE = 100;
-/** The most pods to name for a claim. */
+/** The maximum number of pods to name for a claim. */
 const MAX_LISTED_PODS = 8;
 
 interface ClaimProps {

@@ -14,7 +14,7 @@ import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 import { Reason } from "./reason.js";
 
-/** The most pods that are shown as cards; more are shown as dots. */
+/** The maximum number of pods that are shown as cards; more are shown as dots. */
 const MAX_CARDS = 24;
 const PAGE = 60;
 

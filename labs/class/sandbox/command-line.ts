@@ -1,4 +1,4 @@
-/** The command line with which kubectl begins in its sandbox, and what it may use there. Pure. */
+/** The command line, resource limits and environment for kubectl in its sandbox. Pure. */
 
 import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 import type { SandboxNamespaces } from "./namespaces.js";
@@ -6,16 +6,16 @@ import type { SandboxNamespaces } from "./namespaces.js";
 const MIB = 1024 ** 2;
 /** What one command may use; see setrlimit(2). */
 const LIMITS = {
-  /** Addresses of memory. Go programs begin with 1300 MiB, and use little of that. */
+  /** Address space. Go programs reserve 1300 MiB at startup, but use little of it. */
   as: 2560 * MIB,
   /** Seconds of processor time. */
   cpu: 120,
-  /** The longest file that it can write. */
+  /** The maximum file size. */
   fsize: 100 * MIB,
   nofile: 256,
   core: 0,
 };
-/** Threads of all commands of a learner. */
+/** The limit for all commands of a learner together. */
 const MAX_THREADS = 1000;
 
 /** Since Linux 5.14, each user namespace counts its own threads. Before, all those of the user on the machine count. */
@@ -25,9 +25,8 @@ export function countsThreads(release: string): boolean {
 }
 
 /**
- * A process may enter the namespaces only from within the owner's user namespace, and it leaves all rights when it
- * enters the learner's. `unshare` waits for kubectl outside, and Ctrl-C does not end it before kubectl. The last
- * program begins in the folder in which the first one did.
+ * Enters the owner's user namespace first, which permits entering the others, and then the learner's, which drops all
+ * capabilities. `unshare` stays outside to wait for kubectl, even after Ctrl-C. The working directory is preserved.
  */
 export function sandboxCommandLine(
   { setpriv, prlimit, nsenter, unshare }: SandboxTools,
@@ -58,8 +57,8 @@ export function sandboxCommandLine(
 }
 
 /**
- * The variables that kubectl reads. Others could change the programs before it, which run outside: LD_PRELOAD, or a
- * language that is the path of a file.
+ * Only variables that kubectl reads are passed on. Others, such as LD_PRELOAD or a locale that is a file path, could
+ * affect the wrapper programs, which run outside the sandbox.
  */
 const ALLOWED_VARIABLE = /^(?:HOME|TERM|TMPDIR|EDITOR|NO_COLOR|KUBE\w*)=|^(?:LANG|LC_\w+)=[\w.@-]*$/;
 

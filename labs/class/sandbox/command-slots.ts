@@ -1,16 +1,16 @@
-/** How many commands run at once, of one learner and of all, and at which priority. */
+/** Limits concurrent commands, per learner and in total, and sets their priority. */
 import { availableParallelism, totalmem } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import { createLimiter } from "../../../client/limiter.js";
 import { SandboxBusy, type SandboxedProcess } from "./types.js";
 
 const MAX_COMMANDS_PER_LEARNER = 8;
-/** What a kubectl uses on average while it watches. Half of the machine's memory is for them. */
+/** The average memory of a watching kubectl. All commands together may use half of the machine's memory. */
 const BYTES_PER_COMMAND = 64 * 1024 ** 2;
 
 /** After this time, a command that still runs mostly waits: it watches, or is a shell in a pod. */
 const BUSY_MS = 200;
-/** The same on a crowded machine, where commands take longer. */
+/** How long a started command counts as competing for the CPU. */
 const COMPETING_MS = 3000;
 
 /** Each nice level divides a process's share of the CPU by this factor; see sched(7). */
@@ -32,16 +32,16 @@ const endOrTimeout = (started: Promise<SandboxedProcess>, ms: number): Promise<u
   );
 
 export interface CommandSlots {
-  /** Returns a function that gives the place back. Error: SandboxBusy. */
+  /** Takes a slot, and returns a function that releases it. Throws SandboxBusy if none is free. */
   take(): () => void;
   /**
-   * Starts a command in its turn. When a whole class presses Enter, few commands share the processors, so most learners
-   * see their output sooner, and mockube still answers others at once. `start` gets the command's nice level.
+   * Queues the start of a command, and passes it its nice level. When a whole class presses Enter, running a few
+   * commands at a time gives most learners their output sooner, and keeps mockube responsive.
    */
   inTurn(start: (nice: number) => Promise<SandboxedProcess>): Promise<SandboxedProcess>;
 }
 
-/** Returns a function that makes the places of one learner. */
+/** Returns a function that creates the slots of one learner. */
 export function createCommandSlots(
   maxTotal = Math.max(MAX_COMMANDS_PER_LEARNER, Math.floor(totalmem() / 2 / BYTES_PER_COMMAND)),
 ): () => CommandSlots {

@@ -8,8 +8,8 @@ export interface MarkedOutput {
 }
 
 /**
- * Returns a function that takes each piece. It keeps back only what may be the beginning of the mark, which must have
- * its first character once.
+ * Returns a function that scans each chunk of output, holding back only a possible start of the mark. The mark's first
+ * character must not recur in it.
  */
 export function createEndFinder(mark: string): (chunk: Uint8Array) => MarkedOutput {
   let kept = Buffer.alloc(0);

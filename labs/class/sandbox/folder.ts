@@ -1,7 +1,7 @@
 /**
- * Opens folders of the sandbox from outside, where a learner's links could lead to files of the machine. For the shell,
- * containers/files/disk.ts sees to this; it can rely on kubectl, which makes no links (kubectl pkg/cmd/cp/cp.go
- * untarAll).
+ * Opens folders of the sandbox from outside, where a learner's links could lead to files of the machine.
+ * containers/files/disk.ts does the same for the shell, and relies on kubectl creating no links (kubectl
+ * pkg/cmd/cp/cp.go untarAll).
  */
 import { closeSync, constants, openSync, readlinkSync } from "node:fs";
 import path from "node:path";
@@ -10,7 +10,7 @@ const { O_DIRECTORY = 0, O_NOFOLLOW = 0 } = constants;
 /** As many links as Linux follows in one path. */
 const MAX_SYMLINKS = 40;
 
-/** Opens the folder below `above`, or says where the link leads that has its name. */
+/** Opens a subfolder and returns its descriptor. For a symbolic link, returns its target instead. */
 function enter(parent: number, name: string): number | string {
   const file = `/proc/self/fd/${parent}/${name}`;
   try {
@@ -24,7 +24,7 @@ function enter(parent: number, name: string): number | string {
   }
 }
 
-/** The descriptor of a folder, or its path without the first link in it. */
+/** Returns a folder's descriptor or, if its path has a symbolic link, the path with the first link resolved. */
 function walk(root: string, folder: string): number | string {
   const names = folder.split("/").filter(Boolean);
   let opened = openSync(root, O_DIRECTORY);
@@ -42,8 +42,8 @@ function walk(root: string, folder: string): number | string {
 }
 
 /**
- * A descriptor of a folder, or of the sandbox's root when there is no such folder. The learner's links lead where they
- * lead in the sandbox, never to a folder of the machine, because the kernel follows none of them here.
+ * Opens a folder, or the sandbox's root if it does not exist. Symbolic links are resolved here and not by the kernel,
+ * so they cannot escape the sandbox.
  */
 export function openFolder(root: string, folder: string): number {
   let found: number | string = path.posix.resolve("/", folder);

@@ -13,7 +13,7 @@ import type { Sandbox, SandboxOptions } from "./types.js";
 
 export { SandboxBusy } from "./types.js";
 
-/** Runs kubectl once as a learner would. Returns why it cannot. */
+/** Runs kubectl once as a learner would. Returns an explanation if that fails. */
 async function tryOnce(tools: SandboxTools, kubectl: string): Promise<string | undefined> {
   const folder = temporaryFolder();
   const sandbox = createSandbox(
@@ -33,7 +33,7 @@ async function tryOnce(tools: SandboxTools, kubectl: string): Promise<string | u
       return `${kubectl} depends on other files on this machine: install kubectl from https://kubernetes.io/docs/tasks/tools/`;
     return code === 0 ? undefined : `${kubectl} does not run in a sandbox: ${stderr.trim()}`;
   } catch (error) {
-    // Ubuntu does so by default since 24.04
+    // Ubuntu restricts user namespaces by default since 24.04.
     const isForbidden = (
       await readFile("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "utf8").catch(() => "")
     ).startsWith("1");

@@ -1,15 +1,15 @@
 /**
- * The namespaces of one learner. Two processes that only wait keep them; when they end, the kernel ends all commands
- * there and removes all mounts.
+ * The namespaces of one learner. Two idle processes keep them alive; when they end, the kernel ends all commands there
+ * and removes all mounts.
  */
 import { hold } from "../../../testing/namespaces/holder.js";
 import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 import type { SandboxOptions } from "./types.js";
 
 export interface SandboxNamespaces {
-  /** A process that has all rights over the namespaces. Commands never get them. */
+  /** The PID of a process with all capabilities in the namespaces. Commands never get these. */
   readonly owner: number;
-  /** A process without any rights over them. */
+  /** The PID of a process without capabilities in them. */
   readonly learner: number;
   readonly ended: Promise<void>;
   close(): Promise<void>;
@@ -59,7 +59,7 @@ echo $owner $learner
 read -r _
 `;
 
-/** Errors: what the machine's programs say when it cannot have such namespaces. */
+/** Rejects with the tools' error output if the namespaces cannot be created. */
 export async function openNamespaces(
   { unshare }: SandboxTools,
   { kubectl, home }: Pick<SandboxOptions, "kubectl" | "home">,

@@ -1,11 +1,11 @@
-/** kubectl with three pipes. */
+/** Runs kubectl with pipes for its standard streams. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { constants } from "node:os";
 import { childrenOf, controlsOf, lowerPriority, type SandboxStart } from "./start.js";
 import type { SandboxedProcess } from "./types.js";
 
-/** Errors: the system's, such as E2BIG. */
+/** Rejects with a system error, such as E2BIG, if the process cannot be spawned. */
 export async function startPiped(
   { words: [program = "", ...args], folder, env }: SandboxStart,
   nice: number,

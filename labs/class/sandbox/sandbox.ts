@@ -1,4 +1,4 @@
-/** The sandbox of one learner. It begins with the first command. */
+/** The sandbox of one learner. It is created for the first command. */
 import { closeSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { release } from "node:os";
@@ -55,7 +55,7 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, slot
     const forget = (): void => {
       if (opened === opening) opened = undefined;
     };
-    // if the machine has ended it, the next command begins a new one
+    // If the sandbox dies, the next command creates a new one.
     opening.then(async ({ namespaces, broker, servers }) => {
       await namespaces.ended;
       forget();

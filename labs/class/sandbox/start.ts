@@ -1,4 +1,4 @@
-/** What both ways to start kubectl share: with pipes, and on a terminal. */
+/** Process helpers that piped.ts and terminal.ts share. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { constants, getPriority, setPriority } from "node:os";
 import type { SandboxedProcess } from "./types.js";
@@ -48,8 +48,8 @@ export function lowerPriority(pid: number, nice: number): void {
 }
 
 /**
- * How to end kubectl, and how it ended. `group`: the process group of kubectl and those that wait for it outside. They
- * must outlive it: the namespaces cannot end before a parent has seen the end of all processes there.
+ * Provides `signal` and `exited`. `group` is the process group of kubectl and its wrappers. The wrappers must outlive
+ * kubectl, because the namespaces cannot end until all their processes are reaped.
  */
 export function controlsOf(
   group: number,
@@ -63,7 +63,7 @@ export function controlsOf(
       const alone = isKilled ? kubectl() : [];
       signalAll(alone.length > 0 ? alone : [-group], name);
     },
-    // `unshare` ends with the same signal as kubectl, but cannot do so with this one
+    // `unshare` re-raises the signal that ended kubectl, except SIGKILL.
     exited: ended.then((code) => (isKilled ? 128 + constants.signals.SIGKILL : code)),
   };
 }

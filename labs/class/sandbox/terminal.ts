@@ -6,7 +6,7 @@ import { createEndFinder } from "./end-mark.js";
 import { childrenOf, controlsOf, type SandboxStart, signalAll } from "./start.js";
 import type { SandboxedProcess } from "./types.js";
 
-/** The most bytes that wait for a slow reader, so that Ctrl-C takes effect soon. */
+/** The maximum number of bytes that wait for a slow reader, so that Ctrl-C takes effect soon. */
 const MAX_UNREAD_BYTES = 128 * 1024;
 
 /**
@@ -15,7 +15,7 @@ const MAX_UNREAD_BYTES = 128 * 1024;
  */
 const SCRIPT = `trap : INT QUIT TERM; cd "$1" || exit; shift; "$@"; printf '%s;' "$0$?"; kill -STOP $$`;
 
-/** Error: the library's, on machines that it does not support. */
+/** Rejects on platforms that node-pty does not support. */
 export async function startOnTerminal(
   { words, folder, env }: SandboxStart,
   size: WindowSize,
@@ -63,7 +63,7 @@ export async function startOnTerminal(
       // the library takes bytes, too, though its types do not say so
       if (bytes) pty.write(bytes as unknown as string);
       else signal("SIGKILL");
-      // it may be Ctrl-C
+      // Resume, because the input may be Ctrl-C.
       setPaused(false);
       return true;
     },

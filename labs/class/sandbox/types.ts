@@ -21,14 +21,14 @@ export interface SandboxedProcess {
   readonly stdout: Readable;
   readonly stderr?: Readable;
   /**
-   * Undefined is the end: of the input, or of the terminal and with it of kubectl. False: wait for `ready` before
-   * writing more.
+   * Writes to stdin. Undefined closes it, which kills a kubectl on a terminal. Returns false if the caller should wait
+   * for `ready`.
    */
   write(bytes: Uint8Array | undefined): boolean;
   ready(): Promise<void>;
   resize(size: WindowSize): void;
   signal(name: SandboxSignal): void;
-  /** The exit code, as a shell has it: 128 and the signal's number. What it has written may still be in the streams. */
+  /** The exit code, or 128 plus the signal number. The streams may still have unread output. */
   readonly exited: Promise<number>;
 }
 
@@ -40,11 +40,11 @@ export class SandboxBusy extends Error {
 }
 
 export interface Sandbox {
-  /** Error: SandboxBusy, when too many commands run already, or the arguments are too long. */
+  /** Throws SandboxBusy if too many commands are running, or the arguments are too long. */
   run(command: SandboxedCommand): Promise<SandboxedProcess>;
   /**
-   * Connects to a port on which a command in the sandbox listens, for `kubectl port-forward`. Errors: the system's,
-   * such as ECONNREFUSED.
+   * Connects to a port on which a command in the sandbox listens, for `kubectl port-forward`. Rejects with a system
+   * error, such as ECONNREFUSED.
    */
   connect(port: number): Promise<Duplex>;
   /** Ends all commands, and resolves when nothing of the sandbox is left on the machine. */
@@ -55,6 +55,6 @@ export interface SandboxOptions {
   /** The learner's folder on this machine, and its path in the sandbox. */
   readonly home: { readonly source: string; readonly path: string };
   readonly kubectl: string;
-  /** What the sandbox reaches, by the port on 127.0.0.1 there: the learner's API server. Gets each connection. */
+  /** Connection handlers for the loopback ports in the sandbox, such as that of the learner's API server. */
   readonly ports: Readonly<Record<number, (connection: Duplex) => void>>;
 }

@@ -1,6 +1,6 @@
 /**
- * `kubectl diff` starts a program `diff`, which the sandbox does not have. So the shell itself compares what is there
- * with what would be.
+ * `kubectl diff` starts a program `diff`, which the sandbox does not have. So the shell itself compares the live
+ * objects with the result of a dry run.
  */
 import type { Process } from "../../../containers/program.js";
 import { readsInput } from "./input.js";

@@ -1,7 +1,7 @@
 /**
- * Editors for `kubectl edit`. kubectl starts `$KUBE_EDITOR FILE`, but has no other program than itself. So its editor
- * is kubectl, too: it asks this server for the path of the file, and gets an answer when the learner has edited the
- * file in the shell. Source: kubectl pkg/cmd/util/editor/editor.go Launch.
+ * Editors for `kubectl edit`. kubectl runs `$KUBE_EDITOR FILE`, but the sandbox has no other program. So KUBE_EDITOR is
+ * a kubectl command that requests the file's path from this server, which responds once the learner has edited the file
+ * in the simulated shell. Source: kubectl pkg/cmd/util/editor/editor.go Launch.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import path from "node:path";
@@ -9,7 +9,7 @@ import type { Duplex } from "node:stream";
 import type { Process } from "../../../containers/program.js";
 
 interface EditorSession {
-  /** For kubectl. */
+  /** The variables to add to kubectl's environment. */
   readonly env: Readonly<Record<string, string>>;
   close(): void;
 }
@@ -42,7 +42,7 @@ export function createEditorBridge(port: number, folder: string): EditorBridge {
   const server = createServer((request, response) => {
     edit(request, response).catch(({ message }: Error) => response.writeHead(500).end(message));
   });
-  // a learner may think for long
+  // Editing can take any amount of time.
   server.requestTimeout = 0;
 
   return {

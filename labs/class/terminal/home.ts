@@ -11,10 +11,10 @@ interface NewHome {
   readonly kubeconfig: string;
 }
 
-/** Makes the folder once: what the learner has changed or removed there stays so. */
+/** Creates the folder unless it exists, so the learner's changes are kept. */
 export async function makeHome({ folder, files, kubeconfig }: NewHome): Promise<void> {
   if (await stat(folder).catch(() => undefined)) return;
-  // under its name only when it is complete
+  // Build it under another name, so that it appears atomically.
   const staging = `${folder}.new`;
   await rm(staging, { recursive: true, force: true });
   await mkdir(path.dirname(staging), { recursive: true });

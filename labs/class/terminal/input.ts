@@ -1,6 +1,5 @@
 /**
- * What kubectl reads, as its arguments say. Pure. A program that reads more than kubectl does takes input away from the
- * shell.
+ * Infers from kubectl's arguments what it will read. Pure. Forwarding stdin needlessly would steal the shell's input.
  */
 const ownArgs = (args: readonly string[]): readonly string[] =>
   args.includes("--") ? args.slice(0, args.indexOf("--")) : args;

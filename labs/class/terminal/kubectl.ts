@@ -17,7 +17,7 @@ export interface KubectlHost {
 
 const isBelow = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
-/** Gives kubectl what a descriptor reads. The returned function stops this, and leaves the rest to the next reader. */
+/** Pipes a descriptor into kubectl. The returned function stops this, and leaves the rest to the next reader. */
 function feed({ source }: Descriptor, child: SandboxedProcess): () => void {
   let isDone = false;
   let cancel = (): void => {};
@@ -69,7 +69,7 @@ async function attach(process: Process, child: SandboxedProcess, hasTerminal: bo
   }
 }
 
-/** In the sandbox, such a file would be missing, or another one would have its name. */
+/** Whether a file is outside the home folder, where the sandbox cannot see it. */
 const isOutside = ({ files }: Process, home: string, file: string): boolean =>
   files.kind(file) !== undefined && !isBelow(home, file.startsWith("/") ? file : files.folder);
 

@@ -16,7 +16,7 @@ import { makeHome } from "./home.js";
 import type { KubectlHost } from "./kubectl.js";
 import { runScript } from "./script.js";
 
-/** Makes the sandbox of one learner. */
+/** Creates the sandbox of one learner. */
 export type OpenSandbox = (options: Omit<SandboxOptions, "kubectl">) => Promise<Sandbox>;
 
 export interface LaptopOwner {
@@ -30,7 +30,7 @@ export interface LaptopOwner {
 
 export interface Laptop extends KubectlHost {
   readonly owner: LaptopOwner;
-  /** Connects to a port of `localhost`. Undefined: no program listens there. */
+  /** Connects to a port of `localhost`. Undefined if no program listens there. */
   connect(port: number): Promise<Duplex | undefined>;
   /** The container, which starts with the first terminal. */
   container(): Promise<RunningContainer>;
@@ -47,11 +47,10 @@ interface LaptopParts {
   readonly openSandbox: OpenSandbox;
 }
 
-/** The most that a home folder may hold. */
 const MAX_HOME_BYTES = 100 * 1024 * 1024;
 /** A port that no learner forwards. */
 const EDITOR_PORT = 61_000;
-/** The log of a program that only waits. */
+/** Discards the output of the container's idle main process. */
 const DISCARD: Sink = {
   put(_, done) {
     done(true);
@@ -74,7 +73,7 @@ printf %s ${quote(kubeconfig)} > "$folder/config"
 chmod 600 "$folder/config"
 `;
 
-/** Leads a connection to a port of this machine. */
+/** Proxies a connection to a port of this machine. */
 function proxyTo(connection: Duplex, host: string, port: number): void {
   const server = connect(port, host);
   const end = (): void => {
@@ -106,7 +105,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
       workingDir: home,
       mounts: [
         { path: home, source: { kind: "folder", folder, mode: 0o755, size: () => MAX_HOME_BYTES } },
-        // the learner is root, to whom the files belong that kubectl writes
+        // The learner has UID 0, which owns the files that kubectl writes.
         { path: "/etc/passwd", source: { kind: "file", content: () => `${learner.id}:x:0:0::${home}:/bin/bash\n` } },
         { path: "/etc/bash.bashrc", source: { kind: "file", content: () => bashrc(learner.id) } },
       ],

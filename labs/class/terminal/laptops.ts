@@ -1,7 +1,6 @@
 /**
- * The machines on which learners type: containers of a runtime of their own, which no cluster shows. As on a laptop,
- * names of Services and addresses of pods lead nowhere there. `localhost` has the learner's API server, and what
- * `kubectl port-forward` opens.
+ * The simulated machines behind learners' terminals: containers outside any cluster. As on a real laptop, Service names
+ * and pod IPs are unreachable. `localhost` has the learner's API server and forwarded ports.
  */
 import path from "node:path";
 import { systemClock } from "../../../client/clock/clock.js";
@@ -31,7 +30,7 @@ export interface Laptops {
 /** Terminals that a learner can have open at a time. */
 const MAX_TERMINALS = 10;
 
-/** The answer of a name server that knows no name. Source: RFC 1035, 4.1.1. */
+/** Builds an NXDOMAIN response. Source: RFC 1035, 4.1.1. */
 function nxdomain(question: Uint8Array): Uint8Array {
   const answer = Uint8Array.from(question);
   answer[2] |= 0x80;
@@ -39,7 +38,7 @@ function nxdomain(question: Uint8Array): Uint8Array {
   return answer;
 }
 
-/** `folder`: has the home folders. */
+/** `folder` contains the home folders. */
 export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops {
   const laptops = new Map<string, Laptop>();
   const laptopOf = ({ machine }: Process): Laptop => laptops.get(machine.network.address) as Laptop;
@@ -72,7 +71,7 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
         }
         open++;
         socket.on("close", () => open--);
-        // what the page says meanwhile waits
+        // Hold back the browser's messages until the shell exists.
         socket.pause();
         laptop
           .container()

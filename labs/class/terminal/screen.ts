@@ -4,14 +4,14 @@ import { StringDecoder } from "node:string_decoder";
 import type { ContainerCommand, RunningContainer, WindowSize } from "../../../containers/container.js";
 import type { TerminalShell } from "../../../ui/server/terminal.js";
 
-/** For a page that does not say its size. */
+/** Used if the browser sends input before its size. */
 const DEFAULT_SIZE = { columns: 80, rows: 24 };
 /** How many characters are sent together at most. Many programs write a few at a time. */
 const MAX_BATCH_LENGTH = 16 * 1024;
 
 /**
- * Collects what programs write in one turn of the event loop, and gives it to the page. A program waits when there is
- * more, and while the page reads too slowly.
+ * Batches the output of one turn of the event loop for the browser. Applies backpressure if the batch is full or the
+ * browser is slow.
  */
 function createOutput() {
   const decoder = new StringDecoder();
@@ -53,7 +53,7 @@ function createOutput() {
   };
 }
 
-/** The shell begins when the page says its size, so that the prompt is drawn once. */
+/** The shell starts when the browser reports its size, so that the prompt is drawn only once. */
 export function openShell(container: RunningContainer, command: readonly string[]): TerminalShell {
   const stdin = new PassThrough();
   const { stream: stdout, ...output } = createOutput();
@@ -61,7 +61,7 @@ export function openShell(container: RunningContainer, command: readonly string[
   let notifyExit = (): void => {};
   function begin(size: WindowSize): ContainerCommand {
     const started = container.exec(command, { stdin, stdout }, size);
-    // after what it has written last
+    // Wait a turn, so that the last output is sent first.
     void started.exited.then(() => setImmediate(() => notifyExit()));
     return started;
   }

@@ -10,7 +10,7 @@ function collector() {
   const stream = new Writable({
     decodeStrings: true,
     write(bytes: Buffer, _, done) {
-      // a program that writes more gets no answer, and is stopped at the time limit
+      // Never acknowledge excess output: the program blocks until its timeout.
       if (text.length > MAX_OUTPUT_LENGTH) return;
       text += bytes.toString();
       done();

@@ -1,4 +1,4 @@
-/** Places Services and Ingresses before the pods of a map. Pure. */
+/** Places Services and Ingresses to the left of the pods of a map. Pure. */
 
 import { type Answering, selectorOf } from "../services.js";
 import type { ScenePicture } from "../view-model.js";
@@ -9,7 +9,7 @@ export type MapColumn = "ingresses" | "services" | "pods" | "claims" | "volumes"
 export interface MapCard {
   readonly key: string;
   readonly top: number;
-  /** With the gap below. */
+  /** Includes the gap below the card. */
   readonly height: number;
   readonly folded?: readonly string[];
 }
@@ -21,7 +21,7 @@ export const LINE = 1.1;
 export const GAP = 0.3;
 const MAX_CARDS = 60;
 
-/** Whether a Service leads to pods, or to nothing. One that leads out of the cluster has no place in the map. */
+/** False for a Service whose endpoints are all outside the cluster, which the map omits. */
 export const targetsPods = ({ answers }: Answering): boolean =>
   answers.length === 0 || answers.some(({ key }) => key !== "");
 
@@ -42,11 +42,11 @@ const mean = (all: readonly number[]): number => all.reduce((sum, value) => sum 
 interface CardTargets {
   readonly key: string;
   readonly height: number;
-  /** The middles of what it leads to. */
+  /** The vertical centres of its targets. */
   readonly middles: readonly number[];
 }
 
-/** Puts cards beside the middle of what they lead to. Those that lead to nothing follow directly after them. */
+/** Centres each card on its targets. Cards without targets go below the others. */
 function placeBeside(all: readonly CardTargets[]): MapCard[] {
   // many pods in one folded section count once
   const connected = all.flatMap((card) =>
@@ -58,7 +58,7 @@ function placeBeside(all: readonly CardTargets[]): MapCard[] {
 
 interface PodPlaces {
   readonly middleOf: (pod: string) => number | undefined;
-  /** Where the workloads behind a Service are, also without pods. */
+  /** The vertical centres of a Service's workloads, including those without pods. */
   readonly middlesBehind: (service: string) => readonly number[];
 }
 

@@ -12,7 +12,7 @@ import type { ScenePicture } from "../view-model.js";
 import type { PodSlot, WorkloadPicture } from "../workloads.js";
 import { GAP as CARD_GAP, LINE } from "./cards.js";
 
-/** From one pod to the next. */
+/** The height of a pod's row. */
 export const ROW = 1.95;
 const TITLE = 2.1;
 const LABEL = 1.35;
@@ -22,14 +22,14 @@ const DOT = 1.6;
 const END = 0.4;
 const GAP = 0.8;
 
-/** How many signs of pods are in a line. */
+/** The number of pod symbols per line. */
 export const DOTS_IN_LINE = 10;
-/** A section with more pods is folded: to signs in a large map, and to fewer in a small one. */
+/** A workload with more pods than this is folded. The threshold depends on the size of the map. */
 const FOLDS_FROM = { small: 8, large: 3, crowded: 1 };
-/** A map is large with more pods, and crowded with more workloads. */
+/** A map is "large" with more pods than this, and "crowded" with more workloads than this. */
 const LARGE_MAP = 24;
 
-/** How a workload shows its pods: with names, with a sign for each, or only their number in each state. */
+/** How a workload shows its pods: with names, with a symbol for each, or only their number in each state. */
 export type PodsForm = "names" | "signs" | "counts";
 
 export interface MapSlot {
@@ -42,7 +42,7 @@ export interface MapSlot {
   readonly notes: PodNotes | undefined;
 }
 
-/** Pods with the same owner: of a Deployment, those of one ReplicaSet. */
+/** Pods with the same owner, such as one ReplicaSet of a Deployment. */
 export interface MapSection {
   readonly key: string;
   /** Where its label is, if it has one. */
@@ -60,7 +60,7 @@ export interface MapGroup {
   readonly policies: readonly PolicyPicture[];
   /** What the workload waits for. */
   readonly reason: ShownReason | undefined;
-  /** The broken pod that holds it up. */
+  /** The failing pod that blocks it. */
   readonly fault: FaultPicture | undefined;
   /** The lines of text for the fault or the reason. */
   readonly causeLines: number;
@@ -75,14 +75,14 @@ export interface MapGroup {
 
 export interface GroupLayoutInput {
   readonly picture: ScenePicture;
-  /** Of all maps together, which decides when workloads are folded. */
+  /** The totals of all maps, which decide when workloads are folded. */
   readonly size: { readonly pods: number; readonly groups: number };
   readonly waits: ReadonlyMap<string, ShownReason>;
   /** The keys of workloads that the user has folded or unfolded. */
   readonly turned: ReadonlySet<string>;
 }
 
-/** The places of pods that a StatefulSet no longer has, but whose claims it keeps. */
+/** Slots for pods that a StatefulSet no longer has, but whose claims it keeps. */
 function keptSlots({ namespace, name, kept }: WorkloadPicture): PodSlot[] {
   const slots = new Map<string, PodSlot>();
   for (const claim of kept) {

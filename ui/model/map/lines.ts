@@ -16,7 +16,7 @@ export interface MapEnd {
 export interface MapLine {
   readonly from: MapEnd;
   readonly to: MapEnd;
-  /** It leads to a pod that does not answer, or from a pod that is not there. */
+  /** Whether the line's pod is not ready or does not exist. */
   readonly isSilent: boolean;
   /** A policy lets one workload reach the other. */
   readonly isPolicy?: true;
@@ -53,7 +53,7 @@ export function linesBetween(
   groups: readonly MapGroup[],
   ends: MapEnds,
 ): readonly MapLine[] {
-  // thousands of folded pods have few lines, so a text for each pair would take too long
+  // Nested maps, because building a string key for each of thousands of folded pods would be slow.
   const lines = new Map<MapEnd, Map<MapEnd, MapLine>>();
   const draw = (fromKey: string, toKey: string, isSilent = false): void => {
     const [from, to] = [ends.get(fromKey), ends.get(toKey)];
@@ -61,7 +61,7 @@ export function linesBetween(
     const own = lines.get(from) ?? new Map<MapEnd, MapLine>();
     if (own.size === 0) lines.set(from, own);
     const drawn = own.get(to);
-    // one pod that answers is enough for a line to folded pods
+    // A line to folded pods is solid if any of them is ready.
     if (!drawn || (drawn.isSilent && !isSilent)) own.set(to, { from, to, isSilent });
   };
   for (const { key, routes } of ingresses) for (const { to } of routes) if (to) draw(key, to);
@@ -75,7 +75,7 @@ export function linesBetween(
   return [...lines.values()].flatMap((own) => [...own.values()]);
 }
 
-/** From the workloads that policies let in, to those that they protect. */
+/** Lines from the workloads that policies allow to the workloads that they select. */
 export function reachLines(groups: readonly MapGroup[], column: number): readonly MapLine[] {
   const titles = new Map(
     groups.map(({ group, titleMiddle }) => [
@@ -109,7 +109,7 @@ export interface MapStroke {
 const rounded = (value: number): number => Math.round(value * 100) / 100;
 
 /**
- * The strokes in the room behind each column. Each track is 100 wide, however wide it is drawn, so that lines always
+ * The SVG paths in the gap after each column. A track is always 100 units wide and is stretched to fit, so that lines
  * meet their cards.
  */
 export function strokesOf(lines: readonly MapLine[], columns: number): readonly (readonly MapStroke[])[] {

@@ -14,7 +14,7 @@ import { placeStorage } from "./storage.js";
 export interface MapSheet {
   /** The key of its first object. */
   readonly key: string;
-  /** The part of the picture that it shows. */
+  /** The part of the view model that it shows. */
   readonly picture: ScenePicture;
   /** The columns that have content. */
   readonly columns: readonly MapColumn[];
@@ -40,15 +40,15 @@ export interface NamespaceMap {
 }
 
 const MAX_MAPS = 20;
-/** The workloads that large maps share, until the user asks for more. */
+/** The number of workloads per page, shared among the large maps. */
 const PAGE = 48;
 /** A map with more workloads is split into its unconnected parts. */
 const FEW_GROUPS = 4;
-/** The room between pods and what belongs to none of them. */
+/** The gap above claims and volumes that no pod uses. */
 const UNUSED_STORAGE_GAP = 1;
 const COLUMNS: readonly MapColumn[] = ["ingresses", "services", "pods", "claims", "volumes"];
 
-/** The part of the picture that is about one namespace. */
+/** The part of the view model that is about one namespace. */
 function inNamespace(picture: ScenePicture, namespace: string): ScenePicture {
   const begin = `${namespace}/`;
   const isOwn = ({ key }: { readonly key: string }): boolean => key.startsWith(begin, key.indexOf("/") + 1);

@@ -79,14 +79,14 @@ function reachesOf(scene: Scene, policies: readonly PolicyPicture[], all: Labell
 
 export interface MapOrder {
   /**
-   * What the first Ingress leads to comes first, then what this reaches. Databases and workloads without a Service come
-   * last.
+   * The first Ingress's backends come first, then the workloads that they may reach. StatefulSets and workloads without
+   * a Service come last.
    */
   readonly groups: readonly WorkloadPicture[];
   readonly behind: WorkloadsByService;
 }
 
-/** The picture is that of one namespace. */
+/** Orders the workloads of a single namespace. */
 export function orderOf(picture: ScenePicture): MapOrder {
   const { scene, groups, ingresses, policies } = picture;
   const all = groups.map((group) => ({ group, labels: labelsOf(scene, group) }));

@@ -45,7 +45,7 @@ function claimsOfPods(groups: readonly MapGroup[]): {
   return { cards, placed };
 }
 
-/** `below` is where the room for claims and volumes without a pod begins. */
+/** `below` is the vertical position for claims and volumes that no pod uses. */
 export function placeStorage(
   { volumes: { claims, loose } }: ScenePicture,
   groups: readonly MapGroup[],

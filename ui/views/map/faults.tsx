@@ -1,4 +1,4 @@
-/** What is broken or does not go on, above maps that are too large to see it at once. */
+/** Lists failing and stuck workloads above maps that are too large to take in at a glance. */
 import { parseSummaryKey } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
 import { type FaultPicture, faultOf, kubeletMessage } from "../../model/faults.js";
@@ -8,7 +8,6 @@ import type { Words } from "../../texts/index.js";
 import { List } from "../list.js";
 import { ObjectButton } from "../object-button.js";
 
-/** The most workloads to name. */
 const MAX_LISTED = 3;
 
 export const faultText = (fault: FaultPicture, reason: ShownReason | undefined, { faults }: Words): string =>
@@ -33,7 +32,7 @@ const splitStandalonePods = (group: WorkloadPicture): readonly WorkloadPicture[]
     ? group.slots.filter(({ look }) => look !== "ready").map((slot) => ({ ...group, key: slot.key, slots: [slot] }))
     : [group];
 
-/** What is broken comes first. */
+/** Failing workloads come before stuck ones. */
 function troublesIn({ groups, waits, words }: FaultsProps) {
   const broken: TroublePicture[] = [];
   const stuck: TroublePicture[] = [];

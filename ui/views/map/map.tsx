@@ -137,7 +137,7 @@ function NamespaceSection({
   );
 }
 
-/** In a scene with more objects, finding what belongs together takes too long for each move of the pointer. */
+/** With more objects, finding the related ones on every pointer move is too slow. */
 const MAX_OBJECTS_FOR_HOVER = 3000;
 
 interface MapProps {
@@ -148,7 +148,7 @@ interface MapProps {
   readonly words: Words;
 }
 
-/** The object below the pointer, so that its way lights up before it is chosen. */
+/** Tracks the object under the pointer, to highlight its related objects. */
 function useHovered() {
   const [pointed, setPointed] = useState<string>();
   const onHover = ({ target }: Event): void =>

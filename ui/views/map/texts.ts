@@ -1,4 +1,4 @@
-/** What stands on the cards of a map besides their names. */
+/** The text on a map's cards, other than their names. */
 import { keyOf } from "../../history/summary.js";
 import type { MapColumn } from "../../model/map/cards.js";
 import { isHeadless, selectorOf } from "../../model/services.js";
@@ -11,11 +11,11 @@ import { CLAIM_LOOKS } from "../volumes.js";
 export interface CardText {
   readonly detail?: string;
   readonly look?: string;
-  /** Instead of the icon of its kind. */
+  /** Overrides the icon of its kind. */
   readonly icon?: string;
   readonly ports?: string;
   readonly warning?: string;
-  /** Of the selected Service. Empty if it has none. */
+  /** Only for the selected Service. Empty if it has no selector. */
   readonly selector?: readonly string[];
 }
 

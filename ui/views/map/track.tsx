@@ -1,4 +1,4 @@
-/** The lines behind a column of a map. */
+/** The lines between two columns of a map. */
 import { useContext } from "preact/hooks";
 import type { MapEnd, MapStroke } from "../../model/map/lines.js";
 import { RelatedKeys } from "../object-button.js";
@@ -18,7 +18,7 @@ export function Track({ strokes, height }: TrackProps) {
   const belonging = useContext(RelatedKeys);
   const isEndLit = ({ keys }: MapEnd): boolean => keys.some((key) => belonging.has(key));
   const isLit = ({ line: { from, to } }: MapStroke): boolean => belonging.size > 0 && isEndLit(from) && isEndLit(to);
-  // several workloads can reach the same pods. An arrowhead in the stretched drawing would be stretched, too
+  // One arrowhead per target, outside the SVG, which would stretch it.
   const tips = new Map<string, { readonly top: number; readonly isLit: boolean }>();
   for (const stroke of strokes) {
     const { to, isPolicy } = stroke.line;
