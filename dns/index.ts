@@ -8,7 +8,7 @@ import { DEFAULT_COREFILE, defaultCorefile, forwardBlock } from "./corefile/defa
 import { CorefileError, type ServerBlock } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
 import { createExchange, type DnsExchange } from "./exchange.js";
-import { type NameFaults, withFaults } from "./faulty.js";
+import { type NameFaults, withFaults } from "./faults.js";
 import { createMetrics } from "./metrics.js";
 import type { DnsHandler, Print } from "./plugin.js";
 import type { PodsMode } from "./plugins/kubernetes/answer.js";

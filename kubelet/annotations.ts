@@ -77,10 +77,10 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
   const base = createImageBehaviour(images);
   return {
     ...base,
-    pull(pod, container, isHeld): Pull {
+    pull(pod, container, isPresent): Pull {
       const message = readContainerAnnotation(pod, container, "pull-error");
       const { image = "", imagePullPolicy } = container;
-      if (!message && !MISSING.test(image)) return base.pull(pod, container, isHeld);
+      if (!message && !MISSING.test(image)) return base.pull(pod, container, isPresent);
       return imagePullPolicy === "Never"
         ? neverPulled(image)
         : { ok: false, message: message ?? missingImageError(image) };

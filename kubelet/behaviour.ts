@@ -35,7 +35,7 @@ export interface Behaviour {
   /** `isPresent` is true if the node already has the image. */
   pull(pod: Pod, container: ContainerSpec, isPresent: boolean): Pull;
   /** Predicts how the container will run. Called once, when it starts. */
-  course(pod: Pod, container: ContainerSpec, role: ContainerRuntime["role"]): ContainerPrediction;
+  predict(pod: Pod, container: ContainerSpec, role: ContainerRuntime["role"]): ContainerPrediction;
   /**
    * How the container ends by itself. Undefined if it runs until it is stopped; an init container ends after its usual
    * time.
@@ -132,23 +132,25 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
         message: what === "tag" ? describeMissingTag(fullName(reference)) : noRepository(fullName(reference)),
       };
     },
-    course(pod, container, role) {
+    predict(pod, container, role) {
       if (images !== "any")
         return predictContainer(container, role, isBatchPod(pod), read(container.image ?? "").facts);
-      const course = predictContainer(container, role, isBatchPod(pod), undefined);
+      const prediction = predictContainer(container, role, isBatchPod(pod), undefined);
       // the image's own command can be a shell, which ends at once without input; here every image keeps running
-      return course.run || container.command?.length || container.args?.length ? course : { ...course, outlives: true };
+      return prediction.run || container.command?.length || container.args?.length
+        ? prediction
+        : { ...prediction, outlivesProgram: true };
     },
-    run: (_, { prediction: course }) => course?.run,
-    failing(pod, { spec, prediction: course }, type) {
+    run: (_, { prediction }) => prediction?.run,
+    failing(pod, { spec, prediction }, type) {
       const probe = spec[PROBES[type]];
       const error = probe && portNameError(spec, probe);
       if (error) return { from: 0, until: Number.POSITIVE_INFINITY, error };
-      return probe && isRefused(pod, spec, probe, course?.ports)
+      return probe && isRefused(pod, spec, probe, prediction?.ports)
         ? { from: 0, until: Number.POSITIVE_INFINITY, isRefused: true }
         : undefined;
     },
     // A container that is stopped early must not count as succeeded.
-    stopCode: (_, { prediction: course }) => course?.stopCode ?? KILLED,
+    stopCode: (_, { prediction }) => prediction?.stopCode ?? KILLED,
   };
 }

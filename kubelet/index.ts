@@ -76,10 +76,10 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       const { release = NEWEST, leaseRenewMs = 10_000, reach } = options;
       const nodes = runNodes(ctx, { network, release, leaseRenewMs, reach });
       const pressure = runPressure(ctx);
-      const conditions = restoreConditions(ctx, pressure.isPressed);
+      const conditions = restoreConditions(ctx, pressure.hasMemoryPressure);
       const gpus = lacks(release, "DynamicResourceAllocation") ? undefined : runGPUDriver(ctx);
       const pods = runPods(ctx, {
-        evicts: pressure.evicts,
+        onEviction: pressure.onEviction,
         network,
         pace: options.pace ?? "brisk",
         behaviourOn: behaviour ? () => behaviour : behaviours(options.images ?? "known"),

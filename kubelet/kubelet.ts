@@ -39,7 +39,7 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "inside"> {
   readonly network: AddressAllocator;
   readonly shortestStopMs: number;
   /** Called when a node evicts a pod for lack of memory. */
-  evicts(node: string): void;
+  onEviction(node: string): void;
   /** The API server is in another process, so the informer of pods can lag behind that of nodes. */
   readonly isRemote?: boolean;
   readonly terminations?: TerminationCounts | undefined;
@@ -72,13 +72,13 @@ function cachesOf({ informers }: ControllerContext) {
 type KubeletCaches = ReturnType<typeof cachesOf>;
 
 function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: KubeletCaches, options: NodePodsOptions) {
-  const { network, pace, shortestStopMs, evicts, inside } = options;
+  const { network, pace, shortestStopMs, onEviction, inside } = options;
   const now = (): number => ctx.clock.now();
   const history = pace === "real" ? new ConfigHistory(now) : undefined;
   const clients = createNodeClients(ctx);
   const behaviourOn = (node: string): Behaviour => options.behaviourOn(nodes.get("", node));
   const wake = (key: string): void => workers.update(key);
-  const tell = (pod: Pod, events: readonly PodEvent[]): void => {
+  const recordEvents = (pod: Pod, events: readonly PodEvent[]): void => {
     if (events.length === 0) return;
     const involved = pod.kind ? pod : { apiVersion: "v1", kind: "Pod", ...pod };
     const { recorder } = clients.of(pod.spec.nodeName ?? "");
@@ -100,10 +100,10 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
       if (runtime.mounted) volumes.setUp(pod);
       if (runtime.startTime) resizing.recover(pod, runtime);
     },
-    moved: ({ namespace, name }) => wake(`${namespace}/${name}`),
-    tell({ namespace, name, uid }, events) {
+    onChange: ({ namespace, name }) => wake(`${namespace}/${name}`),
+    recordEvents({ namespace, name, uid }, events) {
       const pod = pods.get(namespace, name);
-      if (pod?.metadata.uid === uid) tell(pod, events);
+      if (pod?.metadata.uid === uid) recordEvents(pod, events);
     },
   });
   const volumes = createVolumeManager(ctx, {
@@ -166,7 +166,19 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
     devices: {
       faultOf: (pod) => validateResourceClaims(pod, (name) => deviceClaims.get(pod.metadata.namespace ?? "", name)),
     },
-    ...{ pace, shortestStopMs, behaviourOn, tell, evicts, images, volumes, runtimes, statuses, allocations, resizing },
+    ...{
+      pace,
+      shortestStopMs,
+      behaviourOn,
+      recordEvents,
+      onEviction,
+      images,
+      volumes,
+      runtimes,
+      statuses,
+      allocations,
+      resizing,
+    },
   });
   return { clients, history, images, runtimes, volumes, allocations, resizing, workers, retryResizes };
 }

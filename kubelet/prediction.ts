@@ -23,7 +23,7 @@ export interface ContainerPrediction {
   /** Exit code after SIGTERM. */
   readonly stopCode: number;
   /** It ignores SIGTERM, and is killed after its grace period. */
-  readonly isDeaf?: true;
+  readonly ignoresSigterm?: true;
   /** The user that its image sets. */
   readonly user?: number | string;
   /** The only ports on which it listens. */
@@ -31,7 +31,7 @@ export interface ContainerPrediction {
   /** Why the runtime cannot start it. */
   readonly fault?: string;
   /** The container keeps running after its program has ended. */
-  readonly outlives?: true;
+  readonly outlivesProgram?: true;
 }
 
 /** Exit code after SIGKILL. */
@@ -39,7 +39,7 @@ export const KILLED = 137;
 export const FOREVER: ContainerEnding = { exitCode: 0, seconds: Number.POSITIVE_INFINITY };
 const SUCCESS: ContainerEnding = { exitCode: 0, seconds: 0 };
 /** The kernel delivers SIGTERM to process 1 only where it has a handler: shells, `sleep` and `tail` have none. */
-const IGNORES_SIGTERM = { stopCode: KILLED, isDeaf: true } as const;
+const IGNORES_SIGTERM = { stopCode: KILLED, ignoresSigterm: true } as const;
 const NO_PORTS: readonly number[] = [];
 
 /** Program names such as `does-not-exist`, which simulate a missing executable. */
@@ -85,57 +85,58 @@ const isSet = ({ env, envFrom }: ContainerSpec, names: string): boolean =>
 function predictEntrypoint(
   container: ContainerSpec,
   facts: ImageFacts | undefined,
-  isWork: boolean,
+  isBatch: boolean,
 ): ContainerPrediction {
   // In a batch pod, an unknown image succeeds immediately.
-  if (!facts) return isWork ? { run: SUCCESS, stopCode: KILLED } : { stopCode: 0 };
-  if (facts.needs && !isSet(container, facts.needs)) return { run: { exitCode: 1, seconds: 0 }, stopCode: KILLED };
-  if (facts.ends === "shell")
+  if (!facts) return isBatch ? { run: SUCCESS, stopCode: KILLED } : { stopCode: 0 };
+  if (facts.requiredEnv && !isSet(container, facts.requiredEnv))
+    return { run: { exitCode: 1, seconds: 0 }, stopCode: KILLED };
+  if (facts.exitCode === "shell")
     return container.stdin || container.tty
       ? { run: FOREVER, ...IGNORES_SIGTERM }
       : { run: SUCCESS, ...IGNORES_SIGTERM };
-  if (facts.ends !== undefined) return { run: { exitCode: facts.ends, seconds: 0 }, stopCode: KILLED };
-  return { run: FOREVER, stopCode: facts.stops ?? 0 };
+  if (facts.exitCode !== undefined) return { run: { exitCode: facts.exitCode, seconds: 0 }, stopCode: KILLED };
+  return { run: FOREVER, stopCode: facts.stopCode ?? 0 };
 }
 
-function predictCommand(words: readonly string[], isWork: boolean): ContainerPrediction {
+function predictCommand(words: readonly string[], isBatch: boolean): ContainerPrediction {
   if (NO_PROGRAM.test(words[0] ?? "")) return { stopCode: KILLED, fault: notStartable(words[0] ?? "") };
   const { exitCode, seconds, unknown, isServer } = readCommand(words);
   if (isServer) return { run: FOREVER, stopCode: 0 };
   const run = { exitCode, seconds };
   if (!unknown) return isQuiet(words) ? { ports: NO_PORTS, run, ...IGNORES_SIGTERM } : { run, ...IGNORES_SIGTERM };
-  return isWork ? { run, stopCode: KILLED } : { stopCode: 0 };
+  return isBatch ? { run, stopCode: KILLED } : { stopCode: 0 };
 }
 
 /** Predicts a container's behaviour. `facts` is its entry in the image table, if it has one. */
 export function predictContainer(
   container: ContainerSpec,
   role: ContainerRuntime["role"],
-  isWork: boolean,
+  isBatch: boolean,
   facts: ImageFacts | undefined,
 ): ContainerPrediction {
   const { command = [], args = [] } = container;
   const usesEntrypoint =
-    command.length === 0 && (args.length === 0 || facts?.program === true || args[0].startsWith("-"));
-  const isMain = role === "main" && isWork;
+    command.length === 0 && (args.length === 0 || facts?.hasEntrypoint === true || args[0].startsWith("-"));
+  const isMain = role === "main" && isBatch;
   const words = [...command, ...args];
   const isInteractiveShell = (container.stdin || container.tty) && isShell(words);
-  const course = usesEntrypoint
+  const prediction = usesEntrypoint
     ? predictEntrypoint(container, facts, isMain)
     : isInteractiveShell
       ? { run: FOREVER, ...IGNORES_SIGTERM }
       : predictCommand(words, isMain);
-  if (!facts) return course;
+  if (!facts) return prediction;
   const isPlain = usesEntrypoint && args.length === 0 && hasDefaultConfig(container);
   // The spread stays last: properties after a spread give each object a V8 hidden class of its own, and every container
   // keeps one of these.
-  return { user: facts.user ?? 0, ...(isPlain && facts.ports ? { ports: facts.ports } : {}), ...course };
+  return { user: facts.user ?? 0, ...(isPlain && facts.ports ? { ports: facts.ports } : {}), ...prediction };
 }
 
 /** The prediction for a placeholder, whose command does not run. Keeps the image's user and ports. */
-export const predictPlaceholder = (known: ContainerPrediction | undefined, isWork: boolean): ContainerPrediction => ({
+export const predictPlaceholder = (known: ContainerPrediction | undefined, isBatch: boolean): ContainerPrediction => ({
   user: known?.user,
   ports: known?.ports,
-  run: isWork ? SUCCESS : undefined,
-  stopCode: isWork ? KILLED : 0,
+  run: isBatch ? SUCCESS : undefined,
+  stopCode: isBatch ? KILLED : 0,
 });

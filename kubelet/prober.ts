@@ -22,11 +22,15 @@ import { endContainer } from "./runtime-manager/stopping.js";
 /** The parts of a pod's view that probes need. */
 type ProbedPod = Pick<PodView, "pod" | "runtime" | "now" | "behaviour" | "pace" | "runner">;
 
-const WORD = { startup: "Startup", readiness: "Readiness", liveness: "Liveness" } as const;
+const PROBE_NAME = { startup: "Startup", readiness: "Readiness", liveness: "Liveness" } as const;
 const TYPES = Object.keys(PROBES) as ProbeType[];
 
 /** When an annotation or the image makes the probe fail, in seconds after the container's start. */
-function spanOf({ pod, behaviour }: ProbedPod, c: ContainerRuntime, type: ProbeType): ProbeFailureWindow | undefined {
+function failureWindowOf(
+  { pod, behaviour }: ProbedPod,
+  c: ContainerRuntime,
+  type: ProbeType,
+): ProbeFailureWindow | undefined {
   return c.spec[PROBES[type]] && c.role !== "init" ? behaviour.failing(pod, c, type) : undefined;
 }
 
@@ -38,7 +42,7 @@ const answers = ({ runtime, runner }: ProbedPod, c: ContainerRuntime, type: Prob
 
 /** Whether the probe runs in rounds. Other probes always pass. */
 export const isProbed = (view: ProbedPod, c: ContainerRuntime, type: ProbeType): boolean =>
-  spanOf(view, c, type) !== undefined || answers(view, c, type);
+  failureWindowOf(view, c, type) !== undefined || answers(view, c, type);
 
 /**
  * Whether the probe runs now: the startup probe until it has passed, the others after that. Source: prober/worker.go
@@ -64,9 +68,9 @@ function outputOf(
  * The kubelet's message when a failed probe ends a container. Source: kuberuntime_manager.go computePodActions,
  * computeInitContainerActions.
  */
-function verdict(c: ContainerRuntime, type: ProbeType, isAgain: boolean): string {
+function killMessage(c: ContainerRuntime, type: ProbeType, willRestart: boolean): string {
   if (c.role === "sidecar") return `Init container ${c.spec.name} failed ${type} probe`;
-  return `Container ${c.spec.name} failed ${type} probe${isAgain ? ", will be restarted" : ""}`;
+  return `Container ${c.spec.name} failed ${type} probe${willRestart ? ", will be restarted" : ""}`;
 }
 
 /** The next probe of any container of the pod; undefined if none is due. */
@@ -83,10 +87,10 @@ export function nextProbe(view: ProbedPod, types = TYPES): Interrupt | undefined
 }
 
 function roundOf(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Interrupt | undefined {
-  const span = spanOf(view, c, type);
+  const span = failureWindowOf(view, c, type);
   // a readiness probe that passes from now on needs no more rounds
-  if (span) return type === "readiness" && c.ready ? undefined : toldRound(view, c, type, span);
-  return answers(view, c, type) ? askedRound(view, c, type) : undefined;
+  if (span) return type === "readiness" && c.ready ? undefined : simulatedRound(view, c, type, span);
+  return answers(view, c, type) ? realRound(view, c, type) : undefined;
 }
 
 interface ProbeSchedule {
@@ -115,7 +119,7 @@ const nextRound = ({ first, period }: ProbeSchedule, at: number): number =>
 const wholeSeconds = (ms: number): number => Math.floor(ms / 1000) * 1000;
 
 /** The next round of a probe that an annotation makes fail; the first is when the failure begins. */
-function toldRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, span: ProbeFailureWindow): Interrupt {
+function simulatedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, span: ProbeFailureWindow): Interrupt {
   const rounds = roundsOf(c, type);
   const { probe, start, first, period } = rounds;
   c.probes ??= {};
@@ -124,20 +128,20 @@ function toldRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, span: 
     successes: 0,
     failures: 0,
   };
-  const memory = c.probes[type];
-  const at = first + memory.round * period;
+  const probeState = c.probes[type];
+  const at = first + probeState.round * period;
   const fails = at >= start + span.from * 1000 && at < start + span.until * 1000;
   return {
     at,
     // nothing comes of it but an Event
-    ...(span.error && memory.round > 0 ? { isRoutine: true } : {}),
+    ...(span.error && probeState.round > 0 ? { isRoutine: true } : {}),
     apply() {
-      memory.round++;
-      if (span.error) return judge(view, c, type, { result: "errored", output: span.error });
+      probeState.round++;
+      if (span.error) return applyResult(view, c, type, { result: "errored", output: span.error });
       const answer: ProbeResult = fails
         ? { result: "failed", output: outputOf(view, c, probe, type, span.isRefused) }
         : { result: "passed", output: "" };
-      return judge(view, c, type, answer);
+      return applyResult(view, c, type, answer);
     },
   };
 }
@@ -146,16 +150,17 @@ function toldRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, span: 
  * With a longer initial delay, the pod is meant to stay unready. Kubernetes' own e2e tests do so with half a minute
  * more than their PodStartTimeout.
  */
-const LONGEST_START_SECONDS = 300;
+const MAX_SKIPPED_DELAY_SECONDS = 300;
 
 /** Whether the initial delay holds at any pace, and not only at pace `real`. */
-export const isHeldBack = ({ initialDelaySeconds = 0 }: Probe): boolean => initialDelaySeconds > LONGEST_START_SECONDS;
+export const isHeldBack = ({ initialDelaySeconds = 0 }: Probe): boolean =>
+  initialDelaySeconds > MAX_SKIPPED_DELAY_SECONDS;
 
 /** How soon after the start the first probe runs at faster paces. A failure of this early probe does not count. */
 const EARLY = { brisk: 250, real: 0 };
 
 /** The next round of a probe that the container's program answers. */
-function askedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Interrupt | undefined {
+function realRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Interrupt | undefined {
   const { runtime, runner, pace } = view;
   const rounds = roundsOf(c, type);
   const { probe, start, first, period } = rounds;
@@ -167,21 +172,21 @@ function askedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Inte
     successes: 0,
     failures: 0,
   };
-  const memory = c.probes[type];
-  const { answer, round } = memory;
+  const probeState = c.probes[type];
+  const { answer, round } = probeState;
   if (answer === "open") return undefined;
   if (!answer) {
     return {
       at: round < 0 ? start + atPace(EARLY, pace) : first + round * period,
       isRoutine: type === "liveness" || c.ready,
       apply() {
-        memory.answer = "open";
+        probeState.answer = "open";
         runner?.probe(
           runtime,
           c,
           probe,
-          (heard) => {
-            memory.answer = heard;
+          (result) => {
+            probeState.answer = result;
           },
           type,
         );
@@ -192,47 +197,49 @@ function askedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Inte
   return {
     at: view.now,
     apply() {
-      delete memory.answer;
-      memory.round = Math.max(round + 1, nextRound(rounds, wholeSeconds(view.now)));
-      return round < 0 && answer.result !== "passed" ? { events: [], silent: true } : judge(view, c, type, answer);
+      delete probeState.answer;
+      probeState.round = Math.max(round + 1, nextRound(rounds, wholeSeconds(view.now)));
+      return round < 0 && answer.result !== "passed"
+        ? { events: [], silent: true }
+        : applyResult(view, c, type, answer);
     },
   };
 }
 
 /** Applies the result of a probe to the container. Sources: prober/prober.go probe, prober/worker.go doProbe. */
-function judge(
+function applyResult(
   view: ProbedPod,
   c: ContainerRuntime,
   type: ProbeType,
   { result, output }: ProbeResult,
 ): ReturnType<Interrupt["apply"]> {
   const probe = c.spec[PROBES[type]] as Probe;
-  const memory = c.probes?.[type] as ProbeState;
+  const probeState = c.probes?.[type] as ProbeState;
   if (result === "errored")
     return {
-      events: [unhealthy(c, `${WORD[type]} probe errored and resulted in unknown state`, output)],
+      events: [unhealthy(c, `${PROBE_NAME[type]} probe errored and resulted in unknown state`, output)],
       silent: true,
     };
   if (result !== "failed") {
-    const events = result === "warned" ? [createProbeWarningEvent(c, WORD[type], output)] : [];
-    memory.failures = 0;
-    const isNews = type === "startup" || (type === "readiness" && !c.ready);
-    if (++memory.successes < (probe.successThreshold ?? 1) || !isNews) return { events, silent: true };
+    const events = result === "warned" ? [createProbeWarningEvent(c, PROBE_NAME[type], output)] : [];
+    probeState.failures = 0;
+    const changesState = type === "startup" || (type === "readiness" && !c.ready);
+    if (++probeState.successes < (probe.successThreshold ?? 1) || !changesState) return { events, silent: true };
     if (type === "startup") c.started = true;
     else c.ready = true;
     return { events };
   }
-  memory.successes = 0;
-  const events: PodEvent[] = [unhealthy(c, `${WORD[type]} probe failed`, output)];
-  if (++memory.failures < (probe.failureThreshold ?? 3)) return { events, silent: true };
+  probeState.successes = 0;
+  const events: PodEvent[] = [unhealthy(c, `${PROBE_NAME[type]} probe failed`, output)];
+  if (++probeState.failures < (probe.failureThreshold ?? 3)) return { events, silent: true };
   if (type === "readiness") {
     if (!c.ready) return { events, silent: true };
     c.ready = false;
     return { events };
   }
-  const isAgain = (view.pod.spec?.restartPolicy ?? "Always") !== "Never" || c.role === "sidecar";
-  events.push(killing(c, verdict(c, type, isAgain)));
-  if (isAgain) c.forceRestart = true;
+  const willRestart = (view.pod.spec?.restartPolicy ?? "Always") !== "Never" || c.role === "sidecar";
+  events.push(killing(c, killMessage(c, type, willRestart)));
+  if (willRestart) c.forceRestart = true;
   if (c.program?.runsCommand && c.program.isRunning) {
     const seconds = probe.terminationGracePeriodSeconds ?? view.pod.spec?.terminationGracePeriodSeconds ?? 30;
     view.runner?.stop(view.runtime, [c], milliseconds(seconds));

@@ -70,7 +70,7 @@ export class StoredEntry implements KeyValue {
   /** The location of the bytes, if they are in a pack. */
   get packed(): PackLocation | undefined {
     const pack = this.#pack;
-    return pack && { pack, place: this.#index };
+    return pack && { pack, index: this.#index };
   }
 
   get #pack(): EntryBytes | undefined {
@@ -120,7 +120,7 @@ export class StoredEntry implements KeyValue {
   }
 
   /** Uses the bytes in a pack from now on. */
-  moveTo({ pack, place: index }: PackLocation): void {
+  moveTo({ pack, index }: PackLocation): void {
     this.#bytes = pack;
     this.#index = index;
   }
@@ -129,7 +129,7 @@ export class StoredEntry implements KeyValue {
 /** The location of an entry's bytes. */
 export interface PackLocation {
   readonly pack: EntryBytes;
-  readonly place: number;
+  readonly index: number;
 }
 
 export const entrySize = (entry: KeyValue | undefined): number =>

@@ -1,6 +1,6 @@
 import { compareKeys, resourcePrefix } from "./keys.js";
+import { LazyKeyRange } from "./large/lazy-key-range.js";
 import { PackedLeaf } from "./large/packed-leaf.js";
-import { LazyKeyRange } from "./lazy-key-range.js";
 import { type KeySlot, SortedLeaves } from "./leaves.js";
 import type { KeyValue } from "./store.js";
 

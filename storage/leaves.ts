@@ -1,5 +1,6 @@
 /** Keeps the live keys sorted, in leaves of a few hundred, so that inserts and counts are cheap. */
 import { compareKeys, prefixEnd } from "./keys.js";
+import { LazyKeyRange } from "./large/lazy-key-range.js";
 import {
   asPackedEntry,
   buildPackedLeaves,
@@ -7,7 +8,6 @@ import {
   type PackedEntry,
   PackedLeaf,
 } from "./large/packed-leaf.js";
-import { LazyKeyRange } from "./lazy-key-range.js";
 import type { KeyValue } from "./store.js";
 
 /**

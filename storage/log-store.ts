@@ -1,8 +1,8 @@
 import { decideBatch } from "./batch.js";
 import { isShrinkableEntry, StoredEntry } from "./entry.js";
-import { EntryShrinker } from "./entry-shrinker.js";
 import { StorageError } from "./errors.js";
 import { KeyIndex } from "./key-index.js";
+import { EntryShrinker } from "./large/entry-shrinker.js";
 import { Packer } from "./large/pack.js";
 import { noSpaceError, rejectCreates } from "./reserve.js";
 import type { RevisionLog } from "./revision-log.js";
@@ -206,7 +206,7 @@ export class LogStore implements OpenedStore {
         if (isFull && !this.#isDiskFull) {
           this.#isDiskFull = true;
           // Release the reserve and retry. That makes room for updates and deletions.
-          if (reserve?.spend()) {
+          if (reserve?.release()) {
             this.#queue.requeue(writes);
             this.#isRetry = true;
             return;
@@ -236,7 +236,7 @@ export class LogStore implements OpenedStore {
         if (type === "delete" || seldomRead) this.#parsedToDrop.push(entry);
         if (type === "put" && seldomRead) this.#packer.add(entry);
       }
-      this.#shrinker.take(events, () => this.#keys.unpackedEntries());
+      this.#shrinker.onCommit(events, () => this.#keys.unpackedEntries());
     }
     for (let i = 0; i < writes.length; i++) {
       const result = outcomes[i];

@@ -11,7 +11,7 @@ export interface DiskReserve {
   /** Whether an error means that the disk is full. */
   isFull(error: unknown): boolean;
   /** Releases the space. Returns false if it was released before. */
-  spend(): boolean;
+  release(): boolean;
   /** Reserves the space again when the disk has enough room. Returns whether it has. */
   refill(): boolean;
 }

@@ -1,5 +1,5 @@
 import type { StorageError } from "./errors.js";
-import type { LazyKeyRange } from "./lazy-key-range.js";
+import type { LazyKeyRange } from "./large/lazy-key-range.js";
 import type { DiskReserve } from "./reserve.js";
 import type { KeyValue, StoreEvent } from "./store.js";
 

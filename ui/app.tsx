@@ -4,8 +4,8 @@ import type { Actions } from "./actions.js";
 import type { PageApi } from "./api.js";
 import type { Kit } from "./class/state.js";
 import { hasKit } from "./class/tokens.js";
-import { type FilmListener, follow, whileVisible } from "./follow.js";
-import { Film } from "./history/history.js";
+import { follow, type HistoryListener, whileVisible } from "./follow.js";
+import { ClusterHistory } from "./history/history.js";
 import { createPlayer } from "./history/player.js";
 import { appendReasons, recordedAt } from "./history/wait-reasons.js";
 import { detailsOf } from "./inspect.js";
@@ -15,7 +15,7 @@ import { initialLanguage, presetOf, saveLanguage } from "./language.js";
 import { followLog } from "./log.js";
 import { loadView, saveView } from "./saved-view.js";
 import { type DnsLookup, namespaceFilter, type PageState } from "./state.js";
-import { wordsFor } from "./texts/index.js";
+import { textsFor } from "./texts/index.js";
 import { throttle } from "./throttle.js";
 import { Notice } from "./views/notice.js";
 import { Page } from "./views/page.js";
@@ -30,14 +30,14 @@ function initialState(token: string): PageState {
   const { namespace, selected } = loadView(token);
   return {
     ...applyLanguage(initialLanguage()),
-    film: new Film({ at: Date.now(), scene: [], changes: [] }),
+    history: new ClusterHistory({ at: Date.now(), scene: [], changes: [] }),
     isLive: true,
     moment: undefined,
     namespace,
     details: selected ? { key: selected } : undefined,
     isPlaying: false,
     speed: 1,
-    told: [],
+    reasonLog: [],
     asked: undefined,
     lab: undefined,
     terminals: FIRST_TAB,
@@ -59,7 +59,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     requestAnimationFrame(() => {
       isDrawScheduled = false;
       const focused = document.activeElement as HTMLElement | null;
-      render(isRefused ? <Notice text={state.words.noToken} /> : <Page state={state} actions={actions} />, root);
+      render(isRefused ? <Notice text={state.texts.noToken} /> : <Page state={state} actions={actions} />, root);
       // an element that was moved loses the focus
       if (focused?.isConnected && focused !== document.activeElement) focused.focus({ preventScroll: true });
     });
@@ -79,16 +79,18 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     draw();
   }
 
-  const waits = createWaitPoller(server, (told) => {
-    const { film } = state;
-    set({ told: appendReasons(state.told, { at: film.changes.at(-1)?.at ?? film.begins, waits: told }) });
+  const waits = createWaitPoller(server, (reasonLog) => {
+    const { history } = state;
+    set({
+      reasonLog: appendReasons(state.reasonLog, { at: history.changes.at(-1)?.at ?? history.begins, waits: reasonLog }),
+    });
   });
   const refreshReasons = (): void => {
-    if (state.moment === undefined) waits(state.film.now, namespaceFilter(state), state.words);
+    if (state.moment === undefined) waits(state.history.now, namespaceFilter(state), state.texts);
   };
   async function inspect(key: string): Promise<void> {
     // without an answer, the old details stay
-    const details = await detailsOf(server, key, state.words).catch(() => undefined);
+    const details = await detailsOf(server, key, state.texts).catch(() => undefined);
     if (details && state.details?.key === key && JSON.stringify(details) !== JSON.stringify(state.details))
       set({ details });
   }
@@ -99,7 +101,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   }
   // reasons contain remaining times, which change
   const timer = setInterval(() => {
-    if (!document.hidden && (recordedAt(state.told).size > 0 || state.details)) refresh();
+    if (!document.hidden && (recordedAt(state.reasonLog).size > 0 || state.details)) refresh();
   }, REFRESH_MS);
   signal.addEventListener("abort", () => clearInterval(timer));
 
@@ -155,11 +157,11 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
       actions.choose(undefined);
   });
 
-  const listener: FilmListener = {
-    begin(film) {
+  const listener: HistoryListener = {
+    begin(history) {
       isRefused = false;
       const { moment } = state;
-      set({ film, isLive: true, moment: moment !== undefined && moment >= film.begins ? moment : undefined });
+      set({ history, isLive: true, moment: moment !== undefined && moment >= history.begins ? moment : undefined });
       refresh();
     },
     changed() {
@@ -182,8 +184,8 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
 }
 
 /** The texts for a language. Also sets the page's language for screen readers. */
-function applyLanguage(language: string): Pick<PageState, "language" | "words"> {
-  const words = wordsFor(language);
-  document.documentElement.lang = words.language;
-  return { language, words };
+function applyLanguage(language: string): Pick<PageState, "language" | "texts"> {
+  const texts = textsFor(language);
+  document.documentElement.lang = texts.language;
+  return { language, texts };
 }

@@ -1,11 +1,11 @@
 /** Streams the cluster's changes, and reconnects when the connection is lost. */
 
 import { type PageApi, PageRequestError } from "./api.js";
-import { Film, type FilmChange, type FilmStart } from "./history/history.js";
+import { ClusterHistory, type HistoryChange, type HistoryStart } from "./history/history.js";
 
-export interface FilmListener {
+export interface HistoryListener {
   /** Called with a new history after each connection. */
-  begin(film: Film): void;
+  begin(history: ClusterHistory): void;
   changed(): void;
   lost(): void;
   /** The token is invalid. */
@@ -31,17 +31,17 @@ export function whileVisible(begin: (visible: AbortSignal) => void, signal: Abor
   restart();
 }
 
-export async function follow(server: PageApi, signal: AbortSignal, listener: FilmListener): Promise<void> {
+export async function follow(server: PageApi, signal: AbortSignal, listener: HistoryListener): Promise<void> {
   while (!signal.aborted) {
     try {
-      let film: Film | undefined;
+      let history: ClusterHistory | undefined;
       for await (const line of server.lines("/film", signal)) {
-        if (film) {
-          film.add(JSON.parse(line) as FilmChange[]);
+        if (history) {
+          history.add(JSON.parse(line) as HistoryChange[]);
           listener.changed();
         } else {
-          film = new Film(JSON.parse(line) as FilmStart);
-          listener.begin(film);
+          history = new ClusterHistory(JSON.parse(line) as HistoryStart);
+          listener.begin(history);
         }
       }
     } catch (error) {

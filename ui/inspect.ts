@@ -4,7 +4,7 @@ import { type PageApi, PageRequestError } from "./api.js";
 import { type Explained, summarizeFindings, summarizeReasons } from "./model/reasons.js";
 import { pathOf, whyPath } from "./paths.js";
 import type { Details, PodContainer } from "./state.js";
-import type { Words } from "./texts/index.js";
+import type { Texts } from "./texts/index.js";
 
 /** Managed fields, which `kubectl get --output yaml` leaves out, too. */
 const MANAGED_FIELDS = /^ {2}managedFields:\n(?: {2}[- ].*\n)+/m;
@@ -33,21 +33,21 @@ const containersOf = ({ spec }: PodAnswer): readonly PodContainer[] =>
     ports: ports.map(({ containerPort, protocol = "TCP" }) => `${containerPort}/${protocol}`),
   }));
 
-export async function detailsOf(server: PageApi, key: string, words: Words): Promise<Details> {
+export async function detailsOf(server: PageApi, key: string, texts: Texts): Promise<Details> {
   const path = pathOf(key);
   // an object that does not exist yet may also wait for something
   const [why, yaml, pod] = await Promise.all([
-    unlessRejected(server.ask<Explained>(whyPath(key, words.language))),
+    unlessRejected(server.ask<Explained>(whyPath(key, texts.language))),
     path && unlessRejected(server.text(path, "application/yaml")),
     path && key.startsWith("Pod/") ? unlessRejected(server.ask<PodAnswer>(path)) : undefined,
   ]);
   return {
     key,
-    ...(why ? { why: summarizeReasons(why, words) || why.text, isAtRest: why.reasons.length === 0 } : {}),
+    ...(why ? { why: summarizeReasons(why, texts) || why.text, isSettled: why.reasons.length === 0 } : {}),
     ...(why?.findings ? { findings: summarizeFindings(why) } : {}),
     ...(why?.skipped ? { skipped: why.skipped } : {}),
     ...(yaml ? { yaml: yaml.replace(MANAGED_FIELDS, "") } : {}),
     ...(pod ? { containers: containersOf(pod) } : {}),
-    ...(why || yaml ? {} : { gone: words.gone }),
+    ...(why || yaml ? {} : { gone: texts.gone }),
   };
 }

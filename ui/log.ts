@@ -15,11 +15,11 @@ export interface LogRequest {
   /** Undefined for a pod with one container. */
   readonly container: string | undefined;
   /** Called with the last lines, or with the reason why there are none. */
-  hear(lines: readonly string[]): void;
+  onLines(lines: readonly string[]): void;
 }
 
 /** Returns a function that stops it. A log ends with its container. */
-export function followLog(server: PageApi, { pod, container, hear }: LogRequest): () => void {
+export function followLog(server: PageApi, { pod, container, onLines }: LogRequest): () => void {
   const end = new AbortController();
   const query = new URLSearchParams({
     follow: "true",
@@ -31,7 +31,7 @@ export function followLog(server: PageApi, { pod, container, hear }: LogRequest)
     let isDue = false;
     const flush = (): void => {
       isDue = false;
-      if (!end.signal.aborted) hear(lines);
+      if (!end.signal.aborted) onLines(lines);
     };
     try {
       for await (const line of server.lines(`${pathOf(pod)}/log?${query}`, visible)) {
@@ -42,7 +42,7 @@ export function followLog(server: PageApi, { pod, container, hear }: LogRequest)
         isDue = true;
       }
     } catch (error) {
-      if (!visible.aborted) hear([(error as Error).message]);
+      if (!visible.aborted) onLines([(error as Error).message]);
     }
   }
   whileVisible((visible) => void read(visible), end.signal);

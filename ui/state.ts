@@ -1,10 +1,10 @@
 /** The state of the page: data from the server, and the user's choices. */
 import type { Kit } from "./class/state.js";
-import type { Film, Scene } from "./history/history.js";
+import type { ClusterHistory, ClusterSnapshot } from "./history/history.js";
 import type { RecordedReasons } from "./history/wait-reasons.js";
 import type { LabState } from "./lab/state.js";
 import type { TerminalTabs } from "./lab/terminals.js";
-import type { Words } from "./texts/index.js";
+import type { Texts } from "./texts/index.js";
 
 export interface PodContainer {
   readonly name: string;
@@ -17,7 +17,7 @@ export interface Details {
   readonly key: string;
   readonly why?: string;
   /** Whether the object is not waiting for anything. */
-  readonly isAtRest?: boolean;
+  readonly isSettled?: boolean;
   /** The findings of `mockube check`. */
   readonly findings?: readonly string[];
   /** A sentence for each command that was not really run. */
@@ -41,8 +41,8 @@ export interface DnsLookup {
 export interface PageState {
   /** A lab can have a language that the page has no translation for. */
   readonly language: string;
-  readonly words: Words;
-  readonly film: Film;
+  readonly texts: Texts;
+  readonly history: ClusterHistory;
   readonly isLive: boolean;
   /** The moment that is shown; undefined means now. */
   readonly moment: number | undefined;
@@ -53,7 +53,7 @@ export interface PageState {
   /** How many changes are played in a second. */
   readonly speed: number;
   /** What workloads and pods waited for, since the page was opened. */
-  readonly told: readonly RecordedReasons[];
+  readonly reasonLog: readonly RecordedReasons[];
   readonly asked: DnsLookup | undefined;
   /** Undefined if no lab has begun. */
   readonly lab: LabState | undefined;
@@ -63,7 +63,8 @@ export interface PageState {
 }
 
 /** The objects at the moment that is shown. */
-export const sceneOf = ({ film, moment }: PageState): Scene => (moment === undefined ? film.now : film.at(moment));
+export const snapshotOf = ({ history, moment }: PageState): ClusterSnapshot =>
+  moment === undefined ? history.now : history.at(moment);
 
 /** The namespace to show next to a name, if several namespaces are visible; undefined for the default one. */
 export const namespaceShown = (state: Pick<PageState, "namespace">, namespace: string): string | undefined =>

@@ -1,12 +1,12 @@
 /** Asks the server what workloads and pods wait for. */
 
 import type { PageApi } from "./api.js";
-import type { Scene } from "./history/history.js";
+import type { ClusterSnapshot } from "./history/history.js";
 import type { WaitReasons } from "./history/wait-reasons.js";
 import { type Explained, type WaitReason, waitReason } from "./model/reasons.js";
 import { groupsOf, waitingIn } from "./model/workloads.js";
 import { whyPath } from "./paths.js";
-import type { Words } from "./texts/index.js";
+import type { Texts } from "./texts/index.js";
 import { throttle } from "./throttle.js";
 
 /** The maximum number of objects to ask about in one round. */
@@ -20,14 +20,14 @@ const SETTLED_MS = 1500;
 export function createWaitPoller(server: PageApi, onReasons: (waits: WaitReasons) => void) {
   let known = "[]";
   let causes = new Map<string, { readonly short: string; readonly since: number }>();
-  return throttle(async (scene: Scene, isShown: (namespace: string) => boolean, words: Words) => {
+  return throttle(async (snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean, texts: Texts) => {
     const waits = new Map<string, WaitReason>();
     const before = causes;
     causes = new Map();
-    for (const key of waitingIn(groupsOf(scene, isShown)).slice(0, MAX_QUERIES)) {
-      const why = await server.ask<Explained>(whyPath(key, words.language)).catch(() => undefined);
+    for (const key of waitingIn(groupsOf(snapshot, isShown)).slice(0, MAX_QUERIES)) {
+      const why = await server.ask<Explained>(whyPath(key, texts.language)).catch(() => undefined);
       if (!why || why.reasons.length === 0) continue;
-      const reason = waitReason(why, { scene, words });
+      const reason = waitReason(why, { snapshot, texts });
       const earlier = before.get(key);
       const cause = earlier?.short === reason.short ? earlier : { short: reason.short, since: Date.now() };
       causes.set(key, cause);

@@ -16,7 +16,7 @@ import {
   solveStep,
 } from "../../labs/engine/course.js";
 import { isDone } from "../../labs/engine/done.js";
-import { builtInLabs, findLab, inLanguage, wordsAt } from "../../labs/engine/format.js";
+import { builtInLabs, findLab, inLanguage, textsAt } from "../../labs/engine/format.js";
 import { createLab } from "../../labs/engine/new.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
 import { playAll } from "../../labs/engine/play.js";
@@ -52,7 +52,7 @@ export async function sessionOf(flags: TargetFlags, command: Command): Promise<L
 async function requireStepDone(session: LabSession): Promise<void> {
   const failures = await checkStep(session);
   for (const failure of failures)
-    print(...failureText(failure, wordsAt(session.lab, session.progress), await whyOf(session, failure)));
+    print(...failureText(failure, textsAt(session.lab, session.progress), await whyOf(session, failure)));
   if (failures.length > 0) throw new UserError(phrasesFor(session.progress).notDone);
   print(...whyText(session));
 }
@@ -64,7 +64,7 @@ export async function check(session: LabSession): Promise<void> {
 
 /** Why the solution of the present step works. */
 function whyText({ lab, progress }: LabSession): readonly string[] {
-  const { why } = wordsAt(lab, progress) ?? {};
+  const { why } = textsAt(lab, progress) ?? {};
   return why ? readable(why) : [];
 }
 

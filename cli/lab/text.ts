@@ -2,10 +2,10 @@
 
 import type { CheckFailure } from "../../labs/engine/check.js";
 import { type ExamResult, minutesLeft } from "../../labs/engine/exam.js";
-import { inLanguage, type Lab, labReference, wordsAt } from "../../labs/engine/format.js";
+import { inLanguage, type Lab, labReference, textsAt } from "../../labs/engine/format.js";
 import { type LabPhrases, phrasesFor } from "../../labs/engine/phrases.js";
 import type { Progress } from "../../labs/engine/progress.js";
-import type { StepWords } from "../../labs/engine/texts.js";
+import type { StepTexts } from "../../labs/engine/texts.js";
 import { bold, cyan, dim, green, linesOf, red } from "../print.js";
 import { wrap } from "./wrap.js";
 
@@ -40,7 +40,7 @@ export const codeText = (commands: string): readonly string[] => readable(`\`\`\
 
 /** The present step. `after`: the lab that follows, for a learner who has done the last step. */
 export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly string[] {
-  const words = wordsAt(lab, progress);
+  const words = textsAt(lab, progress);
   const phrases = phrasesFor(progress);
   if (!words) {
     const { title } = inLanguage(lab, progress.language);
@@ -76,7 +76,7 @@ export function lastTaskText(lab: Lab, progress: Progress): readonly string[] {
 /** What a step still lacks, and what the cluster says about it. */
 export function failureText(
   { check, found }: CheckFailure,
-  words: StepWords | undefined,
+  words: StepTexts | undefined,
   why: string | undefined,
 ): readonly string[] {
   const [first = "", ...more] = readable(words?.missing.get(check.name) ?? check.name);

@@ -5,7 +5,7 @@ import { NODES } from "../../client/api.js";
 import type { Client } from "../../client/index.js";
 import type { Drivers, VolumeDriver } from "../../controllers/volume/driver/driver.js";
 import { DriverError } from "../../controllers/volume/driver/errors.js";
-import { NAME_FAULTS, type NameFault, type NameFaults } from "../../dns/faulty.js";
+import { NAME_FAULTS, type NameFault, type NameFaults } from "../../dns/faults.js";
 import { STOPPED } from "../../kubelet/node/status.js";
 import { checkOptionNames, invalidFault } from "../../server/faults/check.js";
 import {

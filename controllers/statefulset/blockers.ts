@@ -14,22 +14,22 @@ export const isMissing = (replica: StatefulSetReplica): replica is Extract<State
 /** An operation that has to wait. `by` is the pod that must first become available or be deleted. */
 export type Blocker =
   /** Creation of this ordinal and all higher ones is blocked. */
-  | { readonly held: "create"; readonly ordinal: number; readonly rule: "OrderedReady"; readonly by: Pod }
+  | { readonly blocks: "create"; readonly ordinal: number; readonly rule: "OrderedReady"; readonly by: Pod }
   /** The claim of the ordinal's earlier pod still exists. */
-  | { readonly held: "create"; readonly ordinal: number; readonly rule: "whenScaled" }
+  | { readonly blocks: "create"; readonly ordinal: number; readonly rule: "whenScaled" }
   /** Deletion of this pod and all lower condemned pods is blocked. */
-  | { readonly held: "scale-in"; readonly pod: Pod; readonly by: StatefulSetReplica }
+  | { readonly blocks: "scale-in"; readonly pod: Pod; readonly by: StatefulSetReplica }
   /** Neither this pod nor lower ones are updated. With a broken template, a pod can wait for itself. */
   | {
-      readonly held: "update";
+      readonly blocks: "update";
       readonly pod: Pod;
       readonly rule: "OrderedReady" | "RollingUpdate";
       readonly by: StatefulSetReplica;
     }
   /** The rule keeps these pods at another revision. */
-  | { readonly held: "update"; readonly pods: readonly Pod[]; readonly rule: "partition" | "OnDelete" }
+  | { readonly blocks: "update"; readonly pods: readonly Pod[]; readonly rule: "partition" | "OnDelete" }
   /** No operation is pending, but these pods are unavailable or still terminating. */
-  | { readonly held: "nothing"; readonly by: readonly Pod[] };
+  | { readonly blocks: "nothing"; readonly by: readonly Pod[] };
 
 export interface BlockerFacts {
   readonly set: StatefulSet;
@@ -70,13 +70,13 @@ export function blockersForReplica(facts: BlockerFacts, by: Pod, next: Pod | und
   const blockers: Blocker[] = [];
   const index = indexOf(facts.set, by);
   if (outdatedBelow(facts, index + 1) === by && !isPodTerminal(by))
-    blockers.push({ held: "update", pod: by, rule: "OrderedReady", by });
+    blockers.push({ blocks: "update", pod: by, rule: "OrderedReady", by });
   const missing = replicas.find(isMissing);
   const outdated = outdatedBelow(facts);
-  if (missing) blockers.push({ held: "create", ordinal: missing.missing, rule: "OrderedReady", by });
-  else if (next && !isTerminating(next)) blockers.push({ held: "scale-in", pod: next, by });
-  else if (outdated && outdated !== by) blockers.push({ held: "update", pod: outdated, rule: "OrderedReady", by });
-  return blockers.length > 0 ? blockers : [{ held: "nothing", by: [by] }];
+  if (missing) blockers.push({ blocks: "create", ordinal: missing.missing, rule: "OrderedReady", by });
+  else if (next && !isTerminating(next)) blockers.push({ blocks: "scale-in", pod: next, by });
+  else if (outdated && outdated !== by) blockers.push({ blocks: "update", pod: outdated, rule: "OrderedReady", by });
+  return blockers.length > 0 ? blockers : [{ blocks: "nothing", by: [by] }];
 }
 
 /** The blockers of an OrderedReady scale-down that waits for `by`. `pod` is the next pod to delete, if any. */
@@ -85,10 +85,10 @@ export function blockersForScaleDown(
   by: StatefulSetReplica,
   pod: Pod | undefined,
 ): readonly Blocker[] {
-  if (pod) return [{ held: "scale-in", pod, by }];
+  if (pod) return [{ blocks: "scale-in", pod, by }];
   const outdated = outdatedBelow(facts);
-  if (outdated) return [{ held: "update", pod: outdated, rule: "OrderedReady", by }];
-  return isMissing(by) ? NO_BLOCKERS : [{ held: "nothing", by: [by] }];
+  if (outdated) return [{ blocks: "update", pod: outdated, rule: "OrderedReady", by }];
+  return isMissing(by) ? NO_BLOCKERS : [{ blocks: "nothing", by: [by] }];
 }
 
 /** The blockers that remain after scaling. `by` is the replica that the rolling update waits for, if any. */
@@ -100,9 +100,10 @@ export function remainingBlockers(
   const { set, replicas } = facts;
   const blockers: Blocker[] = [];
   const blockedPod = by && outdatedBelow(facts, indexOf(set, by));
-  if (blockedPod) blockers.push({ held: "update", pod: blockedPod, rule: "RollingUpdate", by });
+  if (blockedPod) blockers.push({ blocks: "update", pod: blockedPod, rule: "RollingUpdate", by });
   const kept = outdatedPods(facts).filter((pod) => isOnDelete(set) || indexOf(set, pod) < partitionOf(set));
-  if (kept.length > 0) blockers.push({ held: "update", pods: kept, rule: isOnDelete(set) ? "OnDelete" : "partition" });
+  if (kept.length > 0)
+    blockers.push({ blocks: "update", pods: kept, rule: isOnDelete(set) ? "OnDelete" : "partition" });
   const unavailable: Pod[] = [];
   for (const replica of replicas) {
     if (
@@ -114,6 +115,6 @@ export function remainingBlockers(
       unavailable.push(replica);
   }
   if (unavailable.length === 0) unavailable.push(...condemned.slice(0, MAX_NAMED_PODS));
-  if (unavailable.length > 0) blockers.push({ held: "nothing", by: unavailable });
+  if (unavailable.length > 0) blockers.push({ blocks: "nothing", by: unavailable });
   return blockers;
 }

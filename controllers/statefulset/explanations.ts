@@ -140,7 +140,7 @@ function explainPendingPods(set: StatefulSet, by: readonly Pod[], counts: Replic
 }
 
 function explainBlocker(set: StatefulSet, blocker: Blocker, counts: ReplicaCounts): DecisionStatement {
-  switch (blocker.held) {
+  switch (blocker.blocks) {
     case "create": {
       const name = podName(set, blocker.ordinal);
       if (blocker.rule === "OrderedReady") return explainBlockedPod(set, name, STATES.create, blocker.by, blocker.rule);

@@ -64,7 +64,7 @@ export interface StatefulSetPhase {
 export interface StatefulSetPlan {
   readonly phases: readonly StatefulSetPhase[];
   /** What is not done yet, and why. */
-  readonly holds: readonly Blocker[];
+  readonly blockers: readonly Blocker[];
   /** The status to write afterwards. The caller decrements `currentReplicas` if it deletes a pod for an update. */
   readonly status: ReplicaCounts;
 }
@@ -129,7 +129,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
     now,
   );
   const phases: StatefulSetPhase[] = [];
-  if (set.metadata.deletionTimestamp) return { phases, holds: NO_BLOCKERS, status };
+  if (set.metadata.deletionTimestamp) return { phases, blockers: NO_BLOCKERS, status };
 
   const members = new Map<number, Pod>();
   const condemned: Pod[] = [];
@@ -149,7 +149,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const facts: BlockerFacts = { set, update: input.update.name, replicas, isUnavailable };
   const finishPlan = (blockers: readonly Blocker[]): StatefulSetPlan => ({
     phases: phases.filter((phase) => phase.work.some((steps) => steps.length > 0)),
-    holds: blockers,
+    blockers: blockers,
     status,
   });
 
@@ -158,7 +158,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const stale: readonly Blocker[] =
     replicaPlan.stale === undefined
       ? NO_BLOCKERS
-      : [{ held: "create", ordinal: replicaPlan.stale, rule: "whenScaled" }];
+      : [{ blocks: "create", ordinal: replicaPlan.stale, rule: "whenScaled" }];
   if (replicaPlan.blocked)
     return finishPlan(
       isMissing(replicaPlan.blocked) ? stale : blockersForReplica(facts, replicaPlan.blocked, condemned[0]),
@@ -175,7 +175,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
   phases.push({ ordered, work: condemnedPlan.work });
   if (condemnedPlan.blocked)
     return finishPlan(
-      condemnedPlan.by ? blockersForScaleDown(facts, condemnedPlan.by, condemnedPlan.held) : NO_BLOCKERS,
+      condemnedPlan.by ? blockersForScaleDown(facts, condemnedPlan.by, condemnedPlan.blockedPod) : NO_BLOCKERS,
     );
 
   const { outdated, by } =
@@ -269,23 +269,23 @@ function needsClaimSync(input: PlanInput, pod: Pod): boolean {
 
 /**
  * Plans the deletion of condemned pods, highest ordinal first. An OrderedReady set deletes one at a time, and deletes
- * an unavailable pod only if it is `firstUnavailable`. In the result, the deletion of `held` waits for `by`.
+ * an unavailable pod only if it is `firstUnavailable`. In the result, the deletion of `blockedPod` waits for `by`.
  */
 function planCondemned(
   condemned: readonly Pod[],
   firstUnavailable: StatefulSetReplica | undefined,
   ordered: boolean,
   isAvailable: (pod: Pod) => boolean,
-): { work: StatefulSetStep[][]; blocked: boolean; held?: Pod; by?: StatefulSetReplica } {
+): { work: StatefulSetStep[][]; blocked: boolean; blockedPod?: Pod; by?: StatefulSetReplica } {
   const work: StatefulSetStep[][] = [];
   for (const [index, pod] of condemned.entries()) {
     if (isTerminating(pod)) {
-      if (ordered) return { work, blocked: true, held: condemned[index + 1], by: pod };
+      if (ordered) return { work, blocked: true, blockedPod: condemned[index + 1], by: pod };
       work.push([]);
       continue;
     }
     if (ordered && pod !== firstUnavailable && (!isRunningAndReady(pod) || !isAvailable(pod)))
-      return { work, blocked: true, held: pod, by: firstUnavailable };
+      return { work, blocked: true, blockedPod: pod, by: firstUnavailable };
     work.push([{ do: "delete", pod, why: "scale-in" }]);
     if (ordered) return { work, blocked: true };
   }

@@ -97,11 +97,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const members = await claimPods(set, selector);
     const now = deps.clock.now();
     const revisions = await syncRevisions(history, set, history.list(set, selector));
-    const {
-      phases,
-      holds: blockers,
-      status,
-    } = plan({
+    const { phases, blockers, status } = plan({
       set,
       pods: members,
       claim: (claimName) => claimInformer.get(namespace, claimName),

@@ -11,7 +11,7 @@ export const unknownProperty = ({ name, line }: CorefileDirective): CorefileErro
   new CorefileError(line, `unknown property '${name}'`);
 
 /** Throws if a block has the directive more than once. */
-export function once(all: readonly CorefileDirective[]): void {
+export function requireOnce(all: readonly CorefileDirective[]): void {
   if (all.length > 1) throw new CorefileError(all[1].line, "this plugin can only be used once per Server Block");
 }
 

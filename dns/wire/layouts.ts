@@ -50,7 +50,7 @@ function skipField(reader: DnsReader, field: string, end: number): void {
  * Updates have no data, and data may end after any field. Source: miekg/dns, msg.go UnpackRRWithHeader and the unpack
  * functions of its types.
  */
-export function passData(reader: DnsReader, type: number, end: number): void {
+export function skipData(reader: DnsReader, type: number, end: number): void {
   if (reader.offset === end) return;
   for (const field of layoutOf(type)) {
     skipField(reader, field, end);

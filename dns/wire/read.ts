@@ -1,4 +1,4 @@
-import { passData } from "./layouts.js";
+import { skipData } from "./layouts.js";
 import { isOption } from "./options.js";
 import { readData } from "./rdata.js";
 import { DnsReader, HEADER_SIZE, MalformedMessage } from "./reader.js";
@@ -70,7 +70,7 @@ function skipRecord(reader: DnsReader, type: number): void {
   reader.skip(length);
   const end = reader.offset;
   reader.offset = from;
-  passData(reader, type, end);
+  skipData(reader, type, end);
 }
 
 function readQuestion(reader: DnsReader): DnsQuestion {

@@ -6,30 +6,30 @@ export interface ImageFacts {
    */
   readonly versions?: string;
   /** Suffixes that follow a version without a dash. `#` stands for a number: `rc#` matches `3.13.0rc1`. */
-  readonly glued?: string;
+  readonly versionSuffixes?: string;
   /**
    * Suffixes that follow a dash, without their trailing numbers: `alpine slim` matches `1.27-alpine3.20-slim`. `0`
    * matches a bare number, such as a date. Default: the suffixes of the Kubernetes project's images.
    */
   readonly suffixes?: string;
   /** The words with which tags without a version can begin, besides `latest`. */
-  readonly words?: string;
+  readonly namedTags?: string;
   /** Tags are at least as long as the versions here: ubuntu:22.04 exists, ubuntu:22 does not. */
-  readonly whole?: true;
+  readonly needsFullVersion?: true;
   /**
    * The code with which the default command exits immediately. "shell" exits unless stdin is open. Absent for servers.
    */
-  readonly ends?: number | "shell";
+  readonly exitCode?: number | "shell";
   /**
    * The container's `args` go to the image's entrypoint. Otherwise they are a command, unless they begin with a dash.
    */
-  readonly program?: true;
+  readonly hasEntrypoint?: true;
   /** The image ends with code 1 unless one of these variables is set. */
-  readonly needs?: string;
+  readonly requiredEnv?: string;
   /** The user in the image's Dockerfile; root where absent. */
   readonly user?: number | string;
   /** The exit code after SIGTERM; 0 where absent. */
-  readonly stops?: number;
+  readonly stopCode?: number;
   /** The ports on which it listens by default. */
   readonly ports?: readonly number[];
   /** Facts that differ for tags with this word. */

@@ -1,8 +1,8 @@
 import type { ImageFacts } from "./facts.js";
 
-const SHELL = { ends: "shell" } as const;
+const SHELL = { exitCode: "shell" } as const;
 /** Tags are full versions, and the pod's arguments go to the image's program. */
-const COMPONENT = { whole: true, program: true } as const;
+const COMPONENT = { needsFullVersion: true, hasEntrypoint: true } as const;
 const E2E = "registry.k8s.io/e2e-test-images";
 const SAMPLES = "gcr.io/google-samples";
 
@@ -13,9 +13,9 @@ const SAMPLES = "gcr.io/google-samples";
 export const KUBERNETES: Readonly<Record<string, ImageFacts>> = {
   "registry.k8s.io/busybox": SHELL,
   "registry.k8s.io/coredns/coredns": { ...COMPONENT, versions: "v1.6-40", ports: [53] },
-  "registry.k8s.io/echoserver": { versions: "1.0-10", whole: true, ports: [8080, 8443] },
-  "registry.k8s.io/etcd": { versions: "2-4", whole: true, ports: [2379, 2380] },
-  "registry.k8s.io/goproxy": { versions: "0.1", program: true, ports: [8080] },
+  "registry.k8s.io/echoserver": { versions: "1.0-10", needsFullVersion: true, ports: [8080, 8443] },
+  "registry.k8s.io/etcd": { versions: "2-4", needsFullVersion: true, ports: [2379, 2380] },
+  "registry.k8s.io/goproxy": { versions: "0.1", hasEntrypoint: true, ports: [8080] },
   "registry.k8s.io/hpa-example": { ports: [80] },
   "registry.k8s.io/ingress-nginx/controller": {
     ...COMPONENT,
@@ -33,21 +33,21 @@ export const KUBERNETES: Readonly<Record<string, ImageFacts>> = {
     user: 65534,
     ports: [10250],
   },
-  "registry.k8s.io/nginx-slim": { versions: "0.1-60", whole: true, ports: [80] },
+  "registry.k8s.io/nginx-slim": { versions: "0.1-60", needsFullVersion: true, ports: [80] },
   "registry.k8s.io/pause": { ...COMPONENT, versions: "0.8 1.0 2.0 3.0-40", user: 65535 },
   [`${E2E}/agnhost`]: { ...COMPONENT, versions: "2.0-200" },
   [`${E2E}/busybox`]: { ...SHELL, versions: "1.29 1.36-60" },
-  [`${E2E}/echoserver`]: { versions: "2.0-40", whole: true, ports: [8080, 8443] },
+  [`${E2E}/echoserver`]: { versions: "2.0-40", needsFullVersion: true, ports: [8080, 8443] },
   [`${E2E}/httpd`]: { versions: "2.4", ports: [80] },
   [`${E2E}/nginx`]: { versions: "1.14-60", ports: [80] },
-  [`${E2E}/nonroot`]: { versions: "1.0-40", whole: true, user: 1234 },
+  [`${E2E}/nonroot`]: { versions: "1.0-40", needsFullVersion: true, user: 1234 },
   [`${E2E}/perl`]: { ...SHELL, versions: "5.26-60" },
   [`${SAMPLES}/gb-frontend`]: { ports: [80] },
-  [`${SAMPLES}/hello-app`]: { versions: "1.0 2.0", whole: true, ports: [8080] },
-  [`${SAMPLES}/hello-frontend`]: { versions: "1.0", whole: true },
-  [`${SAMPLES}/hello-go-gke`]: { versions: "1.0", whole: true, ports: [80] },
+  [`${SAMPLES}/hello-app`]: { versions: "1.0 2.0", needsFullVersion: true, ports: [8080] },
+  [`${SAMPLES}/hello-frontend`]: { versions: "1.0", needsFullVersion: true },
+  [`${SAMPLES}/hello-go-gke`]: { versions: "1.0", needsFullVersion: true, ports: [80] },
   [`${SAMPLES}/kubernetes-bootcamp`]: { versions: "v1", ports: [8080] },
-  [`${SAMPLES}/node-hello`]: { versions: "1.0", whole: true, ports: [8080] },
+  [`${SAMPLES}/node-hello`]: { versions: "1.0", needsFullVersion: true, ports: [8080] },
   "docker.io/jocatalin/kubernetes-bootcamp": { versions: "v1 v2", ports: [8080] },
 };
 

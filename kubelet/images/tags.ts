@@ -17,25 +17,26 @@ function isVersion(pattern: string, numbers: readonly string[], isWhole: boolean
   return parts.every((part, i) => i >= numbers.length || covers(part, numbers[i] ?? ""));
 }
 
-const has = (words: string, word: string): boolean => words.split(" ").includes(word);
+const has = (list: string, word: string): boolean => list.split(" ").includes(word);
 const withoutNumber = (word: string): string => word.replace(/[\d.]+$/, "");
 
 /** Whether the tag exists. */
 export function hasTag(
-  { versions, words = "", glued = "", suffixes = SUFFIXES, whole }: ImageFacts,
+  { versions, namedTags = "", versionSuffixes = "", suffixes = SUFFIXES, needsFullVersion }: ImageFacts,
   tag: string,
 ): boolean {
   if (versions === undefined) return true;
   const [first = "", ...others] = tag.split("-");
   if (!others.every((word) => has(suffixes, withoutNumber(word) || "0"))) return false;
   const [, v = "", version = "", rest = ""] = /^(v?)(\d+(?:\.\d+)*)(.*)$/.exec(first) ?? [];
-  if (version === "" || has(words, first)) return has(`latest ${words}`, withoutNumber(first));
-  if (rest !== "" && !has(glued, rest.replace(/\d+/, "#"))) return false;
+  if (version === "" || has(namedTags, first)) return has(`latest ${namedTags}`, withoutNumber(first));
+  if (rest !== "" && !has(versionSuffixes, rest.replace(/\d+/, "#"))) return false;
   const numbers = version.split(".");
   return versions
     .split(" ")
     .some(
       (pattern) =>
-        pattern.startsWith("v") === (v === "v") && isVersion(pattern.replace(/^v/, ""), numbers, whole === true),
+        pattern.startsWith("v") === (v === "v") &&
+        isVersion(pattern.replace(/^v/, ""), numbers, needsFullVersion === true),
     );
 }

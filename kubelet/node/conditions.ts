@@ -13,10 +13,13 @@ const STATUS_UPDATE_MS = 10_000;
  * Restores the kubelet's conditions that another client has overwritten. A real kubelet compares them every ten seconds;
  * here only a change starts a timer. Source: kubelet_node_status.go tryUpdateNodeStatus.
  */
-export function restoreConditions(ctx: ControllerContext, isPressed: (node: string) => boolean): RunningController {
+export function restoreConditions(
+  ctx: ControllerContext,
+  hasMemoryPressure: (node: string) => boolean,
+): RunningController {
   const nodes = ctx.informers.informer<Node>(NODES);
   const overwritten = (node: Node) =>
-    isStopped(node) ? [] : overwrittenConditions(node, isPressed(node.metadata.name ?? ""));
+    isStopped(node) ? [] : overwrittenConditions(node, hasMemoryPressure(node.metadata.name ?? ""));
 
   const queue = createWorkQueue(ctx, {
     name: "kubelet-conditions",

@@ -10,8 +10,8 @@ const TRANSITION_MS = 300_000;
 
 interface Pressure extends RunningController {
   /** Records that a node has evicted a pod for lack of memory. */
-  evicts(node: string): void;
-  isPressed(node: string): boolean;
+  onEviction(node: string): void;
+  hasMemoryPressure(node: string): boolean;
 }
 
 /**
@@ -23,8 +23,8 @@ export function runPressure(ctx: ControllerContext): Pressure {
   /** When the pressure of each node ends, in milliseconds. */
   const until = new Map<string, number>();
 
-  const report = async (name: string, isPressed: boolean): Promise<void> => {
-    const differs = (node: Node): boolean => isUnderPressure(node) !== isPressed;
+  const report = async (name: string, hasMemoryPressure: boolean): Promise<void> => {
+    const differs = (node: Node): boolean => isUnderPressure(node) !== hasMemoryPressure;
     let hasChanged = false;
     await clientAs(ctx.client, name)
       .resource<Node>(NODES)
@@ -33,12 +33,12 @@ export function runPressure(ctx: ControllerContext): Pressure {
         name,
         (node) => {
           hasChanged = differs(node);
-          return hasChanged ? withPressure(node, isPressed, timestamp(ctx.clock.now())) : undefined;
+          return hasChanged ? withPressure(node, hasMemoryPressure, timestamp(ctx.clock.now())) : undefined;
         },
         { subresource: "status" },
       );
     if (!hasChanged) return;
-    const reason = isPressed ? "NodeHasInsufficientMemory" : "NodeHasSufficientMemory";
+    const reason = hasMemoryPressure ? "NodeHasInsufficientMemory" : "NodeHasSufficientMemory";
     ctx.recorder("kubelet", name).event(nodeRef(name), "Normal", reason, `Node ${name} status is now: ${reason}`);
   };
 
@@ -70,14 +70,14 @@ export function runPressure(ctx: ControllerContext): Pressure {
   });
 
   return {
-    evicts(node) {
+    onEviction(node) {
       ctx
         .recorder("kubelet", node)
         .event(nodeRef(node), "Warning", "EvictionThresholdMet", "Attempting to reclaim memory");
       until.set(node, ctx.clock.now() + TRANSITION_MS);
       queue.add(node);
     },
-    isPressed: (node) => (until.get(node) ?? 0) > ctx.clock.now(),
+    hasMemoryPressure: (node) => (until.get(node) ?? 0) > ctx.clock.now(),
     stop() {
       stop();
       queue.stop();

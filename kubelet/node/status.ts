@@ -206,14 +206,14 @@ export const isUnderPressure = (node: Node): boolean => {
 type ReportedCondition = Required<Pick<NodeCondition, "type" | "status" | "reason" | "message">>;
 
 /** The conditions that a running kubelet reports, MemoryPressure first. */
-const reportedConditions = (isPressed: boolean): ReportedCondition[] =>
+const reportedConditions = (hasMemoryPressure: boolean): ReportedCondition[] =>
   HEALTHY.map(([type, status, reason, message]) =>
-    isPressed && type === "MemoryPressure" ? { type, ...UNDER_PRESSURE } : { type, status, reason, message },
+    hasMemoryPressure && type === "MemoryPressure" ? { type, ...UNDER_PRESSURE } : { type, status, reason, message },
   );
 
 /** The kubelet's conditions that the node lacks, or has with another status. */
-export const overwrittenConditions = (node: Node, isPressed: boolean): ReportedCondition[] =>
-  reportedConditions(isPressed).filter(
+export const overwrittenConditions = (node: Node, hasMemoryPressure: boolean): ReportedCondition[] =>
+  reportedConditions(hasMemoryPressure).filter(
     ({ type, status }) => node.status?.conditions?.find((c) => c.type === type)?.status !== status,
   );
 
@@ -229,8 +229,8 @@ export function withConditions(node: Node, states: readonly ReportedCondition[],
 }
 
 /** Sets the node's MemoryPressure condition. `now` is in RFC 3339 format. */
-export const withPressure = (node: Node, isPressed: boolean, now: string): Node =>
-  withConditions(node, reportedConditions(isPressed).slice(0, 1), now);
+export const withPressure = (node: Node, hasMemoryPressure: boolean, now: string): Node =>
+  withConditions(node, reportedConditions(hasMemoryPressure).slice(0, 1), now);
 
 /** Annotation of a Node: with the value "true" its kubelet does not run, and nothing happens on the node. */
 export const STOPPED = "simulate.mockube.dev/stopped";

@@ -23,19 +23,20 @@ import { endOfStage, nextStep, type PodStep, sooner } from "./next-step.js";
 import type { PodView } from "./view.js";
 import { retryNow, WaitingPods } from "./waiting.js";
 
-export interface PodWorkersOptions extends Pick<PodView, "pace" | "shortestStopMs" | "images" | "devices" | "evicts"> {
+export interface PodWorkersOptions
+  extends Pick<PodView, "pace" | "shortestStopMs" | "images" | "devices" | "onEviction"> {
   podOf(namespace: string, name: string): Pod | undefined;
   /** The pod's node; undefined if it does not exist or is stopped. */
   nodeOf(pod: Pod): Node | undefined;
   /** A client with the identity of a node's kubelet. */
   client(node: string): Pick<ResourceClient<Pod>, "delete">;
   behaviourOn(node: string): Behaviour;
-  tell(pod: Pod, events: readonly PodEvent[]): void;
+  recordEvents(pod: Pod, events: readonly PodEvent[]): void;
   readonly volumes: PodView["volumes"] & Pick<VolumeManager, "changed">;
   readonly runtimes: PodView["runtimes"] & Pick<RuntimeManager, "runner" | "of" | "find">;
   readonly statuses: StatusManager;
   readonly allocations: Pick<Allocations, "admit" | "release">;
-  readonly resizing: Pick<Resizing, "isDue" | "look" | "next">;
+  readonly resizing: Pick<Resizing, "isDue" | "sync" | "next">;
 }
 
 interface PodWorkers extends RunningController {
@@ -54,8 +55,19 @@ interface PodWorkers extends RunningController {
  * pod for its next step.
  */
 export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOptions): PodWorkers {
-  const { pace, shortestStopMs, images, volumes, devices, runtimes, statuses, allocations, resizing, evicts, tell } =
-    options;
+  const {
+    pace,
+    shortestStopMs,
+    images,
+    volumes,
+    devices,
+    runtimes,
+    statuses,
+    allocations,
+    resizing,
+    onEviction,
+    recordEvents,
+  } = options;
   const { runner } = runtimes;
   const waiting = new WaitingPods();
   const repeated = createEventRepeater();
@@ -74,7 +86,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       devices,
       runtimes,
       runner,
-      evicts,
+      onEviction,
     };
   };
 
@@ -83,7 +95,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     await statuses.reject(pod, runtime, rejection);
     runtime.startTime = timestamp(ctx.clock.now());
     runtime.terminated = true;
-    tell(pod, [{ type: "Warning", ...rejection }]);
+    recordEvents(pod, [{ type: "Warning", ...rejection }]);
   };
 
   /** Takes all steps that are due, and returns the next one; undefined if none is left. */
@@ -106,7 +118,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
         volumes.changed(pod);
         allocations.release(pod);
       }
-      tell(pod, events);
+      recordEvents(pod, events);
     }
   };
 
@@ -128,7 +140,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
         : allocations.admit(pod, node);
     if (rejection) return reject(pod, runtime, rejection);
     const current = resizing.isDue(pod, runtime) ? resizing.sync(pod, runtime) : { pod, events: [] };
-    tell(pod, current.events);
+    recordEvents(pod, current.events);
     applySpec(current.pod, runtime);
     const next = await advance(pod, runtime);
     waiting.add(keyOf(pod), runtime);

@@ -69,7 +69,7 @@ function evictionMessage(view: PodView): string {
 const eviction = (view: PodView): Interrupt | undefined =>
   afterStart(view, view.behaviour.evictedAfter?.(view.pod), () => {
     const message = evictionMessage(view);
-    view.evicts(view.runtime.node);
+    view.onEviction(view.runtime.node);
     return [
       { type: "Warning", reason: "Evicted", message },
       ...failPod(view, { reason: "Evicted", message, disruption: true }),

@@ -28,5 +28,5 @@ export interface PodView {
   /** Runs programs in the containers; undefined if no programs run. */
   readonly runner?: Runner;
   /** Called when the node evicts a pod for lack of memory. */
-  evicts(node: string): void;
+  onEviction(node: string): void;
 }

@@ -33,8 +33,8 @@ const needsRealProbe = (container: ContainerSpec, isSilent: boolean): boolean =>
   });
 
 /** Whether the container ends by itself, so that its log must be there afterwards. */
-export const runsToCompletion = ({ prediction: course, spec }: ContainerRuntime, policy: string): boolean => {
-  const { seconds = Number.POSITIVE_INFINITY } = course?.run ?? {};
+export const runsToCompletion = ({ prediction, spec }: ContainerRuntime, policy: string): boolean => {
+  const { seconds = Number.POSITIVE_INFINITY } = prediction?.run ?? {};
   return seconds === 0 || (Number.isFinite(seconds) && (spec.restartPolicy ?? policy) !== "Always");
 };
 
@@ -75,11 +75,11 @@ export function classifyContainer(
   containers: Pick<Containers, "classifyCommand">,
   c: ContainerRuntime,
   pod: Pick<PodSpec, "restartPolicy" | "securityContext" | "volumes">,
-  recipe: () => LaunchConfig,
+  launchConfig: () => LaunchConfig,
 ): ProgramActivity {
   const { spec } = c;
   const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
-  const { command, args } = hasReferences ? recipe() : spec;
+  const { command, args } = hasReferences ? launchConfig() : spec;
   const where = { places: spec.volumeMounts, restriction: restrictionOf(pod, spec) };
   const activity = containers.classifyCommand(resolveImage(spec.image ?? "").full, command, args, where);
   if (activity === "none") return activity;

@@ -8,7 +8,7 @@ import type { ContainerAccess } from "./types.js";
 /**
  * Creates the function that starts a deferred program. It then calls `onChange`, because probes now reach the program.
  */
-export function createLazyStarter(moved: (runtime: PodRuntime) => void) {
+export function createLazyStarter(onChange: (runtime: PodRuntime) => void) {
   /** Programs that are starting, so that concurrent clients wait for the same start. */
   const starting = new Map<ContainerProgram, Promise<void>>();
   return async (runtime: PodRuntime, { program }: ContainerRuntime): Promise<RunningContainer | undefined> => {
@@ -18,7 +18,7 @@ export function createLazyStarter(moved: (runtime: PodRuntime) => void) {
     const finishStart = async (): Promise<void> => {
       await waitAtMost(container.rest());
       starting.delete(program);
-      moved(runtime);
+      onChange(runtime);
     };
     if (!wasRunning) starting.set(program, finishStart());
     await starting.get(program);

@@ -16,9 +16,9 @@ interface HookContext {
   readonly c: ContainerRuntime;
   readonly ip: string;
   /** The pod has `hostNetwork`. */
-  readonly isOnHost: boolean;
+  readonly usesHostNetwork: boolean;
   readonly skipped: OnSkipped;
-  tell(event: PodEvent): void;
+  recordEvent(event: PodEvent): void;
 }
 
 const isLoopback = (host: string): boolean => host === "localhost" || host === "::1" || host.startsWith("127.");
@@ -28,11 +28,11 @@ const isLoopback = (host: string): boolean => host === "localhost" || host === "
  * the real one might. The kubelet runs on the node: it reaches the IPs of pods and Services, but does not use cluster DNS.
  */
 async function runHttpHook(
-  { containers, c, ip, isOnHost, tell, skipped }: HookContext,
+  { containers, c, ip, usesHostNetwork, recordEvent, skipped }: HookContext,
   { httpGet }: LifecycleHandler,
 ): Promise<boolean> {
   const { host: named, path = "/", scheme, httpHeaders: headers = [] } = httpGet ?? {};
-  if (named && isLoopback(named) && !isOnHost) return false;
+  if (named && isLoopback(named) && !usesHostNetwork) return false;
   const host = !named || isLoopback(named) ? ip : named;
   const port = portOf(c.spec, { httpGet: httpGet && { ...httpGet, host: undefined } });
   // Source: resolvePort. The hook names a port that the container does not declare.
@@ -49,7 +49,7 @@ async function runHttpHook(
         isSecure: false,
         headers: headers.filter(({ name }) => name.toLowerCase() !== "authorization"),
       });
-      tell(withoutTls(`${host}:${port}`));
+      recordEvent(withoutTls(`${host}:${port}`));
     });
     return true;
   } catch {

@@ -6,7 +6,7 @@ import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js
 interface PortConflictSearch {
   readonly containers: Pick<Containers, "portsOf">;
   /** The pod has its node's address. */
-  readonly isOnHost: boolean;
+  readonly usesHostNetwork: boolean;
   pods(): Iterable<PodRuntime>;
 }
 
@@ -14,9 +14,9 @@ interface PortConflictSearch {
 export function findPortConflicts(
   runtime: PodRuntime,
   c: ContainerRuntime,
-  { containers, isOnHost, pods }: PortConflictSearch,
+  { containers, usesHostNetwork, pods }: PortConflictSearch,
 ): readonly (readonly [PodRuntime, ContainerRuntime])[] {
-  if (!isOnHost && runtime.containers.length === 1) return [];
+  if (!usesHostNetwork && runtime.containers.length === 1) return [];
   const portsOf = ({ spec }: ContainerRuntime): readonly number[] =>
     containers.portsOf(resolveImage(spec.image ?? "").full);
   const ports = portsOf(c);
@@ -26,7 +26,7 @@ export function findPortConflicts(
     candidate.state.kind === "running" &&
     candidate.program?.runsCommand === true &&
     portsOf(candidate).some((port) => ports.includes(port));
-  const sameNetwork = isOnHost ? [...pods()].filter(({ ip }) => ip === runtime.ip) : [runtime];
+  const sameNetwork = usesHostNetwork ? [...pods()].filter(({ ip }) => ip === runtime.ip) : [runtime];
   return sameNetwork.flatMap((other) =>
     other.containers.filter(conflicts).map((candidate) => [other, candidate] as const),
   );

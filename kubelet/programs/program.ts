@@ -14,7 +14,7 @@ const LOG_BYTES = 2048;
 const MAX_RECORDED = 100;
 
 /** What programs need from the runner. */
-export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "recipeOf"> {
+export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf"> {
   /** The program has ended by itself. */
   ended(runtime: PodRuntime, c: ContainerRuntime, exitCode: number, reason: string | undefined): void;
   /** A placeholder has taken over from the program. */
@@ -23,7 +23,7 @@ export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "recipe
 }
 
 interface ProgramStart {
-  readonly kept: StartSnapshot;
+  readonly snapshot: StartSnapshot;
   readonly startedAt: number;
   readonly isRoutine: boolean;
   /** Why the container is a placeholder from its start. */
@@ -58,7 +58,7 @@ export class ContainerProgram {
   private container: RunningContainer | undefined;
   private log: LogWriter | undefined;
   private readonly spec: ContainerRuntime["spec"];
-  private readonly kept: StartSnapshot;
+  private readonly snapshot: StartSnapshot;
   private readonly startedAt: number;
   private readonly isRoutine: boolean;
   private readonly mustEnd: boolean;
@@ -70,10 +70,10 @@ export class ContainerProgram {
     private readonly host: ProgramHost,
     private readonly runtime: PodRuntime,
     private readonly c: ContainerRuntime,
-    { kept, startedAt, isRoutine, placeholder, standIn, mustEnd }: ProgramStart,
+    { snapshot, startedAt, isRoutine, placeholder, standIn, mustEnd }: ProgramStart,
   ) {
     this.spec = c.spec;
-    this.kept = kept;
+    this.snapshot = snapshot;
     this.startedAt = startedAt;
     this.isRoutine = isRoutine;
     this.runsCommand = placeholder === undefined;
@@ -152,11 +152,11 @@ export class ContainerProgram {
     this.isUntouched = false;
     const log = host.logs.writer(this.attempt, startedAt);
     try {
-      const recipe = host.recipeOf(runtime, c, this.spec, this.kept);
+      const launchConfig = host.launchConfigOf(runtime, c, this.spec, this.snapshot);
       // with an open standard input, a shell waits for a client instead of ending
-      const stdin = recipe.stdin || c.prediction?.outlives;
+      const stdin = launchConfig.stdin || c.prediction?.outlivesProgram;
       this.container = host.containers.start({
-        ...recipe,
+        ...launchConfig,
         stdin,
         startedAt,
         isRoutine,
@@ -169,7 +169,7 @@ export class ContainerProgram {
           if (!this.runsCommand) return;
           this.runsCommand = false;
           host.abandoned(runtime, c);
-          if (isRoutine && !mustEnd && !stdin && !recipe.processes?.isPod)
+          if (isRoutine && !mustEnd && !stdin && !launchConfig.processes?.isPod)
             void this.whenIdle().then(() => this.release());
         },
         stdout: log.stdout,
@@ -210,16 +210,16 @@ export class ContainerProgram {
   }
 
   /** Whether its program has no handler for SIGTERM, and so ignores it. */
-  get isDeaf(): boolean {
+  get ignoresSigterm(): boolean {
     return this.isRunning && this.container?.minds("TERM") === false;
   }
 
   /** Sends SIGTERM. Resolves when the program has ended, or at once where it ignores the signal. */
   async terminate(): Promise<void> {
     if (!this.container || this.hasExited) return;
-    const { isDeaf } = this;
+    const { ignoresSigterm } = this;
     this.container.signal("TERM");
-    if (!isDeaf) await this.container.exited;
+    if (!ignoresSigterm) await this.container.exited;
   }
 
   /**

@@ -31,12 +31,12 @@ import type { ContainerAccess, LaunchConfig, ProgramOptions } from "./types.js";
 
 interface RunnerOptions extends ProgramOptions {
   readonly clock: Clock;
-  readonly world: Pick<RuntimeHelper, "keep" | "podOf" | "recipeOf" | "notMounted">;
+  readonly helper: Pick<RuntimeHelper, "takeSnapshot" | "podOf" | "launchConfigOf" | "notMounted">;
   pods(): Iterable<PodRuntime>;
   find(uid: string): PodRuntime | undefined;
   /** Called when a program changes something that requires a sync of the pod. */
-  moved(runtime: PodRuntime): void;
-  tell(runtime: PodRuntime, events: readonly PodEvent[]): void;
+  onChange(runtime: PodRuntime): void;
+  recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
 }
 
 export interface Runner extends ContainerAccess {
@@ -87,48 +87,48 @@ const SKIPPED: Readonly<Record<"image" | "opaque" | "command", Skip>> = {
   command: { source: "command" },
 };
 
-function createProgramHost(options: RunnerOptions, moved: RunnerOptions["moved"]): ProgramHost {
-  const { containers, logs, clock, world, find } = options;
+function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onChange"]): ProgramHost {
+  const { containers, logs, clock, helper, find } = options;
   return {
     containers,
     logs,
-    recipeOf: world.recipeOf,
+    launchConfigOf: helper.launchConfigOf,
     record(runtime, c, skip) {
       if (isOfCommand(skip)) c.hasSkipped = true;
       logs.skipped.add(runtime.uid, c.spec.name, skip);
-      options.onSkip?.(world.podOf(runtime), c.spec.name, skip);
+      options.onSkip?.(helper.podOf(runtime), c.spec.name, skip);
     },
     abandoned(runtime, c) {
-      const { isDeaf: _, ports: __, ...course } = c.prediction ?? {};
-      c.prediction = { ...course, stopCode: 0 };
-      moved(runtime);
+      const { ignoresSigterm: _, ports: __, ...prediction } = c.prediction ?? {};
+      c.prediction = { ...prediction, stopCode: 0 };
+      onChange(runtime);
     },
     ended(runtime, c, exitCode, reason) {
-      if (find(runtime.uid) !== runtime || c.state.kind !== "running" || c.prediction?.outlives) return;
-      const { isDeaf: _, ...course } = c.prediction ?? { stopCode: exitCode };
+      if (find(runtime.uid) !== runtime || c.state.kind !== "running" || c.prediction?.outlivesProgram) return;
+      const { ignoresSigterm: _, ...prediction } = c.prediction ?? { stopCode: exitCode };
       c.prediction = {
-        ...course,
+        ...prediction,
         run: { exitCode, reason, seconds: Math.max(0, clock.now() - Date.parse(c.state.startedAt)) / 1000 },
         stopCode: exitCode,
       };
-      moved(runtime);
+      onChange(runtime);
     },
   };
 }
 
 export function createRunner(options: RunnerOptions): Runner {
-  const { containers, logs, clock, world, find } = options;
+  const { containers, logs, clock, helper, find } = options;
   const work = new PodWork();
-  const moved = (runtime: PodRuntime): void => {
-    if (!work.isWatched(runtime)) options.moved(runtime);
+  const onChange = (runtime: PodRuntime): void => {
+    if (!work.isWatched(runtime)) options.onChange(runtime);
   };
   /** Pods with `shareProcessNamespace`. */
   const isShared = new WeakSet<PodRuntime>();
   /** Pods with `hostNetwork`. */
-  const isOnHost = new WeakSet<PodRuntime>();
+  const usesHostNetwork = new WeakSet<PodRuntime>();
   let hasStarted = false;
 
-  const host = createProgramHost(options, moved);
+  const host = createProgramHost(options, onChange);
 
   const hook = (
     runtime: PodRuntime,
@@ -137,11 +137,22 @@ export function createRunner(options: RunnerOptions): Runner {
     type: "postStart" | "preStop",
   ): Promise<boolean> => {
     const skipped = c.program?.onSkipped(type) ?? (() => {});
-    const tell = (event: PodEvent): void => options.tell(runtime, [event]);
+    const recordEvent = (event: PodEvent): void => options.recordEvents(runtime, [event]);
     // a server that has just started does not listen yet
     const ready = handler.httpGet && c.program?.isRunning ? waitAtMost(c.program.whenIdle()) : undefined;
     const run = (): Promise<boolean> =>
-      runHook({ containers, clock, c, ip: runtime.ip ?? "", isOnHost: isOnHost.has(runtime), tell, skipped }, handler);
+      runHook(
+        {
+          containers,
+          clock,
+          c,
+          ip: runtime.ip ?? "",
+          usesHostNetwork: usesHostNetwork.has(runtime),
+          recordEvent,
+          skipped,
+        },
+        handler,
+      );
     const done = ready ? ready.then(run) : run();
     work.begin(runtime, handler.httpGet ? done : c.program?.whenIdle());
     return done;
@@ -153,8 +164,8 @@ export function createRunner(options: RunnerOptions): Runner {
     (containerModeOf(pod, spec) ?? options.containerMode) === "opaque" &&
     !containers.isOwn(resolveImage(spec.image ?? "").full);
 
-  const stop = createStopper({ clock, work, hook, moved, tell: options.tell });
-  const wake = createLazyStarter(moved);
+  const stop = createStopper({ clock, work, hook, onChange, recordEvents: options.recordEvents });
+  const wake = createLazyStarter(onChange);
 
   return {
     ...createContainerAccess({ pods: options.pods, find, wake, isShared: (runtime) => isShared.has(runtime) }),
@@ -166,20 +177,24 @@ export function createRunner(options: RunnerOptions): Runner {
     start(pod, runtime, c) {
       hasStarted = true;
       if (pod.spec?.shareProcessNamespace) isShared.add(runtime);
-      if (pod.spec?.hostNetwork) isOnHost.add(runtime);
+      if (pod.spec?.hostNetwork) usesHostNetwork.add(runtime);
       // an ephemeral container must find the processes of the container that it targets
       const target =
         c.role === "ephemeral" && runtime.containers.find(({ spec }) => spec.name === c.spec.targetContainerName);
       if (target) void wake(runtime, target).catch(() => {});
       const policy = pod.spec?.restartPolicy ?? "Always";
-      const kept = world.takeSnapshot(pod, c);
-      const recipe = (): LaunchConfig => world.recipeOf(runtime, c, c.spec, kept);
+      const snapshot = helper.takeSnapshot(pod, c);
+      const launchConfig = (): LaunchConfig => helper.launchConfigOf(runtime, c, c.spec, snapshot);
       const standIn = options.standInFor?.(pod, c.spec);
       const opaque = !standIn && isOpaque(pod, c);
       const isAwaited = c.role === "main" && isBatchPod(pod);
       if (opaque) c.prediction = predictPlaceholder(c.prediction, isAwaited);
       if (c.prediction?.fault !== undefined) return c.prediction.fault;
-      const activity = standIn ? "acts" : opaque ? "none" : classifyContainer(containers, c, pod.spec ?? {}, recipe);
+      const activity = standIn
+        ? "acts"
+        : opaque
+          ? "none"
+          : classifyContainer(containers, c, pod.spec ?? {}, launchConfig);
       if (c.state.kind !== "running") return undefined;
       if (c.restarts > 0) logs.skipped.clear(runtime.uid, c.spec.name);
       const placeholder =
@@ -192,7 +207,7 @@ export function createRunner(options: RunnerOptions): Runner {
       // mockube.
       const startedAt = activity === "acts" || clock.now() - since < 1000 ? clock.now() : since;
       c.program = new ContainerProgram(host, runtime, c, {
-        kept,
+        snapshot,
         startedAt,
         isRoutine: isRoutine(pod, c),
         placeholder,
@@ -203,7 +218,11 @@ export function createRunner(options: RunnerOptions): Runner {
       const conflicts =
         activity === "none"
           ? []
-          : findPortConflicts(runtime, c, { containers, isOnHost: isOnHost.has(runtime), pods: options.pods });
+          : findPortConflicts(runtime, c, {
+              containers,
+              usesHostNetwork: usesHostNetwork.has(runtime),
+              pods: options.pods,
+            });
       const started = conflicts.map(([other, conflicting]) => wake(other, conflicting));
       // the first one gets the port
       if (started.length > 0)
@@ -218,8 +237,8 @@ export function createRunner(options: RunnerOptions): Runner {
       } catch (error) {
         delete c.program;
         const { code, place, message } = error as { code?: string; place?: string; message: string };
-        if (place !== undefined) return world.notMounted(pod, c, place, message);
-        const { command, args } = recipe();
+        if (place !== undefined) return helper.notMounted(pod, c, place, message);
+        const { command, args } = launchConfig();
         return notStartable(command?.[0] ?? args?.[0] ?? "", code);
       }
       if (activity === "acts") c.prediction = { ...c.prediction, run: FOREVER, stopCode: KILLED };
@@ -227,7 +246,7 @@ export function createRunner(options: RunnerOptions): Runner {
       // exited.
       work.begin(runtime, c.spec.stdin ? c.program.whenExited() : c.program.whenIdle());
       // On a busy machine the program may not be listening yet at the first sync, so sync again once it is idle.
-      if (Object.values(PROBES).some((type) => c.spec[type])) void c.program.whenIdle().then(() => moved(runtime));
+      if (Object.values(PROBES).some((type) => c.spec[type])) void c.program.whenIdle().then(() => onChange(runtime));
       return undefined;
     },
     afterStart(runtime, c) {
@@ -241,7 +260,7 @@ export function createRunner(options: RunnerOptions): Runner {
         if (c.program !== program) return;
         if (succeeded || !program.runsCommand) delete c.postStart;
         else c.postStart = "failed";
-        moved(runtime);
+        onChange(runtime);
       });
     },
     stop,
@@ -269,7 +288,7 @@ export function createRunner(options: RunnerOptions): Runner {
         .then(() => runProbe({ container, containers, spec, ip: runtime.ip ?? "", clock, skipped }, probe))
         .then((answer) => {
           done(answer);
-          moved(runtime);
+          onChange(runtime);
         });
       work.begin(runtime, probe.exec ? program?.whenIdle() : answered);
     },

@@ -19,7 +19,7 @@ import { type StoredService, servicesIn } from "../endpoints.js";
 import type { RuntimeManagerOptions } from "../runtime-manager/index.js";
 import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { lastSync } from "./config-history.js";
-import { recipeOf } from "./launch-config/index.js";
+import { launchConfigOf } from "./launch-config/index.js";
 import { notMounted, validateMountpoints } from "./launch-config/mount-point.js";
 import { type StartSnapshot, takeStartSnapshot } from "./launch-config/start.js";
 import { validateContainerStart } from "./launch-config/validate.js";
@@ -37,7 +37,12 @@ export interface RuntimeHelper {
   /** Saves what is fixed at a container's start, and may change in the API later. */
   takeSnapshot(pod: Pod, c: ContainerRuntime): StartSnapshot;
   /** The container's settings, also long after its start. `spec` is the one at its start. */
-  recipeOf(runtime: PodRuntime, c: ContainerRuntime, spec: ContainerRuntime["spec"], kept: StartSnapshot): LaunchConfig;
+  launchConfigOf(
+    runtime: PodRuntime,
+    c: ContainerRuntime,
+    spec: ContainerRuntime["spec"],
+    snapshot: StartSnapshot,
+  ): LaunchConfig;
   /** Removes the folder and tokens of a deleted pod. Its programs must have ended. */
   forget(pod: Pod): void;
   stop(): void;
@@ -155,20 +160,21 @@ export function createRuntimeHelper(
     }
   }
 
-  const around = ({ metadata: { namespace = "", name = "", uid = "" }, spec }: Pod): InformerPodEnvironment =>
+  const podEnv = ({ metadata: { namespace = "", name = "", uid = "" }, spec }: Pod): InformerPodEnvironment =>
     new InformerPodEnvironment({ namespace, name, uid, node: spec.nodeName ?? "" });
   return {
-    faultOf: (pod, c) => validateContainerStart(pod, c.spec, around(pod)),
-    mountFault: (pod, c, containers) => validateMountpoints(pod, c.spec, around(pod), containers),
-    notMounted: (pod, c, place, why) => notMounted(pod, c.spec, around(pod), place, why),
+    faultOf: (pod, c) => validateContainerStart(pod, c.spec, podEnv(pod)),
+    mountFault: (pod, c, containers) => validateMountpoints(pod, c.spec, podEnv(pod), containers),
+    notMounted: (pod, c, place, why) => notMounted(pod, c.spec, podEnv(pod), place, why),
     takeSnapshot(pod, c) {
-      const kept = takeStartSnapshot(pod, c.spec, around(pod));
-      if (kept.objects || kept.fileValues || kept.metadata) return kept;
-      sharedSnapshot ??= kept;
+      const snapshot = takeStartSnapshot(pod, c.spec, podEnv(pod));
+      if (snapshot.objects || snapshot.fileValues || snapshot.metadata) return snapshot;
+      sharedSnapshot ??= snapshot;
       return sharedSnapshot;
     },
     podOf: (runtime) => new InformerPodEnvironment(runtime).pod(),
-    recipeOf: (runtime, c, spec, kept) => recipeOf(c, spec, kept, new InformerPodEnvironment(runtime, runtime)),
+    launchConfigOf: (runtime, c, spec, snapshot) =>
+      launchConfigOf(c, spec, snapshot, new InformerPodEnvironment(runtime, runtime)),
     forget({ metadata: { uid = "" } }) {
       place.folders.remove("pod", uid);
       tokens.forget(uid);

@@ -13,8 +13,8 @@ interface StopperOptions {
   readonly work: Pick<PodWork, "begin">;
   /** Runs a container's hook. Resolves to false if it fails. */
   hook(runtime: PodRuntime, c: ContainerRuntime, handler: LifecycleHandler, type: "preStop"): Promise<boolean>;
-  moved(runtime: PodRuntime): void;
-  tell(runtime: PodRuntime, events: readonly PodEvent[]): void;
+  onChange(runtime: PodRuntime): void;
+  recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
 }
 
 /** Whether the container has a preStop hook that must really run. */
@@ -60,20 +60,20 @@ function withinGrace(clock: StopperOptions["clock"], graceMs: number) {
  * Creates the function that stops containers: preStop hooks first, then SIGTERM. Sidecars get SIGTERM after the other
  * containers have exited, or when the grace period ends.
  */
-export function createStopper({ clock, work, hook, moved, tell }: StopperOptions) {
+export function createStopper({ clock, work, hook, onChange, recordEvents }: StopperOptions) {
   /** Runs a container's preStop hook. A hook that only waits needs no program. */
   const runPreStop = async (runtime: PodRuntime, c: ContainerRuntime): Promise<void> => {
     const handler = c.spec.lifecycle?.preStop;
-    if (handler && !(await hook(runtime, c, handler, "preStop"))) tell(runtime, [hookFailed(c, "PreStop")]);
+    if (handler && !(await hook(runtime, c, handler, "preStop"))) recordEvents(runtime, [hookFailed(c, "PreStop")]);
   };
 
   const terminate = async (runtime: PodRuntime, c: ContainerRuntime): Promise<void> => {
     const { program } = c;
     if (!program?.stopping || c.state.kind !== "running") return;
-    const { isRunning: isAwake, isDeaf, stopping } = program;
-    if (isAwake) c.prediction = { ...c.prediction, stopCode: KILLED, ...(isDeaf ? { isDeaf } : {}) };
-    program.stopping = { ...stopping, isBusy: isAwake && !isDeaf, termMs: clock.now() - stopping.since };
-    moved(runtime);
+    const { isRunning: isAwake, ignoresSigterm, stopping } = program;
+    if (isAwake) c.prediction = { ...c.prediction, stopCode: KILLED, ...(ignoresSigterm ? { ignoresSigterm } : {}) };
+    program.stopping = { ...stopping, isBusy: isAwake && !ignoresSigterm, termMs: clock.now() - stopping.since };
+    onChange(runtime);
     await program.terminate();
     program.stopping = { ...program.stopping, isBusy: false };
   };

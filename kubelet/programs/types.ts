@@ -31,7 +31,7 @@ export interface PodEnvironment {
   readonly deviceClaim: ClaimLookup;
   /** The address and the domain of the cluster's DNS. */
   readonly dns: { readonly address: string; readonly domain: string };
-  readonly folders: Pick<Folders, "path" | "hostPath" | "ofVolume" | "ofInlineVolume" | "read" | "holds">;
+  readonly folders: Pick<Folders, "path" | "hostPath" | "ofVolume" | "ofInlineVolume" | "read" | "contains">;
   /** A service account token for the pod, the same until it must be renewed; undefined if none can be issued. */
   token?(audience: string | undefined, seconds: number): string | undefined;
 }

@@ -31,8 +31,8 @@ export interface RuntimeManagerOptions {
   /** Called for each pod that the kubelet sees for the first time, including after a restart. */
   recovered(pod: Pod, runtime: PodRuntime): void;
   /** Called when a program changes something that requires a sync of the pod. */
-  moved(runtime: PodRuntime): void;
-  tell(runtime: PodRuntime, events: readonly PodEvent[]): void;
+  onChange(runtime: PodRuntime): void;
+  recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
 }
 
 export interface RuntimeManager extends RunningController {
@@ -58,24 +58,25 @@ export interface RuntimeManager extends RunningController {
 }
 
 export function createRuntimeManager(ctx: ControllerContext, options: RuntimeManagerOptions): RuntimeManager {
-  const { network, inside, lookup, moved, tell } = options;
-  const world = createRuntimeHelper(ctx, options, inside?.place);
+  const { network, inside, lookup, onChange, recordEvents } = options;
+  const helper = createRuntimeHelper(ctx, options, inside?.place);
   /** By the pod's uid. */
   const runtimes = new Map<string, PodRuntime>();
   const find = (uid: string): PodRuntime | undefined => runtimes.get(uid);
   const runner =
-    inside && createRunner({ ...inside, world, clock: ctx.clock, pods: () => runtimes.values(), find, moved, tell });
+    inside &&
+    createRunner({ ...inside, helper, clock: ctx.clock, pods: () => runtimes.values(), find, onChange, recordEvents });
 
   /** Restarts the programs of running containers after a restart of mockube. */
   const resume = (pod: Pod, runtime: PodRuntime, { start }: Runner): void => {
     const behaviour = options.behaviourOn(runtime.node);
     for (const c of allContainers(runtime)) {
       if (c.state.kind !== "running") continue;
-      const course = behaviour.course(pod, c.spec, c.role);
+      const prediction = behaviour.predict(pod, c.spec, c.role);
       // a container from an earlier version of mockube keeps running without a program, although its command would now
       // end at once
-      if (c.prediction && course.run?.seconds === 0) continue;
-      c.prediction = c.prediction ? { ...course, run: FOREVER } : course;
+      if (c.prediction && prediction.run?.seconds === 0) continue;
+      c.prediction = c.prediction ? { ...prediction, run: FOREVER } : prediction;
       start(pod, runtime, c);
     }
   };
@@ -95,7 +96,7 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
     find,
     sandboxFault: (pod) => validateHostname(pod, inside?.place.dns.domain ?? "cluster.local"),
     environmentFault: (pod, c) =>
-      validateEnvironment(pod, c.spec, lookup(pod.metadata.namespace ?? "")) ?? world.faultOf(pod, c),
+      validateEnvironment(pod, c.spec, lookup(pod.metadata.namespace ?? "")) ?? helper.faultOf(pod, c),
     creationFault: (pod, c) =>
       inside &&
       validateSeccompProfile(
@@ -103,7 +104,7 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
         c.spec,
         (path) => inside.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined,
       ),
-    mountFault: (pod, c) => inside && world.mountFault(pod, c, inside.containers),
+    mountFault: (pod, c) => inside && helper.mountFault(pod, c, inside.containers),
     excess: (pod, runtime) => inside && findStorageExcess(pod, runtime, inside),
     address: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) =>
       hostNetwork ? network.nodeIP(nodeName) : network.allocate(nodeName, uid),
@@ -111,13 +112,13 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       const { uid = "" } = pod.metadata;
       const runtime = runtimes.get(uid);
       if (runtime) runner?.forget(runtime);
-      world.forget(pod);
+      helper.forget(pod);
       runtimes.delete(uid);
       network.release(uid);
     },
     stop() {
       runner?.stopAll();
-      world.stop();
+      helper.stop();
     },
   };
 }

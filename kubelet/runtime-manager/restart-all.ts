@@ -30,7 +30,7 @@ function remove(c: ContainerRuntime): void {
   c.restarts++;
   c.started = false;
   c.ready = false;
-  for (const field of ["id", "image", "course", "again", "probes"] as const) delete c[field];
+  for (const field of ["id", "image", "prediction", "forceRestart", "probes"] as const) delete c[field];
 }
 
 export const RESTART_ALL: PodStage = {

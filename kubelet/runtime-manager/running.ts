@@ -23,7 +23,7 @@ function endsBeforeProbe(view: PodView, c: ContainerRuntime, type: "startupProbe
   if (!probe) return false;
   const run = view.behaviour.run(view.pod, c);
   // an annotation can keep a container running after its program has ended
-  const hasEnded = c.program?.hasExited === true && run === c.prediction?.run && !c.prediction?.outlives;
+  const hasEnded = c.program?.hasExited === true && run === c.prediction?.run && !c.prediction?.outlivesProgram;
   return hasEnded || (run !== undefined && run.seconds <= (probe.initialDelaySeconds ?? 0));
 }
 
@@ -42,7 +42,7 @@ function endOf(
 ): { at: number; exitCode: number; reason?: string } | undefined {
   if (c.state.kind !== "running") return undefined;
   // not known after a restart of the kubelet
-  c.prediction ??= behaviour.course(pod, c.spec, c.role);
+  c.prediction ??= behaviour.predict(pod, c.spec, c.role);
   const run = behaviour.run(pod, c);
   return (
     run && {

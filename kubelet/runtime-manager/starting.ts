@@ -53,8 +53,8 @@ export function startPodContainer(view: PodView, c: ContainerRuntime): PodEvent[
   const events: PodEvent[] = [];
   if (!neededImages(pod, c.spec).every((needed) => ensureImage(view, c, needed, events))) return events;
   delete c.pull;
-  const course = behaviour.course(pod, c.spec, c.role);
-  const configError = view.runtimes.environmentFault(pod, c) ?? verifyRunAsNonRoot(pod, c.spec, course.user);
+  const prediction = behaviour.predict(pod, c.spec, c.role);
+  const configError = view.runtimes.environmentFault(pod, c) ?? verifyRunAsNonRoot(pod, c.spec, prediction.user);
   const fault = configError ?? view.runtimes.creationFault(pod, c);
   if (fault !== undefined) {
     c.configRetryAt = now + SYNC_MS;
@@ -65,10 +65,10 @@ export function startPodContainer(view: PodView, c: ContainerRuntime): PodEvent[
     };
     return [...events, creationFailed(c, fault)];
   }
-  c.prediction = course;
+  c.prediction = prediction;
   startContainer(runtime, c, timestamp(now));
   const startError =
-    view.runtimes.mountFault(pod, c) ?? (view.runner ? view.runner.start(pod, runtime, c) : course.fault);
+    view.runtimes.mountFault(pod, c) ?? (view.runner ? view.runner.start(pod, runtime, c) : prediction.fault);
   if (startError === undefined) {
     view.runner?.afterStart(runtime, c);
     return [...events, ...created(c)];

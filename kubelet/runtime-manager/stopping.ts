@@ -57,7 +57,7 @@ export function stopMs(view: PodView, c: ContainerRuntime, grace: number, pace: 
   const stopping = c.program?.stopping;
   const termMs = stopping ? (stopping.termMs ?? grace) : Math.min(grace, hookMs(c));
   const longest = Math.max(grace, termMs + MIN_GRACE_MS);
-  if (code === undefined || stopping?.isBusy || (pace === "real" && c.prediction?.isDeaf && code === KILLED))
+  if (code === undefined || stopping?.isBusy || (pace === "real" && c.prediction?.ignoresSigterm && code === KILLED))
     return longest;
   return Math.min(longest, termMs + ms);
 }

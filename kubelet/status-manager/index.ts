@@ -17,7 +17,7 @@ interface StatusManagerOptions {
   client(node: string): Pick<ResourceClient<Pod>, "modify">;
   hostIP(node: string): string;
   now(): number;
-  readonly resizing: Pick<Resizing, "shown" | "complete">;
+  readonly resizing: Pick<Resizing, "podForStatus" | "complete">;
   /** A claim on devices in a namespace. */
   deviceClaim(namespace: string, name: string): ResourceClaim | undefined;
   readonly terminations?: Pick<TerminationCounts, "note"> | undefined;

@@ -3,7 +3,7 @@
 import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { Board, ResultsFile } from "../../ui/class/state.js";
-import { wordsFor } from "../../ui/class/texts.js";
+import { textsFor } from "../../ui/class/texts.js";
 import { visitToken } from "../../ui/class/tokens.js";
 import { builtInLabs, findByReference, inLanguage, type Lab, labReference } from "../engine/format.js";
 import type { Classroom } from "./classroom.js";
@@ -59,7 +59,7 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
     "GET board/results": (): ResultsFile => ({
       csv: resultsCsv(
         enrolled.map(({ name, records }) => ({ name, records: records() })),
-        wordsFor(language),
+        textsFor(language),
       ),
     }),
     async "POST board/reset"(query) {

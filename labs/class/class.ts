@@ -99,10 +99,10 @@ export async function openClass({
   const ports = await portsFor(all, port, roster, address.listen);
 
   const homes = path.join(folder, "homes");
-  const [inTurn, preparing] = [createLimiter(MAX_CONCURRENT_CHECKS), createLimiter(MAX_CONCURRENT_SETUPS)];
+  const [schedule, preparing] = [createLimiter(MAX_CONCURRENT_CHECKS), createLimiter(MAX_CONCURRENT_SETUPS)];
   const roundFor = (lab: Lab, number: number): ClassRound => ({
     number,
-    lesson: { lab, language, isLanguageSet, inTurn, preparing },
+    lesson: { lab, language, isLanguageSet, schedule, preparing },
     laptops: sandbox && createLaptops(homes, sandbox),
   });
   const first = roundFor(lab, (roster?.round ?? 0) + (again ? 1 : 0));

@@ -24,7 +24,7 @@ export interface Lesson {
   /** Whether the teacher chose the language. Otherwise, learners start in that of their browsers. */
   readonly isLanguageSet?: boolean;
   /** Limits how many checks run at once, because they run on the teacher's machine. */
-  readonly inTurn: Limiter;
+  readonly schedule: Limiter;
   /** Limits how many learners' first steps are prepared at once. */
   readonly preparing: Limiter;
 }
@@ -41,7 +41,7 @@ export const clampCount = (value: number, max = Number.MAX_SAFE_INTEGER): number
 export async function openLesson(
   cluster: Cluster,
   folder: string,
-  { lab, language, inTurn, preparing }: Lesson,
+  { lab, language, schedule, preparing }: Lesson,
   runAtHome: LabSession["runAtHome"],
 ): Promise<() => Promise<LabSession>> {
   const kubeconfig = path.join(folder, "kubeconfig");
@@ -50,7 +50,7 @@ export async function openLesson(
   const fresh: LabSession = {
     api,
     lab,
-    desk: { folder: files, env: environmentFor(cluster, kubeconfig), inTurn },
+    desk: { folder: files, env: environmentFor(cluster, kubeconfig), schedule },
     ...(runAtHome ? { runAtHome } : {}),
     progress: firstStep(lab, files, language),
   };
@@ -58,7 +58,7 @@ export async function openLesson(
   if (!known) {
     await rm(files, { recursive: true, force: true });
     await copyLabFiles(lab, files);
-    await begin({ ...fresh, desk: { ...fresh.desk, inTurn: preparing } }, 0);
+    await begin({ ...fresh, desk: { ...fresh.desk, schedule: preparing } }, 0);
   } else if (!(await hasStepSnapshot(api))) await snapshotStep(api);
   const progressSaved = keepProgress(cluster, api);
   return async () => {

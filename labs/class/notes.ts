@@ -98,7 +98,7 @@ export interface Notebook {
  * the current `round`, so that no work is deleted on a guess.
  */
 export async function openNotebook(file: string, round: number): Promise<Notebook> {
-  const inTurn = createLimiter();
+  const schedule = createLimiter();
   const kept = await readFile(file, "utf8")
     .then((text) => JSON.parse(text) as Partial<LearnerNotes>)
     .catch(() => undefined);
@@ -107,7 +107,7 @@ export async function openNotebook(file: string, round: number): Promise<Noteboo
   let last = Promise.resolve();
   function write(next: LearnerNotes): Promise<void> {
     notes = next;
-    const written = inTurn(() => writeFileAtomic(file, JSON.stringify(next)));
+    const written = schedule(() => writeFileAtomic(file, JSON.stringify(next)));
     last = written.catch(() => {});
     return written;
   }

@@ -1,6 +1,6 @@
 /** The results of a class as a CSV file for spreadsheets. Pure. */
 import { stringify } from "csv-stringify/sync";
-import type { BoardWords } from "../../ui/class/texts.js";
+import type { BoardTexts } from "../../ui/class/texts.js";
 import { countHelp, type LabRecord } from "./notes.js";
 
 const MONTH =
@@ -23,7 +23,7 @@ const NOT_TEXT = [
 const asText = (text: string): string =>
   NOT_TEXT.some((pattern) => pattern.test(text.normalize("NFKC"))) ? `'${text}` : text;
 
-function cellsOf(record: LabRecord, { csv }: BoardWords): readonly (string | number | undefined)[] {
+function cellsOf(record: LabRecord, { csv }: BoardTexts): readonly (string | number | undefined)[] {
   const { lab, step, hasCome, exam } = record;
   const { hints, solutions } = countHelp(record);
   const isFinished = lab.isExam ? exam !== undefined : step >= lab.steps;
@@ -37,12 +37,12 @@ function cellsOf(record: LabRecord, { csv }: BoardWords): readonly (string | num
 /** A row for each learner and lab. Without the byte order mark, Excel does not read the file as UTF-8. */
 export const resultsCsv = (
   learners: readonly { readonly name: string; readonly records: readonly LabRecord[] }[],
-  words: BoardWords,
+  texts: BoardTexts,
 ): string =>
   stringify(
     [
-      words.csv.headings,
-      ...learners.flatMap(({ name, records }) => records.map((record) => [name, ...cellsOf(record, words)])),
+      texts.csv.headings,
+      ...learners.flatMap(({ name, records }) => records.map((record) => [name, ...cellsOf(record, texts)])),
     ],
     { bom: true, record_delimiter: "windows", quoted_string: true, cast: { string: asText } },
   );

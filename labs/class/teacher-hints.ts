@@ -1,7 +1,7 @@
 /** The hints in a teacher's view of a learner's page. Opening one leaves the learner's progress as it is. */
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { LabCourse } from "../../ui/lab/state.js";
-import { wordsAt } from "../engine/format.js";
+import { textsAt } from "../engine/format.js";
 import { languageIn } from "../engine/routes.js";
 import { type LabSession, localized } from "../engine/steps.js";
 
@@ -13,7 +13,7 @@ export function withTeacherHints(routes: ControlRoutes, session: () => Promise<L
     const { lab, progress } = current;
     const isLocked = lab.exam !== undefined && progress.finished === 0;
     return {
-      all: isLocked ? [] : (wordsAt(lab, localized(current))?.hints ?? []),
+      all: isLocked ? [] : (textsAt(lab, localized(current))?.hints ?? []),
       count: Math.max(progress.hints, opened.begun === progress.begun ? opened.count : 0),
       begun: progress.begun,
     };

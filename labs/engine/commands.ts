@@ -14,11 +14,11 @@ export interface CommandEnvironment {
   readonly folder: string;
   readonly env: NodeJS.ProcessEnv;
   /** Limits how many checks and preparations run at once, where many learners share a machine. */
-  readonly inTurn?: Limiter;
+  readonly schedule?: Limiter;
 }
 
-export const withLimit = <T>({ inTurn }: CommandEnvironment, work: () => Promise<T>): Promise<T> =>
-  inTurn ? inTurn(work) : work();
+export const withLimit = <T>({ schedule }: CommandEnvironment, work: () => Promise<T>): Promise<T> =>
+  schedule ? schedule(work) : work();
 
 /** Far more time than any command of a lab needs. */
 export const SCRIPT_TIMEOUT_MS = 60_000;

@@ -5,7 +5,7 @@ import type { CheckFailure } from "./check.js";
 import { run } from "./commands.js";
 import { isDone, markDone } from "./done.js";
 import { type ExamResult, resultOf } from "./exam.js";
-import { builtInLabs, findByReference, type Lab, wordsAt } from "./format.js";
+import { builtInLabs, findByReference, type Lab, textsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
 import { progressOf, restoreStep, saveProgress } from "./progress.js";
 import { begin, type LabSession, localized, prepare, scoreNow, stepAt, waitForStep } from "./steps.js";
@@ -37,7 +37,7 @@ export async function checkStep(session: LabSession): Promise<readonly CheckFail
 export async function nextHint(session: LabSession): Promise<{ readonly text: string; readonly isLast: boolean }> {
   refuseInExam(session);
   const { api, lab, progress } = session;
-  const hints = wordsAt(lab, localized(session))?.hints ?? [];
+  const hints = textsAt(lab, localized(session))?.hints ?? [];
   const at = Math.min(progress.hints, hints.length - 1);
   const text = hints[at];
   if (text === undefined) throw new UserError(phrasesFor(localized(session)).noHint);
@@ -50,7 +50,7 @@ export function solutions(session: LabSession): readonly { readonly title: strin
   refuseInExam(session);
   const { lab, progress } = session;
   const steps = lab.steps.map(({ solution }, step) => ({
-    title: wordsAt(lab, { ...localized(session), step })?.title ?? "",
+    title: textsAt(lab, { ...localized(session), step })?.title ?? "",
     commands: solution.trim(),
   }));
   if (lab.exam) return steps;

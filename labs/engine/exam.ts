@@ -17,17 +17,17 @@ export const minutesLeft = ({ minutes }: Lab, { started }: Progress): number =>
 
 /** The result of a finished exam, in the learner's language. */
 export function resultOf(lab: Lab, { language, started, finished, score = [] }: Progress): ExamResult {
-  const words = inLanguage(lab, language).steps;
+  const texts = inLanguage(lab, language).steps;
   const steps = lab.steps.map(({ points: of = 1, checks, lesson }, i) => {
     const failed = score[i];
     const isSolved = failed?.length === 0;
     return {
-      title: words[i]?.title ?? "",
+      title: texts[i]?.title ?? "",
       points: isSolved ? of : 0,
       of,
       missing: (failed ?? [])
         .flatMap((check) => checks[check]?.name ?? [])
-        .map((name) => words[i]?.missing.get(name) ?? name),
+        .map((name) => texts[i]?.missing.get(name) ?? name),
       ...(failed ? {} : { isNotBegun: true as const }),
       ...(!isSolved && lesson ? { lesson } : {}),
     };

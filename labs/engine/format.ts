@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { type Document, isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
 import { UserError } from "../../client/user-error.js";
 import { readTextFile } from "../../cluster/options/text-file.js";
-import { type LabWords, type StepWords, wordsOf } from "./texts.js";
+import { type LabTexts, parseLabTexts, type StepTexts } from "./texts.js";
 
 /** A condition that must be true when a step is done. */
 export interface LabCheck {
@@ -55,7 +55,7 @@ export interface Lab {
   readonly exam?: { readonly pass: number };
   readonly steps: readonly StepDefinition[];
   /** The texts by language. */
-  readonly words: ReadonlyMap<string, LabWords>;
+  readonly texts: ReadonlyMap<string, LabTexts>;
 }
 
 const LEVELS = ["beginner", "intermediate", "advanced"];
@@ -148,11 +148,11 @@ function parseDefinition(text: string): { readonly fields?: LabFields; readonly 
 }
 
 /** What is missing in the texts of a language. */
-function* missingIn({ steps }: Pick<Lab, "steps">, words: LabWords): Generator<string> {
-  if (words.steps.length !== steps.length) yield `has ${words.steps.length} steps, but lab.yaml has ${steps.length}`;
+function* missingIn({ steps }: Pick<Lab, "steps">, texts: LabTexts): Generator<string> {
+  if (texts.steps.length !== steps.length) yield `has ${texts.steps.length} steps, but lab.yaml has ${steps.length}`;
   for (const [i, { checks }] of steps.entries())
     for (const { name } of checks)
-      if (words.steps[i] && !words.steps[i].missing.has(name))
+      if (texts.steps[i] && !texts.steps[i].missing.has(name))
         yield `step ${i + 1} has no "### Missing: ${name}" section`;
 }
 
@@ -164,19 +164,19 @@ export async function readLab(folder: string): Promise<Lab> {
   });
   const { fields, mistakes } = parseDefinition(text);
   const lab = fields as Pick<Lab, "level" | "minutes" | "order" | "exam" | "steps">;
-  const words = new Map<string, LabWords>();
+  const texts = new Map<string, LabTexts>();
   for (const file of (await readdir(folder)).sort()) {
     const language = /^([a-z]{2})\.md$/.exec(file)?.[1];
-    if (language) words.set(language, wordsOf(await readTextFile(path.join(folder, file))));
+    if (language) texts.set(language, parseLabTexts(await readTextFile(path.join(folder, file))));
   }
-  if (words.size === 0) mistakes.push("en.md is missing");
+  if (texts.size === 0) mistakes.push("en.md is missing");
   if (mistakes.length === 0)
-    for (const [language, texts] of words)
-      for (const missing of missingIn(lab, texts)) mistakes.push(`${language}.md: ${missing}`);
+    for (const [language, translation] of texts)
+      for (const missing of missingIn(lab, translation)) mistakes.push(`${language}.md: ${missing}`);
   if (mistakes.length > 0)
     throw new UserError([`${folder} is not a valid lab:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
   const { level, minutes, order, exam, steps } = lab;
-  return { name: path.basename(folder), folder, level, minutes, order, exam, steps, words };
+  return { name: path.basename(folder), folder, level, minutes, order, exam, steps, texts };
 }
 
 /** The built-in labs. The path is the same from this file and from the bundle. */
@@ -228,12 +228,12 @@ export async function copyLabFiles({ folder }: Lab, workDir: string): Promise<vo
 }
 
 /** The texts in the wanted language, else in English, else in any language. */
-export function inLanguage({ words }: Lab, language: string): LabWords {
-  return words.get(language) ?? words.get("en") ?? ([...words.values()][0] as LabWords);
+export function inLanguage({ texts }: Lab, language: string): LabTexts {
+  return texts.get(language) ?? texts.get("en") ?? ([...texts.values()][0] as LabTexts);
 }
 
 /** The texts of a step; undefined after the last step. */
-export const wordsAt = (
+export const textsAt = (
   lab: Lab,
   { language, step }: { readonly language: string; readonly step: number },
-): StepWords | undefined => inLanguage(lab, language).steps[step];
+): StepTexts | undefined => inLanguage(lab, language).steps[step];

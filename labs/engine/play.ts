@@ -20,7 +20,7 @@ const NEAR_MISS_MS = 2000;
 const QUIET_MS = 300;
 
 interface PlayOptions {
-  readonly patienceMs?: number;
+  readonly timeoutMs?: number;
   /** Plays only the solutions. */
   readonly isQuick?: boolean;
 }
@@ -28,7 +28,7 @@ interface PlayOptions {
 /** Plays a lab in a new cluster. Returns the problems found in it. */
 export async function playLab(
   lab: Lab,
-  { patienceMs = CHECK_TIMEOUT_MS, isQuick = false }: PlayOptions = {},
+  { timeoutMs = CHECK_TIMEOUT_MS, isQuick = false }: PlayOptions = {},
 ): Promise<readonly string[]> {
   const { startCluster } = await import("../../cluster/index.js");
   const folder = temporaryFolder();
@@ -60,14 +60,14 @@ export async function playLab(
       }
       for (const commands of isQuick ? [] : (step.also ?? [])) {
         const { code, stderr } = await run(commands, session.desk);
-        const [failure] = await waitForStep(session, patienceMs);
+        const [failure] = await waitForStep(session, timeoutMs);
         if (code !== 0 || failure)
           report(`its checks reject a correct answer (${failure?.check.name ?? stderr.trim()}): ${commands.trim()}`);
         await restoreStep(api);
       }
       const { code, stderr } = await run(step.solution, session.desk);
       if (code !== 0) report(`the solution fails: ${stderr.trim()}`);
-      for (const { check, found } of await waitForStep(session, patienceMs))
+      for (const { check, found } of await waitForStep(session, timeoutMs))
         report(`the check "${check.name}" fails after the solution${found ? `: ${found}` : ""}`);
     }
   } catch (error) {

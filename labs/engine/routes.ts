@@ -6,7 +6,7 @@ import type { CheckResult, ExamSummary, LabCourse } from "../../ui/lab/state.js"
 import type { CheckFailure } from "./check.js";
 import { checkStep, finishExam, goTo, nextHint, nextStep, restartStep, solutions } from "./course.js";
 import { minutesLeft } from "./exam.js";
-import { inLanguage, type Lab, labReference, wordsAt } from "./format.js";
+import { inLanguage, type Lab, labReference, textsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
 import { type LabSession, localized, stepAt, whyOf } from "./steps.js";
 
@@ -29,9 +29,9 @@ async function courseOf(session: LabSession, { terminal, after, isLanguageSet }:
   const { lab } = session;
   const progress = localized(session);
   const { title, intro, steps } = inLanguage(lab, progress.language);
-  const words = wordsAt(lab, progress);
-  const next = words ? undefined : await after?.();
-  const hints = words?.hints.slice(0, progress.hints) ?? [];
+  const texts = textsAt(lab, progress);
+  const next = texts ? undefined : await after?.();
+  const hints = texts?.hints.slice(0, progress.hints) ?? [];
   return {
     name: lab.name,
     title,
@@ -39,7 +39,7 @@ async function courseOf(session: LabSession, { terminal, after, isLanguageSet }:
     step: progress.step,
     begun: progress.begun,
     steps: lab.steps.length,
-    ...(words ? { now: { title: words.title, text: words.text } } : {}),
+    ...(texts ? { now: { title: texts.title, text: texts.text } } : {}),
     ...(lab.exam
       ? {
           exam: {
@@ -53,20 +53,20 @@ async function courseOf(session: LabSession, { terminal, after, isLanguageSet }:
     ...(after ? { again: `mockube lab start ${labReference(lab)} --again` } : {}),
     terminal,
     language: progress.language,
-    languages: [...lab.words.keys()],
+    languages: [...lab.texts.keys()],
     ...(isLanguageSet ? { isLanguageSet } : {}),
-    ...(hints.length > 0 ? { hints, hasNoMoreHints: hints.length === words?.hints.length } : {}),
+    ...(hints.length > 0 ? { hints, hasNoMoreHints: hints.length === texts?.hints.length } : {}),
   };
 }
 
 async function describeCheck(session: LabSession, failures: readonly CheckFailure[]): Promise<CheckResult> {
-  const words = wordsAt(session.lab, localized(session));
+  const texts = textsAt(session.lab, localized(session));
   const missing: CheckResult["missing"][number][] = [];
   for (const failure of failures) {
-    const [text, why] = [words?.missing.get(failure.check.name) ?? failure.check.name, await whyOf(session, failure)];
+    const [text, why] = [texts?.missing.get(failure.check.name) ?? failure.check.name, await whyOf(session, failure)];
     missing.push({ text, ...(failure.found ? { found: failure.found } : {}), ...(why ? { why } : {}) });
   }
-  return { missing, ...(missing.length === 0 && words?.why ? { why: words.why } : {}) };
+  return { missing, ...(missing.length === 0 && texts?.why ? { why: texts.why } : {}) };
 }
 
 /** Keeps the result of the last check, for pages that are reloaded or switch their language. */
@@ -119,7 +119,7 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
       const failures = await checkStep(current);
       lastCheck.record(current, failures);
       // in the language of the lab, which is that of the teacher's board
-      const messages = wordsAt(current.lab, current.progress)?.missing;
+      const messages = textsAt(current.lab, current.progress)?.missing;
       onChecked?.(failures.map(({ check }) => messages?.get(check.name) ?? check.name));
       return (await lastCheck.resultFor(current)) as CheckResult;
     },

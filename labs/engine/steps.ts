@@ -62,11 +62,11 @@ export async function begin(session: LabSession, step: number): Promise<LabSessi
 
 export async function waitForStep(
   session: LabSession,
-  patienceMs: number,
-  stillMs?: number,
+  timeoutMs: number,
+  quietMs?: number,
 ): Promise<readonly CheckFailure[]> {
   const step = stepAt(session);
-  return step ? failuresOf(step, session, patienceMs, stillMs) : [];
+  return step ? failuresOf(step, session, timeoutMs, quietMs) : [];
 }
 
 /** The result of an exam at this moment. */

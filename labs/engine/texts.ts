@@ -2,7 +2,7 @@
  * The texts of a lab in one language, as Markdown: a title, and a section for each step with its hints and the messages
  * of failing checks.
  */
-export interface StepWords {
+export interface StepTexts {
   readonly title: string;
   readonly text: string;
   readonly hints: readonly string[];
@@ -12,10 +12,10 @@ export interface StepWords {
   readonly missing: ReadonlyMap<string, string>;
 }
 
-export interface LabWords {
+export interface LabTexts {
   readonly title: string;
   readonly intro: string;
-  readonly steps: readonly StepWords[];
+  readonly steps: readonly StepTexts[];
 }
 
 interface Section {
@@ -41,7 +41,7 @@ function sectionsOf(text: string): Section[] {
  * `### Hint`, `### Why` and `### Missing: NAME` are read by the program; other headings of that level belong to the
  * text.
  */
-export function wordsOf(text: string): LabWords {
+export function parseLabTexts(text: string): LabTexts {
   const steps: { title: string; text: string; hints: string[]; why?: string; missing: Map<string, string> }[] = [];
   let [title, intro] = ["", ""];
   for (const section of sectionsOf(text)) {

@@ -81,7 +81,7 @@ export class Packer {
         // after an error, such as too little memory, the entries stay as they are
         if (error) return;
         const pack = new Pack(compressed, ends);
-        for (const [index, entry] of entries.entries()) entry.moveTo({ pack, place: index });
+        for (const [index, entry] of entries.entries()) entry.moveTo({ pack, index: index });
         this.onPacked(entries.length);
       },
     );

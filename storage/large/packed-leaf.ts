@@ -63,7 +63,7 @@ export class PackedLeaf {
       packs.set(packed.pack, pack);
       this.#numbers[i * WORDS_PER_ENTRY] = revision;
       this.#numbers[i * WORDS_PER_ENTRY + 1] = packed.pack.createRevisionAt ? 0 : entry.created;
-      this.#numbers[i * WORDS_PER_ENTRY + 2] = pack * UINT16_RANGE + packed.place;
+      this.#numbers[i * WORDS_PER_ENTRY + 2] = pack * UINT16_RANGE + packed.index;
       this.#numbers[i * WORDS_PER_ENTRY + 3] = shared * UINT16_RANGE + key.length - shared;
       text += key.slice(shared);
       before = key;
@@ -106,7 +106,7 @@ export class PackedLeaf {
       entries.push(
         new StoredEntry(key, this.#numbers[i * WORDS_PER_ENTRY], this.#numbers[i * WORDS_PER_ENTRY + 1], {
           pack: this.#packs[Math.floor(location / UINT16_RANGE)],
-          place: location % UINT16_RANGE,
+          index: location % UINT16_RANGE,
         }),
       );
     }

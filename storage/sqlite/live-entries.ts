@@ -1,7 +1,7 @@
 import { StoredEntry } from "../entry.js";
 import { prefixEnd, resourcePrefix } from "../keys.js";
-import { LazyKeyRange } from "../lazy-key-range.js";
-import { DiskEntries, type RowReader } from "./disk-entries.js";
+import { DiskEntries, type RowReader } from "../large/disk-entries.js";
+import { LazyKeyRange } from "../large/lazy-key-range.js";
 import type { Database, SqliteStatement } from "./driver.js";
 
 /** The number of keys that are read as one row: returning a row takes SQLite's drivers much longer than reading it. */
@@ -105,7 +105,7 @@ class LiveKeyReader {
         if (revisions[i] === 0) continue;
         const seldomRead = this.seldomRead !== undefined && keys[i].startsWith(this.seldomRead);
         const pack = seldomRead ? packs.seldom : packs.often;
-        entries.push(new StoredEntry(keys[i], revisions[i], 0, { pack, place: pack.add(revisions[i]), seldomRead }));
+        entries.push(new StoredEntry(keys[i], revisions[i], 0, { pack, index: pack.add(revisions[i]), seldomRead }));
       }
       after = keys[KEYS_PER_QUERY - 1];
     }

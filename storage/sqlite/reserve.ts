@@ -58,7 +58,7 @@ export class FileReserve implements DiskReserve {
     return isDiskFullError(error);
   }
 
-  spend(): boolean {
+  release(): boolean {
     if (!removeReserve(this.database)) return false;
     this.wal.isDiskFull = true;
     return true;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { DnsPlugin } from "../../dns/plugin.js";
-import { PLAIN } from "../../dns/plugins/kubernetes/options.js";
+import { DIRECTIVE_DEFAULTS } from "../../dns/plugins/kubernetes/options.js";
 import { kubernetes } from "../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { readBody, readHeader } from "../../dns/wire/read.js";
@@ -159,7 +159,7 @@ describe("DNS: before the first sync", () => {
   it("answers known names, and returns SERVFAIL instead of NXDOMAIN", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
     const blocked = exchangeOf(zone, [
-      kubernetes({ ...PLAIN }, { cluster: zone, resolve: () => expect.fail("nothing to look up") }),
+      kubernetes({ ...DIRECTIVE_DEFAULTS }, { cluster: zone, resolve: () => expect.fail("nothing to look up") }),
     ]);
     const rcode = (name: string): number => (blocked(query(name, 1), "udp4", PEER) as Buffer)[3] & 15;
     expect([rcode(`web.${D}`), rcode(`gone.${D}`)]).toEqual([0, 2]);

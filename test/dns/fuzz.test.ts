@@ -2,7 +2,7 @@ import dns2 from "dns2";
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../cluster/random.js";
 import { createMetrics } from "../../dns/metrics.js";
-import { PLAIN } from "../../dns/plugins/kubernetes/options.js";
+import { DIRECTIVE_DEFAULTS } from "../../dns/plugins/kubernetes/options.js";
 import { kubernetes } from "../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { loadbalance } from "../../dns/plugins/loadbalance/serve.js";
@@ -142,7 +142,11 @@ describe("DNS fuzzing", () => {
   }, () => {
     const random = seededRandom(6);
     const zone = cluster();
-    const options = { ...PLAIN, zones: ["cluster.local", "in-addr.arpa", "ip6.arpa"], pods: "insecure" } as const;
+    const options = {
+      ...DIRECTIVE_DEFAULTS,
+      zones: ["cluster.local", "in-addr.arpa", "ip6.arpa"],
+      pods: "insecure",
+    } as const;
     const exchange = exchangeOf(
       zone,
       [loadbalance(), kubernetes(options, { cluster: zone, resolve: () => expect.fail("nothing to look up") })],

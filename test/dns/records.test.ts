@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { passData } from "../../dns/wire/layouts.js";
+import { skipData } from "../../dns/wire/layouts.js";
 import { isOption } from "../../dns/wire/options.js";
 import { DnsReader, HEADER_SIZE, MalformedMessage } from "../../dns/wire/reader.js";
 import { OPAQUE, type RecordData, TYPE } from "../../dns/wire/records.js";
@@ -14,7 +14,7 @@ describe("DNS record data", () => {
     // the padding stands for the next record, which a field must not reach into
     const reader = new DnsReader(Buffer.concat([Buffer.alloc(HEADER_SIZE), data, Buffer.alloc(64)]));
     try {
-      passData(reader, typeNumber(type)!, HEADER_SIZE + data.length);
+      skipData(reader, typeNumber(type)!, HEADER_SIZE + data.length);
       return true;
     } catch (error) {
       if (error instanceof MalformedMessage) return false;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { DnsRequest } from "../../dns/plugin.js";
-import { type KubernetesOptions, PLAIN } from "../../dns/plugins/kubernetes/options.js";
+import { DIRECTIVE_DEFAULTS, type KubernetesOptions } from "../../dns/plugins/kubernetes/options.js";
 import { kubernetes } from "../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { formatAddress } from "../../dns/wire/address.js";
@@ -59,7 +59,7 @@ const show = ({ data }: ResourceRecord): string =>
 /** Queries "name TYPE". Returns the record data, NODATA, NXDOMAIN, or "next" on fallthrough. */
 function ask(text: string, options: Partial<KubernetesOptions>): string {
   const zone = cluster();
-  const all = { ...PLAIN, zones: ["cluster.local", "in-addr.arpa"], ...options };
+  const all = { ...DIRECTIVE_DEFAULTS, zones: ["cluster.local", "in-addr.arpa"], ...options };
   const next: DnsAnswer = { rcode: 5, aa: false, answers: [], authorities: [], additionals: [], by: "next" };
   const q = question(text);
   const request: DnsRequest = {

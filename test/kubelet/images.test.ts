@@ -143,6 +143,6 @@ describe("image metadata", () => {
     ["bitnami/redis:7.2", undefined, 1001, [6379]],
   ])("has the exit behaviour, user and ports of %s", (image, ends, user, ports) => {
     const facts = factsOf(known(image));
-    expect([facts?.ends, facts?.user, facts?.ports]).toEqual([ends, user, ports]);
+    expect([facts?.exitCode, facts?.user, facts?.ports]).toEqual([ends, user, ports]);
   });
 });

@@ -36,8 +36,8 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
         void calls.push(`${name} deletes ${namespace}/${pod} ${JSON.stringify(options)}`),
     }),
     behaviourOn: () => createImageBehaviour("any"),
-    tell: () => {},
-    evicts: () => {},
+    recordEvents: () => {},
+    onEviction: () => {},
     images: { ensureImageExists: () => ({ events: [] }), missingSecrets: () => [] },
     devices: { faultOf: () => undefined },
     volumes: {

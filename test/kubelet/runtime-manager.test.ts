@@ -43,7 +43,7 @@ function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: Containe
       excess: () => undefined,
       address: () => "10.0.0.1",
     },
-    evicts: () => {},
+    onEviction: () => {},
     ...neighbours,
   };
   return { view, c: runtime.containers[0] };
@@ -129,8 +129,8 @@ describe("the runtime manager", () => {
       behaviourOn: () => createImageBehaviour("any"),
       lookup: () => () => undefined,
       recovered: ({ metadata }) => recovered.push(metadata.uid ?? ""),
-      moved: () => {},
-      tell: () => {},
+      onChange: () => {},
+      recordEvents: () => {},
     });
     const startedAt = "2024-12-31T00:00:00Z";
     const containerStatuses = [

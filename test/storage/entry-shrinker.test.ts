@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from "vitest";
 import { shareParts } from "../../server/pipeline/structural-sharing.js";
 import { StoredEntry } from "../../storage/entry.js";
-import { EntryShrinker } from "../../storage/entry-shrinker.js";
 import { ChangeEvent } from "../../storage/event.js";
 import { openStore } from "../../storage/index.js";
+import { EntryShrinker } from "../../storage/large/entry-shrinker.js";
 
 const FORM = { text: (memo: unknown) => JSON.stringify(memo), share: shareParts };
 const labelsOf = (entry: StoredEntry): unknown => (entry.memo as { labels: unknown }).labels;
@@ -15,7 +15,7 @@ function waitingForPause(): { readonly open: EntryShrinker; searches: number } {
   const waiting = { open: new EntryShrinker(100), searches: 0 };
   const memo = "x".repeat(150);
   const entry = new StoredEntry("/registry/pods/a", 2, 2, { bytes: JSON.stringify(memo), memo, form: FORM });
-  waiting.open.take([new ChangeEvent("put", entry, undefined)], () => {
+  waiting.open.onCommit([new ChangeEvent("put", entry, undefined)], () => {
     waiting.searches++;
     return [entry];
   });
@@ -53,7 +53,7 @@ describe("EntryShrinker", () => {
         form: FORM,
       });
       live.push(entry);
-      open.take([new ChangeEvent("put", entry, undefined)], () => live);
+      open.onCommit([new ChangeEvent("put", entry, undefined)], () => live);
       return entry;
     };
     const [first] = [commit(), commit()];

@@ -2,15 +2,15 @@ import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../cluster/random.js";
 import { StoredEntry } from "../../storage/entry.js";
 import { KeyIndex } from "../../storage/key-index.js";
-import { LazyKeyRange } from "../../storage/lazy-key-range.js";
-import { DiskEntries } from "../../storage/sqlite/disk-entries.js";
+import { DiskEntries } from "../../storage/large/disk-entries.js";
+import { LazyKeyRange } from "../../storage/large/lazy-key-range.js";
 
 const EVENTS = "/registry/events/";
 const keyAt = (i: number): string => `${EVENTS}${10_000 + i}`;
 
 function filed(key: string, revision: number): StoredEntry {
   const pack = new DiskEntries({ read: () => ({ created: 1, bytes: Buffer.from(key) }) });
-  return new StoredEntry(key, revision, 0, { pack, place: pack.add(revision), seldomRead: true });
+  return new StoredEntry(key, revision, 0, { pack, index: pack.add(revision), seldomRead: true });
 }
 
 /** An index of every second key, in three unloaded chunks. Each chunk ends with a deleted key. */

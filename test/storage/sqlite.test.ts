@@ -70,7 +70,7 @@ it("the disk reserve is refilled after a crash truncated it, and can be released
   try {
     await reserve?.fill();
     expect(statSync(`${file}-reserve`).size).toBeGreaterThan(1024 * 1024);
-    expect([reserve?.spend(), reserve?.spend()]).toEqual([true, false]);
+    expect([reserve?.release(), reserve?.release()]).toEqual([true, false]);
   } finally {
     close();
   }

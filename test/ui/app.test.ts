@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import type { Actions } from "../../ui/actions.js";
 import { type PageApi, PageRequestError } from "../../ui/api.js";
 import { startApp } from "../../ui/app.js";
-import { Film, type FilmChange } from "../../ui/history/history.js";
+import { ClusterHistory, type HistoryChange } from "../../ui/history/history.js";
 import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/history/summary.js";
 import { detailsOf } from "../../ui/inspect.js";
 import { Markdown } from "../../ui/lab/markdown.js";
@@ -44,7 +44,7 @@ class FakeServer implements PageApi {
   readonly asked: string[] = [];
   followers = 0;
   #tell: ((line: string) => void) | undefined;
-  constructor(readonly scene: readonly ObjectSummary[]) {}
+  constructor(readonly snapshot: readonly ObjectSummary[]) {}
 
   ask<T>(path: string): Promise<T> {
     this.asked.push(path);
@@ -63,7 +63,7 @@ class FakeServer implements PageApi {
     }
     this.followers++;
     try {
-      yield JSON.stringify({ at: 0, scene: this.scene.map((one) => [summaryKey(one), one]), changes: [] });
+      yield JSON.stringify({ at: 0, scene: this.snapshot.map((one) => [summaryKey(one), one]), changes: [] });
       for (;;)
         yield await new Promise<string>((resolve, reject) => {
           this.#tell = resolve;
@@ -77,7 +77,7 @@ class FakeServer implements PageApi {
   socket(): never {
     throw new Error("there is no terminal");
   }
-  async tell(...changes: FilmChange[]): Promise<void> {
+  async tell(...changes: HistoryChange[]): Promise<void> {
     await vi.waitFor(() => expect(this.#tell).toBeDefined(), SOON);
     this.#tell?.(JSON.stringify(changes));
   }
@@ -91,8 +91,8 @@ beforeEach(() => {
 });
 afterEach(() => end.abort());
 
-const open = (...scene: ObjectSummary[]): FakeServer => {
-  const server = new FakeServer(scene);
+const open = (...snapshot: ObjectSummary[]): FakeServer => {
+  const server = new FakeServer(snapshot);
   startApp(page, server, end.signal);
   return server;
 };
@@ -308,7 +308,11 @@ it("shows a pod's findings, and its commands that were not really run", async ()
     text: async () => "",
   };
   const of = await detailsOf(server as never, key, en);
-  const state = { words: en, film: new Film({ at: 0, scene: [], changes: [] }), told: [] } as unknown as PageState;
+  const state = {
+    texts: en,
+    history: new ClusterHistory({ at: 0, scene: [], changes: [] }),
+    reasonLog: [],
+  } as unknown as PageState;
   render(h(Details, { of, state, actions: {} as Actions }), page);
   expect([...page.querySelectorAll(".why")].map(({ textContent }) => textContent)).toEqual([
     "it keeps restarting correct it",
@@ -318,22 +322,26 @@ it("shows a pod's findings, and its commands that were not really run", async ()
 
 describe("a lab on the page", () => {
   it("offers commands for objects that are there, if it has a terminal", () => {
-    const film = new Film({ at: 0, scene: [["Pod/shop/web-0", { ...pod("web-0"), namespace: "shop" }]], changes: [] });
+    const history = new ClusterHistory({
+      at: 0,
+      scene: [["Pod/shop/web-0", { ...pod("web-0"), namespace: "shop" }]],
+      changes: [],
+    });
     const typed: string[] = [];
     const offers = (key: string, terminal: boolean): number => {
       const lab = { course: { ...COURSE, terminal }, isBusy: false };
       const state: PageState = {
         language: "en",
-        words: en,
+        texts: en,
         terminals: { ids: [1], shown: 1 },
-        film,
+        history,
         isLive: true,
         moment: undefined,
         isPlaying: false,
         speed: 1,
         namespace: "",
         details: { key },
-        told: [],
+        reasonLog: [],
         asked: undefined,
         lab,
       };

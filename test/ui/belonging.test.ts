@@ -5,7 +5,7 @@ import { relatedTo } from "../../ui/model/related.js";
 import { relationsOf } from "../../ui/model/relations.js";
 import { volumesIn } from "../../ui/model/volumes.js";
 
-const sceneOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
+const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
 const everywhere = () => true;
 const named = (name: string) => ({ namespace: "default", name });
 const claimKey = (name: string): string => keyOf("PersistentVolumeClaim", "default", name);
@@ -49,7 +49,7 @@ describe("the picture of volumes", () => {
     { kind: "StorageClass", namespace: "", name: "soon" },
   ];
   it("says of each claim whether it has a volume, and which pods use it", () => {
-    const scene = sceneOf(
+    const snapshot = snapshotOf(
       ...classes,
       claim("www-web-10", "pv-10"),
       claim("www-web-2", "pv-2"),
@@ -61,7 +61,7 @@ describe("the picture of volumes", () => {
       pod("web-2", "a", ["www-web-2", "used"]),
     );
     expect(
-      volumesIn(scene, everywhere).claims.map(({ claim, condition, pods }) =>
+      volumesIn(snapshot, everywhere).claims.map(({ claim, condition, pods }) =>
         [claim.name, condition, ...pods].join(" "),
       ),
     ).toEqual([
@@ -75,7 +75,7 @@ describe("the picture of volumes", () => {
     ]);
   });
   it("keeps volumes in sight whose claim is gone, also when a new claim has its name", () => {
-    const scene = sceneOf(
+    const snapshot = snapshotOf(
       claim("www-web-0", "new"),
       volume("new", "Bound", "www-web-0"),
       volume("old", "Released", "www-web-0"),
@@ -84,7 +84,7 @@ describe("the picture of volumes", () => {
       volume("reserved", "Available", "www-web-2"),
     );
     const loose = (isShown: (namespace: string) => boolean) =>
-      volumesIn(scene, isShown).loose.map(({ volume, condition }) => `${volume.name} ${condition}`);
+      volumesIn(snapshot, isShown).loose.map(({ volume, condition }) => `${volume.name} ${condition}`);
     expect(loose(everywhere).sort()).toEqual(["broken failed", "free free", "old kept", "reserved reserved"]);
     // a volume has no namespace, but its claim had one
     expect(loose((namespace) => namespace === "" || namespace === "shop")).toEqual(["free free"]);
@@ -102,16 +102,16 @@ describe("the picture of Ingresses", () => {
         { from: "*" },
       ],
     };
-    const [picture] = ingressesIn(sceneOf(shop, service("web")), everywhere);
+    const [model] = ingressesIn(snapshotOf(shop, service("web")), everywhere);
     expect(
-      picture?.routes.map(({ from, name, isMissing }) => `${from} ${name}${isMissing ? " is missing" : ""}`),
+      model?.routes.map(({ from, name, isMissing }) => `${from} ${name}${isMissing ? " is missing" : ""}`),
     ).toEqual(["shop.example/ web:80", "shop.example/cart cart:http is missing", "* "]);
   });
 });
 
 describe("what belongs to an object", () => {
   const web: ObjectSummary = { ...named("web"), kind: "StatefulSet", wanted: 2, ready: 2, claims: ["www"] };
-  const scene = sceneOf(
+  const snapshot = snapshotOf(
     web,
     pod("web-0", "a", ["www-web-0"], summaryKey(web)),
     pod("web-1", "b", ["www-web-1"], summaryKey(web)),
@@ -128,7 +128,7 @@ describe("what belongs to an object", () => {
     node("b"),
   );
   const namesOf = (key: string): string =>
-    [...relatedTo(scene, key)]
+    [...relatedTo(snapshot, key)]
       .map((one) => parseSummaryKey(one).name)
       .sort()
       .join(" ");
@@ -160,8 +160,8 @@ describe("what belongs to an object", () => {
     (app): ObjectSummary => ({ ...named(app), kind: "Deployment", wanted: 1, ready: 1, labels: { app } }),
   ) as [ObjectSummary, ObjectSummary];
   const limited = new Map([
-    ...scene,
-    ...sceneOf(
+    ...snapshot,
+    ...snapshotOf(
       policy,
       db,
       api,

@@ -2,7 +2,7 @@ import { h, render } from "preact";
 import { act } from "preact/test-utils";
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Actions } from "../../ui/actions.js";
-import { Film } from "../../ui/history/history.js";
+import { ClusterHistory } from "../../ui/history/history.js";
 import { type ObjectSummary, type PodSummary, type ServiceSummary, summaryKey } from "../../ui/history/summary.js";
 import type { PageState } from "../../ui/state.js";
 import { en } from "../../ui/texts/en.js";
@@ -86,8 +86,8 @@ beforeEach(() => {
 });
 
 function stateOf(all: readonly ObjectSummary[], key?: string): PageState {
-  const film = new Film({ at: 0, scene: all.map((one) => [summaryKey(one), one]), changes: [] });
-  return { words: en, film, namespace: "", told: [], details: key && { key } } as unknown as PageState;
+  const history = new ClusterHistory({ at: 0, scene: all.map((one) => [summaryKey(one), one]), changes: [] });
+  return { texts: en, history, namespace: "", reasonLog: [], details: key && { key } } as unknown as PageState;
 }
 const actions = { followLog: () => () => {} } as unknown as Actions;
 const draw = (all: readonly ObjectSummary[], selected?: string) =>
@@ -271,7 +271,7 @@ describe("the views", () => {
     const redraw = (namespace: string) =>
       act(() => render(h(Cluster, { state: { ...state, namespace }, actions }), page));
     await redraw("");
-    state.film.add([{ at: 1, key: "Pod/default/new", now: pod("new") }]);
+    state.history.add([{ at: 1, key: "Pod/default/new", now: pod("new") }]);
     await redraw("");
     expect(readAloud(page)).toContain("new");
     await redraw("other");

@@ -10,9 +10,9 @@ import type { ShownReason } from "../../ui/history/wait-reasons.js";
 import { mapsOf } from "../../ui/model/map/map.js";
 import { policiesIn } from "../../ui/model/policies.js";
 import { relatedTo } from "../../ui/model/related.js";
-import { pictureOf } from "../../ui/model/view-model.js";
+import { viewModelOf } from "../../ui/model/view-model.js";
 
-const sceneOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
+const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
 const everywhere = () => true;
 const named = (name: string) => ({ namespace: "default", name });
 const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
@@ -44,9 +44,9 @@ const service = (name: string, ...pods: string[]): ObjectSummary[] => [
 const SET: ObjectSummary = { ...named("db"), kind: "StatefulSet", wanted: 2, ready: 2, claims: ["data"] };
 const ofSet = (i: number): PodSummary =>
   pod(`db-${i}`, { owner: summaryKey(SET), claims: [`data-db-${i}`], node: `node-${i}` });
-const NOTHING = { waits: new Map<string, ShownReason>(), turned: new Set<string>() };
-const sheetsOf = (all: readonly ObjectSummary[], turned = NOTHING.turned) => {
-  const { maps } = mapsOf({ picture: pictureOf(sceneOf(...all), everywhere), ...NOTHING, turned });
+const NOTHING = { waits: new Map<string, ShownReason>(), toggled: new Set<string>() };
+const sheetsOf = (all: readonly ObjectSummary[], toggled = NOTHING.toggled) => {
+  const { maps } = mapsOf({ model: viewModelOf(snapshotOf(...all), everywhere), ...NOTHING, toggled });
   return maps.flatMap(({ bands }) => bands.flatMap(({ sheets }) => sheets));
 };
 const mapOf = (...all: ObjectSummary[]) => {
@@ -165,8 +165,8 @@ describe("the map of a namespace", () => {
     expect(folded.height).toBeLessThan(20);
     expect(linesOf(folded)).toEqual(["db db claims", "db claims db claims volumes"].sort());
     expect(folded.cards.claims.map((card) => card.folded?.length)).toEqual([50]);
-    const turned = new Set([summaryKey(SET)]);
-    const [unfolded] = sheetsOf(all, turned);
+    const toggled = new Set([summaryKey(SET)]);
+    const [unfolded] = sheetsOf(all, toggled);
     expect(unfolded?.cards.claims).toHaveLength(50);
   });
   it("says which workload a broken pod holds up, but not that a complete one keeps an old failure", () => {
@@ -263,7 +263,7 @@ describe("the map of a namespace", () => {
       (_, i): ObjectSummary => ({ ...named(`app-${i}`), kind: "Deployment", ready: 0 }),
     );
     const drawn = [1, 2, 3].map((pages) => {
-      const [map] = mapsOf({ picture: pictureOf(sceneOf(...all), everywhere), ...NOTHING, pages }).maps;
+      const [map] = mapsOf({ model: viewModelOf(snapshotOf(...all), everywhere), ...NOTHING, pages }).maps;
       return [map?.bands[0]?.sheets.length, map?.hidden];
     });
     expect(drawn).toEqual([
@@ -274,7 +274,7 @@ describe("the map of a namespace", () => {
   });
   it("leaves out namespaces, and says how many", () => {
     const pods = Array.from({ length: 30 }, (_, i) => ({ ...pod("web"), namespace: `team-${i}` }));
-    const { maps, hidden } = mapsOf({ picture: pictureOf(sceneOf(...pods), everywhere), ...NOTHING });
+    const { maps, hidden } = mapsOf({ model: viewModelOf(snapshotOf(...pods), everywhere), ...NOTHING });
     expect([maps.length, hidden]).toEqual([20, 10]);
   });
   it("stays small with 5,000 pods", () => {
@@ -295,7 +295,7 @@ describe("NetworkPolicies", () => {
     ingress,
   });
   const home = { kind: "Namespace", namespace: "", name: "default", labels: { team: "a" } } as const;
-  const scene = sceneOf(
+  const snapshot = snapshotOf(
     home,
     { ...home, name: "other", labels: { team: "b" } },
     pod("db", { labels: { app: "db" } }),
@@ -306,11 +306,11 @@ describe("NetworkPolicies", () => {
     },
   );
   const found = (policy: PolicySummary) => {
-    const [picture] = policiesIn(new Map([...scene, [summaryKey(policy), policy]]), everywhere);
+    const [model] = policiesIn(new Map([...snapshot, [summaryKey(policy), policy]]), everywhere);
     return {
-      pods: [...(picture?.pods ?? [])].map((key) => key.split("/")[2]),
-      sources: picture?.sources,
-      isOpen: picture?.isOpen,
+      pods: [...(model?.pods ?? [])].map((key) => key.split("/")[2]),
+      sources: model?.sources,
+      isOpen: model?.isOpen,
     };
   };
   const app = (name: string) => ({ matchLabels: { app: name } });
@@ -347,7 +347,7 @@ describe("NetworkPolicies", () => {
 
   it("belong to the pods that they select", () => {
     const policy = to(app("db"), []);
-    const all = new Map([...scene, [summaryKey(policy), policy]]);
+    const all = new Map([...snapshot, [summaryKey(policy), policy]]);
     expect([...relatedTo(all, summaryKey(policy))].sort()).toEqual([
       "NetworkPolicy/default/limit",
       "Node//node-0",

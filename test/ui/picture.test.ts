@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { type ObjectSummary, type PodSummary, summaryKey, type WorkloadSummary } from "../../ui/history/summary.js";
 import { nodesOf } from "../../ui/model/nodes.js";
-import { lookOf } from "../../ui/model/pods.js";
+import { displayStateOf } from "../../ui/model/pods.js";
 import { type ReasonSummary, summarizeReasons } from "../../ui/model/reasons.js";
-import { answeringIn, podAt } from "../../ui/model/services.js";
+import { podAt, servicesOf } from "../../ui/model/services.js";
 import { groupsOf, waitingIn } from "../../ui/model/workloads.js";
 import { en } from "../../ui/texts/en.js";
 
-const sceneOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
+const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
 const everywhere = () => true;
 
 const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
@@ -39,7 +39,7 @@ const claim = (name: string): ObjectSummary => ({
 });
 /** `web: web-0 ready, web-1 missing`. */
 const drawn = (...all: ObjectSummary[]): string[] =>
-  groupsOf(sceneOf(...all), everywhere).map(
+  groupsOf(snapshotOf(...all), everywhere).map(
     ({ name, slots }) => `${name}: ${slots.map((slot) => `${slot.name} ${slot.look}`).join(", ")}`,
   );
 
@@ -54,13 +54,13 @@ describe("the picture of workloads", () => {
     ["failing", { ready: false, ended: true, status: "Error" }],
     ["ended", { ready: false, ended: true, status: "Completed" }],
     ["leaving", { deleting: true, status: "Terminating" }],
-  ])("a pod that is %s", (look, more) => expect(lookOf(pod("web", more))).toBe(look));
+  ])("a pod that is %s", (look, more) => expect(displayStateOf(pod("web", more))).toBe(look));
 
   it("a StatefulSet has a place for each pod, in the order in which they come, and knows what is kept", () => {
     const web = workload("StatefulSet", "web", { wanted: 12, ready: 1, first: 0, claims: ["www"] });
     const own = { owner: summaryKey(web) };
     const [group] = groupsOf(
-      sceneOf(
+      snapshotOf(
         pod("web-10", own),
         pod("web-0", { ...own, claims: ["www-web-0"] }),
         web,
@@ -109,13 +109,13 @@ describe("the picture of workloads", () => {
 
 describe("the picture of nodes and Services", () => {
   it("shows what runs where, and what runs nowhere yet", () => {
-    const scene = sceneOf(pod("b", { node: "n2" }), pod("c"), pod("done", { node: "n1", ended: true }), {
+    const snapshot = snapshotOf(pod("b", { node: "n2" }), pod("c"), pod("done", { node: "n1", ended: true }), {
       kind: "Node",
       namespace: "",
       name: "n1",
       ready: true,
     });
-    expect(nodesOf(scene, everywhere).map(({ name, pods }) => `${name}: ${pods.map((one) => one.name)}`)).toEqual([
+    expect(nodesOf(snapshot, everywhere).map(({ name, pods }) => `${name}: ${pods.map((one) => one.name)}`)).toEqual([
       "n1: ",
       "n2: b",
       ": c",
@@ -139,12 +139,12 @@ describe("the picture of nodes and Services", () => {
         { address: "10.1.0.1", pod: "a", ready: true },
       ],
     };
-    const scene = sceneOf(service, slice, pod("a", { ip: "10.1.0.1" }));
-    expect(answeringIn(scene, everywhere)[0]?.answers.map(({ name, ready }) => `${name} ${ready}`)).toEqual([
+    const snapshot = snapshotOf(service, slice, pod("a", { ip: "10.1.0.1" }));
+    expect(servicesOf(snapshot, everywhere)[0]?.answers.map(({ name, ready }) => `${name} ${ready}`)).toEqual([
       "a true",
       "b false",
     ]);
-    expect(podAt(scene, "10.1.0.1")).toBe("Pod/default/a");
+    expect(podAt(snapshot, "10.1.0.1")).toBe("Pod/default/a");
   });
 });
 
@@ -155,7 +155,7 @@ describe("what is waited for", () => {
       workload("Deployment", "b", { wanted: 1 }),
       workload("Deployment", "c", { wanted: 1, ready: 1 }),
     ];
-    const scene = sceneOf(
+    const snapshot = snapshotOf(
       ...[done, short, stuck],
       pod("a-1", { owner: summaryKey(done) }),
       pod("c-1", { owner: summaryKey(stuck) }),
@@ -163,14 +163,14 @@ describe("what is waited for", () => {
       pod("alone", { ready: false, status: "Pending" }),
       pod("fine"),
     );
-    expect(waitingIn(groupsOf(scene, everywhere))).toEqual([
+    expect(waitingIn(groupsOf(snapshot, everywhere))).toEqual([
       "Deployment/default/b",
       "Deployment/default/c",
       "Pod/default/alone",
     ]);
   });
   it("draws no more places than somebody can look at", () => {
-    const [group] = groupsOf(sceneOf(workload("StatefulSet", "web", { wanted: 2_000_000_000 })), everywhere);
+    const [group] = groupsOf(snapshotOf(workload("StatefulSet", "web", { wanted: 2_000_000_000 })), everywhere);
     expect(group?.slots).toHaveLength(1000);
   });
   it("says the cause first, then by which rule it holds up the others", () => {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { Film, type FilmChange } from "../../ui/history/history.js";
+import { ClusterHistory, type HistoryChange } from "../../ui/history/history.js";
 import { failuresOf, MAX_MARKS, marksOf } from "../../ui/history/marks.js";
 import { lastSeries, stopsOf } from "../../ui/history/moments.js";
 import { createPlayer } from "../../ui/history/player.js";
@@ -20,7 +20,7 @@ const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
   claims: [],
   ...more,
 });
-const at = (time: number, one: ObjectSummary): FilmChange => ({ at: time, key: summaryKey(one), now: one });
+const at = (time: number, one: ObjectSummary): HistoryChange => ({ at: time, key: summaryKey(one), now: one });
 const everywhere = () => true;
 
 describe("what happened at a moment", () => {
@@ -41,7 +41,7 @@ describe("what happened at a moment", () => {
     last: 20,
   };
   const start = [pod("a"), pod("b"), { ...set, ready: 2 }, slice("a", "b")] as const;
-  const film = new Film({
+  const history = new ClusterHistory({
     at: 0,
     scene: start.map((one) => [summaryKey(one), one]),
     changes: [
@@ -61,8 +61,8 @@ describe("what happened at a moment", () => {
     [20, 30, ["a", "web 1/2", "web 1 answers"]],
     [30, 40, ["c starting Pending"]],
   ])("between %i and %i", (from, moment, texts) => {
-    const { happenings, events } = summarizeChanges(film, { from, moment, isShown: everywhere });
-    const said = happenings.map(({ name, look, status, answers }) =>
+    const { changes, events } = summarizeChanges(history, { from, moment, isShown: everywhere });
+    const said = changes.map(({ name, look, status, answers }) =>
       [name, look, status, answers !== undefined && `${answers} answers`].filter(Boolean).join(" "),
     );
     expect([...said, ...events.map(({ reason }) => reason)]).toEqual(texts);
@@ -88,18 +88,18 @@ describe("a replay", () => {
   });
 
   it("shows one change after the other at the chosen speed, and ends with now", () => {
-    const film = new Film({
+    const history = new ClusterHistory({
       at: 0,
       scene: [],
       changes: [1000, 2000, 3000, 4000].map((time) => at(time, pod(`web-${time}`))),
     });
     let state = {
-      film,
+      history,
       moment: undefined,
       namespace: "",
       isPlaying: false,
       speed: 1,
-      words: en,
+      texts: en,
     } as unknown as PageState;
     const player = createPlayer(
       () => state,
@@ -131,7 +131,7 @@ describe("the reasons of the past", () => {
   const reason = (sentence: string) =>
     waitReason(
       { reasons: [{ about: { kind: "Pod", ...named("web") }, because: "it starts.", sentence, below: [] }], text: "" },
-      { scene: sceneWith(starting), words: en },
+      { snapshot: sceneWith(starting), texts: en },
     );
   const told = [100, 100, 200].reduce(
     (all, time, i) =>
@@ -159,7 +159,7 @@ describe("the reasons of the past", () => {
 describe("the marks on the time slider", () => {
   const failing = { ready: false, status: "CrashLoopBackOff" };
   it("show where an object began to fail, in the namespaces that are shown", () => {
-    const film = new Film({
+    const history = new ClusterHistory({
       at: 0,
       scene: [["Pod/default/old", pod("old", failing)]],
       changes: [
@@ -173,8 +173,8 @@ describe("the marks on the time slider", () => {
       ],
     });
     const isShown = (namespace: string) => namespace !== "other";
-    const stops = stopsOf(film, isShown);
-    const marks = marksOf(stops.length, failuresOf(film, stops, isShown));
+    const stops = stopsOf(history, isShown);
+    const marks = marksOf(stops.length, failuresOf(history, stops, isShown));
     expect(marks.map(({ failed = "" }) => failed)).toEqual(["", "web", "", "", "web", "node-0"]);
   });
   it("are limited in number, and keep the exact place of a failure", () => {

@@ -5,19 +5,19 @@ import { Notice } from "../views/notice.js";
 import { saveFile } from "./save-file.js";
 import type { Board, ResultsFile } from "./state.js";
 import { isFinished } from "./stuck.js";
-import { wordsFor } from "./texts.js";
+import { textsFor } from "./texts.js";
 import { type BoardActions, BoardPage, type BoardState } from "./view.js";
 
 const POLL_MS = 2000;
 
 /** Runs until the signal is aborted. */
 export function startBoard(root: HTMLElement, server: PageApi, signal = new AbortController().signal): void {
-  let state: BoardState = { words: wordsFor(navigator.language), board: undefined, trouble: undefined };
+  let state: BoardState = { texts: textsFor(navigator.language), board: undefined, problem: undefined };
   /** Why the last action failed. It is shown until the next one. */
   let failure: string | undefined;
   const set = (change: Partial<BoardState>): void => {
     state = { ...state, ...change };
-    document.documentElement.lang = state.words.language;
+    document.documentElement.lang = state.texts.language;
     render(<BoardPage {...state} actions={actions} />, root);
   };
 
@@ -25,13 +25,13 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
   async function refresh(): Promise<boolean> {
     try {
       const board = await server.ask<Board>("/board");
-      set({ board, words: wordsFor(board.language), trouble: failure });
+      set({ board, texts: textsFor(board.language), problem: failure });
     } catch (error) {
       if (error instanceof PageRequestError && error.code === 401) {
-        render(<Notice text={state.words.refused} />, root);
+        render(<Notice text={state.texts.refused} />, root);
         return false;
       }
-      set({ trouble: state.words.lost });
+      set({ problem: state.texts.lost });
     }
     return true;
   }
@@ -44,13 +44,13 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
   }
   const actions: BoardActions = {
     reset({ id, name }) {
-      if (confirm(state.words.sure(name)))
+      if (confirm(state.texts.sure(name)))
         void act(server.ask(`/board/reset?${new URLSearchParams({ learner: id })}`, {}));
     },
     start({ id, title }) {
       const board = state.board as Board;
       const working = board.learners.filter((learner) => learner.hasCome && !isFinished(learner, board)).length;
-      if (!confirm(state.words.sureToStart(title, working, board.isExam))) return;
+      if (!confirm(state.texts.sureToStart(title, working, board.isExam))) return;
       set({ board: { ...board, isStarting: true } });
       void act(server.ask(`/board/start?${new URLSearchParams({ lab: id, round: String(board.round) })}`, {}));
     },

@@ -3,16 +3,16 @@ import { render } from "preact";
 import type { PageApi } from "../api.js";
 import { initialLanguage } from "../language.js";
 import type { JoinResponse } from "./state.js";
-import { type BoardWords, wordsFor } from "./texts.js";
+import { type BoardTexts, textsFor } from "./texts.js";
 
 interface JoinFormProps {
-  readonly words: BoardWords;
+  readonly texts: BoardTexts;
   /** The error for the last code. */
-  readonly trouble: string | undefined;
+  readonly problem: string | undefined;
   readonly enter: (code: string) => void;
 }
 
-export const JoinForm = ({ words, trouble, enter }: JoinFormProps) => (
+export const JoinForm = ({ texts, problem, enter }: JoinFormProps) => (
   <main class="alone">
     <h1>mockube</h1>
     <form
@@ -22,14 +22,14 @@ export const JoinForm = ({ words, trouble, enter }: JoinFormProps) => (
         enter((event.currentTarget.elements.namedItem("code") as HTMLInputElement).value);
       }}
     >
-      <label for="code">{words.code}</label>
+      <label for="code">{texts.code}</label>
       <input id="code" name="code" required autocomplete="off" autocapitalize="none" spellcheck={false} size={8} />
       <button type="submit" class="main">
-        {words.enter}
+        {texts.enter}
       </button>
     </form>
     <p role="alert" class="undone">
-      {trouble}
+      {problem}
     </p>
   </main>
 );
@@ -43,19 +43,19 @@ export const hasJoinPage = (server: PageApi): Promise<boolean> =>
 
 /** `open` gets the token of the learner's page. */
 export function showJoinPage(root: HTMLElement, server: PageApi, open: (token: string) => void): void {
-  const words = wordsFor(initialLanguage());
-  document.documentElement.lang = words.language;
-  const draw = (trouble?: string): void =>
-    render(<JoinForm words={words} trouble={trouble} enter={(code) => void enter(code)} />, root);
+  const texts = textsFor(initialLanguage());
+  document.documentElement.lang = texts.language;
+  const draw = (problem?: string): void =>
+    render(<JoinForm texts={texts} problem={problem} enter={(code) => void enter(code)} />, root);
   async function enter(code: string): Promise<void> {
     try {
       const { token, waitMs } = await server.ask<JoinResponse>(`/door?${new URLSearchParams({ code })}`, {});
       if (token) return open(token);
-      if (!waitMs) return draw(words.wrongCode);
-      draw(words.manyCodes);
+      if (!waitMs) return draw(texts.wrongCode);
+      draw(texts.manyCodes);
       setTimeout(() => void enter(code), waitMs);
     } catch {
-      draw(words.lost);
+      draw(texts.lost);
     }
   }
   draw();

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { Code, Markdown } from "../lab/markdown.js";
 import type { Kit } from "./state.js";
-import { wordsFor } from "./texts.js";
+import { textsFor } from "./texts.js";
 
 export const KUBECONFIG = "kubeconfig";
 
@@ -15,14 +15,14 @@ interface KitProps {
 }
 
 export function KitView({ of: { learner, kubeconfig, files, language, terminal }, isKnown, save }: KitProps) {
-  const words = wordsFor(language);
+  const texts = textsFor(language);
   const [isOpen, setOpen] = useState(!isKnown && !terminal);
   return (
     <details class="kit" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
-      <summary>{words.kit(learner)}</summary>
+      <summary>{texts.kit(learner)}</summary>
       <ol>
         <li>
-          {words.save}{" "}
+          {texts.save}{" "}
           {[{ name: KUBECONFIG, text: kubeconfig }, ...files].map(({ name, text }) => (
             <>
               <button type="button" onClick={() => save(name, text)}>
@@ -32,17 +32,17 @@ export function KitView({ of: { learner, kubeconfig, files, language, terminal }
           ))}
         </li>
         <li>
-          {words.terminal}
+          {texts.terminal}
           <Code text={`export KUBECONFIG="$PWD/${KUBECONFIG}"`} />
-          {words.windows}
+          {texts.windows}
           <Code text={`$env:KUBECONFIG = "$PWD\\${KUBECONFIG}"`} />
         </li>
         <li>
-          {words.tryIt}
+          {texts.tryIt}
           <Code text="kubectl get nodes" />
         </li>
       </ol>
-      <Markdown text={`${words.install}\n\n${words.instead}`} />
+      <Markdown text={`${texts.install}\n\n${texts.instead}`} />
     </details>
   );
 }

@@ -66,9 +66,9 @@ const en = {
     "Instead of running `mockube why`, click the object's name on this page. Instead of `mockube lab`, use the buttons.",
 };
 
-export type BoardWords = typeof en;
+export type BoardTexts = typeof en;
 
-const ko: BoardWords = {
+const ko: BoardTexts = {
   language: "ko",
   board: "수업",
   learner: "학습자",
@@ -133,4 +133,4 @@ const ko: BoardWords = {
 };
 
 /** The texts for a language; English if there are none. */
-export const wordsFor = (language: string): BoardWords => (language.startsWith("ko") ? ko : en);
+export const textsFor = (language: string): BoardTexts => (language.startsWith("ko") ? ko : en);

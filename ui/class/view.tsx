@@ -4,7 +4,7 @@ import { inline } from "../lab/markdown.js";
 import { ThemeButton } from "../views/theme.js";
 import type { Board, LearnerRow } from "./state.js";
 import { isFinished, isStuck } from "./stuck.js";
-import type { BoardWords } from "./texts.js";
+import type { BoardTexts } from "./texts.js";
 
 const MINUTE_MS = 60_000;
 
@@ -18,29 +18,29 @@ export interface BoardActions {
 interface LearnerProps {
   readonly of: LearnerRow;
   readonly board: Board;
-  readonly words: BoardWords;
+  readonly texts: BoardTexts;
   readonly actions: BoardActions;
 }
 
-function Step({ of, board, words }: Omit<LearnerProps, "actions">) {
+function Step({ of, board, texts }: Omit<LearnerProps, "actions">) {
   const { step, exam, isStarting, error } = of;
-  if (isStarting || error) return <td class="quiet">{isStarting && words.starting}</td>;
+  if (isStarting || error) return <td class="quiet">{isStarting && texts.starting}</td>;
   if (exam)
-    return <td class={exam.passed ? "step done" : "step"}>{words.score(exam.points, exam.all, exam.passed)}</td>;
+    return <td class={exam.passed ? "step done" : "step"}>{texts.score(exam.points, exam.all, exam.passed)}</td>;
   return (
     <td class="step">
       <progress max={board.steps} value={step} aria-hidden="true" />{" "}
-      {isFinished(of, board) ? <span class="done">✓ {words.finished}</span> : words.stepOf(step + 1, board.steps)}
+      {isFinished(of, board) ? <span class="done">✓ {texts.finished}</span> : texts.stepOf(step + 1, board.steps)}
     </td>
   );
 }
 
-function LastCheck({ of, board, words }: Omit<LearnerProps, "actions">) {
+function LastCheck({ of, board, texts }: Omit<LearnerProps, "actions">) {
   const { missing, hasCome, isStarting, error } = of;
   if (error) return <td class="undone">{error}</td>;
   if (isStarting || isFinished(of, board)) return <td />;
-  if (!missing) return <td class="quiet">{hasCome ? words.notChecked : words.notCome}</td>;
-  if (missing.length === 0) return <td class="done">✓ {words.found}</td>;
+  if (!missing) return <td class="quiet">{hasCome ? texts.notChecked : texts.notCome}</td>;
+  if (missing.length === 0) return <td class="done">✓ {texts.found}</td>;
   return (
     <td>
       <ul>
@@ -52,30 +52,30 @@ function LastCheck({ of, board, words }: Omit<LearnerProps, "actions">) {
   );
 }
 
-function Learner({ of, board, words, actions }: LearnerProps) {
+function Learner({ of, board, texts, actions }: LearnerProps) {
   const { name, code, page, quietMs, hasCome, hints, solutions, isStarting, error } = of;
   const [isDone, stuck] = [isFinished(of, board), isStuck(of, board)];
-  const help = [hints > 0 && words.hints(hints), solutions > 0 && words.solutions(solutions)].filter(Boolean);
+  const help = [hints > 0 && texts.hints(hints), solutions > 0 && texts.solutions(solutions)].filter(Boolean);
   return (
     <tr class={stuck ? "stuck" : isDone ? "finished" : undefined}>
       <th scope="row">
         {name} <code>{code}</code>
-        {stuck && <span class="sign"> ▲ {words.stuck}</span>}
+        {stuck && <span class="sign"> ▲ {texts.stuck}</span>}
       </th>
-      <Step of={of} board={board} words={words} />
-      <LastCheck of={of} board={board} words={words} />
+      <Step of={of} board={board} texts={texts} />
+      <LastCheck of={of} board={board} texts={texts} />
       {!board.isExam && <td class="short">{help.join(", ") || undefined}</td>}
-      <td class="short quiet" data-label={words.quiet}>
-        {!isDone && hasCome && words.minutes(Math.floor(quietMs / MINUTE_MS))}
+      <td class="short quiet" data-label={texts.quiet}>
+        {!isDone && hasCome && texts.minutes(Math.floor(quietMs / MINUTE_MS))}
       </td>
       <td>
         <div class="buttons">
-          <a href={page} target="_blank" rel="noopener" aria-label={words.lookAt(name)}>
-            {words.look}
+          <a href={page} target="_blank" rel="noopener" aria-label={texts.lookAt(name)}>
+            {texts.look}
           </a>
           {!isDone && !isStarting && !error && (
-            <button type="button" aria-label={words.resetOf(name)} onClick={() => actions.reset(of)}>
-              {words.reset}
+            <button type="button" aria-label={texts.resetOf(name)} onClick={() => actions.reset(of)}>
+              {texts.reset}
             </button>
           )}
         </div>
@@ -85,14 +85,14 @@ function Learner({ of, board, words, actions }: LearnerProps) {
 }
 
 /** Starts another lab, by default the next of the course, and downloads the results. */
-function ClassControls({ board, words, actions }: Omit<LearnerProps, "of">) {
+function ClassControls({ board, texts, actions }: Omit<LearnerProps, "of">) {
   const { labs, isStarting } = board;
   const [chosen, choose] = useState<string>();
   const following = labs[(labs.findIndex(({ id }) => id === board.lab) + 1) % labs.length];
   const next = labs.find(({ id }) => id === chosen) ?? following;
   return (
     <div class="buttons">
-      <label for="next-lab">{words.nextLab}</label>
+      <label for="next-lab">{texts.nextLab}</label>
       <select id="next-lab" value={next.id} onChange={({ currentTarget }) => choose(currentTarget.value)}>
         {labs.map(({ id, title }) => (
           <option key={id} value={id}>
@@ -101,37 +101,37 @@ function ClassControls({ board, words, actions }: Omit<LearnerProps, "of">) {
         ))}
       </select>
       <button type="button" aria-disabled={isStarting || undefined} onClick={() => isStarting || actions.start(next)}>
-        {isStarting ? words.starting : words.start}
+        {isStarting ? texts.starting : texts.start}
       </button>
       <button type="button" onClick={actions.download}>
-        {words.download}
+        {texts.download}
       </button>
     </div>
   );
 }
 
-function Failures({ board, words, actions }: Omit<LearnerProps, "of">) {
+function Failures({ board, texts, actions }: Omit<LearnerProps, "of">) {
   const names = board.learners.filter(({ error }) => error).map(({ name }) => name);
   if (names.length === 0 || board.isStarting) return null;
   return (
     <p role="alert" class="undone">
-      {words.notStarted(names)}{" "}
+      {texts.notStarted(names)}{" "}
       <button type="button" onClick={actions.retry}>
-        {words.retry}
+        {texts.retry}
       </button>
     </p>
   );
 }
 
 export interface BoardState {
-  readonly words: BoardWords;
+  readonly texts: BoardTexts;
   /** Undefined until the server has answered. */
   readonly board: Board | undefined;
   /** An error message. */
-  readonly trouble: string | undefined;
+  readonly problem: string | undefined;
 }
 
-export function BoardPage({ words, board, trouble, actions }: BoardState & Pick<LearnerProps, "actions">) {
+export function BoardPage({ texts, board, problem, actions }: BoardState & Pick<LearnerProps, "actions">) {
   const learners = board?.learners ?? [];
   const done = learners.filter((learner) => board && isFinished(learner, board)).length;
   const stuck = learners.filter((learner) => board && isStuck(learner, board)).length;
@@ -139,32 +139,32 @@ export function BoardPage({ words, board, trouble, actions }: BoardState & Pick<
     <>
       <header>
         <h1>mockube</h1>
-        <span>{board?.title ?? words.board}</span>
+        <span>{board?.title ?? texts.board}</span>
         <strong class="summary" role="status">
-          {board && words.summary(learners.length, done, stuck)}
+          {board && texts.summary(learners.length, done, stuck)}
         </strong>
-        <ThemeButton label={words.theme} />
+        <ThemeButton label={texts.theme} />
         <p role="alert" class="trouble">
-          {trouble}
+          {problem}
         </p>
       </header>
       <main class="board">
         {board && (
           <div class="above">
             <p>
-              {words.join} <strong class="address">{board.url}</strong>
+              {texts.join} <strong class="address">{board.url}</strong>
             </p>
-            <ClassControls key={board.round} board={board} words={words} actions={actions} />
+            <ClassControls key={board.round} board={board} texts={texts} actions={actions} />
           </div>
         )}
-        {board && <Failures board={board} words={words} actions={actions} />}
+        {board && <Failures board={board} texts={texts} actions={actions} />}
         {board && (
-          <table aria-label={words.board}>
+          <table aria-label={texts.board}>
             <thead>
               <tr>
-                {[words.learner, words.step, words.lastCheck, ...(board.isExam ? [] : [words.help]), words.quiet].map(
+                {[texts.learner, texts.step, texts.lastCheck, ...(board.isExam ? [] : [texts.help]), texts.quiet].map(
                   (title) => (
-                    <th key={title} scope="col" class={title === words.lastCheck ? "last-check" : undefined}>
+                    <th key={title} scope="col" class={title === texts.lastCheck ? "last-check" : undefined}>
                       {title}
                     </th>
                   ),
@@ -174,7 +174,7 @@ export function BoardPage({ words, board, trouble, actions }: BoardState & Pick<
             </thead>
             <tbody>
               {learners.map((learner) => (
-                <Learner key={learner.id} of={learner} board={board} words={words} actions={actions} />
+                <Learner key={learner.id} of={learner} board={board} texts={texts} actions={actions} />
               ))}
             </tbody>
           </table>

@@ -4,7 +4,7 @@
  */
 import type { ObjectSummary } from "./summary.js";
 
-export interface FilmChange {
+export interface HistoryChange {
   /** Milliseconds since the epoch. */
   readonly at: number;
   readonly key: string;
@@ -13,13 +13,14 @@ export interface FilmChange {
 }
 
 /** All objects at one moment, by key. */
-export type Scene = ReadonlyMap<string, ObjectSummary>;
+export type ClusterSnapshot = ReadonlyMap<string, ObjectSummary>;
 
 /** The first message for a page; changes follow. */
-export interface FilmStart {
+export interface HistoryStart {
   readonly at: number;
+  /** The initial snapshot. */
   readonly scene: readonly (readonly [string, ObjectSummary])[];
-  readonly changes: readonly FilmChange[];
+  readonly changes: readonly HistoryChange[];
 }
 
 /** How many changes are kept. The oldest half is dropped at once, which is faster than one by one. */
@@ -29,28 +30,28 @@ const KEPT_CHANGES = MAX_CHANGES / 2;
 /** A new page gets only this many of the latest Events, because large clusters have thousands. */
 const MAX_INITIAL_EVENTS = 1000;
 
-function withoutOldEvents(scene: Scene): FilmStart["scene"] {
-  const all = [...scene];
+function withoutOldEvents(snapshot: ClusterSnapshot): HistoryStart["scene"] {
+  const all = [...snapshot];
   const times = all.flatMap(([, object]) => (object.kind === "Event" ? object.last : [])).sort((a, b) => b - a);
   const oldest = times[MAX_INITIAL_EVENTS - 1] ?? 0;
   return all.filter(([, object]) => object.kind !== "Event" || object.last >= oldest);
 }
 
-function apply(scene: Map<string, ObjectSummary>, changes: readonly FilmChange[]): void {
+function apply(snapshot: Map<string, ObjectSummary>, changes: readonly HistoryChange[]): void {
   for (const { key, now } of changes)
-    if (now) scene.set(key, now);
-    else scene.delete(key);
+    if (now) snapshot.set(key, now);
+    else snapshot.delete(key);
 }
 
-export class Film {
+export class ClusterHistory {
   #begins: number;
   readonly #first: Map<string, ObjectSummary>;
   readonly #now: Map<string, ObjectSummary>;
-  #changes: FilmChange[];
+  #changes: HistoryChange[];
   /** The last two moments that were asked for, because all parts of the page ask for the same ones. */
-  #cache: readonly (readonly [moment: number, scene: Scene])[] = [];
+  #cache: readonly (readonly [moment: number, snapshot: ClusterSnapshot])[] = [];
 
-  constructor({ at, scene, changes }: FilmStart) {
+  constructor({ at, scene, changes }: HistoryStart) {
     this.#begins = at;
     this.#first = new Map(scene);
     this.#now = new Map(scene);
@@ -63,17 +64,17 @@ export class Film {
     return this.#begins;
   }
   /** The objects at that moment. */
-  get first(): Scene {
+  get first(): ClusterSnapshot {
     return this.#first;
   }
-  get now(): Scene {
+  get now(): ClusterSnapshot {
     return this.#now;
   }
-  get changes(): readonly FilmChange[] {
+  get changes(): readonly HistoryChange[] {
     return this.#changes;
   }
 
-  add(changes: readonly FilmChange[]): void {
+  add(changes: readonly HistoryChange[]): void {
     for (const change of changes) this.#changes.push(change);
     this.#cache = [];
     apply(this.#now, changes);
@@ -85,18 +86,18 @@ export class Film {
   }
 
   /** The objects at a moment, including its own changes. */
-  at(moment: number): Scene {
+  at(moment: number): ClusterSnapshot {
     const known = this.#cache.find(([at]) => at === moment);
     if (known) return known[1];
-    const scene = new Map(this.#first);
+    const snapshot = new Map(this.#first);
     const later = this.#changes.findIndex(({ at }) => at > moment);
-    apply(scene, later < 0 ? this.#changes : this.#changes.slice(0, later));
-    this.#cache = [...this.#cache.slice(-1), [moment, scene]];
-    return scene;
+    apply(snapshot, later < 0 ? this.#changes : this.#changes.slice(0, later));
+    this.#cache = [...this.#cache.slice(-1), [moment, snapshot]];
+    return snapshot;
   }
 
   /** Serializes the history, for the constructor of a copy. */
-  start(): FilmStart {
+  start(): HistoryStart {
     return { at: this.#begins, scene: withoutOldEvents(this.#first), changes: this.#changes };
   }
 }

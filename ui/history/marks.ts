@@ -1,7 +1,7 @@
 /** The marks on the time slider. Pure. */
 import { nodeProblem } from "../model/nodes.js";
-import { lookOf } from "../model/pods.js";
-import type { Film } from "./history.js";
+import { displayStateOf } from "../model/pods.js";
+import type { ClusterHistory } from "./history.js";
 import type { ObjectSummary } from "./summary.js";
 
 /** More marks would merge into a line. */
@@ -15,14 +15,14 @@ export interface SliderMark {
 }
 
 function isFailing(object: ObjectSummary | undefined): boolean {
-  if (object?.kind === "Pod") return lookOf(object) === "failing";
+  if (object?.kind === "Pod") return displayStateOf(object) === "failing";
   if (object?.kind === "Node") return Boolean(nodeProblem(object));
   return object?.kind === "PersistentVolumeClaim" && object.status === "Lost";
 }
 
 /** The first object that began to fail at each place of the slider. */
 export function failuresOf(
-  { first, changes }: Film,
+  { first, changes }: ClusterHistory,
   stops: readonly number[],
   isShown: (namespace: string) => boolean,
 ): ReadonlyMap<number, string> {

@@ -1,5 +1,5 @@
 /** The moments that the timeline can go back to. Pure. */
-import type { Film, FilmChange } from "./history.js";
+import type { ClusterHistory, HistoryChange } from "./history.js";
 
 /** Changes within this time are shown as one. */
 const MERGE_WINDOW_MS = 120;
@@ -8,7 +8,7 @@ const PAUSE_MS = 10_000;
 /** A shorter series is probably not a rollout, but something like an image pull retry. */
 const MIN_SERIES_LENGTH = 5;
 
-export function momentsOf(changes: readonly FilmChange[], isShown: (namespace: string) => boolean): number[] {
+export function momentsOf(changes: readonly HistoryChange[], isShown: (namespace: string) => boolean): number[] {
   const moments: number[] = [];
   for (const { at, key } of changes) {
     // An Event only reports a change. This runs for each frame with thousands of changes, so the keys are not split
@@ -23,10 +23,10 @@ export function momentsOf(changes: readonly FilmChange[], isShown: (namespace: s
 }
 
 /** The timeline's positions: the start, and the time after each change except the last, which is the live view. */
-export const stopsOf = ({ begins, changes }: Film, isShown: (namespace: string) => boolean): readonly number[] => [
-  begins,
-  ...momentsOf(changes, isShown).slice(0, -1),
-];
+export const stopsOf = (
+  { begins, changes }: ClusterHistory,
+  isShown: (namespace: string) => boolean,
+): readonly number[] => [begins, ...momentsOf(changes, isShown).slice(0, -1)];
 
 /** The stop before the last long series of changes, which is where a replay begins. */
 export function lastSeries(stops: readonly number[]): number | undefined {

@@ -1,19 +1,19 @@
 /** Replays the history, one moment at a time. */
 import { summarizeChanges } from "../model/changes.js";
 import { namespaceFilter, type PageState } from "../state.js";
-import type { Film } from "./history.js";
+import type { ClusterHistory } from "./history.js";
 import { lastSeries, stopsOf } from "./moments.js";
 
 /** How many changes are shown in a second. */
 export const SPEEDS = [0.5, 1, 2, 4] as const;
 
 /** The next moment with something to see. Undefined means now. */
-function nextOf(film: Film, moment: number, isShown: (namespace: string) => boolean): number | undefined {
+function nextOf(history: ClusterHistory, moment: number, isShown: (namespace: string) => boolean): number | undefined {
   let from = moment;
-  for (const stop of stopsOf(film, isShown)) {
+  for (const stop of stopsOf(history, isShown)) {
     if (stop <= moment) continue;
-    const { happenings, events } = summarizeChanges(film, { from, moment: stop, isShown });
-    if (happenings.length + events.length > 0) return stop;
+    const { changes, events } = summarizeChanges(history, { from, moment: stop, isShown });
+    if (changes.length + events.length > 0) return stop;
     from = stop;
   }
   return undefined;
@@ -41,8 +41,8 @@ export function createPlayer(
   function scheduleNext(): void {
     clearTimeout(timer);
     timer = setTimeout(() => {
-      const { film, moment = Number.POSITIVE_INFINITY } = get();
-      const next = nextOf(film, moment, namespaceFilter(get()));
+      const { history, moment = Number.POSITIVE_INFINITY } = get();
+      const next = nextOf(history, moment, namespaceFilter(get()));
       set({ moment: next });
       if (next === undefined) pause();
       else scheduleNext();
@@ -51,8 +51,8 @@ export function createPlayer(
 
   return {
     play() {
-      const { film, moment } = get();
-      set({ isPlaying: true, moment: moment ?? lastSeries(stopsOf(film, namespaceFilter(get()))) });
+      const { history, moment } = get();
+      set({ isPlaying: true, moment: moment ?? lastSeries(stopsOf(history, namespaceFilter(get()))) });
       scheduleNext();
     },
     pause,

@@ -1,6 +1,6 @@
 /** Keeps what objects waited for, so that past moments can show it. Pure. */
 import { isOutdated, type WaitReason } from "../model/reasons.js";
-import type { Scene } from "./history.js";
+import type { ClusterSnapshot } from "./history.js";
 
 export type WaitReasons = ReadonlyMap<string, WaitReason>;
 
@@ -33,12 +33,12 @@ export interface ShownReason {
 /** The reasons for a moment; undefined means now. For the past there will be no new text, so old ones are left out. */
 export function reasonsAt(
   all: readonly RecordedReasons[],
-  scene: Scene,
+  snapshot: ClusterSnapshot,
   moment: number | undefined,
 ): ReadonlyMap<string, ShownReason> {
   const shown = new Map<string, ShownReason>();
   for (const [key, reason] of recordedAt(all, moment)) {
-    const isOld = isOutdated(reason, scene);
+    const isOld = isOutdated(reason, snapshot);
     if (!isOld || moment === undefined)
       shown.set(key, { text: reason.text, short: reason.short, isStuck: reason.isStuck, isOld });
   }

@@ -1,12 +1,12 @@
 /** The actions of a lab's buttons. */
 import type { Actions } from "../actions.js";
 import { type PageApi, PageRequestError } from "../api.js";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 import type { CheckResult, ExamSummary, LabCourse, LabState, NoCourse } from "./state.js";
 
 interface LabView {
   readonly lab: LabState | undefined;
-  readonly words: Words;
+  readonly texts: Texts;
   readonly language: string;
 }
 
@@ -66,10 +66,10 @@ export function createLabActions(
   const exclusive = (work: () => Promise<void>) => (): void => {
     if (get().lab?.isBusy) return;
     sequence++;
-    change({ isBusy: true, trouble: undefined });
+    change({ isBusy: true, problem: undefined });
     void work()
       .catch((error: Error) =>
-        change({ trouble: error instanceof PageRequestError ? error.message : get().words.noResponse }),
+        change({ problem: error instanceof PageRequestError ? error.message : get().texts.noResponse }),
       )
       .finally(() => change({ isBusy: false }));
   };
@@ -94,7 +94,7 @@ export function createLabActions(
     },
     translate() {
       if (!get().lab) return;
-      change({ trouble: undefined });
+      change({ problem: undefined });
       refresh(true).catch(() => {});
     },
     check: exclusive(async () => {
@@ -110,10 +110,10 @@ export function createLabActions(
     next: exclusive(() => move("/lab/next")),
     task: (number) => exclusive(() => move("/lab/step", { number: String(number) }))(),
     reset() {
-      if (!get().lab?.isBusy && confirm(get().words.sureToReset)) exclusive(() => move("/lab/reset"))();
+      if (!get().lab?.isBusy && confirm(get().texts.sureToReset)) exclusive(() => move("/lab/reset"))();
     },
     finish() {
-      if (confirm(get().words.sureToFinish)) exclusive(showResult)();
+      if (confirm(get().texts.sureToFinish)) exclusive(showResult)();
     },
   };
 }

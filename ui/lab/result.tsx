@@ -1,30 +1,30 @@
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 import { inline } from "./markdown.js";
-import type { ExamSummary as ExamSummary } from "./state.js";
+import type { ExamSummary } from "./state.js";
 
 interface ResultProps {
   readonly of: ExamSummary;
   /** The command that begins the exam again, if the learner can. */
   readonly again: string | undefined;
-  readonly words: Words;
+  readonly texts: Texts;
 }
 
 /** The result of an exam that has ended: the points of each task, and what was missing. */
-export const Result = ({ of: { steps, points, all, passed, pass }, again, words }: ResultProps) => (
+export const Result = ({ of: { steps, points, all, passed, pass }, again, texts }: ResultProps) => (
   <div class={passed ? "result passed" : "result"}>
     <p>
       <strong>
-        {points} / {all} · {passed ? `✓ ${words.passed}` : `✕ ${words.notPassed(pass)}`}
+        {points} / {all} · {passed ? `✓ ${texts.passed}` : `✕ ${texts.notPassed(pass)}`}
       </strong>
     </p>
     <p>
-      {words.resultStays} {again && inline(words.examAgain(again))}
+      {texts.resultStays} {again && inline(texts.examAgain(again))}
     </p>
     <ol>
       {steps.map(({ title, points: reached, of, missing, isNotBegun, lesson }) => (
         <li key={title}>
           {title}: {reached}/{of}
-          {isNotBegun && ` · ${words.notBegun}`}
+          {isNotBegun && ` · ${texts.notBegun}`}
           {missing.length > 0 && (
             <ul>
               {missing.map((message) => (
@@ -32,7 +32,7 @@ export const Result = ({ of: { steps, points, all, passed, pass }, again, words 
               ))}
             </ul>
           )}
-          {lesson && <div>{inline(`${words.practise} \`mockube lab start ${lesson}\``)}</div>}
+          {lesson && <div>{inline(`${texts.practise} \`mockube lab start ${lesson}\``)}</div>}
         </li>
       ))}
     </ol>

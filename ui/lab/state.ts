@@ -86,5 +86,5 @@ export interface LabState {
   readonly checks?: number;
   readonly solution?: string;
   readonly result?: ExamSummary;
-  readonly trouble?: string;
+  readonly problem?: string;
 }

@@ -1,6 +1,6 @@
 import { useEffect, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 import type { TerminalTabs } from "./terminals.js";
 
 interface ScreenProps {
@@ -17,21 +17,21 @@ function Screen({ id, isShown, open }: ScreenProps) {
 
 interface TerminalProps {
   readonly tabs: TerminalTabs;
-  readonly words: Words;
+  readonly texts: Texts;
   readonly actions: Actions;
 }
 
-export function Terminal({ tabs: { ids, shown }, words, actions }: TerminalProps) {
+export function Terminal({ tabs: { ids, shown }, texts, actions }: TerminalProps) {
   return (
-    <section class="terminals" aria-label={words.terminal}>
+    <section class="terminals" aria-label={texts.terminal}>
       <div class="terminal-tabs">
         {ids.map((id, i) => (
           <span key={id}>
             <button type="button" aria-current={id === shown || undefined} onClick={() => actions.showTerminal(id)}>
-              {words.terminal} {i + 1}
+              {texts.terminal} {i + 1}
             </button>
             {ids.length > 1 && (
-              <button type="button" aria-label={words.closeTerminal(i + 1)} onClick={() => actions.closeTerminal(id)}>
+              <button type="button" aria-label={texts.closeTerminal(i + 1)} onClick={() => actions.closeTerminal(id)}>
                 ✕
               </button>
             )}
@@ -39,8 +39,8 @@ export function Terminal({ tabs: { ids, shown }, words, actions }: TerminalProps
         ))}
         <button
           type="button"
-          aria-label={words.newTerminal}
-          title={words.newTerminal}
+          aria-label={texts.newTerminal}
+          title={texts.newTerminal}
           onClick={() => actions.addTerminal()}
         >
           +

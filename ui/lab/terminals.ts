@@ -18,7 +18,7 @@ type TerminalActions = Pick<Actions, "openTerminal" | "addTerminal" | "showTermi
 
 export function terminalTabs(
   server: PageApi,
-  get: () => Pick<PageState, "terminals" | "words">,
+  get: () => Pick<PageState, "terminals" | "texts">,
   set: (change: Pick<PageState, "terminals">) => void,
 ): TerminalActions {
   const screens = new Map<number, Promise<TerminalScreen>>();
@@ -53,7 +53,7 @@ export function terminalTabs(
       const opened = import("../terminal/index.js").then(({ openScreen }) =>
         openScreen(place, {
           connect: () => server.socket("/terminal"),
-          words: () => get().words,
+          texts: () => get().texts,
           onInput() {
             if (unused === id) unused = undefined;
           },

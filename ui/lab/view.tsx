@@ -2,7 +2,7 @@
 import type { ComponentChild, ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 import { Code, inline, Markdown } from "./markdown.js";
 import { Result } from "./result.js";
 import type { LabState } from "./state.js";
@@ -23,43 +23,43 @@ const Button = ({ label, onClick, isBusy, look }: ButtonProps) => (
 
 interface LabProps {
   readonly of: LabState;
-  readonly words: Words;
+  readonly texts: Texts;
   readonly actions: Actions;
 }
 
 /** The buttons of a step; an exam offers no help until it is over. */
-function Buttons({ of: { course, isBusy }, words, actions }: LabProps) {
+function Buttons({ of: { course, isBusy }, texts, actions }: LabProps) {
   const { exam, step, steps, checked, hasNoMoreHints } = course;
   if (exam && !exam.finished)
     return (
       <div class="buttons">
-        {step + 1 < steps && <Button label={words.nextTask} onClick={actions.next} isBusy={isBusy} />}
-        <Button label={words.reset} onClick={actions.reset} isBusy={isBusy} />
-        <Button label={words.finish} onClick={actions.finish} isBusy={isBusy} look="main" />
+        {step + 1 < steps && <Button label={texts.nextTask} onClick={actions.next} isBusy={isBusy} />}
+        <Button label={texts.reset} onClick={actions.reset} isBusy={isBusy} />
+        <Button label={texts.finish} onClick={actions.finish} isBusy={isBusy} look="main" />
       </div>
     );
   const canGoOn = checked?.missing.length === 0 && (!exam || step + 1 < steps);
   return (
     <div class="buttons">
       <Button
-        label={isBusy ? words.checking : words.check}
+        label={isBusy ? texts.checking : texts.check}
         onClick={actions.check}
         isBusy={isBusy}
         look={canGoOn ? undefined : "main"}
       />
       {canGoOn && (
-        <Button label={exam ? words.nextTask : words.next} onClick={actions.next} isBusy={isBusy} look="main" />
+        <Button label={exam ? texts.nextTask : texts.next} onClick={actions.next} isBusy={isBusy} look="main" />
       )}
-      {!hasNoMoreHints && !canGoOn && <Button label={words.hint} onClick={actions.hint} isBusy={isBusy} />}
-      <Button label={words.solution} onClick={actions.solution} isBusy={isBusy} />
-      <Button label={words.reset} onClick={actions.reset} isBusy={isBusy} />
+      {!hasNoMoreHints && !canGoOn && <Button label={texts.hint} onClick={actions.hint} isBusy={isBusy} />}
+      <Button label={texts.solution} onClick={actions.solution} isBusy={isBusy} />
+      <Button label={texts.reset} onClick={actions.reset} isBusy={isBusy} />
     </div>
   );
 }
 
 /** The tasks of an exam, which can be taken in any order. */
-const Tasks = ({ of: { course, isBusy }, words, actions }: LabProps) => (
-  <nav class="buttons" aria-label={words.tasks}>
+const Tasks = ({ of: { course, isBusy }, texts, actions }: LabProps) => (
+  <nav class="buttons" aria-label={texts.tasks}>
     {course.exam?.tasks.map((title, i) => (
       <button
         key={title}
@@ -91,27 +91,27 @@ function Revealed({ version, children }: { readonly version?: unknown; readonly 
 }
 
 /** The hints, the solution and the result of the check. Screen readers read only what is new. */
-function Checks({ of: { course, checks, solution, trouble }, words, onCode }: ChecksProps) {
+function Checks({ of: { course, checks, solution, problem }, texts, onCode }: ChecksProps) {
   const { checked, hints = [] } = course;
   return (
     <div role="status" aria-atomic={false} class="checks">
       {hints.map((hint) => (
         <Revealed key={hint}>
           <div class="hint">
-            <strong>{words.hint}</strong>
+            <strong>{texts.hint}</strong>
             <Markdown text={hint} onCode={onCode} />
           </div>
         </Revealed>
       ))}
       {solution && (
         <Revealed>
-          <strong>{words.solution}</strong>
+          <strong>{texts.solution}</strong>
           <Code text={solution}>{onCode(solution)}</Code>
         </Revealed>
       )}
       {checked && (
         <Revealed version={checks}>
-          {checked.missing.length === 0 && <p class="done">✓ {words.done}</p>}
+          {checked.missing.length === 0 && <p class="done">✓ {texts.done}</p>}
           {checked.why && <Markdown text={checked.why} onCode={onCode} />}
           {checked.missing.map(({ text, found, why }) => (
             <div key={text} class="undone">
@@ -122,9 +122,9 @@ function Checks({ of: { course, checks, solution, trouble }, words, onCode }: Ch
           ))}
         </Revealed>
       )}
-      {trouble && (
-        <Revealed version={trouble}>
-          <p class="undone">{trouble}</p>
+      {problem && (
+        <Revealed version={problem}>
+          <p class="undone">{problem}</p>
         </Revealed>
       )}
     </div>
@@ -132,13 +132,13 @@ function Checks({ of: { course, checks, solution, trouble }, words, onCode }: Ch
 }
 
 /** Only the text scrolls, so the step's heading and the buttons are always visible. */
-export function Lab({ of, words, actions }: LabProps) {
+export function Lab({ of, texts, actions }: LabProps) {
   const { course, result } = of;
   const { title, intro, step, steps, now, exam, terminal } = course;
   const onCode: OnCode = (code) =>
     terminal && (
       <button type="button" class="use" onClick={() => actions.paste(code)}>
-        {words.copyToTerminal}
+        {texts.copyToTerminal}
       </button>
     );
   const at = Math.min(step + 1, steps);
@@ -149,11 +149,11 @@ export function Lab({ of, words, actions }: LabProps) {
           {title}
         </p>
         <div class="lab-progress">
-          {now && <p>{words.step(at, steps)}</p>}
-          <progress max={steps} value={at} aria-label={words.step(at, steps)} />
-          {exam && <p>{exam.finished ? words.examOver : words.minutesLeft(exam.minutesLeft)}</p>}
+          {now && <p>{texts.step(at, steps)}</p>}
+          <progress max={steps} value={at} aria-label={texts.step(at, steps)} />
+          {exam && <p>{exam.finished ? texts.examOver : texts.minutesLeft(exam.minutesLeft)}</p>}
         </div>
-        <h2 id="lab">{now ? inline(now.title) : `✓ ${words.finished}`}</h2>
+        <h2 id="lab">{now ? inline(now.title) : `✓ ${texts.finished}`}</h2>
       </div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
       <div key={course.begun} class="lab-text" tabIndex={0}>
@@ -163,18 +163,18 @@ export function Lab({ of, words, actions }: LabProps) {
           </div>
         )}
         {now && <Markdown text={now.text} onCode={onCode} />}
-        {course.next && <p>{inline(words.nextLab(course.next))}</p>}
-        <Checks of={of} words={words} onCode={onCode} />
+        {course.next && <p>{inline(texts.nextLab(course.next))}</p>}
+        <Checks of={of} texts={texts} onCode={onCode} />
         {result && (
           <Revealed>
-            <Result of={result} again={course.again} words={words} />
+            <Result of={result} again={course.again} texts={texts} />
           </Revealed>
         )}
       </div>
       {(now || exam) && (
         <div class="lab-actions">
-          {exam && <Tasks of={of} words={words} actions={actions} />}
-          <Buttons of={of} words={words} actions={actions} />
+          {exam && <Tasks of={of} texts={texts} actions={actions} />}
+          <Buttons of={of} texts={texts} actions={actions} />
         </div>
       )}
     </section>

@@ -1,14 +1,14 @@
 /** Summarizes the state changes and Events at a past moment. Pure. */
-import type { Film } from "../history/history.js";
+import type { ClusterHistory } from "../history/history.js";
 import { type EventSummary, keyOf, type ObjectSummary } from "../history/summary.js";
 import { nodeProblem } from "./nodes.js";
-import { lookOf, type PodLook } from "./pods.js";
+import { displayStateOf, type PodDisplayState } from "./pods.js";
 
 export interface ObjectChange {
   readonly key: string;
   readonly name: string;
   /** The new state of a pod; undefined if it is gone, and for other objects. */
-  readonly look?: PodLook;
+  readonly look?: PodDisplayState;
   /** kubectl's status of the pod, or the state of another object. */
   readonly status?: string;
   /** The Service's number of ready endpoints. */
@@ -16,7 +16,7 @@ export interface ObjectChange {
 }
 
 export interface ChangeSummary {
-  readonly happenings: readonly ObjectChange[];
+  readonly changes: readonly ObjectChange[];
   readonly events: readonly EventSummary[];
 }
 
@@ -43,9 +43,9 @@ function stateOf(object: ObjectSummary | undefined): string {
 function changeOf(key: string, before: ObjectSummary | undefined, now: ObjectSummary | undefined): ObjectChange[] {
   const object = now ?? before;
   if (object?.kind === "Pod") {
-    const look = now?.kind === "Pod" ? lookOf(now) : undefined;
+    const look = now?.kind === "Pod" ? displayStateOf(now) : undefined;
     const status = now?.kind === "Pod" ? now.status : undefined;
-    const isSame = before?.kind === "Pod" && look === lookOf(before) && status === before.status;
+    const isSame = before?.kind === "Pod" && look === displayStateOf(before) && status === before.status;
     return isSame ? [] : [{ key, name: object.name, look, status }];
   }
   if (object?.kind === "EndpointSlice") {
@@ -61,20 +61,20 @@ function changeOf(key: string, before: ObjectSummary | undefined, now: ObjectSum
 const orderOf = ({ key }: ObjectChange): number => (key.startsWith("Pod/") ? 0 : 1);
 
 /** What happened after `from`, until `moment`. */
-export function summarizeChanges(film: Film, { from, moment, isShown }: ChangeInterval): ChangeSummary {
-  const before = film.at(from);
-  const scene = film.at(moment);
-  const keys = new Set(film.changes.flatMap(({ at, key }) => (at > from && at <= moment ? key : [])));
-  const happenings: ObjectChange[] = [];
+export function summarizeChanges(history: ClusterHistory, { from, moment, isShown }: ChangeInterval): ChangeSummary {
+  const before = history.at(from);
+  const snapshot = history.at(moment);
+  const keys = new Set(history.changes.flatMap(({ at, key }) => (at > from && at <= moment ? key : [])));
+  const changes: ObjectChange[] = [];
   const events: EventSummary[] = [];
   for (const key of keys) {
-    const now = scene.get(key);
+    const now = snapshot.get(key);
     if (!isShown((now ?? before.get(key))?.namespace ?? "")) continue;
     if (now?.kind === "Event") events.push(now);
-    else happenings.push(...changeOf(key, before.get(key), now));
+    else changes.push(...changeOf(key, before.get(key), now));
   }
   return {
-    happenings: happenings.sort((a, b) => orderOf(a) - orderOf(b)).slice(0, MAX_ITEMS),
+    changes: changes.sort((a, b) => orderOf(a) - orderOf(b)).slice(0, MAX_ITEMS),
     events: events.slice(-MAX_ITEMS),
   };
 }

@@ -1,10 +1,10 @@
 /** Finds the workloads that a broken pod blocks. Pure. */
-import type { PodSlot, WorkloadPicture } from "./workloads.js";
+import type { PodSlot, WorkloadModel } from "./workloads.js";
 
 export type FaultName = "image" | "imageName" | "crashes" | "memory" | "error";
 
 /** A failing pod, and the category of its failure if it has one. */
-export interface FaultPicture {
+export interface FaultModel {
   readonly slot: PodSlot;
   readonly name: FaultName | undefined;
 }
@@ -22,14 +22,14 @@ const NAMES: ReadonlyMap<string, FaultName> = new Map([
  * Ignores finished pods once the workload is complete: a Deployment keeps evicted pods, and a Job keeps failed
  * attempts.
  */
-export function faultOf({ slots, wanted, ready }: WorkloadPicture): FaultPicture | undefined {
+export function faultOf({ slots, wanted, ready }: WorkloadModel): FaultModel | undefined {
   const isComplete = wanted !== undefined && ready >= wanted;
   const slot = slots.find(({ look, pod }) => look === "failing" && !(isComplete && pod?.ended));
   return slot && { slot, name: NAMES.get(slot.pod?.status.replace("Init:", "") ?? "") };
 }
 
 /** What the kubelet says after the status in a reason: `configmap "settings" not found`. */
-export function kubeletMessage({ slot }: FaultPicture, reason = ""): string {
+export function kubeletMessage({ slot }: FaultModel, reason = ""): string {
   const status = slot.pod?.status ?? "";
   const [, ...details] = reason.slice(Math.max(0, reason.indexOf(status))).split(": ");
   return details.join(": ") || status;

@@ -2,8 +2,8 @@
 import { keyOf, type ObjectSummary, summaryKey } from "../history/summary.js";
 import type { ShownReason } from "../history/wait-reasons.js";
 import { nodeProblem } from "./nodes.js";
-import type { ScenePicture } from "./view-model.js";
-import type { PodSlot, WorkloadPicture } from "./workloads.js";
+import type { ViewModel } from "./view-model.js";
+import type { PodSlot, WorkloadModel } from "./workloads.js";
 
 /** Returns a test for texts that contain every word of the query, in any case. */
 export function matcherOf(query: string): (text: string) => boolean {
@@ -33,14 +33,14 @@ const volumeKey = (name = ""): string => keyOf("PersistentVolume", "", name);
  * Keeps the objects with the given keys, and the workloads, Services and nodes of the given pods. With `withRelated`,
  * it also keeps their Ingresses and claims.
  */
-function keepOnly(picture: ScenePicture, keys: ReadonlySet<string>, withRelated: boolean): ScenePicture {
+function keepOnly(model: ViewModel, keys: ReadonlySet<string>, withRelated: boolean): ViewModel {
   const isKept = ({ key }: { readonly key: string }): boolean => keys.has(key);
-  const services = picture.services.flatMap((service) => {
+  const services = model.services.flatMap((service) => {
     const answers = isKept(service) ? service.answers : service.answers.filter(isKept);
     return isKept(service) || answers.length > 0 ? { ...service, answers } : [];
   });
   const serviceKeys = new Set(services.map(({ key }) => key));
-  const groups = picture.groups.flatMap((group) => {
+  const groups = model.groups.flatMap((group) => {
     const slots = group.slots.filter(isKept);
     const kept = group.kept.filter((claim) => keys.has(summaryKey(claim)));
     return isKept(group) || slots.length > 0 ? { ...group, slots, kept } : [];
@@ -51,17 +51,17 @@ function keepOnly(picture: ScenePicture, keys: ReadonlySet<string>, withRelated:
     ),
   );
   return {
-    ...picture,
+    ...model,
     services,
     groups,
-    ingresses: picture.ingresses.filter(
+    ingresses: model.ingresses.filter(
       (ingress) => isKept(ingress) || (withRelated && ingress.routes.some(({ to = "" }) => serviceKeys.has(to))),
     ),
     volumes: {
-      claims: picture.volumes.claims.filter((claim) => isKept(claim) || (withRelated && usedClaims.has(claim.key))),
-      loose: picture.volumes.loose.filter(isKept),
+      claims: model.volumes.claims.filter((claim) => isKept(claim) || (withRelated && usedClaims.has(claim.key))),
+      loose: model.volumes.loose.filter(isKept),
     },
-    machines: picture.machines.flatMap((node) => {
+    nodes: model.nodes.flatMap((node) => {
       const pods = node.pods.filter(isKept);
       return isKept(node) || pods.length > 0 ? { ...node, pods } : [];
     }),
@@ -69,55 +69,51 @@ function keepOnly(picture: ScenePicture, keys: ReadonlySet<string>, withRelated:
 }
 
 /** The objects that match, with their pods, and whatever routes to these pods or stores their data. */
-export function search(picture: ScenePicture, query: string): ScenePicture {
-  if (query.trim() === "") return picture;
+export function search(model: ViewModel, query: string): ViewModel {
+  if (query.trim() === "") return model;
   const matches = matcherOf(query);
   const keys = new Set<string>();
-  for (const [key, object] of picture.scene)
+  for (const [key, object] of model.snapshot)
     if (object.kind !== "Event" && matches(searchTextOf(object))) keys.add(key);
   // Search DNS names only if the query has a dot, because all of them contain "svc", "cluster" and "local".
   if (query.includes(".")) {
-    for (const [key, names] of picture.dnsNames) if (names.some(matches)) keys.add(key);
-    for (const { key, service } of picture.services) if (service.dnsName && matches(service.dnsName)) keys.add(key);
+    for (const [key, names] of model.dnsNames) if (names.some(matches)) keys.add(key);
+    for (const { key, service } of model.services) if (service.dnsName && matches(service.dnsName)) keys.add(key);
   }
 
-  for (const { key, routes } of picture.ingresses) if (keys.has(key)) for (const { to } of routes) if (to) keys.add(to);
-  for (const { key, answers } of picture.services)
+  for (const { key, routes } of model.ingresses) if (keys.has(key)) for (const { to } of routes) if (to) keys.add(to);
+  for (const { key, answers } of model.services)
     if (keys.has(key)) for (const pod of answers) if (pod.key) keys.add(pod.key);
-  for (const { key, claim, pods } of picture.volumes.claims)
+  for (const { key, claim, pods } of model.volumes.claims)
     if (keys.has(key) || keys.has(volumeKey(claim.volume))) for (const related of [key, ...pods]) keys.add(related);
-  for (const { key, slots, kept } of picture.groups) {
+  for (const { key, slots, kept } of model.groups) {
     const isFound = keys.has(key);
     for (const slot of slots) if (isFound || (!slot.pod && matches(slot.name))) keys.add(slot.key);
     if (isFound) for (const claim of kept) keys.add(summaryKey(claim));
   }
-  return keepOnly(picture, keys, true);
+  return keepOnly(model, keys, true);
 }
 
 /** A pod that has ended is not a problem if its workload is complete without it. */
-function hasProblem({ look, pod, nodeTrouble }: PodSlot, { wanted, ready }: WorkloadPicture): boolean {
+function hasProblem({ look, pod, nodeTrouble }: PodSlot, { wanted, ready }: WorkloadModel): boolean {
   if (pod?.ended) return look === "failing" && (wanted === undefined || ready < wanted);
   return look !== "ready" || nodeTrouble !== undefined;
 }
 
 /** The objects that have a problem. `withRelated` adds the Ingresses and claims of their pods, which a map needs. */
-export function problemsIn(
-  picture: ScenePicture,
-  waits: ReadonlyMap<string, ShownReason>,
-  withRelated: boolean,
-): ScenePicture {
+export function problemsIn(model: ViewModel, waits: ReadonlyMap<string, ShownReason>, withRelated: boolean): ViewModel {
   const keys = new Set<string>();
-  for (const group of picture.groups) {
+  for (const group of model.groups) {
     const { key, kind, slots, wanted = 0, ready } = group;
     // a Job counts completions, which a healthy one lacks while it runs
     if ((kind !== "Job" && ready < wanted) || waits.get(key)?.isStuck) keys.add(key);
     for (const slot of slots) if (hasProblem(slot, group)) keys.add(slot.key);
   }
-  for (const { key, condition } of picture.services) if (condition !== "serving") keys.add(key);
-  for (const { key, routes } of picture.ingresses) if (routes.some(({ isMissing }) => isMissing)) keys.add(key);
-  for (const { key, condition } of picture.volumes.claims)
+  for (const { key, condition } of model.services) if (condition !== "serving") keys.add(key);
+  for (const { key, routes } of model.ingresses) if (routes.some(({ isMissing }) => isMissing)) keys.add(key);
+  for (const { key, condition } of model.volumes.claims)
     if (condition !== "bound" && condition !== "waitsForPod") keys.add(key);
-  for (const { key, condition } of picture.volumes.loose) if (condition === "failed") keys.add(key);
-  for (const { key, node } of picture.machines) if (node && (nodeProblem(node) || node.cordoned)) keys.add(key);
-  return keepOnly(picture, keys, withRelated);
+  for (const { key, condition } of model.volumes.loose) if (condition === "failed") keys.add(key);
+  for (const { key, node } of model.nodes) if (node && (nodeProblem(node) || node.cordoned)) keys.add(key);
+  return keepOnly(model, keys, withRelated);
 }

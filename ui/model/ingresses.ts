@@ -1,8 +1,8 @@
 /** Finds the hosts and paths of Ingresses, and the Services that they lead to. Pure. */
-import type { Scene } from "../history/history.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import { type IngressSummary, keyOf } from "../history/summary.js";
 
-export interface RoutePicture {
+export interface RouteModel {
   /** The host with the path: `shop.example/cart`. */
   readonly from: string;
   /** The key of the Service; undefined if the backend is not a Service. */
@@ -13,23 +13,26 @@ export interface RoutePicture {
   readonly isMissing: boolean;
 }
 
-export interface IngressPicture {
+export interface IngressModel {
   readonly key: string;
   readonly ingress: IngressSummary;
-  readonly routes: readonly RoutePicture[];
+  readonly routes: readonly RouteModel[];
 }
 
-export function ingressesIn(scene: Scene, isShown: (namespace: string) => boolean): readonly IngressPicture[] {
-  const ingresses: IngressPicture[] = [];
-  for (const [key, ingress] of scene) {
+export function ingressesIn(
+  snapshot: ClusterSnapshot,
+  isShown: (namespace: string) => boolean,
+): readonly IngressModel[] {
+  const ingresses: IngressModel[] = [];
+  for (const [key, ingress] of snapshot) {
     if (ingress.kind !== "Ingress" || !isShown(ingress.namespace)) continue;
-    const routes = ingress.routes.map(({ from, service, port }): RoutePicture => {
+    const routes = ingress.routes.map(({ from, service, port }): RouteModel => {
       const to = service && keyOf("Service", ingress.namespace, service);
       return {
         from,
         to,
         name: [service, port].filter(Boolean).join(":"),
-        isMissing: to !== undefined && !scene.has(to),
+        isMissing: to !== undefined && !snapshot.has(to),
       };
     });
     ingresses.push({ key, ingress, routes });

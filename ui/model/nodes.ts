@@ -1,13 +1,13 @@
 /** Groups pods by node. Pure. */
-import type { Scene } from "../history/history.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import type { NodeObjectSummary, PodSummary } from "../history/summary.js";
-import { lookOf, type PodLook } from "./pods.js";
+import { displayStateOf, type PodDisplayState } from "./pods.js";
 
-export interface NodePicture {
+export interface NodeModel {
   readonly key: string;
   readonly name: string;
   readonly node: NodeObjectSummary | undefined;
-  readonly pods: readonly { readonly key: string; readonly name: string; readonly look: PodLook }[];
+  readonly pods: readonly { readonly key: string; readonly name: string; readonly look: PodDisplayState }[];
 }
 
 /** Why a node cannot run its pods. A stopped node only becomes NotReady after a delay. */
@@ -17,29 +17,29 @@ export function nodeProblem(node: NodeObjectSummary): "stopped" | "notReady" | u
 }
 
 /** Pods without a node come last, in a group without a name. */
-export function nodesOf(scene: Scene, isShown: (namespace: string) => boolean): readonly NodePicture[] {
-  const machines = new Map<
+export function nodesOf(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): readonly NodeModel[] {
+  const nodes = new Map<
     string,
-    { key: string; name: string; node: NodeObjectSummary | undefined; pods: NodePicture["pods"][number][] }
+    { key: string; name: string; node: NodeObjectSummary | undefined; pods: NodeModel["pods"][number][] }
   >();
   const entryFor = (name: string) => {
-    const entry = machines.get(name) ?? { key: `Node//${name}`, name, node: undefined, pods: [] };
-    machines.set(name, entry);
+    const entry = nodes.get(name) ?? { key: `Node//${name}`, name, node: undefined, pods: [] };
+    nodes.set(name, entry);
     return entry;
   };
-  for (const [key, glimpse] of scene) {
-    if (glimpse.kind === "Node") entryFor(glimpse.name).node = glimpse;
+  for (const [key, object] of snapshot) {
+    if (object.kind === "Node") entryFor(object.name).node = object;
     // finished pods use no resources of a node
-    else if (glimpse.kind === "Pod" && !glimpse.ended && isShown(glimpse.namespace))
-      entryFor(glimpse.node ?? "").pods.push(podOf(key, glimpse));
+    else if (object.kind === "Pod" && !object.ended && isShown(object.namespace))
+      entryFor(object.node ?? "").pods.push(podOf(key, object));
   }
-  return [...machines.values()].sort(
+  return [...nodes.values()].sort(
     (a, b) => Number(a.name === "") - Number(b.name === "") || (a.name < b.name ? -1 : 1),
   );
 }
 
-const podOf = (key: string, pod: PodSummary): NodePicture["pods"][number] => ({
+const podOf = (key: string, pod: PodSummary): NodeModel["pods"][number] => ({
   key,
   name: pod.name,
-  look: lookOf(pod),
+  look: displayStateOf(pod),
 });

@@ -1,7 +1,7 @@
 /** The lines below the name of a pod. Pure. */
 
 import { compareLabels, type LabelMatch } from "./services.js";
-import type { ScenePicture } from "./view-model.js";
+import type { ViewModel } from "./view-model.js";
 import type { PodSlot } from "./workloads.js";
 
 export interface PodNotes {
@@ -15,7 +15,7 @@ export interface PodNotes {
 /** The details panel lists all names. */
 const MAX_DNS_NAMES = 2;
 
-export function notesOf({ dnsNames, selected }: ScenePicture, { key, look, pod }: PodSlot): PodNotes {
+export function notesOf({ dnsNames, selected }: ViewModel, { key, look, pod }: PodSlot): PodNotes {
   const names = dnsNames.get(key) ?? [];
   return {
     dnsNames: names.slice(0, MAX_DNS_NAMES),

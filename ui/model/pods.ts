@@ -1,12 +1,12 @@
 /** Classifies pods into the states that the web UI displays. */
 import type { PodSummary } from "../history/summary.js";
 
-export type PodLook = "ready" | "starting" | "failing" | "ended" | "leaving" | "missing";
+export type PodDisplayState = "ready" | "starting" | "failing" | "ended" | "leaving" | "missing";
 
 /** Statuses of kubectl for pods that do not recover by themselves. */
 const FAILING = /BackOff|Err|Invalid|OOMKilled|Unknown|Evicted|ExitCode|Signal|Failed|Deadline|Unschedulable/;
 
-export function lookOf({ deleting, ended, ready, status }: PodSummary): PodLook {
+export function displayStateOf({ deleting, ended, ready, status }: PodSummary): PodDisplayState {
   if (deleting) return "leaving";
   if (ended) return status === "Completed" ? "ended" : "failing";
   if (ready) return "ready";
@@ -14,7 +14,7 @@ export function lookOf({ deleting, ended, ready, status }: PodSummary): PodLook 
 }
 
 /** Each state has its own symbol, because not all users can tell the colours apart. */
-export const SYMBOLS: Readonly<Record<PodLook, string>> = {
+export const SYMBOLS: Readonly<Record<PodDisplayState, string>> = {
   ready: "●",
   starting: "◐",
   failing: "✕",

@@ -1,5 +1,5 @@
 /** Finds which pods NetworkPolicies select, and from where these may be reached. Pure. */
-import type { Scene } from "../history/history.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import {
   keyOf,
   type LabelPairs,
@@ -11,7 +11,7 @@ import {
 } from "../history/summary.js";
 import { rootOwner } from "./workloads.js";
 
-export interface PolicyPicture {
+export interface PolicyModel {
   readonly key: string;
   readonly policy: PolicySummary;
   /** The keys of the pods that it selects. */
@@ -61,41 +61,41 @@ function formatSelector({ matchLabels = {}, matchExpressions = [] }: LabelPicker
 
 type PodsByNamespace = ReadonlyMap<string, readonly (readonly [string, PodSummary])[]>;
 
-function podsIn(scene: Scene): PodsByNamespace {
+function podsIn(snapshot: ClusterSnapshot): PodsByNamespace {
   const pods = new Map<string, [string, PodSummary][]>();
-  for (const [key, glimpse] of scene) {
-    if (glimpse.kind !== "Pod") continue;
-    const own = pods.get(glimpse.namespace);
-    if (own) own.push([key, glimpse]);
-    else pods.set(glimpse.namespace, [[key, glimpse]]);
+  for (const [key, object] of snapshot) {
+    if (object.kind !== "Pod") continue;
+    const own = pods.get(object.namespace);
+    if (own) own.push([key, object]);
+    else pods.set(object.namespace, [[key, object]]);
   }
   return pods;
 }
 
 /** Returns a test for the namespaces that a peer selects. `home` is the policy's namespace. */
 export const peerNamespaces =
-  (scene: Scene, home: string, selector: LabelPicker | undefined) =>
+  (snapshot: ClusterSnapshot, home: string, selector: LabelPicker | undefined) =>
   (namespace: string): boolean => {
     if (!selector) return namespace === home;
-    const object = scene.get(keyOf("Namespace", "", namespace));
+    const object = snapshot.get(keyOf("Namespace", "", namespace));
     return object?.kind === "Namespace" && picks(selector, object.labels);
   };
 
 /** The names that a peer of a policy stands for, with the keys of pods and workloads. */
 function sourcesOf(
-  scene: Scene,
+  snapshot: ClusterSnapshot,
   pods: PodsByNamespace,
   home: string,
   { podSelector = {}, namespaceSelector, ipBlock }: ReachPeer,
 ): ReadonlyMap<string, string | undefined> {
   if (ipBlock) return new Map([[ipBlock.cidr, undefined]]);
-  const matchesNamespace = peerNamespaces(scene, home, namespaceSelector);
+  const matchesNamespace = peerNamespaces(snapshot, home, namespaceSelector);
   const sources = new Map<string, string>();
   for (const [namespace, own] of pods) {
     if (!matchesNamespace(namespace)) continue;
     for (const [key, pod] of own) {
       if (!picks(podSelector, pod.labels)) continue;
-      const top = rootOwner(scene, pod) ?? key;
+      const top = rootOwner(snapshot, pod) ?? key;
       sources.set(`${namespace === home ? "" : `${namespace}/`}${parseSummaryKey(top).name}`, top);
     }
   }
@@ -108,18 +108,18 @@ function sourcesOf(
   ]);
 }
 
-export function policiesIn(scene: Scene, isShown: (namespace: string) => boolean): readonly PolicyPicture[] {
-  const policies: PolicyPicture[] = [];
+export function policiesIn(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): readonly PolicyModel[] {
+  const policies: PolicyModel[] = [];
   let pods: PodsByNamespace | undefined;
-  for (const [key, policy] of scene) {
+  for (const [key, policy] of snapshot) {
     if (policy.kind !== "NetworkPolicy" || !isShown(policy.namespace)) continue;
-    pods ??= podsIn(scene);
+    pods ??= podsIn(snapshot);
     const all = pods;
     const selected = (all.get(policy.namespace) ?? []).filter(([, { labels }]) => picks(policy.pods, labels));
     const allowed = new Set<string>();
     const sources = policy.ingress?.flatMap(({ from = [], ports }) =>
       from.flatMap((peer) =>
-        [...sourcesOf(scene, all, policy.namespace, peer)].map(([name, source]) => {
+        [...sourcesOf(snapshot, all, policy.namespace, peer)].map(([name, source]) => {
           if (source) allowed.add(source);
           return [name, ...ports].join(" ");
         }),

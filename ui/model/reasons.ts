@@ -1,8 +1,8 @@
 /** Shortens the explanation of `mockube why` for the web UI: the cause comes first, then its effects. Pure. */
-import type { Scene } from "../history/history.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import { keyOf } from "../history/summary.js";
-import type { Words } from "../texts/index.js";
-import { lookOf } from "./pods.js";
+import type { Texts } from "../texts/index.js";
+import { displayStateOf } from "./pods.js";
 
 /** The fields of a reason that the page uses. */
 export interface ReasonSummary {
@@ -38,7 +38,7 @@ function ownSentence({ sentence, because, rule }: ReasonSummary): string {
 /** The explanation in lines, with the cause first. "" if the object waits for nothing. */
 export function summarizeReasons(
   { reasons, timeStandsStill, text }: Explained,
-  { continues }: Pick<Words, "continues">,
+  { continues }: Pick<Texts, "continues">,
 ): string {
   const lines = reasons.flatMap((reason) => [
     ...causes(reason).flatMap(({ sentence, unblocks }) => [sentence, ...(unblocks ? [continues(unblocks)] : [])]),
@@ -69,14 +69,14 @@ export interface WaitReason {
   readonly causes: readonly (readonly [pod: string, state: string])[];
 }
 
-function stateIn(scene: Scene, key: string): string {
-  const pod = scene.get(key);
-  return pod?.kind === "Pod" ? `${lookOf(pod)} ${pod.status}` : "";
+function stateIn(snapshot: ClusterSnapshot, key: string): string {
+  const pod = snapshot.get(key);
+  return pod?.kind === "Pod" ? `${displayStateOf(pod)} ${pod.status}` : "";
 }
 
 export function waitReason(
   explained: Explained,
-  { scene, words }: { readonly scene: Scene; readonly words: Pick<Words, "continues"> },
+  { snapshot, texts }: { readonly snapshot: ClusterSnapshot; readonly texts: Pick<Texts, "continues"> },
 ): WaitReason {
   const all = explained.reasons.flatMap(causes);
   const pods = all.flatMap(({ about }) =>
@@ -85,13 +85,13 @@ export function waitReason(
   const [first] = all;
   const short = (first?.because ?? "").replace(/\.$/, "");
   return {
-    text: summarizeReasons(explained, words),
+    text: summarizeReasons(explained, texts),
     short,
     isStuck: !first?.next,
-    causes: [...new Set(pods)].map((pod) => [pod, stateIn(scene, pod)]),
+    causes: [...new Set(pods)].map((pod) => [pod, stateIn(snapshot, pod)]),
   };
 }
 
 /** Whether a pod has changed since the server gave the reason, so that the text may be wrong. */
-export const isOutdated = ({ causes: pods }: WaitReason, scene: Scene): boolean =>
-  pods.some(([pod, state]) => stateIn(scene, pod) !== state);
+export const isOutdated = ({ causes: pods }: WaitReason, snapshot: ClusterSnapshot): boolean =>
+  pods.some(([pod, state]) => stateIn(snapshot, pod) !== state);

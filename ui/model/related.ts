@@ -1,38 +1,38 @@
 /** Finds an object's related objects: those that route to its pods, and those that the pods use. Pure. */
-import type { Scene } from "../history/history.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import { keyOf } from "../history/summary.js";
 import { ingressesIn } from "./ingresses.js";
 import { policiesIn } from "./policies.js";
-import { answeringIn } from "./services.js";
+import { servicesOf } from "./services.js";
 import { volumesIn } from "./volumes.js";
 import { groupsOf } from "./workloads.js";
 
 const everywhere = (): boolean => true;
 
 /** Each Service with the Ingresses that lead to it, by the key of the Service. */
-function ingressesByService(scene: Scene): ReadonlyMap<string, readonly string[]> {
+function ingressesByService(snapshot: ClusterSnapshot): ReadonlyMap<string, readonly string[]> {
   const entrances = new Map<string, string[]>();
-  for (const { key, routes } of ingressesIn(scene, everywhere))
+  for (const { key, routes } of ingressesIn(snapshot, everywhere))
     for (const { to } of routes) if (to) entrances.set(to, [...(entrances.get(to) ?? [to]), key]);
   return entrances;
 }
 
 /** Groups of related keys: one for each pod, and others for objects without pods. */
-function* relatedGroups(scene: Scene): Iterable<readonly string[]> {
-  const entrances = ingressesByService(scene);
+function* relatedGroups(snapshot: ClusterSnapshot): Iterable<readonly string[]> {
+  const entrances = ingressesByService(snapshot);
   const upstream = new Map<string, string[]>();
-  for (const { key, pods, allowed } of policiesIn(scene, everywhere)) {
+  for (const { key, pods, allowed } of policiesIn(snapshot, everywhere)) {
     yield [key, ...allowed];
     for (const pod of pods) upstream.set(pod, [...(upstream.get(pod) ?? []), key]);
   }
-  for (const { key, answers } of answeringIn(scene, everywhere)) {
+  for (const { key, answers } of servicesOf(snapshot, everywhere)) {
     const entrance = entrances.get(key) ?? [key];
     yield entrance;
     for (const pod of answers) upstream.set(pod.key, [...(upstream.get(pod.key) ?? []), ...entrance]);
   }
 
   const storageByClaim = new Map<string, readonly string[]>();
-  const { claims, loose } = volumesIn(scene, everywhere);
+  const { claims, loose } = volumesIn(snapshot, everywhere);
   for (const { key, claim } of claims) {
     const storage = claim.volume ? [key, keyOf("PersistentVolume", "", claim.volume)] : [key];
     storageByClaim.set(key, storage);
@@ -40,7 +40,7 @@ function* relatedGroups(scene: Scene): Iterable<readonly string[]> {
   }
   for (const { key, volume } of loose) yield volume.claim ? [key, volume.claim] : [key];
 
-  for (const { key, namespace, name, slots, kept } of groupsOf(scene, everywhere)) {
+  for (const { key, namespace, name, slots, kept } of groupsOf(snapshot, everywhere)) {
     const storageOf = (claim: { readonly name: string }): readonly string[] => {
       const of = keyOf("PersistentVolumeClaim", namespace, claim.name);
       return storageByClaim.get(of) ?? [of];
@@ -56,13 +56,13 @@ function* relatedGroups(scene: Scene): Iterable<readonly string[]> {
 }
 
 /** The keys of an object and its related objects, except others of its own kind. Empty if the page does not draw it. */
-export const relatedTo = (scene: Scene, key: string): ReadonlySet<string> => relatedFinder(scene)(key);
+export const relatedTo = (snapshot: ClusterSnapshot, key: string): ReadonlySet<string> => relatedFinder(snapshot)(key);
 
 /** Like `relatedTo`, for repeated lookups in one snapshot, which is scanned only once. */
-export function relatedFinder(scene: Scene): (key: string) => ReadonlySet<string> {
+export function relatedFinder(snapshot: ClusterSnapshot): (key: string) => ReadonlySet<string> {
   let lists: readonly (readonly string[])[] | undefined;
   return (key) => {
-    lists ??= [...relatedGroups(scene)];
+    lists ??= [...relatedGroups(snapshot)];
     const kind = key.slice(0, key.indexOf("/") + 1);
     const found = new Set<string>();
     for (const group of lists)

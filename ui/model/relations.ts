@@ -1,5 +1,5 @@
 /** Classifies how other objects relate to the selected one. Pure. */
-import type { Scene } from "../history/history.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import { parseSummaryKey } from "../history/summary.js";
 import { picks } from "./policies.js";
 
@@ -54,8 +54,8 @@ function relationOf(kind: string, other: string): Relation {
 }
 
 /** Whether a workload is related to a policy as an allowed peer, rather than as its target. */
-function isAllowedPeer(scene: Scene, policy: string, key: string): boolean {
-  const [networkPolicy, object] = [scene.get(policy), scene.get(key)];
+function isAllowedPeer(snapshot: ClusterSnapshot, policy: string, key: string): boolean {
+  const [networkPolicy, object] = [snapshot.get(policy), snapshot.get(key)];
   return (
     networkPolicy?.kind === "NetworkPolicy" &&
     object?.kind !== "Pod" &&
@@ -66,9 +66,9 @@ function isAllowedPeer(scene: Scene, policy: string, key: string): boolean {
   );
 }
 
-function relationIn(scene: Scene, key: string, other: string): Relation {
-  if (isAllowedPeer(scene, other, key)) return "leadsTo";
-  if (isAllowedPeer(scene, key, other)) return "usedBy";
+function relationIn(snapshot: ClusterSnapshot, key: string, other: string): Relation {
+  if (isAllowedPeer(snapshot, other, key)) return "leadsTo";
+  if (isAllowedPeer(snapshot, key, other)) return "usedBy";
   return relationOf(parseSummaryKey(key).kind, parseSummaryKey(other).kind);
 }
 
@@ -78,12 +78,12 @@ const sortKey = (key: string): string => `${ORDER.indexOf(parseSummaryKey(key).k
 
 /** Groups the keys of related objects by relation. */
 export function relationsOf(
-  scene: Scene,
+  snapshot: ClusterSnapshot,
   key: string,
   others: readonly string[],
 ): readonly (readonly [relation: Relation, keys: readonly string[]])[] {
   const found = new Map<Relation, string[]>(RELATIONS.map((relation) => [relation, []]));
   for (const other of [...others].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1)))
-    found.get(relationIn(scene, key, other))?.push(other);
+    found.get(relationIn(snapshot, key, other))?.push(other);
   return [...found].filter(([, keys]) => keys.length > 0);
 }

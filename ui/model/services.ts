@@ -1,5 +1,5 @@
 /** Finds the endpoints of Services, and the DNS names that they give to pods. Pure. */
-import type { Scene } from "../history/history.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import { type EndpointsSummary, keyOf, type PodSummary, type ServiceSummary } from "../history/summary.js";
 import { addTo } from "./lists.js";
 import { picks } from "./policies.js";
@@ -7,7 +7,7 @@ import { picks } from "./policies.js";
 /** `noMatch`: the selector matches no pod. `noEndpoints`: there is no selector, and nobody has added endpoints. */
 export type ServiceCondition = "serving" | "notReady" | "noMatch" | "noEndpoints";
 
-export interface EndpointPicture {
+export interface EndpointModel {
   /** The key of its pod, or "" for a plain address. */
   readonly key: string;
   readonly name: string;
@@ -16,11 +16,11 @@ export interface EndpointPicture {
   readonly dnsName: string | undefined;
 }
 
-export interface Answering {
+export interface ServiceModel {
   readonly key: string;
   readonly service: ServiceSummary;
   readonly condition: ServiceCondition;
-  readonly answers: readonly EndpointPicture[];
+  readonly answers: readonly EndpointModel[];
 }
 
 type SliceAnswer = EndpointsSummary["answers"][number];
@@ -51,15 +51,15 @@ function conditionOf(
 }
 
 /** `only`: the name of the one Service to look at. */
-export function answeringIn(
-  scene: Scene,
+export function servicesOf(
+  snapshot: ClusterSnapshot,
   isShown: (namespace: string) => boolean,
   only?: string,
-): readonly Answering[] {
+): readonly ServiceModel[] {
   const answers = new Map<string, SliceAnswer[]>();
   const pods = new Map<string, PodSummary[]>();
   const services: [string, ServiceSummary][] = [];
-  for (const [key, object] of scene) {
+  for (const [key, object] of snapshot) {
     if (!isShown(object.namespace)) continue;
     if (object.kind === "Service" && (only ?? object.name) === object.name) services.push([key, object]);
     else if (object.kind === "Pod") addTo(pods, object.namespace, object);
@@ -67,7 +67,7 @@ export function answeringIn(
       for (const answer of object.answers) addTo(answers, keyOf("Service", object.namespace, object.service), answer);
   }
   return services
-    .map(([key, service]): Answering => {
+    .map(([key, service]): ServiceModel => {
       const own = answers.get(key) ?? [];
       const endpoints = own.map((answer) => ({
         key: answer.pod ? keyOf("Pod", service.namespace, answer.pod) : "",
@@ -86,7 +86,7 @@ export function answeringIn(
 }
 
 /** The DNS names of pods, by the keys of the pods. */
-export function dnsNamesOf(services: readonly Answering[]): ReadonlyMap<string, readonly string[]> {
+export function dnsNamesOf(services: readonly ServiceModel[]): ReadonlyMap<string, readonly string[]> {
   const names = new Map<string, string[]>();
   // a dual-stack pod is in two EndpointSlices
   for (const { answers } of services)
@@ -102,7 +102,7 @@ export const shortDnsName = (name: string): string => name.split(".", 2).join(".
 export function hostnameProblem(
   { name, subdomain, labels }: PodSummary,
   /** The Services of the pod's namespace. */
-  services: readonly Answering[],
+  services: readonly ServiceModel[],
 ): "noService" | "notSelected" | "notReady" | undefined {
   if (!subdomain) return undefined;
   const found = services.find(({ service }) => service.name === subdomain);
@@ -125,7 +125,7 @@ export const selectorOf = ({ selector = {} }: ServiceSummary): readonly string[]
  * Compares a pod's labels with the selector of a Service. Near misses are included, because they explain a missing
  * endpoint: pods that match a part of the selector, and all pods with its keys if none matches.
  */
-export function compareLabels({ service, condition }: Answering, pod: PodSummary): readonly LabelMatch[] {
+export function compareLabels({ service, condition }: ServiceModel, pod: PodSummary): readonly LabelMatch[] {
   if (pod.namespace !== service.namespace) return [];
   const { labels = {} } = pod;
   const pairs = Object.entries(service.selector ?? {});
@@ -140,8 +140,7 @@ export function compareLabels({ service, condition }: Answering, pod: PodSummary
 }
 
 /** The pod at an address. */
-export function podAt(scene: Scene, address: string): string | undefined {
-  for (const [key, glimpse] of scene)
-    if (glimpse.kind === "Pod" && glimpse.ip === address && !glimpse.ended) return key;
+export function podAt(snapshot: ClusterSnapshot, address: string): string | undefined {
+  for (const [key, object] of snapshot) if (object.kind === "Pod" && object.ip === address && !object.ended) return key;
   return undefined;
 }

@@ -1,36 +1,36 @@
 /** The view model of a snapshot, computed once and shared by all views. Pure. */
-import type { Scene } from "../history/history.js";
-import { type IngressPicture, ingressesIn } from "./ingresses.js";
-import { type NodePicture, nodesOf } from "./nodes.js";
-import { type PolicyPicture, policiesIn } from "./policies.js";
-import { type Answering, answeringIn, dnsNamesOf } from "./services.js";
-import { type VolumesPicture, volumesIn } from "./volumes.js";
-import { groupsOf, type WorkloadPicture } from "./workloads.js";
+import type { ClusterSnapshot } from "../history/history.js";
+import { type IngressModel, ingressesIn } from "./ingresses.js";
+import { type NodeModel, nodesOf } from "./nodes.js";
+import { type PolicyModel, policiesIn } from "./policies.js";
+import { dnsNamesOf, type ServiceModel, servicesOf } from "./services.js";
+import { type VolumesModel, volumesIn } from "./volumes.js";
+import { groupsOf, type WorkloadModel } from "./workloads.js";
 
-export interface ScenePicture {
-  readonly scene: Scene;
-  readonly ingresses: readonly IngressPicture[];
-  readonly services: readonly Answering[];
-  readonly groups: readonly WorkloadPicture[];
-  readonly volumes: VolumesPicture;
-  readonly machines: readonly NodePicture[];
-  readonly policies: readonly PolicyPicture[];
+export interface ViewModel {
+  readonly snapshot: ClusterSnapshot;
+  readonly ingresses: readonly IngressModel[];
+  readonly services: readonly ServiceModel[];
+  readonly groups: readonly WorkloadModel[];
+  readonly volumes: VolumesModel;
+  readonly nodes: readonly NodeModel[];
+  readonly policies: readonly PolicyModel[];
   /** By the keys of the pods. */
   readonly dnsNames: ReadonlyMap<string, readonly string[]>;
   /** The selected object, if it is a Service. */
-  readonly selected?: Answering;
+  readonly selected?: ServiceModel;
 }
 
-export function pictureOf(scene: Scene, isShown: (namespace: string) => boolean): ScenePicture {
-  const services = answeringIn(scene, isShown);
+export function viewModelOf(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): ViewModel {
+  const services = servicesOf(snapshot, isShown);
   return {
-    scene,
-    ingresses: ingressesIn(scene, isShown),
+    snapshot,
+    ingresses: ingressesIn(snapshot, isShown),
     services,
-    groups: groupsOf(scene, isShown),
-    volumes: volumesIn(scene, isShown),
-    machines: nodesOf(scene, isShown),
-    policies: policiesIn(scene, isShown),
+    groups: groupsOf(snapshot, isShown),
+    volumes: volumesIn(snapshot, isShown),
+    nodes: nodesOf(snapshot, isShown),
+    policies: policiesIn(snapshot, isShown),
     dnsNames: dnsNamesOf(services),
   };
 }

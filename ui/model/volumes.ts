@@ -1,11 +1,11 @@
 /** Finds what uses claims and volumes, and what became of volumes without a claim. Pure. */
-import type { Scene } from "../history/history.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import { type ClaimSummary, keyOf, parseSummaryKey, type VolumeSummary } from "../history/summary.js";
 
 export type ClaimCondition = "bound" | "lost" | "leaving" | "waitsForPod" | "unbound";
 export type VolumeCondition = "kept" | "free" | "reserved" | "failed" | "leaving";
 
-export interface ClaimPicture {
+export interface ClaimModel {
   readonly key: string;
   readonly claim: ClaimSummary;
   readonly condition: ClaimCondition;
@@ -20,29 +20,29 @@ export interface UnboundVolume {
   readonly condition: VolumeCondition;
 }
 
-export interface VolumesPicture {
-  readonly claims: readonly ClaimPicture[];
+export interface VolumesModel {
+  readonly claims: readonly ClaimModel[];
   readonly loose: readonly UnboundVolume[];
 }
 
 /** Sorts `data-web-10` after `data-web-2`. An Intl.Collator takes about three times as long. */
 function inOrder<T>(all: readonly T[], nameOf: (item: T) => string): T[] {
   const named = all.map((item) => ({
-    one: item,
+    item: item,
     order: nameOf(item).replace(/\d+/g, (digits) => digits.padStart(10, "0")),
   }));
-  return named.sort((a, b) => (a.order < b.order ? -1 : 1)).map(({ one: item }) => item);
+  return named.sort((a, b) => (a.order < b.order ? -1 : 1)).map(({ item }) => item);
 }
 
 function conditionOf(
-  scene: Scene,
+  snapshot: ClusterSnapshot,
   { deleting, status, storageClass = "" }: ClaimSummary,
   pods: readonly string[],
 ): ClaimCondition {
   if (deleting) return "leaving";
   if (status === "Bound") return "bound";
   if (status === "Lost") return "lost";
-  const by = scene.get(keyOf("StorageClass", "", storageClass));
+  const by = snapshot.get(keyOf("StorageClass", "", storageClass));
   return by?.kind === "StorageClass" && by.waitsForPod && pods.length === 0 ? "waitsForPod" : "unbound";
 }
 
@@ -53,28 +53,28 @@ function conditionOfLoose({ deleting, status, claim }: VolumeSummary): VolumeCon
   return "kept";
 }
 
-export function volumesIn(scene: Scene, isShown: (namespace: string) => boolean): VolumesPicture {
+export function volumesIn(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): VolumesModel {
   const users = new Map<string, string[]>();
   const claims: [string, ClaimSummary][] = [];
   const volumes: [string, VolumeSummary][] = [];
   const taken = new Set<string>();
-  for (const [key, glimpse] of scene) {
-    if (glimpse.kind === "Pod")
-      for (const name of glimpse.claims) {
-        const claim = keyOf("PersistentVolumeClaim", glimpse.namespace, name);
+  for (const [key, object] of snapshot) {
+    if (object.kind === "Pod")
+      for (const name of object.claims) {
+        const claim = keyOf("PersistentVolumeClaim", object.namespace, name);
         const own = users.get(claim) ?? [];
         users.set(claim, own);
         own.push(key);
       }
-    else if (glimpse.kind === "PersistentVolume") volumes.push([key, glimpse]);
-    else if (glimpse.kind === "PersistentVolumeClaim") {
-      if (glimpse.volume) taken.add(glimpse.volume);
-      if (isShown(glimpse.namespace)) claims.push([key, glimpse]);
+    else if (object.kind === "PersistentVolume") volumes.push([key, object]);
+    else if (object.kind === "PersistentVolumeClaim") {
+      if (object.volume) taken.add(object.volume);
+      if (isShown(object.namespace)) claims.push([key, object]);
     }
   }
-  const pictures = claims.map(([key, claim]): ClaimPicture => {
+  const pictures = claims.map(([key, claim]): ClaimModel => {
     const pods = inOrder(users.get(key) ?? [], (pod) => pod);
-    return { key, claim, condition: conditionOf(scene, claim, pods), pods };
+    return { key, claim, condition: conditionOf(snapshot, claim, pods), pods };
   });
   const loose = volumes
     .filter(([, { name, claim }]) => !taken.has(name) && isShown(parseSummaryKey(claim ?? "").namespace))

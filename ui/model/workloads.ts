@@ -1,5 +1,5 @@
 /** Groups pods by workload. Pure. */
-import type { Scene } from "../history/history.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import {
   type ClaimSummary,
   keyOf,
@@ -11,20 +11,20 @@ import {
 } from "../history/summary.js";
 import { addTo } from "./lists.js";
 import { nodeProblem } from "./nodes.js";
-import { lookOf, ordinalOf, type PodLook } from "./pods.js";
+import { displayStateOf, ordinalOf, type PodDisplayState } from "./pods.js";
 
 /** A pod or a placeholder for one. A StatefulSet has a slot for each ordinal, even before the pod exists. */
 export interface PodSlot {
   readonly key: string;
   readonly name: string;
-  readonly look: PodLook;
+  readonly look: PodDisplayState;
   readonly pod?: PodSummary;
   /** What is wrong with its node. */
   readonly nodeTrouble?: "stopped" | "notReady";
   readonly claims: readonly { readonly name: string; readonly claim?: ClaimSummary }[];
 }
 
-export interface WorkloadPicture {
+export interface WorkloadModel {
   readonly key: string;
   readonly kind: string;
   readonly name: string;
@@ -43,27 +43,27 @@ const isWorkload = (object: ObjectSummary | undefined): object is WorkloadSummar
   object !== undefined && "ready" in object && object.kind !== "Pod" && object.kind !== "Node";
 
 /** The topmost owner that the page shows: the Deployment, not its ReplicaSet. */
-export function rootOwner(scene: Scene, { owner }: ObjectSummary): string | undefined {
+export function rootOwner(snapshot: ClusterSnapshot, { owner }: ObjectSummary): string | undefined {
   let top = owner;
   // limited, because the owners in a broken object can form a loop
   for (let i = 0; i < 5; i++) {
-    const next = scene.get(top ?? "")?.owner;
-    if (next === undefined || !scene.has(next)) break;
+    const next = snapshot.get(top ?? "")?.owner;
+    if (next === undefined || !snapshot.has(next)) break;
     top = next;
   }
   return top;
 }
 
-function slotOf(scene: Scene, pod: PodSummary): PodSlot {
+function slotOf(snapshot: ClusterSnapshot, pod: PodSummary): PodSlot {
   const claims = pod.claims.map((name) => ({
     name,
-    claim: scene.get(keyOf("PersistentVolumeClaim", pod.namespace, name)) as ClaimSummary | undefined,
+    claim: snapshot.get(keyOf("PersistentVolumeClaim", pod.namespace, name)) as ClaimSummary | undefined,
   }));
-  const node = scene.get(keyOf("Node", "", pod.node ?? ""));
+  const node = snapshot.get(keyOf("Node", "", pod.node ?? ""));
   return {
     key: summaryKey(pod),
     name: pod.name,
-    look: lookOf(pod),
+    look: displayStateOf(pod),
     pod,
     claims,
     nodeTrouble: node?.kind === "Node" ? nodeProblem(node) : undefined,
@@ -71,14 +71,14 @@ function slotOf(scene: Scene, pod: PodSummary): PodSlot {
 }
 
 /** A StatefulSet's slots, by ordinal. */
-function ordinalSlots(scene: Scene, set: WorkloadSummary, pods: readonly PodSummary[]): PodSlot[] {
+function ordinalSlots(snapshot: ClusterSnapshot, set: WorkloadSummary, pods: readonly PodSummary[]): PodSlot[] {
   const { namespace, name, first = 0, wanted = 0, claims = [] } = set;
-  const slots = new Map(pods.map((pod) => [pod.name, slotOf(scene, pod)]));
+  const slots = new Map(pods.map((pod) => [pod.name, slotOf(snapshot, pod)]));
   for (let i = first; i < first + Math.min(wanted, MAX_SLOTS); i++) {
     const missing = `${name}-${i}`;
     if (slots.has(missing)) continue;
     const own = claims.flatMap((template) => {
-      const claim = scene.get(keyOf("PersistentVolumeClaim", namespace, `${template}-${missing}`)) as
+      const claim = snapshot.get(keyOf("PersistentVolumeClaim", namespace, `${template}-${missing}`)) as
         | ClaimSummary
         | undefined;
       return claim ? { name: claim.name, claim } : [];
@@ -99,31 +99,31 @@ function keptClaims(
 }
 
 /** All workloads in the visible namespaces, sorted by kind, namespace and name. */
-export function groupsOf(scene: Scene, isShown: (namespace: string) => boolean): readonly WorkloadPicture[] {
+export function groupsOf(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): readonly WorkloadModel[] {
   const pods = new Map<string, PodSummary[]>();
   const claims = new Map<string, ClaimSummary[]>();
   const workloads = new Map<string, WorkloadSummary | undefined>();
-  for (const [key, glimpse] of scene) {
-    if (!isShown(glimpse.namespace)) continue;
-    if (glimpse.kind === "Pod") {
-      const top = rootOwner(scene, glimpse) ?? keyOf("Pod", glimpse.namespace, "");
-      addTo(pods, top, glimpse);
+  for (const [key, object] of snapshot) {
+    if (!isShown(object.namespace)) continue;
+    if (object.kind === "Pod") {
+      const top = rootOwner(snapshot, object) ?? keyOf("Pod", object.namespace, "");
+      addTo(pods, top, object);
       if (!workloads.has(top)) workloads.set(top, undefined);
-    } else if (glimpse.kind === "PersistentVolumeClaim") addTo(claims, glimpse.namespace, glimpse);
-    else if (isWorkload(glimpse) && !scene.has(glimpse.owner ?? "")) workloads.set(key, glimpse);
+    } else if (object.kind === "PersistentVolumeClaim") addTo(claims, object.namespace, object);
+    else if (isWorkload(object) && !snapshot.has(object.owner ?? "")) workloads.set(key, object);
   }
-  const groups = [...workloads].map(([key, workload]): WorkloadPicture => {
+  const groups = [...workloads].map(([key, workload]): WorkloadModel => {
     const { kind, namespace, name } = parseSummaryKey(key);
     const own = pods.get(key) ?? [];
     const isNumbered = workload?.kind === "StatefulSet";
     const slots = isNumbered
-      ? ordinalSlots(scene, workload, own)
-      : own.map((pod) => slotOf(scene, pod)).sort((a, b) => (a.name < b.name ? -1 : 1));
+      ? ordinalSlots(snapshot, workload, own)
+      : own.map((pod) => slotOf(snapshot, pod)).sort((a, b) => (a.name < b.name ? -1 : 1));
     const kept = isNumbered ? keptClaims(claims.get(namespace) ?? [], workload, slots) : [];
     const ready = workload ? workload.ready : own.filter((pod) => pod.ready).length;
     return { key, kind, namespace, name, wanted: workload?.wanted, ready, slots, kept };
   });
-  const order = (group: WorkloadPicture): string =>
+  const order = (group: WorkloadModel): string =>
     `${ORDER.indexOf(group.kind) + 1 || 9} ${group.namespace} ${group.name}`;
   return groups.sort((a, b) => (order(a) < order(b) ? -1 : 1));
 }
@@ -131,7 +131,7 @@ export function groupsOf(scene: Scene, isShown: (namespace: string) => boolean):
 const isSettled = ({ look }: PodSlot): boolean => look === "ready" || look === "ended";
 
 /** The keys of the objects that may be blocked: workloads with missing or unready pods, and unready standalone pods. */
-export function waitingIn(groups: readonly WorkloadPicture[]): string[] {
+export function waitingIn(groups: readonly WorkloadModel[]): string[] {
   return groups.flatMap(({ key, wanted, ready, slots }) => {
     if (wanted === undefined) return slots.filter((slot) => !isSettled(slot)).map((slot) => slot.key);
     return ready < wanted || !slots.every(isSettled) ? [key] : [];

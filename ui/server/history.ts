@@ -1,30 +1,30 @@
 /** Records a cluster's changes, and streams them to browsers. */
 import { Readable } from "node:stream";
 import type { Cluster } from "../../cluster/index.js";
-import { Film, type FilmChange } from "../history/history.js";
+import { ClusterHistory, type HistoryChange } from "../history/history.js";
 import { summaryKey } from "../history/summary.js";
 import { WATCHED_RESOURCES } from "./summary.js";
 
 /** A browser that falls this far behind is disconnected, and then reconnects. */
 const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
 
-export interface FilmStream {
+export interface HistoryStream {
   /** Streams JSON lines: a `HistoryStart`, then arrays of changes. */
   lines(): Readable;
   stop(): void;
 }
 
 /** Starts recording. Changes that do not affect an object's summary, such as node heartbeats, are skipped. */
-export function recordHistory({ informers }: Pick<Cluster, "informers">): FilmStream {
-  let film: Film | undefined;
+export function recordHistory({ informers }: Pick<Cluster, "informers">): HistoryStream {
+  let history: ClusterHistory | undefined;
   const texts = new Map<string, string>();
   const readers = new Set<Readable>();
-  let pending: FilmChange[] = [];
+  let pending: HistoryChange[] = [];
 
   function flush(): void {
     const changes = pending;
     pending = [];
-    film?.add(changes);
+    history?.add(changes);
     if (readers.size === 0) return;
     const line = `${JSON.stringify(changes)}\n`;
     for (const reader of readers)
@@ -32,13 +32,13 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): FilmSt
       else reader.push(line);
   }
   // all changes of one turn of the event loop become one line
-  function record(change: FilmChange): void {
-    if (pending.push(change) === 1 && film) setImmediate(flush);
+  function record(change: HistoryChange): void {
+    if (pending.push(change) === 1 && history) setImmediate(flush);
   }
 
-  const handlers = WATCHED_RESOURCES.map(({ resource, glimpse }) => {
-    const onObject = (object: Parameters<typeof glimpse>[0]): void => {
-      const now = glimpse(object);
+  const handlers = WATCHED_RESOURCES.map(({ resource, summarize }) => {
+    const onObject = (object: Parameters<typeof summarize>[0]): void => {
+      const now = summarize(object);
       const [key, text] = [summaryKey(now), JSON.stringify(now)];
       if (texts.get(key) === text) return;
       texts.set(key, text);
@@ -48,7 +48,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): FilmSt
       add: onObject,
       update: onObject,
       delete(object) {
-        const key = summaryKey(glimpse(object));
+        const key = summaryKey(summarize(object));
         texts.delete(key);
         record({ at: Date.now(), key });
       },
@@ -56,13 +56,13 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): FilmSt
   });
 
   // Existing objects form the initial snapshot.
-  const initial = new Film({
+  const initial = new ClusterHistory({
     at: Date.now(),
     scene: pending.flatMap(({ key, now }) => (now ? [[key, now] as const] : [])),
     changes: [],
   });
   pending = [];
-  film = initial;
+  history = initial;
 
   return {
     lines() {

@@ -4,7 +4,7 @@ import type { Cluster } from "../../cluster/index.js";
 import { listenTcp } from "../../cluster/network/tcp-listener.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { NoCourse } from "../lab/state.js";
-import { type FilmStream, recordHistory } from "./history.js";
+import { type HistoryStream, recordHistory } from "./history.js";
 import { openPages, type PageSite, sitesBy } from "./server.js";
 import type { Terminals } from "./terminal.js";
 
@@ -29,7 +29,7 @@ interface ClusterSite extends PageSite {
 
 /** The routes for a cluster. Its history is recorded from the first request for it. */
 export function siteOfCluster(cluster: Cluster, more: ControlRoutes = {}): ClusterSite {
-  let stream: FilmStream | undefined;
+  let stream: HistoryStream | undefined;
   return {
     cluster,
     routes: {

@@ -55,7 +55,7 @@ function summarizeMetadata({ metadata }: ApiObject): SummaryBase {
 }
 
 const isTrue = (object: ConventionalObject, type: string): boolean =>
-  (object.status?.conditions ?? []).some((one) => one.type === type && one.status === "True");
+  (object.status?.conditions ?? []).some((condition) => condition.type === type && condition.status === "True");
 
 const claimsOf = (pod: Pod): string[] =>
   (pod.spec?.volumes ?? []).flatMap((volume) => {
@@ -181,11 +181,11 @@ const portText = ({ port, protocol }: { port: number; protocol?: string }): stri
 /** The resources that the page shows, and how each object is reduced. */
 export const WATCHED_RESOURCES: readonly {
   readonly resource: ResourceRef;
-  glimpse(object: ApiObject): ObjectSummary;
+  summarize(object: ApiObject): ObjectSummary;
 }[] = [
   {
     resource: NODES,
-    glimpse: (node: Node) => ({
+    summarize: (node: Node) => ({
       ...summarizeMetadata(node),
       kind: "Node",
       ready: isTrue(node, "Ready"),
@@ -193,42 +193,42 @@ export const WATCHED_RESOURCES: readonly {
       ...(node.spec?.unschedulable ? { cordoned: true } : {}),
     }),
   },
-  { resource: PODS, glimpse: summarizePod },
+  { resource: PODS, summarize: summarizePod },
   {
     resource: STATEFUL_SETS,
-    glimpse: workload("StatefulSet", (set: StatefulSet) => ({
+    summarize: workload("StatefulSet", (set: StatefulSet) => ({
       ...replicas(set),
       first: set.spec?.ordinals?.start ?? 0,
       claims: (set.spec?.volumeClaimTemplates ?? []).map((template) => template.metadata.name ?? ""),
     })),
   },
-  { resource: DEPLOYMENTS, glimpse: workload("Deployment", replicas) },
+  { resource: DEPLOYMENTS, summarize: workload("Deployment", replicas) },
   {
     resource: REPLICA_SETS,
-    glimpse: workload("ReplicaSet", (set) => ({
+    summarize: workload("ReplicaSet", (set) => ({
       ...replicas(set),
       revision: Number(set.metadata.annotations?.[REVISION]) || undefined,
     })),
   },
-  { resource: REPLICATION_CONTROLLERS, glimpse: workload("ReplicationController", replicas) },
+  { resource: REPLICATION_CONTROLLERS, summarize: workload("ReplicationController", replicas) },
   {
     resource: DAEMON_SETS,
-    glimpse: workload("DaemonSet", ({ status }: DaemonSet) => ({
+    summarize: workload("DaemonSet", ({ status }: DaemonSet) => ({
       wanted: status?.desiredNumberScheduled ?? 0,
       ready: status?.numberReady ?? 0,
     })),
   },
   {
     resource: JOBS,
-    glimpse: workload("Job", ({ spec, status }: Job) => ({
+    summarize: workload("Job", ({ spec, status }: Job) => ({
       wanted: spec?.completions ?? undefined,
       ready: status?.succeeded ?? 0,
     })),
   },
-  { resource: CRON_JOBS, glimpse: workload("CronJob", () => ({ ready: 0 })) },
+  { resource: CRON_JOBS, summarize: workload("CronJob", () => ({ ready: 0 })) },
   {
     resource: CLAIMS,
-    glimpse: (claim: PersistentVolumeClaim) => ({
+    summarize: (claim: PersistentVolumeClaim) => ({
       ...summarizeMetadata(claim),
       kind: "PersistentVolumeClaim",
       status: claim.status?.phase ?? "",
@@ -239,7 +239,7 @@ export const WATCHED_RESOURCES: readonly {
   },
   {
     resource: VOLUMES,
-    glimpse: (volume: PersistentVolume) => {
+    summarize: (volume: PersistentVolume) => {
       const { capacity, claimRef } = volume.spec ?? {};
       const claim = claimRef
         ? { claim: keyOf("PersistentVolumeClaim", claimRef.namespace ?? "", claimRef.name ?? "") }
@@ -256,15 +256,15 @@ export const WATCHED_RESOURCES: readonly {
   },
   {
     resource: STORAGE_CLASSES,
-    glimpse: (one: StorageClass) => ({
-      ...summarizeMetadata(one),
+    summarize: (storageClass: StorageClass) => ({
+      ...summarizeMetadata(storageClass),
       kind: "StorageClass",
-      ...(one.volumeBindingMode === "WaitForFirstConsumer" ? { waitsForPod: true } : {}),
+      ...(storageClass.volumeBindingMode === "WaitForFirstConsumer" ? { waitsForPod: true } : {}),
     }),
   },
   {
     resource: SERVICES,
-    glimpse: (service: Service) => {
+    summarize: (service: Service) => {
       const { clusterIP, type = "ClusterIP", ports = [], selector } = service.spec ?? {};
       const ip = clusterIP === "None" ? undefined : clusterIP || undefined;
       return {
@@ -278,12 +278,16 @@ export const WATCHED_RESOURCES: readonly {
       };
     },
   },
-  { resource: INGRESSES, glimpse: summarizeIngress },
-  { resource: NETWORK_POLICIES, glimpse: summarizePolicy },
+  { resource: INGRESSES, summarize: summarizeIngress },
+  { resource: NETWORK_POLICIES, summarize: summarizePolicy },
   {
     resource: NAMESPACES,
-    glimpse: (one) => ({ ...summarizeMetadata(one), kind: "Namespace", labels: one.metadata.labels }),
+    summarize: (namespace) => ({
+      ...summarizeMetadata(namespace),
+      kind: "Namespace",
+      labels: namespace.metadata.labels,
+    }),
   },
-  { resource: ENDPOINT_SLICES, glimpse: summarizeEndpoints },
-  { resource: EVENTS, glimpse: summarizeEvent },
+  { resource: ENDPOINT_SLICES, summarize: summarizeEndpoints },
+  { resource: EVENTS, summarize: summarizeEvent },
 ];

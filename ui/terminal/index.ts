@@ -1,7 +1,7 @@
 /** The terminal of the page. It is loaded only for a lab, because the library is larger than the rest of the page. */
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 import type { TerminalMessage } from "./protocol.js";
 
 export interface TerminalScreen {
@@ -20,7 +20,7 @@ export interface TerminalScreen {
 interface ScreenOptions {
   /** Starts a shell. */
   connect(): WebSocket;
-  words(): Words;
+  texts(): Texts;
   /** Called when the user types or pastes. */
   onInput(): void;
 }
@@ -50,7 +50,7 @@ const DELETE_LINE = "\x15";
 const LEAVE_FULL_SCREEN = "\x1b[?1049l\x1b[!p";
 
 /** Opens a terminal. After its shell has ended, the next key starts another one. */
-export function openScreen(element: HTMLElement, { connect, words, onInput }: ScreenOptions): TerminalScreen {
+export function openScreen(element: HTMLElement, { connect, texts, onInput }: ScreenOptions): TerminalScreen {
   const terminal = new Terminal({
     // always dark, because programs choose their colours for a dark terminal
     theme: { background: "#111418", foreground: "#e6e9ed" },
@@ -63,7 +63,7 @@ export function openScreen(element: HTMLElement, { connect, words, onInput }: Sc
   const fit = new FitAddon();
   terminal.loadAddon(fit);
   terminal.open(element);
-  terminal.textarea?.setAttribute("aria-label", words().terminal);
+  terminal.textarea?.setAttribute("aria-label", texts().terminal);
   // the tab key goes to the shell, so Shift+Tab leaves the terminal for keyboard users
   terminal.attachCustomKeyEventHandler(({ key, shiftKey }) => !(key === "Tab" && shiftKey));
   acceptInsertedText(terminal);
@@ -99,7 +99,7 @@ export function openScreen(element: HTMLElement, { connect, words, onInput }: Sc
     };
     socket.onclose = () => {
       shell = undefined;
-      terminal.write(`\r\n${words().shellEnded}\r\n`);
+      terminal.write(`\r\n${texts().shellEnded}\r\n`);
     };
     return new Promise((resolve) => {
       socket.onmessage = ({ data }: { data: string }) =>

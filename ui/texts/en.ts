@@ -125,7 +125,7 @@ export const en = {
     failed: (claim: string) => `its claim ${claim} is gone, but it could not be deleted`,
     leaving: () => "terminating",
   },
-  belonging: "Related objects",
+  related: "Related objects",
   /** Headings for lists of related objects. */
   relations: {
     managedBy: "Managed by",
@@ -193,4 +193,4 @@ export const en = {
   copyToTerminal: "Paste into the terminal",
 };
 
-export type PageWords = typeof en;
+export type PageTexts = typeof en;

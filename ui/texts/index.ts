@@ -1,7 +1,7 @@
-import { en, type PageWords } from "./en.js";
+import { en, type PageTexts } from "./en.js";
 import { ko } from "./ko.js";
 
-export type { PageWords as Words };
+export type { PageTexts as Texts };
 
 /** The texts for a language such as `ko-KR`; English if there are none. */
-export const wordsFor = (language: string): PageWords => (language.startsWith("ko") ? ko : en);
+export const textsFor = (language: string): PageTexts => (language.startsWith("ko") ? ko : en);

@@ -1,7 +1,7 @@
 /** The Korean texts of the page. */
-import type { PageWords } from "./en.js";
+import type { PageTexts } from "./en.js";
 
-export const ko: PageWords = {
+export const ko: PageTexts = {
   language: "ko",
   live: "실시간",
   lost: "클러스터가 응답하지 않습니다. 다시 연결하는 중입니다.",
@@ -123,7 +123,7 @@ export const ko: PageWords = {
     failed: (claim) => `클레임 ${claim} 삭제됨, 볼륨은 삭제하지 못함`,
     leaving: () => "종료 중",
   },
-  belonging: "연결된 오브젝트",
+  related: "연결된 오브젝트",
   relations: {
     managedBy: "관리 주체",
     manages: "관리 대상",

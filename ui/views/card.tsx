@@ -2,16 +2,16 @@ import { keyOf, parseSummaryKey } from "../history/summary.js";
 import type { PodNotes } from "../model/notes.js";
 import { SYMBOLS } from "../model/pods.js";
 import type { PodSlot } from "../model/workloads.js";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 import { List } from "./list.js";
 import { Notes } from "./notes.js";
 import { ObjectButton } from "./object-button.js";
 
 /** The state of the pod: a short text of the page's own, or kubectl's status if something is wrong. */
-export function stateText({ look, pod }: Pick<PodSlot, "look" | "pod">, words: Words): string {
+export function stateText({ look, pod }: Pick<PodSlot, "look" | "pod">, texts: Texts): string {
   if (look === "failing" || look === "starting")
-    return pod?.status === "Running" ? words.notReady : (pod?.status ?? "");
-  return words.looks[look];
+    return pod?.status === "Running" ? texts.notReady : (pod?.status ?? "");
+  return texts.looks[look];
 }
 
 function claimText({ name, claim }: PodSlot["claims"][number]): string {
@@ -21,11 +21,11 @@ function claimText({ name, claim }: PodSlot["claims"][number]): string {
 interface CardProps {
   readonly of: PodSlot;
   readonly notes: PodNotes;
-  readonly words: Words;
+  readonly texts: Texts;
 }
 
 /** A pod, or a placeholder for a missing one. */
-export function Card({ of: slot, notes, words }: CardProps) {
+export function Card({ of: slot, notes, texts }: CardProps) {
   const { key, name, look, pod, claims, nodeTrouble } = slot;
   const { namespace } = parseSummaryKey(key);
   return (
@@ -34,15 +34,15 @@ export function Card({ of: slot, notes, words }: CardProps) {
         <span class="sign" aria-hidden="true">
           {SYMBOLS[look]}
         </span>
-        <strong class="pod-name">{name}</strong> <span class="state">{stateText(slot, words)}</span>
+        <strong class="pod-name">{name}</strong> <span class="state">{stateText(slot, texts)}</span>
       </ObjectButton>
-      <Notes of={notes} words={words} />
+      <Notes of={notes} texts={texts} />
       <List class="facts">
-        {pod && pod.restarts > 0 && <li class="restarts">{words.restarts(pod.restarts)}</li>}
+        {pod && pod.restarts > 0 && <li class="restarts">{texts.restarts(pod.restarts)}</li>}
         {pod && (
           <li class={nodeTrouble ? "lost" : undefined}>
-            {pod.node ? words.onNode(pod.node) : words.noNode}
-            {nodeTrouble && ` (${words[nodeTrouble]})`}
+            {pod.node ? texts.onNode(pod.node) : texts.noNode}
+            {nodeTrouble && ` (${texts[nodeTrouble]})`}
           </li>
         )}
         {claims.map((claim) => (

@@ -6,8 +6,8 @@ import { reasonsAt } from "../history/wait-reasons.js";
 import { Code } from "../lab/markdown.js";
 import { problemsIn, search } from "../model/filter.js";
 import { countMaps } from "../model/map/map.js";
-import { pictureOf, type ScenePicture } from "../model/view-model.js";
-import { namespaceFilter, type PageState, sceneOf } from "../state.js";
+import { type ViewModel, viewModelOf } from "../model/view-model.js";
+import { namespaceFilter, type PageState, snapshotOf } from "../state.js";
 import { loadChoice, saveChoice } from "../storage.js";
 import { DnsQueryForm } from "./dns-query.js";
 import { Events, filterEvents, latestEvents } from "./events.js";
@@ -35,44 +35,47 @@ function useView(): readonly [ViewName, (view: ViewName) => void] {
 }
 
 /** The content of a view; false if it has nothing to show. */
-function contentOf(view: ViewName, state: PageState, whole: ScenePicture, filter: ViewFilter): ComponentChild {
-  const { words } = state;
+function contentOf(view: ViewName, state: PageState, whole: ViewModel, filter: ViewFilter): ComponentChild {
+  const { texts } = state;
   if (view === "events") {
     const events = filterEvents(latestEvents(state), filter);
-    return events.length > 0 && <Events of={events} words={words} />;
+    return events.length > 0 && <Events of={events} texts={texts} />;
   }
-  const waits = reasonsAt(state.told, whole.scene, state.moment);
+  const waits = reasonsAt(state.reasonLog, whole.snapshot, state.moment);
   const found = search(whole, filter.query);
-  const picture = filter.problemsOnly ? problemsIn(found, waits, view === "map") : found;
-  const { groups, services, ingresses, volumes, machines } = picture;
+  const model = filter.problemsOnly ? problemsIn(found, waits, view === "map") : found;
+  const { groups, services, ingresses, volumes, nodes } = model;
   switch (view) {
     case "map":
       return (
-        countMaps(picture) > 0 && (
-          <NamespaceMaps picture={picture} waits={waits} words={words} showsNamespaces={countMaps(whole) > 1} />
+        countMaps(model) > 0 && (
+          <NamespaceMaps model={model} waits={waits} texts={texts} showsNamespaces={countMaps(whole) > 1} />
         )
       );
     case "workloads":
-      return groups.length > 0 && <Workloads state={state} picture={picture} waits={waits} />;
+      return groups.length > 0 && <Workloads state={state} model={model} waits={waits} />;
     case "services":
-      return services.length + ingresses.length > 0 && <Services state={state} picture={picture} />;
+      return services.length + ingresses.length > 0 && <Services state={state} model={model} />;
     case "volumes":
-      return volumes.claims.length + volumes.loose.length > 0 && <Volumes state={state} picture={picture} />;
+      return volumes.claims.length + volumes.loose.length > 0 && <Volumes state={state} model={model} />;
     case "nodes":
-      return machines.length > 0 && <Nodes picture={picture} words={words} />;
+      return nodes.length > 0 && <Nodes model={model} texts={texts} />;
   }
 }
 
 /** Large clusters are slow to draw, so the content is reused until something that it shows has changed. */
 function useContent(view: ViewName, state: PageState, filter: ViewFilter): ComponentChild {
-  const { film, namespace, details, words, told, moment } = state;
-  const scene = sceneOf(state);
+  const { history, namespace, details, texts, reasonLog, moment } = state;
+  const snapshot = snapshotOf(state);
   // The live snapshot is mutated in place, so depend on the last change too.
-  const picture = useMemo(() => pictureOf(scene, namespaceFilter(state)), [scene, film.changes.at(-1), namespace]);
-  const selected = picture.services.find(({ key }) => key === details?.key);
+  const model = useMemo(
+    () => viewModelOf(snapshot, namespaceFilter(state)),
+    [snapshot, history.changes.at(-1), namespace],
+  );
+  const selected = model.services.find(({ key }) => key === details?.key);
   return useMemo(
-    () => contentOf(view, state, { ...picture, selected }, filter),
-    [view, filter, picture, selected, words, told, moment],
+    () => contentOf(view, state, { ...model, selected }, filter),
+    [view, filter, model, selected, texts, reasonLog, moment],
   );
 }
 
@@ -83,24 +86,29 @@ interface EmptyProps {
   readonly onClear: () => void;
 }
 
-function Empty({ view, state: { words, lab, moment }, filter, onClear }: EmptyProps) {
+function Empty({ view, state: { texts, lab, moment }, filter, onClear }: EmptyProps) {
   const query = filter.query.trim();
   if (query || filter.problemsOnly) {
-    const text = filter.problemsOnly ? words.noProblemsFor(query) : words.noResults(query);
+    const text = filter.problemsOnly ? texts.noProblemsFor(query) : texts.noResults(query);
     return (
       <div class="nothing">
-        <p role="status">{query ? text : words.noProblems}</p>
+        <p role="status">{query ? text : texts.noProblems}</p>
         <button type="button" onClick={onClear}>
-          {words.showAll}
+          {texts.showAll}
         </button>
       </div>
     );
   }
-  const texts = { services: words.noServices, volumes: words.noVolumes, nodes: words.noNodes, events: words.noEvents };
+  const strings = {
+    services: texts.noServices,
+    volumes: texts.noVolumes,
+    nodes: texts.noNodes,
+    events: texts.noEvents,
+  };
   const isOfPods = view === "map" || view === "workloads";
   return (
     <div class="nothing">
-      <p>{isOfPods ? words.noWorkloads : texts[view]}</p>
+      <p>{isOfPods ? texts.noWorkloads : strings[view]}</p>
       {isOfPods && !lab && moment === undefined && (
         <Code text="kubectl create deployment web --image nginx --replicas 3" />
       )}
@@ -123,15 +131,15 @@ export function Cluster({ state, actions }: ClusterProps) {
   useLayoutEffect(() => {
     panel.current?.parentElement?.scrollTo(0, 0);
   }, [view, filter]);
-  const belonging = useContext(RelatedKeys);
+  const related = useContext(RelatedKeys);
   const clear = (): void => {
     setFilter(NO_FILTER);
     // the button that had the focus is about to disappear
     document.getElementById(`tab-${view}`)?.focus();
   };
   return (
-    <main class={belonging.size > 0 ? "cluster calm" : "cluster"}>
-      <Toolbar view={view} filter={filter} words={state.words} onView={setView} onFilter={setFilter} />
+    <main class={related.size > 0 ? "cluster calm" : "cluster"}>
+      <Toolbar view={view} filter={filter} texts={state.texts} onView={setView} onFilter={setFilter} />
       <div key={view} ref={panel} id="view" class="view" role="tabpanel" aria-labelledby={`tab-${view}`} {...roving}>
         <Roving.Provider value={true}>
           {view === "services" && <DnsQueryForm state={state} actions={actions} />}

@@ -1,9 +1,9 @@
 import { useRef, useState } from "preact/hooks";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 import { Icon } from "./icon.js";
 
 /** The name of an object, with a button that copies it. */
-export function CopyName({ name, words }: { readonly name: string; readonly words: Words }) {
+export function CopyName({ name, texts }: { readonly name: string; readonly texts: Texts }) {
   const text = useRef<HTMLSpanElement>(null);
   const [isCopied, setCopied] = useState(false);
   // navigator.clipboard is missing on pages without TLS, such as those of a class. If this fails, the name stays
@@ -20,8 +20,8 @@ export function CopyName({ name, words }: { readonly name: string; readonly word
       <button
         type="button"
         class="copy-name"
-        aria-label={isCopied ? words.copied : words.copyName}
-        title={words.copyName}
+        aria-label={isCopied ? texts.copied : texts.copyName}
+        title={texts.copyName}
         onClick={copy}
         onBlur={() => setCopied(false)}
       >

@@ -2,7 +2,7 @@
 import type { TargetedSubmitEvent } from "preact";
 import type { Actions } from "../actions.js";
 import { podAt } from "../model/services.js";
-import { type DnsLookup, type PageState, sceneOf } from "../state.js";
+import { type DnsLookup, type PageState, snapshotOf } from "../state.js";
 import { ObjectButton } from "./object-button.js";
 import { Reason } from "./reason.js";
 
@@ -15,7 +15,7 @@ interface AnswerProps {
 
 /** Shows each name that was tried, and the pod of each address. */
 function Answer({ of: { tried, answers, rule }, state }: AnswerProps) {
-  const scene = sceneOf(state);
+  const snapshot = snapshotOf(state);
   return (
     <div class="answers">
       <ul>
@@ -26,7 +26,7 @@ function Answer({ of: { tried, answers, rule }, state }: AnswerProps) {
         ))}
       </ul>
       {answers.map((record) => {
-        const pod = podAt(scene, record.split(/\s+/).at(-1) ?? "");
+        const pod = podAt(snapshot, record.split(/\s+/).at(-1) ?? "");
         return (
           <p key={record}>
             <code>{record}</code>
@@ -46,7 +46,7 @@ interface DnsQueryFormProps {
 }
 
 export function DnsQueryForm({ state, actions }: DnsQueryFormProps) {
-  const { words, namespace, asked } = state;
+  const { texts, namespace, asked } = state;
   const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const { elements } = event.currentTarget;
@@ -56,9 +56,9 @@ export function DnsQueryForm({ state, actions }: DnsQueryFormProps) {
   };
   return (
     <form class="question" onSubmit={submit}>
-      <h3>{words.ask}</h3>
+      <h3>{texts.ask}</h3>
       <label>
-        {words.askName}{" "}
+        {texts.askName}{" "}
         <input
           name="name"
           required
@@ -69,7 +69,7 @@ export function DnsQueryForm({ state, actions }: DnsQueryFormProps) {
         />
       </label>{" "}
       <label>
-        {words.askFrom}{" "}
+        {texts.askFrom}{" "}
         <input name="from" required autocapitalize="off" spellcheck={false} defaultValue={namespace || "default"} />
       </label>{" "}
       <select name="type" aria-label="type">
@@ -79,7 +79,7 @@ export function DnsQueryForm({ state, actions }: DnsQueryFormProps) {
           </option>
         ))}
       </select>{" "}
-      <button type="submit">{words.askNow}</button>
+      <button type="submit">{texts.askNow}</button>
       <div role="status">{asked && <Answer of={asked} state={state} />}</div>
     </form>
   );

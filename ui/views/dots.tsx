@@ -1,23 +1,23 @@
 import { Component } from "preact";
-import { areCounted, type PodLook, SYMBOLS } from "../model/pods.js";
-import type { Words } from "../texts/index.js";
+import { areCounted, type PodDisplayState, SYMBOLS } from "../model/pods.js";
+import type { Texts } from "../texts/index.js";
 import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 
 interface DotProps {
   readonly of: string;
   readonly name: string;
-  readonly look: PodLook;
-  readonly words: Words;
+  readonly look: PodDisplayState;
+  readonly texts: Texts;
 }
 
 /** A class with its own check for changes, because of a thousand pods only a few change at a time. */
 class Dot extends Component<DotProps> {
   override shouldComponentUpdate(next: DotProps): boolean {
-    return next.look !== this.props.look || next.words !== this.props.words;
+    return next.look !== this.props.look || next.texts !== this.props.texts;
   }
-  override render({ of, name, look, words }: DotProps) {
-    const label = `${name}: ${words.looks[look]}`;
+  override render({ of, name, look, texts }: DotProps) {
+    const label = `${name}: ${texts.looks[look]}`;
     return (
       <li>
         <ObjectButton of={of} class={`dot ${look}`} aria-label={label} title={label}>
@@ -29,28 +29,28 @@ class Dot extends Component<DotProps> {
 }
 
 interface DotsProps {
-  readonly pods: readonly { readonly key: string; readonly name: string; readonly look: PodLook }[];
-  readonly words: Words;
+  readonly pods: readonly { readonly key: string; readonly name: string; readonly look: PodDisplayState }[];
+  readonly texts: Texts;
 }
 
 /** Pods as small symbols. */
-export const Dots = ({ pods, words }: DotsProps) => (
+export const Dots = ({ pods, texts }: DotsProps) => (
   <List class="dots">
     {pods.map(({ key, name, look }) => (
-      <Dot key={key} of={key} name={name} look={look} words={words} />
+      <Dot key={key} of={key} name={name} look={look} texts={texts} />
     ))}
   </List>
 );
 
 /** How many pods are in which state, where there are too many for a symbol each. */
-export function Counts({ pods, words }: DotsProps) {
-  const counts = new Map<PodLook, number>();
+export function Counts({ pods, texts }: DotsProps) {
+  const counts = new Map<PodDisplayState, number>();
   for (const { look } of pods) counts.set(look, (counts.get(look) ?? 0) + 1);
   return (
     <p class="counts">
       {[...counts].map(([look, count]) => (
         <span key={look} class={look}>
-          {SYMBOLS[look]} {count} {words.looks[look]}{" "}
+          {SYMBOLS[look]} {count} {texts.looks[look]}{" "}
         </span>
       ))}
     </p>
@@ -61,13 +61,13 @@ export function Counts({ pods, words }: DotsProps) {
 const MAX_PROBLEM_DOTS = 10;
 
 /** Shows a symbol for each pod or, if there are too many, counts and a few unready pods. */
-export function ManyPods({ pods, podsInView, words }: DotsProps & { readonly podsInView: number }) {
-  if (!areCounted(pods.length, podsInView)) return <Dots pods={pods} words={words} />;
+export function ManyPods({ pods, podsInView, texts }: DotsProps & { readonly podsInView: number }) {
+  if (!areCounted(pods.length, podsInView)) return <Dots pods={pods} texts={texts} />;
   const problems = pods.filter(({ look }) => look !== "ready" && look !== "ended");
   return (
     <>
-      <Counts pods={pods} words={words} />
-      <Dots pods={problems.slice(0, MAX_PROBLEM_DOTS)} words={words} />
+      <Counts pods={pods} texts={texts} />
+      <Dots pods={problems.slice(0, MAX_PROBLEM_DOTS)} texts={texts} />
     </>
   );
 }

@@ -1,7 +1,7 @@
 import { type EventSummary, parseSummaryKey } from "../history/summary.js";
 import { matcherOf } from "../model/filter.js";
-import { namespaceFilter, type PageState, sceneOf } from "../state.js";
-import type { Words } from "../texts/index.js";
+import { namespaceFilter, type PageState, snapshotOf } from "../state.js";
+import type { Texts } from "../texts/index.js";
 import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
@@ -16,7 +16,7 @@ const isNoteworthy = ({ about, warning }: EventSummary): boolean => warning === 
 export function latestEvents(state: PageState, about?: string): EventSummary[] {
   const isShown = namespaceFilter(state);
   const events: EventSummary[] = [];
-  for (const event of sceneOf(state).values())
+  for (const event of snapshotOf(state).values())
     if (
       event.kind === "Event" &&
       (about === undefined ? isShown(event.namespace) && isNoteworthy(event) : event.about === about)
@@ -58,8 +58,8 @@ export const EventList = ({ events }: { readonly events: readonly EventSummary[]
   </List>
 );
 
-export function Events({ of, words }: { readonly of: readonly EventSummary[]; readonly words: Words }) {
-  const [shown, more] = usePaging(of, PAGE, words);
+export function Events({ of, texts }: { readonly of: readonly EventSummary[]; readonly texts: Texts }) {
+  const [shown, more] = usePaging(of, PAGE, texts);
   return (
     <>
       <EventList events={shown} />

@@ -5,9 +5,9 @@ import type { PageState } from "../state.js";
 import { ThemeButton } from "./theme.js";
 import { ChangeCaption, TimeLine } from "./timeline.js";
 
-function namespacesIn({ film, namespace }: PageState): string[] {
+function namespacesIn({ history, namespace }: PageState): string[] {
   const names = new Set<string>(namespace === "" ? [] : [namespace]);
-  for (const { namespace: name, kind } of film.now.values()) if (name !== "" && kind !== "Event") names.add(name);
+  for (const { namespace: name, kind } of history.now.values()) if (name !== "" && kind !== "Event") names.add(name);
   return [...names].sort();
 }
 
@@ -19,13 +19,13 @@ interface HeaderProps {
 /** The name of a language in that language. */
 const languageName = (code: string): string => new Intl.DisplayNames(code, { type: "language" }).of(code) ?? code;
 
-function LanguageSelect({ state: { words, language, lab }, actions }: HeaderProps) {
+function LanguageSelect({ state: { texts, language, lab }, actions }: HeaderProps) {
   const codes = offeredLanguages(lab?.course);
   const names = useMemo(() => codes.map(languageName), [codes.join()]);
   return (
     <select
       class="language"
-      aria-label={words.chooseLanguage}
+      aria-label={texts.chooseLanguage}
       value={language}
       onChange={(event) => actions.setLanguage(event.currentTarget.value)}
     >
@@ -39,14 +39,14 @@ function LanguageSelect({ state: { words, language, lab }, actions }: HeaderProp
 }
 
 export function Header({ state, actions }: HeaderProps) {
-  const { words, namespace, isLive } = state;
+  const { texts, namespace, isLive } = state;
   return (
     <header>
       <h1>mockube</h1>
       <label class="namespace">
-        <span>{words.namespace}</span>
+        <span>{texts.namespace}</span>
         <select value={namespace} onChange={(event) => actions.showNamespace(event.currentTarget.value)}>
-          <option value="">{words.ownNamespaces}</option>
+          <option value="">{texts.ownNamespaces}</option>
           {namespacesIn(state).map((name) => (
             <option key={name} value={name}>
               {name}
@@ -56,9 +56,9 @@ export function Header({ state, actions }: HeaderProps) {
       </label>
       <TimeLine state={state} actions={actions} />
       <LanguageSelect state={state} actions={actions} />
-      <ThemeButton label={words.theme} />
+      <ThemeButton label={texts.theme} />
       <p role="status" class="trouble">
-        {isLive ? "" : words.lost}
+        {isLive ? "" : texts.lost}
       </p>
       {state.moment !== undefined && <ChangeCaption state={state} actions={actions} moment={state.moment} />}
     </header>

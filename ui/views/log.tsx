@@ -1,12 +1,12 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import type { PodSummary } from "../history/summary.js";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 
 interface LogProps {
   readonly of: string;
   readonly pod: PodSummary;
-  readonly words: Words;
+  readonly texts: Texts;
   readonly follow: Actions["followLog"];
 }
 
@@ -26,7 +26,7 @@ function scrollToEnd(log: HTMLElement): void {
 }
 
 /** The log of a pod as it is written. */
-export function Log({ of, pod: { containers, status, restarts }, words, follow }: LogProps) {
+export function Log({ of, pod: { containers, status, restarts }, texts, follow }: LogProps) {
   const [lines, setLines] = useState<readonly string[]>([]);
   const [chosen, choose] = useState<string>();
   const container = chosen ?? containers?.[0];
@@ -34,7 +34,7 @@ export function Log({ of, pod: { containers, status, restarts }, words, follow }
   const isAtEnd = useRef(true);
   // A log ends with its container, so reconnect when the status or the restart count changes.
   useEffect(
-    () => follow({ pod: of, container, hear: (now) => setLines([...now]) }),
+    () => follow({ pod: of, container, onLines: (now) => setLines([...now]) }),
     [follow, of, container, status, restarts],
   );
   useEffect(() => {
@@ -48,10 +48,10 @@ export function Log({ of, pod: { containers, status, restarts }, words, follow }
   return (
     <>
       <div class="choice">
-        <h3>{words.log}</h3>
+        <h3>{texts.log}</h3>
         {containers && (
           <select
-            aria-label={words.container}
+            aria-label={texts.container}
             value={container}
             onChange={(event) => choose(event.currentTarget.value)}
           >
@@ -70,7 +70,7 @@ export function Log({ of, pod: { containers, status, restarts }, words, follow }
         aria-live="off"
         // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be reachable by keyboard
         tabIndex={0}
-        aria-label={words.log}
+        aria-label={texts.log}
         lang="en"
         onScroll={noticeEnd}
       >
@@ -81,7 +81,7 @@ export function Log({ of, pod: { containers, status, restarts }, words, follow }
                 {"\n"}
               </span>
             ))
-          : words.noLog}
+          : texts.noLog}
       </pre>
     </>
   );

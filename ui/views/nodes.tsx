@@ -1,6 +1,6 @@
-import { type NodePicture, nodeProblem } from "../model/nodes.js";
-import type { ScenePicture } from "../model/view-model.js";
-import type { Words } from "../texts/index.js";
+import { type NodeModel, nodeProblem } from "../model/nodes.js";
+import type { ViewModel } from "../model/view-model.js";
+import type { Texts } from "../texts/index.js";
 import { ManyPods } from "./dots.js";
 import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
@@ -9,35 +9,35 @@ import { usePaging } from "./paging.js";
 const PAGE = 36;
 
 interface NodeProps {
-  readonly of: NodePicture;
+  readonly of: NodeModel;
   readonly podsInView: number;
-  readonly words: Words;
+  readonly texts: Texts;
 }
 
-function Node({ of: { key, name, node, pods }, podsInView, words }: NodeProps) {
-  const trouble = node && nodeProblem(node);
+function Node({ of: { key, name, node, pods }, podsInView, texts }: NodeProps) {
+  const problem = node && nodeProblem(node);
   return (
-    <li class={(node && !trouble) || name === "" ? "machine" : "machine down"}>
+    <li class={(node && !problem) || name === "" ? "machine" : "machine down"}>
       <h3>
-        {name === "" ? words.noNode : <ObjectButton of={key}>{name}</ObjectButton>}{" "}
-        <small>{words.podCount(pods.length)}</small>
+        {name === "" ? texts.noNode : <ObjectButton of={key}>{name}</ObjectButton>}{" "}
+        <small>{texts.podCount(pods.length)}</small>
       </h3>
-      {trouble && <span class="state">✕ {words[trouble]}</span>}
-      {node?.stopped && node.ready && <p class="empty">{words.notNoticed}</p>}
-      {node?.cordoned && <span class="state">{words.cordoned}</span>}
-      <ManyPods pods={pods} podsInView={podsInView} words={words} />
+      {problem && <span class="state">✕ {texts[problem]}</span>}
+      {node?.stopped && node.ready && <p class="empty">{texts.notNoticed}</p>}
+      {node?.cordoned && <span class="state">{texts.cordoned}</span>}
+      <ManyPods pods={pods} podsInView={podsInView} texts={texts} />
     </li>
   );
 }
 
-export function Nodes({ picture: { machines }, words }: { readonly picture: ScenePicture; readonly words: Words }) {
-  const [shown, more] = usePaging(machines, PAGE, words);
-  const podsInView = machines.reduce((sum, { pods }) => sum + pods.length, 0);
+export function Nodes({ model: { nodes }, texts }: { readonly model: ViewModel; readonly texts: Texts }) {
+  const [shown, more] = usePaging(nodes, PAGE, texts);
+  const podsInView = nodes.reduce((sum, { pods }) => sum + pods.length, 0);
   return (
     <div class="nodes">
       <List class="machines">
         {shown.map((node) => (
-          <Node key={node.key} of={node} podsInView={podsInView} words={words} />
+          <Node key={node.key} of={node} podsInView={podsInView} texts={texts} />
         ))}
       </List>
       {more}

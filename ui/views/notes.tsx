@@ -1,7 +1,7 @@
 /** The DNS names and labels of pods. */
 import type { PodNotes } from "../model/notes.js";
 import { type LabelMatch, shortDnsName } from "../model/services.js";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 
 /** The domain is left out where it does not fit, because the short name resolves, too. */
 export function DnsName({ of }: { readonly of: string }) {
@@ -14,7 +14,7 @@ export function DnsName({ of }: { readonly of: string }) {
   );
 }
 
-export const Labels = ({ of, words }: { readonly of: readonly LabelMatch[]; readonly words: Words }) => (
+export const Labels = ({ of, texts }: { readonly of: readonly LabelMatch[]; readonly texts: Texts }) => (
   <>
     {of.map(({ text, isMatch }) => (
       <span key={text} class="note">
@@ -23,13 +23,13 @@ export const Labels = ({ of, words }: { readonly of: readonly LabelMatch[]; read
           <span aria-hidden="true">{isMatch ? "✓" : "≠"} </span>
           {text}
         </code>
-        <span class="said"> {isMatch ? words.matches : words.differs}</span>
+        <span class="said"> {isMatch ? texts.matches : texts.differs}</span>
       </span>
     ))}
   </>
 );
 
-export const Notes = ({ of, words }: { readonly of: PodNotes; readonly words: Words }) => (
+export const Notes = ({ of, texts }: { readonly of: PodNotes; readonly texts: Texts }) => (
   <>
     {of.dnsNames.map((name) => (
       <>
@@ -37,7 +37,7 @@ export const Notes = ({ of, words }: { readonly of: PodNotes; readonly words: Wo
         <DnsName key={name} of={name} />
       </>
     ))}
-    {of.lacksDnsName && <small class="note"> {words.noDnsName}</small>}
-    <Labels of={of.labels} words={words} />
+    {of.lacksDnsName && <small class="note"> {texts.noDnsName}</small>}
+    <Labels of={of.labels} texts={texts} />
   </>
 );

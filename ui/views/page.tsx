@@ -4,7 +4,7 @@ import { KitBar } from "../class/show-kit.js";
 import { Terminal } from "../lab/terminal.js";
 import { Lab } from "../lab/view.js";
 import { relatedFinder } from "../model/related.js";
-import { type PageState, sceneOf } from "../state.js";
+import { type PageState, snapshotOf } from "../state.js";
 import { Cluster } from "./cluster.js";
 import { Details } from "./details.js";
 import { Header } from "./header.js";
@@ -23,25 +23,25 @@ const NONE: ReadonlySet<string> = new Set();
  */
 function useRelatedKeys(state: PageState): ReadonlySet<string> {
   const before = useRef(NONE);
-  const [scene, key] = [sceneOf(state), state.details?.key];
+  const [snapshot, key] = [snapshotOf(state), state.details?.key];
   // The live snapshot is mutated in place, so depend on the last change too.
-  const find = useMemo(() => relatedFinder(scene), [scene, state.film.changes.at(-1)]);
+  const find = useMemo(() => relatedFinder(snapshot), [snapshot, state.history.changes.at(-1)]);
   const now = useMemo(() => (key ? find(key) : NONE), [find, key]);
   if (now.size !== before.current.size || [...now].some((key) => !before.current.has(key))) before.current = now;
   return before.current;
 }
 
 export function Page({ state, actions }: PageProps) {
-  const { lab, kit, details, words } = state;
-  const belonging = useRelatedKeys(state);
+  const { lab, kit, details, texts } = state;
+  const related = useRelatedKeys(state);
   return (
     <SelectedKey.Provider value={details?.key}>
-      <RelatedKeys.Provider value={belonging}>
+      <RelatedKeys.Provider value={related}>
         <Header state={state} actions={actions} />
         <div class="workspace">
           {lab && (
-            <Pane name="lesson" label={words.resize.lesson}>
-              <Lab of={lab} words={words} actions={actions} />
+            <Pane name="lesson" label={texts.resize.lesson}>
+              <Lab of={lab} texts={texts} actions={actions} />
             </Pane>
           )}
           <div class="stage">
@@ -51,7 +51,7 @@ export function Page({ state, actions }: PageProps) {
                 <Cluster state={state} actions={actions} />
               </div>
               {details && (
-                <Pane name="details" label={words.resize.details}>
+                <Pane name="details" label={texts.resize.details}>
                   <aside key={details.key}>
                     <Details of={details} state={state} actions={actions} />
                   </aside>
@@ -59,8 +59,8 @@ export function Page({ state, actions }: PageProps) {
               )}
             </div>
             {lab?.course.terminal && (
-              <Pane name="terminal" label={words.resize.terminal}>
-                <Terminal tabs={state.terminals} words={words} actions={actions} />
+              <Pane name="terminal" label={texts.resize.terminal}>
+                <Terminal tabs={state.terminals} texts={texts} actions={actions} />
               </Pane>
             )}
           </div>

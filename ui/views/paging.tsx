@@ -1,15 +1,15 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 
 interface ShowMoreProps {
   /** How many items are not shown yet. */
   readonly left: number;
-  readonly words: Words;
+  readonly texts: Texts;
   readonly onMore: () => void;
 }
 
-export function ShowMore({ left, words, onMore }: ShowMoreProps) {
+export function ShowMore({ left, texts, onMore }: ShowMoreProps) {
   const showMore = ({ currentTarget }: Event): void => {
     // the button disappears after the last page, so the focus moves to the item before it
     const buttons = [...((currentTarget as Element).closest(".view")?.querySelectorAll("button") ?? [])];
@@ -19,15 +19,15 @@ export function ShowMore({ left, words, onMore }: ShowMoreProps) {
   return (
     left > 0 && (
       <button type="button" class="show-more" tabIndex={-1} onClick={showMore}>
-        {words.showMore(left)}
+        {texts.showMore(left)}
       </button>
     )
   );
 }
 
 /** The first items of a list that can be long, and a button that adds the next ones. */
-export function usePaging<T>(all: readonly T[], size: number, words: Words): readonly [readonly T[], ComponentChild] {
+export function usePaging<T>(all: readonly T[], size: number, texts: Texts): readonly [readonly T[], ComponentChild] {
   const [limit, setLimit] = useState(size);
-  const more = <ShowMore left={all.length - limit} words={words} onMore={() => setLimit(limit + size)} />;
+  const more = <ShowMore left={all.length - limit} texts={texts} onMore={() => setLimit(limit + size)} />;
   return [all.slice(0, limit), more];
 }

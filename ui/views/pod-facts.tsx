@@ -1,9 +1,9 @@
-import type { Scene } from "../history/history.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import { keyOf, type PodSummary, summaryKey } from "../history/summary.js";
-import { lookOf, SYMBOLS } from "../model/pods.js";
-import { answeringIn, dnsNamesOf, hostnameProblem } from "../model/services.js";
+import { displayStateOf, SYMBOLS } from "../model/pods.js";
+import { dnsNamesOf, hostnameProblem, servicesOf } from "../model/services.js";
 import type { PodContainer } from "../state.js";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 import { stateText } from "./card.js";
 import { ObjectButton } from "./object-button.js";
 
@@ -11,17 +11,17 @@ interface PodFactsProps {
   readonly of: PodSummary;
   /** Undefined until the server has answered. */
   readonly containers: readonly PodContainer[] | undefined;
-  readonly scene: Scene;
-  readonly words: Words;
+  readonly snapshot: ClusterSnapshot;
+  readonly texts: Texts;
 }
 
 /** A pod's image, state, ports and addresses. */
-export function PodFacts({ of: pod, containers, scene, words }: PodFactsProps) {
-  const { facts } = words;
-  const look = lookOf(pod);
+export function PodFacts({ of: pod, containers, snapshot, texts }: PodFactsProps) {
+  const { facts } = texts;
+  const look = displayStateOf(pod);
   const isFine = look === "ready" && pod.status === "Running";
   const ports = [...new Set(containers?.flatMap((container) => container.ports))];
-  const services = answeringIn(scene, (namespace) => namespace === pod.namespace);
+  const services = servicesOf(snapshot, (namespace) => namespace === pod.namespace);
   const dnsNames = dnsNamesOf(services).get(summaryKey(pod)) ?? [];
   const problem = hostnameProblem(pod, services);
   return (
@@ -35,26 +35,26 @@ export function PodFacts({ of: pod, containers, scene, words }: PodFactsProps) {
       <dt>{facts.state}</dt>
       <dd class={`state ${look}`}>
         <span aria-hidden="true">{SYMBOLS[look]}</span>{" "}
-        {isFine ? words.runningAndReady : stateText({ look, pod }, words)}
+        {isFine ? texts.runningAndReady : stateText({ look, pod }, texts)}
       </dd>
       <dt>{facts.restarts}</dt>
       <dd>{pod.restarts}</dd>
       <dt>{facts.ports}</dt>
-      <dd>{containers && (ports.join(", ") || words.noPorts)}</dd>
+      <dd>{containers && (ports.join(", ") || texts.noPorts)}</dd>
       <dt>{facts.node}</dt>
-      <dd>{pod.node ? <ObjectButton of={keyOf("Node", "", pod.node)}>{pod.node}</ObjectButton> : words.noNode}</dd>
+      <dd>{pod.node ? <ObjectButton of={keyOf("Node", "", pod.node)}>{pod.node}</ObjectButton> : texts.noNode}</dd>
       <dt>{facts.address}</dt>
       <dd>{pod.ip ?? "–"}</dd>
       {(dnsNames.length > 0 || problem) && (
         <>
-          <dt>{words.dnsName}</dt>
+          <dt>{texts.dnsName}</dt>
           <dd>
             {dnsNames.map((name) => (
               <div key={name}>
                 <code>{name}</code>
               </div>
             ))}
-            {problem && <small>{words.hostnameProblems[problem](pod.subdomain ?? "")}</small>}
+            {problem && <small>{texts.hostnameProblems[problem](pod.subdomain ?? "")}</small>}
           </dd>
         </>
       )}

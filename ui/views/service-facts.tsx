@@ -1,7 +1,7 @@
-import type { Scene } from "../history/history.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import { parseSummaryKey, type ServiceSummary } from "../history/summary.js";
-import { answeringIn, compareLabels, dnsNamesOf, isHeadless, type LabelMatch, selectorOf } from "../model/services.js";
-import type { Words } from "../texts/index.js";
+import { compareLabels, dnsNamesOf, isHeadless, type LabelMatch, selectorOf, servicesOf } from "../model/services.js";
+import type { Texts } from "../texts/index.js";
 import { List } from "./list.js";
 import { DnsName, Labels } from "./notes.js";
 import { ObjectButton } from "./object-button.js";
@@ -18,11 +18,11 @@ interface ComparedPod {
 function Pods({
   title,
   of,
-  words,
+  texts,
 }: {
   readonly title: string;
   readonly of: readonly ComparedPod[];
-  readonly words: Words;
+  readonly texts: Texts;
 }) {
   if (of.length === 0) return null;
   return (
@@ -34,10 +34,10 @@ function Pods({
             <ObjectButton of={key} class="pod-name">
               {parseSummaryKey(key).name}
             </ObjectButton>
-            <Labels of={labels} words={words} /> {dnsName && <DnsName of={dnsName} />}
+            <Labels of={labels} texts={texts} /> {dnsName && <DnsName of={dnsName} />}
           </li>
         ))}
-        {of.length > MAX_LISTED && <li class="empty">{words.more(of.length - MAX_LISTED)}</li>}
+        {of.length > MAX_LISTED && <li class="empty">{texts.more(of.length - MAX_LISTED)}</li>}
       </List>
     </>
   );
@@ -45,19 +45,19 @@ function Pods({
 
 interface ServiceFactsProps {
   readonly of: ServiceSummary;
-  readonly scene: Scene;
-  readonly words: Words;
+  readonly snapshot: ClusterSnapshot;
+  readonly texts: Texts;
 }
 
 /** How a Service is reached, and which pods its selector matches. */
-export function ServiceFacts({ of: { name, namespace }, scene, words }: ServiceFactsProps) {
-  const [found] = answeringIn(scene, (candidate) => candidate === namespace, name);
+export function ServiceFacts({ of: { name, namespace }, snapshot, texts }: ServiceFactsProps) {
+  const [found] = servicesOf(snapshot, (candidate) => candidate === namespace, name);
   if (!found) return null;
   const { service, condition } = found;
   const dnsNames = dnsNamesOf([found]);
   const matching: ComparedPod[] = [];
   const others: ComparedPod[] = [];
-  for (const [key, pod] of scene) {
+  for (const [key, pod] of snapshot) {
     const labels = pod.kind === "Pod" ? compareLabels(found, pod) : [];
     if (labels.length > 0)
       (labels.every(({ isMatch }) => isMatch) ? matching : others).push({
@@ -71,35 +71,35 @@ export function ServiceFacts({ of: { name, namespace }, scene, words }: ServiceF
   return (
     <>
       <dl class="pod-facts">
-        <dt>{words.serviceFacts.selector}</dt>
+        <dt>{texts.serviceFacts.selector}</dt>
         <dd>
           {selector.length === 0
-            ? words.noSelector
+            ? texts.noSelector
             : selector.map((pair) => (
                 <div key={pair}>
                   <code class="label">{pair}</code>
                 </div>
               ))}
         </dd>
-        <dt>{words.serviceFacts.type}</dt>
+        <dt>{texts.serviceFacts.type}</dt>
         <dd>{service.type}</dd>
-        <dt>{words.serviceFacts.clusterIp}</dt>
-        <dd>{isHeadless(service) ? words.noClusterIp : (service.ip ?? "–")}</dd>
-        <dt>{words.facts.ports}</dt>
-        <dd>{service.ports.join(", ") || words.noPorts}</dd>
-        <dt>{words.dnsName}</dt>
+        <dt>{texts.serviceFacts.clusterIp}</dt>
+        <dd>{isHeadless(service) ? texts.noClusterIp : (service.ip ?? "–")}</dd>
+        <dt>{texts.facts.ports}</dt>
+        <dd>{service.ports.join(", ") || texts.noPorts}</dd>
+        <dt>{texts.dnsName}</dt>
         <dd>
           <code>{service.dnsName}</code>
         </dd>
       </dl>
       {condition === "noMatch" && (
         <>
-          <h3>{words.matchingPods}</h3>
-          <p>{words.selectsNothing}</p>
+          <h3>{texts.matchingPods}</h3>
+          <p>{texts.selectsNothing}</p>
         </>
       )}
-      <Pods title={words.matchingPods} of={matching} words={words} />
-      <Pods title={words.nearMisses} of={others} words={words} />
+      <Pods title={texts.matchingPods} of={matching} texts={texts} />
+      <Pods title={texts.nearMisses} of={others} texts={texts} />
     </>
   );
 }

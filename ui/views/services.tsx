@@ -1,7 +1,7 @@
-import { type Answering, isHeadless, selectorOf, shortDnsName } from "../model/services.js";
-import type { ScenePicture } from "../model/view-model.js";
+import { isHeadless, type ServiceModel, selectorOf, shortDnsName } from "../model/services.js";
+import type { ViewModel } from "../model/view-model.js";
 import { namespaceShown, type PageState } from "../state.js";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 import { Icon, serviceIcon } from "./icon.js";
 import { Ingresses } from "./ingresses.js";
 import { List } from "./list.js";
@@ -13,18 +13,18 @@ const PAGE = 60;
 const MAX_ENDPOINTS = 6;
 
 interface EndpointProps {
-  readonly of: Answering["answers"][number];
-  readonly words: Words;
+  readonly of: ServiceModel["answers"][number];
+  readonly texts: Texts;
 }
 
 /** An endpoint of a service. An address without a pod has no link. */
-function Endpoint({ of: { key, name, ready, dnsName }, words }: EndpointProps) {
+function Endpoint({ of: { key, name, ready, dnsName }, texts }: EndpointProps) {
   const look = ready ? "answer" : "answer silent";
   const text = (
     <>
       <span aria-hidden="true">{ready ? "● " : "◐ "}</span>
       {name}
-      {!ready && ` (${words.notReady})`}
+      {!ready && ` (${texts.notReady})`}
       {dnsName && <code title={dnsName}> {shortDnsName(dnsName)}</code>}
     </>
   );
@@ -38,12 +38,12 @@ function Endpoint({ of: { key, name, ready, dnsName }, words }: EndpointProps) {
 }
 
 interface ServiceProps {
-  readonly of: Answering;
+  readonly of: ServiceModel;
   readonly state: PageState;
 }
 
 function Service({ of: { key, service, condition, answers }, state }: ServiceProps) {
-  const { words } = state;
+  const { texts } = state;
   const { name, namespace, ip, type, ports } = service;
   const shown = answers.toSorted((a, b) => Number(a.ready) - Number(b.ready)).slice(0, MAX_ENDPOINTS);
   return (
@@ -55,19 +55,19 @@ function Service({ of: { key, service, condition, answers }, state }: ServicePro
         </ObjectButton>
       </span>{" "}
       <small>
-        {[namespaceShown(state, namespace), isHeadless(service) ? words.headless : (ip ?? type), ...ports]
+        {[namespaceShown(state, namespace), isHeadless(service) ? texts.headless : (ip ?? type), ...ports]
           .filter(Boolean)
           .join(" · ")}
       </small>{" "}
       <code>{selectorOf(service).join(", ")}</code>{" "}
       <span class="endpoints">
-        {condition !== "serving" && <span class="lacks">{words.serviceConditions[condition]} </span>}
+        {condition !== "serving" && <span class="lacks">{texts.serviceConditions[condition]} </span>}
         {shown.map((endpoint) => (
           <>
-            <Endpoint of={endpoint} words={words} />{" "}
+            <Endpoint of={endpoint} texts={texts} />{" "}
           </>
         ))}
-        {answers.length > shown.length && <span class="empty">{words.more(answers.length - shown.length)}</span>}
+        {answers.length > shown.length && <span class="empty">{texts.more(answers.length - shown.length)}</span>}
       </span>
     </li>
   );
@@ -75,11 +75,11 @@ function Service({ of: { key, service, condition, answers }, state }: ServicePro
 
 interface ServicesProps {
   readonly state: PageState;
-  readonly picture: ScenePicture;
+  readonly model: ViewModel;
 }
 
-export function Services({ state, picture: { services, ingresses } }: ServicesProps) {
-  const [shown, more] = usePaging(services, PAGE, state.words);
+export function Services({ state, model: { services, ingresses } }: ServicesProps) {
+  const [shown, more] = usePaging(services, PAGE, state.texts);
   return (
     <div class="services">
       <List class="list rows">

@@ -1,4 +1,4 @@
-import type { Scene } from "../history/history.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import { parseSummaryKey } from "../history/summary.js";
 
 /** What provisioners call the volumes that they make: `pvc-` and the UID of the claim. */
@@ -10,19 +10,19 @@ export const isGenerated = (volume: string): boolean => GENERATED_NAME.test(volu
  * The size and the class of a volume whose name is generated. Undefined for other objects, which their names describe.
  */
 export function volumeFacts(
-  scene: Scene,
+  snapshot: ClusterSnapshot,
   key: string,
 ): { readonly size: string; readonly storageClass?: string } | undefined {
-  const object = scene.get(key);
+  const object = snapshot.get(key);
   return object?.kind === "PersistentVolume" && object.size && isGenerated(object.name)
     ? { size: object.size, storageClass: object.storageClass }
     : undefined;
 }
 
 /** An object's name. A volume with a generated name shows its size instead, except to screen readers. */
-export function ShortName({ of, scene }: { readonly of: string; readonly scene: Scene }) {
+export function ShortName({ of, snapshot }: { readonly of: string; readonly snapshot: ClusterSnapshot }) {
   const { name } = parseSummaryKey(of);
-  const volume = volumeFacts(scene, of);
+  const volume = volumeFacts(snapshot, of);
   if (!volume) return <>{name}</>;
   return (
     <>

@@ -8,7 +8,7 @@ import { parseSummaryKey } from "../history/summary.js";
 import { type ObjectChange, summarizeChanges } from "../model/changes.js";
 import { SYMBOLS } from "../model/pods.js";
 import { namespaceFilter, type PageState } from "../state.js";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 import { ObjectButton } from "./object-button.js";
 
 /** Shared, because creating a formatter is slow. */
@@ -24,20 +24,20 @@ interface TimeProps {
  * A slider with a step for each change, so that the arrow keys move between changes. The last step is the live view.
  */
 export function TimeLine({ state, actions }: TimeProps) {
-  const { words, film, moment, isLive, isPlaying } = state;
-  const stops = stopsOf(film, namespaceFilter(state));
+  const { texts, history, moment, isLive, isPlaying } = state;
+  const stops = stopsOf(history, namespaceFilter(state));
   const found = moment === undefined ? -1 : stops.findIndex((stop) => stop >= moment);
   const place = found < 0 ? stops.length : found;
-  const failures = failuresOf(film, stops, namespaceFilter(state));
+  const failures = failuresOf(history, stops, namespaceFilter(state));
   const failed = failures.get(place);
-  const time = moment === undefined ? words.live : clockTime(moment);
+  const time = moment === undefined ? texts.live : clockTime(moment);
   const choose = (chosen: number): void => actions.goTo(stops[chosen]);
   // the button disappears, so the slider gets the focus
   const goBack = (event: TargetedMouseEvent<HTMLButtonElement>): void => {
     event.currentTarget.closest(".time")?.querySelector("input")?.focus();
     actions.goTo(undefined);
   };
-  const label = isPlaying ? words.pause : words.play;
+  const label = isPlaying ? texts.pause : texts.play;
   return (
     <>
       <button
@@ -55,21 +55,21 @@ export function TimeLine({ state, actions }: TimeProps) {
         <div class="slider">
           <input
             type="range"
-            aria-label={words.moment}
+            aria-label={texts.moment}
             min={0}
             max={stops.length}
             value={place}
-            aria-valuetext={failed ? `${time}, ${words.failedHere(failed)}` : time}
+            aria-valuetext={failed ? `${time}, ${texts.failedHere(failed)}` : time}
             onInput={(event) => choose(Number(event.currentTarget.value))}
           />
           {/* a shortcut for the pointer: the slider itself reaches and announces the same places */}
           <div class="marks" aria-hidden="true">
-            {marksOf(film.changes.length > 0 ? stops.length : 0, failures).map((mark) => (
+            {marksOf(history.changes.length > 0 ? stops.length : 0, failures).map((mark) => (
               // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/noStaticElementInteractions: see above
               <i
                 key={mark.place}
                 class={mark.failed ? "failure" : undefined}
-                title={mark.failed && words.failedHere(mark.failed)}
+                title={mark.failed && texts.failedHere(mark.failed)}
                 style={{ left: `${(100 * mark.place) / stops.length}%` }}
                 onClick={() => choose(mark.place)}
               />
@@ -77,10 +77,10 @@ export function TimeLine({ state, actions }: TimeProps) {
           </div>
         </div>
         <div class="shown">
-          <span class="when">{moment === undefined ? isLive && `● ${words.live}` : words.past(time)}</span>
+          <span class="when">{moment === undefined ? isLive && `● ${texts.live}` : texts.past(time)}</span>
           {moment !== undefined && (
             <button type="button" onClick={goBack}>
-              {words.backToLive}
+              {texts.backToLive}
             </button>
           )}
         </div>
@@ -89,11 +89,11 @@ export function TimeLine({ state, actions }: TimeProps) {
   );
 }
 
-function textOf({ key, look, status, answers }: ObjectChange, words: Words): string {
-  if (answers !== undefined) return words.answering(answers);
+function textOf({ key, look, status, answers }: ObjectChange, texts: Texts): string {
+  if (answers !== undefined) return texts.answering(answers);
   if (!key.startsWith("Pod/")) return status ?? "";
-  if (!look) return words.goneNow;
-  return (look === "starting" || look === "failing" ? status : undefined) ?? words.looks[look];
+  if (!look) return texts.goneNow;
+  return (look === "starting" || look === "failing" ? status : undefined) ?? texts.looks[look];
 }
 
 /** While changes are played, the first object that changes is scrolled into view. */
@@ -108,20 +108,20 @@ function useScrollIntoView(key: string | undefined, isPlaying: boolean): void {
 
 /** What changed at the moment of the past that is shown. */
 export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly moment: number }) {
-  const { words, film, speed, isPlaying } = state;
+  const { texts, history, speed, isPlaying } = state;
   const isShown = namespaceFilter(state);
-  const stops = stopsOf(film, isShown);
+  const stops = stopsOf(history, isShown);
   const before = stops.findLast((stop) => stop < moment);
-  const from = before ?? film.begins;
-  const { happenings, events } = summarizeChanges(film, { from, moment, isShown });
-  useScrollIntoView(happenings[0]?.key, isPlaying);
+  const from = before ?? history.begins;
+  const { changes, events } = summarizeChanges(history, { from, moment, isShown });
+  useScrollIntoView(changes[0]?.key, isPlaying);
   return (
     <div class="story">
       <div class="steps">
         <button
           type="button"
-          aria-label={words.stepBack}
-          title={words.stepBack}
+          aria-label={texts.stepBack}
+          title={texts.stepBack}
           aria-disabled={before === undefined || undefined}
           onClick={() => actions.goTo(from)}
         >
@@ -129,29 +129,29 @@ export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly
         </button>
         <button
           type="button"
-          aria-label={words.stepOn}
-          title={words.stepOn}
+          aria-label={texts.stepOn}
+          title={texts.stepOn}
           onClick={() => actions.goTo(stops.find((stop) => stop > moment))}
         >
           ▸
         </button>
       </div>
       <label>
-        <span>{words.speed}</span>{" "}
+        <span>{texts.speed}</span>{" "}
         <select value={speed} onChange={(event) => actions.setSpeed(Number(event.currentTarget.value))}>
-          {SPEEDS.map((one) => (
-            <option key={one} value={one}>
-              {one}×
+          {SPEEDS.map((factor) => (
+            <option key={factor} value={factor}>
+              {factor}×
             </option>
           ))}
         </select>
       </label>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
       <p class="caption" tabIndex={0}>
-        {happenings.length + events.length === 0 && (before === undefined ? words.recordingBegins : words.minorChange)}
-        {happenings.map((change) => (
+        {changes.length + events.length === 0 && (before === undefined ? texts.recordingBegins : texts.minorChange)}
+        {changes.map((change) => (
           <ObjectButton key={change.key} of={change.key} class={change.look}>
-            {change.look && SYMBOLS[change.look]} <b>{change.name}</b> {textOf(change, words)}
+            {change.look && SYMBOLS[change.look]} <b>{change.name}</b> {textOf(change, texts)}
           </ObjectButton>
         ))}
         {events

@@ -1,5 +1,5 @@
 /** The tabs of the views, and the filters that apply to all of them. */
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 
 export const VIEWS = ["map", "workloads", "services", "volumes", "nodes", "events"] as const;
 export type ViewName = (typeof VIEWS)[number];
@@ -12,13 +12,13 @@ export interface ViewFilter {
 interface ToolbarProps {
   readonly view: ViewName;
   readonly filter: ViewFilter;
-  readonly words: Words;
+  readonly texts: Texts;
   readonly onView: (view: ViewName) => void;
   readonly onFilter: (filter: ViewFilter) => void;
 }
 
 /** Source: WAI-ARIA Authoring Practices, "Tabs with automatic activation". */
-function Tabs({ view, words, onView }: Pick<ToolbarProps, "view" | "words" | "onView">) {
+function Tabs({ view, texts, onView }: Pick<ToolbarProps, "view" | "texts" | "onView">) {
   const move = (event: KeyboardEvent): void => {
     const at = VIEWS.indexOf(view);
     const index = { ArrowLeft: at - 1, ArrowRight: (at + 1) % VIEWS.length, Home: 0, End: -1 }[event.key];
@@ -29,7 +29,7 @@ function Tabs({ view, words, onView }: Pick<ToolbarProps, "view" | "words" | "on
     document.getElementById(`tab-${next}`)?.focus();
   };
   return (
-    <div role="tablist" aria-label={words.views} onKeyDown={move}>
+    <div role="tablist" aria-label={texts.views} onKeyDown={move}>
       {VIEWS.map((name) => (
         <button
           key={name}
@@ -41,23 +41,23 @@ function Tabs({ view, words, onView }: Pick<ToolbarProps, "view" | "words" | "on
           tabIndex={name === view ? 0 : -1}
           onClick={() => onView(name)}
         >
-          {words[name]}
+          {texts[name]}
         </button>
       ))}
     </div>
   );
 }
 
-export function Toolbar({ view, filter, words, onView, onFilter }: ToolbarProps) {
+export function Toolbar({ view, filter, texts, onView, onFilter }: ToolbarProps) {
   return (
     <div class="toolbar">
-      <Tabs view={view} words={words} onView={onView} />
+      <Tabs view={view} texts={texts} onView={onView} />
       <div class="filters">
         <input
           type="search"
-          aria-label={words.search}
-          placeholder={words.search}
-          title={words.searchHint}
+          aria-label={texts.search}
+          placeholder={texts.search}
+          title={texts.searchHint}
           autocomplete="off"
           autocapitalize="off"
           spellcheck={false}
@@ -70,7 +70,7 @@ export function Toolbar({ view, filter, words, onView, onFilter }: ToolbarProps)
             checked={filter.problemsOnly}
             onChange={(event) => onFilter({ ...filter, problemsOnly: event.currentTarget.checked })}
           />
-          {words.problemsOnly}
+          {texts.problemsOnly}
         </label>
       </div>
     </div>

@@ -1,8 +1,8 @@
 import { keyOf, parseSummaryKey } from "../history/summary.js";
-import type { ScenePicture } from "../model/view-model.js";
-import type { ClaimPicture, UnboundVolume } from "../model/volumes.js";
+import type { ViewModel } from "../model/view-model.js";
+import type { ClaimModel, UnboundVolume } from "../model/volumes.js";
 import { namespaceShown, type PageState } from "../state.js";
-import type { Words } from "../texts/index.js";
+import type { Texts } from "../texts/index.js";
 import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
@@ -13,11 +13,11 @@ const PAGE = 100;
 const MAX_LISTED_PODS = 8;
 
 interface ClaimProps {
-  readonly of: ClaimPicture;
+  readonly of: ClaimModel;
   readonly state: PageState;
 }
 
-export const CLAIM_LOOKS: Readonly<Record<Exclude<ClaimPicture["condition"], "bound">, string>> = {
+export const CLAIM_LOOKS: Readonly<Record<Exclude<ClaimModel["condition"], "bound">, string>> = {
   lost: "failing",
   leaving: "leaving",
   waitsForPod: "starting",
@@ -25,18 +25,18 @@ export const CLAIM_LOOKS: Readonly<Record<Exclude<ClaimPicture["condition"], "bo
 };
 
 /** A generated name is only for screen readers, because it says nothing. */
-function BoundTo({ volume, words }: { readonly volume: string; readonly words: Words }) {
-  if (!isGenerated(volume)) return <>{words.boundTo(volume)}</>;
+function BoundTo({ volume, texts }: { readonly volume: string; readonly texts: Texts }) {
+  if (!isGenerated(volume)) return <>{texts.boundTo(volume)}</>;
   return (
     <>
-      {words.bound}
+      {texts.bound}
       <span class="said"> {volume}</span>
     </>
   );
 }
 
 function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
-  const { words } = state;
+  const { texts } = state;
   const { name, namespace, size, storageClass, volume } = claim;
   return (
     <li>
@@ -47,7 +47,7 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
       <span>
         {condition !== "bound" && (
           <>
-            <span class={`state ${CLAIM_LOOKS[condition]}`}>{words.claims[condition]}</span>{" "}
+            <span class={`state ${CLAIM_LOOKS[condition]}`}>{texts.claims[condition]}</span>{" "}
           </>
         )}
         {volume && (
@@ -56,19 +56,19 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
             class={condition === "bound" ? "state ready" : undefined}
             title={volume}
           >
-            {condition === "bound" ? <BoundTo volume={volume} words={words} /> : volume}
+            {condition === "bound" ? <BoundTo volume={volume} texts={texts} /> : volume}
           </ObjectButton>
         )}
       </span>{" "}
       {condition !== "waitsForPod" && (
         <span class="users">
-          {pods.length === 0 ? words.noUser : words.usedBy}{" "}
+          {pods.length === 0 ? texts.noUser : texts.usedBy}{" "}
           {pods.slice(0, MAX_LISTED_PODS).map((pod) => (
             <>
               <ObjectButton of={pod}>{parseSummaryKey(pod).name}</ObjectButton>{" "}
             </>
           ))}
-          {pods.length > MAX_LISTED_PODS && words.more(pods.length - MAX_LISTED_PODS)}
+          {pods.length > MAX_LISTED_PODS && texts.more(pods.length - MAX_LISTED_PODS)}
         </span>
       )}
     </li>
@@ -81,10 +81,10 @@ interface VolumeProps {
 }
 
 function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
-  const { words } = state;
+  const { texts } = state;
   const { name, size, storageClass, claim } = volume;
   const before = parseSummaryKey(claim ?? "");
-  const text = words.volumeStates[condition](before.name);
+  const text = texts.volumeStates[condition](before.name);
   return (
     <li>
       <ObjectButton of={key} class="name">
@@ -97,10 +97,10 @@ function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
 }
 
 /** The claims with their volumes, and below them the volumes that no claim has. */
-export function Volumes({ state, picture }: { readonly state: PageState; readonly picture: ScenePicture }) {
-  const { words } = state;
-  const { claims, loose } = picture.volumes;
-  const [shown, more] = usePaging([...claims, ...loose], PAGE, words);
+export function Volumes({ state, model }: { readonly state: PageState; readonly model: ViewModel }) {
+  const { texts } = state;
+  const { claims, loose } = model.volumes;
+  const [shown, more] = usePaging([...claims, ...loose], PAGE, texts);
   return (
     <div class="volumes">
       <List class="list rows">

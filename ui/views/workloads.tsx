@@ -3,8 +3,8 @@ import type { ShownReason } from "../history/wait-reasons.js";
 import { faultOf } from "../model/faults.js";
 import { isLarge, podsIn } from "../model/map/groups.js";
 import { notesOf } from "../model/notes.js";
-import type { ScenePicture } from "../model/view-model.js";
-import { type WorkloadPicture, waitingIn } from "../model/workloads.js";
+import type { ViewModel } from "../model/view-model.js";
+import { type WorkloadModel, waitingIn } from "../model/workloads.js";
 import { namespaceShown, type PageState } from "../state.js";
 import { Card } from "./card.js";
 import { ManyPods } from "./dots.js";
@@ -19,9 +19,9 @@ const MAX_CARDS = 24;
 const PAGE = 60;
 
 interface WorkloadProps {
-  readonly of: WorkloadPicture;
+  readonly of: WorkloadModel;
   readonly state: PageState;
-  readonly picture: ScenePicture;
+  readonly model: ViewModel;
   readonly mostCards: number;
   readonly podsInView: number;
   readonly waits: ReadonlyMap<string, ShownReason>;
@@ -32,25 +32,25 @@ function Title({
   state,
   look,
 }: Pick<WorkloadProps, "of" | "state"> & { readonly look: string }) {
-  const { words } = state;
+  const { texts } = state;
   const shownNamespace = namespaceShown(state, namespace);
-  if (name === "") return <h3>{[words.loosePods, shownNamespace].filter(Boolean).join(" · ")}</h3>;
+  if (name === "") return <h3>{[texts.loosePods, shownNamespace].filter(Boolean).join(" · ")}</h3>;
   return (
     <h3>
       <Icon of={kind} /> <ObjectButton of={key}>{name}</ObjectButton>{" "}
       <small>{[kind, shownNamespace].filter(Boolean).join(" · ")}</small>{" "}
       {kind !== "CronJob" && (
         <span class={`count ${look}`}>
-          {kind === "Job" ? words.doneOf(ready, wanted) : words.readyOf(ready, wanted)}
+          {kind === "Job" ? texts.doneOf(ready, wanted) : texts.readyOf(ready, wanted)}
         </span>
       )}
     </h3>
   );
 }
 
-function Workload({ of, state, picture, mostCards, podsInView, waits }: WorkloadProps) {
+function Workload({ of, state, model, mostCards, podsInView, waits }: WorkloadProps) {
   const { kind, slots, wanted, ready, kept } = of;
-  const { words } = state;
+  const { texts } = state;
   const isFault = faultOf(of) !== undefined;
   const reasons = waitingIn([of]).flatMap((waiting) => waits.get(waiting) ?? []);
   return (
@@ -64,17 +64,17 @@ function Workload({ of, state, picture, mostCards, podsInView, waits }: Workload
         <Reason key={text} text={text} isOld={isOld} isFault={isFault} />
       ))}
       {slots.length > mostCards ? (
-        <ManyPods pods={slots} podsInView={podsInView} words={words} />
+        <ManyPods pods={slots} podsInView={podsInView} texts={texts} />
       ) : (
         <List as={kind === "StatefulSet" ? "ol" : "ul"} class="slots">
           {slots.map((slot) => (
-            <Card key={slot.key} of={slot} notes={notesOf(picture, slot)} words={words} />
+            <Card key={slot.key} of={slot} notes={notesOf(model, slot)} texts={texts} />
           ))}
         </List>
       )}
       {kept.length > 0 && (
         <p class="kept">
-          {words.keptClaims}:{" "}
+          {texts.keptClaims}:{" "}
           {kept.map((claim) => (
             <>
               <ObjectButton of={summaryKey(claim)}>{claim.name}</ObjectButton>{" "}
@@ -86,9 +86,9 @@ function Workload({ of, state, picture, mostCards, podsInView, waits }: Workload
   );
 }
 
-export function Workloads({ state, picture, waits }: Omit<WorkloadProps, "of" | "mostCards" | "podsInView">) {
-  const { groups } = picture;
-  const [shown, more] = usePaging(groups, PAGE, state.words);
+export function Workloads({ state, model, waits }: Omit<WorkloadProps, "of" | "mostCards" | "podsInView">) {
+  const { groups } = model;
+  const [shown, more] = usePaging(groups, PAGE, state.texts);
   const isCrowded = groups.length > 1 && isLarge(groups);
   const podsInView = podsIn(groups);
   const mostCards = isCrowded ? 0 : MAX_CARDS;
@@ -100,7 +100,7 @@ export function Workloads({ state, picture, waits }: Omit<WorkloadProps, "of" | 
             key={group.key}
             of={group}
             state={state}
-            picture={picture}
+            model={model}
             mostCards={mostCards}
             podsInView={podsInView}
             waits={waits}

@@ -124,7 +124,7 @@ export function planAttachments(facts: AttachFacts): AttachPlan {
 }
 
 /** The time (ms) at which the given attempt, counted from 0, times out. */
-export function givesUpAt(since: number, attempt: number): number {
+export function attemptDeadline(since: number, attempt: number): number {
   let at = since + ATTACH_TIMEOUT_MS;
   for (let i = 0; i < attempt; i++) at += Math.min(FIRST_BACKOFF_MS * 2 ** i, MAX_BACKOFF_MS) + ATTACH_TIMEOUT_MS;
   return at;

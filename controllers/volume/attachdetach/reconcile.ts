@@ -24,7 +24,7 @@ import {
   VOLUME_ATTACHMENTS,
   type VolumeAttachment,
 } from "./api.js";
-import { attachmentName, givesUpAt, needsVolumes, planAttachments, volumesAttached } from "./plan.js";
+import { attachmentName, attemptDeadline, needsVolumes, planAttachments, volumesAttached } from "./plan.js";
 
 export interface AttachInformers {
   readonly pods: Informer<Pod>;
@@ -211,12 +211,12 @@ export class AttachDetach {
     const since = parseTime(attachment.metadata.creationTimestamp) ?? this.ctx.clock.now();
     const now = this.ctx.clock.now();
     let attempt = this.attempts.get(name) ?? 0;
-    if (now >= givesUpAt(since, attempt)) {
+    if (now >= attemptDeadline(since, attempt)) {
       fail(`timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`);
-      while (now >= givesUpAt(since, attempt)) attempt++;
+      while (now >= attemptDeadline(since, attempt)) attempt++;
       this.attempts.set(name, attempt);
     }
-    return givesUpAt(since, attempt) - now;
+    return attemptDeadline(since, attempt) - now;
   }
 
   private async updateVolumesAttached(node: string, change: (attached: string[]) => string[]): Promise<void> {

@@ -30,7 +30,6 @@ import { DriverError } from "../driver/errors.js";
 import { requestedStorage } from "../match.js";
 import { requireSecret } from "../secrets.js";
 import { createWriter, type VolumeWriter } from "../write.js";
-import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "./pauses.js";
 import {
   claimCapacity,
   clearPreResizeCapacity,
@@ -43,6 +42,7 @@ import {
   resizeFailed,
   wantsExpansion,
 } from "./plan.js";
+import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "./slow-set.js";
 
 /**
  * Whether a resizer handles a change of a claim: its request, its resizer, its capacity or its resize status. Source:

@@ -16,7 +16,7 @@ import {
 } from "../api.js";
 import type { Drivers, VolumeDriver } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
-import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "../expansion/pauses.js";
+import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "../expansion/slow-set.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import {
   clearModifyStatus,

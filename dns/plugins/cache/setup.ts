@@ -1,4 +1,4 @@
-import { once } from "../../corefile/read.js";
+import { requireOnce } from "../../corefile/read.js";
 import type { Counter } from "../../metrics.js";
 import type { PluginSetup, SetupContext } from "../../plugin.js";
 import { cacheOptions } from "./options.js";
@@ -47,7 +47,7 @@ function countersOf({ metrics, server }: SetupContext, zones: readonly string[])
 
 /** `cache [TTL] [ZONES...] { … }`. Source: CoreDNS plugin/cache/setup.go. */
 export const setup: PluginSetup = (directive, context, all) => {
-  once(all);
+  requireOnce(all);
   const options = cacheOptions(directive, context.block.zones);
   return cache(options, () => context.clock.now(), countersOf(context, options.zones));
 };

@@ -1,5 +1,5 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { argsOf, durationOf, linesOf, once } from "../../corefile/read.js";
+import { argsOf, durationOf, linesOf, requireOnce } from "../../corefile/read.js";
 import { regexpOf } from "../../corefile/regexp.js";
 import type { PluginSetup } from "../../plugin.js";
 import { type Consolidation, type DnsLogLevel, errors, type ScheduleFlush } from "./serve.js";
@@ -46,7 +46,7 @@ const scheduleFlush: ScheduleFlush = (run, ms) => {
  * `errors [stdout] { stacktrace; consolidate … }`; `stacktrace` has no effect. Source: CoreDNS plugin/errors/setup.go.
  */
 export const setup: PluginSetup = (directive, { print }, all) => {
-  once(all);
+  requireOnce(all);
   const [file = "stdout"] = argsOf(directive, 0, 1);
   if (file !== "stdout") throw new CorefileError(directive.line, `invalid log file: ${file}`);
   const consolidations = linesOf(directive).flatMap((line) => {

@@ -4,7 +4,7 @@ import path from "node:path";
 import { decodeText } from "../../../api/kinds/text.js";
 import { parseDuration } from "../../../api/kinds/time.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { flagOf, linesOf, once, type PropertyReaders, unknownProperty } from "../../corefile/read.js";
+import { flagOf, linesOf, type PropertyReaders, requireOnce, unknownProperty } from "../../corefile/read.js";
 import { fallthroughZones, originsOf } from "../../corefile/zones.js";
 import type { PluginSetup, SetupContext } from "../../plugin.js";
 import { type HostsFile, type HostsOptions, hosts } from "./serve.js";
@@ -98,7 +98,7 @@ function check({ args, line }: CorefileDirective, file: string, log: SetupContex
 }
 
 export const setup: PluginSetup = (directive, { block, cluster, folder, log }, all) => {
-  once(all);
+  requireOnce(all);
   const options = hostsOptions(directive, block.zones, folder);
   check(directive, options.file, log);
   return hosts(options, {

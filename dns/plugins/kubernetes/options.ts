@@ -19,7 +19,7 @@ export interface KubernetesOptions extends AnswerOptions {
 }
 
 /** CoreDNS's defaults for `kubernetes ZONES` without a block; the caller adds the zones. */
-export const PLAIN: KubernetesOptions = {
+export const DIRECTIVE_DEFAULTS: KubernetesOptions = {
   ...DEFAULT_OPTIONS,
   pods: "disabled",
   podNames: false,

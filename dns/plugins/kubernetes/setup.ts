@@ -6,16 +6,16 @@ import {
   durationOf,
   flagOf,
   intOf,
-  once,
   optionsOf,
   type PropertyReaders,
   requiredArgs,
+  requireOnce,
   unknownProperty,
 } from "../../corefile/read.js";
 import { fallthroughZones, originsOf } from "../../corefile/zones.js";
 import type { PluginSetup } from "../../plugin.js";
 import { isReverse, type PodsMode } from "./answer.js";
-import { type KubernetesOptions, PLAIN } from "./options.js";
+import { DIRECTIVE_DEFAULTS, type KubernetesOptions } from "./options.js";
 import { kubernetes } from "./serve.js";
 import type { ZoneLabels } from "./zone.js";
 
@@ -113,14 +113,14 @@ function unknown(property: CorefileDirective): CorefileError {
 export function kubernetesOptions(directive: CorefileDirective, zones: readonly string[]): KubernetesOptions {
   const origins = originsOf(directive.args, zones);
   if (origins.every(isReverse)) throw new CorefileError(directive.line, "non-reverse zone name must be used");
-  const options = optionsOf(directive, { ...PLAIN, zones: origins }, PROPERTIES, unknown);
+  const options = optionsOf(directive, { ...DIRECTIVE_DEFAULTS, zones: origins }, PROPERTIES, unknown);
   if (options.namespaces.size > 0 && options.namespaceLabels)
     throw new CorefileError(directive.line, "namespaces and namespace_labels cannot both be set");
   return options;
 }
 
 export const setup: PluginSetup = (directive, context, all) => {
-  once(all);
+  requireOnce(all);
   const options = kubernetesOptions(directive, context.block.zones);
   const pods = context.pods ?? options.pods;
   if (pods === "verified") context.followPods();

@@ -1,11 +1,11 @@
 import { CorefileError } from "../../corefile/directive.js";
-import { linesOf, once, unknownProperty } from "../../corefile/read.js";
+import { linesOf, requireOnce, unknownProperty } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { loadbalance } from "./serve.js";
 
 /** `loadbalance [round_robin]`. Source: CoreDNS plugin/loadbalance/setup.go. */
 export const setup: PluginSetup = (directive, _context, all) => {
-  once(all);
+  requireOnce(all);
   const [policy = "round_robin", ...more] = directive.args;
   if (policy === "weighted")
     throw new CorefileError(directive.line, "the policy weighted is not supported; round_robin is");

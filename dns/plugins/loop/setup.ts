@@ -1,4 +1,4 @@
-import { argsOf, once } from "../../corefile/read.js";
+import { argsOf, requireOnce } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 
 /**
@@ -6,7 +6,7 @@ import type { PluginSetup } from "../../plugin.js";
  * time limit. Source: CoreDNS plugin/loop.
  */
 export const setup: PluginSetup = (directive, _context, all) => {
-  once(all);
+  requireOnce(all);
   argsOf(directive, 0);
   return undefined;
 };

@@ -1,5 +1,5 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { argsOf, linesOf, once } from "../../corefile/read.js";
+import { argsOf, linesOf, requireOnce } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { pagePlugin, webAddress } from "../web.js";
 
@@ -17,7 +17,7 @@ function check(property: CorefileDirective): void {
  * CoreDNS plugin/metrics.
  */
 export const setup: PluginSetup = (directive, { cluster, metrics }, all) => {
-  once(all);
+  requireOnce(all);
   const [text = ADDRESS] = argsOf(directive, 0, 1);
   for (const line of linesOf(directive)) check(line);
   const page = {

@@ -1,5 +1,5 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { argsOf, linesOf, once } from "../../corefile/read.js";
+import { argsOf, linesOf, requireOnce } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { pagePlugin, webAddress } from "../web.js";
 
@@ -21,7 +21,7 @@ function checkMonitor(property: CorefileDirective): void {
  * not. Source: CoreDNS plugin/ready.
  */
 export const setup: PluginSetup = (directive, { cluster, block }, all) => {
-  once(all);
+  requireOnce(all);
   const [text = ADDRESS] = argsOf(directive, 0, 1);
   for (const line of linesOf(directive)) checkMonitor(line);
   const waitsFor = block.directives.some(({ name }) => name === "kubernetes");

@@ -32,9 +32,9 @@ function defaultLimits({ spec }: Pod, node: Node | undefined): ResourceList {
   return { ...allocatable, ...Object.fromEntries(limits) };
 }
 
-function resourceValue({ around, container }: ContainerStart, ref: ResourceFieldSelector): string | undefined {
-  const pod = around.pod();
-  const defaults = defaultLimits(pod, around.node());
+function resourceValue({ podEnv, container }: ContainerStart, ref: ResourceFieldSelector): string | undefined {
+  const pod = podEnv.pod();
+  const defaults = defaultLimits(pod, podEnv.node());
   if (!ref.containerName || ref.containerName === container.name) return resourceField(ref, container, defaults);
   const isReferenced = ({ name }: { name: string }): boolean => name === ref.containerName;
   const main = pod.spec.containers.find(isReferenced);
@@ -48,7 +48,7 @@ function valueFrom(
   start: ContainerStart,
   { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef }: EnvVarSource,
 ): string | undefined {
-  const pod = start.around.pod();
+  const pod = start.podEnv.pod();
   if (fieldRef) return podField(start.metadata ?? pod.metadata, pod, fieldRef.fieldPath);
   if (resourceFieldRef) return resourceValue(start, resourceFieldRef);
   if (fileKeyRef) return start.fileValues?.get(fileKeyRef)?.text || undefined;
@@ -58,7 +58,7 @@ function valueFrom(
 }
 
 export function environmentOf(start: ContainerStart): ReadonlyMap<string, string> {
-  const { metadata, spec } = start.around.pod();
+  const { metadata, spec } = start.podEnv.pod();
   const { env = [], envFrom = [] } = start.container;
   const serviceEnv = serviceVariables(start.services, metadata.namespace, spec.enableServiceLinks !== false);
   const containerEnv = new Map<string, string>();

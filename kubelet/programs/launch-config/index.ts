@@ -38,13 +38,13 @@ function userOf(
 }
 
 function baseConfig(start: ContainerStart): LaunchConfig {
-  const { around, container } = start;
-  const pod = around.pod();
+  const { podEnv, container } = start;
+  const pod = podEnv.pod();
   const env = environmentOf(start);
-  const names = namesOf(pod, around.dns.domain);
+  const names = namesOf(pod, podEnv.dns.domain);
   const expanded = (words: readonly string[] = []): readonly string[] =>
     words.map((word) => expand(word, (name) => env.get(name)));
-  const gpus = containerGPUs(pod, container, around.node(), around.deviceClaim);
+  const gpus = containerGPUs(pod, container, podEnv.node(), podEnv.deviceClaim);
   const sysctls = pod.spec.securityContext?.sysctls ?? [];
   const { command, args, workingDir, stdin, stdinOnce, tty, terminationMessagePath, ports } = container;
   return {
@@ -87,16 +87,16 @@ function processesOf(
  * Builds a container's config when its program starts, which can be long after the container did. `container` and
  * `snapshot` date from the container's start.
  */
-export function recipeOf(
+export function launchConfigOf(
   c: ContainerRuntime,
   container: Container,
-  kept: StartSnapshot,
-  around: PodEnvironment,
+  snapshot: StartSnapshot,
+  podEnv: PodEnvironment,
 ): LaunchConfig {
   return {
-    ...baseConfig({ ...kept, around, container }),
-    processes: processesOf(around.pod(), c),
+    ...baseConfig({ ...snapshot, podEnv, container }),
+    processes: processesOf(podEnv.pod(), c),
     // A resize can change them while the container runs.
-    limits: () => limitsOf(around.pod(), c.spec, around.node()),
+    limits: () => limitsOf(podEnv.pod(), c.spec, podEnv.node()),
   };
 }

@@ -26,7 +26,7 @@ const pluginOf = (volume: Volume): string | undefined => Object.entries(PLUGINS)
 function kindOf(
   volume: Volume,
   { subPath = "", subPathExpr = "" }: VolumeMount,
-  around: PodEnvironment,
+  podEnv: PodEnvironment,
 ): "file" | "directory" | undefined {
   const { hostPath, emptyDir } = volume;
   if (hostPath?.type)
@@ -34,7 +34,7 @@ function kindOf(
   if (hostPath || subPathExpr) return undefined;
   if (subPath === "") return "directory";
   if (emptyDir || !pluginOf(volume)) return undefined;
-  const sources = { around, find: around.object.bind(around), metadata: () => around.pod().metadata };
+  const sources = { podEnv, find: podEnv.object.bind(podEnv), metadata: () => podEnv.pod().metadata };
   const files = filesOf(volume, sources, (get) => get());
   // the kubelet creates a folder where the path is missing
   return files && (files.some(({ path }) => path === subPath) ? "file" : "directory");
@@ -46,7 +46,7 @@ function sourceOf(
   container: Container,
   index: number,
   volume: Volume,
-  around: PodEnvironment,
+  podEnv: PodEnvironment,
 ): string {
   const folder = `/var/lib/kubelet/pods/${uid}`;
   if (container.volumeMounts?.[index].subPath)
@@ -54,14 +54,14 @@ function sourceOf(
   if (volume.hostPath) return volume.hostPath.path ?? "";
   const plugin = pluginOf(volume);
   if (plugin) return `${folder}/volumes/kubernetes.io~${plugin}/${volume.name}`;
-  return `${folder}/volumes/kubernetes.io~csi/${around.volumeOf(claimOf(around.pod(), volume) ?? "")?.metadata.name ?? volume.name}/mount`;
+  return `${folder}/volumes/kubernetes.io~csi/${podEnv.volumeOf(claimOf(podEnv.pod(), volume) ?? "")?.metadata.name ?? volume.name}/mount`;
 }
 
 /** runc's error for a mount point that it cannot create. */
-export function notMounted(pod: Pod, container: Container, around: PodEnvironment, place: string, why: string): string {
+export function notMounted(pod: Pod, container: Container, podEnv: PodEnvironment, place: string, why: string): string {
   const index = (container.volumeMounts ?? []).findIndex(({ mountPath = "" }) => normalizePath(mountPath) === place);
   const volume = pod.spec.volumes?.find(({ name }) => name === container.volumeMounts?.[index]?.name);
-  const source = volume ? sourceOf(pod, container, index, volume, around) : place;
+  const source = volume ? sourceOf(pod, container, index, volume, podEnv) : place;
   return notCreated(
     `error mounting "${source}" to rootfs at "${place}": create mountpoint for ${place} mount: make mountpoint "${place}": ${why.toLowerCase()}`,
   );
@@ -71,7 +71,7 @@ export function notMounted(pod: Pod, container: Container, around: PodEnvironmen
 export function validateMountpoints(
   pod: Pod,
   container: Container,
-  around: PodEnvironment,
+  podEnv: PodEnvironment,
   { kindAt }: Pick<Containers, "kindAt">,
 ): string | undefined {
   for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
@@ -80,9 +80,9 @@ export function validateMountpoints(
     const path = normalizePath(mount.mountPath ?? "");
     const kindInImage = kindAt(canonicalImage(container.image ?? ""), path);
     const volume = kindInImage && pod.spec.volumes?.find(({ name }) => name === mount.name);
-    const kind = volume && kindOf(volume, mount, around);
+    const kind = volume && kindOf(volume, mount, podEnv);
     if (!kind || kind === kindInImage) continue;
-    const source = sourceOf(pod, container, index, volume, around);
+    const source = sourceOf(pod, container, index, volume, podEnv);
     return notCreated(
       `error mounting "${source}" to rootfs at "${path}": mount src=${source}, dst=${path}, dstFd=/proc/thread-self/fd/11, flags=MS_BIND|MS_REC: not a directory`,
     );

@@ -40,23 +40,23 @@ export function validateSubPath(
   env: ReadonlyMap<string, string>,
 ): string | undefined {
   const path = subPathOf(mount, env);
-  const volume = path === "" ? undefined : start.around.pod().spec.volumes?.find(({ name }) => name === mount.name);
+  const volume = path === "" ? undefined : start.podEnv.pod().spec.volumes?.find(({ name }) => name === mount.name);
   const source = volume && sourceOf(start, volume, true);
-  if (source?.kind !== "folder" || start.around.folders.contains(source.folder, path)) return undefined;
+  if (source?.kind !== "folder" || start.podEnv.folders.contains(source.folder, path)) return undefined;
   return `failed to prepare subPath for volumeMount ${quote(mount.name)} of container ${quote(start.container.name)}`;
 }
 
 /** Files that the kubelet and the runtime write for every container, unless a volume is mounted there. */
 function managedFiles(start: ContainerStart, names: PodHostname): Mount[] {
-  const { around } = start;
+  const { podEnv } = start;
   const file = (path: string, content: (pod: Pod) => string): Mount => ({
     path,
-    source: { kind: "file", content: () => content(around.pod()) },
+    source: { kind: "file", content: () => content(podEnv.pod()) },
   });
   return [
     file("/etc/hosts", (pod) => hostsOf(pod, names)),
     file("/etc/hostname", (pod) => `${hostnameOf(pod, names)}\n`),
-    file("/etc/resolv.conf", (pod) => resolverOf(pod, around.dns)),
+    file("/etc/resolv.conf", (pod) => resolverOf(pod, podEnv.dns)),
   ];
 }
 
@@ -88,7 +88,7 @@ export function mountsOf(
   names: PodHostname,
 ): readonly Mount[] {
   const volumes = new Map<string, Volume>(
-    (start.around.pod().spec.volumes ?? []).map((volume) => [volume.name, volume]),
+    (start.podEnv.pod().spec.volumes ?? []).map((volume) => [volume.name, volume]),
   );
   const mounts = (start.container.volumeMounts ?? []).flatMap((mount): Mount[] => {
     const volume = volumes.get(mount.name);

@@ -18,7 +18,7 @@ import type { DependencyReader } from "./live-files.js";
 
 /** The objects from which the files are made, at present or as of the container's start. */
 export interface Sources {
-  readonly around: PodEnvironment;
+  readonly podEnv: PodEnvironment;
   readonly find: Lookup;
   metadata(): ObjectMeta;
 }
@@ -52,17 +52,17 @@ function objectFiles(
 }
 
 function downwardApiFile(
-  { around, metadata }: Sources,
+  { podEnv, metadata }: Sources,
   read: DependencyReader,
   { path, fieldRef, resourceFieldRef, mode }: DownwardAPIVolumeFile,
   defaultMode: number,
 ): VolumeFile {
   const file = (content: string): VolumeFile => ({ path: posix.normalize(path), content, mode: mode ?? defaultMode });
   if (fieldRef) return file(metadataField(read(metadata), fieldRef.fieldPath));
-  const spec = read(() => around.pod().spec);
+  const spec = read(() => podEnv.pod().spec);
   const containers = [...spec.containers, ...(spec.initContainers ?? [])];
   const container = containers.find(({ name }) => name === resourceFieldRef?.containerName);
-  const allocatable = read(() => around.node()?.status?.allocatable);
+  const allocatable = read(() => podEnv.node()?.status?.allocatable);
   return file(resourceFieldRef && container ? resourceField(resourceFieldRef, container, allocatable) : "");
 }
 
@@ -78,7 +78,7 @@ function userOf({ spec }: Pod): number | undefined {
 
 /** Undefined if a source does not exist, and is not optional. */
 export function filesOf(volume: Volume, sources: Sources, read: DependencyReader): readonly VolumeFile[] | undefined {
-  const { around, find } = sources;
+  const { podEnv, find } = sources;
   const { configMap, secret, downwardAPI, projected } = volume;
   const mode = (configMap ?? secret ?? downwardAPI ?? projected)?.defaultMode ?? DEFAULT_MODE;
   const ofObject = (kind: ConfigKind, source: ConfigMapProjection): VolumeFile[] | undefined => {
@@ -91,9 +91,9 @@ export function filesOf(volume: Volume, sources: Sources, read: DependencyReader
     audience,
     expirationSeconds = TOKEN_SECONDS,
   }: NonNullable<VolumeProjection["serviceAccountToken"]>): VolumeFile[] => {
-    const content = read(() => around.token?.(audience || undefined, expirationSeconds));
+    const content = read(() => podEnv.token?.(audience || undefined, expirationSeconds));
     if (content === undefined) return [];
-    const pod = around.pod();
+    const pod = podEnv.pod();
     const uid = userOf(pod);
     const isPrivate = uid !== undefined || pod.spec.securityContext?.fsGroup !== undefined;
     return [{ path, content, mode: isPrivate ? 0o600 : mode, ...(uid === undefined ? {} : { uid }) }];

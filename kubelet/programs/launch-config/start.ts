@@ -22,7 +22,7 @@ export interface StartSnapshot {
 }
 
 export interface ContainerStart extends StartSnapshot {
-  readonly around: PodEnvironment;
+  readonly podEnv: PodEnvironment;
   /** The container's spec at its start. */
   readonly container: Container;
 }
@@ -59,31 +59,31 @@ const usesMetadata = ({ env = [], volumeMounts = [] }: Container): boolean =>
 function fileValuesOf(
   { env = [] }: Container,
   pod: Pod,
-  around: PodEnvironment,
+  podEnv: PodEnvironment,
 ): ReadonlyMap<FileKeySelector, EnvFileValue> | undefined {
   const values = env.flatMap(({ valueFrom }): [FileKeySelector, EnvFileValue][] => {
     const ref = valueFrom?.fileKeyRef;
-    const text = ref && around.folders.read(emptyDirFolder(around, pod, ref.volumeName), ref.path);
+    const text = ref && podEnv.folders.read(emptyDirFolder(podEnv, pod, ref.volumeName), ref.path);
     return ref && text !== undefined ? [[ref, valueIn(text, ref.key)]] : [];
   });
   return values.length > 0 ? new Map(values) : undefined;
 }
 
-export function takeStartSnapshot(pod: Pod, container: Container, around: PodEnvironment): StartSnapshot {
+export function takeStartSnapshot(pod: Pod, container: Container, podEnv: PodEnvironment): StartSnapshot {
   const objects = [...namesOf(container, pod.spec)].flatMap(([kind, name = ""]): [string, ConfigObject][] => {
-    const object = around.object(kind, name);
+    const object = podEnv.object(kind, name);
     return object ? [[`${kind}/${name}`, object]] : [];
   });
   return {
-    services: around.services(),
+    services: podEnv.services(),
     objects: objects.length > 0 ? new Map(objects) : undefined,
-    fileValues: fileValuesOf(container, pod, around),
+    fileValues: fileValuesOf(container, pod, podEnv),
     metadata: usesMetadata(container) ? pod.metadata : undefined,
   };
 }
 
 /** Finds ConfigMaps and Secrets as they were at the container's start. */
 export const snapshotLookup =
-  ({ objects, around }: ContainerStart): Lookup =>
+  ({ objects, podEnv }: ContainerStart): Lookup =>
   (kind, name) =>
-    name === ROOT_CA ? around.object(kind, name) : objects?.get(`${kind}/${name}`);
+    name === ROOT_CA ? podEnv.object(kind, name) : objects?.get(`${kind}/${name}`);

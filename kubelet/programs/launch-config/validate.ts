@@ -12,12 +12,12 @@ const NONE: ReadonlyMap<string, string> = new Map();
  * Why a container cannot be created although its ConfigMaps and Secrets exist: an error in a `subPath`, or in a
  * variable from a file. Sources: kubelet_pods.go makeEnvironmentVariables, makeMounts.
  */
-export function validateContainerStart(pod: Pod, container: Container, around: PodEnvironment): string | undefined {
+export function validateContainerStart(pod: Pod, container: Container, podEnv: PodEnvironment): string | undefined {
   const { env = [], volumeMounts = [] } = container;
   const refs = env.flatMap(({ valueFrom }) => valueFrom?.fileKeyRef ?? []);
   const hasNames = refs.length > 0 || volumeMounts.some((mount) => mount.subPathExpr);
   if (!hasNames && !volumeMounts.some((mount) => mount.subPath)) return undefined;
-  const start = { ...takeStartSnapshot(pod, container, around), container, around };
+  const start = { ...takeStartSnapshot(pod, container, podEnv), container, podEnv };
   for (const ref of refs) {
     const value = start.fileValues?.get(ref);
     // The file can be missing because mockube lacks the program that writes it.

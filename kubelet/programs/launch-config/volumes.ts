@@ -20,17 +20,17 @@ const TMPFS_MODE = 0o1777;
 const FOLDERS = new Set(["", "Directory", "DirectoryOrCreate"]);
 
 function hostPathSource(
-  { around }: ContainerStart,
+  { podEnv }: ContainerStart,
   { path, type = "" }: Pick<HostPathVolumeSource, "path" | "type">,
 ): VolumeSource {
   const {
     spec: { nodeName = "" },
     status,
-  } = around.pod();
-  const first = () => nodeDisk(nodeName, status?.hostIP, around.node());
+  } = podEnv.pod();
+  const first = () => nodeDisk(nodeName, status?.hostIP, podEnv.node());
   return {
     kind: "folder",
-    folder: nodeFolder(around, nodeName, path),
+    folder: nodeFolder(podEnv, nodeName, path),
     ...(FOLDERS.has(type) ? {} : { isFile: true }),
     first,
   };
@@ -45,37 +45,37 @@ function claimSource(
   claim: string,
   group: { readonly group?: number },
 ): VolumeSource | undefined {
-  const { around } = start;
-  const volume = around.volumeOf(claim);
+  const { podEnv } = start;
+  const volume = podEnv.volumeOf(claim);
   if (!volume) return undefined;
   const path = volume.spec.hostPath ?? volume.spec.local;
-  const { folder } = around.folders.ofVolume(volume, around.pod().spec.nodeName ?? "") ?? {};
+  const { folder } = podEnv.folders.ofVolume(volume, podEnv.pod().spec.nodeName ?? "") ?? {};
   if (folder === undefined) return path && hostPathSource(start, path);
   const type = fileSystemOf(volume);
   // The kubelet changes no owner in volumes that several nodes or pods may share. Sources: Managed in
   // pkg/volume/{hostpath,nfs}, csi_mounter.go supportsFSGroup.
   if (!type) return { kind: "folder", folder, ...(volume.spec.local ? group : {}) };
   // Read each time, as the volume can grow while it is mounted.
-  const size = (): number => quantityValue((around.volumeOf(claim) ?? volume).spec.capacity?.storage ?? "0");
+  const size = (): number => quantityValue((podEnv.volumeOf(claim) ?? volume).spec.capacity?.storage ?? "0");
   return { kind: "folder", folder, type, size, mode: NEW_FILESYSTEM_MODE, ...group };
 }
 
 /** The volume as the container sees it. `isFixed`: later changes of its sources do not reach it. */
 export function sourceOf(start: ContainerStart, volume: Volume, isFixed: boolean): VolumeSource {
-  const { around } = start;
-  const pod = around.pod();
+  const { podEnv } = start;
+  const pod = podEnv.pod();
   const { fsGroup } = pod.spec.securityContext ?? {};
   const group = fsGroup === undefined ? {} : { group: fsGroup };
   if (volume.configMap || volume.secret || volume.downwardAPI || volume.projected) {
     const before: Sources = {
-      around,
+      podEnv,
       find: snapshotLookup(start),
-      metadata: () => start.metadata ?? around.pod().metadata,
+      metadata: () => start.metadata ?? podEnv.pod().metadata,
     };
     const current: Sources = {
-      around,
-      find: (kind, name) => around.mounted(kind, name),
-      metadata: () => around.pod().metadata,
+      podEnv,
+      find: (kind, name) => podEnv.mounted(kind, name),
+      metadata: () => podEnv.pod().metadata,
     };
     const initial = () => filesOf(volume, before, (get) => get());
     // as the wrappedVolumeSpec of each plugin
@@ -92,10 +92,10 @@ export function sourceOf(start: ContainerStart, volume: Volume, isFixed: boolean
   const claim = claimOf(pod, volume);
   const claimed = claim === undefined ? undefined : claimSource(start, claim, group);
   if (claimed) return claimed;
-  const folder = emptyDirFolder(around, pod, volume.name);
+  const folder = emptyDirFolder(podEnv, pod, volume.name);
   // An inline CSI volume has no handle, and lives as long as its pod.
   const { csi: _, ...source } = volume;
-  const shared = around.folders.ofInlineVolume(source, folder);
+  const shared = podEnv.folders.ofInlineVolume(source, folder);
   if (shared) return { kind: "folder", folder: shared.folder, ...(volume.nfs ? {} : group) };
   if (volume.emptyDir?.medium !== "Memory") return { kind: "folder", folder, ...group };
   const { emptyDir } = volume;
@@ -105,7 +105,7 @@ export function sourceOf(start: ContainerStart, volume: Volume, isFixed: boolean
     device: "tmpfs",
     type: "tmpfs",
     mode: TMPFS_MODE,
-    size: () => tmpfsSize(around.pod(), around.node(), emptyDir),
+    size: () => tmpfsSize(podEnv.pod(), podEnv.node(), emptyDir),
     ...group,
   };
 }

@@ -38,14 +38,14 @@ export interface CommandSlots {
    * Queues the start of a command, and passes it its nice level. When a whole class presses Enter, running a few
    * commands at a time gives most learners their output sooner, and keeps mockube responsive.
    */
-  inTurn(start: (nice: number) => Promise<SandboxedProcess>): Promise<SandboxedProcess>;
+  schedule(start: (nice: number) => Promise<SandboxedProcess>): Promise<SandboxedProcess>;
 }
 
 /** Returns a function that creates the slots of one learner. */
 export function createCommandSlots(
   maxTotal = Math.max(MAX_COMMANDS_PER_LEARNER, Math.floor(totalmem() / 2 / BYTES_PER_COMMAND)),
 ): () => CommandSlots {
-  const inTurn = createLimiter(2 * availableParallelism());
+  const schedule = createLimiter(2 * availableParallelism());
   let all = 0;
   /** Commands that wait for their turn or have just started. Those that only watch do not count. */
   let competing = 0;
@@ -66,10 +66,10 @@ export function createCommandSlots(
           all--;
         };
       },
-      inTurn: (start) =>
+      schedule: (start) =>
         new Promise((resolve, reject) => {
           competing++;
-          void inTurn(async () => {
+          void schedule(async () => {
             const started = start(niceFor(competing));
             started.then(resolve, reject);
             void endOrTimeout(started, COMPETING_MS).then(() => competing--);

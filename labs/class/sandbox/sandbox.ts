@@ -88,7 +88,7 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, slot
     async run(command) {
       const releaseSlot = slots.take();
       try {
-        const child = await slots.inTurn((nice) => start(command, nice));
+        const child = await slots.schedule((nice) => start(command, nice));
         const timer = setTimeout(() => child.signal("SIGTERM"), COMMAND_TIMEOUT_MS).unref();
         void child.exited.then(() => {
           clearTimeout(timer);

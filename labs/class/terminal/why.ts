@@ -3,13 +3,13 @@ import { decodeKubeconfig } from "../../../client/kubeconfig/fields.js";
 import { parseTargetArguments } from "../../../cluster/calls/target-arguments.js";
 import type { Process, Program } from "../../../containers/program.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
-import { type Words, wordsFor } from "../../../ui/texts/index.js";
+import { type Texts, textsFor } from "../../../ui/texts/index.js";
 import type { LaptopOwner } from "./laptop.js";
 
-/** The `mockube lab` commands that lessons mention, which have buttons with the same keys in `Words`. */
+/** The `mockube lab` commands that lessons mention, which have buttons with the same keys in `Texts`. */
 const BUTTONS = ["check", "hint", "solution", "reset", "finish"] as const;
 
-function usage([, command, action]: readonly string[], words: Words): string {
+function usage([, command, action]: readonly string[], words: Texts): string {
   const button = command === "lab" && BUTTONS.find((name) => name === action);
   return button ? words.useButton(words[button]) : words.onlyWhy;
 }
@@ -33,7 +33,7 @@ export const mockubeIn =
     const at = words.findIndex((word) => /^(?:-n|--namespace)$/.test(word));
     const [, namespaceArg] = at < 0 ? [] : words.splice(at, 2);
     if (command !== "why" || words.length === 0 || words.some((word) => word.startsWith("-"))) {
-      await stderr.write(`${usage(args, wordsFor(language))}\n`);
+      await stderr.write(`${usage(args, textsFor(language))}\n`);
       return 1;
     }
     const namespace = namespaceArg ?? (await process.until(namespaceOf(process)));

@@ -419,7 +419,9 @@ describe("statefulset: a huge number of replicas", () => {
   it("updates no pod while a higher one is missing, even beyond those that it creates", () => {
     const planned = run({ spec: { replicas, ...parallel }, pods: ["9000:ready@old"] });
     expect(formatPlan(planned)).not.toContain("delete");
-    expect(planned.holds).toMatchObject([{ held: "update", rule: "RollingUpdate", by: { missing: replicas - 1 } }]);
+    expect(planned.blockers).toMatchObject([
+      { blocks: "update", rule: "RollingUpdate", by: { missing: replicas - 1 } },
+    ]);
   });
 });
 

@@ -3,7 +3,7 @@ import { createClient } from "../../../client/index.js";
 import type { PersistentVolumeClaim } from "../../../controllers/volume/api.js";
 import type { VolumeDriver } from "../../../controllers/volume/driver/driver.js";
 import { DriverError, type GrpcCode } from "../../../controllers/volume/driver/errors.js";
-import { RETRY_MAX_MS } from "../../../controllers/volume/expansion/pauses.js";
+import { RETRY_MAX_MS } from "../../../controllers/volume/expansion/slow-set.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
 import { planModify } from "../../../controllers/volume/modify/plan.js";
 import type { Fixture } from "../../support/fixture.js";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type BuiltBlock, buildBlocks, type Registry } from "../../../dns/corefile/build.js";
 import type { CorefileError } from "../../../dns/corefile/directive.js";
 import { parseCorefile } from "../../../dns/corefile/parse.js";
-import { once, unknownProperty } from "../../../dns/corefile/read.js";
+import { requireOnce, unknownProperty } from "../../../dns/corefile/read.js";
 import type { PluginSetup, SetupContext } from "../../../dns/plugin.js";
 import { ORDER, PLUGINS } from "../../../dns/plugins/registry.js";
 import { DEFAULTS } from "./defaults.js";
@@ -16,7 +16,7 @@ const named: PluginSetup = (directive, _, all) => {
   return { name: all.map((d) => [d.name, ...d.args].join(" ")).join("+"), serve: (request, next) => next(request) };
 };
 const single: PluginSetup = (directive, context, all) => {
-  once(all);
+  requireOnce(all);
   return named(directive, context, all);
 };
 const registry: Registry = {

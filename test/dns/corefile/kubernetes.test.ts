@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { CorefileError } from "../../../dns/corefile/directive.js";
-import { PLAIN } from "../../../dns/plugins/kubernetes/options.js";
+import { DIRECTIVE_DEFAULTS } from "../../../dns/plugins/kubernetes/options.js";
 import { kubernetesOptions } from "../../../dns/plugins/kubernetes/setup.js";
 import { directiveOf, faultOf, pluginOf } from "./support.js";
 
@@ -32,7 +32,7 @@ describe("DNS kubernetes directive", () => {
     ],
     ["startup_timeout", withLines("startup_timeout 10s"), {}],
   ])("parses %s", (_title, text, expected) =>
-    expect(read(text)).toEqual({ ...PLAIN, zones: ["cluster.local"], ...expected }),
+    expect(read(text)).toEqual({ ...DIRECTIVE_DEFAULTS, zones: ["cluster.local"], ...expected }),
   );
 
   it("parses the labels and namespace_labels selectors", () => {

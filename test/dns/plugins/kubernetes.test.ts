@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { DnsHandler } from "../../../dns/plugin.js";
-import { PLAIN } from "../../../dns/plugins/kubernetes/options.js";
+import { DIRECTIVE_DEFAULTS } from "../../../dns/plugins/kubernetes/options.js";
 import { kubernetes } from "../../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
 import { addressRecord, answerOf, request, shown } from "../corefile/support.js";
@@ -41,14 +41,20 @@ describe("DNS kubernetes plugin with external CNAME targets", () => {
       (asked) => (asked.name === "gone.example.com" ? Promise.resolve(elsewhere(asked)) : elsewhere(asked)),
     ],
   ])("puts each address after its CNAME when targets resolve %s", async (_, resolve) => {
-    const answer = await kubernetes({ ...PLAIN }, { cluster: zone, resolve }).serve(request(`named.${D} A`), elsewhere);
+    const answer = await kubernetes({ ...DIRECTIVE_DEFAULTS }, { cluster: zone, resolve }).serve(
+      request(`named.${D} A`),
+      elsewhere,
+    );
     expect(shown(answer)).toEqual(expected);
     // one uncacheable part makes the whole answer uncacheable
     expect(answer.fixed).toBe(false);
   });
 
   it("does not resolve targets for CNAME, SRV and MX queries", () => {
-    const plugin = kubernetes({ ...PLAIN }, { cluster: zone, resolve: () => expect.fail("nothing to look up") });
+    const plugin = kubernetes(
+      { ...DIRECTIVE_DEFAULTS },
+      { cluster: zone, resolve: () => expect.fail("nothing to look up") },
+    );
     for (const type of ["CNAME", "SRV", "MX"])
       expect(plugin.serve(request(`named.${D} ${type}`), elsewhere)).toMatchObject({ rcode: 0, fixed: true });
   });

@@ -38,7 +38,7 @@ describe("an exec probe", () => {
 });
 
 describe("classifyContainer", () => {
-  const recipe = (): LaunchConfig => ({
+  const launchConfig = (): LaunchConfig => ({
     image: "",
     command: ["sleep", "5"],
     env: new Map(),
@@ -46,7 +46,7 @@ describe("classifyContainer", () => {
     address: "",
     mounts: [],
   });
-  const runtime = (container: object, course?: ContainerPrediction): ContainerRuntime => {
+  const runtime = (container: object, prediction?: ContainerPrediction): ContainerRuntime => {
     const spec = { name: "c", image: "busybox:1.37", ...container };
     return {
       spec,
@@ -55,7 +55,7 @@ describe("classifyContainer", () => {
       restarts: 0,
       started: false,
       ready: false,
-      ...(course ? { prediction: course } : {}),
+      ...(prediction ? { prediction: prediction } : {}),
     };
   };
   const asked: unknown[] = [];
@@ -118,7 +118,7 @@ describe("classifyContainer", () => {
       "acts",
     ],
   ])("%s", (_title, container, nature) =>
-    expect(classifyContainer(containers, runtime(container), {}, recipe)).toBe(nature),
+    expect(classifyContainer(containers, runtime(container), {}, launchConfig)).toBe(nature),
   );
   it.each([
     ["runs a server eagerly if it exits immediately", 0, "Always", "acts"],
@@ -127,7 +127,7 @@ describe("classifyContainer", () => {
     ["defers a server that never exits", Number.POSITIVE_INFINITY, "Never", "waits"],
   ])("%s", (_what, seconds, policy, nature) => {
     const c = runtime({ image: "server" }, { run: { exitCode: 0, seconds }, stopCode: 0 });
-    expect(classifyContainer(containers, c, { restartPolicy: policy }, recipe)).toBe(nature);
+    expect(classifyContainer(containers, c, { restartPolicy: policy }, launchConfig)).toBe(nature);
   });
   it("passes the normalized image name to the runtime", () =>
     expect(asked[0]).toEqual(["docker.io/library/busybox:1.37", ["./work"]]));

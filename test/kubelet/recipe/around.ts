@@ -7,7 +7,7 @@ import { hasUserPath } from "../../../client/helpers/disk-identity.js";
 import type { Mount, VolumeFile } from "../../../containers/container.js";
 import type { ConfigObject } from "../../../kubelet/config.js";
 import type { StoredService } from "../../../kubelet/endpoints.js";
-import { recipeOf } from "../../../kubelet/programs/launch-config/index.js";
+import { launchConfigOf } from "../../../kubelet/programs/launch-config/index.js";
 import { takeStartSnapshot } from "../../../kubelet/programs/launch-config/start.js";
 import type { LaunchConfig, PodEnvironment } from "../../../kubelet/programs/types.js";
 import type { ContainerRuntime } from "../../../kubelet/runtime-manager/runtime.js";
@@ -45,7 +45,7 @@ const NODE: Node = {
 
 const wholeDisk = (folder: string) => ({ disk: folder, folder });
 
-export function around(pod: Pod, more: Partial<PodEnvironment> = {}): Around {
+export function podEnv(pod: Pod, more: Partial<PodEnvironment> = {}): Around {
   const objects = new Map<string, ConfigObject>();
   return {
     objects,
@@ -85,30 +85,30 @@ export const podWith = (container: object, spec: object = {}, metadata: object =
 /** Starts a pod's container, by default the first. Returns a function that builds its recipe lazily. */
 export function start(
   pod: Pod,
-  world: PodEnvironment = around(pod),
+  world: PodEnvironment = podEnv(pod),
   more: Partial<ContainerRuntime> = {},
 ): () => LaunchConfig {
   const c = { spec: pod.spec.containers[0], ...more } as ContainerRuntime;
   const container = c.spec as Container;
   const kept = takeStartSnapshot(pod, container, world);
-  return () => recipeOf(c, container, kept, world);
+  return () => launchConfigOf(c, container, kept, world);
 }
 
 /** The only container's mount at a path. */
-export function mountAt(recipe: LaunchConfig, path: string): Mount {
-  const mount = recipe.mounts.find((m) => m.path === path);
+export function mountAt(launchConfig: LaunchConfig, path: string): Mount {
+  const mount = launchConfig.mounts.find((m) => m.path === path);
   if (!mount) throw new Error(`nothing is mounted at ${path}`);
   return mount;
 }
 
-export function filesAt(recipe: LaunchConfig, path: string): readonly VolumeFile[] {
-  const { source } = mountAt(recipe, path);
+export function filesAt(launchConfig: LaunchConfig, path: string): readonly VolumeFile[] {
+  const { source } = mountAt(launchConfig, path);
   if (source.kind !== "files") throw new Error(`${path} is a ${source.kind}`);
   return source.files();
 }
 
-export function textAt(recipe: LaunchConfig, path: string): string {
-  const { source } = mountAt(recipe, path);
+export function textAt(launchConfig: LaunchConfig, path: string): string {
+  const { source } = mountAt(launchConfig, path);
   if (source.kind !== "file") throw new Error(`${path} is a ${source.kind}`);
   return source.content();
 }

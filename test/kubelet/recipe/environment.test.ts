@@ -2,19 +2,19 @@ import { describe, expect, it } from "vitest";
 import type { ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../../client/api.js";
 import type { StoredService } from "../../../kubelet/endpoints.js";
-import { around, base64, podWith, start } from "./around.js";
+import { base64, podEnv, podWith, start } from "./around.js";
 
 const service = (name: string, clusterIP: string, ports: ServicePort[], namespace = "shop"): StoredService => ({
   metadata: { name, namespace },
   spec: { clusterIP, ports },
 });
 const MASTER = service("kubernetes", "10.96.0.1", [{ name: "https", port: 443, protocol: "TCP" }], "default");
-const envOf = (pod: Pod, world = around(pod)): Record<string, string> => Object.fromEntries(start(pod, world)().env);
+const envOf = (pod: Pod, world = podEnv(pod)): Record<string, string> => Object.fromEntries(start(pod, world)().env);
 
 describe("Service environment variables", () => {
   const told = (services: readonly StoredService[], spec: object = {}): Record<string, string> => {
     const pod = podWith({}, spec);
-    return envOf(pod, Object.assign(around(pod), { list: services }));
+    return envOf(pod, Object.assign(podEnv(pod), { list: services }));
   };
   const link = (name: string, port: number, protocol: string, ip: string, host = ip): Record<string, string> => {
     const prefix = `${name}_PORT_${port}_${protocol.toUpperCase()}`;
@@ -80,7 +80,7 @@ describe("Service environment variables", () => {
 
   it("excludes a Service created after the container started", () => {
     const pod = podWith({});
-    const world = around(pod);
+    const world = podEnv(pod);
     const early = start(pod, world);
     world.list = [beside];
     expect([[...early().env.keys()].length, start(pod, world)().env.get("DB_SERVICE_HOST")]).toEqual([0, "10.96.0.5"]);
@@ -141,7 +141,7 @@ describe("container environment", () => {
       { name: "D" },
       { name: "B", value: "$(B)$$" },
     );
-    const values = envOf(pod, Object.assign(around(pod), { list: [MASTER] }));
+    const values = envOf(pod, Object.assign(podEnv(pod), { list: [MASTER] }));
     expect(values).toMatchObject({ A: "$(B)", C: "$(B)-b-443", D: "", B: "b$" });
   });
 
@@ -160,7 +160,7 @@ describe("container environment", () => {
         { name: "size", valueFrom: { secretKeyRef: { name: "none", key: "size", optional: true } } },
       ],
     });
-    const world = around(pod);
+    const world = podEnv(pod);
     world.objects.set("ConfigMap/settings", {
       metadata: {},
       data: { color: "red", size: "9" },
@@ -175,12 +175,12 @@ describe("container environment", () => {
       envFrom: [{ configMapRef: { name: "settings" } }],
       env: [{ name: "APP", valueFrom: { fieldRef: { fieldPath: "metadata.labels['app']" } } }],
     });
-    const world = around(pod);
+    const world = podEnv(pod);
     world.objects.set("ConfigMap/settings", { metadata: {}, data: { color: "red" } });
-    const recipe = start(pod, world);
+    const launchConfig = start(pod, world);
     world.objects.set("ConfigMap/settings", { metadata: {}, data: { color: "blue" } });
     world.now = { ...pod, metadata: { ...pod.metadata, labels: { app: "other" } } };
-    expect(Object.fromEntries(recipe().env)).toEqual({ color: "red", APP: "web" });
+    expect(Object.fromEntries(launchConfig().env)).toEqual({ color: "red", APP: "web" });
   });
 
   it("reads a fileKeyRef from an emptyDir", () => {
@@ -189,7 +189,7 @@ describe("container environment", () => {
       valueFrom: { fileKeyRef: { volumeName: "out", path: "env/all", key, optional } },
     });
     const pod = podWith({ env: [ref("A"), ref("B", true)] }, { volumes: [{ name: "out", emptyDir: {} }] });
-    const world = around(pod);
+    const world = podEnv(pod);
     const read = (folder: string, path: string): string | undefined =>
       `${folder}/${path}` === "/state/pods/uid-0/volumes/out/env/all" ? "A='1'\n" : undefined;
     Object.assign(world, { folders: { ...world.folders, read } });

@@ -4,7 +4,7 @@ import { validateContainerStart } from "../../../kubelet/programs/launch-config/
 import { PROGRAMS } from "../inside/programs.js";
 import { inhabited } from "../inside/world.js";
 import { PODS } from "../one-pod.js";
-import { around, podWith } from "./around.js";
+import { podEnv, podWith } from "./around.js";
 
 const ref = (resource: string) => ({ group: "", version: "v1", resource });
 const field = (name: string, fieldPath: string): object => ({ name, valueFrom: { fieldRef: { fieldPath } } });
@@ -67,7 +67,7 @@ describe("validateContainerStart", () => {
     ["accepts an env file that was never written", from("A"), undefined, undefined],
   ])("%s", (_, variable, text, expected) => {
     const pod = podWith({ env: [variable] }, { volumes: [{ name: "out", emptyDir: {} }] });
-    const world = around(pod);
+    const world = podEnv(pod);
     expect(
       validateContainerStart(pod, pod.spec.containers[0], {
         ...world,
@@ -90,7 +90,7 @@ describe("validateContainerStart", () => {
       { volumeMounts: [{ name: "v", mountPath: "/v", subPath: "a/b" }] },
       { volumes: [{ name: "v", ...volume }] },
     );
-    const world = around(pod);
+    const world = podEnv(pod);
     expect(
       validateContainerStart(pod, pod.spec.containers[0], {
         ...world,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Node, Pod } from "../../../client/api.js";
 import { limitsOf } from "../../../kubelet/programs/launch-config/limits.js";
-import { around, podWith, start } from "./around.js";
+import { podEnv, podWith, start } from "./around.js";
 
 const NODE: Node = { metadata: { name: "node-1" }, spec: {}, status: { capacity: { memory: "10Gi" } } };
 const asking = (requests: object, limits: object = {}): object => ({ resources: { requests, limits } });
@@ -65,7 +65,7 @@ describe("cgroup limits and OOM score", () => {
 
 describe("a container's PID namespace", () => {
   const processes = (pod: Pod, more: object = {}) =>
-    start(pod, around(pod), { id: "containerd://own", role: "main", ...more })().processes;
+    start(pod, podEnv(pod), { id: "containerd://own", role: "main", ...more })().processes;
   it("is private unless shareProcessNamespace or targetContainerName is set", () => {
     expect(processes(podWith({}))).toEqual({ name: "containerd://own", isPod: false });
     expect(processes(podWith({}, { shareProcessNamespace: true }))).toEqual({ name: "uid-0", isPod: true });

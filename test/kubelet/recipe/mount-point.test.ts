@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createContainers } from "../../../containers/runtime.js";
 import { notMounted, validateMountpoints } from "../../../kubelet/programs/launch-config/mount-point.js";
-import { around, podWith } from "./around.js";
+import { podEnv, podWith } from "./around.js";
 
 const images = createContainers({
   time: { now: () => 0, setTimeout() {}, clearTimeout() {} },
@@ -20,7 +20,7 @@ describe("mount point validation", () => {
       { volumeMounts: [{ name: "v", mountPath: "/a/b/" }] },
       { volumes: [{ name: "v", emptyDir: {} }] },
     );
-    const told = notMounted(pod, pod.spec.containers[0], around(pod), "/a/b", "Read-only file system");
+    const told = notMounted(pod, pod.spec.containers[0], podEnv(pod), "/a/b", "Read-only file system");
     const place = 'create mountpoint for /a/b mount: make mountpoint "/a/b": read-only file system';
     expect(told).toMatch(
       new RegExp(`error mounting "${POD}/volumes/kubernetes.io~empty-dir/v" to rootfs at "/a/b": ${place}$`),
@@ -71,7 +71,7 @@ describe("mount point validation", () => {
     ["accepts an emptyDir subPath mounted on a file", { emptyDir: {} }, { mountPath: CONF, subPath: "a" }, undefined],
   ])("%s", (_, volume, mount, expected) => {
     const pod = podWith({ volumeMounts: [{ name: "v", ...mount }] }, { volumes: [{ name: "v", ...volume }] });
-    const world = around(pod);
+    const world = podEnv(pod);
     world.objects.set("ConfigMap/config", { metadata: {}, data: { "nginx.conf": "" } });
     const fault = validateMountpoints(pod, pod.spec.containers[0], world, images);
     expect(fault?.replace(/^.*during container init: /, "")).toBe(expected);

@@ -53,11 +53,11 @@ describe("/etc/hosts", () => {
       { volumeMounts: [{ name: "etc", mountPath: "/etc/hosts" }] },
       { volumes: [{ name: "etc", hostPath: { path: "/etc/hosts", type: "FileOrCreate" } }] },
     );
-    const recipe = start(pod)();
-    const { source } = mountAt(recipe, "/etc/hosts");
+    const launchConfig = start(pod)();
+    const { source } = mountAt(launchConfig, "/etc/hosts");
     const first = source.kind === "folder" ? source.first?.() : undefined;
     expect(first?.find(({ path }) => path === "etc/hosts")?.content).toBe(NODE_LINES);
-    expect([source, recipe.mounts.length]).toMatchObject([
+    expect([source, launchConfig.mounts.length]).toMatchObject([
       { folder: "/state/nodes/node-1/etc/hosts", isFile: true },
       3,
     ]);
@@ -82,8 +82,8 @@ describe("a container's hostname", () => {
     ],
     ["is truncated to 63 characters", { hostnameOverride: `${long}-b` }, long],
   ])("%s", (_, spec, expected) => {
-    const recipe = start(podWith({}, spec))();
-    expect([recipe.hostname, textAt(recipe, "/etc/hostname")]).toEqual([expected, `${expected}\n`]);
+    const launchConfig = start(podWith({}, spec))();
+    expect([launchConfig.hostname, textAt(launchConfig, "/etc/hostname")]).toEqual([expected, `${expected}\n`]);
   });
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Pod } from "../../../client/api.js";
 import type { ConfigObject } from "../../../kubelet/config.js";
 import { validateMount } from "../../../kubelet/programs/launch-config/mounts.js";
-import { around, base64, filesAt, mountAt, podWith, start } from "./around.js";
+import { base64, filesAt, mountAt, podEnv, podWith, start } from "./around.js";
 
 const mounting = (volume: object, mount: object = {}, spec: object = {}): Pod =>
   podWith(
@@ -13,7 +13,7 @@ const mounting = (volume: object, mount: object = {}, spec: object = {}): Pod =>
 const SETTINGS: ConfigObject = { metadata: {}, data: { color: "red", size: "9" }, binaryData: { raw: "3sr+" } };
 const KEYS: ConfigObject = { metadata: {}, data: { password: base64("secret") } };
 function worldOf(pod: Pod, more = {}) {
-  const world = around(pod, more);
+  const world = podEnv(pod, more);
   world.objects.set("ConfigMap/settings", SETTINGS).set("Secret/keys", KEYS);
   return world;
 }
@@ -143,12 +143,12 @@ describe("volume updates", () => {
   it("reuses the file list until the content changes", () => {
     const pod = mounting({ configMap: { name: "settings" } });
     const world = worldOf(pod);
-    const recipe = start(pod, world)();
-    const first = filesAt(recipe, "/v");
+    const launchConfig = start(pod, world)();
+    const first = filesAt(launchConfig, "/v");
     world.objects.set("ConfigMap/settings", { ...SETTINGS, metadata: { labels: { a: "b" } } });
-    expect(filesAt(recipe, "/v")).toBe(first);
+    expect(filesAt(launchConfig, "/v")).toBe(first);
     world.objects.set("ConfigMap/settings", { metadata: {}, data: { color: "blue" } });
-    expect(filesAt(recipe, "/v")).toEqual([{ path: "color", content: "blue", mode: 0o644 }]);
+    expect(filesAt(launchConfig, "/v")).toEqual([{ path: "color", content: "blue", mode: 0o644 }]);
   });
 
   it("empties an optional Secret volume when the Secret is deleted, but not a required one", () => {
@@ -161,7 +161,10 @@ describe("volume updates", () => {
     const world = worldOf(pod);
     const [looked, idle] = [start(pod, world)(), start(pod, world)];
     const all = (): string[][] =>
-      [looked, idle()].flatMap((recipe) => [paths(filesAt(recipe, "/v")), paths(filesAt(recipe, "/w"))]);
+      [looked, idle()].flatMap((launchConfig) => [
+        paths(filesAt(launchConfig, "/v")),
+        paths(filesAt(launchConfig, "/w")),
+      ]);
     expect(all()).toEqual([["password"], ["password"], ["password"], ["password"]]);
     world.objects.delete("Secret/keys");
     expect(all()).toEqual([[], ["password"], [], ["password"]]);
@@ -177,9 +180,9 @@ describe("volume updates", () => {
     ];
     const pod = podWith({ volumeMounts: mounts }, { volumes: [{ name: "v", ...volume }] });
     const world = worldOf(pod);
-    const recipe = start(pod, world);
+    const launchConfig = start(pod, world);
     world.now = { ...pod, metadata: { ...pod.metadata, labels: { app: "other" } } };
-    expect(["/v", "/app"].map((path) => filesAt(recipe(), path)[0].content)).toEqual(["other", "web"]);
+    expect(["/v", "/app"].map((path) => filesAt(launchConfig(), path)[0].content)).toEqual(["other", "web"]);
   });
 });
 

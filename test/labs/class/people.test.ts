@@ -78,10 +78,10 @@ describe("what the board knows", () => {
 
 describe("commands of a class", () => {
   it("run two at a time, in the order in which they were asked for", async () => {
-    const inTurn = createLimiter(2);
+    const schedule = createLimiter(2);
     const [begun, ends]: [number[], (() => void)[]] = [[], []];
     const work = [0, 1, 2, 3].map((i) =>
-      inTurn(
+      schedule(
         () =>
           new Promise<void>((resolve, reject) => {
             begun.push(i);

@@ -2,11 +2,11 @@ import { parse } from "csv-parse/sync";
 import { describe, expect, it } from "vitest";
 import type { LabRecord } from "../../../labs/class/notes.js";
 import { resultsCsv } from "../../../labs/class/results.js";
-import { wordsFor } from "../../../ui/class/texts.js";
+import { textsFor } from "../../../ui/class/texts.js";
 
 const record: LabRecord = { lab: { name: "pods", steps: 3, isExam: false }, step: 1, hasCome: true, help: [] };
 const cellOf = (name: string): string =>
-  parse(resultsCsv([{ name, records: [record] }], wordsFor("en")), { bom: true })[1][0];
+  parse(resultsCsv([{ name, records: [record] }], textsFor("en")), { bom: true })[1][0];
 
 describe("the results of a class as CSV", () => {
   it("has a row for each learner and lab, with exam scores", () => {
@@ -22,7 +22,7 @@ describe("the results of a class as CSV", () => {
       },
       { name: "Ben", records: [{ ...record, step: 0, hasCome: false }, exam] },
     ];
-    expect(resultsCsv(learners, wordsFor("en")).split("\r\n")).toEqual([
+    expect(resultsCsv(learners, textsFor("en")).split("\r\n")).toEqual([
       '\ufeff"Name","Lab","Status","Steps done","Steps","Hints","Solutions","Points","Out of","Passed"',
       '"Ana","pods","finished",3,3,2,1,,,',
       '"Ana","exam","finished",,8,0,0,0,15,"no"',
@@ -32,7 +32,7 @@ describe("the results of a class as CSV", () => {
     ]);
   });
   it("has Korean headings in a Korean class", () => {
-    expect(resultsCsv([], wordsFor("ko"))).toMatch(/^\ufeff"이름","실습",/);
+    expect(resultsCsv([], textsFor("ko"))).toMatch(/^\ufeff"이름","실습",/);
   });
   it.each([
     ...["=A1", "+a", "-a", "@SUM(A1)", "\ta", "\ra", "  =A1", "\u3000=A1", "\u200b=A1", "＝A1", "＋a", "－a", "＠a"],

@@ -344,12 +344,12 @@ describe("a class", () => {
     expect(() => ana.take()).toThrow("try again soon");
   });
   it("starts two commands for each processor, and the next when one of them has ended", async () => {
-    const { inTurn } = createCommandSlots()();
+    const { schedule } = createCommandSlots()();
     const atOnce = 2 * availableParallelism();
     const ends: (() => void)[] = [];
     const start = async (): Promise<SandboxedProcess> =>
       ({ exited: new Promise<number>((end) => ends.push(() => end(0))) }) as SandboxedProcess;
-    const started = Array.from({ length: atOnce + 1 }, () => inTurn(start));
+    const started = Array.from({ length: atOnce + 1 }, () => schedule(start));
     await Promise.all(started.slice(0, atOnce));
     expect(ends).toHaveLength(atOnce);
     ends[0]?.();
@@ -357,17 +357,17 @@ describe("a class", () => {
     expect(ends).toHaveLength(atOnce + 1);
   });
   it("lowers the priority of commands only while they crowd, and never so far that they starve", async () => {
-    const { inTurn } = createCommandSlots()();
+    const { schedule } = createCommandSlots()();
     const levels: number[] = [];
     const start = async (nice: number): Promise<SandboxedProcess> => {
       levels.push(nice);
       return { exited: Promise.resolve(0) } as SandboxedProcess;
     };
-    await Promise.all(Array.from({ length: 200 }, () => inTurn(start)));
+    await Promise.all(Array.from({ length: 200 }, () => schedule(start)));
     expect(levels.slice(0, 2)).toEqual([0, 3]);
     expect(Math.max(...levels)).toBe(10);
     await new Promise(setImmediate);
-    await inTurn(start);
+    await schedule(start);
     expect(levels.at(-1)).toBe(0);
   });
 });

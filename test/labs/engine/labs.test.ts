@@ -13,7 +13,7 @@ import { playAll, playLab } from "../../../labs/engine/play.js";
 import { firstStep } from "../../../labs/engine/progress.js";
 import { shellFor } from "../../../labs/engine/shell.js";
 import { type LabSession, whyOf } from "../../../labs/engine/steps.js";
-import { wordsOf } from "../../../labs/engine/texts.js";
+import { parseLabTexts } from "../../../labs/engine/texts.js";
 import { buildOnce, mockube } from "../../cli/mockube.js";
 import { ROOT } from "../../repository/files.js";
 
@@ -47,9 +47,9 @@ describe("the labs of mockube", () => {
     for (const { solution } of steps) expect(solution).not.toMatch(/\bsed\b.*(\\n|\$a|-i )/);
   });
   it.each(names)("%s has its words in all languages", async (name) => {
-    const { words } = await readLab(path.join(LABS, name));
-    expect([...words.keys()]).toEqual(LANGUAGES);
-    const [english, korean] = LANGUAGES.map((language) => words.get(language)?.steps.map((step) => step.hints.length));
+    const { texts } = await readLab(path.join(LABS, name));
+    expect([...texts.keys()]).toEqual(LANGUAGES);
+    const [english, korean] = LANGUAGES.map((language) => texts.get(language)?.steps.map((step) => step.hints.length));
     expect(korean).toEqual(english);
   });
 });
@@ -115,13 +115,13 @@ describe("the shell of a lab", () => {
     const home = path.join(folder, `home-${name}`);
     mkdirSync(home);
     writeFileSync(path.join(home, ".bashrc"), "export KUBECONFIG=/other PATH=/usr/bin:/bin\n");
-    const { words, env } = await shellFor(
+    const { texts, env } = await shellFor(
       name,
       { PATH: process.env.PATH, HOME: home, KUBECONFIG: "/it's/mine" },
       "/my bin",
       path.join(home, "shell"),
     );
-    const { stdout } = spawnSync(words[0], [...words.slice(1), "-i"], {
+    const { stdout } = spawnSync(texts[0], [...texts.slice(1), "-i"], {
       env,
       encoding: "utf8",
       input: 'echo "$KUBECONFIG" "$PATH"\n',
@@ -298,16 +298,16 @@ describe("labs of others", () => {
       ),
     );
     for (const language of LANGUAGES) {
-      const words = path.join(own, `${language}.md`);
+      const texts = path.join(own, `${language}.md`);
       writeFileSync(
-        words,
-        readFileSync(words, "utf8")
+        texts,
+        readFileSync(texts, "utf8")
           .split(/\n(?=## )/)
           .slice(0, 2)
           .join("\n"),
       );
     }
-    const wrong = await playLab(await readLab(own), { patienceMs: 2000 });
+    const wrong = await playLab(await readLab(own), { timeoutMs: 2000 });
     expect(wrong).toEqual(['bad, step 1: the check "running" fails after the solution']);
   });
   it("fail where a check accepts what is wrong, or refuses what is right", async () => {
@@ -329,9 +329,9 @@ describe("labs of others", () => {
       });
     writeFileSync(path.join(own, "en.md"), "# A\n## One\n### Why\nBecause.\n### Missing: count\nm\n");
     writeFileSync(path.join(own, "lab.yaml"), lab("int(object.data.count) > 1"));
-    expect(await playLab(await readLab(own), { patienceMs: 2000 })).toEqual([]);
+    expect(await playLab(await readLab(own), { timeoutMs: 2000 })).toEqual([]);
     writeFileSync(path.join(own, "lab.yaml"), lab("int(object.data.count) < 3"));
-    expect(await playLab(await readLab(own), { patienceMs: 2000 })).toEqual([
+    expect(await playLab(await readLab(own), { timeoutMs: 2000 })).toEqual([
       `tried, step 1: its checks accept a wrong answer: ${create(1)}`,
       `tried, step 1: its checks reject a correct answer (count): ${create(3)}`,
     ]);
@@ -343,14 +343,14 @@ describe("labs of others", () => {
     expect(holds(expression, object)).toBe(wanted);
   });
   it("have words in Markdown, whose code may hold what looks like a heading", () => {
-    const words = wordsOf(
+    const texts = parseLabTexts(
       "# A\nintro\n## One\ntext\n```sh\n# comment\n```\n### More\nof it\n### Hint\nh\n### Missing: x\nm\n",
     );
-    expect(words).toMatchObject({
+    expect(texts).toMatchObject({
       title: "A",
       intro: "intro",
       steps: [{ title: "One", text: "text\n```sh\n# comment\n```\n\n### More\n\nof it", hints: ["h"] }],
     });
-    expect(words.steps[0].missing.get("x")).toBe("m");
+    expect(texts.steps[0].missing.get("x")).toBe("m");
   });
 });

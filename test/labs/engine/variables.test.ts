@@ -32,7 +32,7 @@ afterAll(async () => {
 
 function sessionFor(steps: readonly (readonly LabCheck[])[], exam?: Lab["exam"]): LabSession {
   const lab: Lab = {
-    ...{ name: "test", folder, level: "beginner", minutes: 1, words: new Map(), exam },
+    ...{ name: "test", folder, level: "beginner", minutes: 1, texts: new Map(), exam },
     steps: steps.map((checks) => ({ checks, solution: "" })),
   };
   return { api, lab, desk: { folder, env: {} }, progress: firstStep(lab, folder, "en") };
@@ -148,11 +148,11 @@ it("permissions are those that were added to the default policy, also through a 
 });
 
 it("a role that expands to millions of actions counts as allowing everything", () => {
-  const words = Array.from({ length: 1000 }, (_, i) => `word${i}`);
+  const texts = Array.from({ length: 1000 }, (_, i) => `word${i}`);
   const role = {
     kind: "ClusterRole",
     metadata: { name: "big" },
-    rules: [{ verbs: words, apiGroups: words, resources: words }],
+    rules: [{ verbs: texts, apiGroups: texts, resources: texts }],
   };
   const binding = {
     metadata: { name: "big" },

@@ -23,8 +23,8 @@ beforeEach(async () => {
     db = driver().open(name);
     return db;
   };
-  const { spend } = FileReserve.prototype;
-  vi.spyOn(FileReserve.prototype, "spend").mockImplementation(function (this: FileReserve) {
+  const { release: spend } = FileReserve.prototype;
+  vi.spyOn(FileReserve.prototype, "release").mockImplementation(function (this: FileReserve) {
     const isSpent = spend.call(this);
     if (isSpent) leave(64);
     return isSpent;

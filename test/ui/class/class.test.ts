@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { KitView } from "../../../ui/class/kit.js";
 import type { LearnerRow } from "../../../ui/class/state.js";
 import { isStuck } from "../../../ui/class/stuck.js";
-import { wordsFor } from "../../../ui/class/texts.js";
+import { textsFor } from "../../../ui/class/texts.js";
 import { boardToken, hasKit, learnerToken, opensBoard, visitToken } from "../../../ui/class/tokens.js";
 import { BoardPage } from "../../../ui/class/view.js";
 import { openBrowser } from "../browser.js";
@@ -47,9 +47,9 @@ describe("the board", () => {
   const boardIn = (language: string): HTMLElement =>
     show(
       h(BoardPage, {
-        words: wordsFor(language),
+        texts: textsFor(language),
         board,
-        trouble: undefined,
+        problem: undefined,
         actions: { reset: ({ id }: LearnerRow) => reset.push(id), start() {}, retry() {}, download() {} },
       }),
     );

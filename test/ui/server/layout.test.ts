@@ -33,10 +33,10 @@ steps:
 
 /** A lesson whose title, heading, text and messages are all too long for their places. */
 const lessonOf = (word: string, missing: string): string => {
-  const words = (count: number): string => `${word} `.repeat(count);
+  const texts = (count: number): string => `${word} `.repeat(count);
   const blocks = "```sh\nkubectl get nodes\n```\n\n```sh\necho in-$(hostname)\n```";
-  const step = `## ${words(12)}\n${blocks}\n\n${words(600)}\n### Hint\n${word}!\n### Missing: made\n${missing}\n\n${words(200)}\n`;
-  return `# ${words(30)}\n${words(100)}\n${step}${step}`;
+  const step = `## ${texts(12)}\n${blocks}\n\n${texts(600)}\n### Hint\n${word}!\n### Missing: made\n${missing}\n\n${texts(200)}\n`;
+  return `# ${texts(30)}\n${texts(100)}\n${step}${step}`;
 };
 
 /** Creates a temporary folder with that lab in `lab`. */

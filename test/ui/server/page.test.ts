@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { createPageApi } from "../../../ui/api.js";
-import type { FilmChange, FilmStart } from "../../../ui/history/history.js";
+import type { HistoryChange, HistoryStart } from "../../../ui/history/history.js";
 import { isAllowedHost } from "../../../ui/server/hosts.js";
 import { type ClusterPage, openPage } from "../../../ui/server/index.js";
 import { Api } from "../../support/http.js";
@@ -39,7 +39,7 @@ async function codeOf(path: string, { url, ca, token }: Pick<Cluster, "url" | "c
 describe("the page's server", () => {
   it("tells what is there, and then what changes", async () => {
     const lines = createPageApi(token, base).lines("/film")[Symbol.asyncIterator]();
-    const start = JSON.parse((await lines.next()).value) as FilmStart;
+    const start = JSON.parse((await lines.next()).value) as HistoryStart;
     expect(start.scene.find(([key]) => key === "Node//node-0")?.[1]).toMatchObject({ kind: "Node", ready: true });
     await cluster.apply({
       apiVersion: "v1",
@@ -50,9 +50,9 @@ describe("the page's server", () => {
         volumes: [{ name: "data", persistentVolumeClaim: { claimName: "own" } }],
       },
     });
-    const seen: FilmChange[] = [];
+    const seen: HistoryChange[] = [];
     while (!seen.some(({ key }) => key === "Pod/default/web"))
-      seen.push(...(JSON.parse((await lines.next()).value) as FilmChange[]));
+      seen.push(...(JSON.parse((await lines.next()).value) as HistoryChange[]));
     expect(seen.find(({ key }) => key === "Pod/default/web")?.now).toEqual({
       kind: "Pod",
       namespace: "default",

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { WATCHED_RESOURCES } from "../../../ui/server/summary.js";
 import type { Fixture } from "../../support/fixture.js";
 
-const glimpse = (resource: string, spec: object, more: object = {}) =>
-  WATCHED_RESOURCES.find((one) => one.resource.resource === resource)?.glimpse({
+const summarize = (resource: string, spec: object, more: object = {}) =>
+  WATCHED_RESOURCES.find((one) => one.resource.resource === resource)?.summarize({
     metadata: { name: "one", namespace: "default" },
     spec,
     ...more,
@@ -22,7 +22,7 @@ describe("what the page knows of objects", () => {
       { http: { paths: [{ path: "/files", backend: { resource: { kind: "Bucket", name: "files" } } }] } },
       { host: "empty.example" },
     ];
-    expect(glimpse("ingresses", { rules, defaultBackend: to("web", { number: 8080 }) })).toMatchObject({
+    expect(summarize("ingresses", { rules, defaultBackend: to("web", { number: 8080 }) })).toMatchObject({
       kind: "Ingress",
       routes: [
         { from: "shop.example/cart", service: "cart", port: 80 },
@@ -37,7 +37,7 @@ describe("what the page knows of objects", () => {
     const from = [{ ipBlock: { cidr: "10.0.0.0/8" } }];
     const ports = [{ port: 5432 }, { protocol: "UDP", port: 8000, endPort: 8100 }];
     expect(
-      glimpse("networkpolicies", { podSelector, policyTypes: ["Ingress"], ingress: [{ from, ports }, { from: [] }] }),
+      summarize("networkpolicies", { podSelector, policyTypes: ["Ingress"], ingress: [{ from, ports }, { from: [] }] }),
     ).toMatchObject({
       pods: podSelector,
       ingress: [
@@ -45,30 +45,30 @@ describe("what the page knows of objects", () => {
         { from: undefined, ports: [] },
       ],
     });
-    expect(glimpse("networkpolicies", { podSelector: {}, policyTypes: ["Egress"] })).not.toHaveProperty("ingress");
+    expect(summarize("networkpolicies", { podSelector: {}, policyTypes: ["Egress"] })).not.toHaveProperty("ingress");
   });
   it("is which pods a Service selects, and which labels a workload gives to its pods, because the order of the map follows from both", () => {
     const labels = { app: "db" };
-    expect(glimpse("services", { selector: labels })).toMatchObject({ selector: labels });
-    expect(glimpse("services", {})).not.toHaveProperty("selector");
-    expect(glimpse("deployments", { template: { metadata: { labels } } })).toMatchObject({ labels });
-    expect(glimpse("cronjobs", { jobTemplate: { spec: { template: { metadata: { labels } } } } })).toMatchObject({
+    expect(summarize("services", { selector: labels })).toMatchObject({ selector: labels });
+    expect(summarize("services", {})).not.toHaveProperty("selector");
+    expect(summarize("deployments", { template: { metadata: { labels } } })).toMatchObject({ labels });
+    expect(summarize("cronjobs", { jobTemplate: { spec: { template: { metadata: { labels } } } } })).toMatchObject({
       labels,
     });
   });
   it("is that a node was stopped, and which containers a pod has", () => {
     const metadata = { name: "one", annotations: { "simulate.mockube.dev/stopped": "true" } };
-    expect(glimpse("nodes", {}, { metadata })).toMatchObject({ stopped: true });
-    expect(glimpse("nodes", {})).not.toHaveProperty("stopped");
-    expect(glimpse("pods", { containers: [{ name: "web" }], initContainers: [{ name: "first" }] })).toMatchObject({
+    expect(summarize("nodes", {}, { metadata })).toMatchObject({ stopped: true });
+    expect(summarize("nodes", {})).not.toHaveProperty("stopped");
+    expect(summarize("pods", { containers: [{ name: "web" }], initContainers: [{ name: "first" }] })).toMatchObject({
       containers: ["web", "first"],
     });
-    expect(glimpse("pods", { containers: [{ name: "web" }] })).not.toHaveProperty("containers");
+    expect(summarize("pods", { containers: [{ name: "web" }] })).not.toHaveProperty("containers");
   });
   it("is which StorageClass waits for a pod", () => {
-    expect(glimpse("storageclasses", {}, { volumeBindingMode: "WaitForFirstConsumer" })).toMatchObject({
+    expect(summarize("storageclasses", {}, { volumeBindingMode: "WaitForFirstConsumer" })).toMatchObject({
       waitsForPod: true,
     });
-    expect(glimpse("storageclasses", {}, { volumeBindingMode: "Immediate" })).not.toHaveProperty("waitsForPod");
+    expect(summarize("storageclasses", {}, { volumeBindingMode: "Immediate" })).not.toHaveProperty("waitsForPod");
   });
 });

@@ -1,7 +1,7 @@
 /** Places Services and Ingresses to the left of the pods of a map. Pure. */
 
-import { type Answering, selectorOf } from "../services.js";
-import type { ScenePicture } from "../view-model.js";
+import { type ServiceModel, selectorOf } from "../services.js";
+import type { ViewModel } from "../view-model.js";
 
 export type MapColumn = "ingresses" | "services" | "pods" | "claims" | "volumes";
 
@@ -22,7 +22,7 @@ export const GAP = 0.3;
 const MAX_CARDS = 60;
 
 /** False for a Service whose endpoints are all outside the cluster, which the map omits. */
-export const targetsPods = ({ answers }: Answering): boolean =>
+export const targetsPods = ({ answers }: ServiceModel): boolean =>
   answers.length === 0 || answers.some(({ key }) => key !== "");
 
 /** Puts cards as close as possible to where they want to be, without changing their order. */
@@ -63,7 +63,7 @@ interface PodPlaces {
 }
 
 export function placeServicesAndIngresses(
-  { services, ingresses, selected }: ScenePicture,
+  { services, ingresses, selected }: ViewModel,
   { middleOf, middlesBehind }: PodPlaces,
 ) {
   const inside = services.filter(targetsPods).slice(0, MAX_CARDS);

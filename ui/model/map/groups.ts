@@ -1,15 +1,15 @@
 /** Places the pods of a map, one below the other, in boxes for their workloads. Lengths are in rem. Pure. */
-import type { Scene } from "../../history/history.js";
+import type { ClusterSnapshot } from "../../history/history.js";
 import { keyOf } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
-import { type FaultPicture, faultOf, kubeletMessage } from "../faults.js";
+import { type FaultModel, faultOf, kubeletMessage } from "../faults.js";
 import { addTo } from "../lists.js";
 import { notesOf, type PodNotes } from "../notes.js";
 import { areCounted, MAX_SYMBOLS, ordinalOf } from "../pods.js";
-import type { PolicyPicture } from "../policies.js";
+import type { PolicyModel } from "../policies.js";
 import { compareLabels, type LabelMatch, shortDnsName } from "../services.js";
-import type { ScenePicture } from "../view-model.js";
-import type { PodSlot, WorkloadPicture } from "../workloads.js";
+import type { ViewModel } from "../view-model.js";
+import type { PodSlot, WorkloadModel } from "../workloads.js";
 import { GAP as CARD_GAP, LINE } from "./cards.js";
 
 /** The height of a pod's row. */
@@ -56,12 +56,12 @@ export interface MapSection {
 }
 
 export interface MapGroup {
-  readonly group: WorkloadPicture;
-  readonly policies: readonly PolicyPicture[];
+  readonly group: WorkloadModel;
+  readonly policies: readonly PolicyModel[];
   /** What the workload waits for. */
   readonly reason: ShownReason | undefined;
   /** The failing pod that blocks it. */
-  readonly fault: FaultPicture | undefined;
+  readonly fault: FaultModel | undefined;
   /** The lines of text for the fault or the reason. */
   readonly causeLines: number;
   readonly top: number;
@@ -74,16 +74,16 @@ export interface MapGroup {
 }
 
 export interface GroupLayoutInput {
-  readonly picture: ScenePicture;
+  readonly model: ViewModel;
   /** The totals of all maps, which decide when workloads are folded. */
   readonly size: { readonly pods: number; readonly groups: number };
   readonly waits: ReadonlyMap<string, ShownReason>;
   /** The keys of workloads that the user has folded or unfolded. */
-  readonly turned: ReadonlySet<string>;
+  readonly toggled: ReadonlySet<string>;
 }
 
 /** Slots for pods that a StatefulSet no longer has, but whose claims it keeps. */
-function keptSlots({ namespace, name, kept }: WorkloadPicture): PodSlot[] {
+function keptSlots({ namespace, name, kept }: WorkloadModel): PodSlot[] {
   const slots = new Map<string, PodSlot>();
   for (const claim of kept) {
     const pod = `${name}-${ordinalOf(claim.name)}`;
@@ -94,13 +94,13 @@ function keptSlots({ namespace, name, kept }: WorkloadPicture): PodSlot[] {
 }
 
 const reasonOf = (
-  { key, name, slots }: WorkloadPicture,
+  { key, name, slots }: WorkloadModel,
   waits: ReadonlyMap<string, ShownReason>,
 ): ShownReason | undefined => (name === "" ? slots.flatMap((slot) => waits.get(slot.key) ?? [])[0] : waits.get(key));
 
 /** The revision of a ReplicaSet, or 0 for other owners. */
-function revisionOf(scene: Scene, key: string): number {
-  const owner = scene.get(key);
+function revisionOf(snapshot: ClusterSnapshot, key: string): number {
+  const owner = snapshot.get(key);
   return owner?.kind === "ReplicaSet" ? (owner.revision ?? 0) : 0;
 }
 
@@ -109,21 +109,21 @@ const linesOf = ({ look }: PodSlot, { dnsNames, lacksDnsName, labels }: PodNotes
   Number(look !== "ready") + dnsNames.length + Number(lacksDnsName) + labels.length;
 
 /** Of the pods that are folded together, the one that is closest to the selector. */
-function closestLabels({ selected }: ScenePicture, slots: readonly PodSlot[]): readonly LabelMatch[] {
+function closestLabels({ selected }: ViewModel, slots: readonly PodSlot[]): readonly LabelMatch[] {
   if (!selected) return [];
   const all = slots.map(({ pod }) => (pod ? compareLabels(selected, pod) : [])).filter(({ length }) => length > 0);
   return all.find((labels) => labels.every(({ isMatch }) => isMatch)) ?? all[0] ?? [];
 }
 
 /** The sections of a workload from `from` on, the oldest revision first. */
-function sectionsOf(picture: ScenePicture, group: WorkloadPicture, from: number, form: PodsForm): MapSection[] {
-  const { scene } = picture;
+function sectionsOf(model: ViewModel, group: WorkloadModel, from: number, form: PodsForm): MapSection[] {
+  const { snapshot } = model;
   const owners = new Map<string, PodSlot[]>();
   for (const slot of group.slots) addTo(owners, slot.pod?.owner ?? group.key, slot);
   const kept = new Set(keptSlots(group));
   if (kept.size > 0) owners.set(group.key, [...(owners.get(group.key) ?? []), ...kept]);
   let free = from;
-  const sorted = [...owners].sort(([a], [b]) => revisionOf(scene, a) - revisionOf(scene, b));
+  const sorted = [...owners].sort(([a], [b]) => revisionOf(snapshot, a) - revisionOf(snapshot, b));
   return sorted.map(([key, slots]): MapSection => {
     // among folded pods, a single ReplicaSet says nothing that its Deployment does not
     const hasLabel = key !== group.key && group.name !== "" && (form === "names" || owners.size > 1);
@@ -131,14 +131,14 @@ function sectionsOf(picture: ScenePicture, group: WorkloadPicture, from: number,
     const top = free + (hasLabel ? LABEL : 0);
     let next = top;
     const places = slots.map((slot): MapSlot => {
-      const notes = form === "names" ? notesOf(picture, slot) : undefined;
+      const notes = form === "names" ? notesOf(model, slot) : undefined;
       const height = ROW + (notes ? linesOf(slot, notes) * LINE : 0);
       const place = { slot, top: next, height: height - CARD_GAP, isKept: kept.has(slot), notes };
       // a pod with several claims has a row for each of them
       if (notes) next += Math.max(height, ROW * slot.claims.length);
       return place;
     });
-    const labels = form === "names" ? [] : closestLabels(picture, slots);
+    const labels = form === "names" ? [] : closestLabels(model, slots);
     const rows = form === "signs" ? Math.ceil(slots.length / DOTS_IN_LINE) : Math.ceil(looksIn(slots) / 2);
     const height = form === "names" ? next - top : DOT * rows + labels.length * LINE;
     free = top + height + (form === "names" ? 0 : END);
@@ -148,15 +148,15 @@ function sectionsOf(picture: ScenePicture, group: WorkloadPicture, from: number,
 
 const looksIn = (slots: readonly PodSlot[]): number => new Set(slots.map(({ look }) => look)).size;
 
-export const podsIn = (groups: readonly WorkloadPicture[]): number =>
+export const podsIn = (groups: readonly WorkloadModel[]): number =>
   groups.reduce((sum, { slots }) => sum + slots.length, 0);
-export const isLarge = (groups: readonly WorkloadPicture[]): boolean => podsIn(groups) > LARGE_MAP;
+export const isLarge = (groups: readonly WorkloadModel[]): boolean => podsIn(groups) > LARGE_MAP;
 
 /** The length of the longest name, status or label of a pod, which the column must have room for. */
 export function longestText(groups: readonly MapGroup[]): number {
   let longest = 0;
   for (const { slots, labels } of groups.flatMap(({ sections }) => sections)) {
-    const texts = slots.flatMap(({ slot, notes }) =>
+    const strings = slots.flatMap(({ slot, notes }) =>
       notes
         ? [
             slot.name,
@@ -166,19 +166,19 @@ export function longestText(groups: readonly MapGroup[]): number {
           ]
         : [],
     );
-    for (const { length } of [...texts, ...labels.map(({ text }) => text)]) longest = Math.max(longest, length);
+    for (const { length } of [...strings, ...labels.map(({ text }) => text)]) longest = Math.max(longest, length);
   }
   return longest;
 }
 
-function causeLinesOf(fault: FaultPicture | undefined, reason: ShownReason | undefined): number {
+function causeLinesOf(fault: FaultModel | undefined, reason: ShownReason | undefined): number {
   if (fault?.name) return 1;
   const text = fault ? kubeletMessage(fault, reason?.short) : (reason?.short ?? "");
   return Math.min(CAUSE.lines, Math.ceil(text.length / CAUSE.characters));
 }
 
-export function placeGroups({ picture, size, waits, turned }: GroupLayoutInput): readonly MapGroup[] {
-  const { groups, policies } = picture;
+export function placeGroups({ model, size, waits, toggled }: GroupLayoutInput): readonly MapGroup[] {
+  const { groups, policies } = model;
   const foldThreshold = FOLDS_FROM[size.groups > LARGE_MAP ? "crowded" : size.pods > LARGE_MAP ? "large" : "small"];
   let top = 0;
   return groups.map((group): MapGroup => {
@@ -187,10 +187,10 @@ export function placeGroups({ picture, size, waits, turned }: GroupLayoutInput):
     const fault = faultOf(group);
     const causeLines = causeLinesOf(fault, reason);
     const isHuge = group.slots.length > MAX_SYMBOLS.together;
-    const folds = isHuge || group.slots.length > foldThreshold !== turned.has(group.key);
+    const folds = isHuge || group.slots.length > foldThreshold !== toggled.has(group.key);
     const folded = areCounted(group.slots.length, size.pods) ? "counts" : "signs";
     const from = top + TITLE + (own.length > 0 ? LABEL : 0) + (causeLines > 0 ? causeLines * LINE + CAUSE.padding : 0);
-    const sections = sectionsOf(picture, group, from, folds ? folded : "names");
+    const sections = sectionsOf(model, group, from, folds ? folded : "names");
     const last = sections.at(-1);
     const height = (last ? last.top + last.height : from) + END - top;
     const placed = {

@@ -1,6 +1,6 @@
 /** The lines of a map, from column to column. Pure. */
 import { keyOf } from "../../history/summary.js";
-import type { ScenePicture } from "../view-model.js";
+import type { ViewModel } from "../view-model.js";
 import { GAP, type MapCard } from "./cards.js";
 import { type MapGroup, ROW } from "./groups.js";
 
@@ -49,7 +49,7 @@ export function endsOfCards(cards: readonly MapCard[], column: number): MapEnds 
 }
 
 export function linesBetween(
-  { ingresses, services, volumes }: ScenePicture,
+  { ingresses, services, volumes }: ViewModel,
   groups: readonly MapGroup[],
   ends: MapEnds,
 ): readonly MapLine[] {

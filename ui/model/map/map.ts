@@ -2,7 +2,7 @@
 import { parseSummaryKey } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
 import { addTo } from "../lists.js";
-import type { ScenePicture } from "../view-model.js";
+import type { ViewModel } from "../view-model.js";
 import { type MapCard, type MapColumn, placeServicesAndIngresses, targetsPods } from "./cards.js";
 import { type GroupLayoutInput, isLarge, longestText, type MapGroup, placeGroups, podsIn } from "./groups.js";
 import { endsOfCards, endsOfPods, linesBetween, type MapStroke, reachLines, strokesOf } from "./lines.js";
@@ -15,7 +15,7 @@ export interface MapSheet {
   /** The key of its first object. */
   readonly key: string;
   /** The part of the view model that it shows. */
-  readonly picture: ScenePicture;
+  readonly model: ViewModel;
   /** The columns that have content. */
   readonly columns: readonly MapColumn[];
   readonly height: number;
@@ -49,16 +49,16 @@ const UNUSED_STORAGE_GAP = 1;
 const COLUMNS: readonly MapColumn[] = ["ingresses", "services", "pods", "claims", "volumes"];
 
 /** The part of the view model that is about one namespace. */
-function inNamespace(picture: ScenePicture, namespace: string): ScenePicture {
+function inNamespace(model: ViewModel, namespace: string): ViewModel {
   const begin = `${namespace}/`;
   const isOwn = ({ key }: { readonly key: string }): boolean => key.startsWith(begin, key.indexOf("/") + 1);
-  const { claims, loose } = picture.volumes;
+  const { claims, loose } = model.volumes;
   return {
-    ...picture,
-    ingresses: picture.ingresses.filter(isOwn),
-    services: picture.services.filter((service) => isOwn(service) && targetsPods(service)),
-    groups: picture.groups.filter(isOwn),
-    policies: picture.policies.filter(isOwn),
+    ...model,
+    ingresses: model.ingresses.filter(isOwn),
+    services: model.services.filter((service) => isOwn(service) && targetsPods(service)),
+    groups: model.groups.filter(isOwn),
+    policies: model.policies.filter(isOwn),
     volumes: {
       claims: claims.filter(isOwn),
       loose: loose.filter(({ volume }) => parseSummaryKey(volume.claim ?? "").namespace === namespace),
@@ -67,21 +67,21 @@ function inNamespace(picture: ScenePicture, namespace: string): ScenePicture {
 }
 
 export interface MapLayoutInput {
-  readonly picture: ScenePicture;
+  readonly model: ViewModel;
   readonly waits: ReadonlyMap<string, ShownReason>;
-  readonly turned: ReadonlySet<string>;
+  readonly toggled: ReadonlySet<string>;
   /** How many pages of workloads to draw; one by default. */
   readonly pages?: number;
 }
 
 function layOut(input: GroupLayoutInput, behind: MapOrder["behind"]): MapSheet {
-  const { picture } = input;
+  const { model } = input;
   const groups = placeGroups(input);
   const bottom = groups.reduce((max, { top, height }) => Math.max(max, top + height), 0);
-  const storage = placeStorage(picture, groups, bottom === 0 ? 0 : bottom + UNUSED_STORAGE_GAP);
+  const storage = placeStorage(model, groups, bottom === 0 ? 0 : bottom + UNUSED_STORAGE_GAP);
   const sizes = {
-    ingresses: picture.ingresses.length,
-    services: picture.services.length,
+    ingresses: model.ingresses.length,
+    services: model.services.length,
     pods: groups.length,
     claims: storage.claims.length,
     volumes: storage.volumes.length,
@@ -93,7 +93,7 @@ function layOut(input: GroupLayoutInput, behind: MapOrder["behind"]): MapSheet {
   const middleOf = (key: string): number | undefined => pods.get(key)?.middle;
   const middlesBehind = (service: string): readonly number[] =>
     (behind.get(service) ?? []).flatMap((group) => boxes.get(group) ?? []);
-  const cards = { ...placeServicesAndIngresses(picture, { middleOf, middlesBehind }), ...storage };
+  const cards = { ...placeServicesAndIngresses(model, { middleOf, middlesBehind }), ...storage };
   const all = Object.values(cards).flat();
   const height = all.reduce((max, card) => Math.max(max, card.top + card.height), bottom);
   const ends = new Map([
@@ -103,33 +103,33 @@ function layOut(input: GroupLayoutInput, behind: MapOrder["behind"]): MapSheet {
     ...endsOfCards(cards.claims, at("claims")),
     ...endsOfCards(cards.volumes, at("volumes")),
   ]);
-  const tracks = strokesOf([...linesBetween(picture, groups, ends), ...reachLines(groups, at("pods"))], columns.length);
-  return { key: groups[0]?.group.key ?? all[0]?.key ?? "", picture, columns, height, groups, cards, tracks };
+  const tracks = strokesOf([...linesBetween(model, groups, ends), ...reachLines(groups, at("pods"))], columns.length);
+  return { key: groups[0]?.group.key ?? all[0]?.key ?? "", model, columns, height, groups, cards, tracks };
 }
 
 /** Leaves out the workloads beyond a limit, with the Services and claims that only they use. */
-function limited(picture: ScenePicture, max: number, behind: MapOrder["behind"]): ScenePicture {
-  if (picture.groups.length <= max) return picture;
-  const groups = new Set(picture.groups.slice(0, max));
+function limited(model: ViewModel, max: number, behind: MapOrder["behind"]): ViewModel {
+  if (model.groups.length <= max) return model;
+  const groups = new Set(model.groups.slice(0, max));
   const pods = new Set([...groups].flatMap(({ slots }) => slots.map(({ key }) => key)));
   return {
-    ...picture,
+    ...model,
     groups: [...groups],
-    services: picture.services.filter(({ key }) => behind.get(key)?.some((group) => groups.has(group))),
-    volumes: { claims: picture.volumes.claims.filter((claim) => claim.pods.some((pod) => pods.has(pod))), loose: [] },
+    services: model.services.filter(({ key }) => behind.get(key)?.some((group) => groups.has(group))),
+    volumes: { claims: model.volumes.claims.filter((claim) => claim.pods.some((pod) => pods.has(pod))), loose: [] },
   };
 }
 
 function mapOf(namespace: string, input: MapLayoutInput, max: number, isDense: boolean): NamespaceMap {
-  const own = inNamespace(input.picture, namespace);
+  const own = inNamespace(input.model, namespace);
   const { groups, behind } = orderOf(own);
   const whole = { ...own, groups };
-  const size = { pods: podsIn(input.picture.groups), groups: input.picture.groups.length };
+  const size = { pods: podsIn(input.model.groups), groups: input.model.groups.length };
   const bands = new Map<string, MapSheet[]>();
   let remaining = max;
   for (const part of isDense ? partsOf(whole, behind) : [whole]) {
     if (remaining > 0) {
-      const sheet = layOut({ ...input, picture: limited(part, remaining, behind), size }, behind);
+      const sheet = layOut({ ...input, model: limited(part, remaining, behind), size }, behind);
       addTo(bands, sheet.columns.join(), sheet);
     }
     remaining -= Math.max(1, part.groups.length);
@@ -153,7 +153,7 @@ export interface AllMaps {
   readonly hidden: number;
 }
 
-const namespacesOf = ({ ingresses, services, groups, volumes }: ScenePicture): ReadonlySet<string> =>
+const namespacesOf = ({ ingresses, services, groups, volumes }: ViewModel): ReadonlySet<string> =>
   new Set(
     [...groups, ...volumes.claims, ...ingresses, ...services.filter(targetsPods)].map(
       ({ key }) => parseSummaryKey(key).namespace,
@@ -161,12 +161,12 @@ const namespacesOf = ({ ingresses, services, groups, volumes }: ScenePicture): R
   );
 
 /** How many namespaces have something to draw. */
-export const countMaps = (picture: ScenePicture): number => namespacesOf(picture).size;
+export const countMaps = (model: ViewModel): number => namespacesOf(model).size;
 
 /** A map for each namespace with pods, Services or claims. */
 export function mapsOf(input: MapLayoutInput): AllMaps {
-  const { groups } = input.picture;
-  const namespaces = namespacesOf(input.picture);
+  const { groups } = input.model;
+  const namespaces = namespacesOf(input.model);
   const shown = [...namespaces].sort().slice(0, MAX_MAPS);
   const isDense = groups.length > FEW_GROUPS || (groups.length > 1 && isLarge(groups));
   // a small namespace leaves its share to the others

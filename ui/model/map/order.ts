@@ -2,28 +2,28 @@
  * The order of workloads in a map. It follows what Services and policies select, not which pods are there, so it stays
  * while pods come and go. Pure.
  */
-import type { Scene } from "../../history/history.js";
+import type { ClusterSnapshot } from "../../history/history.js";
 import type { LabelPairs, LabelPicker } from "../../history/summary.js";
-import { type PolicyPicture, peerNamespaces, picks } from "../policies.js";
-import type { ScenePicture } from "../view-model.js";
-import type { WorkloadPicture } from "../workloads.js";
+import { type PolicyModel, peerNamespaces, picks } from "../policies.js";
+import type { ViewModel } from "../view-model.js";
+import type { WorkloadModel } from "../workloads.js";
 
-type WorkloadsByService = ReadonlyMap<string, readonly WorkloadPicture[]>;
+type WorkloadsByService = ReadonlyMap<string, readonly WorkloadModel[]>;
 
 /** The labels of the pods that a workload makes. */
-function labelsOf(scene: Scene, { key, slots }: WorkloadPicture): readonly LabelPairs[] {
-  const own = scene.get(key);
+function labelsOf(snapshot: ClusterSnapshot, { key, slots }: WorkloadModel): readonly LabelPairs[] {
+  const own = snapshot.get(key);
   if (own && "labels" in own && own.labels) return [own.labels];
   return slots.flatMap(({ pod }) => (pod?.labels ? [pod.labels] : []));
 }
 
-type Labelled = readonly { readonly group: WorkloadPicture; readonly labels: readonly LabelPairs[] }[];
+type Labelled = readonly { readonly group: WorkloadModel; readonly labels: readonly LabelPairs[] }[];
 
 /**
  * Finds workloads whose pods have all of the labels. It looks only at those that share the rarest one, because there
  * can be thousands.
  */
-function finderOf(all: Labelled): (selector: LabelPairs) => readonly WorkloadPicture[] {
+function finderOf(all: Labelled): (selector: LabelPairs) => readonly WorkloadModel[] {
   const byPair = new Map<string, Set<Labelled[number]>>();
   for (const entry of all)
     for (const labels of entry.labels)
@@ -45,9 +45,9 @@ function finderOf(all: Labelled): (selector: LabelPairs) => readonly WorkloadPic
 }
 
 /** The workloads behind each Service, by the key of the Service. */
-function behindServices({ services }: ScenePicture, all: Labelled): WorkloadsByService {
+function behindServices({ services }: ViewModel, all: Labelled): WorkloadsByService {
   const find = finderOf(all);
-  let byPod: ReadonlyMap<string, WorkloadPicture> | undefined;
+  let byPod: ReadonlyMap<string, WorkloadModel> | undefined;
   return new Map(
     services.map(({ key, service: { selector }, answers }) => {
       if (selector) return [key, find(selector)];
@@ -61,17 +61,17 @@ function behindServices({ services }: ScenePicture, all: Labelled): WorkloadsByS
 
 /** What a policy lets some workloads reach. */
 interface PolicyReach {
-  readonly from: ReadonlySet<WorkloadPicture>;
-  readonly to: readonly WorkloadPicture[];
+  readonly from: ReadonlySet<WorkloadModel>;
+  readonly to: readonly WorkloadModel[];
 }
 
-function reachesOf(scene: Scene, policies: readonly PolicyPicture[], all: Labelled): readonly PolicyReach[] {
+function reachesOf(snapshot: ClusterSnapshot, policies: readonly PolicyModel[], all: Labelled): readonly PolicyReach[] {
   const selectedBy = (selector: LabelPicker) =>
     all.filter(({ labels }) => labels.some((own) => picks(selector, own))).map(({ group }) => group);
   return policies.map(({ policy: { namespace, pods, ingress = [] } }) => {
     const peers = ingress.flatMap(({ from = [] }) => from).filter(({ ipBlock }) => !ipBlock);
     const near = peers.filter(({ namespaceSelector }) =>
-      peerNamespaces(scene, namespace, namespaceSelector)(namespace),
+      peerNamespaces(snapshot, namespace, namespaceSelector)(namespace),
     );
     return { from: new Set(near.flatMap(({ podSelector = {} }) => selectedBy(podSelector))), to: selectedBy(pods) };
   });
@@ -82,25 +82,25 @@ export interface MapOrder {
    * The first Ingress's backends come first, then the workloads that they may reach. StatefulSets and workloads without
    * a Service come last.
    */
-  readonly groups: readonly WorkloadPicture[];
+  readonly groups: readonly WorkloadModel[];
   readonly behind: WorkloadsByService;
 }
 
 /** Orders the workloads of a single namespace. */
-export function orderOf(picture: ScenePicture): MapOrder {
-  const { scene, groups, ingresses, policies } = picture;
-  const all = groups.map((group) => ({ group, labels: labelsOf(scene, group) }));
-  const behind = behindServices(picture, all);
-  const reaches = reachesOf(scene, policies, all);
+export function orderOf(model: ViewModel): MapOrder {
+  const { snapshot, groups, ingresses, policies } = model;
+  const all = groups.map((group) => ({ group, labels: labelsOf(snapshot, group) }));
+  const behind = behindServices(model, all);
+  const reaches = reachesOf(snapshot, policies, all);
   const isBehind = new Set([...behind.values()].flat());
   const isReached = new Set(
     reaches.flatMap(({ from, to }) => to.filter((workload) => from.size > (from.has(workload) ? 1 : 0))),
   );
-  const rank = (workload: WorkloadPicture): number =>
+  const rank = (workload: WorkloadModel): number =>
     (isBehind.has(workload) ? 0 : 4) + (isReached.has(workload) ? 2 : 0) + (workload.kind === "StatefulSet" ? 1 : 0);
-  const placed = new Set<WorkloadPicture>();
+  const placed = new Set<WorkloadModel>();
   const open = new Set(reaches);
-  const placeWithReached = (begin: readonly WorkloadPicture[]): void => {
+  const placeWithReached = (begin: readonly WorkloadModel[]): void => {
     const next = [...begin];
     for (const workload of next) {
       if (placed.has(workload)) continue;

@@ -1,8 +1,8 @@
 /** Splits the map of a namespace into parts that no line connects. Pure. */
 import { keyOf, summaryKey } from "../../history/summary.js";
-import type { IngressPicture } from "../ingresses.js";
+import type { IngressModel } from "../ingresses.js";
 import { addTo } from "../lists.js";
-import type { ScenePicture } from "../view-model.js";
+import type { ViewModel } from "../view-model.js";
 import type { MapOrder } from "./order.js";
 
 /** Claims and volumes without a pod share a part. */
@@ -21,10 +21,10 @@ function rootFinder(links: Iterable<readonly [string, string]>): (key: string) =
   return rootOf;
 }
 
-function* linksIn(picture: ScenePicture, behind: MapOrder["behind"]): Iterable<readonly [string, string]> {
+function* linksIn(model: ViewModel, behind: MapOrder["behind"]): Iterable<readonly [string, string]> {
   const used = new Set<string>();
   const groupOf = new Map<string, string>();
-  for (const { key, namespace, slots, kept } of picture.groups) {
+  for (const { key, namespace, slots, kept } of model.groups) {
     for (const slot of slots) groupOf.set(slot.key, key);
     const claims = slots.flatMap((slot) =>
       slot.claims.map(({ name }) => keyOf("PersistentVolumeClaim", namespace, name)),
@@ -34,18 +34,18 @@ function* linksIn(picture: ScenePicture, behind: MapOrder["behind"]): Iterable<r
       yield [key, claim];
     }
   }
-  for (const { key, answers } of picture.services) {
+  for (const { key, answers } of model.services) {
     for (const group of behind.get(key) ?? []) yield [group.key, key];
     for (const group of new Set(answers.map((pod) => groupOf.get(pod.key) ?? key))) yield [group, key];
   }
-  for (const { key, pods, allowed } of picture.policies)
+  for (const { key, pods, allowed } of model.policies)
     if (allowed.size > 0) for (const other of [...pods, ...allowed]) yield [groupOf.get(other) ?? other, key];
-  for (const { key } of [...picture.volumes.claims, ...picture.volumes.loose]) if (!used.has(key)) yield [UNUSED, key];
+  for (const { key } of [...model.volumes.claims, ...model.volumes.loose]) if (!used.has(key)) yield [UNUSED, key];
 }
 
 /** The parts, in the order of their workloads. Those without a workload come last. */
-export function partsOf(picture: ScenePicture, behind: MapOrder["behind"]): readonly ScenePicture[] {
-  const rootOf = rootFinder(linksIn(picture, behind));
+export function partsOf(model: ViewModel, behind: MapOrder["behind"]): readonly ViewModel[] {
+  const rootOf = rootFinder(linksIn(model, behind));
   const roots = new Set<string>();
   const byRoot = <T extends { readonly key: string }>(all: readonly T[]): ((root: string) => readonly T[]) => {
     const lists = new Map<string, T[]>();
@@ -53,11 +53,11 @@ export function partsOf(picture: ScenePicture, behind: MapOrder["behind"]): read
     for (const root of lists.keys()) roots.add(root);
     return (root) => lists.get(root) ?? [];
   };
-  const groups = byRoot(picture.groups);
-  const services = byRoot(picture.services);
+  const groups = byRoot(model.groups);
+  const services = byRoot(model.services);
   // an Ingress is repeated in each part that it routes to, because it would often join all of them
-  const ingresses = new Map<string, IngressPicture[]>();
-  for (const ingress of picture.ingresses) {
+  const ingresses = new Map<string, IngressModel[]>();
+  for (const ingress of model.ingresses) {
     const targets = new Set(
       ingress.routes.map(({ to = "" }) => rootOf(to)).filter((root) => services(root).length > 0),
     );
@@ -66,10 +66,10 @@ export function partsOf(picture: ScenePicture, behind: MapOrder["behind"]): read
       roots.add(root);
     }
   }
-  const claims = byRoot(picture.volumes.claims);
-  const loose = byRoot(picture.volumes.loose);
+  const claims = byRoot(model.volumes.claims);
+  const loose = byRoot(model.volumes.loose);
   return [...roots].map((root) => ({
-    ...picture,
+    ...model,
     groups: groups(root),
     services: services(root),
     ingresses: ingresses.get(root) ?? [],

@@ -1,6 +1,6 @@
 /** Places claims in the rows of their pods, and volumes in those of their claims. Pure. */
 import { keyOf } from "../../history/summary.js";
-import type { ScenePicture } from "../view-model.js";
+import type { ViewModel } from "../view-model.js";
 import { GAP, type MapCard } from "./cards.js";
 import { type MapGroup, ROW } from "./groups.js";
 
@@ -47,7 +47,7 @@ function claimsOfPods(groups: readonly MapGroup[]): {
 
 /** `below` is the vertical position for claims and volumes that no pod uses. */
 export function placeStorage(
-  { volumes: { claims, loose } }: ScenePicture,
+  { volumes: { claims, loose } }: ViewModel,
   groups: readonly MapGroup[],
   below: number,
 ): StorageCards {

@@ -1,8 +1,8 @@
 /** The cards beside the pods of a map. */
 import { parseSummaryKey } from "../../history/summary.js";
 import { GAP, type MapCard, type MapColumn } from "../../model/map/cards.js";
-import type { ScenePicture } from "../../model/view-model.js";
-import type { Words } from "../../texts/index.js";
+import type { ViewModel } from "../../model/view-model.js";
+import type { Texts } from "../../texts/index.js";
 import { Icon } from "../icon.js";
 import { List } from "../list.js";
 import { ObjectButton } from "../object-button.js";
@@ -13,19 +13,19 @@ import { lengthOf } from "./units.js";
 interface CardsProps {
   readonly column: Exclude<MapColumn, "pods">;
   readonly cards: readonly MapCard[];
-  readonly picture: ScenePicture;
-  readonly words: Words;
+  readonly model: ViewModel;
+  readonly texts: Texts;
 }
 
 /** A pod can name a claim that does not exist. */
-const missing = (words: Words): CardText => ({ detail: words.notThere, look: "failing" });
+const missing = (texts: Texts): CardText => ({ detail: texts.notThere, look: "failing" });
 
 function Card({
   of,
   text,
-  picture,
-  words,
-}: { readonly of: string; readonly text: CardText } & Pick<CardsProps, "picture" | "words">) {
+  model,
+  texts,
+}: { readonly of: string; readonly text: CardText } & Pick<CardsProps, "model" | "texts">) {
   const { kind, name } = parseSummaryKey(of);
   const { detail, look = "", icon = kind, ports, warning, selector } = text;
   const isTall = kind === "Service" || kind === "Ingress";
@@ -34,9 +34,9 @@ function Card({
       <span class="line">
         <Icon of={icon} />
         <strong>
-          <ShortName of={of} scene={picture.scene} />
+          <ShortName of={of} snapshot={model.snapshot} />
         </strong>{" "}
-        {!isTall && <small>{volumeFacts(picture.scene, of)?.storageClass ?? detail}</small>}
+        {!isTall && <small>{volumeFacts(model.snapshot, of)?.storageClass ?? detail}</small>}
       </span>
       {isTall && (
         <small class="note">
@@ -45,11 +45,11 @@ function Card({
         </small>
       )}
       {warning && <small class="note lacks"> {warning}</small>}
-      {selector?.length === 0 && <small class="note"> {words.noSelector}</small>}
+      {selector?.length === 0 && <small class="note"> {texts.noSelector}</small>}
       {selector?.map((pair) => (
         <span key={pair} class="note">
           {" "}
-          <code class="label" title={`${words.serviceFacts.selector}: ${pair}`}>
+          <code class="label" title={`${texts.serviceFacts.selector}: ${pair}`}>
             {pair}
           </code>
         </span>
@@ -58,17 +58,17 @@ function Card({
   );
 }
 
-export function Cards({ column, cards, picture, words }: CardsProps) {
-  const texts = textsOf(column, picture, words);
-  const count = column === "claims" ? words.claimCount : words.volumeCount;
+export function Cards({ column, cards, model, texts }: CardsProps) {
+  const strings = textsOf(column, model, texts);
+  const count = column === "claims" ? texts.claimCount : texts.volumeCount;
   return (
-    <List class="cards" label={words.mapColumns[column]}>
+    <List class="cards" label={texts.mapColumns[column]}>
       {cards.map(({ key, top, height, folded }) => (
         <li key={key} style={{ top: lengthOf(top), height: lengthOf(height - GAP) }}>
           {folded ? (
             <div class="tile">{count(folded.length)}</div>
           ) : (
-            <Card of={key} text={texts.get(key) ?? missing(words)} picture={picture} words={words} />
+            <Card of={key} text={strings.get(key) ?? missing(texts)} model={model} texts={texts} />
           )}
         </li>
       ))}

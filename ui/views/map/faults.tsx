@@ -1,47 +1,47 @@
 /** Lists failing and stuck workloads above maps that are too large to take in at a glance. */
 import { parseSummaryKey } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
-import { type FaultPicture, faultOf, kubeletMessage } from "../../model/faults.js";
-import { type PodLook, SYMBOLS } from "../../model/pods.js";
-import type { WorkloadPicture } from "../../model/workloads.js";
-import type { Words } from "../../texts/index.js";
+import { type FaultModel, faultOf, kubeletMessage } from "../../model/faults.js";
+import { type PodDisplayState, SYMBOLS } from "../../model/pods.js";
+import type { WorkloadModel } from "../../model/workloads.js";
+import type { Texts } from "../../texts/index.js";
 import { List } from "../list.js";
 import { ObjectButton } from "../object-button.js";
 
 const MAX_LISTED = 3;
 
-export const faultText = (fault: FaultPicture, reason: ShownReason | undefined, { faults }: Words): string =>
+export const faultText = (fault: FaultModel, reason: ShownReason | undefined, { faults }: Texts): string =>
   fault.name ? faults[fault.name] : kubeletMessage(fault, reason?.short);
 
 interface FaultsProps {
-  readonly groups: readonly WorkloadPicture[];
+  readonly groups: readonly WorkloadModel[];
   readonly waits: ReadonlyMap<string, ShownReason>;
   readonly showsNamespaces: boolean;
-  readonly words: Words;
+  readonly texts: Texts;
 }
 
-interface TroublePicture {
+interface ProblemItem {
   readonly key: string;
-  readonly look: PodLook;
+  readonly look: PodDisplayState;
   readonly text: string;
 }
 
 /** Pods without a workload are named one by one. */
-const splitStandalonePods = (group: WorkloadPicture): readonly WorkloadPicture[] =>
+const splitStandalonePods = (group: WorkloadModel): readonly WorkloadModel[] =>
   group.name === ""
     ? group.slots.filter(({ look }) => look !== "ready").map((slot) => ({ ...group, key: slot.key, slots: [slot] }))
     : [group];
 
 /** Failing workloads come before stuck ones. */
-function troublesIn({ groups, waits, words }: FaultsProps) {
-  const broken: TroublePicture[] = [];
-  const stuck: TroublePicture[] = [];
+function troublesIn({ groups, waits, texts }: FaultsProps) {
+  const broken: ProblemItem[] = [];
+  const stuck: ProblemItem[] = [];
   for (const group of groups.flatMap(splitStandalonePods)) {
     const { key } = group;
     const fault = faultOf(group);
     const recorded = waits.get(key);
     const reason = recorded?.isOld ? undefined : recorded;
-    if (fault) broken.push({ key, look: "failing", text: faultText(fault, reason, words) });
+    if (fault) broken.push({ key, look: "failing", text: faultText(fault, reason, texts) });
     else if (reason?.isStuck) stuck.push({ key, look: "starting", text: reason.short });
   }
   return [...broken, ...stuck];
@@ -62,7 +62,7 @@ export function Faults(props: FaultsProps) {
           </ObjectButton>
         </li>
       ))}
-      {troubles.length > MAX_LISTED && <li class="empty">{props.words.more(troubles.length - MAX_LISTED)}</li>}
+      {troubles.length > MAX_LISTED && <li class="empty">{props.texts.more(troubles.length - MAX_LISTED)}</li>}
     </List>
   );
 }

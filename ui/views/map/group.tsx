@@ -3,9 +3,9 @@ import { parseSummaryKey } from "../../history/summary.js";
 import { LINE } from "../../model/map/cards.js";
 import type { MapGroup, MapSection, MapSlot } from "../../model/map/groups.js";
 import { SYMBOLS } from "../../model/pods.js";
-import type { PolicyPicture } from "../../model/policies.js";
-import type { ScenePicture } from "../../model/view-model.js";
-import type { Words } from "../../texts/index.js";
+import type { PolicyModel } from "../../model/policies.js";
+import type { ViewModel } from "../../model/view-model.js";
+import type { Texts } from "../../texts/index.js";
 import { stateText } from "../card.js";
 import { Counts, Dots } from "../dots.js";
 import { Icon } from "../icon.js";
@@ -16,15 +16,15 @@ import { faultText } from "./faults.js";
 import { lengthOf } from "./units.js";
 
 /** From where the pods can be reached, if policies limit this. Policies add up: what one of them allows is allowed. */
-function Reach({ of, words }: { readonly of: readonly PolicyPicture[]; readonly words: Words }) {
+function Reach({ of, texts }: { readonly of: readonly PolicyModel[]; readonly texts: Texts }) {
   const [first] = of;
   if (!first) return null;
   const sources = [...new Set(of.flatMap((policy) => policy.sources ?? []))].join(", ");
   const text = of.some(({ isOpen }) => isOpen)
-    ? words.reachedFromEverywhere
+    ? texts.reachedFromEverywhere
     : sources
-      ? words.reachedFrom(sources)
-      : words.reachedFromNowhere;
+      ? texts.reachedFrom(sources)
+      : texts.reachedFromNowhere;
   return (
     <ObjectButton
       of={first.key}
@@ -36,7 +36,7 @@ function Reach({ of, words }: { readonly of: readonly PolicyPicture[]; readonly 
   );
 }
 
-function Pod({ of: { slot, isKept, notes }, words }: { readonly of: MapSlot; readonly words: Words }) {
+function Pod({ of: { slot, isKept, notes }, texts }: { readonly of: MapSlot; readonly texts: Texts }) {
   const { key, name, look, pod, nodeTrouble } = slot;
   return (
     <ObjectButton of={key} class={`tile slot-tile ${look}`} title={name}>
@@ -46,42 +46,42 @@ function Pod({ of: { slot, isKept, notes }, words }: { readonly of: MapSlot; rea
         </span>
         <strong class="pod-name">{name}</strong>{" "}
         {pod && pod.restarts > 0 && (
-          <small class="restarts" title={words.restarts(pod.restarts)}>
+          <small class="restarts" title={texts.restarts(pod.restarts)}>
             ↻ {pod.restarts}{" "}
           </small>
         )}
         {pod?.node && (
           <small class={nodeTrouble ? "at lost" : "at"}>
-            <span class="said">{words.facts.node} </span>
+            <span class="said">{texts.facts.node} </span>
             {nodeTrouble && "✕ "}
             {pod.node}{" "}
           </small>
         )}
       </span>
       <small class={look === "ready" ? "said" : "note status"}>
-        {isKept ? words.notThere : stateText(slot, words)}
+        {isKept ? texts.notThere : stateText(slot, texts)}
       </small>
-      {notes && <Notes of={notes} words={words} />}
+      {notes && <Notes of={notes} texts={texts} />}
     </ObjectButton>
   );
 }
 
 interface GroupProps {
   readonly of: MapGroup;
-  readonly picture: ScenePicture;
-  readonly words: Words;
-  readonly turn: (key: string) => void;
+  readonly model: ViewModel;
+  readonly texts: Texts;
+  readonly onToggle: (key: string) => void;
 }
 
 function Section({
   of,
   group,
-  picture,
-  words,
-}: { readonly of: MapSection; readonly group: MapGroup } & Pick<GroupProps, "picture" | "words">) {
+  model,
+  texts,
+}: { readonly of: MapSection; readonly group: MapGroup } & Pick<GroupProps, "model" | "texts">) {
   const { key, labelTop, top, form, slots, labels } = of;
   const { kind, name } = parseSummaryKey(key);
-  const owner = picture.scene.get(key);
+  const owner = model.snapshot.get(key);
   const revision = owner && "revision" in owner ? owner.revision : undefined;
   const style = (at: number) => ({ top: lengthOf(at - group.top) });
   return (
@@ -90,24 +90,24 @@ function Section({
         <ObjectButton of={key} class="owner" style={style(labelTop)}>
           <span class="kind">{kind} </span>
           <b>{name.startsWith(`${group.group.name}-`) ? name.slice(group.group.name.length + 1) : name}</b>
-          {revision !== undefined && ` · ${words.revision(revision)}`}
+          {revision !== undefined && ` · ${texts.revision(revision)}`}
         </ObjectButton>
       )}
       {form !== "names" && (
         <div class="many" style={style(top)}>
           {form === "counts" ? (
-            <Counts pods={slots.map(({ slot }) => slot)} words={words} />
+            <Counts pods={slots.map(({ slot }) => slot)} texts={texts} />
           ) : (
-            <Dots pods={slots.map(({ slot }) => slot)} words={words} />
+            <Dots pods={slots.map(({ slot }) => slot)} texts={texts} />
           )}
-          <Labels of={labels} words={words} />
+          <Labels of={labels} texts={texts} />
         </div>
       )}
       {form === "names" && (
         <List class="cards">
           {slots.map((entry) => (
             <li key={entry.slot.key} style={{ ...style(entry.top), height: lengthOf(entry.height) }}>
-              <Pod of={entry} words={words} />
+              <Pod of={entry} texts={texts} />
             </li>
           ))}
         </List>
@@ -116,7 +116,7 @@ function Section({
   );
 }
 
-export function Group({ of, picture, words, turn }: GroupProps) {
+export function Group({ of, model, texts, onToggle }: GroupProps) {
   const { group, policies, reason, fault, causeLines, top, height, sections, canFold } = of;
   const { key, kind, name, ready, wanted } = group;
   const isFolded = sections.some(({ form }) => form !== "names");
@@ -128,7 +128,7 @@ export function Group({ of, picture, words, turn }: GroupProps) {
     >
       <p class="title">
         <Icon of={kind} />
-        {name === "" ? <b>{words.loosePods}</b> : <ObjectButton of={key}>{name}</ObjectButton>}{" "}
+        {name === "" ? <b>{texts.loosePods}</b> : <ObjectButton of={key}>{name}</ObjectButton>}{" "}
         <small class="note">
           <span />
           <span>{name !== "" && kind}</span>
@@ -142,25 +142,25 @@ export function Group({ of, picture, words, turn }: GroupProps) {
             class="fold"
             tabIndex={-1}
             aria-expanded={!isFolded}
-            aria-label={isFolded ? words.unfold : words.fold}
-            onClick={() => turn(key)}
+            aria-label={isFolded ? texts.unfold : texts.fold}
+            onClick={() => onToggle(key)}
           >
             {isFolded ? "▸" : "▾"}
           </button>
         )}
       </p>
-      <Reach of={policies} words={words} />
+      <Reach of={policies} texts={texts} />
       {(fault || reason) && (
         <p
           class={reason?.isOld && !fault?.name ? "cause old" : "cause"}
           style={{ height: lengthOf(causeLines * LINE), "--lines": causeLines }}
           title={reason?.text}
         >
-          <span>{fault ? faultText(fault, reason, words) : reason?.short}</span>
+          <span>{fault ? faultText(fault, reason, texts) : reason?.short}</span>
         </p>
       )}
       {sections.map((section) => (
-        <Section key={section.key} of={section} group={of} picture={picture} words={words} />
+        <Section key={section.key} of={section} group={of} model={model} texts={texts} />
       ))}
     </li>
   );

@@ -1,15 +1,15 @@
 /** Explains each style of line and border that a map contains. */
 import type { MapSheet } from "../../model/map/map.js";
 import { isHeadless } from "../../model/services.js";
-import type { Words } from "../../texts/index.js";
+import type { Texts } from "../../texts/index.js";
 
 interface LegendProps {
   readonly of: readonly MapSheet[];
   readonly hasSelection: boolean;
-  readonly words: Words;
+  readonly texts: Texts;
 }
 
-const hasDashedCard = ({ groups, picture: { volumes } }: MapSheet): boolean =>
+const hasDashedCard = ({ groups, model: { volumes } }: MapSheet): boolean =>
   volumes.loose.length > 0 ||
   volumes.claims.some(({ condition }) => condition === "leaving") ||
   groups.some(({ sections }) =>
@@ -18,15 +18,15 @@ const hasDashedCard = ({ groups, picture: { volumes } }: MapSheet): boolean =>
     ),
   );
 
-export function Legend({ of, hasSelection, words }: LegendProps) {
+export function Legend({ of, hasSelection, texts }: LegendProps) {
   const lines = of.flatMap(({ tracks }) => tracks.flat()).map(({ line }) => line);
   const styles = [
-    { look: "solid", text: words.connected, isThere: lines.some(({ isSilent, isPolicy }) => !isSilent && !isPolicy) },
-    { look: "silent", text: words.interrupted, isThere: lines.some(({ isSilent }) => isSilent) },
-    { look: "allowed", text: words.mayReach, isThere: lines.some(({ isPolicy }) => isPolicy) },
-    { look: "lit-line", text: words.highlighted, isThere: hasSelection && lines.length > 0 },
+    { look: "solid", text: texts.connected, isThere: lines.some(({ isSilent, isPolicy }) => !isSilent && !isPolicy) },
+    { look: "silent", text: texts.interrupted, isThere: lines.some(({ isSilent }) => isSilent) },
+    { look: "allowed", text: texts.mayReach, isThere: lines.some(({ isPolicy }) => isPolicy) },
+    { look: "lit-line", text: texts.highlighted, isThere: hasSelection && lines.length > 0 },
   ].filter(({ isThere }) => isThere);
-  const hasHeadless = of.some(({ picture }) => picture.services.some(({ service }) => isHeadless(service)));
+  const hasHeadless = of.some(({ model }) => model.services.some(({ service }) => isHeadless(service)));
   return (
     <p class="legend">
       {styles.map(({ look, text }) => (
@@ -41,13 +41,13 @@ export function Legend({ of, hasSelection, words }: LegendProps) {
       {hasHeadless && (
         <span>
           <span class="sample headless" />
-          {words.headlessLegend}{" "}
+          {texts.headlessLegend}{" "}
         </span>
       )}
       {of.some(hasDashedCard) && (
         <span>
           <span class="sample missing" />
-          {words.absent}
+          {texts.absent}
         </span>
       )}
     </p>

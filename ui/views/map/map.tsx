@@ -4,8 +4,8 @@ import type { ShownReason } from "../../history/wait-reasons.js";
 import type { MapColumn } from "../../model/map/cards.js";
 import { type MapBand, type MapSheet, mapsOf, type NamespaceMap } from "../../model/map/map.js";
 import { relatedTo } from "../../model/related.js";
-import type { ScenePicture } from "../../model/view-model.js";
-import type { Words } from "../../texts/index.js";
+import type { ViewModel } from "../../model/view-model.js";
+import type { Texts } from "../../texts/index.js";
 import { Icon } from "../icon.js";
 import { List } from "../list.js";
 import { RelatedKeys } from "../object-button.js";
@@ -19,24 +19,24 @@ import { lengthOf } from "./units.js";
 
 interface SheetProps {
   readonly of: MapSheet;
-  readonly words: Words;
-  readonly turn: (key: string) => void;
+  readonly texts: Texts;
+  readonly onToggle: (key: string) => void;
 }
 
-function Sheet({ of: { picture, columns, height, groups, cards, tracks }, words, turn }: SheetProps) {
+function Sheet({ of: { model, columns, height, groups, cards, tracks }, texts, onToggle }: SheetProps) {
   return (
     <div class="sheet" style={{ height: lengthOf(height) }}>
       {columns.map((column, i) => (
         <>
           <div key={column} class={`column of-${column}`}>
             {column === "pods" ? (
-              <List class="boxes" label={words.mapColumns.pods}>
+              <List class="boxes" label={texts.mapColumns.pods}>
                 {groups.map((group) => (
-                  <Group key={group.group.key} of={group} picture={picture} words={words} turn={turn} />
+                  <Group key={group.group.key} of={group} model={model} texts={texts} onToggle={onToggle} />
                 ))}
               </List>
             ) : (
-              <Cards column={column} cards={cards[column]} picture={picture} words={words} />
+              <Cards column={column} cards={cards[column]} model={model} texts={texts} />
             )}
           </div>
           {(i < columns.length - 1 || column === "pods") && <Track strokes={tracks[i] ?? []} height={height} />}
@@ -57,7 +57,7 @@ const KINDS: Readonly<Record<MapColumn, string>> = {
 /** The length of the longest `10.96.0.7 · 80/TCP`. */
 const longestAddress = (sheets: readonly MapSheet[]): number =>
   sheets
-    .flatMap(({ picture }) => picture.services)
+    .flatMap(({ model }) => model.services)
     .reduce((max, { service: { ip, ports } }) => Math.max(max, ip ? `${ip} · ${ports.join(", ")}`.length : 0), 0);
 
 /** `ui/map.css` has a minimum width for each column. A track behind the pods has room for the arrows of policies. */
@@ -75,12 +75,12 @@ function widthsOf({ columns, characters, sheets }: MapBand) {
   };
 }
 
-const ColumnHeadings = ({ columns, words }: { readonly columns: readonly MapColumn[]; readonly words: Words }) => (
+const ColumnHeadings = ({ columns, texts }: { readonly columns: readonly MapColumn[]; readonly texts: Texts }) => (
   <div class="heads" aria-hidden="true">
     {columns.map((column, i) => (
       <span key={column} style={{ gridColumn: i * 2 + 1 }}>
         <Icon of={KINDS[column]} />
-        {words.mapColumns[column]}
+        {texts.mapColumns[column]}
       </span>
     ))}
   </div>
@@ -89,9 +89,9 @@ const ColumnHeadings = ({ columns, words }: { readonly columns: readonly MapColu
 function Band({
   of,
   hasHeads,
-  words,
-  turn,
-}: { readonly of: MapBand } & Pick<NamespaceSectionProps, "hasHeads" | "words" | "turn">) {
+  texts,
+  onToggle,
+}: { readonly of: MapBand } & Pick<NamespaceSectionProps, "hasHeads" | "texts" | "onToggle">) {
   const element = useRef<HTMLDivElement>(null);
   // a map that is wider than the screen starts with its pods in view
   useLayoutEffect(() => {
@@ -102,15 +102,15 @@ function Band({
   }, [of.characters, of.columns.length, hasHeads]);
   return (
     <div ref={element} class="band" style={widthsOf(of)}>
-      {hasHeads && <ColumnHeadings columns={of.columns} words={words} />}
+      {hasHeads && <ColumnHeadings columns={of.columns} texts={texts} />}
       {of.sheets.map((sheet) => (
-        <Sheet key={hasHeads ? "" : sheet.key} of={sheet} words={words} turn={turn} />
+        <Sheet key={hasHeads ? "" : sheet.key} of={sheet} texts={texts} onToggle={onToggle} />
       ))}
     </div>
   );
 }
 
-interface NamespaceSectionProps extends Pick<SheetProps, "words" | "turn"> {
+interface NamespaceSectionProps extends Pick<SheetProps, "texts" | "onToggle"> {
   readonly of: NamespaceMap;
   readonly onMore: () => void;
   readonly hasTitle: boolean;
@@ -121,8 +121,8 @@ function NamespaceSection({
   of: { namespace, bands, hidden },
   hasTitle,
   hasHeads,
-  words,
-  turn,
+  texts,
+  onToggle,
   onMore,
 }: NamespaceSectionProps) {
   const mostColumns = Math.max(...bands.map(({ columns, sheets }) => (columns.length + 0.5) * sheets.length));
@@ -130,9 +130,15 @@ function NamespaceSection({
     <div class="land" style={{ "--most-columns": mostColumns }}>
       {hasTitle && <h3>{namespace}</h3>}
       {bands.map((band) => (
-        <Band key={hasHeads ? "" : band.columns.join()} of={band} hasHeads={hasHeads} words={words} turn={turn} />
+        <Band
+          key={hasHeads ? "" : band.columns.join()}
+          of={band}
+          hasHeads={hasHeads}
+          texts={texts}
+          onToggle={onToggle}
+        />
       ))}
-      <ShowMore left={hidden} words={words} onMore={onMore} />
+      <ShowMore left={hidden} texts={texts} onMore={onMore} />
     </div>
   );
 }
@@ -141,11 +147,11 @@ function NamespaceSection({
 const MAX_OBJECTS_FOR_HOVER = 3000;
 
 interface MapProps {
-  readonly picture: ScenePicture;
+  readonly model: ViewModel;
   readonly waits: ReadonlyMap<string, ShownReason>;
   /** Whether there are several namespaces, even if a filter leaves only one. */
   readonly showsNamespaces: boolean;
-  readonly words: Words;
+  readonly texts: Texts;
 }
 
 /** Tracks the object under the pointer, to highlight its related objects. */
@@ -156,26 +162,26 @@ function useHovered() {
   return { pointed, onPointerOver: onHover, onPointerLeave: () => setPointed(undefined) };
 }
 
-export function NamespaceMaps({ picture, waits, words, showsNamespaces }: MapProps) {
+export function NamespaceMaps({ model, waits, texts, showsNamespaces }: MapProps) {
   const chosen = useContext(RelatedKeys);
   const { pointed, ...pointer } = useHovered();
   const lit =
-    chosen.size === 0 && pointed && picture.scene.size < MAX_OBJECTS_FOR_HOVER
-      ? relatedTo(picture.scene, pointed)
+    chosen.size === 0 && pointed && model.snapshot.size < MAX_OBJECTS_FOR_HOVER
+      ? relatedTo(model.snapshot, pointed)
       : chosen;
-  const [turned, setTurned] = useState<ReadonlySet<string>>(new Set());
+  const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
   const [pages, setPages] = useState(1);
   const { maps, hidden, isDense } = useMemo(
-    () => mapsOf({ picture, waits, turned, pages }),
-    [picture, waits, turned, pages],
+    () => mapsOf({ model, waits, toggled, pages }),
+    [model, waits, toggled, pages],
   );
-  const turn = (key: string): void =>
-    setTurned((before) => new Set(before.has(key) ? [...before].filter((other) => other !== key) : [...before, key]));
+  const onToggle = (key: string): void =>
+    setToggled((before) => new Set(before.has(key) ? [...before].filter((other) => other !== key) : [...before, key]));
   const sheets = maps.flatMap(({ bands }) => bands.flatMap((band) => band.sheets));
   return (
     <div class={isDense ? "map dense" : "map"} {...pointer}>
       <RelatedKeys.Provider value={lit}>
-        {isDense && <Faults showsNamespaces={showsNamespaces} groups={picture.groups} waits={waits} words={words} />}
+        {isDense && <Faults showsNamespaces={showsNamespaces} groups={model.groups} waits={waits} texts={texts} />}
         <div class="lands">
           {maps.map((map) => (
             <NamespaceSection
@@ -184,14 +190,14 @@ export function NamespaceMaps({ picture, waits, words, showsNamespaces }: MapPro
               hasTitle={showsNamespaces}
               hasHeads={!isDense}
               onMore={() => setPages(pages + 1)}
-              words={words}
-              turn={turn}
+              texts={texts}
+              onToggle={onToggle}
             />
           ))}
         </div>
       </RelatedKeys.Provider>
-      {hidden > 0 && <p class="empty">{words.moreNamespaces(hidden)}</p>}
-      <Legend of={sheets} hasSelection={chosen.size > 0} words={words} />
+      {hidden > 0 && <p class="empty">{texts.moreNamespaces(hidden)}</p>}
+      <Legend of={sheets} hasSelection={chosen.size > 0} texts={texts} />
     </div>
   );
 }

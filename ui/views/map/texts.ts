@@ -2,9 +2,9 @@
 import { keyOf } from "../../history/summary.js";
 import type { MapColumn } from "../../model/map/cards.js";
 import { isHeadless, selectorOf } from "../../model/services.js";
-import type { ScenePicture } from "../../model/view-model.js";
+import type { ViewModel } from "../../model/view-model.js";
 import type { VolumeCondition } from "../../model/volumes.js";
-import type { Words } from "../../texts/index.js";
+import type { Texts } from "../../texts/index.js";
 import { serviceIcon } from "../icon.js";
 import { CLAIM_LOOKS } from "../volumes.js";
 
@@ -29,22 +29,22 @@ const VOLUME_LOOKS: Readonly<Record<VolumeCondition, string>> = {
 
 type CardTexts = readonly (readonly [key: string, text: CardText])[];
 
-const IN_COLUMN: Readonly<Record<Exclude<MapColumn, "pods">, (picture: ScenePicture, words: Words) => CardTexts>> = {
-  ingresses: ({ ingresses }, words) =>
+const IN_COLUMN: Readonly<Record<Exclude<MapColumn, "pods">, (model: ViewModel, texts: Texts) => CardTexts>> = {
+  ingresses: ({ ingresses }, texts) =>
     ingresses.map(({ key, routes }) => {
       const broken = routes.find(({ isMissing }) => isMissing);
-      if (broken) return [key, { detail: `${broken.name}: ${words.notThere}`, look: "failing" }];
+      if (broken) return [key, { detail: `${broken.name}: ${texts.notThere}`, look: "failing" }];
       return [key, { detail: [...new Set(routes.map(({ from }) => from.split("/")[0]))].join(", ") }];
     }),
-  services: ({ services, selected }, words) =>
+  services: ({ services, selected }, texts) =>
     services.map(({ key, service, condition }) => [
       key,
       {
-        detail: isHeadless(service) ? words.headless : (service.ip ?? service.type),
+        detail: isHeadless(service) ? texts.headless : (service.ip ?? service.type),
         ports: service.ports.join(", "),
         look: isHeadless(service) ? "headless" : undefined,
         icon: serviceIcon(service),
-        warning: condition === "serving" ? undefined : words.serviceConditions[condition],
+        warning: condition === "serving" ? undefined : texts.serviceConditions[condition],
         selector: key === selected?.key ? selectorOf(service) : undefined,
       },
     ]),
@@ -66,6 +66,6 @@ const IN_COLUMN: Readonly<Record<Exclude<MapColumn, "pods">, (picture: ScenePict
 /** The texts of a column, by key. */
 export const textsOf = (
   column: Exclude<MapColumn, "pods">,
-  picture: ScenePicture,
-  words: Words,
-): ReadonlyMap<string, CardText> => new Map(IN_COLUMN[column](picture, words));
+  model: ViewModel,
+  texts: Texts,
+): ReadonlyMap<string, CardText> => new Map(IN_COLUMN[column](model, texts));

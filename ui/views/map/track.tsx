@@ -15,9 +15,9 @@ interface TrackProps {
 }
 
 export function Track({ strokes, height }: TrackProps) {
-  const belonging = useContext(RelatedKeys);
-  const isEndLit = ({ keys }: MapEnd): boolean => keys.some((key) => belonging.has(key));
-  const isLit = ({ line: { from, to } }: MapStroke): boolean => belonging.size > 0 && isEndLit(from) && isEndLit(to);
+  const related = useContext(RelatedKeys);
+  const isEndLit = ({ keys }: MapEnd): boolean => keys.some((key) => related.has(key));
+  const isLit = ({ line: { from, to } }: MapStroke): boolean => related.size > 0 && isEndLit(from) && isEndLit(to);
   // One arrowhead per target, outside the SVG, which would stretch it.
   const tips = new Map<string, { readonly top: number; readonly isLit: boolean }>();
   for (const stroke of strokes) {

@@ -6,7 +6,7 @@ import {
   type AttachPlan,
   allowsMultiAttach,
   attachmentName,
-  givesUpAt,
+  attemptDeadline,
   MAX_WAIT_FOR_UNMOUNT_MS,
   needsVolumes,
   planAttachments,
@@ -145,8 +145,8 @@ describe("attach/detach planning", () => {
     );
   });
   it("times out each attempt after two minutes, with backoff in between", () => {
-    expect([0, 1, 2].map((n) => givesUpAt(0, n))).toEqual([120_000, 240_500, 361_500]);
-    expect(givesUpAt(0, 30) - givesUpAt(0, 29)).toBe(242_000);
+    expect([0, 1, 2].map((n) => attemptDeadline(0, n))).toEqual([120_000, 240_500, 361_500]);
+    expect(attemptDeadline(0, 30) - attemptDeadline(0, 29)).toBe(242_000);
   });
   it("preserves the order of volumesAttached", () => {
     const listed = ["a", "b"].map((name) => ({ name, devicePath: "" }));

@@ -1,8 +1,8 @@
 /** Saves memory in large stores by keeping cold entries only in parsed form. */
-import { entrySize, isShrinkableEntry, type StoredEntry } from "./entry.js";
-import type { ChangeEvent } from "./event.js";
-import { resourcePrefix } from "./keys.js";
-import type { KeyValue } from "./store.js";
+import { entrySize, isShrinkableEntry, type StoredEntry } from "../entry.js";
+import type { ChangeEvent } from "../event.js";
+import { resourcePrefix } from "../keys.js";
+import type { KeyValue } from "../store.js";
 
 /** The growth in unshrunk bytes that triggers the next scan. */
 const STEP_BYTES = 4 * 1024 * 1024;
@@ -61,7 +61,7 @@ export class EntryShrinker {
     this.#limit = step;
   }
 
-  take(events: readonly ChangeEvent[], live: () => readonly KeyValue[]): void {
+  onCommit(events: readonly ChangeEvent[], live: () => readonly KeyValue[]): void {
     if (this.#shrunkCount >= this.largeStoreEntries) {
       this.#shrinkLastCommit();
       this.#lastCommit = events;

@@ -3,9 +3,9 @@
  * seconds and much memory.
  */
 import { StorageError } from "../errors.js";
-import type { EntryBytes } from "../large/pack.js";
+import type { Database, SqliteStatement } from "../sqlite/driver.js";
 import { CompactedError } from "../store.js";
-import type { Database, SqliteStatement } from "./driver.js";
+import type { EntryBytes } from "./pack.js";
 
 /** The columns of a row that SQLite's key index does not cover. */
 export interface DiskRow {

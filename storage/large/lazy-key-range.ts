@@ -1,4 +1,4 @@
-import type { KeyValue } from "./store.js";
+import type { KeyValue } from "../store.js";
 
 /**
  * A range of keys that is counted at startup, and loaded on first use. A large cluster has several Events for each pod,
