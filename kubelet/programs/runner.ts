@@ -116,6 +116,29 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
   };
 }
 
+const isOpaque = ({ containers, containerMode }: RunnerOptions, pod: Pod, { spec, role }: ContainerRuntime): boolean =>
+  // `kubectl debug` is a user's tool, as `kubectl exec` is
+  role !== "ephemeral" &&
+  (containerModeOf(pod, spec) ?? containerMode) === "opaque" &&
+  !containers.isOwn(resolveImage(spec.image ?? "").full);
+
+function canProbe(
+  { containers }: RunnerOptions,
+  runtime: PodRuntime,
+  { program, spec }: ContainerRuntime,
+  probe: Probe,
+): boolean {
+  // a container that stops for a restart is not probed; one whose pod is deleted still has its readiness probe
+  if (!program?.runsCommand || !program.isRunning || (program.stopping && !runtime.killed)) return false;
+  if (probe.exec) return true;
+  const hasPort = probe.grpc !== undefined || portOf(spec, probe) !== undefined;
+  // a program that mockube lacks might listen on the port
+  const isKnown =
+    program.standIn !== undefined ||
+    runtime.containers.every((c) => c.state.kind !== "running" || c.program?.hasSkippedProgram === false);
+  return hasPort && isKnown && runtime.ip !== undefined && containers.listens(runtime.ip);
+}
+
 export function createRunner(options: RunnerOptions): Runner {
   const { containers, logs, clock, helper, find } = options;
   const work = new PodWork();
@@ -158,12 +181,6 @@ export function createRunner(options: RunnerOptions): Runner {
     return done;
   };
 
-  const isOpaque = (pod: Pod, { spec, role }: ContainerRuntime): boolean =>
-    // `kubectl debug` is a user's tool, as `kubectl exec` is
-    role !== "ephemeral" &&
-    (containerModeOf(pod, spec) ?? options.containerMode) === "opaque" &&
-    !containers.isOwn(resolveImage(spec.image ?? "").full);
-
   const stop = createStopper({ clock, work, hook, onChange, recordEvents: options.recordEvents });
   const wake = createLazyStarter(onChange);
 
@@ -186,7 +203,7 @@ export function createRunner(options: RunnerOptions): Runner {
       const snapshot = helper.takeSnapshot(pod, c);
       const launchConfig = (): LaunchConfig => helper.launchConfigOf(runtime, c, c.spec, snapshot);
       const standIn = options.standInFor?.(pod, c.spec);
-      const opaque = !standIn && isOpaque(pod, c);
+      const opaque = !standIn && isOpaque(options, pod, c);
       const isAwaited = c.role === "main" && isBatchPod(pod);
       if (opaque) c.prediction = predictPlaceholder(c.prediction, isAwaited);
       if (c.prediction?.fault !== undefined) return c.prediction.fault;
@@ -265,17 +282,7 @@ export function createRunner(options: RunnerOptions): Runner {
     },
     stop,
     startIdle: (runtime, c) => work.begin(runtime, startDeferred(c)),
-    canProbe(runtime, { program, spec }, probe) {
-      // a container that stops for a restart is not probed; one whose pod is deleted still has its readiness probe
-      if (!program?.runsCommand || !program.isRunning || (program.stopping && !runtime.killed)) return false;
-      if (probe.exec) return true;
-      const hasPort = probe.grpc !== undefined || portOf(spec, probe) !== undefined;
-      // a program that mockube lacks might listen on the port
-      const isKnown =
-        program.standIn !== undefined ||
-        runtime.containers.every((c) => c.state.kind !== "running" || c.program?.hasSkippedProgram === false);
-      return hasPort && isKnown && runtime.ip !== undefined && containers.listens(runtime.ip);
-    },
+    canProbe: (runtime, c, probe) => canProbe(options, runtime, c, probe),
     probe(runtime, c, probe, done, type) {
       const { program, spec } = c;
       const container = program?.ensureStarted();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { rightsOf } from "../../../kubelet/inside/recipe/rights.js";
+import { securitySettings } from "../../../kubelet/programs/launch-config/security.js";
 
 const profile = (type: string) => ({ seccompProfile: { type } });
 
@@ -28,6 +28,6 @@ describe("a container's security settings", () => {
       { isRootReadOnly: true, isBound: true },
     ],
   ])("%s", (_, securityContext, whole, expected) => {
-    expect(rightsOf({ name: "c", ...(securityContext ? { securityContext } : {}) }, whole)).toEqual(expected);
+    expect(securitySettings({ name: "c", ...(securityContext ? { securityContext } : {}) }, whole)).toEqual(expected);
   });
 });

@@ -115,13 +115,13 @@ describe("the shell of a lab", () => {
     const home = path.join(folder, `home-${name}`);
     mkdirSync(home);
     writeFileSync(path.join(home, ".bashrc"), "export KUBECONFIG=/other PATH=/usr/bin:/bin\n");
-    const { texts, env } = await shellFor(
+    const { words, env } = await shellFor(
       name,
       { PATH: process.env.PATH, HOME: home, KUBECONFIG: "/it's/mine" },
       "/my bin",
       path.join(home, "shell"),
     );
-    const { stdout } = spawnSync(texts[0], [...texts.slice(1), "-i"], {
+    const { stdout } = spawnSync(words[0], [...words.slice(1), "-i"], {
       env,
       encoding: "utf8",
       input: 'echo "$KUBECONFIG" "$PATH"\n',
