@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { scheduleTask } from "../../server/cooperative-tasks.js";
 
-describe("work that can wait", () => {
-  it("leaves room for others after each share, and keeps its order", async () => {
+describe("scheduleTask", () => {
+  it("runs tasks in order and yields to the event loop between time slices", async () => {
     const seen: string[] = [];
     const busy = (name: string) => () => {
       const until = performance.now() + 6;

@@ -3,7 +3,7 @@ import { AuditBroadcaster } from "../../../server/audit/broadcaster.js";
 import type { AuditRecord } from "../../../server/audit/event.js";
 import type { AuditLevel } from "../../../server/audit/policy.js";
 
-it("shows each of several listeners only the annotations of its level", () => {
+it("sends each audit subscriber only the annotations of its audit level", () => {
   const audience = new AuditBroadcaster();
   const listen = (level: AuditLevel): AuditRecord[] => {
     const heard: AuditRecord[] = [];

@@ -21,8 +21,8 @@ const options = (name: string, more: Partial<LogFileOptions> = {}): LogFileOptio
   ...more,
 });
 
-describe("the file of the audit log", () => {
-  it("is added to, and holds all lines when it is closed", async () => {
+describe("audit log file", () => {
+  it("appends to an existing file and flushes on close", async () => {
     const settings = options("added");
     for (const line of ["first\n", "second\n"]) {
       const log = await openLogFile(settings);
@@ -32,7 +32,7 @@ describe("the file of the audit log", () => {
     expect(readFileSync(settings.path, "utf8")).toBe("first\nsecond\n");
   });
 
-  it("holds a line at once with mode blocking", async () => {
+  it("writes each line immediately in blocking mode", async () => {
     const settings = options("blocking", { mode: "blocking" });
     const log = await openLogFile(settings);
     log.write("now\n");
@@ -40,7 +40,7 @@ describe("the file of the audit log", () => {
     await log.close();
   });
 
-  it("is put aside when it is long, and only so many old ones are kept", async () => {
+  it("rotates at maxSize and keeps at most maxBackup old files", async () => {
     const settings = options("long", { maxSize: 1, maxBackup: 1 });
     const folder = path.dirname(settings.path);
     const log = await openLogFile(settings);
@@ -63,7 +63,7 @@ describe("the file of the audit log", () => {
     expect(readFileSync(settings.path, "utf8")).toBe("next\n");
   });
 
-  it("that cannot be written is an error at the start", async () => {
+  it("fails to open if the path is not writable", async () => {
     writeFileSync(path.join(home, "file"), "");
     await expect(openLogFile(options("file"))).rejects.toThrow(/EEXIST|ENOTDIR/);
   });

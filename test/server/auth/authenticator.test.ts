@@ -16,14 +16,14 @@ const asking = (headers: IncomingHttpHeaders): AuthenticationRequest => ({
 });
 const as = (token: string) => asking({ authorization: `Bearer ${token}` });
 const table = staticTokenAuthenticator(new Map([["secret", ADMIN]]), API);
-/** Knows `NAME@AUDIENCE`, refuses `old@…`, in its own time. */
+/** An asynchronous authenticator that accepts `NAME@AUDIENCE` and rejects `old@…`. */
 const signed: TokenAuthenticator = async (token, wanted) => {
   const [name = "", audience] = token.split("@");
   if (!audience) return undefined;
   if (name === "old") throw new InvalidCredentialsError("token has expired");
   return wanted.includes(audience) ? { user: { name, groups: ["signed"] }, audiences: [audience] } : undefined;
 };
-/** A connection's certificate, as a header. */
+/** A fake client certificate authenticator, which reads the `from` header. */
 const certificate: RequestAuthenticator = ({ headers }) => {
   if (headers.from === "bad") throw new InvalidCredentialsError("certificate signed by unknown authority");
   return headers.from ? { name: headers.from, groups: [] } : undefined;
@@ -32,8 +32,8 @@ const who = createAuthenticator({ audiences: API, requests: [certificate], token
 const socket = { upgrade: "websocket", connection: "Upgrade" };
 const protocol = (token: string) => `base64url.bearer.authorization.k8s.io.${Buffer.from(token).toString("base64url")}`;
 
-describe("who asks", () => {
-  it("is known at once where a table knows it, with no promise in between", () => {
+describe("authenticator chain", () => {
+  it("authenticates static tokens and anonymous requests synchronously", () => {
     expect(who.request(as("secret"))).toBe(ADMIN);
     expect(who.request(asking({}))).toBe(ANONYMOUS);
     expect(who.token("secret", [])).toEqual({ user: ADMIN, audiences: API });
@@ -42,48 +42,60 @@ describe("who asks", () => {
   const ann = { name: "ann", groups: ["signed", "system:authenticated"] };
   const till = { name: "till", groups: ["system:authenticated"] };
   it.each<[string, IncomingHttpHeaders, object | undefined]>([
-    ["a token that takes time", { authorization: "Bearer ann@api" }, ann],
-    ["a token for others", { authorization: "Bearer ann@shop" }, undefined],
-    ["a token of nobody", { authorization: "Bearer x" }, undefined],
-    ["a token that has expired", { authorization: "Bearer old@api" }, undefined],
-    ["basic authentication", { authorization: "Basic YTpi" }, ANONYMOUS],
-    ["a certificate", { from: "till" }, till],
-    ["a certificate before a token", { from: "till", authorization: "Bearer secret" }, till],
-    ["a certificate, whatever the token", { from: "till", authorization: "Bearer x" }, till],
-    ["a bad certificate", { from: "bad" }, undefined],
-    ["a bad certificate and a good token", { from: "bad", authorization: "Bearer ann@api" }, ann],
-    ["a token as a protocol", { ...socket, "sec-websocket-protocol": `${protocol("ann@api")}, v5` }, ann],
+    ["accepts a token from an asynchronous authenticator", { authorization: "Bearer ann@api" }, ann],
+    ["rejects a token for another audience", { authorization: "Bearer ann@shop" }, undefined],
+    ["rejects an unknown token", { authorization: "Bearer x" }, undefined],
+    ["rejects an expired token", { authorization: "Bearer old@api" }, undefined],
+    ["treats basic authentication as anonymous", { authorization: "Basic YTpi" }, ANONYMOUS],
+    ["accepts a client certificate", { from: "till" }, till],
+    ["prefers a client certificate to a token", { from: "till", authorization: "Bearer secret" }, till],
+    ["accepts a valid certificate with an invalid token", { from: "till", authorization: "Bearer x" }, till],
+    ["rejects an invalid certificate", { from: "bad" }, undefined],
+    ["accepts a valid token with an invalid certificate", { from: "bad", authorization: "Bearer ann@api" }, ann],
     [
-      "the same where the header is of nobody",
+      "accepts a token in a WebSocket subprotocol",
+      { ...socket, "sec-websocket-protocol": `${protocol("ann@api")}, v5` },
+      ann,
+    ],
+    [
+      "falls back to the subprotocol token if the Authorization header is invalid",
       { ...socket, authorization: "Bearer x", "sec-websocket-protocol": `${protocol("ann@api")}, v5` },
       ann,
     ],
-    ["a token as the only protocol", { ...socket, "sec-websocket-protocol": protocol("ann@api") }, undefined],
-    ["a protocol without WebSocket", { "sec-websocket-protocol": protocol("ann@api") }, ANONYMOUS],
+    [
+      "rejects a token that is the only subprotocol",
+      { ...socket, "sec-websocket-protocol": protocol("ann@api") },
+      undefined,
+    ],
+    [
+      "ignores a subprotocol token without a WebSocket upgrade",
+      { "sec-websocket-protocol": protocol("ann@api") },
+      ANONYMOUS,
+    ],
   ])("%s", async (_, headers, user) => {
     expect(await who.request(asking(headers))).toEqual(user);
   });
 
-  it("the protocol with the token is not one to be answered", async () => {
+  it("removes the bearer token from the offered WebSocket subprotocols", async () => {
     const headers: IncomingHttpHeaders = { ...socket, "sec-websocket-protocol": `v4, ${protocol("secret")}, v5` };
     await who.request(asking(headers));
     expect(headers["sec-websocket-protocol"]).toBe("v4,v5");
   });
 
-  it.each<[string, string[], object | string]>([
-    ["secret", [], { user: ADMIN, audiences: API }],
-    ["secret and more", ["shop", "api"], { user: ADMIN, audiences: API }],
-    ["secret", ["shop"], "invalid bearer token"],
-    ["ann@shop", ["shop", "api"], { user: ann, audiences: ["shop"] }],
-    ["ann@shop", [], "invalid bearer token"],
-    ["old@shop", [], "[invalid bearer token, token has expired]"],
-    [" secret", ["shop"], { user: ANONYMOUS, audiences: ["shop"] }],
-  ])("a review of %j for %j", async (token, audiences, expected) => {
+  it.each<[string, string, string[], object | string]>([
+    ["a static token", "secret", [], { user: ADMIN, audiences: API }],
+    ["a token followed by other text", "secret and more", ["shop", "api"], { user: ADMIN, audiences: API }],
+    ["a static token for another audience", "secret", ["shop"], "invalid bearer token"],
+    ["a token that matches one of two audiences", "ann@shop", ["shop", "api"], { user: ann, audiences: ["shop"] }],
+    ["a token without the API audience", "ann@shop", [], "invalid bearer token"],
+    ["an expired token", "old@shop", [], "[invalid bearer token, token has expired]"],
+    ["a token with a leading space", " secret", ["shop"], { user: ANONYMOUS, audiences: ["shop"] }],
+  ])("reviews %s", async (_name, token, audiences, expected) => {
     const judge = async () => who.token(token, audiences);
     expect(await judge().catch((error: Error) => error.message)).toEqual(expected);
   });
 
-  it("all that is wrong is told", async () => {
+  it("reports the errors of all authenticators", async () => {
     const refuse = (why: string) => () => {
       throw new InvalidCredentialsError(why);
     };
@@ -94,7 +106,7 @@ describe("who asks", () => {
     await expect(strict.token("x", [])).rejects.toThrow("[invalid bearer token, too old, too new]");
   });
 
-  it("an error of ours is not a bad credential", async () => {
+  it("rethrows internal errors instead of treating them as invalid credentials", async () => {
     const broken = createAuthenticator({
       audiences: API,
       tokens: [

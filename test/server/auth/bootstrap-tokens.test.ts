@@ -28,27 +28,27 @@ function login(token: string, data: Record<string, string> = {}, more: object = 
 
 describe("bootstrap tokens", () => {
   it.each<[string, Record<string, string>, string[]]>([
-    ["as it is", {}, ["system:bootstrappers"]],
-    ["that expires later", { expiration: "2026-01-02T04:04:06+01:00" }, ["system:bootstrappers"]],
+    ["no expiration", {}, ["system:bootstrappers"]],
+    ["a future expiration", { expiration: "2026-01-02T04:04:06+01:00" }, ["system:bootstrappers"]],
     [
-      "with groups",
+      "extra groups",
       { "auth-extra-groups": "system:bootstrappers:worker,system:bootstrappers:ci" },
       ["", ":ci", ":worker"].map((g) => `system:bootstrappers${g}`),
     ],
-  ])("log in: %s", (_name, data, groups) => {
+  ])("accepts a token with %s", (_name, data, groups) => {
     expect(login(TOKEN, data)).toEqual({ user: { name: "system:bootstrap:07401b", groups }, audiences: ["api"] });
   });
   it.each<[string, Parameters<typeof login>]>([
-    ["another secret", ["07401b.f395accd246ae52e"]],
-    ["another ID", ["07401c.f395accd246ae52d"]],
-    ["another form", ["07401b.F395accd246ae52d"]],
-    ["with the ID of another", [TOKEN, { "token-id": "07401c" }]],
-    ["with a short secret", [TOKEN, { "token-secret": "f395" }]],
-    ["expired", [TOKEN, { expiration: "2026-01-02T03:04:05Z" }]],
-    ["that expires soon, whenever that is", [TOKEN, { expiration: "soon" }]],
-    ["not for this", [TOKEN, { "usage-bootstrap-authentication": "yes" }]],
-    ["with groups of others", [TOKEN, { "auth-extra-groups": "system:masters" }]],
-    ["of another type", [TOKEN, {}, { type: "Opaque" }]],
-    ["that is going", [TOKEN, {}, {}, { deletionTimestamp: "2026-01-02T03:04:05Z" }]],
-  ])("do not: %s", (_name, args) => expect(login(...args)).toBeUndefined());
+    ["the wrong secret", ["07401b.f395accd246ae52e"]],
+    ["an unknown ID", ["07401c.f395accd246ae52d"]],
+    ["an invalid format", ["07401b.F395accd246ae52d"]],
+    ["a mismatched token-id", [TOKEN, { "token-id": "07401c" }]],
+    ["a truncated token-secret", [TOKEN, { "token-secret": "f395" }]],
+    ["a past expiration", [TOKEN, { expiration: "2026-01-02T03:04:05Z" }]],
+    ["an unparsable expiration", [TOKEN, { expiration: "soon" }]],
+    ["no authentication usage", [TOKEN, { "usage-bootstrap-authentication": "yes" }]],
+    ["extra groups outside system:bootstrappers", [TOKEN, { "auth-extra-groups": "system:masters" }]],
+    ["a Secret of the wrong type", [TOKEN, {}, { type: "Opaque" }]],
+    ["a terminating Secret", [TOKEN, {}, {}, { deletionTimestamp: "2026-01-02T03:04:05Z" }]],
+  ])("rejects a token with %s", (_name, args) => expect(login(...args)).toBeUndefined());
 });

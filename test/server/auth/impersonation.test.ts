@@ -21,7 +21,7 @@ const AUTHN = "authentication.k8s.io";
 const LIST = "list pods in default";
 const REQUESTOR: UserInfo = { name: "max", groups: ["system:authenticated"] };
 
-/** Somebody who has these rights; what he was asked for is in `asked`. */
+/** A requester with the given permissions. `asked` records each authorization check. */
 function rights(...given: string[]) {
   const asked: string[] = [];
   const authorizer: Authorizer = {
@@ -56,22 +56,22 @@ const cannot = (verb: string, resource: string, group: string, where = "at the c
   `is forbidden: User "max" cannot ${verb} resource "${resource}" in API group "${group}" ${where}`;
 
 describe("impersonation: modes", () => {
-  it("the old right alone", () => {
+  it("allows impersonation with only the legacy impersonate verb", () => {
     const { attempt, asked } = rights("impersonate users eve", "impersonate groups devs");
     expect(attempt({ name: "eve", groups: ["devs"] })).toEqual({
       name: "eve",
       groups: ["devs", "system:authenticated"],
     });
     expect(asked).toEqual([on("user-info"), "impersonate users eve", "impersonate groups devs"]);
-    // it worked before, so it is tried first, and its refusal counts
+    // the mode that succeeded last is tried first, and its error is reported
     expect(attempt({ name: "eve", groups: ["ops"] })).toBe(`groups "ops" ${cannot("impersonate", "groups", "")}`);
   });
-  it("a right on the request, and one on the user", () => {
+  it("allows constrained impersonation with permissions on both the request and the user", () => {
     const { attempt } = rights(on("user-info"), `impersonate:user-info ${AUTHN}/users eve`);
     expect(attempt({ name: "eve" })).toEqual({ name: "eve", groups: ["system:authenticated"] });
     expect(attempt({ name: "bob" })).toBe(`users.${AUTHN} "bob" ${cannot("impersonate:user-info", "users", AUTHN)}`);
   });
-  it("none at all: the request is what is missing first", () => {
+  it("reports the impersonate-on verb first when all permissions are missing", () => {
     expect(rights().attempt({ name: "eve" })).toBe(
       `pods ${cannot("impersonate-on:user-info:list", "pods", "", 'in the namespace "default"')}`,
     );
@@ -84,15 +84,15 @@ describe("impersonation: modes", () => {
       ["system:serviceaccounts", "system:serviceaccounts:shop"],
     ],
     ["system:node:n1", "arbitrary-node", `${AUTHN}/nodes n1`, ["system:nodes"]],
-  ])("%s is of a mode of its own", (name, mode, right, groups) => {
+  ])("impersonates %s in mode %s", (name, mode, right, groups) => {
     const { attempt } = rights(on(mode), `impersonate:${mode} ${right}`);
     expect(attempt({ name })).toEqual({ name, groups: [...groups, "system:authenticated"] });
-    // with groups only the old right is left
+    // with groups, only legacy impersonation applies
     expect(attempt({ name, groups: ["x"] })).toMatch(
       /cannot impersonate resource "(serviceaccounts|users)" in API group ""/,
     );
   });
-  it("an account on its own node", () => {
+  it("lets a service account impersonate only its associated node", () => {
     const name = "system:node:n1";
     const agent = {
       name: "system:serviceaccount:shop:agent",
@@ -106,28 +106,36 @@ describe("impersonation: modes", () => {
   });
   it.each([
     [
+      "system:masters",
       { groups: ["system:masters"] },
       `groups.${AUTHN} "system:masters" is forbidden: `,
       "impersonating the system:masters group is not allowed",
     ],
-    [{ groups: ["a", ""] }, `groups.${AUTHN} is forbidden: `, "impersonating the empty string group is not allowed"],
     [
+      "an empty group",
+      { groups: ["a", ""] },
+      `groups.${AUTHN} is forbidden: `,
+      "impersonating the empty string group is not allowed",
+    ],
+    [
+      "an invalid extra key",
       { extra: { scopes: ["a"] } },
       `userextras.${AUTHN} is forbidden: `,
       'impersonating an invalid key in extra is not allowed: extra.key: Invalid value: "scopes": must be a domain-prefixed path (such as "acme.io/foo")',
     ],
     [
+      "an empty extra value",
       { extra: { "a.io/b": [""] } },
       `userextras.${AUTHN} is forbidden: `,
       "impersonating the empty string value in extra is not allowed",
     ],
-  ])("a constrained mode does not do %j", (wanted, head, why) => {
+  ])("forbids constrained impersonation of %s", (_name, wanted, head, why) => {
     const { attempt } = rights(on("user-info"), `impersonate:user-info ${AUTHN}/users eve`);
     const message = attempt({ name: "eve", ...wanted }) as string;
     expect(message.startsWith(head)).toBe(true);
     expect(message.endsWith(`: ${why}`)).toBe(true);
   });
-  it("one right on all, where many are asked for", () => {
+  it("uses a single wildcard check for four or more groups or extra values", () => {
     const base = [on("user-info"), `impersonate:user-info ${AUTHN}/users eve`];
     const groups = ["a", "b", "c", "d"];
     const { attempt, asked } = rights(...base, `impersonate:user-info ${AUTHN}/groups *`);
@@ -141,7 +149,7 @@ describe("impersonation: modes", () => {
       rights(...base, `impersonate:user-info ${AUTHN}/userextras/* *`).attempt({ name: "eve", extra }),
     ).toMatchObject({ name: "eve", extra });
   });
-  it("every uid and every value of extra is a right", () => {
+  it("requires a permission for the UID and for each extra value", () => {
     const needed = [
       "impersonate users eve",
       `impersonate ${AUTHN}/uids u`,
@@ -156,7 +164,7 @@ describe("impersonation: modes", () => {
 });
 
 describe("impersonation: headers", () => {
-  it("any spelling, values in their order, keys unescaped where they can be", () => {
+  it("parses headers case-insensitively, keeps value order and unescapes extra keys", () => {
     const raw = [
       "Impersonate-User",
       "eve",
@@ -180,7 +188,7 @@ describe("impersonation: headers", () => {
       'requested &user.DefaultInfo{Name:"", UID:"u", Groups:[]string(nil), Extra:map[string][]string(nil)}',
     );
   });
-  it("keys that mean something to JavaScript are keys", () => {
+  it("treats __proto__ as an ordinary extra key", () => {
     expect(
       Object.keys(parseImpersonatedUser(["impersonate-user", "e", "impersonate-extra-__proto__", "x"])?.extra ?? {}),
     ).toEqual(["__proto__"]);

@@ -1,4 +1,4 @@
-// before toLegacyObject: Node 20 has no working node:tls in a process where that comes first
+// on Node 20, node:tls breaks if it is first loaded after a call of toLegacyObject
 import "node:tls";
 import { X509Certificate } from "node:crypto";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -20,7 +20,7 @@ const NOW = Date.parse("2026-01-02T03:04:05Z");
 const YEAR = 365 * 24 * 3600;
 const at = (ms: number): number => (NOW + ms) / 1000;
 
-describe("certificates of the cluster's own authority", () => {
+describe("CSR signing with the cluster CA", () => {
   let all: Certificates;
   beforeAll(async () => {
     all = await generateCertificates(["localhost"], ["127.0.0.1"], NOW);
@@ -29,7 +29,7 @@ describe("certificates of the cluster's own authority", () => {
     new X509Certificate(Buffer.from(await signRequest(all.ca, request, { usages, seconds, now: NOW }), "base64"));
   const seconds = (time: string): number => Date.parse(time) / 1000;
 
-  it("carry the request's subject, key and names, and the usages that were asked for", async () => {
+  it("issues a certificate with the requested subject, SANs and usages", async () => {
     const certificate = await signed(pem(SERVING), ["digital signature", "server auth"], 3600);
     const ca = new X509Certificate(all.ca.cert);
     expect(certificate.verify(ca.publicKey) && certificate.checkIssued(ca)).toBe(true);
@@ -38,7 +38,7 @@ describe("certificates of the cluster's own authority", () => {
     expect([certificate.ca, certificate.keyUsage]).toEqual([false, ["1.3.6.1.5.5.7.3.1"]]);
   });
 
-  it("are made of the first block, whatever stands around it", async () => {
+  it("uses the first PEM block and ignores surrounding text", async () => {
     const text = Buffer.from(pem(EC, undefined, "A: b\n\n"), "base64").toString();
     const certificate = await signed(
       Buffer.from(`to sign:\n${text}thank you`).toString("base64"),
@@ -51,12 +51,12 @@ describe("certificates of the cluster's own authority", () => {
   it.each([
     ["short", 3600, 3600_000],
     ["long", YEAR, YEAR * 1000 - 300_000],
-  ])("are good from five minutes ago, for a %s time", async (_what, length, end) => {
+  ])("backdates a %s-lived certificate by five minutes", async (_what, length, end) => {
     const certificate = await signed(pem(EC), ["client auth"], length);
     expect([seconds(certificate.validFrom), seconds(certificate.validTo)]).toEqual([at(-300_000), at(end)]);
   });
 
-  it("are made for other keys than the authority's own, and end with it", async () => {
+  it("signs Ed25519 keys, and caps validity at the CA's expiry", async () => {
     const certificate = await signed(pem(ED25519), ["any"], 100 * YEAR);
     expect(certificate.publicKey.asymmetricKeyType).toBe("ed25519");
     expect(certificate.validTo).toBe(new X509Certificate(all.ca.cert).validTo);
@@ -65,13 +65,13 @@ describe("certificates of the cluster's own authority", () => {
   });
 });
 
-describe("what is signed is what was checked", () => {
+describe("signed certificate contents", () => {
   const random = seededRandom(9);
   const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
   const TEXTS = ["system:masters", "system:nodes", "1 2", "é", "a@b", "한글", "x".repeat(200), ""];
   const O = "2.5.4.10";
   const CN = "2.5.4.3";
-  /** Go reads these, and others it leaves out. */
+  /** Attribute types that Go parses; it drops the others. */
   const KNOWN = new Set([O, CN, "2.5.4.11"]);
   const fits = (type: StringType, text: string): boolean =>
     /^[1 2]*$/.test(text) ||
@@ -79,7 +79,7 @@ describe("what is signed is what was checked", () => {
     type === "UTF8String" ||
     (type === "BMPString" && text !== "");
 
-  /** Sets of attributes at random, and the texts of each kind that Go sees in them. */
+  /** A random subject, and the values of each attribute type that Go would parse from it. */
   function anySubject() {
     const seen = new Map<string, string[]>();
     const one = (): Buffer => {
@@ -92,12 +92,11 @@ describe("what is signed is what was checked", () => {
       if (STRING_TYPES[type][2] && KNOWN.has(kind)) seen.set(kind, [...(seen.get(kind) ?? []), written]);
       return attribute(kind, stringValue(type, written));
     };
-    // one attribute in each: those of one set are sorted when they are written, so the order of what is seen would be
-    // another
+    // one attribute per RDN, because DER sorts the members of a set
     return { rdns: Array.from({ length: Math.floor(random() * 5) }, () => [one()]), seen };
   }
 
-  it("for 100 subjects of all string types, in the eyes of another reader of certificates", async () => {
+  it("keeps the validated subject for 100 random subjects of all ASN.1 string types", async () => {
     const { ca } = await generateCertificates([], [], NOW);
     for (let i = 0; i < 100; i++) {
       const { rdns, seen } = anySubject();
@@ -120,7 +119,7 @@ describe("what is signed is what was checked", () => {
     }
   });
 
-  it("alternative names too, and nothing else that was asked for", async () => {
+  it("copies SANs but no other requested extension", async () => {
     const { ca } = await generateCertificates([], [], NOW);
     const mapped = Buffer.from("00000000000000000000ffff0a000001", "hex");
     const names = [
@@ -149,7 +148,7 @@ describe("what is signed is what was checked", () => {
     expect(certificate.raw.includes(Buffer.from("0603551d110101ff04", "hex"))).toBe(true);
   });
 
-  it("and what is not signed with its own key is not signed at all", async () => {
+  it("rejects a CSR with an invalid signature", async () => {
     const { ca } = await generateCertificates([], [], NOW);
     const forged = Buffer.from(
       Buffer.from(requestFor([]), "base64")

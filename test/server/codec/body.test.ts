@@ -26,57 +26,65 @@ const refusal = async (expected: ExpectedType, text: string, options = {}) =>
     (error: Error) => error.message,
   );
 
-describe("bodies", () => {
+describe("request body decoding", () => {
   it.each([
     [
+      "invalid JSON",
       "{nope",
       "the object provided is unrecognized (must be of type ConfigMap): couldn't get version/kind; json parse error: invalid character 'n' looking for beginning of object key string ({nope)",
     ],
     [
+      "an empty body",
       "",
       "the object provided is unrecognized (must be of type ConfigMap): couldn't get version/kind; json parse error: unexpected end of JSON input (<empty>)",
     ],
     [
+      "an array",
       "[]",
       'the object provided is unrecognized (must be of type ConfigMap): couldn\'t get version/kind; json parse error: json: cannot unmarshal array into Go value of type struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" } (5b5d)',
     ],
     [
+      "a numeric kind",
       '{"kind":5}',
       'the object provided is unrecognized (must be of type ConfigMap): couldn\'t get version/kind; json parse error: json: cannot unmarshal number into Go struct field .kind of type string ({"kind":5})',
     ],
     [
+      "the wrong kind",
       '{"apiVersion":"v1","kind":"Secret"}',
       'Secret in version "v1" cannot be handled as a ConfigMap: converting (v1.Secret) to (core.ConfigMap): unknown conversion',
     ],
     [
+      "a malformed apiVersion",
       '{"apiVersion":"a/b/c","kind":"ConfigMap"}',
       'the object provided is unrecognized (must be of type ConfigMap): unexpected GroupVersion string: a/b/c ({"apiVersion":"a/b/c","kind":" ...)',
     ],
     [
+      "an unknown version",
       '{"apiVersion":"v2","kind":"ConfigMap"}',
       'ConfigMap in version "v2" cannot be handled as a ConfigMap: no kind "ConfigMap" is registered for version "v2" in scheme "pkg/api/legacyscheme/scheme.go:30"',
     ],
     [
+      "a value of the wrong type",
       '{"data":{"a":1}}',
       'ConfigMap in version "v1" cannot be handled as a ConfigMap: json: cannot unmarshal number into Go struct field ConfigMap.data of type string',
     ],
-  ])("refuses %s", async (text, message) => {
+  ])("rejects %s", async (_name, text, message) => {
     expect(await refusal(MAP, text)).toBe(message);
   });
 
-  it("refuses another version of the same kind for its version", async () => {
+  it("rejects an apiVersion that does not match the URL", async () => {
     expect(await refusal(SET, '{"apiVersion":"apps/v1beta1","kind":"StatefulSet","spec":{}}')).toBe(
       "the API version in the data (apps/v1beta1) does not match the expected API version (apps/v1)",
     );
   });
 
-  it("fills in kind and version that are not given", async () => {
+  it("defaults a missing kind and apiVersion", async () => {
     const { gvk, object } = await read(SET, '{"spec":{}}');
     expect(gvk).toEqual({ group: "apps", version: "v1", kind: "StatefulSet" });
     expect(object.kind).toBeUndefined();
   });
 
-  it("makes strict findings errors when asked to", async () => {
+  it("rejects duplicate and unknown fields only in strict mode", async () => {
     const text = '{"kind":"ConfigMap","data":{"a":"1","a":"2"},"nope":1}';
     expect((await read(MAP, text)).strictErrors).toEqual(['duplicate field "data.a"', 'unknown field "nope"']);
     expect(await refusal(MAP, text, { strict: true })).toBe(
@@ -119,19 +127,19 @@ describe("YAML", () => {
     ["1.2.3", "1.2.3"],
     ["-", "-"],
     ["yEs", "yEs"],
-  ])("plain %j is %j", (text, value) => expect(resolvePlain(text)).toEqual(value));
+  ])("resolves the plain scalar '%s' to %s", (text, value) => expect(resolvePlain(text)).toEqual(value));
 
   it("reads the first document, sorts keys, follows anchors and merges", async () => {
     const { value } = await yamlToJson('b: &x {p: 1}\na:\n  <<: *x\n  q: "2"\n1: |\n  text\n---\nother: 1\n');
     expect(JSON.stringify(value)).toBe('{"1":"text\\n","a":{"p":1,"q":"2"},"b":{"p":1}}');
   });
 
-  it("words syntax errors as libyaml does", async () => {
+  it("reports syntax errors with libyaml's messages", async () => {
     await expect(yamlToJson("a: [b")).rejects.toThrow("yaml: line 1: did not find expected ',' or ']'");
     await expect(yamlToJson("a: *nope")).rejects.toThrow("yaml: unknown anchor 'nope' referenced");
   });
 
-  it("writes what reads back", async () => {
+  it("round-trips values through YAML", async () => {
     const value = { a: "yes", b: ["1", 1, null, true], c: { d: "x\ny\n", e: "" }, f: [], g: {} };
     expect((await yamlToJson(jsonToYaml(JSON.stringify(value)))).value).toEqual(value);
     expect(jsonToYaml(JSON.stringify({ b: [{ x: 1 }], a: 1 }))).toBe("a: 1\nb:\n- x: 1\n");
@@ -139,7 +147,7 @@ describe("YAML", () => {
 });
 
 describe("encoding", () => {
-  it("escapes as Go does", () => {
+  it("escapes HTML characters and line separators as Go does", () => {
     expect(stringify({ a: "<&>\u2028" })).toBe('{"a":"\\u003c\\u0026\\u003e\\u2028"}');
   });
 
@@ -153,7 +161,7 @@ describe("encoding", () => {
     expect(bytes.toString()).toBe('{"metadata":{"name":"é"}}');
   });
 
-  it("puts lists around items", () => {
+  it("wraps items in a list envelope", () => {
     const { head, separator, tail } = listFrame("v1", "PodList", { resourceVersion: "5" });
     expect(`${head}{"metadata":{}}${separator}{"metadata":{}}${tail}`).toBe(
       '{"kind":"PodList","apiVersion":"v1","metadata":{"resourceVersion":"5"},"items":[{"metadata":{}},{"metadata":{}}]}\n',

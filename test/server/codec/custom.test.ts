@@ -10,8 +10,8 @@ import { fromUnstructured } from "../../../server/codec/unstructured.js";
 
 const WIDGET: CustomSchema = { builtIn: false, name: "com.example.v1.Widget" };
 
-describe("custom objects", () => {
-  it("keep what is below the root as it is, large numbers too", () => {
+describe("custom resource decoding", () => {
+  it("preserves fields outside metadata, including large integers", () => {
     const { object, strictErrors } = decodeJson(
       '{"kind":"Widget","metadata":{"name":"w"},"spec":{"big":9223372036854775807,"size":1.0,"none":null,"list":[]}}',
       WIDGET,
@@ -24,7 +24,7 @@ describe("custom objects", () => {
     expect(strictErrors).toEqual([]);
   });
 
-  it("have the metadata of all objects: unknown fields go, and so does what is empty", () => {
+  it("drops unknown and empty metadata fields", () => {
     const metadata = {
       name: "w",
       labels: {},
@@ -43,7 +43,7 @@ describe("custom objects", () => {
     ]);
   });
 
-  it("tell of fields that stand twice", () => {
+  it("reports duplicate fields", () => {
     expect(decodeJson('{"metadata":{"name":"a","name":"b"},"spec":{"a":[{"b":1,"b":2}]}}', WIDGET)).toMatchObject({
       object: { metadata: { name: "b" }, spec: { a: [{ b: 2 }] } },
       strictErrors: ['duplicate field "metadata.name"', 'duplicate field "spec.a[0].b"'],
@@ -51,22 +51,30 @@ describe("custom objects", () => {
   });
 
   it.each([
-    [{ labels: { a: 1 } }, "json: cannot unmarshal number into Go struct field ObjectMeta.labels of type string"],
-    [{ finalizers: "x" }, "json: cannot unmarshal string into Go struct field ObjectMeta.finalizers of type []string"],
-    ["x", "json: cannot unmarshal string into Go value of type v1.ObjectMeta"],
-  ])("refuse metadata of the wrong type: %j", (metadata, message) => {
+    [
+      "a numeric label value",
+      { labels: { a: 1 } },
+      "json: cannot unmarshal number into Go struct field ObjectMeta.labels of type string",
+    ],
+    [
+      "finalizers that are not a list",
+      { finalizers: "x" },
+      "json: cannot unmarshal string into Go struct field ObjectMeta.finalizers of type []string",
+    ],
+    ["metadata that is a string", "x", "json: cannot unmarshal string into Go value of type v1.ObjectMeta"],
+  ])("rejects %s", (_name, metadata, message) => {
     for (const read of [decodeValue, fromUnstructured])
       expect(() => read(WIDGET, { metadata })).toThrow(new DecodeError(message));
   });
 
-  it("are stored as they are", () => {
+  it("canonicalizes only metadata for storage", () => {
     const object = { kind: "Widget", metadata: { name: "w", labels: {} }, spec: { list: [], map: {} } };
     expect(canonical(WIDGET, object)).toEqual({ ...object, metadata: { name: "w" } });
     expect(canonical(WIDGET, object, new Set([object.metadata]))).toBe(object);
   });
 });
 
-describe("custom objects are read by their schema", () => {
+describe("custom resource decoding with a structural schema", () => {
   const keeping = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
   const properties = {
     spec: {
@@ -80,7 +88,7 @@ describe("custom objects are read by their schema", () => {
     structural: structuralOf({ type: "object", properties }),
   };
 
-  it("and strict decoding tells of what is twice, then of metadata, of the rest, and of metadata within", () => {
+  it("prunes unknown fields and reports strict errors in upstream's order", () => {
     const text = '{"metadata":{"name":"x","odd":1},"spec":{"z":1,"a":"1","a":"2","t":{"metadata":{"odd":1}}},"b":1}';
     const { object, strictErrors } = decodeJson(text, schema);
     expect(object).toEqual({ metadata: { name: "x" }, spec: { a: "2", t: { metadata: {} } } });
@@ -93,19 +101,19 @@ describe("custom objects are read by their schema", () => {
     ]);
   });
 
-  it("which may refuse what is within", () => {
+  it("rejects an embedded resource with a non-string kind", () => {
     expect(() => decodeValue(schema, { spec: { t: { kind: 1 } } })).toThrow(
       "spec.t.kind: Invalid value: 1: must be a string",
     );
   });
 
-  it("but not what an apply made of them, where nulls are still to be judged", () => {
+  it("keeps nulls in the result of an apply, for later validation", () => {
     expect(fromUnstructured(schema, { metadata: { odd: 1 }, spec: null }).object).toEqual({ metadata: {}, spec: null });
   });
 });
 
-describe("custom objects on the wire", () => {
-  it("have their keys in order, as Go writes maps", () => {
+describe("custom resource encoding", () => {
+  it("sorts keys as Go does for maps", () => {
     const ordered = { a: [{ b: 1, c: 2 }], b: { c: null } };
     expect(withSortedKeys(ordered)).toBe(ordered);
     expect(JSON.stringify(withSortedKeys({ b: [{ d: 1, c: { f: 1, e: 2 } }], a: 1 }))).toBe(
@@ -113,7 +121,7 @@ describe("custom objects on the wire", () => {
     );
   });
 
-  it("stand in lists that say what they are in that order, too", () => {
+  it("sorts the keys of the list envelope", () => {
     const { head, tail } = mapListFrame("g.io/v1", "ThingList", { resourceVersion: "5" });
     expect(`${head}${tail}`).toBe(
       '{"apiVersion":"g.io/v1","items":[],"kind":"ThingList","metadata":{"continue":"","resourceVersion":"5"}}\n',

@@ -22,76 +22,91 @@ const refusal = (run: () => unknown): string => {
   throw new Error("nothing was refused");
 };
 
-describe("decoding: type errors in Go's words", () => {
+describe("decoding errors", () => {
   const at = "json: cannot unmarshal";
   it.each([
-    [SET, { spec: { replicas: "3" } }, `${at} string into Go struct field StatefulSetSpec.spec.replicas of type int32`],
-    [MAP, { data: { a: 1 } }, `${at} number into Go struct field ConfigMap.data of type string`],
-    [MAP, { data: [] }, `${at} array into Go struct field ConfigMap.data of type map[string]string`],
     [
+      "a string as int32",
+      SET,
+      { spec: { replicas: "3" } },
+      `${at} string into Go struct field StatefulSetSpec.spec.replicas of type int32`,
+    ],
+    ["a number as string", MAP, { data: { a: 1 } }, `${at} number into Go struct field ConfigMap.data of type string`],
+    ["an array as map", MAP, { data: [] }, `${at} array into Go struct field ConfigMap.data of type map[string]string`],
+    [
+      "a boolean as label value",
       MAP,
       { metadata: { labels: { a: true } } },
       `${at} bool into Go struct field ObjectMeta.metadata.labels of type string`,
     ],
     [
+      "an object as list",
       POD,
       { spec: { containers: {} } },
       `${at} object into Go struct field PodSpec.spec.containers of type []v1.Container`,
     ],
     [
+      "a string as struct",
       POD,
       { spec: { containers: ["x"] } },
       `${at} string into Go struct field PodSpec.spec.containers of type v1.Container`,
     ],
     [
+      "an int32 overflow",
       POD,
       { spec: { priority: 9999999999 } },
       `${at} number 9999999999 into Go struct field PodSpec.spec.priority of type int32`,
     ],
     [
+      "a fraction as int64",
       POD,
       { spec: { terminationGracePeriodSeconds: 1.5 } },
       `${at} number 1.5 into Go struct field PodSpec.spec.terminationGracePeriodSeconds of type int64`,
     ],
     [
+      "a number as enum",
       POD,
       { spec: { restartPolicy: 5 } },
       `${at} number into Go struct field PodSpec.spec.restartPolicy of type v1.RestartPolicy`,
     ],
     [
+      "a number in an inlined struct",
       POD,
       { spec: { volumes: [{ hostPath: 5 }] } },
       `${at} number into Go struct field Volume.spec.volumes.VolumeSource.hostPath of type v1.HostPathVolumeSource`,
     ],
     [
+      "a number as timestamp",
       POD,
       { metadata: { creationTimestamp: 5 } },
       `${at} number into Go struct field ObjectMeta.metadata.creationTimestamp of type string`,
     ],
     [
+      "a boolean as IntOrString",
       `${CORE}Service`,
       { spec: { ports: [{ targetPort: true }] } },
       `${at} bool into Go struct field ServicePort.spec.ports.targetPort of type int32`,
     ],
-    [`${CORE}Secret`, { data: { a: "abc" } }, "illegal base64 data at input byte 0"],
-    [`${CORE}Secret`, { data: { a: "abcd*" } }, "illegal base64 data at input byte 4"],
+    ["truncated base64", `${CORE}Secret`, { data: { a: "abc" } }, "illegal base64 data at input byte 0"],
+    ["an invalid base64 character", `${CORE}Secret`, { data: { a: "abcd*" } }, "illegal base64 data at input byte 4"],
     [
+      "an invalid quantity",
       POD,
       { spec: { containers: [{ resources: { limits: { cpu: "x" } } }] } },
       "quantities must match the regular expression",
     ],
-  ])("%s %j", (schema, body, message) => {
+  ])("reports Go's error for %s", (_name, schema, body, message) => {
     expect(refusal(() => decodeJson(JSON.stringify(body), builtIn(schema)))).toContain(message);
     expect(refusal(() => decodeValue(builtIn(schema), body))).toContain(message);
   });
 
-  it("knows 1.0 from 1, though JSON.parse does not", () => {
+  it("rejects 1.0 and 1e1 in an integer field", () => {
     expect(refusal(() => decodeJson('{"spec":{"replicas":1.0}}', builtIn(SET)))).toContain("number 1.0 into");
     expect(refusal(() => decodeJson('{"spec":{"replicas":1e1}}', builtIn(SET)))).toContain("number 1e1 into");
     expect((decodeJson('{"spec":{"replicas":1}}', builtIn(SET)).object as Fixture).spec.replicas).toBe(1);
   });
 
-  it("writes base64 as Go does: without line breaks, and with nothing in the bits that no byte has", () => {
+  it("normalizes line breaks and padding bits in base64 as Go does", () => {
     const data = { a: "QQ==", b: "QR==", c: "QUE=", d: "QUF=", e: "QU\nFB", f: "" };
     expect((decodeValue(builtIn(`${CORE}Secret`), { data }).object as Fixture).data).toEqual({
       a: "QQ==",
@@ -103,7 +118,7 @@ describe("decoding: type errors in Go's words", () => {
     });
   });
 
-  it("tells the first type error, unless an unmarshaller fails later", () => {
+  it("reports the first type error, unless a custom unmarshaler fails later", () => {
     const two = '{"spec":{"replicas":"x","minReadySeconds":"y"}}';
     expect(refusal(() => decodeJson(two, builtIn(SET)))).toContain("spec.replicas");
     expect(refusal(() => decodeJson('{"data":5,"metadata":{"creationTimestamp":"now"}}', builtIn(MAP)))).toContain(
@@ -112,27 +127,27 @@ describe("decoding: type errors in Go's words", () => {
   });
 
   it.each([
-    ["{nope", "invalid character 'n' looking for beginning of object key string"],
-    ["", "unexpected end of JSON input"],
-    ['{"a":1', "unexpected end of JSON input"],
-    ['{"a" 1}', "invalid character '1' after object key"],
-    ['{"a":01}', "invalid character '1' after object key:value pair"],
-    ["[1,]", "invalid character ']' looking for beginning of value"],
-    ["nope", "invalid character 'o' in literal null (expecting 'u')"],
-    ['{"a":"\n"}', "invalid character '\\n' in string literal"],
-    ['{"a":"\\x"}', "invalid character 'x' in string escape code"],
-    ["{} x", "invalid character 'x' after top-level value"],
-    ["\ufeff{}", "invalid character 'ï' looking for beginning of value"],
-    ["1.x", "invalid character 'x' after decimal point in numeric literal"],
-  ])("syntax: %j", (text, message) => {
+    ["an unquoted key", "{nope", "invalid character 'n' looking for beginning of object key string"],
+    ["empty input", "", "unexpected end of JSON input"],
+    ["an unclosed object", '{"a":1', "unexpected end of JSON input"],
+    ["a missing colon", '{"a" 1}', "invalid character '1' after object key"],
+    ["a leading zero", '{"a":01}', "invalid character '1' after object key:value pair"],
+    ["a trailing comma", "[1,]", "invalid character ']' looking for beginning of value"],
+    ["an invalid literal", "nope", "invalid character 'o' in literal null (expecting 'u')"],
+    ["a newline in a string", '{"a":"\n"}', "invalid character '\\n' in string literal"],
+    ["an invalid escape", '{"a":"\\x"}', "invalid character 'x' in string escape code"],
+    ["trailing text", "{} x", "invalid character 'x' after top-level value"],
+    ["a byte order mark", "\ufeff{}", "invalid character 'ï' looking for beginning of value"],
+    ["an invalid fraction", "1.x", "invalid character 'x' after decimal point in numeric literal"],
+  ])("reports Go's syntax error for %s", (_name, text, message) => {
     expect(refusal(() => decodeJson(text, builtIn(MAP)))).toBe(message);
   });
 });
 
-describe("decoding: strict findings", () => {
+describe("strict decoding", () => {
   const findings = (schema: string, text: string) => decodeJson(text, builtIn(schema)).strictErrors;
 
-  it("names unknown fields by path, indexes and map keys included, in the order of the text", () => {
+  it("reports unknown fields with their full paths, in input order", () => {
     const text =
       '{"spec":{"template":{"spec":{"volumeMounts":[],"containers":[{"name":"a"},{"nope":1,"env":[{"x":1}]}]}}},"zz":1,"metadata":{"nope":{"deeper":1}},"Kind":"x"}';
     expect(findings(SET, text)).toEqual([
@@ -145,7 +160,7 @@ describe("decoding: strict findings", () => {
     ]);
   });
 
-  it("finds duplicates, of fields and of map keys, and takes the last", () => {
+  it("reports duplicate fields and map keys, and keeps the last value", () => {
     const { object, strictErrors } = decodeJson(
       '{"data":{"a":"1","a":"2"},"metadata":{"name":"x","name":"y"}}',
       builtIn(MAP),
@@ -155,7 +170,7 @@ describe("decoding: strict findings", () => {
     expect(object.metadata.name).toBe("y");
   });
 
-  it("reads a second struct over the first", () => {
+  it("merges a duplicate struct field into the first occurrence", () => {
     const { object } = decodeJson(
       '{"metadata":{"name":"x","labels":{"a":"1"}},"metadata":{"labels":{"b":"2"}}}',
       builtIn(MAP),
@@ -163,7 +178,7 @@ describe("decoding: strict findings", () => {
     expect(object.metadata).toEqual({ name: "x", labels: { a: "1", b: "2" } });
   });
 
-  it("says nothing of what stands in raw parts, and everything once", () => {
+  it("ignores RawExtension contents and reports each error once", () => {
     expect(findings(`${APPS}ControllerRevision`, '{"data":{"x":1,"x":2},"revision":1}')).toEqual([]);
     expect(findings(MAP, '{"zz":1,"zz":2}')).toEqual(['unknown field "zz"']);
   });
@@ -172,7 +187,7 @@ describe("decoding: strict findings", () => {
 describe("canonical form", () => {
   const text = (schema: string, value: unknown) => JSON.stringify(canonical(builtIn(schema), value));
 
-  it("puts fields in Go's order and map keys in byte order, and drops what no field takes", () => {
+  it("orders fields and map keys as Go does, and drops unknown fields", () => {
     expect(
       text(MAP, {
         data: { b: "2", B: "1", a: "0" },
@@ -184,7 +199,7 @@ describe("canonical form", () => {
     ).toBe('{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"n","uid":"u"},"data":{"B":"1","a":"0","b":"2"}}');
   });
 
-  it("spells out what Go spells out and leaves out what Go leaves out", () => {
+  it("follows Go's omitempty rules", () => {
     expect(
       text(POD, {
         metadata: { name: "p", annotations: {}, creationTimestamp: null, generation: 0 },
@@ -207,7 +222,7 @@ describe("canonical form", () => {
     expect(text(crd, {})).toContain('"conditions":null');
   });
 
-  it("rewrites scalars", () => {
+  it("normalizes timestamps and quantities", () => {
     const pod = canonical(builtIn(POD), {
       metadata: { creationTimestamp: "2024-01-01T02:00:00.5+02:00" },
       spec: { containers: [{ name: "c", resources: { limits: { cpu: 0.5, memory: "1024Mi" } }, ports: null }] },
@@ -216,13 +231,13 @@ describe("canonical form", () => {
     expect(pod.spec).toEqual({ containers: [{ name: "c", resources: { limits: { cpu: "500m", memory: "1Gi" } } }] });
   });
 
-  it("reads null as nothing, inside lists as the zero value", () => {
+  it("converts null to the zero value in lists and maps", () => {
     expect(text(POD, { spec: { containers: [null], nodeSelector: { a: null } } })).toContain(
       '"containers":[{"name":"","resources":{}}],"nodeSelector":{"a":""}',
     );
   });
 
-  it("is idempotent and leaves its argument alone", () => {
+  it("is idempotent and does not mutate its argument", () => {
     const value = Object.freeze({
       spec: Object.freeze({
         replicas: 2,
@@ -235,7 +250,7 @@ describe("canonical form", () => {
     expect(canonical(builtIn(SET), once)).not.toBe(once);
   });
 
-  it("takes keys of any name", () => {
+  it("accepts __proto__ and constructor as map keys", () => {
     const { object } = decodeJson('{"data":{"__proto__":"x","constructor":"y"}}', builtIn(MAP));
     expect(JSON.stringify((object as Fixture).data)).toBe('{"__proto__":"x","constructor":"y"}');
   });
@@ -243,15 +258,20 @@ describe("canonical form", () => {
 
 describe("unstructured conversion", () => {
   it.each([
-    [MAP, { data: { a: 5 } }, "cannot convert int64 to string"],
-    [MAP, { data: { a: true } }, "unrecognized type: string"],
-    [MAP, { data: "x" }, "cannot restore map from string"],
-    [POD, { spec: { containers: {} } }, "cannot restore slice from map"],
-    [POD, { spec: [] }, "cannot restore struct from: slice"],
-    [SET, { spec: { replicas: "x" } }, "unrecognized type: int32"],
-    [POD, { spec: { restartPolicy: 1 } }, "cannot convert int64 to v1.RestartPolicy"],
-    [POD, { metadata: { creationTimestamp: 5 } }, "json: cannot unmarshal number into Go value of type string"],
-  ])("%s %j", (schema, value, message) => {
+    ["a number as string", MAP, { data: { a: 5 } }, "cannot convert int64 to string"],
+    ["a boolean as string", MAP, { data: { a: true } }, "unrecognized type: string"],
+    ["a string as map", MAP, { data: "x" }, "cannot restore map from string"],
+    ["a map as list", POD, { spec: { containers: {} } }, "cannot restore slice from map"],
+    ["a list as struct", POD, { spec: [] }, "cannot restore struct from: slice"],
+    ["a string as int32", SET, { spec: { replicas: "x" } }, "unrecognized type: int32"],
+    ["a number as enum", POD, { spec: { restartPolicy: 1 } }, "cannot convert int64 to v1.RestartPolicy"],
+    [
+      "a number as timestamp",
+      POD,
+      { metadata: { creationTimestamp: 5 } },
+      "json: cannot unmarshal number into Go value of type string",
+    ],
+  ])("rejects %s", (_name, schema, value, message) => {
     expect(refusal(() => fromUnstructured(builtIn(schema), value))).toBe(message);
   });
 

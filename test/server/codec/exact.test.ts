@@ -13,10 +13,10 @@ const REVISION = builtIn("io.k8s.api.apps.v1.ControllerRevision");
 const MAP = builtIn("io.k8s.api.core.v1.ConfigMap");
 const MAX = "9223372036854775807";
 
-describe("whole numbers beyond 2^53", () => {
+describe("integers beyond 2^53", () => {
   const text = `{"metadata":{"name":"p"},"spec":{"terminationGracePeriodSeconds":${MAX},"containers":null}}`;
 
-  it("keep their digits from the body to the store and back", () => {
+  it("keeps full precision through a storage round trip", () => {
     const { object } = decodeJson(text, POD);
     expect((object as Fixture).spec.terminationGracePeriodSeconds).toBe(2n ** 63n - 1n);
     const bytes = encodeStored(object);
@@ -25,7 +25,7 @@ describe("whole numbers beyond 2^53", () => {
     expect(decodeExact(bytes.toString(), POD)).toEqual(decodeJson(text, POD).object);
   });
 
-  it("keep them in protobuf", () => {
+  it("keeps full precision in protobuf", () => {
     const message = encodeMessage(POD.name, decodeJson(text, POD).object);
     expect((decodeMessage(POD.name, message).spec as Record<string, unknown>).terminationGracePeriodSeconds).toBe(
       2n ** 63n - 1n,
@@ -40,7 +40,7 @@ describe("whole numbers beyond 2^53", () => {
     ["9223372036854775808", 2 ** 63],
     ["1e3", 1000],
     ["1.50", 1.5],
-  ])("a patch reads %s", (given, expected) => {
+  ])("parses %s in a patch as Go does", (given, expected) => {
     expect(parseJson(`{"a":${given}}`)).toEqual({ a: expected });
   });
 
@@ -53,17 +53,17 @@ describe("whole numbers beyond 2^53", () => {
       "1e3",
       "cannot unmarshal number 1e3 into Go struct field PodSpec.spec.terminationGracePeriodSeconds of type int64",
     ],
-  ])("an int64 refuses %s", (given, message) => {
+  ])("rejects %s as an int64", (given, message) => {
     expect(() => decodeJson(text.replace(MAX, given), POD)).toThrow(message);
   });
 
-  it("does not mark what a double holds", () => {
+  it("does not flag safe integers as inexact", () => {
     expect(isInexact(encodeStored(decodeJson(text.replace(MAX, "30"), POD).object))).toBe(false);
   });
 });
 
-describe("keys that look like numbers", () => {
-  it("stand where Go puts them: in the order of their bytes", () => {
+describe("numeric map keys", () => {
+  it("sorts them in byte order, as Go does", () => {
     const { object } = decodeJson(
       '{"metadata":{"labels":{"9":"b","10":"a","a":"c","1":"d"}},"data":{"7":"","-":"","100":""}}',
       MAP,
@@ -72,12 +72,12 @@ describe("keys that look like numbers", () => {
     expect(encodeStored(object).toString()).toContain('"data":{"-":"","100":"","7":""}');
   });
 
-  it("are not looked for inside of texts", () => {
+  it("does not reorder JSON inside string values", () => {
     expect(stringify({ b: '{"2":1,"10":2}', a: 1 })).toBe('{"b":"{\\"2\\":1,\\"10\\":2}","a":1}');
   });
 });
 
-describe("free-form fields", () => {
+describe("RawExtension fields", () => {
   const data = (text: string): unknown =>
     (decodeJson(`{"metadata":{},"revision":1,"data":${text}}`, REVISION).object as Fixture).data;
 
@@ -86,22 +86,22 @@ describe("free-form fields", () => {
     ['{ "z": 1.0, "10":1, "9": [1e3, 12345678901234567890] }', '{"z":1.0,"10":1,"9":[1e3,12345678901234567890]}'],
     ['{"a":1,"a":2}', '{"a":1,"a":2}'],
     ['{"s":"<a b>"}', '{"s":"\\u003ca b\\u003e"}'],
-  ])("give back %s as it came", (given, expected) => {
+  ])("preserves the key order and number format of %s", (given, expected) => {
     expect(stringify(data(given))).toBe(expected);
     const stored = encodeStored({ metadata: {}, data: data(given), revision: 1 });
     expect(stringify((decodeExact(stored.toString(), REVISION) as Fixture).data)).toBe(expected);
   });
 
-  it("are plain values where JavaScript holds them", () => {
+  it("decodes to plain values when that is lossless", () => {
     expect(data('{"spec":{"a":[1,"x",null,true]}}')).toEqual({ spec: { a: [1, "x", null, true] } });
     expect((decodeValue(REVISION, { metadata: {}, data: { a: 1 } }).object as Fixture).data).toEqual({ a: 1 });
   });
 });
 
-describe("nesting", () => {
+describe("deeply nested JSON", () => {
   const nest = (depth: number): string => `${'{"a":'.repeat(depth)}1${"}".repeat(depth)}`;
 
-  it.each([[600], [5000], [9999]])("%s levels are read, kept and written without recursion", (depth) => {
+  it.each([[600], [5000], [9999]])("decodes and encodes %s levels without a stack overflow", (depth) => {
     const { object } = decodeJson(`{"metadata":{},"data":${nest(depth)}}`, REVISION);
     expect((object as Fixture).data).toBeInstanceOf(RawText);
     expect(stringify(object)).toContain(`"data":${nest(depth)}`);
@@ -109,7 +109,7 @@ describe("nesting", () => {
     expect(() => parseJson(`[${nest(depth)}]`)).not.toThrow();
   });
 
-  it("10,000 levels are the most, as in Go", () => {
+  it("rejects more than 10,000 levels, as Go does", () => {
     expect(() => parseExactly(nest(10_000))).not.toThrow();
     expect(() => parseExactly(nest(10_001))).toThrow("invalid character '{' exceeded max depth");
     expect(() => parseExactly("[".repeat(100_000))).toThrow("invalid character '[' exceeded max depth");
@@ -117,15 +117,15 @@ describe("nesting", () => {
   });
 
   it.each([
-    ['{"a":{"b":[1,[]]}}', "string", /cannot unmarshal object into Go/],
-    ["[]", "map", /cannot unmarshal array into Go/],
-  ])("what is too deep is still an object or a list to who expects another type", (_given, _what, message) => {
+    ["object", "string", /cannot unmarshal object into Go/],
+    ["array", "map", /cannot unmarshal array into Go/],
+  ])("reports a type error for a deeply nested %s in a string field", (_given, _what, message) => {
     const deep = message.source.includes("object") ? nest(3000) : `${"[".repeat(3000)}${"]".repeat(3000)}`;
     expect(() => decodeJson(`{"metadata":{},"data":{"k":${deep}}}`, MAP)).toThrow(message);
   });
 });
 
-describe("JSON for readers", () => {
+describe("JSON formatting", () => {
   it.each([
     [
       '{"a":[],"b":{},"c":[1,{"d":"x, y: [z]"}]}',
@@ -133,11 +133,11 @@ describe("JSON for readers", () => {
     ],
     [`{"a":${MAX}} `, `{\n  "a": ${MAX}\n}`],
     ['{"a":"\\"\\\\"}', '{\n  "a": "\\"\\\\"\n}'],
-  ])("lays out %s", (given, expected) => {
+  ])("pretty-prints %s", (given, expected) => {
     expect(indented(given)).toBe(expected);
   });
 
-  it("takes the spaces out of what stays text", () => {
+  it("compacts whitespace outside strings", () => {
     expect(compact('{ "a b" : [ 1 , "\\" x " ] }')).toBe('{"a b":[1,"\\" x "]}');
   });
 });

@@ -3,7 +3,7 @@ import type { TypeRef } from "../../../api/kinds/schema/types.js";
 
 const SCHEMA_PROPS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
 
-/** Every field of a struct set, to values that a count tells apart. */
+/** Sets every field of a struct to a distinct value, derived from a counter. */
 export function filled(struct: string, count: { n: number }, depth = 0): Record<string, unknown> {
   const out: Record<string, unknown> = {};
   for (const field of mustStruct(struct).fields)

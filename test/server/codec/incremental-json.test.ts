@@ -11,7 +11,7 @@ const pod = (i: number) => ({
   },
 });
 
-/** The text of what a function returns, which shows the order of keys, or its error. */
+/** The result as JSON, which shows key order, or the error. */
 function outcome(run: () => unknown): string {
   try {
     return JSON.stringify(run());
@@ -20,8 +20,8 @@ function outcome(run: () => unknown): string {
   }
 }
 
-describe("JSON texts that are alike", () => {
-  it("share the parts that are the same, also after parts of other lengths", () => {
+describe("IncrementalJsonParser", () => {
+  it("reuses unchanged subtrees of the previous document, even at shifted offsets", () => {
     const texts = new IncrementalJsonParser();
     const pods = [0, 1, 2].map((i) => texts.parse(Buffer.from(JSON.stringify(pod(i)))) as ReturnType<typeof pod>);
     expect(pods).toEqual([pod(0), pod(1), pod(2)]);
@@ -31,25 +31,25 @@ describe("JSON texts that are alike", () => {
   });
 
   it.each([
-    ["a number that goes on", '{"a":1}', '{"a":12}'],
-    ["a key that stands twice", '{"a":1,"a":2}', '{"a":3,"a":2}'],
-    ["the key of the prototype", '{"__proto__":{"a":1},"b":1}', '{"__proto__":{"a":2},"b":1}'],
+    ["a number with an added digit", '{"a":1}', '{"a":12}'],
+    ["a duplicate key", '{"a":1,"a":2}', '{"a":3,"a":2}'],
+    ["a __proto__ key", '{"__proto__":{"a":1},"b":1}', '{"__proto__":{"a":2},"b":1}'],
     ["escapes", '{"a":"x"}', '{"a":"\\"\\\\\\u00e9\\n","é😀":"é"}'],
-    ["a list in the place of a map", '{"a":{"b":"c"}}', '{"a":["b","c"]}'],
+    ["a list that replaces a map", '{"a":{"b":"c"}}', '{"a":["b","c"]}'],
     ["white space", '{"a":1}', '{ "a": [1, {"b": 2} ] }\n'],
-    ["a comma too many", "[1,2]", "[1,2,]"],
+    ["a trailing comma", "[1,2]", "[1,2,]"],
     ["a key without a value", '{"a":1}', '{"a"}'],
-    ["a text that ends too soon", '{"a":"b"}', '{"a":"b'],
-    ["more after the end", "{}", "{}{}"],
-    ["nothing", "{}", ""],
-  ])("are read as JSON.parse reads them: %s", (_, ...given) => {
+    ["truncated input", '{"a":"b"}', '{"a":"b'],
+    ["trailing data", "{}", "{}{}"],
+    ["empty input", "{}", ""],
+  ])("matches JSON.parse for %s", (_, ...given) => {
     const texts = new IncrementalJsonParser();
     for (const text of [...given, ...given])
       expect(outcome(() => texts.parse(Buffer.from(text)))).toBe(outcome(() => JSON.parse(text)));
   });
 
   it.each(["a", "app.kubernetes.io/name", "__proto__", "7", 'k:{"ip":"1"}', 'a":globalThis.wrong=1,"b', "a\n", "é"])(
-    "are read in the same way when the key %j comes often, and then goes",
+    "matches JSON.parse when the key %o repeats in many documents and then disappears",
     (key) => {
       const texts = new IncrementalJsonParser();
       const given = Array.from(
@@ -63,7 +63,7 @@ describe("JSON texts that are alike", () => {
     },
   );
 
-  it("are read as JSON.parse reads them after any small change", () => {
+  it("matches JSON.parse after random small edits", () => {
     const random = seededRandom(7);
     const below = (limit: number): number => Math.floor(random() * limit);
     const pieces = ['"', "\\", ",", ":", "[", "]", "{", "}", "1", "a", "é", '"a":', "null,", '"b":[],', ""];

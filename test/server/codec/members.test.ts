@@ -4,8 +4,8 @@ import { encodeMessage, measureMessage } from "../../../server/codec/protobuf/me
 const POD = "io.k8s.api.core.v1.Pod";
 const CONFIG_MAP = "io.k8s.api.core.v1.ConfigMap";
 
-describe("protobuf: members that objects share", () => {
-  it("are encoded once, and give the same bytes", () => {
+describe("protobuf encoding cache", () => {
+  it("encodes a subtree shared by two objects only once", () => {
     let reads = 0;
     const spec = {
       get nodeName() {
@@ -21,7 +21,7 @@ describe("protobuf: members that objects share", () => {
     expect(measureMessage(POD, next)).toBe(bytes.length);
   });
 
-  it("are encoded again in another field, and if their object is not stored", () => {
+  it("does not reuse bytes for a different field or an unstored object", () => {
     const data = { a: "YQ==" };
     encodeMessage(CONFIG_MAP, { data }, true);
     expect(encodeMessage(CONFIG_MAP, { binaryData: data })).toEqual(

@@ -38,26 +38,26 @@ describe("protobuf: bodies", () => {
     expect((await decode(wrap("v1", "ConfigMap", configMap))).object).toEqual(object);
     const bare = await decode(wrap("", "", configMap));
     expect(bare).toEqual({ object, strictErrors: [], gvk: { group: "", version: "v1", kind: "ConfigMap" } });
-    // what is no group version counts as none
+    // a malformed apiVersion is treated as missing
     expect((await decode(wrap("a/b/c", "", configMap))).object).toEqual(object);
   });
 
   it.each([
-    ["nothing", Buffer.alloc(0), "empty data (<empty>)"],
+    ["an empty body", Buffer.alloc(0), "empty data (<empty>)"],
     [
       "JSON",
       Buffer.from('{"kind":"ConfigMap","apiVersion":"v1"}'),
       'provided data does not appear to be a protobuf message, expected prefix [107 56 115 0] ({"kind":"ConfigMap","apiVersio ...)',
     ],
     ["the magic number alone", Buffer.from([0x6b, 0x38, 0x73, 0]), "empty body (6b387300)"],
-    ["a cut envelope", Buffer.from([0x6b, 0x38, 0x73, 0, 0x0a, 0x09, 0x0a]), "unexpected EOF (6b3873000a090a)"],
+    ["a truncated envelope", Buffer.from([0x6b, 0x38, 0x73, 0, 0x0a, 0x09, 0x0a]), "unexpected EOF (6b3873000a090a)"],
     [
-      "an envelope of another shape",
+      "an envelope with the wrong wire type",
       Buffer.from([0x6b, 0x38, 0x73, 0, 0x08, 0x01]),
       "proto: wrong wireType = 0 for field TypeMeta (6b3873000801)",
     ],
     [
-      "a tag without end",
+      "an overflowing tag",
       Buffer.from([0x6b, 0x38, 0x73, 0, ...new Array(11).fill(0xff)]),
       `proto: integer overflow (6b387300${"ff".repeat(11)})`,
     ],
@@ -66,14 +66,14 @@ describe("protobuf: bodies", () => {
   });
 
   it.each([
-    ["a cut message", configMap.subarray(0, configMap.length - 1), "unexpected EOF"],
+    ["a truncated message", configMap.subarray(0, configMap.length - 1), "unexpected EOF"],
     [
       "a field of the wrong wire type",
       field(1, WireType.Varint, (w) => w.uint32(1)),
       "proto: wrong wireType = 0 for field ObjectMeta",
     ],
     [
-      "the end of a group",
+      "an unmatched end-group tag",
       field(9, WireType.EndGroup, () => undefined),
       "proto: ConfigMap: wiretype end group for non-group",
     ],
@@ -84,7 +84,7 @@ describe("protobuf: bodies", () => {
     );
   });
 
-  it("refuses another kind and another version in the words of JSON", async () => {
+  it("rejects the wrong kind or version with the same messages as for JSON", async () => {
     expect(await refusal(wrap("v1", "Secret", configMap))).toBe(
       'Secret in version "v1" cannot be handled as a ConfigMap: converting (v1.Secret) to (core.ConfigMap): unknown conversion',
     );
@@ -96,7 +96,7 @@ describe("protobuf: bodies", () => {
     );
   });
 
-  it("refuses a custom resource: it has no message", async () => {
+  it("rejects custom resources", async () => {
     const thing: ExpectedType = {
       group: "example.com",
       version: "v1",
@@ -108,7 +108,7 @@ describe("protobuf: bodies", () => {
     );
   });
 
-  it("skips fields it does not know, reads packed numbers, and merges a message that comes twice", async () => {
+  it("skips unknown fields, reads packed numbers and merges repeated messages", async () => {
     const unknown = field(99, WireType.LengthDelimited, (w) => w.string("later"));
     const twice = Buffer.concat([
       encodeMessage(CONFIG_MAP.schema.name, { metadata: { labels: { a: "1" } } }),
@@ -129,7 +129,7 @@ describe("protobuf: bodies", () => {
     });
   });
 
-  it("refuses a quantity that is none", async () => {
+  it("rejects an invalid quantity", async () => {
     const entry = Buffer.concat([
       field(1, WireType.LengthDelimited, (w) => w.string("cpu")),
       field(2, WireType.LengthDelimited, (w) => w.bytes(field(1, WireType.LengthDelimited, (q) => q.string("1x")))),
@@ -160,8 +160,8 @@ describe("protobuf: bodies", () => {
       Buffer.from("ffffffffff0f01", "hex"),
       "proto: ConfigMap: illegal tag -1 (wire type 549755813887)",
     ],
-    ["a group that does not end", Buffer.from("9b0608", "hex"), "unexpected EOF"],
-    ["a wire type that is none", Buffer.from("9e0601", "hex"), "proto: illegal wireType 6"],
+    ["an unterminated group", Buffer.from("9b0608", "hex"), "unexpected EOF"],
+    ["an illegal wire type", Buffer.from("9e0601", "hex"), "proto: illegal wireType 6"],
   ])("refuses %s", async (_, message, text) => {
     expect(await refusal(wrap("v1", "ConfigMap", message))).toBe(
       `ConfigMap in version "v1" cannot be handled as a ConfigMap: ${text}`,

@@ -15,7 +15,7 @@ const configMap = (name: string, data: Record<string, string>) =>
 
 describe("protobuf: negotiation", () => {
   const media = (accept: string, options = {}) => negotiate(accept, options).mediaType;
-  it("takes protobuf where it comes first, and JSON for a Table or an object without messages", () => {
+  it("selects protobuf when preferred, but JSON for Tables and kinds without protobuf support", () => {
     expect(media(`${PROTOBUF}, */*`)).toBe(PROTOBUF);
     expect(media(`${PROTOBUF};stream=watch`)).toBe(PROTOBUF);
     expect(media("*/*")).toBe("application/json");
@@ -29,20 +29,20 @@ describe("protobuf: negotiation", () => {
       PROTOBUF,
     );
   });
-  it("refuses when only a Table in protobuf would do", () => {
+  it("fails if only protobuf is accepted and the response does not support it", () => {
     expect(() => negotiate(`${PROTOBUF};as=Table;g=meta.k8s.io;v=v1`)).toThrow(
       "only the following media types are accepted",
     );
     expect(() => negotiate(PROTOBUF, { protobuf: false })).toThrow("only the following media types are accepted");
   });
-  it("knows no transforms for errors", () => {
+  it("ignores as= transformations for error responses", () => {
     const header = `${PROTOBUF};as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json`;
     expect(negotiate(header)).toMatchObject({ mediaType: PROTOBUF, as: "PartialObjectMetadata" });
     expect(negotiate(header, { transforms: false })).toEqual({ mediaType: "application/json" });
   });
 });
 
-describe("protobuf: on the wire", () => {
+describe("protobuf over HTTP", () => {
   let wired: Wired;
   beforeAll(async () => {
     wired = await wire();
@@ -54,7 +54,7 @@ describe("protobuf: on the wire", () => {
     readonly type: string;
     readonly bytes: Buffer;
   }
-  /** A request whose answer is bytes; `stop` sees the bytes so far and ends a stream. */
+  /** Sends a request and returns the raw response. `stop` ends a stream, given the bytes so far. */
   const ask = (
     method: string,
     path: string,
@@ -99,7 +99,7 @@ describe("protobuf: on the wire", () => {
     });
     expect((await ask("PUT", `${CONFIG_MAPS}/a`, configMap("a", { k: "2" }))).code).toBe(200);
     expect(opened((await ask("GET", `${CONFIG_MAPS}/a`)).bytes, CONFIG_MAP)).toMatchObject({ data: { k: "2" } });
-    // the same object, whichever way it is asked for
+    // JSON returns the same object
     expect((await wired.api.ask("GET", `${CONFIG_MAPS}/a`)).body).toMatchObject({ data: { k: "2" } });
     const list = opened(
       (await ask("GET", `${CONFIG_MAPS}?fieldSelector=metadata.name=a`)).bytes,
@@ -123,7 +123,7 @@ describe("protobuf: on the wire", () => {
     });
   });
 
-  it("says no in protobuf to who asked in protobuf", async () => {
+  it("encodes error responses in the requested media type", async () => {
     const missing = await ask("GET", `${CONFIG_MAPS}/missing`);
     expect([missing.code, missing.type]).toEqual([404, PROTOBUF]);
     expect(opened(missing.bytes, `${META}.Status`)).toMatchObject({
@@ -178,7 +178,7 @@ describe("protobuf: on the wire", () => {
     expect([old.type, opened(old.bytes, `${META}.Status`).kind]).toEqual([PROTOBUF, "Status"]);
   });
 
-  it("has metadata alone, and the documents of discovery", async () => {
+  it("serves PartialObjectMetadata and discovery documents", async () => {
     const accept = `${PROTOBUF};as=PartialObjectMetadataList;g=meta.k8s.io;v=v1`;
     const list = opened(
       (await ask("GET", "/api/v1/namespaces", undefined, accept)).bytes,

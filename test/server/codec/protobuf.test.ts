@@ -22,7 +22,7 @@ const schemaOf = (apiVersion: string, kind: string): string => {
   return name ?? `io.k8s.apimachinery.pkg.apis.meta.v1.${kind}`;
 };
 
-describe("protobuf: the bytes Go writes", () => {
+describe("protobuf compatibility with Go", () => {
   for (const [name, { object, bytes }] of Object.entries(GOLDEN)) {
     const schema = schemaOf(object.apiVersion, object.kind);
     it(`writes a ${name}`, () => {
@@ -41,7 +41,7 @@ describe("protobuf: the bytes Go writes", () => {
     });
   }
 
-  it("measures what it would write, and a member that stays the same once", () => {
+  it("computes the encoded size, and measures a shared subtree only once", () => {
     for (const { object } of Object.values(GOLDEN)) {
       const schema = builtIn(schemaOf(object.apiVersion, object.kind));
       const whole = { ...decodeValue(schema, object).object, kind: object.kind, apiVersion: object.apiVersion };
@@ -70,7 +70,7 @@ describe("protobuf: the bytes Go writes", () => {
     expect(frame.readUInt32BE()).toBe(frame.length - 4);
   });
 
-  it("puts a list together out of stored objects as it writes a list", () => {
+  it("assembles a list from stored objects, encoding each item once", () => {
     const list = GOLDEN.list as (typeof GOLDEN)[string];
     const kind = KINDS.find((k) => k.kind === "ConfigMap") as (typeof KINDS)[number];
     const { metadata, items } = list.object as unknown as { metadata: object; items: object[] };
@@ -87,23 +87,23 @@ describe("protobuf: the bytes Go writes", () => {
     expect(parsed).toBe(items.length);
   });
 
-  it("has no form of a Table or of a custom resource", () => {
+  it("does not encode Tables or custom resources", () => {
     expect(encodeProtobuf({ kind: "Table", apiVersion: "meta.k8s.io/v1" })).toBeUndefined();
     expect(encodeProtobuf({ kind: "Thing", apiVersion: "example.com/v1" })).toBeUndefined();
   });
 });
 
-describe("protobuf: the bytes Go writes for every type, all fields set", () => {
-  // What Go reads out of an envelope of its own makes this the one type that never stands in one.
+describe("protobuf encoding with all fields set", () => {
+  // WatchEvent is the only type that is never wrapped in an envelope.
   const types = Object.entries(facts().structs).flatMap(([name, struct]) =>
     struct.gvk && !name.endsWith(".WatchEvent") ? [name] : [],
   );
 
-  it("has a digest of each", () => {
+  it("has a reference digest for every type", () => {
     expect(Object.keys(DIGESTS).sort()).toEqual(types.sort());
   });
 
-  it.each(types)("%s", (name) => {
+  it.each(types)("matches Go's bytes for %s", (name) => {
     const [gvk] = mustStruct(name).gvk ?? [];
     const { group, version, kind } = gvk as NonNullable<typeof gvk>;
     const { object } = decodeValue(builtIn(name), filled(name, { n: 0 }));
@@ -117,9 +117,9 @@ describe("protobuf: the bytes Go writes for every type, all fields set", () => {
   });
 });
 
-describe("protobuf: every kind goes there and back", () => {
+describe("protobuf round trips", () => {
   for (const kind of KINDS) {
-    it(`${kind.group || "core"}/${kind.version} ${kind.kind}`, () => {
+    it(`round-trips a fully populated ${kind.group || "core"}/${kind.version} ${kind.kind}`, () => {
       const object = decodeJson(JSON.stringify(filled(kind.schema.name, { n: 0 })), kind.schema).object;
       const bytes = encodeMessage(kind.schema.name, object);
       const back = decodeValue(kind.schema, decodeMessage(kind.schema.name, bytes));
@@ -127,7 +127,7 @@ describe("protobuf: every kind goes there and back", () => {
       expect(JSON.stringify(back.object)).toBe(JSON.stringify(object));
       expect(encodeMessage(kind.schema.name, back.object).equals(bytes)).toBe(true);
     });
-    it(`${kind.group || "core"}/${kind.version} ${kind.kind} with nothing in it`, () => {
+    it(`round-trips an empty ${kind.group || "core"}/${kind.version} ${kind.kind}`, () => {
       const object = decodeJson("{}", kind.schema).object;
       expect(
         JSON.stringify(
@@ -139,7 +139,7 @@ describe("protobuf: every kind goes there and back", () => {
 
   it("numbers the fields of every list alike: metadata 1, items 2", () => {
     for (const kind of KINDS) {
-      // what is posted and not kept has no list
+      // create-only kinds have no list type
       if (kind.verbs && !kind.verbs.includes("list")) continue;
       const name = gvkType(kind.group, kind.version, kind.listKind ?? `${kind.kind}List`) as string;
       expect(
@@ -154,7 +154,7 @@ describe("protobuf: every kind goes there and back", () => {
     }
   });
 
-  it("has no number twice in a message, and every field of the facts once", () => {
+  it("gives each schema field a unique field number in its message", () => {
     for (const [name, fact] of Object.entries(facts().structs)) {
       const message = getMessageDescriptor(name);
       if (!message) continue;

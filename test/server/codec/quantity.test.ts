@@ -13,7 +13,7 @@ import {
 
 const WRONG = "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 
-describe("quantities: the text that comes back", () => {
+describe("quantity parsing", () => {
   it.each([
     ["32", "32"],
     ["0", "0"],
@@ -39,7 +39,7 @@ describe("quantities: the text that comes back", () => {
     ["-1.5Gi", "-1536Mi"],
     ["10Ei", "9223372036854775807"],
     [".", "0"],
-  ])("%s → %s", (text, canonical) => {
+  ])("canonicalizes %s to %s", (text, canonical) => {
     expect(canonicalQuantity(text)).toBe(canonical);
   });
 
@@ -52,7 +52,7 @@ describe("quantities: the text that comes back", () => {
     ["1MM", "unable to parse quantity's suffix"],
     ["1i", "unable to parse quantity's suffix"],
     ["Pi", "unable to parse numeric part of quantity"],
-  ])("refuses %j", (text, message) => {
+  ])("rejects '%s'", (text, message) => {
     expect(() => parseQuantity(text)).toThrow(message);
     expect(isQuantity(text)).toBe(false);
   });
@@ -64,7 +64,7 @@ describe("quantities: arithmetic", () => {
     expect(compareQuantity("1G", "1Gi")).toBe(-1);
     expect(compareQuantity("1001m", 1)).toBe(1);
   });
-  it("adds and subtracts in the first one's format", () => {
+  it("adds and subtracts in the format of the first operand", () => {
     expect(formatQuantity(addQuantity("512Mi", "512Mi"))).toBe("1Gi");
     expect(formatQuantity(addQuantity("0", "1Gi"))).toBe("1Gi");
     expect(formatQuantity(subQuantity("1", "250m"))).toBe("750m");
@@ -79,7 +79,7 @@ describe("quantities: arithmetic", () => {
 
 describe("quantities of a hundred thousand digits", () => {
   const digits = "1".repeat(100_000);
-  it("are read up to what can be meant, and refused beyond", () => {
+  it("rounds a long fraction and rejects a long integer", () => {
     expect(canonicalQuantity(`0.${digits}`)).toBe("111111112n");
     expect(() => parseQuantity(digits)).toThrow("unable to parse numeric part of quantity");
     expect(() => parseQuantity(`${digits}!`)).toThrow(WRONG);

@@ -7,12 +7,12 @@ import {
   parseDuration,
 } from "../../../api/kinds/time.js";
 
-describe("times", () => {
+describe("timestamps and durations", () => {
   it.each([
     ["2024-02-29T12:30:00Z", "2024-02-29T12:30:00Z"],
     ["2024-01-01T01:00:00.999+01:00", "2024-01-01T00:00:00Z"],
     ["0001-01-01T00:00:00Z", null],
-  ])("Time %s → %s", (text, out) => expect(canonicalTime(text)).toBe(out));
+  ])("canonicalizes %s to %s", (text, out) => expect(canonicalTime(text)).toBe(out));
 
   it.each([
     ["yesterday", 'parsing time "yesterday" as "2006-01-02T15:04:05Z07:00": cannot parse "yesterday" as "2006"'],
@@ -20,14 +20,14 @@ describe("times", () => {
     ["2023-02-29T00:00:00Z", 'parsing time "2023-02-29T00:00:00Z": day out of range'],
     ["2024-01-01", 'parsing time "2024-01-01" as "2006-01-02T15:04:05Z07:00": cannot parse "" as "T"'],
     ["2024-01-01T00:00:00Zz", 'parsing time "2024-01-01T00:00:00Zz": extra text: "z"'],
-  ])("Time refuses %s", (text, message) => expect(() => canonicalTime(text)).toThrow(message));
+  ])("rejects the timestamp %s", (text, message) => expect(() => canonicalTime(text)).toThrow(message));
 
-  it("MicroTime has six digits, no more and no fewer", () => {
+  it("requires exactly six fractional digits in a MicroTime", () => {
     expect(canonicalMicroTime("2024-01-01T00:00:00.123456+00:00")).toBe("2024-01-01T00:00:00.123456Z");
     expect(() => canonicalMicroTime("2024-01-01T00:00:00Z")).toThrow('cannot parse "Z" as ".000000"');
   });
 
-  it("formats milliseconds", () => {
+  it("formats epoch milliseconds with second precision", () => {
     expect(formatTime(1_700_000_000_999)).toBe("2023-11-14T22:13:20Z");
   });
 

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { connectThrough, type Target } from "../../../server/egress/proxy.js";
 import { httpProxy, type RunningProxy, socksProxy } from "../../support/proxy.js";
 
-/** Says "hello" first, as few do: nothing of it may be lost. */
+/** The target server sends "hello" first, which the proxy handshake must not swallow. */
 let far: Server;
 const farPort = (): number => (far.address() as AddressInfo).port;
 const proxies: RunningProxy[] = [];
@@ -32,8 +32,8 @@ async function said(proxy: string, target: Target = TARGET): Promise<string> {
   return Buffer.concat(parts).toString();
 }
 
-describe("a connection through a proxy", () => {
-  it("that speaks HTTP, with a name and a password", async () => {
+describe("connectThrough", () => {
+  it("tunnels through an HTTP proxy, with and without credentials", async () => {
     const { port, asked } = await kept(httpProxy(farPort));
     expect(await said(`http://127.0.0.1:${port}`)).toBe("hello");
     expect(await said(`http://jane:p%40ss@127.0.0.1:${port}`, { ...TARGET, host: "2001:db8::1" })).toBe("hello");
@@ -42,13 +42,13 @@ describe("a connection through a proxy", () => {
       `CONNECT [2001:db8::1]:6443 Basic ${Buffer.from("jane:p@ss").toString("base64")}`,
     ]);
   });
-  it("that speaks SOCKS5, which looks names up", async () => {
+  it("tunnels through a SOCKS5 proxy and leaves name resolution to it", async () => {
     const { port, asked } = await kept(socksProxy(farPort));
     expect(await said(`socks5://127.0.0.1:${port}`)).toBe("hello");
     expect(await said(`socks5://127.0.0.1:${port}`, { ...TARGET, protocol: "http:", host: "192.0.2.1" })).toBe("hello");
     expect(asked).toEqual(["far.example:6443", "192.0.2.1:6443"]);
   });
-  it("that speaks SOCKS5 and asks for a password", async () => {
+  it("authenticates to a SOCKS5 proxy with a password", async () => {
     const { port, asked } = await kept(socksProxy(farPort, { login: "jane:secret" }));
     expect(await said(`socks5://jane:secret@127.0.0.1:${port}`)).toBe("hello");
     expect(asked).toEqual(["jane:secret", "far.example:6443"]);
@@ -57,7 +57,7 @@ describe("a connection through a proxy", () => {
     );
     await expect(said(`socks5://127.0.0.1:${port}`)).rejects.toThrow("unsupported authentication method 2");
   });
-  it("that refuses, or is none", async () => {
+  it("reports a proxy that refuses, is unreachable or has an unsupported scheme", async () => {
     const { port } = await kept(httpProxy(farPort, { refusal: "HTTP/1.1 403 Not here" }));
     await expect(said(`http://127.0.0.1:${port}`)).rejects.toThrow(/^Not here$/);
     const socks = await kept(socksProxy(farPort, { answer: 4 }));

@@ -12,28 +12,38 @@ function target(url: string): EgressTarget {
 const through = (url: string, env: NodeJS.ProcessEnv): string | undefined =>
   proxyFromEnvironment(env)(target(url))?.href;
 
-describe("the proxy of a request is the one that Go's ProxyFromEnvironment finds", () => {
-  it.each<[string, NodeJS.ProcessEnv, string | undefined]>([
-    ["https://h", {}, undefined],
-    ["https://h", { HTTPS_PROXY: "http://a:b@p:1" }, "http://a:b@p:1/"],
-    ["https://h", { https_proxy: "p" }, "http://p/"],
-    ["https://h", { HTTPS_PROXY: "localhost:3128", https_proxy: "other" }, "http://localhost:3128/"],
-    ["https://h", { HTTPS_PROXY: "", https_proxy: "10.0.0.1:3128" }, "http://10.0.0.1:3128/"],
-    ["https://h", { HTTPS_PROXY: "socks5://p" }, "socks5://p"],
-    ["https://h", { HTTPS_PROXY: "%zz" }, undefined],
-    // each protocol has its own
-    ["https://h", { HTTP_PROXY: "p", ALL_PROXY: "p" }, undefined],
-    ["http://h", { HTTP_PROXY: "p", HTTPS_PROXY: "q" }, "http://p/"],
-    ["http://h", { HTTP_PROXY: "p", no_proxy: "h" }, undefined],
-    ["https://h", { HTTPS_PROXY: "p", REQUEST_METHOD: "GET" }, "http://p/"],
-  ])("%s with %j", (url, env, proxy) => expect(through(url, env)).toBe(proxy));
+describe("proxyFromEnvironment", () => {
+  it.each<[string, string, NodeJS.ProcessEnv, string | undefined]>([
+    ["uses no proxy by default", "https://h", {}, undefined],
+    ["keeps credentials in HTTPS_PROXY", "https://h", { HTTPS_PROXY: "http://a:b@p:1" }, "http://a:b@p:1/"],
+    ["reads lower-case https_proxy", "https://h", { https_proxy: "p" }, "http://p/"],
+    [
+      "prefers the upper-case variable",
+      "https://h",
+      { HTTPS_PROXY: "localhost:3128", https_proxy: "other" },
+      "http://localhost:3128/",
+    ],
+    [
+      "skips an empty variable",
+      "https://h",
+      { HTTPS_PROXY: "", https_proxy: "10.0.0.1:3128" },
+      "http://10.0.0.1:3128/",
+    ],
+    ["accepts a socks5 URL", "https://h", { HTTPS_PROXY: "socks5://p" }, "socks5://p"],
+    ["ignores an invalid URL", "https://h", { HTTPS_PROXY: "%zz" }, undefined],
+    // each scheme has its own variable
+    ["ignores HTTP_PROXY and ALL_PROXY for https", "https://h", { HTTP_PROXY: "p", ALL_PROXY: "p" }, undefined],
+    ["uses HTTP_PROXY for http", "http://h", { HTTP_PROXY: "p", HTTPS_PROXY: "q" }, "http://p/"],
+    ["honours no_proxy", "http://h", { HTTP_PROXY: "p", no_proxy: "h" }, undefined],
+    ["uses HTTPS_PROXY in a CGI environment", "https://h", { HTTPS_PROXY: "p", REQUEST_METHOD: "GET" }, "http://p/"],
+  ])("%s", (_name, url, env, proxy) => expect(through(url, env)).toBe(proxy));
 
-  it("none where HTTP_PROXY may be a header of whoever asks", () =>
+  it("rejects HTTP_PROXY in a CGI environment", () =>
     expect(() => through("http://h", { HTTP_PROXY: "p", REQUEST_METHOD: "GET" })).toThrow(
       "refusing to use HTTP_PROXY value in CGI environment",
     ));
 
-  // each as golang.org/x/net/http/httpproxy answers it
+  // expected results come from golang.org/x/net/http/httpproxy
   const DIRECT = [
     ["", "http://localhost"],
     ["", "http://127.9.9.9:5"],
@@ -89,7 +99,7 @@ describe("the proxy of a request is the one that Go's ProxyFromEnvironment finds
   const CASES = [DIRECT, PROXIED].flatMap((list, i) =>
     list.map(([exceptions = "", url = ""]) => [exceptions, url, i === 1] as const),
   );
-  it.each(CASES)("NO_PROXY=%s: %s through a proxy: %s", (list, url, isProxied) =>
+  it.each(CASES)("applies NO_PROXY=%s to %s (proxied: %s)", (list, url, isProxied) =>
     expect(through(url, { HTTP_PROXY: "p", HTTPS_PROXY: "p", NO_PROXY: list })).toBe(
       isProxied ? "http://p/" : undefined,
     ),

@@ -15,7 +15,7 @@ const asked = (resource: string, group = "", subresource = "", version = "v1"): 
   subresource,
 });
 
-describe("words of kubectl in faults and recorded requests", () => {
+describe("resource names in faults and request filters", () => {
   it.each<[word: string, fits: RequestedResource[], others: RequestedResource[]]>([
     ["configmap", [asked("configmaps")], [asked("secrets")]],
     ["cm", [asked("configmaps")], [asked("secrets")]],
@@ -32,16 +32,16 @@ describe("words of kubectl in faults and recorded requests", () => {
     ["po/status", [asked("pods", "", "status")], [asked("pods"), asked("pods", "", "log")]],
     ["Pod/", [asked("pods")], [asked("pods", "", "status")]],
     ["pod*", [asked("pods"), asked("podtemplates")], [asked("configmaps")]],
-    // its plural has always meant both
+    // "events" matches both API groups
     ["event", [asked("events"), asked("events", "events.k8s.io")], []],
     ["*", [asked("pods"), asked("widgets", "example.com")], []],
-  ])("%s", (word, fits, others) => {
+  ])("resolves %s to the matching resources", (word, fits, others) => {
     expect(() => checkResource(word, kinds)).not.toThrow();
     const test = compileResourceMatcher(word, kinds);
     expect([fits.filter((one) => !test(one)), others.filter(test)]).toEqual([[], []]);
   });
 
-  it("are looked up at each request: a kind may be defined later, and go", () => {
+  it("follows kinds that are added or removed later", () => {
     const changing = new KindCatalogue();
     const test = compileResourceMatcher("wd", changing);
     const widget = {
@@ -74,7 +74,7 @@ describe("words of kubectl in faults and recorded requests", () => {
     ["deployments.v7.apps", "deployments.apps"],
     ["ingresses.extensions", "ingresses.networking.k8s.io"],
     ["ingress.networking.k8s.oi", "ingress.networking.k8s.io"],
-  ])("%s is refused: did you mean %s?", (word, meant) => {
+  ])("rejects %s and suggests %s", (word, meant) => {
     expect(() => checkResource(word, kinds)).toThrow(
       `the server doesn't have a resource type "${word}". Did you mean "${meant}"?`,
     );
@@ -91,11 +91,11 @@ describe("words of kubectl in faults and recorded requests", () => {
     "jobsets.jobset.x-k8s.io",
     "volumesnapshots.snapshot.storage.k8s.io",
     "vm",
-  ])("%s may be defined later", (word) => {
+  ])("accepts %s, which a CRD may define later", (word) => {
     expect(() => checkResource(word, kinds)).not.toThrow();
   });
 
-  it("subresources that no request can have are refused", () => {
+  it("rejects unknown subresources", () => {
     expect(() => checkResource("pods/logs", kinds)).toThrow(
       /^pods have no subresource "logs", only status, .* or .*\. Did you mean "log"\?$/,
     );

@@ -8,14 +8,14 @@ const flow = (distinguisher: string): RequestFlow => ({ schema: "s", distinguish
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 describe("flow control: queues", () => {
-  // as upstream's Dealer deals them
+  // expected hands come from upstream's Dealer
   it.each([
     ["jail", "user", 2, [1]],
     ["service-accounts", "system:serviceaccount:default:a", 128, [97, 46, 30, 113, 47, 72]],
     ["global-default", "ann", 128, [27, 11, 120, 28, 51, 42]],
     ["system-nodes", "system:node:n", 64, [56, 54, 33, 34, 53, 51]],
     ["tight", "carl", 10, [2, 7, 6, 3, 4, 9, 0, 8]],
-  ] as const)("%s %s has a hand of its own", (schema, flow, queues, hand) => {
+  ] as const)("shuffle-shards flow %s/%s as upstream does", (schema, flow, queues, hand) => {
     expect(dealHand(schema, flow, queues, hand.length)).toEqual(hand);
   });
 
@@ -28,7 +28,7 @@ describe("flow control: queues", () => {
     return { clock, one };
   }
 
-  it("gives a flow that wants little its turn between the requests of one that wants much", async () => {
+  it("queues fairly between a light flow and a heavy flow", async () => {
     const { clock, one } = level();
     const served: string[] = [];
     const seats: FlowSeat[] = [];
@@ -50,7 +50,7 @@ describe("flow control: queues", () => {
     expect(one.isIdle).toBe(true);
   });
 
-  it("refuses who has waited long enough, and asks for more patience where many are refused", async () => {
+  it("rejects a request at its wait limit, and raises Retry-After as rejections grow", async () => {
     const { clock, one } = level(0);
     const refused = one.take(flow("a"), 15_000).catch((error: unknown) => error);
     clock.advance(14_999);

@@ -19,7 +19,7 @@ const at = (
 };
 
 describe("flow control: seats of priority levels", () => {
-  it("has 600 for all, by their shares", () => {
+  it("divides 600 seats by nominal concurrency shares", () => {
     expect(Object.fromEntries(bounds.map(({ nominal, least, most }, i) => [names[i], [nominal, least, most]]))).toEqual(
       {
         "catch-all": [13, 13, 613],
@@ -33,7 +33,7 @@ describe("flow control: seats of priority levels", () => {
     );
   });
 
-  it("lends what nobody wants", () => {
+  it("lends unused seats to busy levels", () => {
     const idle = {
       "catch-all": 30,
       system: 117,
@@ -50,11 +50,11 @@ describe("flow control: seats of priority levels", () => {
     for (const [i, name] of names.entries()) expect(busy[name]).toBeGreaterThanOrEqual(bounds[i]?.least ?? 0);
   });
 
-  it("gives levels of type Exempt what they want first", () => {
+  it("satisfies Exempt levels first", () => {
     expect(at({}, 1000)).toEqual(Object.fromEntries(names.map((name, i) => [name, bounds[i]?.least])));
   });
 
-  it("gives a level without shares nothing while it may not borrow", () => {
+  it("gives no seats to a level with zero shares and no borrowing", () => {
     const levels = computeSeatBounds([
       { type: "Limited", limited: { nominalConcurrencyShares: 0, borrowingLimitPercent: 0 } },
       limited["global-default"],

@@ -10,7 +10,7 @@ const REVIEWS = "/apis/authorization.k8s.io/v1";
 const WHO = "/apis/authentication.k8s.io/v1";
 const GROUP = "rbac.authorization.k8s.io";
 
-/** `eve`, `eve: devs, ops`: the headers that make it so. */
+/** Impersonation headers for `eve` or `eve: devs, ops`. */
 function as(text: string): More {
   const [user = "", groups] = text.split(": ");
   return {
@@ -35,7 +35,7 @@ const binding = (name: string, kind: string, to: string, ...users: string[]) => 
 const forbidden = (message: string, details: object) => failure(403, "Forbidden", message, details);
 const cannot = (user: string, rest: string) => `User "${user}" cannot ${rest}`;
 
-describe("access: who may not", () => {
+describe("authorization", () => {
   const bob = as("bob");
   const denied = (verb: string, name: string, where = 'in the namespace "default"') =>
     forbidden(
@@ -46,20 +46,38 @@ describe("access: who may not", () => {
       },
     );
   refusals(server, [
-    ["list", "get", `${HOME}/secrets`, denied("list", ""), bob],
-    ["watch", "get", `${HOME}/secrets?watch=1`, denied("watch", ""), bob],
-    ["watch=false is a list", "get", `${HOME}/secrets?watch=false`, denied("list", ""), bob],
-    ["the old watch path", "get", "/api/v1/watch/namespaces/default/secrets/x", denied("watch", "x"), bob],
-    ["list one name", "get", `${HOME}/secrets?fieldSelector=metadata.name%3Dx`, denied("list", "x"), bob],
-    ["get", "get", `${HOME}/secrets/x`, denied("get", "x"), bob],
-    ["create", "post", `${HOME}/secrets`, denied("create", ""), { ...bob, body: {} }],
-    ["update", "put", `${HOME}/secrets/x`, denied("update", "x"), { ...bob, body: {} }],
-    ["patch", "patch", `${HOME}/secrets/x`, denied("patch", "x"), { ...bob, body: {}, type: MERGE }],
-    ["delete", "delete", `${HOME}/secrets/x`, denied("delete", "x"), bob],
-    ["deletecollection", "delete", `${HOME}/secrets`, denied("deletecollection", ""), bob],
-    ["all namespaces", "get", "/api/v1/secrets", denied("list", "", "at the cluster scope"), bob],
+    ["an unauthorized list", "get", `${HOME}/secrets`, denied("list", ""), bob],
+    ["an unauthorized watch", "get", `${HOME}/secrets?watch=1`, denied("watch", ""), bob],
+    ["an unauthorized watch=false request as a list", "get", `${HOME}/secrets?watch=false`, denied("list", ""), bob],
     [
-      "a subresource of a group",
+      "an unauthorized watch on the legacy path",
+      "get",
+      "/api/v1/watch/namespaces/default/secrets/x",
+      denied("watch", "x"),
+      bob,
+    ],
+    [
+      "an unauthorized list by name",
+      "get",
+      `${HOME}/secrets?fieldSelector=metadata.name%3Dx`,
+      denied("list", "x"),
+      bob,
+    ],
+    ["an unauthorized get", "get", `${HOME}/secrets/x`, denied("get", "x"), bob],
+    ["an unauthorized create", "post", `${HOME}/secrets`, denied("create", ""), { ...bob, body: {} }],
+    ["an unauthorized update", "put", `${HOME}/secrets/x`, denied("update", "x"), { ...bob, body: {} }],
+    ["an unauthorized patch", "patch", `${HOME}/secrets/x`, denied("patch", "x"), { ...bob, body: {}, type: MERGE }],
+    ["an unauthorized delete", "delete", `${HOME}/secrets/x`, denied("delete", "x"), bob],
+    ["an unauthorized deletecollection", "delete", `${HOME}/secrets`, denied("deletecollection", ""), bob],
+    [
+      "an unauthorized list across namespaces",
+      "get",
+      "/api/v1/secrets",
+      denied("list", "", "at the cluster scope"),
+      bob,
+    ],
+    [
+      "an unauthorized subresource request",
       "get",
       "/apis/apps/v1/namespaces/default/deployments/d/scale",
       forbidden(
@@ -73,7 +91,7 @@ describe("access: who may not", () => {
       bob,
     ],
     [
-      "a namespace is in itself",
+      "an unauthorized namespace request, scoped to that namespace",
       "get",
       "/api/v1/namespaces/shop/status",
       forbidden(
@@ -86,7 +104,7 @@ describe("access: who may not", () => {
       bob,
     ],
     [
-      "before anybody looks whether it is there",
+      "an unauthorized request for an unknown resource with 403",
       "get",
       `${HOME}/gadgets/x`,
       forbidden(
@@ -98,38 +116,50 @@ describe("access: who may not", () => {
       ),
       bob,
     ],
-    ["a path", "get", "/metrics", forbidden(`forbidden: ${cannot("bob", 'get path "/metrics"')}`, {}), bob],
-    ["a path, posted", "post", "/apis", forbidden(`forbidden: ${cannot("bob", 'post path "/apis"')}`, {}), bob],
     [
-      "names that look like HTML",
+      "an unauthorized GET of a non-resource URL",
+      "get",
+      "/metrics",
+      forbidden(`forbidden: ${cannot("bob", 'get path "/metrics"')}`, {}),
+      bob,
+    ],
+    [
+      "an unauthorized POST to a non-resource URL",
+      "post",
+      "/apis",
+      forbidden(`forbidden: ${cannot("bob", 'post path "/apis"')}`, {}),
+      bob,
+    ],
+    [
+      "a user with HTML in the name, and escapes it",
       "get",
       "/metrics",
       forbidden('forbidden: User "&lt;b&gt;&amp;" cannot get path "/metrics"', {}),
       as("<b>&"),
     ],
     [
-      "nobody",
+      "an anonymous request",
       "get",
       "/api",
       forbidden(`forbidden: ${cannot("system:anonymous", 'get path "/api"')}`, {}),
       { headers: { authorization: "" } },
     ],
     [
-      "basic authentication is nobody",
+      "basic authentication as anonymous",
       "get",
       "/api",
       forbidden(`forbidden: ${cannot("system:anonymous", 'get path "/api"')}`, {}),
       { headers: { authorization: "Basic YTpi" } },
     ],
     [
-      "a token behind two spaces is nobody",
+      "a token after two spaces as anonymous",
       "get",
       "/api",
       forbidden(`forbidden: ${cannot("system:anonymous", 'get path "/api"')}`, {}),
       { headers: { authorization: "Bearer  x" } },
     ],
     [
-      "a wrong token",
+      "an invalid token",
       "get",
       "/healthz",
       failure(401, "Unauthorized", "Unauthorized"),
@@ -146,13 +176,13 @@ describe("access: who may not", () => {
     ["/openapi/v3", "eve", 200],
     ["/metrics", "eve", 403],
     ["/apis/apps", "system:anonymous", 403],
-  ])("%s is open to %j: %i", async (path, who, code) => {
+  ])("answers GET %s by user '%s' with %i", async (path, who, code) => {
     expect((await ask("get", path, who ? as(who) : { headers: { authorization: "" } })).code).toBe(code);
   });
 });
 
-describe("access: roles and bindings", () => {
-  it("a change counts from the next request on", async () => {
+describe("RBAC roles and bindings", () => {
+  it("applies changes from the next request on", async () => {
     const may = async (who: string, path: string) => (await ask("get", path, as(who))).code;
     expect(await may("ann", `${HOME}/configmaps`)).toBe(403);
     await make(ROLES, role("reader", rule(["configmaps"], ["get", "list"])));
@@ -174,7 +204,7 @@ describe("access: roles and bindings", () => {
     await ask("delete", `${BINDINGS}/reader`);
     expect(await may("ann", `${HOME}/configmaps/none`)).toBe(403);
   });
-  it("a role that is not there is part of the refusal, each once", async () => {
+  it("names each missing role once in the Forbidden message", async () => {
     await make(BINDINGS, binding("lost", "Role", "nowhere", "lou"));
     await make(BINDINGS, binding("lost-2", "ClusterRole", "nowhere", "lou"));
     await make(BINDINGS, binding("lost-3", "Role", "nowhere", "lou"));
@@ -186,7 +216,7 @@ describe("access: roles and bindings", () => {
     const { body: one } = await ask("get", `${HOME}/secrets`, as("lou"));
     expect(one.message.endsWith(`"default": RBAC: role.${GROUP} "nowhere" not found`)).toBe(true);
   });
-  it("a PUT and an apply that create want the right to create", async () => {
+  it("requires the create verb for a PUT or apply that creates the object", async () => {
     const leases = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
     await make(ROLES, role("toucher", rule(["leases"], ["update", "patch"], ["coordination.k8s.io"])));
     await make(BINDINGS, binding("toucher", "Role", "toucher", "tom"));
@@ -208,14 +238,14 @@ describe("access: roles and bindings", () => {
   });
 });
 
-describe("access: nobody grants what he does not hold", () => {
+describe("RBAC escalation prevention", () => {
   const refused = (resource: string, name: string, missing: string, namespace = "") =>
     forbidden(
       `${resource}.${GROUP} "${name}" is forbidden: user "max" (groups=["system:authenticated"]) is attempting to grant RBAC permissions not currently held:\n${missing}${namespace}`,
       { name, group: GROUP, kind: resource },
     );
   const max = as("max");
-  it("roles, bindings, and the rights to do it all the same", async () => {
+  it("forbids granting permissions that the user lacks, except with escalate or bind", async () => {
     await make(
       ROLES,
       role(
@@ -236,7 +266,7 @@ describe("access: nobody grants what he does not hold", () => {
         '{APIGroups:[""], Resources:["configmaps"], Verbs:["delete"]}\n{APIGroups:[""], Resources:["secrets"], Verbs:["get" "delete"]}',
       ),
     );
-    // before validation, and before a name is made up
+    // checked before validation and name generation
     const unnamed = (
       await ask("post", ROLES, {
         ...max,
@@ -269,7 +299,7 @@ describe("access: nobody grants what he does not hold", () => {
     expect((await ask("post", BINDINGS, { ...max, body: binding("no", "Thing", "x", "x") })).body).toEqual(
       failure(500, undefined, 'unsupported role reference kind: "Thing"'),
     );
-    // who holds too much of another's may still let it go
+    // removing finalizers is exempt from the escalation check
     await make(ROLES, {
       ...role("theirs", rule(["secrets"], ["get"])),
       metadata: { name: "theirs", finalizers: ["x.org/f"] },
@@ -297,7 +327,7 @@ describe("access: nobody grants what he does not hold", () => {
         .code,
     ).toBe(403);
   });
-  it("an aggregated role wants everything", async () => {
+  it("requires cluster-admin privileges to set an aggregationRule", async () => {
     await make(`${RBAC}/clusterroles`, role("collector", rule(["clusterroles"], ["create"], [GROUP])));
     await make(`${RBAC}/clusterrolebindings`, binding("collector", "ClusterRole", "collector", "max"));
     const body = { metadata: { name: "all" }, aggregationRule: { clusterRoleSelectors: [{}] } };
@@ -315,18 +345,18 @@ describe("access: nobody grants what he does not hold", () => {
   });
 });
 
-describe("access: acting as somebody else", () => {
+describe("impersonation", () => {
   const whoami = async (headers: Record<string, unknown>) =>
     (await ask("post", `${WHO}/selfsubjectreviews`, { headers: headers as Record<string, string>, body: {} })).body;
   it.each([
     ["a user", { "impersonate-user": "eve" }, { username: "eve", groups: ["system:authenticated"] }],
     [
-      "with groups",
+      "a user with groups",
       { "impersonate-user": "eve", "impersonate-group": ["devs", "ops"] },
       { username: "eve", groups: ["devs", "ops", "system:authenticated"] },
     ],
     [
-      "an account",
+      "a service account",
       { "impersonate-user": "system:serviceaccount:shop:till" },
       {
         username: "system:serviceaccount:shop:till",
@@ -339,20 +369,20 @@ describe("access: acting as somebody else", () => {
       { username: "system:node:n1", groups: ["system:nodes", "system:authenticated"] },
     ],
     [
-      "the administrators' group",
+      "a member of system:masters",
       { "impersonate-user": "eve", "impersonate-group": "system:masters" },
       { username: "eve", groups: ["system:masters", "system:authenticated"] },
     ],
     [
-      "uid and extra",
+      "a user with UID and extra fields",
       { "impersonate-user": "eve", "impersonate-uid": "u-7", "Impersonate-Extra-Shop.org%2fScopes": ["view", "buy"] },
       { username: "eve", uid: "u-7", groups: ["system:authenticated"], extra: { "shop.org/scopes": ["view", "buy"] } },
     ],
-  ])("%s", async (_name, headers, userInfo) => {
+  ])("impersonates %s", async (_name, headers, userInfo) => {
     const { kind, metadata, status } = await whoami(headers);
     expect([kind, Object.keys(metadata), status]).toEqual(["SelfSubjectReview", ["creationTimestamp"], { userInfo }]);
   });
-  it("nobody stays nobody", async () => {
+  it("keeps an impersonated system:anonymous unauthenticated", async () => {
     const { message } = await whoami({ "impersonate-user": "system:anonymous" });
     expect(message).toContain(cannot("system:anonymous", 'create resource "selfsubjectreviews"'));
     const admin = { "impersonate-user": "system:anonymous", "impersonate-group": "system:masters" };
@@ -369,14 +399,14 @@ describe("access: acting as somebody else", () => {
       { headers: { "impersonate-group": ["a", "b"] as unknown as string } },
     ],
     [
-      "extra without a user",
+      "extra fields without a user",
       "get",
       "/api",
       without('UID:"u", Groups:[]string(nil), Extra:map[string][]string{"k":[]string{"v"}}'),
       { headers: { "impersonate-uid": "u", "impersonate-extra-k": "v" } },
     ],
     [
-      "without the right, of a request without a token",
+      "impersonation by an anonymous client",
       "get",
       `${HOME}/pods`,
       forbidden(
@@ -388,10 +418,10 @@ describe("access: acting as somebody else", () => {
   ]);
 });
 
-describe("access: reviews", () => {
+describe("access and token reviews", () => {
   const review = async (resource: string, spec: object, more: More = {}, metadata: object = {}) =>
     (await ask("post", `${REVIEWS}/${resource}`, { ...more, body: { metadata, spec } })).body;
-  it("say what would be, and why", async () => {
+  it("reports the authorization decision, its reason and the user's rules", async () => {
     await make(ROLES, role("seer", rule(["configmaps"], ["get"])));
     await make(BINDINGS, binding("seer", "Role", "seer", "sam"));
     const get = { namespace: "default", verb: "get", resource: "configmaps" };
@@ -479,7 +509,7 @@ describe("access: reviews", () => {
   const path = { path: "/", verb: "get" };
   refusals(server, [
     [
-      "about nothing and nobody",
+      "a review without attributes or subject",
       "post",
       `${REVIEWS}/subjectaccessreviews`,
       findings(
@@ -492,7 +522,7 @@ describe("access: reviews", () => {
       { body: {} },
     ],
     [
-      "about two things",
+      "a review with both resource and non-resource attributes",
       "post",
       `${REVIEWS}/selfsubjectaccessreviews`,
       findings([
@@ -502,54 +532,54 @@ describe("access: reviews", () => {
       { body: { spec: { resourceAttributes: {}, nonResourceAttributes: path } } },
     ],
     [
-      "about another namespace",
+      "a local review for another namespace",
       "post",
       local,
       findings(["spec.resourceAttributes.namespace", '"shop": must match metadata.namespace']),
       { body: { spec: { user: "a", resourceAttributes: { namespace: "shop" } } } },
     ],
     [
-      "about a path in a namespace",
+      "a local review of a non-resource URL",
       "post",
       local,
       findings(["spec.nonResourceAttributes", '{"Path":"/","Verb":"get"}: disallowed on this kind of request']),
       { body: { spec: { user: "a", nonResourceAttributes: path } } },
     ],
     [
-      "without a namespace",
+      "a rules review without a namespace",
       "post",
       `${REVIEWS}/selfsubjectrulesreviews`,
       failure(400, "BadRequest", "no namespace on request"),
       { body: {} },
     ],
     [
-      "without a token",
+      "a TokenReview without a token",
       "post",
       `${WHO}/tokenreviews`,
       failure(400, "BadRequest", "token is required for TokenReview in authentication"),
       { body: {} },
     ],
     [
-      "are not listed",
+      "listing reviews",
       "get",
       `${REVIEWS}/subjectaccessreviews`,
       failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {}),
     ],
     [
-      "are not kept",
+      "getting a review by name",
       "get",
       `${REVIEWS}/subjectaccessreviews/x`,
       failure(404, "NotFound", "the server could not find the requested resource", {}),
     ],
     [
-      "are not made elsewhere",
+      "a local review at cluster scope",
       "post",
       `${REVIEWS}/localsubjectaccessreviews`,
       failure(404, "NotFound", "the server could not find the requested resource", {}),
       { body: {} },
     ],
   ]);
-  it("have no name", async () => {
+  it("rejects a review with non-empty metadata", async () => {
     const spec = { user: "a", nonResourceAttributes: path };
     const { message } = await review("subjectaccessreviews", spec, {}, { name: "x" });
     expect(message).toMatch(
@@ -560,7 +590,7 @@ describe("access: reviews", () => {
         .message,
     ).toMatch(/: must be empty except for namespace$/);
   });
-  it("know a token", async () => {
+  it("checks the token and audiences of a TokenReview", async () => {
     const judge = async (spec: object) => (await ask("post", `${WHO}/tokenreviews`, { body: { spec } })).body.status;
     const audiences = ["https://kubernetes.default.svc.cluster.local"];
     const user = { username: "admin", uid: "admin", groups: ["system:masters", "system:authenticated"] };
@@ -575,9 +605,9 @@ describe("access: reviews", () => {
   });
 });
 
-describe("access: AlwaysAllow", () => {
+describe("AlwaysAllow authorization", () => {
   const open = wired({ controllers: false, authorization: "AlwaysAllow" });
-  it("lets everybody do everything, but nobody in with a wrong token", async () => {
+  it("allows every request but still rejects invalid tokens", async () => {
     expect((await open.ask("get", `${HOME}/secrets`, as("bob"))).code).toBe(200);
     expect((await open.ask("get", "/api", { headers: { authorization: "" } })).code).toBe(200);
     expect((await open.ask("get", "/api", { headers: { authorization: "Bearer x" } })).code).toBe(401);

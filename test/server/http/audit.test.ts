@@ -33,7 +33,7 @@ interface More {
 }
 type Method = "get" | "post" | "put" | "patch" | "delete";
 
-/** Sends a request, and gives the events that its client could already have read when the answer came. */
+/** Sends a request and returns the audit events emitted before its response arrived. */
 async function told(method: Method, path: string, { body, headers = {} }: More = {}): Promise<AuditEvent[]> {
   const request = now.request(method, path);
   for (const [name, value] of Object.entries({ "content-type": "application/json", ...headers }))
@@ -50,8 +50,8 @@ const configMap = (name: string): object => ({
   data: { a: "<1>" },
 });
 
-describe("what the audit log is told of a request", () => {
-  it("when it comes and when it is answered, with the objects as the server understands them", async () => {
+describe("audit events for HTTP requests", () => {
+  it("logs RequestReceived and ResponseComplete with the decoded objects", async () => {
     const [received, complete, ...others] = (await told("post", `${HOME}/configmaps?pretty=0`, {
       body: configMap("first"),
       headers: { "audit-id": "mine" },
@@ -96,19 +96,19 @@ describe("what the audit log is told of a request", () => {
 
   it.each<[what: string, request: Parameters<typeof told>, event: Doc, absent?: string[]]>([
     [
-      "no objects at Metadata",
+      "no objects at level Metadata",
       ["post", `${HOME}/secrets`, { body: { metadata: { name: "s" } } }],
       { responseStatus: { metadata: {}, code: 201 } },
       ["requestObject", "responseObject"],
     ],
     [
-      "no answer at Request",
+      "no response object at level Request",
       ["post", "/apis/apps/v1/namespaces/default/deployments", { body: "{}" }],
       { requestObject: { kind: "Deployment", spec: { replicas: 1 } } },
       ["responseObject"],
     ],
     [
-      "a refusal",
+      "the status of a failed request",
       ["get", `${HOME}/secrets/none`],
       {
         responseStatus: {
@@ -121,12 +121,12 @@ describe("what the audit log is told of a request", () => {
       },
     ],
     [
-      "a patch, as it came",
+      "the body of a merge patch",
       ["patch", `${HOME}/configmaps/none`, { body: '{ "data": {"b": "2"} }', headers: { "content-type": MERGE } }],
       { verb: "patch", requestObject: { data: { b: "2" } } },
     ],
     [
-      "a patch in YAML",
+      "a YAML patch as JSON",
       [
         "patch",
         `${HOME}/configmaps/none?fieldManager=me`,
@@ -135,23 +135,23 @@ describe("what the audit log is told of a request", () => {
       { requestObject: { data: { b: "x" } } },
     ],
     [
-      "a patch that is none",
+      "no request object for a malformed patch",
       ["patch", `${HOME}/configmaps/none`, { body: "{", headers: { "content-type": MERGE } }],
       { responseStatus: { code: 404 } },
       ["requestObject"],
     ],
     [
-      "options of a deletion",
+      "DeleteOptions",
       ["delete", `${HOME}/configmaps/none`, { body: { gracePeriodSeconds: 1 } }],
       { requestObject: { kind: "DeleteOptions", apiVersion: "meta.k8s.io/__internal", gracePeriodSeconds: 1 } },
     ],
     [
-      "a collection that is deleted",
+      "a deletecollection",
       ["delete", `${HOME}/configmaps?labelSelector=a%3Db`],
       { verb: "deletecollection", responseObject: { kind: "ConfigMapList", items: [] } },
     ],
     [
-      "a Table",
+      "a Table response",
       ["get", `${HOME}/events`, { headers: { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" } }],
       { verb: "list", responseObject: { kind: "Table" } },
     ],
@@ -161,13 +161,18 @@ describe("what the audit log is told of a request", () => {
       { objectRef: { resource: "deployments", name: "web", apiGroup: "apps", subresource: "scale" } },
     ],
     [
-      "a token that is asked for",
+      "a TokenRequest with its defaults",
       ["post", `${HOME}/serviceaccounts/none/token`, { body: "{}" }],
       { requestObject: { kind: "TokenRequest", spec: { expirationSeconds: 3600 } } },
     ],
-    ["a path", ["get", "/version"], { verb: "get", responseStatus: { code: 200 } }, ["objectRef", "responseObject"]],
     [
-      "somebody's namesake",
+      "a non-resource request",
+      ["get", "/version"],
+      { verb: "get", responseStatus: { code: 200 } },
+      ["objectRef", "responseObject"],
+    ],
+    [
+      "the impersonated user",
       ["get", `${HOME}/events`, { headers: { "impersonate-user": "jane", "impersonate-group": "devs" } }],
       {
         user: { username: "admin" },
@@ -177,21 +182,21 @@ describe("what the audit log is told of a request", () => {
       },
     ],
     [
-      "addresses on the way",
+      "forwarded source IPs",
       ["get", "/version", { headers: { "x-forwarded-for": "10.0.0.1, unknown", "x-real-ip": "10.0.0.2" } }],
       { sourceIPs: ["10.0.0.1", "10.0.0.2", "127.0.0.1"] },
     ],
-    ["a kind that is deprecated", ["get", `${HOME}/endpoints`], { annotations: { "k8s.io/deprecated": "true" } }],
-  ])("%s", async (_, request, expected, absent = []) => {
+    ["the use of a deprecated API", ["get", `${HOME}/endpoints`], { annotations: { "k8s.io/deprecated": "true" } }],
+  ])("records %s", async (_, request, expected, absent = []) => {
     const event = await last(...request);
     expect(event).toMatchObject(expected);
     expect(Object.keys(event).filter((key) => absent.includes(key))).toEqual([]);
   });
 
   it.each<[what: string, request: Parameters<typeof told>, code: number]>([
-    ["a token that is unknown", ["get", `${HOME}/events`, { headers: { authorization: "Bearer none" } }], 401],
-    ["a timeout that is none", ["get", "/version?timeout=soon"], 400],
-  ])("once, and without a user: %s", async (_, request, code) => {
+    ["an unknown token", ["get", `${HOME}/events`, { headers: { authorization: "Bearer none" } }], 401],
+    ["an invalid timeout", ["get", "/version?timeout=soon"], 400],
+  ])("logs a single event without a user for %s", async (_, request, code) => {
     const [event, ...others] = await told(...request);
     expect(others).toEqual([]);
     expect(event).toMatchObject({
@@ -202,7 +207,7 @@ describe("what the audit log is told of a request", () => {
     });
   });
 
-  it("a body that is too large is told of, and who may not send any hears that instead", async () => {
+  it("logs 413 for an oversized body, or 403 if the client is unauthorized", async () => {
     const body = "x".repeat(4_000_000);
     expect(await last("post", `${HOME}/configmaps`, { body })).toMatchObject({
       user: { username: "admin" },
@@ -213,7 +218,7 @@ describe("what the audit log is told of a request", () => {
     });
   });
 
-  it("a watch when it starts and when it ends", async () => {
+  it("logs the start and the end of a watch", async () => {
     const stages = (await told("get", `${HOME}/configmaps?watch=1&timeoutSeconds=1`)).map(
       ({ verb, stage, responseStatus }) => [verb, stage, responseStatus?.code],
     );
@@ -225,8 +230,8 @@ describe("what the audit log is told of a request", () => {
   });
 });
 
-describe("the requests of controllers", () => {
-  it("are told with their users, and with no event for a write that was none", async () => {
+describe("audit events for in-process clients", () => {
+  it("records the controller's user and skips no-op updates", async () => {
     const client = now.cluster.client.as(
       "system:serviceaccount:kube-system:test-controller",
       "kube-controller-manager",
@@ -257,7 +262,7 @@ describe("the requests of controllers", () => {
     expect(events.every(({ sourceIPs }) => sourceIPs === undefined)).toBe(true);
   });
 
-  it("have the annotations of admission", async () => {
+  it("includes admission annotations", async () => {
     const { client } = now.cluster;
     await client
       .resource({ group: "", version: "v1", resource: "namespaces" })
@@ -284,7 +289,7 @@ describe("the requests of controllers", () => {
     ]);
   });
 
-  it("are not told as failed when the cluster has stopped", async () => {
+  it("logs nothing after the cluster has stopped", async () => {
     const late: AuditEvent[] = [];
     const stopped = await wire({ controllers: false, audit: { onEvent: (event) => late.push(event) } });
     await stopped.stop();

@@ -5,7 +5,7 @@ import { config, HOME, wired } from "./support.js";
 
 const server = wired();
 
-/** A connection that has asked for something. `session`: that of an earlier one, as most clients keep it. */
+/** Opens a connection and sends a GET. `session` resumes an earlier TLS session, as most clients do. */
 function asking(path: string, session?: Buffer): TLSSocket {
   const { url, ca, token } = server.cluster;
   const socket = tls.connect({
@@ -18,8 +18,8 @@ function asking(path: string, session?: Buffer): TLSSocket {
   return socket;
 }
 
-describe("a bad day", () => {
-  it("2,000 clients that come at once are all answered", async () => {
+describe("API server under load", () => {
+  it("answers 2,000 concurrent clients", async () => {
     const codeOf = (session?: Buffer) =>
       new Promise<{ code: string; session?: Buffer }>((resolve, reject) => {
         const socket = asking(HOME, session);
@@ -38,7 +38,7 @@ describe("a bad day", () => {
     expect(answers.filter(({ code }) => code !== "200")).toEqual([]);
   }, 180_000);
 
-  it("a client that watches but does not read loses its watch; others miss nothing", async () => {
+  it("closes the watch of a client that stops reading, without affecting others", async () => {
     const { metadata } = (await server.ask("get", `${HOME}/configmaps`)).body;
     const watch = `${HOME}/configmaps?watch=true&resourceVersion=${metadata.resourceVersion}`;
     const silent = asking(watch).pause();

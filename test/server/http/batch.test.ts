@@ -14,8 +14,8 @@ const job = (name: string) => ({
 const WARNING =
   '299 - "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning"';
 
-describe("wire: jobs", () => {
-  it("deleting orphans by default, and says so; not when asked how", async () => {
+describe("Jobs over HTTP", () => {
+  it("orphans pods and warns when deleted without a propagationPolicy", async () => {
     await ask("post", `${BATCH}/jobs`, { body: job("a") });
     const { body, headers } = await ask("delete", `${BATCH}/jobs/a`);
     expect([body.kind, body.metadata.finalizers, headers.warning]).toEqual(["Job", ["orphan"], WARNING]);
@@ -25,7 +25,7 @@ describe("wire: jobs", () => {
     expect((await ask("delete", `${BATCH}/jobs/none`)).headers.warning).toBe(WARNING);
     expect((await ask("delete", `${BATCH}/jobs`)).headers.warning).toBe(WARNING);
   });
-  it("can be selected by how many pods succeeded, and by no other field of theirs", async () => {
+  it("supports the field selector status.successful but not spec.suspend", async () => {
     await ask("post", `${BATCH}/jobs`, { body: job("c") });
     const names = async (selector: string) =>
       (await ask("get", `${BATCH}/jobs?fieldSelector=${selector}`)).body.items?.map(
@@ -36,7 +36,7 @@ describe("wire: jobs", () => {
     const { code, body } = await ask("get", `${BATCH}/jobs?fieldSelector=spec.suspend=true`);
     expect([code, body.message]).toEqual([400, 'field label "spec.suspend" not supported for Job']);
   });
-  it("exit codes must be there, not only the list for them", async () => {
+  it("rejects an empty onExitCodes.values", async () => {
     const body = { ...job("d") };
     const podFailurePolicy = { rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [] } }] };
     const answer = await ask("post", `${BATCH}/jobs`, { body: { ...body, spec: { ...body.spec, podFailurePolicy } } });
@@ -46,7 +46,7 @@ describe("wire: jobs", () => {
   });
 });
 
-describe("wire: evictions", () => {
+describe("evictions over HTTP", () => {
   const pod = {
     apiVersion: "v1",
     kind: "Pod",
@@ -54,7 +54,7 @@ describe("wire: evictions", () => {
     spec: { nodeName: "n", containers: [{ name: "c", image: "i:1" }] },
   };
   const eviction = (apiVersion: string) => ({ apiVersion, kind: "Eviction", metadata: { name: "p" } });
-  it("in both versions there were; a budget refuses with 429 and when to come again", async () => {
+  it("accepts v1 and v1beta1, and returns 429 with Retry-After when a PodDisruptionBudget blocks", async () => {
     await ask("post", `${HOME}/serviceaccounts`, {
       body: { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default" } },
     });
@@ -93,8 +93,8 @@ describe("wire: evictions", () => {
   });
 });
 
-describe("wire: disruption budgets", () => {
-  it("are not asked for more of a name than that a path can hold it", async () => {
+describe("PodDisruptionBudgets over HTTP", () => {
+  it("accepts any name that is a valid path segment", async () => {
     const budget = (name: string, spec: object = {}) => ({
       apiVersion: "policy/v1",
       kind: "PodDisruptionBudget",

@@ -4,7 +4,7 @@ import { HOME, wired } from "./support.js";
 
 const server = wired();
 
-/** What comes back for a body that is announced and never sent. */
+/** The status code for a request that declares a Content-Length but never sends its body. */
 function announce(token: string, path: string): Promise<number | undefined> {
   return new Promise((resolve, reject) => {
     const { ca, url } = server.cluster;
@@ -22,15 +22,15 @@ function announce(token: string, path: string): Promise<number | undefined> {
   });
 }
 
-describe("wire: large bodies", () => {
-  it("are not waited for where the client may not send them", async () => {
+describe("large request bodies", () => {
+  it("returns 401 or 403 without waiting for the body", async () => {
     await server.make(`${HOME}/serviceaccounts`, { metadata: { name: "guest" } });
     const { status } = await server.make(`${HOME}/serviceaccounts/guest/token`, { spec: {} });
     expect(await announce("nobody's", `${HOME}/configmaps`)).toBe(401);
     expect(await announce(status.token, `${HOME}/configmaps`)).toBe(403);
   });
 
-  it("are refused at the limit if their length is not announced, and read in pieces below it", async () => {
+  it("enforces the size limit on chunked bodies", async () => {
     const { ca, url, token } = server.cluster;
     const post = (name: string, spaces: number): Promise<unknown> =>
       new Promise((resolve, reject) => {

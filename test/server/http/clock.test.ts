@@ -10,7 +10,7 @@ const pod = (name: string, annotations: Record<string, string>): object => ({
   spec: { restartPolicy: "Always", containers: [{ name: "c", image: "nginx" }] },
 });
 
-/** An hour of a pod that crashes, seen from outside. */
+/** The events of a pod that crash-loops for an hour. */
 async function hourOfCrashes(): Promise<string[]> {
   const wired = await wire({ clock: manualClock(START), seed: 7, nodes: 1 });
   try {
@@ -26,14 +26,14 @@ async function hourOfCrashes(): Promise<string[]> {
   }
 }
 
-describe("a clock that is moved by hand", () => {
+describe("manual clock API", () => {
   let wired: Wired;
   beforeAll(async () => {
     wired = await wire({ clock: manualClock(START), seed: 1, nodes: 1 });
   });
   afterAll(() => wired.stop());
 
-  it("says where it stands, and moves by what it is told", async () => {
+  it("reports the time and advances by the given duration", async () => {
     const before = (await wired.request("get", "/mockube/clock")).body;
     expect(before).toMatchObject({ clock: "manual" });
     const { body } = await wired.request("post", "/mockube/clock/advance?by=1h30m");
@@ -41,7 +41,7 @@ describe("a clock that is moved by hand", () => {
     const created = await wired.request("post", "/api/v1/namespaces").send({ metadata: { name: "later" } });
     expect(created.body.metadata.creationTimestamp).toBe(`${body.now.slice(0, 19)}Z`);
   });
-  it("settles: a pod that starts slowly is ready, and leases alone keep nobody waiting", async () => {
+  it("settles until a slow pod is ready, ignoring lease renewals", async () => {
     await wired.request("post", PODS).send(pod("slow", { "simulate.mockube.dev/ready": "after 40s" }));
     const { body } = await wired.request("post", "/mockube/clock/settle");
     expect(body).toMatchObject({ pending: false });
@@ -54,7 +54,7 @@ describe("a clock that is moved by hand", () => {
     const again = (await wired.request("post", "/mockube/clock/settle")).body;
     expect(again).toMatchObject({ movedMs: 0, pending: false });
   });
-  it("settling ends at its limit where a container crashes for ever, and says so", async () => {
+  it("stops settling at the limit and reports pending work for a crash-looping pod", async () => {
     await wired.request("post", PODS).send(pod("crash", { "simulate.mockube.dev/exit": "1 after 1s" }));
     const { body } = await wired.request("post", "/mockube/clock/settle?within=10m");
     expect(body.pending).toBe(true);
@@ -64,7 +64,7 @@ describe("a clock that is moved by hand", () => {
     );
     await wired.request("delete", `${PODS}/crash?gracePeriodSeconds=0`);
   });
-  it("a watch is in its client's own time: hours that are moved do not end it", async () => {
+  it("does not time out a watch when the clock advances", async () => {
     const maps = "/api/v1/namespaces/default/configmaps";
     const first = { type: "BOOKMARK", object: { metadata: { annotations: { "k8s.io/initial-events-end": "true" } } } };
     const query =
@@ -80,7 +80,7 @@ describe("a clock that is moved by hand", () => {
     await moved;
     expect(events).toMatchObject([first, { type: "ADDED", object: { metadata: { name: "late" } } }]);
   });
-  it("an hour of back-offs is the same every time", async () => {
+  it("produces identical events for two runs of an hour of crash back-off", async () => {
     const [first, second] = [await hourOfCrashes(), await hourOfCrashes()];
     expect(first.some((line) => line.includes("BackOff"))).toBe(true);
     expect(second).toEqual(first);
@@ -89,18 +89,18 @@ describe("a clock that is moved by hand", () => {
     ["/mockube/clock/advance", "parameter by is required"],
     ["/mockube/clock/advance?by=soon", 'time: invalid duration "soon"'],
     ["/mockube/clock/advance?by=-1h", "time cannot move backwards: -1h"],
-  ])("POST %s is refused: %s", async (path, message) => {
+  ])("rejects POST %s with: %s", async (path, message) => {
     const { status, body } = await wired.request("post", path);
     expect([status, body.message]).toEqual([400, message]);
   });
-  it("what is not there, or not asked so, is said as by the API", async () => {
+  it("returns 405, 404 and 403 for a wrong method, path and user", async () => {
     expect((await wired.request("get", "/mockube/clock/advance")).status).toBe(405);
     expect((await wired.request("get", "/mockube/weather")).status).toBe(404);
     expect((await wired.request("get", "/mockube/clock").set("impersonate-user", "jane")).status).toBe(403);
   });
 });
 
-it("the machine's clock is not moved by anybody", async () => {
+it("refuses to advance the real clock", async () => {
   const wired = await wire({ nodes: 0 });
   try {
     expect((await wired.request("get", "/mockube/clock")).body.clock).toBe("real");

@@ -37,8 +37,8 @@ const readySet = (api: Api, replicas: number): Promise<Doc> =>
     (status) => status.readyReplicas === replicas,
   );
 
-describe("library: many clusters in one process", () => {
-  // a temporary folder that nobody else uses: what is left in it is ours
+describe("multiple clusters in one process", () => {
+  // a private temporary folder, so that any leftover file comes from these tests
   const usual = process.env.TMPDIR;
   let temporary: string;
   beforeAll(async () => {
@@ -51,7 +51,7 @@ describe("library: many clusters in one process", () => {
     await rm(temporary, { recursive: true, force: true });
   });
 
-  it(`${COUNT} start side by side, each with its own objects, keys, addresses and volumes, and leave nothing`, async () => {
+  it(`runs ${COUNT} isolated clusters and leaks no files or handles`, async () => {
     const handles = (): string[] =>
       process.getActiveResourcesInfo().filter((kind) => /TCP|UDP|TLS|Timeout|FSEvent/.test(kind));
     const before = handles().length;
@@ -76,7 +76,7 @@ describe("library: many clusters in one process", () => {
       expect(new Set(clusters.map((c) => c.token)).size).toBe(COUNT);
       expect(new Set(clusters.flatMap((c) => [c.port, c.dnsPort])).size).toBe(COUNT * 2);
 
-      // neither a token nor a CA of one is good for another
+      // tokens and CAs are not shared between clusters
       const stranger = new Api(clusters[0].url, { ca: clusters[0].ca, token: clusters[1].token });
       expect((await stranger.get("/version")).code).toBe(401);
       stranger.close();
@@ -84,7 +84,7 @@ describe("library: many clusters in one process", () => {
       await expect(misled.get("/version")).rejects.toThrow(/self-signed|unable to|certificate/);
       misled.close();
 
-      // one goes, the others go on
+      // stopping one cluster does not affect the others
       await clusters[0].stop();
       expect(
         (
@@ -108,7 +108,7 @@ describe("library: many clusters in one process", () => {
     await until(handles, (open) => open.length <= before);
   });
 
-  it("stop ends watches and requests that are open, once, however often it is called", async () => {
+  it("ends open watches and requests on stop(), which is idempotent", async () => {
     const cluster = await startCluster({ dnsPort: false });
     const api = new Api(cluster.url, cluster);
     let begun = (): void => {};
@@ -141,7 +141,7 @@ describe("library: many clusters in one process", () => {
     api.close();
   });
 
-  it("the same seed and clock tell the same story", async () => {
+  it("generates the same names, UIDs and timestamps from the same seed and clock", async () => {
     const tell = async (): Promise<string[]> => {
       const clock = manualClock(Date.UTC(2030, 0, 1));
       const cluster: Cluster = await startCluster({ clock, seed: 7, dnsPort: false, controllers: false });
@@ -161,7 +161,7 @@ describe("library: many clusters in one process", () => {
     expect(first[3]).toBe("2030-01-01T00:00:00Z");
   });
 
-  it("a start that fails leaves nothing either", async () => {
+  it("leaves no files after a failed start", async () => {
     const there = await startCluster({ dnsPort: false, controllers: false });
     const before = readdirSync(temporary);
     await expect(startCluster({ port: there.port })).rejects.toThrow("EADDRINUSE");
@@ -170,7 +170,7 @@ describe("library: many clusters in one process", () => {
   });
 });
 
-describe("library: as it is built", () => {
+describe("built library", () => {
   let built: Built;
   let folder: string;
   beforeAll(async () => {
@@ -181,7 +181,7 @@ describe("library: as it is built", () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  it("a program that starts and stops clusters ends by itself: nothing is left open", async () => {
+  it("lets the process exit after its clusters are stopped", async () => {
     const program = `
       import { mkdtempSync, readdirSync } from "node:fs";
       import { tmpdir } from "node:os";

@@ -11,8 +11,8 @@ import {
 import { compressPart, joinGzipParts, storedPart } from "../../../server/http/gzip-parts.js";
 import type { KeyValue } from "../../../storage/store.js";
 
-describe("gzip out of parts", () => {
-  it("is one member that says what its parts say, one after the other", async () => {
+describe("joinGzipParts", () => {
+  it("joins separately compressed parts into a single gzip member", async () => {
     const texts = ["head", "", "a".repeat(100_000), "\u{1f600}é", JSON.stringify({ some: "json" }).repeat(5000)].map(
       (text) => Buffer.from(text),
     );
@@ -22,10 +22,11 @@ describe("gzip out of parts", () => {
     expect(gunzipSync(stream).toString()).toBe(`first${Buffer.concat(texts)}last`);
     expect(stream.indexOf(Buffer.from([0x1f, 0x8b, 8]), 1)).toBe(-1);
   });
-  it("may hold nothing", () => expect(gunzipSync(joinGzipParts([storedPart(Buffer.alloc(0), true)]))).toHaveLength(0));
+  it("produces valid gzip for empty content", () =>
+    expect(gunzipSync(joinGzipParts([storedPart(Buffer.alloc(0), true)]))).toHaveLength(0));
 });
 
-describe("long lists, compressed", () => {
+describe("list compression and streaming", () => {
   const entry = (i: number, revision = i): KeyValue => ({
     key: `/registry/pods/default/web-${String(i).padStart(4, "0")}`,
     revision,
@@ -46,18 +47,18 @@ describe("long lists, compressed", () => {
   });
   const entries = Array.from({ length: 1000 }, (_, i) => entry(i));
 
-  it.each([0, 1, 2, 63, 257, 1000])("%i items unpack to the list as it is", async (count) => {
+  it.each([0, 1, 2, 63, 257, 1000])("round-trips a list of %i items", async (count) => {
     const list = listOf(entries.slice(0, count));
     expect(gunzipSync(await compressList(list)).equals(joinList(list))).toBe(true);
     expect(String(await buffer(streamList(list)))).toBe(String(joinList(list)));
   });
-  it("with nothing between the items too", async () => {
+  it("round-trips a list without separators", async () => {
     const fresh = Array.from({ length: 200 }, (_, i) => entry(i));
     const list = listOf(fresh, [], "");
     expect(gunzipSync(await compressList(list)).equals(joinList(list))).toBe(true);
     expect(String(await buffer(streamList(list)))).toBe(String(joinList(list)));
   });
-  it("are made as they are read, where the client cannot unpack them", async () => {
+  it("encodes an uncompressed list lazily as it is read", async () => {
     const seen: KeyValue[] = [];
     const large = entries.map((one) => ({ ...one, bytes: Buffer.from(String(one.bytes).padEnd(5000)) }));
     const pieces = streamList(listOf(large, seen))[Symbol.asyncIterator]();
@@ -66,7 +67,7 @@ describe("long lists, compressed", () => {
     await pieces.return?.();
     expect((await buffer(streamList(listOf(large)))).equals(joinList(listOf(large)))).toBe(true);
   });
-  it("look again only at what lies beside a change", async () => {
+  it("recompresses only the items near a change", async () => {
     await compressList(listOf(entries));
     const again: KeyValue[] = [];
     await compressList(listOf(entries, again));
@@ -83,7 +84,7 @@ describe("long lists, compressed", () => {
     expect(gunzipSync(await compressList(listOf(fewer, rest))).equals(joinList(listOf(fewer)))).toBe(true);
     expect(rest.length).toBeLessThanOrEqual(512);
   });
-  it("are measured no further than they must be", () => {
+  it("stops measuring a list once it exceeds the threshold", () => {
     const seen: KeyValue[] = [];
     expect(exceedsSize(listOf(entries, seen), 500)).toBe(true);
     expect(seen.length).toBeLessThan(20);

@@ -10,7 +10,7 @@ import { config, HOME, MERGE, wired } from "./support.js";
 const server = wired();
 const { ask, make } = server;
 
-/** One TLS connection that is written to without waiting for answers; `answers` reads until so many have come. */
+/** A TLS connection for pipelined requests. `answers` reads the status codes of the given number of responses. */
 function connect(port: number, ca?: string) {
   const socket = tls.connect({ port, host: "127.0.0.1", ca, rejectUnauthorized: ca !== undefined });
   return { socket: socket.pause(), answers: (count: number) => read(socket, count) };
@@ -49,8 +49,8 @@ function read(socket: TLSSocket, count: number): Promise<number[]> {
   });
 }
 
-describe("wire: connections", () => {
-  it("a request of several TLS records is served while a long answer is on its way", async () => {
+describe("HTTP connections", () => {
+  it("serves a pipelined request that spans TLS records while a large response is being sent", async () => {
     await make(`${HOME}/configmaps`, config("long", { text: "x".repeat(1_000_000) }));
     const { port } = new URL(server.cluster.url);
     const { socket, answers } = connect(Number(port), server.cluster.ca);
@@ -66,7 +66,7 @@ describe("wire: connections", () => {
     socket.destroy();
   });
 
-  it("a request for another protocol waits for the answers before it", async () => {
+  it("upgrades a pipelined request only after the earlier responses", async () => {
     const { port } = new URL(server.cluster.url);
     const { socket, answers } = connect(Number(port), server.cluster.ca);
     const head = `HTTP/1.1\r\nHost: test\r\nAuthorization: Bearer ${server.cluster.token}\r\n`;
@@ -77,7 +77,7 @@ describe("wire: connections", () => {
     socket.destroy();
   });
 
-  it("no more is read from a client that does not read its answers", async () => {
+  it("stops reading from a client that does not read its responses", async () => {
     const { server: tlsPair } = await generateCertificates([], ["127.0.0.1"], Date.now());
     const answer = Buffer.alloc(1_000_000);
     const bare = https.createServer(tlsPair, (_request, response) => response.end(answer));
@@ -94,7 +94,7 @@ describe("wire: connections", () => {
     bare.close();
   });
 
-  it("reads a head of up to 1 MiB, and refuses a longer one as net/http does", async () => {
+  it("accepts headers of up to 1 MiB and returns 431 for larger ones", async () => {
     const names = Array.from({ length: 40_000 }, (_, i) => `name-${i}`).join(",");
     const { code, body } = await ask("get", `${HOME}/configmaps?labelSelector=app%20in%20(${names})`);
     expect([code, body.kind, body.items]).toEqual([200, "ConfigMapList", []]);
@@ -106,8 +106,8 @@ describe("wire: connections", () => {
   });
 });
 
-describe("connections that nobody uses", () => {
-  it("are closed without a word; bytes that are no request are refused", () => {
+describe("handleClientError", () => {
+  it("closes idle connections silently and answers malformed requests with 400", () => {
     const heard = (code: string): unknown[] => {
       const socket = new PassThrough();
       handleClientError(Object.assign(new Error(code), { code }), socket as unknown as Socket);

@@ -18,9 +18,9 @@ const ball = (version: string, name: string, spec: object, metadata: object = {}
   spec,
 });
 
-/** In v1 a place is one text, in v2 it has two parts. */
+/** v1 has a single `place` field, which v2 splits into `host` and `port`. */
 function convert(object: Doc, apiVersion: string): Doc {
-  // parts of objects are converted, too, to find out who owns what
+  // field management also converts partial objects
   if (!object.spec) return { ...object, apiVersion };
   const { place = ":", host, port, ...rest } = object.spec;
   const [first, second] = place.split(":");
@@ -31,10 +31,10 @@ function convert(object: Doc, apiVersion: string): Doc {
   };
 }
 
-/** What has been asked since the last look, as `name→version`. */
+/** Conversions requested since the last call of `seen`, as `name→version`. */
 const asked: string[] = [];
 const seen = (): string[] => asked.splice(0);
-/** What becomes of a good answer. */
+/** Modifies the webhook's correct response. */
 type Change = (review: Doc) => unknown;
 const good: Change = (review) => review;
 let change = good;
@@ -110,7 +110,7 @@ beforeEach(async () => {
 const specs = (list: Doc): unknown[] => list.items.map((one: Doc) => [one.apiVersion.split("/")[1], one.spec]);
 
 describe("conversion webhooks", () => {
-  it("every verb works in every version", async () => {
+  it("serves every verb in a non-storage version", async () => {
     const made = await make(at("v2"), ball("v2", "a", { host: "h", port: "1" }));
     // it is stored in v1: what only v2 has is gone, and what v1 adds is there
     expect([made.apiVersion, made.spec, seen()]).toEqual([
@@ -163,7 +163,7 @@ describe("conversion webhooks", () => {
     expect((await ask("get", at("v1", "a"))).code).toBe(404);
   });
 
-  it("asks for each object of a list, once; a single object is converted anew each time", async () => {
+  it("caches conversions for lists, but converts again for a consistent get", async () => {
     const names = Array.from({ length: 40 }, (_, i) => `n${String(i).padStart(2, "0")}`);
     for (const name of names)
       await make(
@@ -189,7 +189,7 @@ describe("conversion webhooks", () => {
     expect([deleted.code, specs(deleted.body).length, (await get200(at("v1"))).items]).toEqual([200, 40, []]);
   });
 
-  it("sends what etcd would hold", async () => {
+  it("sends the stored object, without resourceVersion", async () => {
     await make(at("v1"), ball("v1", "a", { place: "h:1" }));
     let review: Doc;
     change = (answer) => {
@@ -208,7 +208,7 @@ describe("conversion webhooks", () => {
     });
   });
 
-  it("takes new labels and annotations, and no other metadata", async () => {
+  it("accepts changes to labels and annotations but not to other metadata", async () => {
     await make(at("v1"), ball("v1", "a", { place: "h:1" }, { labels: { old: "" }, finalizers: ["a.example.com/b"] }));
     change = ({ response, ...rest }) => {
       const [object] = response.convertedObjects;
@@ -249,7 +249,7 @@ describe("conversion webhooks", () => {
       `${webhookFor} failed: no such port`,
     ],
     [
-      "no message",
+      "a failure without a message",
       response((it) => Object.assign(it, { result: { status: "Failure" } })),
       `${webhookFor} failed: response.result.status was 'Failure', not 'Success'`,
     ],
@@ -264,22 +264,22 @@ describe("conversion webhooks", () => {
       `${webhookFor} failed: no response provided`,
     ],
     [
-      "no type",
+      "no apiVersion or kind",
       ({ response }) => ({ response }),
       `${webhookFor} failed: expected webhook response of ${REVIEW}/v1, Kind=ConversionReview, got /, Kind=`,
     ],
     [
-      "another version",
+      "the wrong review version",
       (it) => ({ ...it, apiVersion: `${REVIEW}/v1beta1` }),
       `${webhookFor} failed: converting (v1beta1.ConversionReview) to (v1.ConversionReview): unknown conversion`,
     ],
     [
-      "another kind",
+      "the wrong review kind",
       (it) => ({ ...it, kind: "Other" }),
       `${webhookFor} failed: no kind "Other" is registered for version "${REVIEW}/v1" in scheme "pkg/runtime/scheme.go:111"`,
     ],
     [
-      "text",
+      "plain text",
       () => "hello",
       `${webhookFor} failed: couldn't get version/kind; json parse error: json: cannot unmarshal string into Go value of type struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }`,
     ],
@@ -289,7 +289,7 @@ describe("conversion webhooks", () => {
       `${webhookFor} failed: couldn't get version/kind; json parse error: invalid character 'x' after top-level value`,
     ],
     [
-      "a text for a list",
+      "a string as convertedObjects",
       response((it) => Object.assign(it, { convertedObjects: "x" })),
       `${webhookFor} failed: json: cannot unmarshal string into Go struct field ConversionResponse.response.convertedObjects of type []runtime.RawExtension`,
     ],
@@ -298,14 +298,18 @@ describe("conversion webhooks", () => {
       response((it) => Object.assign(it, { convertedObjects: [] })),
       `${webhookFor} returned 0 objects, expected 1`,
     ],
-    ["null", response((it) => Object.assign(it, { convertedObjects: [null] })), "unexpected end of JSON input"],
+    [
+      "a null object",
+      response((it) => Object.assign(it, { convertedObjects: [null] })),
+      "unexpected end of JSON input",
+    ],
     [
       "an empty object",
       response((it) => Object.assign(it, { convertedObjects: [{}] })),
       "Object 'Kind' is missing in '{}'",
     ],
     [
-      "the same version",
+      "an unconverted object",
       object((it) => Object.assign(it, { apiVersion: `${GROUP}/v1` })),
       `${webhookFor} returned invalid object at index 0: invalid groupVersion (expected ${GROUP}/v2, received ${GROUP}/v1)`,
     ],
@@ -315,7 +319,7 @@ describe("conversion webhooks", () => {
       `${webhookFor} returned invalid object at index 0: invalid kind (expected Ball, received Cube)`,
     ],
     [
-      "another name",
+      "a renamed object",
       object((it) => Object.assign(it.metadata, { name: "b" })),
       `${webhookFor} returned invalid object: must have the same name: a != b`,
     ],
@@ -335,7 +339,7 @@ describe("conversion webhooks", () => {
       `${webhookFor} returned invalid metadata: metadata.labels[x] must be a string, but is int64 in converted object`,
     ],
     [
-      "a part with bad metadata",
+      "an embedded resource with invalid metadata",
       object((it) => Object.assign(it.spec, { part: { apiVersion: "v1", kind: "Lid", metadata: { name: 5 } } })),
       'spec.part.metadata: Invalid value: {"name":5}: json: cannot unmarshal number into Go struct field ObjectMeta.name of type string',
     ],
@@ -344,13 +348,13 @@ describe("conversion webhooks", () => {
       object((it) => Object.assign(it.metadata, { annotations: { "a/b/c": "" } })),
       `${webhookFor} returned invalid metadata: metadata.annotation: Invalid value: "a/b/c": a valid label key must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]') with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
     ],
-  ])("answered with %s, tells what is wrong", async (_, how, message) => {
+  ])("returns a descriptive 500 when the webhook responds with %s", async (_, how, message) => {
     await make(at("v1"), ball("v1", "a", { place: "h:1" }));
     change = how;
     expect((await ask("get", at("v2", "a"))).body).toEqual(failure(500, undefined, message));
   });
 
-  it("a write that cannot be converted is none", async () => {
+  it("stores nothing when the conversion of a write fails", async () => {
     await make(at("v1"), ball("v1", "a", { place: "h:1" }));
     await get200(at("v2", "a"));
     change = response((it) => Object.assign(it, { result: { status: "Failure", message: "closed" } }));
@@ -368,7 +372,7 @@ describe("conversion webhooks", () => {
     ]);
   });
 
-  it("a watch misses nothing while the webhook fails, and keeps the order", async () => {
+  it("delivers all watch events in order after a webhook outage", async () => {
     await make(at("v1"), ball("v1", "a", { place: "h:1" }, { labels: { in: "yes" } }));
     const from = (await get200(at("v1"))).metadata.resourceVersion;
     const events = server.api.watch(`${at("v2")}?watch=1`, (all) => all.length === 5);
@@ -396,7 +400,7 @@ describe("conversion webhooks", () => {
     expect((await selected).map(brief)).toEqual(["MODIFIED v2 a h:3", "DELETED v2 a h:3"]);
   });
 
-  it("who applies in one version owns the same fields in the other", async () => {
+  it("tracks field ownership across versions", async () => {
     const apply = (v: string, manager: string, spec: object) =>
       ask("patch", `${at(v, "a")}?fieldManager=${manager}`, { type: APPLY, body: ball(v, "a", spec) });
     const owners = (object: Doc): unknown[] =>
@@ -412,7 +416,7 @@ describe("conversion webhooks", () => {
       `Apply failed with 1 conflict: conflict with "one": .spec.place`,
     ]);
     await apply("v2", "two", { size: 3 });
-    // the size stays as long as the other wants it
+    // size stays while the other manager owns it
     const { body } = await apply("v2", "one", { host: "h", port: "1" });
     expect([body.spec, owners(body).sort()]).toEqual([
       { host: "h", port: "1", size: 3 },
@@ -424,7 +428,7 @@ describe("conversion webhooks", () => {
     expect((await apply("v1", "two", {})).body.spec).toEqual({ place: "h:1", size: 1 });
   });
 
-  it("a watch says where the initial events end after they were converted", async () => {
+  it("sends the initial-events-end bookmark after the converted events", async () => {
     await make(at("v1"), ball("v1", "a", { place: "h:1" }));
     const asked = "watch=1&sendInitialEvents=true&allowWatchBookmarks=true&resourceVersionMatch=NotOlderThan";
     const [added, end] = await server.api.watch(`${at("v2")}?${asked}`, (all) => all.length === 2);
@@ -436,7 +440,7 @@ describe("conversion webhooks", () => {
     ]);
   });
 
-  it("is not needed to clean up", async () => {
+  it("deletes a namespace without calling the webhook", async () => {
     await make("/api/v1/namespaces", { metadata: { name: "toybox" } });
     const path = at("v1").replace("/default/", "/toybox/");
     await make(path, ball("v1", "a", { place: "h:1" }, { finalizers: ["a.example.com/b"] }));
@@ -454,7 +458,7 @@ describe("conversion webhooks", () => {
     expect(seen()).toEqual([]);
   });
 
-  it("scales in a version that is not stored, and lists tables", async () => {
+  it("serves Tables and the scale subresource across versions", async () => {
     await make(at("v1"), ball("v1", "a", { place: "h:1", size: 3 }));
     const Table = "application/json;as=Table;v=v1;g=meta.k8s.io";
     expect((await get200(at("v2"), { accept: Table })).rows.map((row: Doc) => row.cells[0])).toEqual(["a"]);
@@ -462,7 +466,7 @@ describe("conversion webhooks", () => {
     expect([scaled.code, (await get200(at("v2", "a"))).spec.size]).toEqual([200, 5]);
   });
 
-  it("objects stay in the version that they were stored in", async () => {
+  it("keeps an object in its old storage version until it is written", async () => {
     const plural = "cubes";
     const given = definition(plural);
     await install(given);
@@ -489,7 +493,7 @@ describe("conversion webhooks", () => {
       ],
       ["old→v2"],
     ]);
-    // any write stores it anew, also one that changes nothing
+    // even a no-op write migrates the object
     const touch = async (): Promise<string> =>
       (await ask("patch", at("v1", "old", plural), { type: MERGE, body: {} })).body.metadata.resourceVersion;
     const [first, second] = [await touch(), await touch()];
@@ -505,7 +509,7 @@ describe("conversion webhooks", () => {
     );
   });
 
-  it("speaks the old review to who knows no other, and tells of what cannot be reached", async () => {
+  it("falls back to ConversionReview v1beta1, and reports a missing webhook Service", async () => {
     await install(definition("olds", {}, ["v9", "v1beta1", "v1"]));
     await make(at("v1", "", "olds"), { ...ball("v1", "a", { place: "h:1" }), kind: "olds" });
     let review: Doc;

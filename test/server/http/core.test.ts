@@ -6,8 +6,8 @@ const { ask, get200, make } = server;
 const STATUSES = "/api/v1/componentstatuses";
 const DEPRECATED = '299 - "v1 ComponentStatus is deprecated in v1.19+"';
 
-describe("wire: component statuses", () => {
-  it("are made when asked for, without versions, and say that they are deprecated", async () => {
+describe("ComponentStatuses", () => {
+  it("serves computed objects without resourceVersion, with a deprecation warning", async () => {
     const { body, headers } = await ask("get", STATUSES);
     expect(headers.warning).toBe(DEPRECATED);
     expect([body.kind, body.metadata, body.items.map((i: { metadata: object }) => i.metadata)]).toEqual([
@@ -29,13 +29,13 @@ describe("wire: component statuses", () => {
 
   refusals(server, [
     [
-      "another name",
+      "an unknown name",
       "get",
       `${STATUSES}/x`,
       failure(404, "NotFound", 'componentstatus "x" not found', { name: "x", kind: "componentstatus" }),
     ],
     [
-      "watching",
+      "a watch",
       "get",
       `${STATUSES}?watch=1`,
       failure(405, "MethodNotAllowed", 'watch is not supported on resources of kind "componentstatuses"', {
@@ -43,7 +43,7 @@ describe("wire: component statuses", () => {
       }),
     ],
     [
-      "writing",
+      "a create",
       "post",
       STATUSES,
       failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {}),
@@ -51,19 +51,19 @@ describe("wire: component statuses", () => {
     ],
   ]);
 
-  it("do not warn where nothing is served", async () => {
+  it("sends no deprecation warning for an unsupported method", async () => {
     expect((await ask("delete", `${STATUSES}/x`)).headers.warning).toBeUndefined();
   });
 });
 
-describe("wire: bindings", () => {
+describe("Bindings", () => {
   const pod = (name: string) => ({
     metadata: { name },
     spec: { schedulerName: "nobody", containers: [{ name: "c", image: "i" }] },
   });
   const binding = (name: string, target: object = { kind: "Node", name: "n" }) => ({ metadata: { name }, target });
 
-  it("put a pod on a node, by its name in the body", async () => {
+  it("binds the pod named in the body to a node", async () => {
     await make(`${HOME}/pods`, pod("a"));
     const { code, body } = await ask("post", `${HOME}/bindings`, {
       body: { ...binding("a"), metadata: { name: "a", uid: "wiped", labels: { by: "me" } } },
@@ -78,35 +78,35 @@ describe("wire: bindings", () => {
 
   refusals(server, [
     [
-      "no such pod",
+      "a binding for a missing pod",
       "post",
       `${HOME}/bindings`,
       failure(404, "NotFound", 'pods "b" not found', { name: "b", kind: "pods" }),
       { body: binding("b") },
     ],
     [
-      "no name",
+      "a binding without a name",
       "post",
       `${HOME}/bindings`,
       failure(400, "BadRequest", "Name parameter required."),
       { body: { target: { name: "n" } } },
     ],
     [
-      "no node",
+      "a binding without a target",
       "post",
       `${HOME}/bindings`,
       failure(500, undefined, "target.name: Required value"),
       { body: binding("b", {}) },
     ],
     [
-      "no namespace",
+      "a binding in a missing namespace",
       "post",
       "/api/v1/namespaces/none/bindings",
       failure(404, "NotFound", 'namespaces "none" not found', { name: "none", kind: "namespaces" }),
       { body: binding("b") },
     ],
     [
-      "reading",
+      "a GET",
       "get",
       `${HOME}/bindings`,
       failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {}),
@@ -114,8 +114,8 @@ describe("wire: bindings", () => {
   ]);
 });
 
-describe("wire: a scale as a Table", () => {
-  it("shows what is wanted and what is there", async () => {
+describe("Scale as a Table", () => {
+  it("shows desired and available replicas", async () => {
     const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
     await make(`${APPS}/replicasets`, {
       metadata: { name: "r" },

@@ -18,8 +18,8 @@ const server = wired({ nodes: 0, environment: "none" });
 const { ask, get200, make } = server;
 const warnings = (headers: Record<string, unknown>): string => String(headers.warning ?? "");
 
-describe("values as Go reads them", () => {
-  it("null among bytes is empty bytes, among texts an empty text", async () => {
+describe("decoding edge cases", () => {
+  it("decodes null as an empty value in byte and string maps", async () => {
     const made = await make(`${HOME}/secrets`, { metadata: { name: "blank" }, data: { "tls.crt": null } });
     expect(made.data).toEqual({ "tls.crt": "" });
     expect(
@@ -29,7 +29,7 @@ describe("values as Go reads them", () => {
     expect((await get200(`${HOME}/configmaps/blank`)).data).toEqual({ a: "" });
   });
 
-  it("bytes may come as a list of numbers", async () => {
+  it("accepts bytes as an array of numbers", async () => {
     expect(
       (await make(`${HOME}/secrets`, { metadata: { name: "bytes" }, data: { a: [104, null, 105] } })).data,
     ).toEqual({ a: "aABp" });
@@ -39,14 +39,14 @@ describe("values as Go reads them", () => {
     failure(400, "BadRequest", `Secret in version "v1" cannot be handled as a Secret: ${why}`);
   refusals(server, [
     [
-      "a list of texts where bytes belong",
+      "an array of strings as bytes",
       "post",
       `${HOME}/secrets`,
       unreadable("json: cannot unmarshal string into Go struct field Secret.data of type uint8"),
       { body: { metadata: { name: "s" }, data: { password: [""] } } },
     ],
     [
-      "a number that is no byte",
+      "a byte value above 255",
       "post",
       `${HOME}/secrets`,
       unreadable("json: cannot unmarshal number 256 into Go struct field Secret.data of type uint8"),
@@ -54,7 +54,7 @@ describe("values as Go reads them", () => {
     ],
   ]);
 
-  it("the old annotations of init containers are dropped from templates of every kind", async () => {
+  it("drops legacy init container annotations from pod templates", async () => {
     const annotations = {
       "pod.beta.kubernetes.io/init-containers": "[]",
       "pod.alpha.kubernetes.io/init-container-statuses": "[]",
@@ -73,7 +73,7 @@ describe("values as Go reads them", () => {
     expect(template.template.metadata.annotations).toEqual({ kept: "1" });
   });
 
-  it("a pod keeps the QoS class that its manifest names", async () => {
+  it("keeps the qosClass given in a new pod's status", async () => {
     const pod = {
       metadata: { name: "web" },
       spec: { containers: [{ name: "web", image: "nginx" }] },
@@ -84,7 +84,7 @@ describe("values as Go reads them", () => {
   });
 });
 
-describe("what messages print", () => {
+describe("error message formatting", () => {
   const labels = (value: object | undefined) => ({
     template: { metadata: { labels: value }, spec: { containers: [{ name: "c", image: "i" }] } },
   });
@@ -99,28 +99,28 @@ describe("what messages print", () => {
     );
   refusals(server, [
     [
-      "labels that are empty",
+      "empty template labels, printed as {}",
       "post",
       `${APPS}/deployments`,
       mismatch("{}"),
       { body: deployment("web", 1, labels({})) },
     ],
     [
-      "labels that are not there",
+      "absent template labels, printed as null",
       "post",
       `${APPS}/deployments`,
       mismatch("null"),
       { body: deployment("web", 1, labels(undefined)) },
     ],
     [
-      "a name with a quote in it",
+      "a missing name with a quote, printed escaped",
       "get",
       `${HOME}/configmaps/a%22b`,
       failure(404, "NotFound", 'configmaps "a\\"b" not found', { name: 'a"b', kind: "configmaps" }),
     ],
   ]);
 
-  it("what is empty and what is not there differ in immutable fields, too, and nowhere else", async () => {
+  it("distinguishes empty from absent values in immutability errors, but not in no-op updates", async () => {
     const at = "/apis/storage.k8s.io/v1/storageclasses/plain";
     const depot = { metadata: { name: "plain" }, provisioner: "example.com/x" };
     await make("/apis/storage.k8s.io/v1/storageclasses", { ...depot, parameters: { a: "b" } });
@@ -141,7 +141,7 @@ describe("what messages print", () => {
       1,
       ingress.metadata.resourceVersion,
     ]);
-    // but for network policies, whose strategy looks closer
+    // except NetworkPolicies, whose strategy distinguishes empty from absent
     const policy = await make("/apis/networking.k8s.io/v1/namespaces/default/networkpolicies", {
       metadata: { name: "n" },
       spec: { podSelector: {} },
@@ -153,7 +153,7 @@ describe("what messages print", () => {
     ).toBe(2);
   });
 
-  it("an applied object keeps what is empty, too", async () => {
+  it("prints an applied empty list as []", async () => {
     const at = "/apis/networking.k8s.io/v1/namespaces/default/ingresses/applied?fieldManager=m";
     const ingress = {
       apiVersion: "networking.k8s.io/v1",
@@ -165,7 +165,7 @@ describe("what messages print", () => {
     expect(body.message).toContain("spec: Invalid value: []: either `defaultBackend` or `rules` must be specified");
   });
 
-  it("texts of types of their own are printed as JSON, others in Go's quotes", async () => {
+  it("prints named string types as JSON and plain strings Go-quoted", async () => {
     const pod = {
       metadata: { name: "p" },
       spec: { containers: [{ name: "<name>", image: "i", imagePullPolicy: "<policy>" }] },
@@ -185,7 +185,7 @@ describe("what messages print", () => {
     );
   });
 
-  it("a diff of volumes has the characters of HTML escaped", async () => {
+  it("escapes HTML characters in a volume source diff", async () => {
     const volume = (path: string) => ({
       metadata: { name: "nfs" },
       spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteMany"], nfs: { server: "<nfs server ip>", path } },
@@ -195,7 +195,7 @@ describe("what messages print", () => {
     expect([code, body.message]).toEqual([422, expect.stringContaining('"Server": "\\u003cnfs server ip\\u003e"')]);
   });
 
-  it("what has no name yet is called by its prefix, or Unknown", async () => {
+  it("refers to an unnamed object by its generateName, or as Unknown", async () => {
     const pod = { metadata: {}, spec: { serviceAccountName: "nobody", containers: [{ name: "c", image: "i" }] } };
     const why = 'is forbidden: error looking up service account default/nobody: serviceaccount "nobody" not found';
     const { body } = await ask("post", `${HOME}/pods`, { body: pod });
@@ -205,7 +205,7 @@ describe("what messages print", () => {
     ).toBe(`pods "p-" ${why}`);
   });
 
-  it("the metadata of an Event is looked at only when the rest is right", async () => {
+  it("validates a core Event's metadata only if its other fields are valid", async () => {
     await make("/api/v1/namespaces", { metadata: { name: "shop" } });
     const event = {
       type: "Warning",
@@ -222,7 +222,7 @@ describe("what messages print", () => {
     ]);
   });
 
-  it("an Event of events.k8s.io is judged in the order of both sets of rules", async () => {
+  it("reports errors of an events.k8s.io Event in upstream's order", async () => {
     const event = { type: "Warning", reason: "Refused", regarding: { apiVersion: "v1", kind: "Pod", name: "web" } };
     const { body } = await ask("post", "/apis/events.k8s.io/v1/namespaces/shop/events", { body: event });
     expect(body.details.causes.map(({ field }: { field: string }) => field)).toEqual([
@@ -232,7 +232,7 @@ describe("what messages print", () => {
     ]);
   });
 
-  it("the metadata of a review stands in Go's order", async () => {
+  it("prints a review's metadata in Go's field order", async () => {
     const path = `/apis/authorization.k8s.io/v1/namespaces/default/localsubjectaccessreviews`;
     const { body } = await ask("post", path, {
       body: { metadata: { labels: { a: "b" } }, spec: { user: "u", resourceAttributes: { namespace: "default" } } },
@@ -244,7 +244,7 @@ describe("what messages print", () => {
 
   refusals(server, [
     [
-      "a binding that says nothing",
+      "an empty Binding",
       "post",
       `${HOME}/bindings`,
       failure(500, undefined, "target.name: Required value"),
@@ -253,15 +253,15 @@ describe("what messages print", () => {
   ]);
 });
 
-describe("changes of what must stay", () => {
-  it("a revision's data is compared as it stands, null and all", async () => {
+describe("update validation edge cases", () => {
+  it("treats a removed null as a change of ControllerRevision data", async () => {
     const revision = (data: object) => ({ metadata: { name: "r" }, revision: 1, data });
     await make(`${APPS}/controllerrevisions`, revision({ a: [{ b: null }] }));
     const { body } = await ask("put", `${APPS}/controllerrevisions/r`, { body: revision({ a: [{}] }) });
     expect(body.message).toContain('data: Invalid value: {"a":[{}]}: field is immutable');
   });
 
-  it("a scope without a text is a scope", async () => {
+  it("treats an added empty scope as a change of ResourceQuota scopes", async () => {
     await make(`${HOME}/resourcequotas`, { metadata: { name: "q" }, spec: { hard: { pods: "1" } } });
     const { body } = await ask("put", `${HOME}/resourcequotas/q`, {
       body: { metadata: { name: "q" }, spec: { hard: { pods: "1" }, scopes: [null] } },
@@ -271,7 +271,7 @@ describe("changes of what must stay", () => {
     );
   });
 
-  it("the labels of a RuntimeClass are judged by both sets of rules", async () => {
+  it("reports an invalid RuntimeClass label once per validation pass", async () => {
     const path = "/apis/node.k8s.io/v1/runtimeclasses";
     const made = await make(path, { metadata: { name: "fast" }, handler: "fast" });
     const { body } = await ask("put", `${path}/fast`, {
@@ -281,11 +281,11 @@ describe("changes of what must stay", () => {
   });
 });
 
-describe("amounts beyond 64 bits", () => {
+describe("quantities beyond 64 bits", () => {
   const LARGE = "99999999999999999999";
   refusals(server, [
     [
-      "a quota",
+      "a ResourceQuota count as a non-integer",
       "post",
       `${HOME}/resourcequotas`,
       invalid(
@@ -298,7 +298,7 @@ describe("amounts beyond 64 bits", () => {
       { body: { metadata: { name: "q" }, spec: { hard: { pods: LARGE } } } },
     ],
   ]);
-  it("a claim", async () => {
+  it("warns of a fractional byte value in a PVC", async () => {
     const claim = {
       metadata: { name: "c" },
       spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: LARGE } } },
@@ -311,7 +311,7 @@ describe("amounts beyond 64 bits", () => {
   });
 });
 
-describe("TLS pairs that are none are warned of in Go's words", () => {
+describe("invalid TLS Secrets", () => {
   const pem = (type: string, text: string): string => `-----BEGIN ${type}-----\n${text}\n-----END ${type}-----\n`;
   const key = pem("PRIVATE KEY", "MAA=");
   it.each([
@@ -319,7 +319,7 @@ describe("TLS pairs that are none are warned of in Go's words", () => {
     ["no certificate", "bm9wZQ==", "x509: malformed certificate"],
     ["a certificate without content", "MAA=", "x509: malformed tbs certificate"],
     ["a certificate without a version", "MAQwAgUA", "x509: malformed serial number"],
-  ])("%s", async (name, text, expected) => {
+  ])("warns with Go's message about %s", async (name, text, expected) => {
     const body = {
       ...secret(name.replaceAll(" ", "-"), { "tls.crt": pem("CERTIFICATE", text), "tls.key": key }),
       type: "kubernetes.io/tls",
@@ -329,8 +329,8 @@ describe("TLS pairs that are none are warned of in Go's words", () => {
   });
 });
 
-describe("who owns what", () => {
-  it("an object with an item that cannot be named has no managedFields", async () => {
+describe("managedFields edge cases", () => {
+  it("omits managedFields if a list item has no merge key", async () => {
     const account = await make(`${HOME}/serviceaccounts`, { metadata: { name: "x" }, secrets: [{}] });
     expect(account.metadata.managedFields).toBeUndefined();
     expect(
@@ -339,7 +339,7 @@ describe("who owns what", () => {
     ).toHaveLength(1);
   });
 
-  it("nobody owns the traffic policy of an external name once it was written back", async () => {
+  it("drops ownership of an ExternalName Service's internalTrafficPolicy on update", async () => {
     const owns = (service: { metadata: object }): boolean =>
       JSON.stringify(service.metadata).includes("f:internalTrafficPolicy");
     const at = `${HOME}/services/ext`;
@@ -355,7 +355,7 @@ describe("who owns what", () => {
     expect([put.code, owns(put.body)]).toEqual([200, false]);
   });
 
-  it("an applied object with managedFields is refused before its uid is looked at", async () => {
+  it("rejects managedFields in an apply before checking the UID", async () => {
     const metadata = { name: "settings", uid: "11111111-2222-4333-8444-555555555555" };
     const apply = (object: object) =>
       ask("patch", `${HOME}/configmaps/settings?fieldManager=m`, { body: object, type: APPLY });
@@ -369,28 +369,34 @@ describe("who owns what", () => {
   });
 });
 
-describe("kinds without a table", () => {
+describe("kinds without Table support", () => {
   const accept = "application/json;as=Table;v=v1;g=meta.k8s.io";
   const accepted = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
   const none = failure(406, "NotAcceptable", `only the following media types are accepted: ${accepted.join(", ")}`);
   refusals(server, [
     [
-      "an access review",
+      "a Table request for an access review",
       "post",
       "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
       none,
       { body: { spec: {} }, accept, raw: true },
     ],
     [
-      "a token review",
+      "a Table request for a token review",
       "post",
       "/apis/authentication.k8s.io/v1/tokenreviews",
       none,
       { body: { spec: {} }, accept, raw: true },
     ],
-    ["a namespace's finalizers", "put", "/api/v1/namespaces/default/finalize", none, { body: {}, accept, raw: true }],
+    [
+      "a Table request for namespaces/finalize",
+      "put",
+      "/api/v1/namespaces/default/finalize",
+      none,
+      { body: {}, accept, raw: true },
+    ],
   ]);
-  it("are answered as they are where the client takes that, too", async () => {
+  it("falls back to plain JSON if the client accepts it", async () => {
     const spec = { resourceAttributes: { verb: "get", resource: "pods" } };
     const path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
     const { code, body } = await ask("post", path, { body: { spec }, accept: `${accept},application/json` });
@@ -398,7 +404,7 @@ describe("kinds without a table", () => {
   });
 });
 
-it("the tracking of legacy tokens says since when", async () => {
+it("creates the legacy token tracking ConfigMap with today's date", async () => {
   const { data, metadata } = await get200(
     "/api/v1/namespaces/kube-system/configmaps/kube-apiserver-legacy-service-account-token-tracking",
   );

@@ -4,8 +4,8 @@ import type { Doc } from "../../support/http.js";
 import { APPLY, failure, MERGE, type Method, type More, type Row, refusals, wired } from "./support.js";
 
 /**
- * Answers on custom kinds that differ from those on built-in ones, seen on kube-apiserver 1.36.3: no router stands
- * before their handler.
+ * Responses that differ between custom and built-in resources on kube-apiserver 1.36.3, where custom resources bypass
+ * the router.
  */
 
 const GROUP = "odd.example.com";
@@ -103,9 +103,9 @@ const unreadable = (text: string, why: string): Doc =>
 const REFUSALS: readonly Row[] = [
   ["PUT on the collection", "put", at(), unnamed, { body: gear("a") }],
   ["PATCH on the collection", "patch", at(), unnamed, { body: {}, type: MERGE }],
-  ["a patch type is looked at before the name", "patch", at(), unknownPatch, { body: {} }],
+  ["an unknown patch type before checking the name", "patch", at(), unknownPatch, { body: {} }],
   [
-    "a patch type is looked at before the options",
+    "an unsupported patch type before checking the options",
     "patch",
     `${at("a")}?force=true`,
     unknownPatch,
@@ -114,9 +114,9 @@ const REFUSALS: readonly Row[] = [
   ["DELETE on status", "delete", at("a/status"), notSupported("delete")],
   ["POST on scale", "post", at("a/scale"), notSupported("create"), { body: gear("a") }],
   ["OPTIONS", "options", at("a"), notSupported("")],
-  ["a type that nobody makes", "get", at("a"), notAcceptable, { accept: "application/cbor", raw: true }],
+  ["an unsupported Accept type", "get", at("a"), notAcceptable, { accept: "application/cbor", raw: true }],
   [
-    "metadata of one object, asked of a list",
+    "PartialObjectMetadata for a list",
     "get",
     at(),
     failure(
@@ -127,7 +127,7 @@ const REFUSALS: readonly Row[] = [
     { accept: "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1", raw: true },
   ],
   [
-    "metadata of a list, asked of one object",
+    "PartialObjectMetadataList for one object",
     "get",
     at("a"),
     failure(500, undefined, "content is not a list"),
@@ -148,28 +148,28 @@ const REFUSALS: readonly Row[] = [
     { body: scale("a", 1, { odd: 1 }) },
   ],
   [
-    "text that ends within a word",
+    "JSON truncated in a literal",
     "post",
     at(),
     unreadable("747275", "invalid character ' ' in literal true (expecting 'e')"),
     { body: "tru" },
   ],
   [
-    "text that ends within a number",
+    "JSON truncated in a number",
     "post",
     at(),
     unreadable('{"a":-', "invalid character ' ' in numeric literal"),
     { body: '{"a":-' },
   ],
   [
-    "text that ends within a string",
+    "JSON truncated in a string",
     "post",
     at(),
     unreadable('{"a":"x', "unexpected end of JSON input"),
     { body: '{"a":"x' },
   ],
   [
-    "a continue token of one character",
+    "a one-character continue token",
     "get",
     `${at()}?continue=a`,
     failure(
@@ -180,23 +180,23 @@ const REFUSALS: readonly Row[] = [
   ],
 ];
 
-describe("requests on custom kinds", () => {
+describe("custom resource requests", () => {
   refusals(server, REFUSALS);
 
   it.each<[string, Method, string, number, More?]>([
-    ["a POST needs no name in its path, and may have one", "post", at("b"), 201, { body: gear("b") }],
-    ["HEAD is a GET", "head", at("a"), 200],
-    ["HEAD on a list", "head", at(), 200],
-    ["HEAD on what is not there", "head", at("zz"), 404],
-    ["what stands behind a subresource is nothing", "get", at("a/status/x"), 200],
-    ["a list in no namespace is one of all", "get", `/apis/${GROUP}/v1/namespaces//gears`, 200],
-    ["an object in no namespace", "get", `/apis/${GROUP}/v1/namespaces//gears/a`, 404],
-    ["application/* is one of ours", "get", at("a"), 200, { accept: "application/*" }],
+    ["accepts a POST with a name in the path", "post", at("b"), 201, { body: gear("b") }],
+    ["serves HEAD on an object", "head", at("a"), 200],
+    ["serves HEAD on a list", "head", at(), 200],
+    ["returns 404 for HEAD on a missing object", "head", at("zz"), 404],
+    ["ignores path segments after a subresource", "get", at("a/status/x"), 200],
+    ["lists all namespaces for an empty namespace segment", "get", `/apis/${GROUP}/v1/namespaces//gears`, 200],
+    ["returns 404 for an object with an empty namespace segment", "get", `/apis/${GROUP}/v1/namespaces//gears/a`, 404],
+    ["accepts application/*", "get", at("a"), 200, { accept: "application/*" }],
   ])("%s", async (_name, method, path, code, more) => {
     expect((await ask(method, path, more)).code).toBe(code);
   });
 
-  it("fields stand in order, those around the kind too, and a fraction is a default", async () => {
+  it("sorts top-level keys and applies a fractional default", async () => {
     await make(at(), gear("order", { data: 1, above: 2 }));
     await make(at(), gear("ratio", { spec: {} }));
     for (const path of [at("order"), at("order", "v2"), `${at()}?fieldSelector=metadata.name%3Dorder`])
@@ -206,13 +206,13 @@ describe("requests on custom kinds", () => {
     expect((await get200(at("ratio"))).spec).toEqual({ ratio: 0.5 });
   });
 
-  it("a spec that a Scale brings about has its defaults", async () => {
+  it("defaults a spec that is created through the scale subresource", async () => {
     await make(at(), gear("scaled", {}));
     await ask("patch", at("scaled/scale"), { type: MERGE, body: { spec: { replicas: 2 } } });
     expect((await get200(at("scaled"))).spec).toEqual({ ratio: 0.5, replicas: 2 });
   });
 
-  it("a change of the status through another version leaves the spec without that version's defaults", async () => {
+  it("does not apply another version's spec defaults on a status update", async () => {
     await make(at(), gear("plain"));
     const body = { status: { replicas: 1 } };
     expect((await ask("patch", at("plain/status", "v2"), { type: MERGE, body })).body.spec).toEqual({
@@ -225,7 +225,7 @@ describe("requests on custom kinds", () => {
     });
   });
 
-  it("a Scale is a row of its own columns", async () => {
+  it("prints a Scale as a Table with its own columns", async () => {
     const { columnDefinitions, rows } = await get200(at("a/scale"), {
       accept: "application/json;as=Table;g=meta.k8s.io;v=v1",
     });
@@ -238,7 +238,7 @@ describe("requests on custom kinds", () => {
     expect(rows[0].cells.slice(0, 3)).toEqual(["a", 3, 0]);
   });
 
-  it("whole objects in rows are maps, as everywhere", async () => {
+  it("sorts the keys of objects included in Table rows", async () => {
     const { rows } = await get200(`${at()}?includeObject=Object`, {
       accept: "application/json;as=Table;g=meta.k8s.io;v=v1",
     });
@@ -249,13 +249,13 @@ describe("requests on custom kinds", () => {
     ]);
   });
 
-  it("a list by name shows the version that is asked for", async () => {
+  it("returns the requested version when listing by name", async () => {
     await make(at(), gear("named"));
     const { items } = await get200(`${at("", "v2")}?fieldSelector=metadata.name%3Dnamed`);
     expect(items.map(({ apiVersion }: Doc) => apiVersion)).toEqual([`${GROUP}/v2`]);
   });
 
-  it("without a name, rules are not looked at", async () => {
+  it("skips CEL rules if the object has no name", async () => {
     const { body } = await ask("post", at(), { body: { ...gear(""), metadata: {} } });
     expect(body.details.causes.map(({ field }: Doc) => field).sort()).toEqual(["<nil>", "metadata.name"]);
   });
@@ -265,7 +265,7 @@ describe("server-side apply on custom kinds", () => {
   const apply = (path: string, manager: string, object: Doc) =>
     ask("patch", `${path}?fieldManager=${manager}`, { type: APPLY, body: object });
 
-  it("drops unknown fields where something above takes any", async () => {
+  it("prunes unknown fields in a typed object below x-kubernetes-preserve-unknown-fields", async () => {
     const { body } = await apply(
       at("parts"),
       "me",
@@ -274,7 +274,7 @@ describe("server-side apply on custom kinds", () => {
     expect(body.spec).toEqual({ odd: 1, parts: { x: { a: "b" } }, ratio: 0.5 });
   });
 
-  it("fails while somebody owns fields in a version that is gone; an update forgets them all", async () => {
+  it("fails if managedFields refer to a removed version, until an update clears them", async () => {
     const names = { plural: "cogs", kind: "Cog" };
     const cog = (of: string): Doc => ({
       apiVersion: `${GROUP}/${of}`,
@@ -304,14 +304,14 @@ describe("server-side apply on custom kinds", () => {
     ).toBeUndefined();
   });
 
-  it("on status, nobody minds what is said below spec, in whichever version it is owned", async () => {
+  it("reports no spec conflicts for an apply to status, across versions", async () => {
     await apply(at("spec", "v2"), "one", { ...gear("spec"), apiVersion: `${GROUP}/v2` });
     const { code, body } = await apply(at("spec/status"), "two", gear("spec", { spec: { replicas: 9 } }));
     expect([code, body.spec.replicas]).toEqual([200, 3]);
   });
 });
 
-/** What becomes of those who own fields, as `manager operation subresource fields`. */
+/** The managedFields entries, as `manager operation subresource fields`. */
 const owners = async (name: string): Promise<string[]> =>
   ((await get200(at(name))).metadata.managedFields ?? []).map((one: Doc) =>
     [one.manager, one.operation, one.subresource, Object.keys(one.fieldsV1["f:spec"])]
@@ -319,7 +319,7 @@ const owners = async (name: string): Promise<string[]> =>
       .join(" "),
   );
 
-describe("who owns the replicas of a custom object", () => {
+describe("field ownership through a custom resource's scale subresource", () => {
   const apply = (name: string, replicas: number, force = false) =>
     ask("patch", `${at(name, "v2")}/scale?fieldManager=me&force=${force}`, {
       type: APPLY,
@@ -328,14 +328,14 @@ describe("who owns the replicas of a custom object", () => {
   const unconverted = (which: string, object: string): string =>
     `failed to convert ${which} object (${object}; autoscaling/v1, Kind=Scale) to proper version: request to convert CR to an invalid group/version: autoscaling/v1`;
 
-  it("is told where somebody owned them before", async () => {
+  it("transfers replicas from their previous manager", async () => {
     await make(`${at()}?fieldManager=maker`, gear("owned"));
     await ask("put", `${at("owned", "v2")}/scale?fieldManager=me`, { body: scale("owned", 5) });
     expect(await owners("owned")).toEqual(["me Update scale f:replicas", "maker Update .,f:ratio"]);
     expect((await apply("owned", 6, true)).body.message).toBe(unconverted("new", "/owned"));
   });
 
-  it("and else is not: upstream cannot convert these Scales", async () => {
+  it("records no manager if replicas had none, as upstream does", async () => {
     await make(`${at()}?fieldManager=maker`, gear("bare", { spec: { x: 1 } }));
     expect((await apply("bare", 5)).body.message).toBe(
       `failed to create manager for existing fields: ${unconverted("live", "/")}`,

@@ -12,12 +12,12 @@ const AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDisco
 const registry = new KindCatalogue();
 const pathOf = (group: string, version: string): string => (group ? `/apis/${group}/${version}` : `/api/${version}`);
 
-describe("discovery shows every kind of the registry", () => {
+describe("discovery", () => {
   const rows = registry.groups.flatMap(({ name, versions }) =>
     versions.map((version) => [pathOf(name, version), name, version] as const),
   );
 
-  it.each(rows)("%s", async (path, group, version) => {
+  it.each(rows)("lists every kind of %s", async (path, group, version) => {
     const list = await get200(path);
     expect([list.kind, list.apiVersion, list.groupVersion]).toEqual([
       "APIResourceList",
@@ -52,7 +52,7 @@ describe("discovery shows every kind of the registry", () => {
     }
   });
 
-  it("hashes as upstream, of the version that is stored", async () => {
+  it("reports upstream's storageVersionHash", async () => {
     const hash = async (path: string, resource: string): Promise<string> =>
       (await get200(path)).resources.find((r: Doc) => r.name === resource).storageVersionHash;
     expect(await hash("/api/v1", "pods")).toBe("xPOwRZ+Yhw8=");
@@ -64,7 +64,7 @@ describe("discovery shows every kind of the registry", () => {
     expect(await hash("/apis/events.k8s.io/v1", "events")).toBe("r2yiGXH7wu8=");
   });
 
-  it("says of subresources whose kind is another what it is", async () => {
+  it("reports the group, version and kind of pods/eviction", async () => {
     const { resources } = await get200("/api/v1");
     expect(resources.find((r: Doc) => r.name === "pods/eviction")).toEqual({
       name: "pods/eviction",
@@ -94,7 +94,7 @@ describe("discovery shows every kind of the registry", () => {
     );
   });
 
-  it("says the same aggregated as it says one by one", async () => {
+  it("lists the same resources in aggregated and legacy discovery", async () => {
     const [core, rest] = [await get200("/api", { accept: AGGREGATED }), await get200("/apis", { accept: AGGREGATED })];
     expect(core.items.map((i: Doc) => i.metadata)).toEqual([{}]);
     const flat: string[] = [];
@@ -119,8 +119,8 @@ describe("discovery shows every kind of the registry", () => {
   });
 });
 
-describe("the aggregated document", () => {
-  it("has a tag that all forms share, and need not be sent again", async () => {
+describe("aggregated discovery", () => {
+  it("uses one ETag for all encodings and honours If-None-Match", async () => {
     const json = await ask("get", "/apis", { accept: AGGREGATED });
     const protobuf = await ask("get", "/apis", { accept: AGGREGATED.replace("json", "vnd.kubernetes.protobuf") });
     const yaml = await ask("get", "/apis", { accept: AGGREGATED.replace("json", "yaml") });
@@ -144,35 +144,39 @@ describe("the aggregated document", () => {
   });
 
   it.each([
-    ["only what went with 1.35", AGGREGATED.replace("v=v2", "v=v2beta1"), undefined],
-    ["what is gone, or the plain one", `${AGGREGATED.replace("v=v2", "v=v2beta1")},application/json`, "APIGroupList"],
+    ["returns 406 if only the removed v2beta1 is accepted", AGGREGATED.replace("v=v2", "v=v2beta1"), undefined],
     [
-      "what is gone, or this",
+      "falls back from v2beta1 to legacy discovery",
+      `${AGGREGATED.replace("v=v2", "v=v2beta1")},application/json`,
+      "APIGroupList",
+    ],
+    [
+      "falls back from v2beta1 to v2",
       `${AGGREGATED.replace("v=v2", "v=v2beta1")},${AGGREGATED},application/json`,
       "APIGroupDiscoveryList",
     ],
     [
-      "the plain one rather, to no avail: who speaks of it at all gets it",
+      "is served even if legacy discovery has a higher q value",
       `${AGGREGATED};q=0.5,application/json`,
       "APIGroupDiscoveryList",
     ],
-    ["this rather", `application/json;q=0.5,${AGGREGATED}`, "APIGroupDiscoveryList"],
-    ["something unknown before this", `text/html,${AGGREGATED}`, "APIGroupDiscoveryList"],
-  ])("asked for %s", async (_, accept, kind) => {
+    ["is served if it has the higher q value", `application/json;q=0.5,${AGGREGATED}`, "APIGroupDiscoveryList"],
+    ["is served after an unknown media type", `text/html,${AGGREGATED}`, "APIGroupDiscoveryList"],
+  ])("%s", async (_, accept, kind) => {
     const { code, body } = await ask("get", "/apis", { accept });
     expect([code, kind && body.kind]).toEqual([kind ? 200 : 406, kind]);
   });
 });
 
-describe("discovery has no Tables", () => {
+describe("discovery as a Table", () => {
   const only =
     "only the following media types are accepted: application/json, application/yaml, application/vnd.kubernetes.protobuf";
   const table = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io", raw: true };
   const refusal = { ...failure(406, "NotAcceptable", only), code: 406 };
   refusals(server, [
-    ["of versions", "get", "/api", refusal, table],
-    ["of groups", "get", "/apis", refusal, table],
-    ["of a group", "get", "/apis/apps", refusal, table],
-    ["of resources", "get", "/apis/apps/v1", refusal, table],
+    ["a request for /api", "get", "/api", refusal, table],
+    ["a request for /apis", "get", "/apis", refusal, table],
+    ["a request for a group", "get", "/apis/apps", refusal, table],
+    ["a request for a group version", "get", "/apis/apps/v1", refusal, table],
   ]);
 });

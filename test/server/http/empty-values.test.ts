@@ -17,8 +17,8 @@ async function replace(path: string, edit: (object: Doc) => void) {
   return ask("put", path + DRY, { body: object });
 }
 
-describe("an empty map equals an absent one", () => {
-  it("in a StatefulSet's claim template, which is immutable and counts for the generation", async () => {
+describe("empty maps", () => {
+  it("equal absent maps in a StatefulSet's volumeClaimTemplates", async () => {
     const { spec } = deployment("db", 0, { volumeClaimTemplates: [{ metadata: { name: "data" }, spec: CLAIM }] });
     await make(`${APPS}/statefulsets`, { metadata: { name: "db" }, spec });
     const change = (edit: (claim: Doc) => void) =>
@@ -34,7 +34,7 @@ describe("an empty map equals an absent one", () => {
     expect((await change((claim) => Object.assign(claim.spec, { selector: {} }))).code).toBe(422);
   });
 
-  it("in the source of a PersistentVolume", async () => {
+  it("equal absent maps in a PersistentVolume's source", async () => {
     const csi = { driver: "disk.example.com", volumeHandle: "vol-1" };
     const spec = { capacity: { storage: "1Gi" }, accessModes: CLAIM.accessModes, csi };
     await make("/api/v1/persistentvolumes", { metadata: { name: "disk" }, spec });
@@ -43,12 +43,12 @@ describe("an empty map equals an absent one", () => {
     expect([(await change({})).code, (await change({ a: "b" })).code]).toEqual([200, 422]);
   });
 
-  it("in the schemas of a CRD's versions, but a property with an empty schema is a property", () => {
+  it("equal absent maps in CRD schemas, except as a property's schema", () => {
     expect(isSame({ type: "object", properties: {} }, { type: "object" })).toBe(true);
     expect(isSame({ properties: { properties: {} } }, { properties: {} })).toBe(false);
   });
 
-  it("in a pod's ephemeral volume", async () => {
+  it("equal absent maps in a pod's ephemeral volume", async () => {
     const volumes = [{ name: "scratch", ephemeral: { volumeClaimTemplate: { spec: CLAIM } } }];
     await make(`${HOME}/pods`, { metadata: { name: "job" }, spec: { containers, volumes } });
     const { code, body } = await replace(`${HOME}/pods/job`, (pod) => {
@@ -58,7 +58,7 @@ describe("an empty map equals an absent one", () => {
   });
 });
 
-it("a node's empty allocatable gets the default when the node is read back", async () => {
+it("defaults a node's empty allocatable to its capacity", async () => {
   const node = await make("/api/v1/nodes", {
     metadata: { name: "n" },
     status: { capacity: { cpu: "2" }, allocatable: {} },
@@ -66,8 +66,8 @@ it("a node's empty allocatable gets the default when the node is read back", asy
   expect(node.status.allocatable).toEqual({ cpu: "2" });
 });
 
-describe("an empty value differs from an absent one", () => {
-  it("in the binaryData of an immutable ConfigMap, but not in its data", async () => {
+describe("empty values that differ from absent ones", () => {
+  it("rejects empty binaryData, but not empty data, in a patch of an immutable ConfigMap", async () => {
     await make(`${HOME}/configmaps`, { ...config("fixed"), immutable: true });
     const patch = (body: object) => ask("patch", `${HOME}/configmaps/fixed`, { body, type: MERGE });
     expect((await patch({ data: {} })).code).toBe(200);
@@ -77,9 +77,9 @@ describe("an empty value differs from an absent one", () => {
   });
 
   it.each([
-    [{ overhead: {} }, "Pod Overhead set without corresponding RuntimeClass"],
-    [{ preemptionPolicy: "" }, "the string value of PreemptionPolicy () must not be provided"],
-  ])("in a new pod with %j", async (spec, message) => {
+    ["overhead", { overhead: {} }, "Pod Overhead set without corresponding RuntimeClass"],
+    ["preemptionPolicy", { preemptionPolicy: "" }, "the string value of PreemptionPolicy () must not be provided"],
+  ])("rejects a new pod with an empty %s", async (_name, spec, message) => {
     const { code, body } = await ask("post", `${HOME}/pods`, {
       body: { metadata: { name: "empty" }, spec: { containers, ...spec } },
     });
@@ -87,9 +87,9 @@ describe("an empty value differs from an absent one", () => {
   });
 
   it.each([
-    [{ patternProperties: {} }, 201],
-    [{ required: [] }, 422],
-  ])("in the anyOf of an int-or-string, if the structural schema keeps it: %j", async (extra, code) => {
+    ["accepts empty patternProperties", { patternProperties: {} }, 201],
+    ["rejects an empty required list", { required: [] }, 422],
+  ])("%s in the anyOf of an int-or-string", async (_name, extra, code) => {
     const port = { "x-kubernetes-int-or-string": true, anyOf: [{ type: "integer", ...extra }, { type: "string" }] };
     const schema = { openAPIV3Schema: { type: "object", properties: { port } } };
     const response = await ask("post", `/apis/apiextensions.k8s.io/v1/customresourcedefinitions${DRY}`, {
@@ -127,7 +127,7 @@ describe("the zero time", () => {
     );
   });
 
-  it("is an eventTime, which asks for the fields of the newer Events", async () => {
+  it("counts as a set eventTime, which makes reportingInstance required", async () => {
     const { body } = await ask("post", `${HOME}/events`, {
       body: { metadata: { name: "zero" }, involvedObject: { namespace: "default" }, eventTime: MICRO_ZERO },
     });

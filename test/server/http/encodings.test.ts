@@ -4,7 +4,7 @@ import { appOf, world } from "../pipeline/world.js";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";
 
-/** A world with one large object, and a way to ask it. */
+/** Creates one large and one small ConfigMap, and returns a request function. */
 async function large() {
   const made = await world();
   await made.create("configmaps/large", { data: { text: "x".repeat(200_000) } });
@@ -14,14 +14,14 @@ async function large() {
     app.inject({ method, url, headers: { accept: "application/json", ...headers } });
 }
 
-describe("compressed answers", () => {
+describe("response compression", () => {
   it.each([
     ["a large list", MAPS, {}],
     ["a large object", `${MAPS}/large`, {}],
-    ["the same as YAML", `${MAPS}/large`, { accept: "application/yaml" }],
-    ["the same in protobuf", `${MAPS}/large`, { accept: "application/vnd.kubernetes.protobuf" }],
+    ["a large object in YAML", `${MAPS}/large`, { accept: "application/yaml" }],
+    ["a large object in protobuf", `${MAPS}/large`, { accept: "application/vnd.kubernetes.protobuf" }],
     ["a list in protobuf", MAPS, { accept: "application/vnd.kubernetes.protobuf" }],
-  ])("%s", async (_what, url, headers) => {
+  ])("gzips %s", async (_what, url, headers) => {
     const ask = await large();
     const whole = await ask(url, headers);
     const packed = await ask(url, { ...headers, "accept-encoding": "deflate, gzip" });
@@ -37,10 +37,10 @@ describe("compressed answers", () => {
 
   it.each([
     ["a small object", `${MAPS}/small`, "gzip"],
-    ["without a word about it", MAPS, ""],
-    ["another encoding", MAPS, "br, deflate"],
-    ["gzip with a weight, which upstream does not know", MAPS, "gzip;q=1.0"],
-  ])("not %s", async (_what, url, encoding) => {
+    ["without Accept-Encoding", MAPS, ""],
+    ["for other encodings", MAPS, "br, deflate"],
+    ["for gzip with a q value, like upstream", MAPS, "gzip;q=1.0"],
+  ])("does not compress %s", async (_what, url, encoding) => {
     const answer = await (await large())(url, encoding ? { "accept-encoding": encoding } : {});
     expect([answer.statusCode, answer.headers["content-encoding"], answer.headers.vary]).toEqual([
       200,
@@ -50,7 +50,7 @@ describe("compressed answers", () => {
   });
 });
 
-describe("documents that know no negotiation", () => {
+describe("endpoints without content negotiation", () => {
   const ask = async (url: string, accept: string) => appOf(await world()).app.inject({ url, headers: { accept } });
 
   it.each([
@@ -61,7 +61,7 @@ describe("documents that know no negotiation", () => {
     ["/version", "*/*"],
     ["/version", "application/json;as=Table;g=meta.k8s.io;v=v1"],
     ["/version", "application/yaml, application/json"],
-  ])("%s as %s is JSON for readers", async (url, accept) => {
+  ])("serves %s as indented JSON for Accept: %s", async (url, accept) => {
     const { statusCode, headers, body, json } = await ask(url, accept).then((a) => ({
       ...a,
       json: a.json(),
@@ -77,7 +77,7 @@ describe("documents that know no negotiation", () => {
     ["application/yaml", "application/yaml"],
     ["text/html", "application/json"],
     ["application/*", "application/json"],
-  ])("/version as %s is refused", async (accept, type) => {
+  ])("returns 406 for /version with Accept: %s", async (accept, type) => {
     const { statusCode, headers, body } = await ask("/version", accept);
     expect([statusCode, headers["content-type"]]).toEqual([406, type]);
     expect(body).toContain("Available representations: application/json");
@@ -93,7 +93,7 @@ describe("documents that know no negotiation", () => {
     ["HEAD", "/apis", 200],
     ["HEAD", "/api", 405],
     ["OPTIONS", "/apis/apps", 200],
-  ] as const)("%s %s: %s", async (method, url, code) => {
+  ] as const)("answers %s %s with %s", async (method, url, code) => {
     expect((await appOf(await world()).app.inject({ method, url })).statusCode).toBe(code);
   });
 });

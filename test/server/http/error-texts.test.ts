@@ -9,10 +9,10 @@ const { ask, make } = wired();
 const messageOf = async (path: string, body: object): Promise<string> =>
   (await ask("post", `${path}?dryRun=All`, { body })).body.message;
 
-describe("a bug in mockube", () => {
+describe("an internal error", () => {
   const bug = new TypeError("Cannot read properties of null (reading 'type')");
 
-  it("is a 500 without the engine's text, which goes to the log", async () => {
+  it("is logged, and returned as a 500 without the JavaScript message", async () => {
     const fail = () => {
       throw bug;
     };
@@ -49,15 +49,15 @@ describe("JSON in an annotation", () => {
     ["a list of numbers", "[1]", "json: cannot unmarshal number into Go value of type core.Toleration"],
     ["a wrong type", '[{"KEY":1}]', "json: cannot unmarshal number into Go struct field Toleration.Key of type string"],
     ["null", "[null]", "operator must be Exists when `key` is empty"],
-    ["endless nesting", "[".repeat(200_000), "invalid character '[' exceeded max depth"],
-  ])("%s in place of tolerations", async (_what, text, message) => {
+    ["excessive nesting", "[".repeat(200_000), "invalid character '[' exceeded max depth"],
+  ])("reports Go's error for %s in the tolerations annotation", async (_what, text, message) => {
     const body = deployment("web");
     body.spec.template.metadata.annotations = { "scheduler.alpha.kubernetes.io/tolerations": text };
     expect(await messageOf(`${APPS}/deployments`, body)).toContain(message);
   });
 });
 
-describe("a CRD's schema", () => {
+describe("CRD schema errors", () => {
   const refusal = (schema: object) =>
     messageOf("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
       metadata: { name: "doors.example.com" },
@@ -69,11 +69,11 @@ describe("a CRD's schema", () => {
       },
     });
 
-  it.each([1, "a", true, null])("with the dependency %j is invalid", async (value) => {
+  it.each([1, "a", true, null])("rejects dependencies with the value %s", async (value) => {
     expect(await refusal({ dependencies: { size: value } })).toContain("Forbidden: dependencies is not supported");
   });
 
-  it("with a wrong type below nested items names the whole path", async () => {
+  it("reports the full path of a type error in nested items", async () => {
     expect(await refusal({ items: { items: { pattern: 1 } } })).toContain(
       "JSONSchemaProps.spec.versions.schema.openAPIV3Schema.items.items.pattern of type string",
     );
@@ -81,14 +81,14 @@ describe("a CRD's schema", () => {
 });
 
 describe("values in errors", () => {
-  it("a string of a named Go type is printed as JSON", async () => {
+  it("prints a string of a named Go type as JSON", async () => {
     const spec = { ports: [{ port: 80 }], externalTrafficPolicy: "<none>" };
     expect(await messageOf(`${HOME}/services`, { metadata: { name: "web" }, spec })).toContain(
       String.raw`Invalid value: "\u003cnone\u003e"`,
     );
   });
 
-  it("an immutable field of an Event is printed with Go's names", async () => {
+  it("prints an immutable Event field with Go's field names", async () => {
     const reporter = { reportingController: "example.com/a", reportingInstance: "a" };
     const events = "/apis/events.k8s.io/v1/namespaces/default/events";
     const eventTime = "2024-03-01T10:00:00.000000Z";
@@ -97,20 +97,20 @@ describe("values in errors", () => {
     expect(body.message).toContain('source: Invalid value: {"Component":"","Host":"h"}: field is immutable');
   });
 
-  it("of two wrong types in a merge patch, the first in key order is reported", async () => {
+  it("reports the first of two type errors in a merge patch, in key order", async () => {
     await make(`${APPS}/deployments`, deployment("api"));
     const patch = { spec: { replicas: "a", paused: 1 } };
     const { body } = await ask("patch", `${APPS}/deployments/api`, { body: patch, type: MERGE });
     expect(body.message).toContain("DeploymentSpec.spec.paused of type bool");
   });
 
-  it("an apiVersion that cannot be parsed is printed as empty", async () => {
+  it("prints an unparsable apiVersion as empty", async () => {
     const applied = { apiVersion: "a/b/c", kind: "Service" };
     const { body } = await ask("patch", `${HOME}/services/web?fieldManager=a`, { body: applied, type: APPLY });
     expect(body.message).toBe("invalid object type: /, Kind=");
   });
 
-  it("an apiVersion with an empty group is no error", async () => {
+  it("accepts an apiVersion with an empty group", async () => {
     const applied = { apiVersion: "/v1", kind: "ConfigMap", metadata: { name: "slash" } };
     const { code, body } = await ask("patch", `${HOME}/configmaps/slash?fieldManager=a`, {
       body: applied,
@@ -119,12 +119,12 @@ describe("values in errors", () => {
     expect([code, body.apiVersion]).toEqual([201, "v1"]);
   });
 
-  it("a region in place of a time zone is a directory", async () => {
+  it("reports 'is a directory' for a region given as timeZone", async () => {
     const cronJob = { metadata: { name: "nightly" }, spec: { schedule: "@daily", timeZone: "Asia" } };
     expect(await messageOf("/apis/batch/v1/namespaces/default/cronjobs", cronJob)).toContain('"Asia": is a directory');
   });
 
-  it("an IPv4-mapped network counts as IPv4", async () => {
+  it("treats an IPv4-mapped CIDR as IPv4", async () => {
     const cidr = { metadata: { name: "more" }, spec: { cidrs: ["::ffff:10.1.0.0/112", "10.2.0.0/16"] } };
     expect(await messageOf("/apis/networking.k8s.io/v1/servicecidrs", cidr)).toContain("no more than one IP for each");
   });

@@ -27,7 +27,7 @@ const code = async (method: Method, path: string, more?: More): Promise<number |
 };
 const patch = { body: { data: { a: "b" } }, type: MERGE };
 
-describe("faults: errors in the words of kube-apiserver", () => {
+describe("injected errors", () => {
   it.each([
     [401, "get", failure(401, "Unauthorized", "Unauthorized"), undefined],
     [
@@ -60,13 +60,13 @@ describe("faults: errors in the words of kube-apiserver", () => {
       ),
       undefined,
     ],
-  ] as const)("%i", async (error, method, status, retryAfter) => {
+  ] as const)("returns kube-apiserver's Status for %i", async (error, method, status, retryAfter) => {
     fault({ resource: "configmaps", name: "seen", error });
     const { code, body, headers } = await ask(method, `${HOME}/configmaps/seen`, method === "patch" ? patch : {});
     expect([code, body, headers["retry-after"]]).toEqual([error, status, retryAfter]);
   });
 
-  it("429 is text, as priority and fairness writes it", async () => {
+  it("returns 429 as plain text, as API Priority and Fairness does", async () => {
     fault({ resource: "configmaps", error: 429, retryAfter: 7 });
     const { code, text, headers } = await ask("get", `${HOME}/configmaps`);
     expect([code, text, headers["retry-after"], headers["content-type"]]).toEqual([
@@ -77,7 +77,7 @@ describe("faults: errors in the words of kube-apiserver", () => {
     ]);
   });
 
-  it("words of one's own", async () => {
+  it("uses a custom message and retryAfter", async () => {
     fault({ resource: "configmaps", error: 403, message: "not today", retryAfter: 2 });
     const { body, headers } = await ask("get", `${HOME}/configmaps/x`);
     expect([body, headers["retry-after"]]).toEqual([
@@ -87,34 +87,46 @@ describe("faults: errors in the words of kube-apiserver", () => {
   });
 });
 
-describe("faults: which requests they hit", () => {
-  const rows: readonly [FaultOptions, Method, string, boolean][] = [
-    [{ error: 500 }, "get", `${HOME}/pods`, true],
-    [{ error: 500 }, "get", "/version", false],
-    [{ error: 500, verb: "list" }, "get", `${HOME}/pods`, true],
-    [{ error: 500, verb: "get" }, "get", `${HOME}/pods`, false],
-    [{ error: 500, verb: ["get", "list"] }, "get", `${HOME}/pods`, true],
-    [{ error: 500, resource: "pods" }, "get", `${HOME}/pods/x/status`, true],
-    [{ error: 500, resource: "pods", subresource: "" }, "get", `${HOME}/pods/x/status`, false],
-    [{ error: 500, resource: "pods/status" }, "get", `${HOME}/pods/x/status`, true],
-    [{ error: 500, resource: "pods/status" }, "get", `${HOME}/pods`, false],
-    [{ error: 500, resource: "deployments.apps" }, "get", "/apis/apps/v1/deployments", true],
-    [{ error: 500, resource: "deployments.example.org" }, "get", "/apis/apps/v1/deployments", false],
-    [{ error: 500, namespace: "default" }, "get", `${HOME}/pods`, true],
-    [{ error: 500, namespace: "default" }, "get", "/api/v1/namespaces/other/pods", false],
-    [{ error: 500, name: "kube-*" }, "get", "/api/v1/namespaces/kube-system", true],
-    [{ error: 500, name: "kube-*" }, "get", "/api/v1/namespaces/default", false],
-    [{ error: 500, user: "nobody" }, "get", `${HOME}/pods`, false],
-    [{ error: 500, chance: 0 }, "get", `${HOME}/pods`, false],
-    [{ error: 409 }, "get", `${HOME}/pods`, false],
+describe("fault selectors", () => {
+  const rows: readonly [string, FaultOptions, Method, string, boolean][] = [
+    ["matches any resource request by default", { error: 500 }, "get", `${HOME}/pods`, true],
+    ["skips non-resource URLs", { error: 500 }, "get", "/version", false],
+    ["matches the verb", { error: 500, verb: "list" }, "get", `${HOME}/pods`, true],
+    ["skips another verb", { error: 500, verb: "get" }, "get", `${HOME}/pods`, false],
+    ["matches one of several verbs", { error: 500, verb: ["get", "list"] }, "get", `${HOME}/pods`, true],
+    ["matches subresources of the resource", { error: 500, resource: "pods" }, "get", `${HOME}/pods/x/status`, true],
+    [
+      "skips subresources if subresource is empty",
+      { error: 500, resource: "pods", subresource: "" },
+      "get",
+      `${HOME}/pods/x/status`,
+      false,
+    ],
+    ["matches resource/subresource", { error: 500, resource: "pods/status" }, "get", `${HOME}/pods/x/status`, true],
+    ["skips the parent of resource/subresource", { error: 500, resource: "pods/status" }, "get", `${HOME}/pods`, false],
+    ["matches resource.group", { error: 500, resource: "deployments.apps" }, "get", "/apis/apps/v1/deployments", true],
+    [
+      "skips another group",
+      { error: 500, resource: "deployments.example.org" },
+      "get",
+      "/apis/apps/v1/deployments",
+      false,
+    ],
+    ["matches the namespace", { error: 500, namespace: "default" }, "get", `${HOME}/pods`, true],
+    ["skips another namespace", { error: 500, namespace: "default" }, "get", "/api/v1/namespaces/other/pods", false],
+    ["matches a name pattern", { error: 500, name: "kube-*" }, "get", "/api/v1/namespaces/kube-system", true],
+    ["skips a name outside the pattern", { error: 500, name: "kube-*" }, "get", "/api/v1/namespaces/default", false],
+    ["skips another user", { error: 500, user: "nobody" }, "get", `${HOME}/pods`, false],
+    ["never matches with chance 0", { error: 500, chance: 0 }, "get", `${HOME}/pods`, false],
+    ["does not inject 409 into reads", { error: 409 }, "get", `${HOME}/pods`, false],
   ];
-  it.each(rows)("%j %s %s: %s", async (options, method, path, hits) => {
+  it.each(rows)("%s", async (_name, options, method, path, hits) => {
     const one = fault(options);
     const answered = await code(method, path);
     expect([answered === 500, one.hits]).toEqual([hits, hits ? 1 : 0]);
   });
 
-  it("the user counts for whom somebody speaks", async () => {
+  it("matches the impersonated user", async () => {
     fault({ user: "system:serviceaccount:shop:*", error: 500 });
     const as = (user: string): More => ({
       headers: { "impersonate-user": user, "impersonate-group": "system:masters" },
@@ -125,7 +137,7 @@ describe("faults: which requests they hit", () => {
     ]).toEqual([500, 200]);
   });
 
-  it("who creates an object names it in the body", async () => {
+  it("matches a create by the name in its body", async () => {
     fault({ verb: "create", name: "chosen", error: 409 });
     const create = (name: string) => ask("post", `${HOME}/configmaps`, { body: config(name) });
     expect([(await create("chosen")).body.message, (await create("another")).code]).toEqual([
@@ -135,7 +147,7 @@ describe("faults: which requests they hit", () => {
     expect(events.map(({ objectRef }) => objectRef?.name)).toEqual(["chosen", "another"]);
   });
 
-  it("some are left alone first, then so many are hit; after that, the next fault counts", async () => {
+  it("honours skip and times, then moves on to the next fault", async () => {
     fault({ resource: "pods", error: 500, skip: 1, times: 2 });
     fault({ resource: "pods", error: 503, skip: 1, times: 1 });
     const seen: unknown[] = [];
@@ -143,14 +155,14 @@ describe("faults: which requests they hit", () => {
     expect(seen).toEqual([200, 500, 500, 503, 200, 200]);
   });
 
-  it("chance follows the seed", async () => {
+  it("hits about half of the requests with chance 0.5", async () => {
     const one = fault({ resource: "pods", error: 500, chance: 0.5 });
     for (let i = 0; i < 40; i++) await code("get", `${HOME}/pods`);
     expect(one.hits).toBeGreaterThan(10);
     expect(one.hits).toBeLessThan(30);
   });
 
-  it("the audit log says so", async () => {
+  it("annotates the audit event with the fault", async () => {
     fault({ resource: "pods", error: 500 });
     await code("get", `${HOME}/pods`);
     expect(events.map(({ annotations }) => annotations?.["mockube.dev/fault"])).toEqual([
@@ -159,8 +171,8 @@ describe("faults: which requests they hit", () => {
   });
 });
 
-describe("faults: what is stored, and answered otherwise", () => {
-  it("a write is stored, and its client hears of a timeout", async () => {
+describe("faults before and after the commit", () => {
+  it("stores a committed write but returns a timeout", async () => {
     const one = fault({ verb: "create", resource: "configmaps", error: 504, committed: true, times: 1 });
     const create = () => code("post", `${HOME}/configmaps`, { body: config("late") });
     expect([await create(), await create(), one.hits]).toEqual([504, 409, 1]);
@@ -168,13 +180,13 @@ describe("faults: what is stored, and answered otherwise", () => {
     expect(events[0]?.annotations?.["mockube.dev/fault"]).toMatch(/: error 504, committed$/);
   });
 
-  it("who is refused anyway hears why, and the fault waits for the next", async () => {
+  it("does not spend a committed fault on an invalid request", async () => {
     const one = fault({ resource: "configmaps", error: 504, committed: true, times: 1 });
     expect([await code("post", `${HOME}/configmaps`, { body: config("BAD") }), one.hits]).toEqual([422, 0]);
     expect([await code("post", `${HOME}/configmaps`, { body: config("good") }), one.hits]).toEqual([504, 1]);
   });
 
-  it("connections are reset before and after the write", async () => {
+  it("resets the connection before or after the write", async () => {
     fault({ verb: "create", resource: "configmaps", reset: true, times: 1 });
     fault({ verb: "create", resource: "configmaps", reset: true, committed: true, times: 1 });
     const create = () => code("post", `${HOME}/configmaps`, { body: config("torn") });
@@ -182,7 +194,7 @@ describe("faults: what is stored, and answered otherwise", () => {
     expect([await create(), await code("get", `${HOME}/configmaps/torn`)]).toEqual(["ECONNRESET", 200]);
   });
 
-  it("an answer comes late", async () => {
+  it("delays the response", async () => {
     await make(`${HOME}/configmaps`, config("slow"));
     fault({ resource: "configmaps", delay: "60ms", times: 1 });
     fault({ resource: "configmaps", verb: "patch", delay: 60, committed: true, times: 1 });
@@ -195,8 +207,8 @@ describe("faults: what is stored, and answered otherwise", () => {
   });
 });
 
-describe("faults: clients that do not wait", () => {
-  it("their request is not served, unless it was before", async () => {
+describe("delay faults", () => {
+  it("drops the write of a client that disconnects, unless it was committed", async () => {
     const create = (name: string) => server.api.ask("POST", `${HOME}/configmaps`, { body: config(name) });
     fault({ name: "lost", delay: "1h" });
     fault({ name: "kept", delay: "1h", committed: true });
@@ -214,8 +226,8 @@ describe("faults: clients that do not wait", () => {
   });
 });
 
-describe("faults: old state", () => {
-  it("is what was there when the fault was added", async () => {
+describe("stale read faults", () => {
+  it("serves the state from when the fault was added", async () => {
     await make(`${HOME}/configmaps`, config("old"));
     const before = (await get200(`${HOME}/configmaps`)).metadata.resourceVersion;
     const one = fault({ resource: "configmaps", stale: "all" });
@@ -230,7 +242,7 @@ describe("faults: old state", () => {
     expect(await code("get", `${HOME}/configmaps/new`)).toBe(200);
   });
 
-  it("is what new watches begin with; they hear of the rest when the fault has ended", async () => {
+  it("starts new watches from the stale state and catches up when the fault ends", async () => {
     const one = fault({ resource: "configmaps", stale: "all" });
     const path = `${HOME}/configmaps?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`;
     const ended: string[] = [];
@@ -248,7 +260,7 @@ describe("faults: old state", () => {
     expect((await open).slice(-2).map(({ type }) => type)).toEqual(["BOOKMARK", "ADDED"]);
   });
 
-  it("reaches only those who are content with a cache, unless told otherwise", async () => {
+  it("affects only resourceVersion=0 reads with stale: cached", async () => {
     fault({ resource: "configmaps", stale: "cached" });
     await make(`${HOME}/configmaps`, config("fresh"));
     expect([
@@ -258,7 +270,7 @@ describe("faults: old state", () => {
   });
 });
 
-describe("faults: watches", () => {
+describe("watch faults", () => {
   const named = (name: string) => (all: readonly { object: { metadata?: { name?: string } } }[]) =>
     all.some(({ object }) => object.metadata?.name === name);
   const watching = (
@@ -272,7 +284,7 @@ describe("faults: watches", () => {
       (now) => now >= count,
     );
 
-  it("that are open end with 410, all that fit at once; new ones are as ever", async () => {
+  it("ends all open matching watches with 410, and leaves later ones alone", async () => {
     const both = [watching(), watching()];
     await begun(2);
     const one = fault({ watch: "gone", resource: "configmaps" });
@@ -291,14 +303,14 @@ describe("faults: watches", () => {
     expect(named("after")(await watching(undefined, named("after")))).toBe(true);
   });
 
-  it("are cut", async () => {
+  it("cuts an open watch without an error event", async () => {
     const open = watching();
     await begun(1);
     fault({ watch: "cut" });
     expect((await open).every(({ type }) => type === "ADDED")).toBe(true);
   });
 
-  it("are silent, and lose nothing", async () => {
+  it("holds back events while silent and delivers them afterwards", async () => {
     const open = watching(undefined, named("loud"));
     await begun(1);
     const one = fault({ watch: "silent" });
@@ -317,8 +329,8 @@ describe("faults: watches", () => {
   });
 });
 
-describe("faults: what is not possible is said", () => {
-  it("by the types, too", () => {
+describe("fault options", () => {
+  it("rejects invalid options at compile time and at run time", () => {
     const wrong = [
       // @ts-expect-error: no verb
       () => server.cluster.fault({ verb: "read", error: 500 }),
@@ -336,7 +348,7 @@ describe("faults: what is not possible is said", () => {
     for (const call of wrong) expect(call).toThrow();
   });
 
-  it("a fault can end with its block", async () => {
+  it("ends a fault declared with `using` at the end of its block", async () => {
     {
       await using _ = server.cluster.fault({ resource: "secrets", error: 500 });
       expect(await code("get", `${HOME}/secrets`)).toBe(500);
@@ -345,29 +357,36 @@ describe("faults: what is not possible is said", () => {
   });
 
   it.each([
-    [{}, "a fault needs one of error, reset, delay, watch, stale, dns, claim or node"],
-    [{ error: 500, reset: true }, "error and reset cannot be used together"],
-    [{ error: 200 }, "error must be a whole number, from 400 to 599"],
+    ["a fault without an effect", {}, "a fault needs one of error, reset, delay, watch, stale, dns, claim or node"],
+    ["both error and reset", { error: 500, reset: true }, "error and reset cannot be used together"],
+    ["a success status code", { error: 200 }, "error must be a whole number, from 400 to 599"],
     [
+      "a misspelt option",
       { error: 500, time: 3 },
       /^there is no option time, only verb, resource, .* claim or node\. Did you mean "times"\?$/,
     ],
-    [{ error: 500, times: 0 }, "times must be a whole number, 1 or more"],
-    [{ error: 500, chance: 2 }, "chance must be a number from 0 to 1"],
+    ["times: 0", { error: 500, times: 0 }, "times must be a whole number, 1 or more"],
+    ["a chance above 1", { error: 500, chance: 2 }, "chance must be a number from 0 to 1"],
     [
+      "an unknown verb",
       { error: 500, verb: "read" },
       "there is no verb read, only get, list, watch, create, update, patch, delete or deletecollection",
     ],
-    [{ error: 500, name: 3 }, "name must be a string or a list of strings"],
-    [{ delay: "soon" }, "delay must be milliseconds, or a duration such as 500ms, 2s or 1m30s; a day at most"],
-    [{ watch: "slow" }, "watch must be cut, gone or silent"],
-    [{ watch: "cut", verb: "get" }, "this fault can hit watch, and not get"],
+    ["a numeric name", { error: 500, name: 3 }, "name must be a string or a list of strings"],
     [
+      "an invalid delay",
+      { delay: "soon" },
+      "delay must be milliseconds, or a duration such as 500ms, 2s or 1m30s; a day at most",
+    ],
+    ["an unknown watch mode", { watch: "slow" }, "watch must be cut, gone or silent"],
+    ["a watch fault on get", { watch: "cut", verb: "get" }, "this fault can hit watch, and not get"],
+    [
+      "a committed fault on get",
       { error: 504, committed: true, verb: "get" },
       "this fault can hit create, update, patch, delete or deletecollection, and not get",
     ],
-    [{ reset: true, message: "x" }, "message applies only to error"],
-  ])("%j", (options, why) => {
+    ["a message without an error", { reset: true, message: "x" }, "message applies only to error"],
+  ])("rejects %s", (_name, options, why) => {
     const refused = (() => {
       try {
         fault(options as FaultOptions);

@@ -27,7 +27,7 @@ async function placeOf(method: Method, path: string, more?: More): Promise<strin
 
 const LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
 
-describe("flow control: where requests belong", () => {
+describe("flow control: request classification", () => {
   it.each([
     ["exempt exempt", "get", "/api/v1/namespaces", {}],
     ["exempt exempt", "get", "/nothing", {}],
@@ -40,16 +40,16 @@ describe("flow control: where requests belong", () => {
     ["kube-scheduler workload-high", "delete", `${LEASES}/x`, as("system:kube-scheduler")],
     ["kube-system-service-accounts workload-high", "get", "/api/v1/pods", as("system:serviceaccount:kube-system:a")],
     ["service-accounts workload-low", "get", "/api/v1/pods", as("system:serviceaccount:default:a")],
-    // what runs for long is no matter of it
+    // long-running requests bypass flow control
     ["none none", "get", `${HOME}/pods/x/log`, {}],
     ["none none", "get", "/debug/pprof/", {}],
-    // who is not known has no place
+    // requests that fail authentication are not classified
     ["none none", "get", "/version", { headers: { authorization: "Bearer nobody" } }],
-  ] as const)("%s: %s %s", async (place, method, path, more) => {
+  ] as const)("assigns FlowSchema and priority level '%s' to %s %s", async (place, method, path, more) => {
     expect((await placeOf(method, path, more)).join(" ")).toBe(place);
   });
 
-  it("counts a new flow schema at once, also on refusals", async () => {
+  it("applies a new FlowSchema immediately, including to failed requests", async () => {
     const schema = {
       metadata: { name: "bob" },
       spec: {
@@ -76,8 +76,8 @@ describe("flow control: where requests belong", () => {
   });
 });
 
-describe("flow control: how many may wait", () => {
-  /** Those who wait for the webhook. */
+describe("flow control: concurrency limits", () => {
+  /** Callbacks that release the requests blocked in the webhook. */
   const held: (() => void)[] = [];
   let hook: Webhook;
   beforeAll(async () => {
@@ -137,11 +137,11 @@ describe("flow control: how many may wait", () => {
   };
   const QUEUE = { type: "Queue", queuing: { queues: 1, handSize: 1, queueLengthLimit: 2 } };
 
-  it("refuses at once where there is no queue", async () => {
+  it("returns 429 immediately with limitResponse Reject", async () => {
     await tighten({ type: "Reject" });
     const { codes, all } = create(5);
     await reached(() => codes.length, 2);
-    // a read waits for nobody, but does not begin while all seats are taken
+    // reads are also rejected while all seats are taken
     const { code, text, headers } = await ask("get", `${HOME}/configmaps`, as("carl"));
     expect([code, text, headers["retry-after"], headers["content-type"]]).toEqual([
       429,
@@ -157,7 +157,7 @@ describe("flow control: how many may wait", () => {
     expect((await ask("get", `${HOME}/configmaps`, as("carl"))).code).toBe(200);
   });
 
-  it("lets as many wait as their queue holds", async () => {
+  it("queues requests up to queueLengthLimit", async () => {
     await tighten(QUEUE);
     const { codes, all } = create(6);
     await reached(() => codes.length, 1);
@@ -183,13 +183,13 @@ describe("flow control: how many may wait", () => {
     expect(codes).toEqual([429, 201, 201, 201, 201, 201]);
   });
 
-  it("lets nobody wait longer than a quarter of their time", async () => {
+  it("rejects a request that has queued for a quarter of its timeout", async () => {
     await tighten(QUEUE, 0);
     expect((await ask("get", `${HOME}/configmaps?timeout=100ms`, as("carl"))).code).toBe(429);
     expect((await ask("get", `${HOME}/configmaps?timeout=100ms`, as("ann"))).code).toBe(200);
   });
 
-  it("refuses none of many that only the server itself is busy with", async () => {
+  it("does not reject a burst of reads that never block", async () => {
     await tighten({ type: "Reject" });
     const answers = await Promise.all(Array.from({ length: 200 }, () => ask("get", `${HOME}/configmaps`, as("carl"))));
     expect(new Set(answers.map(({ code }) => code))).toEqual(new Set([200]));

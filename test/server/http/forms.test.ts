@@ -25,8 +25,8 @@ const managers = async (path: string): Promise<unknown> =>
     m.fieldsV1,
   ]);
 
-describe("wire: kinds of several forms", () => {
-  it("what is written in one form is read in the other, and the older form keeps in annotations what it has no fields for", async () => {
+describe("built-in kinds with several API versions", () => {
+  it("round-trips HPA v2 fields through v1 annotations", async () => {
     await make(V2, {
       metadata: { name: "two" },
       spec: {
@@ -51,7 +51,7 @@ describe("wire: kinds of several forms", () => {
       accept: "application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io",
     });
     expect([metadata.name, metadata.annotations]).toEqual(["two", undefined]);
-    // a write in the older form changes what it says and loses nothing
+    // a v1 write preserves the v2-only fields
     const { body } = await ask("patch", `${V1}/two`, {
       type: MERGE,
       body: { spec: { targetCPUUtilizationPercentage: 70 } },
@@ -65,16 +65,16 @@ describe("wire: kinds of several forms", () => {
     ]);
   });
 
-  it("gives the older form its default by way of the newer", async () => {
+  it("defaults a v1 HPA's CPU target through v2", async () => {
     const made = await make(V1, { metadata: { name: "one" }, spec: { maxReplicas: 3, scaleTargetRef: ref } });
     expect(made.spec.targetCPUUtilizationPercentage).toBe(80);
     expect((await get200(`${V2}/one`)).spec.metrics).toEqual([utilization("cpu", 80)]);
-    // the same again is no write
+    // an identical update is a no-op
     const again = await ask("put", `${V1}/one`, { body: made });
     expect(again.body.metadata.resourceVersion).toBe(made.metadata.resourceVersion);
   });
 
-  it("passes over annotations that cannot be read, and names the stored form's fields in findings", async () => {
+  it("ignores malformed conversion annotations, and reports errors with v2 field paths", async () => {
     const broken = {
       [`${PREFIX}metrics`]: '[{"type":5}]',
       [`${PREFIX}behavior`]: "{",
@@ -96,7 +96,7 @@ describe("wire: kinds of several forms", () => {
     );
   });
 
-  it("settles ownership in the form each manager wrote", async () => {
+  it("tracks field ownership in the version that each manager used", async () => {
     const applied = (apiVersion: string, spec: object) => ({
       apiVersion,
       kind: "HorizontalPodAutoscaler",
@@ -155,7 +155,7 @@ describe("wire: kinds of several forms", () => {
     ]);
   });
 
-  it("writes a status in either form, and nothing else by it", async () => {
+  it("changes only the status through the v1 status subresource", async () => {
     const at = `${V1}/two/status`;
     const conditions =
       '[{"type":"AbleToScale","status":"True","lastTransitionTime":"2024-01-01T00:00:00Z","reason":"R"}]';
@@ -180,7 +180,7 @@ describe("wire: kinds of several forms", () => {
     );
   });
 
-  it("deletes in either form and orders nothing anew by it", async () => {
+  it("deletes through v1 without reordering metrics", async () => {
     const order = [utilization("cpu", 50), memory];
     await make(V2, {
       metadata: { name: "held", labels: { go: "1" }, finalizers: ["example.com/hold"] },
@@ -204,7 +204,7 @@ describe("wire: kinds of several forms", () => {
     expect((await ask("get", `${V2}/held`)).code).toBe(404);
   });
 
-  it("lists, tables and watches in the form that is asked for", async () => {
+  it("serves lists, Tables and watches of Events in the requested group", async () => {
     const from = (await get200(CORE)).metadata.resourceVersion;
     await make(CORE, {
       metadata: { name: "e", labels: { mine: "1" } },
@@ -244,7 +244,7 @@ describe("wire: kinds of several forms", () => {
     expect(same).toEqual(one);
   });
 
-  it("refuses in the words of the path, or of the stored form where upstream knows no other", async () => {
+  it("names the requested group in NotFound errors and the core kind in validation errors", async () => {
     expect((await ask("get", `${EVENTS}/none`)).body.message).toBe('events.events.k8s.io "none" not found');
     const body = {
       metadata: { name: "bad" },
@@ -261,7 +261,7 @@ describe("wire: kinds of several forms", () => {
     expect(gone.details).toMatchObject({ name: "e", group: "events.k8s.io", kind: "events" });
   });
 
-  it("tells aggregators the stored version", async () => {
+  it("reports the same storageVersionHash for all versions", async () => {
     const hashes = async (path: string): Promise<unknown> =>
       (await get200(path)).resources.find((r: { name: string }) =>
         ["events", "horizontalpodautoscalers"].includes(r.name),

@@ -17,8 +17,8 @@ const owned = (name: string, uid: string, more: object = {}, metadata: object = 
     { ...metadata, ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: "owner", uid, ...more }] },
   );
 
-describe("wire: owners and what becomes of the owned", () => {
-  it("Background: the owner goes at once, the owned after it", async () => {
+describe("garbage collection over HTTP", () => {
+  it("deletes the owner first and its dependents afterwards with Background", async () => {
     const { metadata } = await make(maps, config("owner"));
     await make(maps, owned("child", metadata.uid));
     await make(maps, owned("bystander", metadata.uid));
@@ -29,7 +29,7 @@ describe("wire: owners and what becomes of the owned", () => {
     expect((await ask("get", `${maps}/bystander`)).code).toBe(200);
   });
 
-  it("Foreground: the owner waits for those that block it", async () => {
+  it("keeps the owner until blocking dependents are gone with Foreground", async () => {
     const { metadata } = await make(maps, config("owner"));
     await make(maps, owned("child", metadata.uid, { blockOwnerDeletion: true }, { finalizers: ["example.org/slow"] }));
     const answer = await ask("delete", `${maps}/owner?propagationPolicy=Foreground`);
@@ -44,7 +44,7 @@ describe("wire: owners and what becomes of the owned", () => {
     await gone(`${maps}/owner`);
   });
 
-  it("Orphan: the owned stay and forget", async () => {
+  it("keeps dependents and removes their ownerReferences with Orphan", async () => {
     const { metadata } = await make(maps, config("owner"));
     await make(maps, owned("child", metadata.uid));
     await ask("delete", `${maps}/owner?propagationPolicy=Orphan`);
@@ -52,12 +52,12 @@ describe("wire: owners and what becomes of the owned", () => {
     expect((await get200(`${maps}/child`)).metadata.ownerReferences).toBeUndefined();
   });
 
-  it("an owner that never was counts as gone", async () => {
+  it("deletes an object whose owner never existed", async () => {
     await make(maps, owned("foundling", "00000000-0000-4000-8000-000000000000"));
     await gone(`${maps}/foundling`);
   });
 
-  it("a Deployment's ReplicaSets and pods go with it; the namespace's things with the namespace", async () => {
+  it("cascades the deletion of a Deployment and of a namespace", async () => {
     await make(`${APPS}/deployments`, deployment("tree", 2));
     await until(
       async () => (await get200(`${APPS}/deployments/tree`)).status,

@@ -12,7 +12,7 @@ describe("health checks", () => {
     ["/healthz", "ping log loopback-serving-certificate etcd", "apiservice-openapiv3-controller"],
     ["/livez", "ping log loopback-serving-certificate etcd", "apiservice-openapiv3-controller"],
     ["/readyz", "ping log etcd etcd-readiness informer-sync", "shutdown"],
-  ])("%s?verbose names each check in upstream's order", async (path, first, last) => {
+  ])("lists the checks of %s?verbose in upstream's order", async (path, first, last) => {
     const lines = (await get(`${path}?verbose`)).body.split("\n");
     expect(lines.slice(0, first.split(" ").length)).toEqual(first.split(" ").map((name) => `[+]${name} ok`));
     expect(lines.at(-3)).toContain(`${last} ok`);
@@ -20,7 +20,7 @@ describe("health checks", () => {
     expect((await get(path)).body).toBe("ok");
   });
 
-  it("leaves out what is excluded, and warns of what there is not", async () => {
+  it("skips excluded checks and warns about unknown ones", async () => {
     const { body } = await get("/readyz?verbose&exclude=etcd&exclude=nope&exclude=a");
     expect(body).toContain("[+]etcd excluded: ok\n[+]etcd-readiness ok\n");
     expect(body).toContain(
@@ -28,7 +28,7 @@ describe("health checks", () => {
     );
   });
 
-  it("answers for each check alone, at exactly its path", async () => {
+  it("serves each individual check at its exact path", async () => {
     const codes = async (...urls: string[]) => Promise.all(urls.map(async (url) => (await get(url)).statusCode));
     expect(await codes("/livez/ping", "/readyz/poststarthook/rbac/bootstrap-roles", "/readyz/shutdown")).toEqual([
       200, 200, 200,
@@ -38,7 +38,7 @@ describe("health checks", () => {
     ).toEqual([404, 404, 404, 404, 404]);
   });
 
-  it("fails with every line until the cluster has started", async () => {
+  it("fails /readyz with verbose output until the cluster has started", async () => {
     ready = false;
     const all = await get("/readyz");
     expect([all.statusCode, all.body.split("\n").filter((line) => !line.startsWith("[+]"))]).toEqual([
@@ -58,7 +58,7 @@ describe("health checks", () => {
     ready = true;
   });
 
-  it("/metrics/slis counts what was asked", async () => {
+  it("counts health checks in /metrics/slis", async () => {
     const { app: fresh } = appOf(made);
     await fresh.inject("/livez");
     await fresh.inject("/livez");
@@ -80,7 +80,7 @@ describe("health checks", () => {
 });
 
 describe("/statusz and /flagz", () => {
-  it("are pages for a reader", async () => {
+  it("serves plain text by default", async () => {
     made.clock.advance(3_723_000);
     const { body } = await get("/statusz");
     expect(body).toContain("\napiserver statusz\nWarning: This endpoint is not meant to be machine parseable");
@@ -97,7 +97,7 @@ describe("/statusz and /flagz", () => {
     expect((await get("/statusz/")).body).toBe(NOT_FOUND);
   });
 
-  it("are objects where their kind is asked for, and nothing else", async () => {
+  it("serves structured objects only when Accept names their kind", async () => {
     const statusz = await get("/statusz", "application/json;g=config.k8s.io;v=v1beta1;as=Statusz");
     expect(statusz.headers["content-type"]).toBe("application/json;g=config.k8s.io;v=v1beta1;as=Statusz");
     expect(statusz.json()).toMatchObject({

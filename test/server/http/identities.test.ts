@@ -6,7 +6,7 @@ const REVIEWS = "/apis/authentication.k8s.io/v1";
 const ACCOUNT = "system:serviceaccount:default:robot";
 const users = new Map([["abc", { name: "till", uid: "7", groups: ["developers", "testers"] }]]);
 
-describe("who comes with which token", () => {
+describe("bearer token identities", () => {
   const server = wired({ controllers: ["serviceaccount-token-controller"], tokens: users });
   const { ask, make, get200 } = server;
 
@@ -24,7 +24,7 @@ describe("who comes with which token", () => {
   };
   const UNAUTHORIZED = { code: 401, message: "Unauthorized" };
 
-  it("one of a file is its user, with uid and groups", async () => {
+  it("authenticates a static token with its UID and groups", async () => {
     expect(await whoAmI("abc")).toEqual({
       username: "till",
       uid: "7",
@@ -33,7 +33,7 @@ describe("who comes with which token", () => {
     expect(await whoAmI("abcd")).toEqual(UNAUTHORIZED);
   });
 
-  it("a bootstrap token is a bootstrapper, until it expires", async () => {
+  it("authenticates only a valid, unexpired bootstrap token", async () => {
     const path = "/api/v1/namespaces/kube-system/secrets";
     const usable = { "usage-bootstrap-authentication": "true" };
     await make(path, bootstrap("aaaaaa", { ...usable, "auth-extra-groups": "system:bootstrappers:kubeadm" }));
@@ -47,7 +47,7 @@ describe("who comes with which token", () => {
       expect(await whoAmI(token)).toEqual(UNAUTHORIZED);
   });
 
-  it("one in a Secret is the account, as long as the Secret is there", async () => {
+  it("authenticates a legacy service account token until its Secret is deleted", async () => {
     const { metadata } = await make(`${HOME}/serviceaccounts`, { metadata: { name: "robot" } });
     const annotations = { "kubernetes.io/service-account.name": "robot" };
     await make(`${HOME}/secrets`, {
@@ -74,7 +74,7 @@ describe("who comes with which token", () => {
     });
   });
 
-  it("one of a TokenRequest says which it is", async () => {
+  it("adds a credential-id to the user of a TokenRequest token", async () => {
     const { status } = await make(`${HOME}/serviceaccounts/robot/token`, { spec: { expirationSeconds: 600 } });
     expect(await whoAmI(status.token)).toMatchObject({
       username: ACCOUNT,

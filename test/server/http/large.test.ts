@@ -15,7 +15,7 @@ const role = (name: string, bytes: number) => ({
 const TOO_LARGE = failure(500, undefined, "etcdserver: request is too large");
 
 // the figures are those of kube-apiserver 1.36.3 with etcd 3.6.5
-describe("wire: objects as large as etcd takes them", () => {
+describe("etcd size limits", () => {
   refusals(server, [
     ["a request of more than 1.5 MiB", "post", ROLES, TOO_LARGE, { body: role("r", 1_572_634) }],
     [
@@ -31,7 +31,7 @@ describe("wire: objects as large as etcd takes them", () => {
     ],
   ]);
 
-  it("an object that just fits loses its managedFields, on create and on update", async () => {
+  it("drops managedFields from an object that only fits without them", async () => {
     const made = await ask("post", ROLES, { body: role("full", 1_572_600) });
     expect([made.code, made.body.metadata.managedFields]).toEqual([201, undefined]);
     const small = await ask("post", ROLES, { body: role("r", 1) });
@@ -42,7 +42,7 @@ describe("wire: objects as large as etcd takes them", () => {
   });
 });
 
-describe("wire: definitions as large as etcd takes them", () => {
+describe("etcd size limits for CRDs", () => {
   const definition = (plural: string, description: string) => ({
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
@@ -60,7 +60,7 @@ describe("wire: definitions as large as etcd takes them", () => {
     },
   });
 
-  it("what all versions say alike counts once", async () => {
+  it("counts a schema shared by all versions only once", async () => {
     const create = async (plural: string, bytes: number) =>
       ask("post", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
         body: definition(plural, "x".repeat(bytes)),

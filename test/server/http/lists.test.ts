@@ -20,7 +20,7 @@ async function shelf(): Promise<void> {
     if ((await ask("get", `${maps}/${name}`)).code === 404) await make(maps, config(name, { n: name }, { labels }));
 }
 
-describe("wire: selectors", () => {
+describe("list selectors", () => {
   it.each([
     ["labelSelector=wood%3Dsoft", ["cedar", "date"]],
     ["labelSelector=wood!%3Dsoft,wood", ["ash", "birch"]],
@@ -31,50 +31,50 @@ describe("wire: selectors", () => {
     ["fieldSelector=metadata.name%3Dash", ["ash"]],
     ["labelSelector=wood&fieldSelector=metadata.name!%3Dash,metadata.namespace%3Ddefault", ["birch", "cedar", "date"]],
     ["fieldSelector=metadata.name%3Dash,metadata.name%3Dbirch", []],
-  ])("%s", async (query, expected) => {
+  ])("filters by %s", async (query, expected) => {
     await shelf();
     expect(names(await get200(`${maps}?${query}`))).toEqual(expected);
   });
 
   refusals(server, [
     [
-      "an operator that is none",
+      "an invalid operator",
       "get",
       `${maps}?labelSelector=wood%3D%3Ehard`,
       failure(400, "BadRequest", "unable to parse requirement: found '>', expected: identifier"),
     ],
     [
-      "such an operator beside an option that is refused, too",
+      "an invalid operator before other invalid options",
       "get",
       `${maps}?labelSelector=wood%3D%3Ehard&resourceVersionMatch=Exact`,
       failure(400, "BadRequest", "unable to parse requirement: found '>', expected: identifier"),
     ],
     [
-      "a bracket that stays open",
+      "an unclosed parenthesis",
       "get",
       `${maps}?labelSelector=wood%20in%20(hard`,
       failure(400, "BadRequest", "unable to parse requirement: found '', expected: ',' or ')'"),
     ],
     [
-      "more than fits a word",
+      "trailing text after a value",
       "get",
       `${maps}?labelSelector=wood%3Dhard%20soft`,
       failure(400, "BadRequest", "found 'soft', expected: ',' or 'end of string'"),
     ],
     [
-      "a field nobody selects by",
+      "an unsupported ConfigMap field",
       "get",
       `${maps}?fieldSelector=data.n%3Dash`,
       failure(400, "BadRequest", '"data.n" is not a known field selector: only "metadata.name", "metadata.namespace"'),
     ],
     [
-      "a field of pods nobody selects by",
+      "an unsupported pod field",
       "get",
       `${HOME}/pods?fieldSelector=spec.hostname%3Dx`,
       failure(400, "BadRequest", "field label not supported: spec.hostname"),
     ],
     [
-      "a field selector that is none",
+      "a field selector without an operator",
       "get",
       `${maps}?fieldSelector=name`,
       failure(400, "BadRequest", "invalid selector: 'name'; can't understand 'name'"),
@@ -82,8 +82,8 @@ describe("wire: selectors", () => {
   ]);
 });
 
-describe("wire: pages", () => {
-  it("go on where the last ended, in the state the first saw", async () => {
+describe("list pagination", () => {
+  it("continues from the snapshot of the first page", async () => {
     await shelf();
     const query = "limit=2&labelSelector=wood";
     const first = await get200(`${maps}?${query}`);
@@ -101,7 +101,7 @@ describe("wire: pages", () => {
     expect(counted.metadata.remainingItemCount).toBe((await get200(maps)).items.length - 1);
   });
 
-  it("a token ends with its history: 410, with a fresh one to go on with", async () => {
+  it("returns 410 with a new continue token after compaction", async () => {
     await shelf();
     const first = await get200(`${maps}?limit=1`);
     await make(maps, config("later", {}));
@@ -128,19 +128,19 @@ describe("wire: pages", () => {
 
   refusals(server, [
     [
-      "a limit that is no number",
+      "a non-numeric limit",
       "get",
       `${maps}?limit=some`,
       failure(400, "BadRequest", 'strconv.ParseInt: parsing "some": invalid syntax'),
     ],
     [
-      "a token and a version",
+      "continue together with resourceVersion",
       "get",
       `${maps}?limit=1&resourceVersion=5&continue=eyJ2IjoibWV0YS5rOHMuaW8vdjEiLCJydiI6NSwic3RhcnQiOiJ4In0`,
       failure(400, "BadRequest", "specifying resource version is not allowed when using continue"),
     ],
     [
-      "a token of another time",
+      "a continue token of an unknown version",
       "get",
       `${maps}?limit=1&continue=eyJ2IjoibWV0YS5rOHMuaW8vdjkiLCJydiI6NSwic3RhcnQiOiJ4In0`,
       failure(
@@ -152,8 +152,8 @@ describe("wire: pages", () => {
   ]);
 });
 
-describe("wire: resourceVersion of reads", () => {
-  it("Exact is then, NotOlderThan and 0 are now; 0 knows no pages; the future is not there yet", async () => {
+describe("resourceVersion on reads", () => {
+  it("honours Exact, NotOlderThan and 0, and returns 504 for a future version", async () => {
     await shelf();
     const before = await get200(maps);
     const { resourceVersion } = before.metadata;
@@ -184,7 +184,7 @@ describe("wire: resourceVersion of reads", () => {
 
   refusals(server, [
     [
-      "a match without a version",
+      "resourceVersionMatch without resourceVersion",
       "get",
       `${maps}?resourceVersionMatch=Exact`,
       invalid(
@@ -197,7 +197,7 @@ describe("wire: resourceVersion of reads", () => {
       ),
     ],
     [
-      "a match that is none",
+      "an unknown resourceVersionMatch",
       "get",
       `${maps}?resourceVersion=1&resourceVersionMatch=About`,
       invalid(
@@ -210,7 +210,7 @@ describe("wire: resourceVersion of reads", () => {
       ),
     ],
     [
-      "a version that is none, of a list",
+      "a non-numeric resourceVersion on a list",
       "get",
       `${maps}?resourceVersion=new`,
       failure(
@@ -220,7 +220,7 @@ describe("wire: resourceVersion of reads", () => {
       ),
     ],
     [
-      "a version that is none, of an object",
+      "a non-numeric resourceVersion on a get",
       "get",
       `${maps}/ash?resourceVersion=new`,
       failure(
@@ -232,8 +232,8 @@ describe("wire: resourceVersion of reads", () => {
   ]);
 });
 
-describe("wire: lists, tables and metadata alone", () => {
-  it("a list's items carry no kind; over all namespaces they are in the order of their keys", async () => {
+describe("list formats", () => {
+  it("omits kind from items and orders them by storage key across namespaces", async () => {
     await shelf();
     const list = await get200(`${maps}?labelSelector=wood`);
     expect(Object.keys(list)).toEqual(["kind", "apiVersion", "metadata", "items"]);
@@ -253,7 +253,7 @@ describe("wire: lists, tables and metadata alone", () => {
     expect((await get200("/api/v1/namespaces/nowhere/configmaps")).items).toEqual([]);
   });
 
-  it("a Table has columns and cells, and as much of the objects as is asked for", async () => {
+  it("serves a Table and honours includeObject", async () => {
     await make(`${APPS}/deployments`, deployment("desk", 2));
     const table = await get200(`${APPS}/deployments`, { accept: TABLE });
     expect([table.kind, table.apiVersion]).toEqual(["Table", "meta.k8s.io/v1"]);
@@ -279,7 +279,7 @@ describe("wire: lists, tables and metadata alone", () => {
     expect((await get200(`${APPS}/deployments?includeObject=None`, { accept: TABLE })).rows[0].object).toBeNull();
   });
 
-  it("metadata alone", async () => {
+  it("serves PartialObjectMetadata for objects and lists", async () => {
     await shelf();
     const one = await get200(`${maps}/ash`, { accept: "application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io" });
     expect([one.kind, one.apiVersion, one.metadata.labels, Object.keys(one)]).toEqual([
@@ -296,7 +296,7 @@ describe("wire: lists, tables and metadata alone", () => {
 
   refusals(server, [
     [
-      "objects of no kind in a Table",
+      "an invalid includeObject",
       "get",
       `${maps}?includeObject=Half`,
       failure(

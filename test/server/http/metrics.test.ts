@@ -25,7 +25,7 @@ const run = async (name: string, cpu: string, labels: object = {}): Promise<void
 };
 
 describe("metrics.k8s.io", () => {
-  it("is there as metrics-server has it", async () => {
+  it("appears in discovery with an available APIService", async () => {
     const resource = (name: string, kind: string, namespaced: boolean) => ({
       name,
       singularName: "",
@@ -42,7 +42,7 @@ describe("metrics.k8s.io", () => {
     expect((await get200("/apis")).groups.at(-1).name).toBe("metrics.k8s.io");
   });
 
-  it("tells how much pods and nodes use, and takes what an annotation says at once", async () => {
+  it("reports pod and node usage, and applies a usage annotation immediately", async () => {
     await run("a", "200m", { app: "a" });
     await run("b", "1");
     expect((await get200(`${METRICS}/namespaces/default/pods/a`)).containers).toEqual([
@@ -67,7 +67,7 @@ describe("metrics.k8s.io", () => {
     expect(namesOf(await get200(`${METRICS}/${path}`))).toEqual(names);
   });
 
-  it("has a table with sums", async () => {
+  it("sums container usage in the Table", async () => {
     const { columnDefinitions, rows } = await get200(`${METRICS}/namespaces/default/pods`, { accept: TABLE });
     expect(columnDefinitions.map(({ name }: Doc) => name)).toEqual(["Name", "cpu", "memory", "Window"]);
     expect(rows.map(({ cells }: Doc) => cells.slice(0, 3))).toEqual([
@@ -76,7 +76,7 @@ describe("metrics.k8s.io", () => {
     ]);
   });
 
-  it("knows a pod that is not there from one that has no metrics yet", async () => {
+  it("distinguishes a missing pod from a pod without metrics", async () => {
     const never = {
       metadata: { name: "never" },
       spec: { nodeSelector: { disk: "none" }, containers: [{ name: "c", image: "nginx" }] },
@@ -89,7 +89,7 @@ describe("metrics.k8s.io", () => {
     expect((await ask("get", `${METRICS}/nodes/gone`)).body.message).toBe('nodes "gone" not found');
   });
 
-  it("is for those who may view", async () => {
+  it("is readable with the view ClusterRole", async () => {
     const headers = { "impersonate-user": "eve" };
     const see = async () => (await ask("get", `${METRICS}/namespaces/default/pods`, { headers })).code;
     expect(await see()).toBe(403);
@@ -103,7 +103,7 @@ describe("metrics.k8s.io", () => {
     await until(see, (code) => code === 200);
   });
 
-  it("comes and goes with its APIService, and with the service behind that", async () => {
+  it("follows the availability of its APIService and backing Service", async () => {
     const code = async () => (await ask("get", `${METRICS}/nodes`)).code;
     const service = { name: "metrics-server", namespace: "default", port: 443 };
     await ask("patch", SERVICE, { type: MERGE, body: { spec: { service, insecureSkipTLSVerify: true } } });
@@ -128,10 +128,10 @@ describe("metrics.k8s.io", () => {
   });
 });
 
-describe("an API server alone", () => {
+describe("a cluster without controllers", () => {
   const alone = wired({ controllers: false });
 
-  it("has no metrics, and does not say that it had", async () => {
+  it("serves neither metrics.k8s.io nor its APIService", async () => {
     expect([(await alone.ask("get", METRICS)).code, (await alone.ask("get", SERVICE)).code]).toEqual([404, 404]);
   });
 });

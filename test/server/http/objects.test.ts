@@ -6,8 +6,8 @@ const LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
 const server = wired();
 const { ask, get200, make } = server;
 
-describe("wire: create and get", () => {
-  it("answers 201 with the object as it is stored, and gives the same bytes again", async () => {
+describe("create and get", () => {
+  it("returns 201 with the stored object, and identical bytes on GET", async () => {
     const { code, text, body, headers } = await ask("post", `${HOME}/configmaps`, {
       body: config("plain", { colour: "green" }),
     });
@@ -43,7 +43,7 @@ describe("wire: create and get", () => {
     expect((await ask("get", `${HOME}/configmaps/plain`)).text).toBe(text);
   });
 
-  it("escapes what Go's encoder escapes, in objects, lists and tables alike", async () => {
+  it("escapes HTML characters as Go does, in objects and lists", async () => {
     const { text } = await ask("post", `${HOME}/configmaps`, { body: config("escapes", { a: "<b> & \u2028" }) });
     expect(text).toContain('"a":"\\u003cb\\u003e \\u0026 \\u2028"');
     expect((await ask("get", `${HOME}/configmaps?fieldSelector=metadata.name=escapes`)).text).toContain(
@@ -51,7 +51,7 @@ describe("wire: create and get", () => {
     );
   });
 
-  it("defaults what is left out and drops what a client may not say", async () => {
+  it("applies defaults and drops status on create", async () => {
     const made = await make(`${APPS}/deployments`, { ...deployment("defaults"), status: { replicas: 99 } });
     expect(made.status).toEqual({});
     expect(made.metadata.generation).toBe(1);
@@ -75,7 +75,7 @@ describe("wire: create and get", () => {
     ]);
   });
 
-  it("generates names of five letters that nobody mistakes", async () => {
+  it("appends five characters of upstream's alphabet to generateName", async () => {
     const made = await make(`${HOME}/configmaps`, {
       apiVersion: "v1",
       kind: "ConfigMap",
@@ -87,13 +87,13 @@ describe("wire: create and get", () => {
 
   refusals(server, [
     [
-      "missing",
+      "a get of a missing object",
       "get",
       `${HOME}/secrets/nobody`,
       failure(404, "NotFound", 'secrets "nobody" not found', { name: "nobody", kind: "secrets" }),
     ],
     [
-      "missing in a group",
+      "a get of a missing object in a named group",
       "get",
       `${LEASES}/nobody`,
       failure(404, "NotFound", 'leases.coordination.k8s.io "nobody" not found', {
@@ -103,28 +103,28 @@ describe("wire: create and get", () => {
       }),
     ],
     [
-      "in a namespace that is not there",
+      "a create in a missing namespace",
       "post",
       "/api/v1/namespaces/atlantis/configmaps",
       failure(404, "NotFound", 'namespaces "atlantis" not found', { name: "atlantis", kind: "namespaces" }),
       { body: config("x") },
     ],
     [
-      "there already",
+      "a duplicate name",
       "post",
       `${HOME}/services`,
       failure(409, "AlreadyExists", 'services "kubernetes" already exists', { name: "kubernetes", kind: "services" }),
       { body: { apiVersion: "v1", kind: "Service", metadata: { name: "kubernetes" }, spec: { ports: [{ port: 1 }] } } },
     ],
     [
-      "without a name",
+      "an object without a name",
       "post",
       `${HOME}/secrets`,
       invalid("Secret", "", "metadata.name", "FieldValueRequired", "Required value: name or generateName is required"),
       { body: { apiVersion: "v1", kind: "Secret" } },
     ],
     [
-      "of another namespace",
+      "a namespace that differs from the URL",
       "post",
       `${HOME}/configmaps`,
       failure(
@@ -135,14 +135,14 @@ describe("wire: create and get", () => {
       { body: config("x", {}, { namespace: "kube-system" }) },
     ],
     [
-      "with a resourceVersion",
+      "a create with a resourceVersion",
       "post",
       `${HOME}/configmaps`,
       failure(500, undefined, "resourceVersion should not be set on objects to be created"),
       { body: config("x", {}, { resourceVersion: "7" }) },
     ],
     [
-      "with a dotted name where none may be",
+      "a namespace name with dots",
       "post",
       "/api/v1/namespaces",
       invalid(
@@ -177,8 +177,8 @@ describe("wire: create and get", () => {
   ]);
 });
 
-describe("wire: update", () => {
-  it("takes the newest or an unconditional one, keeps what nobody may change, and knows when nothing changed", async () => {
+describe("update", () => {
+  it("rejects a stale resourceVersion, preserves system fields and skips no-op updates", async () => {
     const first = await make(`${HOME}/configmaps`, config("put", { n: "1" }));
     const at = `${HOME}/configmaps/put`;
     const second = await ask("put", at, {
@@ -215,7 +215,7 @@ describe("wire: update", () => {
     }
   });
 
-  it("raises the generation with the spec and not with labels or status", async () => {
+  it("increments generation for spec changes, but not for labels or status", async () => {
     await make(`${APPS}/deployments`, deployment("gen"));
     const at = `${APPS}/deployments/gen`;
     const patch = async (path: string, body: object) =>
@@ -225,7 +225,7 @@ describe("wire: update", () => {
     expect(await patch(`${at}/status`, { status: { replicas: 3 } })).toBe(2);
   });
 
-  it("a Lease is made by PUT, and not changed without a version", async () => {
+  it("creates a Lease on PUT but requires a resourceVersion to update it", async () => {
     const made = await ask("put", `${LEASES}/leader`, { body: lease("leader", { holderIdentity: "a" }) });
     expect(made.code).toBe(201);
     const blind = await ask("put", `${LEASES}/leader`, { body: lease("leader", { holderIdentity: "b" }) });
@@ -237,35 +237,35 @@ describe("wire: update", () => {
 
   refusals(server, [
     [
-      "missing",
+      "a missing object",
       "put",
       `${HOME}/configmaps/nobody`,
       failure(404, "NotFound", 'configmaps "nobody" not found', { name: "nobody", kind: "configmaps" }),
       { body: config("nobody") },
     ],
     [
-      "another name",
+      "a name that differs from the URL",
       "put",
       `${HOME}/configmaps/put`,
       failure(400, "BadRequest", "the name of the object (other) does not match the name on the URL (put)"),
       { body: config("other") },
     ],
     [
-      "no name",
+      "an object without a name",
       "put",
       `${HOME}/configmaps/put`,
       failure(400, "BadRequest", "the name of the object (put based on URL) was undeterminable: name must be provided"),
       { body: { apiVersion: "v1", kind: "ConfigMap" } },
     ],
     [
-      "a version that is none",
+      "a non-numeric resourceVersion",
       "put",
       `${HOME}/configmaps/put`,
       failure(500, undefined, 'strconv.ParseUint: parsing "new": invalid syntax'),
       { body: config("put", {}, { resourceVersion: "new" }) },
     ],
     [
-      "another kind",
+      "the wrong kind",
       "put",
       `${HOME}/configmaps/put`,
       failure(
@@ -278,8 +278,8 @@ describe("wire: update", () => {
   ]);
 });
 
-describe("wire: status and scale", () => {
-  it("status changes status alone; the object changes everything but", async () => {
+describe("status and scale subresources", () => {
+  it("updates only status through /status, and everything else through the main resource", async () => {
     await make(`${APPS}/deployments`, deployment("two-sides"));
     const at = `${APPS}/deployments/two-sides`;
     const first = await get200(at);
@@ -301,7 +301,7 @@ describe("wire: status and scale", () => {
     ]);
   });
 
-  it("scale reads and writes the replicas", async () => {
+  it("reads and writes replicas through /scale", async () => {
     const made = await make(`${APPS}/deployments`, deployment("scaled", 2));
     const at = `${APPS}/deployments/scaled/scale`;
     expect(await get200(at)).toEqual({
@@ -337,8 +337,8 @@ describe("wire: status and scale", () => {
   });
 });
 
-describe("wire: delete", () => {
-  it("answers with a Status, or with the object where clients want it", async () => {
+describe("delete", () => {
+  it("returns a Status or the deleted object, depending on the kind", async () => {
     const made = await make(`${HOME}/configmaps`, config("short"));
     expect((await ask("delete", `${HOME}/configmaps/short`)).body).toEqual({
       kind: "Status",
@@ -352,7 +352,7 @@ describe("wire: delete", () => {
     expect([answer.code, answer.body.kind, answer.body.metadata.name]).toEqual([200, "ServiceAccount", "robot"]);
   });
 
-  it("waits for finalizers; a terminating object takes no new ones and no successor", async () => {
+  it("waits for finalizers, and meanwhile rejects new finalizers and recreation", async () => {
     await make(`${HOME}/configmaps`, config("held", {}, { finalizers: ["example.org/one", "example.org/two"] }));
     const at = `${HOME}/configmaps/held`;
     const deleted = await ask("delete", at);
@@ -374,7 +374,7 @@ describe("wire: delete", () => {
     });
     const cause =
       'Forbidden: no new finalizers can be added if the object is being deleted, found new finalizers []string{"example.org/three"}';
-    // found by two of the server's checks: said once, listed twice
+    // two validators report it, so it appears once in the message and twice in the causes
     const causes = Array.from({ length: 2 }, () => ({
       reason: "FieldValueForbidden",
       message: cause,
@@ -395,7 +395,7 @@ describe("wire: delete", () => {
     expect((await ask("get", at)).code).toBe(404);
   });
 
-  it("keeps to preconditions, and to dryRun", async () => {
+  it("honours preconditions and dryRun", async () => {
     const { metadata } = await make(`${HOME}/configmaps`, config("guarded"));
     const at = `${HOME}/configmaps/guarded`;
     const when = (preconditions: object) =>
@@ -417,7 +417,7 @@ describe("wire: delete", () => {
     expect((await ask("get", at)).code).toBe(404);
   });
 
-  it("a collection: by label, by field, dry, and what finalizers hold", async () => {
+  it("deletes a collection by label or field selector, and honours dryRun", async () => {
     for (const [name, team] of [
       ["a", "red"],
       ["b", "red"],
@@ -439,19 +439,19 @@ describe("wire: delete", () => {
 
   refusals(server, [
     [
-      "missing",
+      "a missing object",
       "delete",
       `${HOME}/configmaps/nobody`,
       failure(404, "NotFound", 'configmaps "nobody" not found', { name: "nobody", kind: "configmaps" }),
     ],
     [
-      "a grace that is no number",
+      "a non-numeric gracePeriodSeconds",
       "delete",
       `${HOME}/pods/any?gracePeriodSeconds=later`,
       failure(400, "BadRequest", 'strconv.ParseInt: parsing "later": invalid syntax'),
     ],
     [
-      "a policy that is none",
+      "an unknown propagationPolicy",
       "delete",
       `${HOME}/services/kubernetes?propagationPolicy=Gently`,
       invalid(
@@ -464,7 +464,7 @@ describe("wire: delete", () => {
       ),
     ],
     [
-      "options of another kind",
+      "a body that is not DeleteOptions",
       "delete",
       `${HOME}/services/kubernetes`,
       failure(
@@ -477,8 +477,8 @@ describe("wire: delete", () => {
   ]);
 });
 
-describe("wire: dryRun", () => {
-  it("answers as if, and leaves everything as it was", async () => {
+describe("dryRun", () => {
+  it("returns the result without storing it", async () => {
     const tried = await ask("post", `${HOME}/configmaps?dryRun=All`, { body: config("ghost", { a: "1" }) });
     expect([tried.code, tried.body.metadata.uid.length, tried.body.metadata.resourceVersion]).toEqual([
       201,
@@ -494,7 +494,7 @@ describe("wire: dryRun", () => {
 
   refusals(server, [
     [
-      "knows All and nothing else",
+      "a value other than All",
       "post",
       `${HOME}/configmaps?dryRun=maybe`,
       invalid(

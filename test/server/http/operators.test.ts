@@ -5,8 +5,8 @@ import { config, HOME, wired } from "./support.js";
 const server = wired();
 const { ask, make } = server;
 
-describe("what Go's clients send", () => {
-  it("a client that offers HTTP/2 gets HTTP/1.1", async () => {
+describe("Go client compatibility", () => {
+  it("negotiates HTTP/1.1 with a client that also offers HTTP/2", async () => {
     const { url, ca } = server.cluster;
     const socket = tls.connect({
       host: "127.0.0.1",
@@ -19,7 +19,7 @@ describe("what Go's clients send", () => {
     socket.destroy();
   });
 
-  it("a URL may be as long as a head may be", async () => {
+  it("accepts URLs up to the header size limit", async () => {
     await make(`${HOME}/configmaps`, config("picked", {}, { labels: { x: "v7" } }));
     const values = Array.from({ length: 100_000 }, (_, i) => `v${i}`).join(",");
     const { code, body } = await ask(
@@ -33,7 +33,7 @@ describe("what Go's clients send", () => {
     expect((await ask("get", `${HOME}/configmaps?labelSelector=x%3D${"v".repeat(1_060_000)}`)).code).toBe(431);
   });
 
-  it("a user may be in thousands of groups", async () => {
+  it("accepts 5,000 Impersonate-Group headers", async () => {
     const { url, ca, token } = server.cluster;
     const groups = Array.from({ length: 5000 }, (_, i) => `Impersonate-Group: g${i}\r\n`).join("");
     const socket = tls.connect({ host: "127.0.0.1", port: Number(new URL(url).port), ca });

@@ -41,7 +41,7 @@ async function furnished() {
   };
 }
 
-describe("parameters that say nothing sensible", () => {
+describe("query parameters", () => {
   it.each<[Method, string, number, string]>([
     ["GET", `${MAPS}?limit=`, 400, 'strconv.ParseInt: parsing "": invalid syntax'],
     [
@@ -84,7 +84,7 @@ describe("parameters that say nothing sensible", () => {
       400,
       '"status.replicas" is not a known field selector',
     ],
-  ])("%s %s", async (method, url, code, message) => {
+  ])("rejects %s %s", async (method, url, code, message) => {
     const answer = await (await furnished())(method, url);
     expect([answer.code, answer.message]).toEqual([code, expect.stringContaining(message)]);
   });
@@ -92,27 +92,27 @@ describe("parameters that say nothing sensible", () => {
   it.each([
     ["fieldManager=%E2%80%A8", 'Invalid value: "\\u2028": invalid character U+2028 (at position 0)'],
     ["fieldManager=a%00", 'Invalid value: "a\\x00": invalid character U+0000 (at position 1)'],
-  ])("a writer's name: %s", async (query, message) => {
+  ])("rejects the non-printable character in %s", async (query, message) => {
     const answer = await (await furnished())("POST", `${MAPS}?${query}`, { metadata: { name: "b" } });
     expect([answer.code, answer.message]).toEqual([422, expect.stringContaining(message)]);
   });
 
   it.each([["fieldSelector=%3D"], ["fieldSelector=,"], ["timeout=5s"], ["timeout=0"]])(
-    "%s is as good as nothing",
+    "lists normally with %s",
     async (query) => {
       const answer = await (await furnished())("GET", `${MAPS}?${query}`);
       expect([answer.code, answer.json.items.length]).toEqual([200, 1]);
     },
   );
 
-  it("pods are selected by the name their node had of old", async () => {
+  it("accepts the pod field selectors spec.host and status.podIPs", async () => {
     const ask = await furnished();
     for (const field of ["spec.host", "status.podIPs"])
       expect((await ask("GET", `/api/v1/pods?fieldSelector=${field}%3Dx`)).code).toBe(200);
   });
 });
 
-describe("types of bodies", () => {
+describe("Content-Type", () => {
   it.each([
     ["application/json", "application/json"],
     ["APPLICATION/JSON; charset=utf-8", "application/json"],
@@ -126,7 +126,7 @@ describe("types of bodies", () => {
     ["/json", undefined],
     [";;", undefined],
     ["application/json x", undefined],
-  ])("%s is %s", (header, type) => {
+  ])("parses '%s' as %s", (header, type) => {
     expect(parseMediaType(header)).toBe(type);
   });
 
@@ -137,12 +137,12 @@ describe("types of bodies", () => {
     ["application/cbor", 415],
     ["", 201],
     ["application/json; charset=utf-8", 201],
-  ])("a body of %j: %s", async (type, code) => {
+  ])("answers a POST of type '%s' with %s", async (type, code) => {
     expect((await (await furnished())("POST", MAPS, { metadata: { name: "b" } }, type)).code).toBe(code);
   });
 
   it.each([["application/apply-patch+cbor"], ["application/apply-patch+json"], [""], [";;"]])(
-    "a patch of %j is refused by the router",
+    "returns 415 for a patch of type '%s'",
     async (type) => {
       const answer = await (await furnished())("PATCH", `${MAPS}/a?fieldManager=m`, {}, type);
       expect([answer.code, answer.message]).toEqual([415, "415: Unsupported Media Type"]);
@@ -150,13 +150,13 @@ describe("types of bodies", () => {
   );
 });
 
-describe("what a client accepts", () => {
+describe("Accept header", () => {
   it.each([
     ["a/b;q=0.1, c/d, */*, e/*", ["c/d", "e/*", "*/*", "a/b"]],
     ["*", ["*/*"]],
     ["text, a/b/c, ;, x/", []],
     [" a/b ; v = 1 ", ["a/b"]],
-  ])("%s", (header, types) => {
+  ])("parses and orders '%s'", (header, types) => {
     expect(parseAccept(header).map((c) => `${c.type}/${c.subtype}`)).toEqual(types);
   });
 
@@ -166,11 +166,11 @@ describe("what a client accepts", () => {
     ["text/html, */*;q=0.1", true],
     ["", true],
     [undefined, true],
-  ])("the router lets %s through: %s", (header, through) => {
+  ])("matches '%s' against a JSON route: %s", (header, through) => {
     expect(routeAccepts(header, ["application/json"])).toBe(through);
   });
 
-  it("a Table that cannot be made is refused after the work is done; other forms do not look at what it should hold", async () => {
+  it("validates includeObject only for Tables, and only after the write", async () => {
     const ask = await furnished();
     expect((await ask("POST", `${MAPS}?includeObject=x`, { metadata: { name: "b" } }, undefined, TABLE)).code).toBe(
       400,
@@ -187,7 +187,7 @@ describe("what a client accepts", () => {
     expect((await ask("GET", `${MAPS}?includeObject=x`)).code).toBe(200);
   });
 
-  it("a Scale is a Table and metadata alone, too", async () => {
+  it("serves a Scale as a Table and as PartialObjectMetadata", async () => {
     const ask = await furnished();
     const { json } = await ask("GET", SCALE, undefined, undefined, TABLE);
     expect(json.columnDefinitions.map((c: { name: string }) => c.name)).toEqual([
@@ -208,50 +208,74 @@ describe("what a client accepts", () => {
   });
 });
 
-describe("patches that make something else of a document", () => {
+describe("patch edge cases", () => {
   const dry = `${MAPS}/a?dryRun=All`;
   it.each<[string, string, unknown, number, string | undefined]>([
-    ["another kind", MERGE, { kind: "Pod" }, 422, "converting (v1.Pod) to (core.ConfigMap): unknown conversion"],
     [
-      "a kind that is no text",
+      "rejects a changed kind",
+      MERGE,
+      { kind: "Pod" },
+      422,
+      "converting (v1.Pod) to (core.ConfigMap): unknown conversion",
+    ],
+    [
+      "rejects a non-string kind",
       MERGE,
       { kind: 5 },
       422,
       "couldn't get version/kind; json parse error: json: cannot unmarshal number into Go struct field .kind of type string",
     ],
-    ["no kind", JSON_PATCH, [{ op: "remove", path: "/kind" }], 200, undefined],
+    ["accepts a removed kind", JSON_PATCH, [{ op: "remove", path: "/kind" }], 200, undefined],
     [
-      "a version nobody knows",
+      "rejects an unknown apiVersion",
       MERGE,
       { apiVersion: "v2" },
       422,
       'no kind "ConfigMap" is registered for version "v2" in scheme "pkg/runtime/scheme.go:111"',
     ],
     [
-      "a version of another group",
+      "rejects an apiVersion of another group",
       MERGE,
       { apiVersion: "apps/v1" },
       422,
       'no kind "ConfigMap" is registered for version "apps/v1"',
     ],
     [
-      "no version",
+      "rejects a removed apiVersion",
       MERGE,
       { apiVersion: null },
       400,
       "the name of the object (a based on URL) was undeterminable: name must be provided",
     ],
-    ["a version of too many parts", MERGE, { apiVersion: "a/b/c" }, 422, "unexpected GroupVersion string: a/b/c"],
+    ["rejects a malformed apiVersion", MERGE, { apiVersion: "a/b/c" }, 422, "unexpected GroupVersion string: a/b/c"],
     [
-      "nothing",
+      "rejects a JSON patch that empties the object",
       JSON_PATCH,
       [{ op: "replace", path: "", value: {} }],
       400,
       "the name of the object (a based on URL) was undeterminable: name must be provided",
     ],
-    ["another kind, strategically", STRATEGIC, { kind: "Pod", apiVersion: "x/y/z" }, 200, undefined],
-    ["a kind that is no text, strategically", STRATEGIC, { kind: 5 }, 422, "cannot convert int64 to string"],
-    ["nothing, strategically", STRATEGIC, { $patch: "replace" }, 400, "name must be provided"],
+    [
+      "ignores a changed kind in a strategic merge patch",
+      STRATEGIC,
+      { kind: "Pod", apiVersion: "x/y/z" },
+      200,
+      undefined,
+    ],
+    [
+      "rejects a non-string kind in a strategic merge patch",
+      STRATEGIC,
+      { kind: 5 },
+      422,
+      "cannot convert int64 to string",
+    ],
+    [
+      "rejects a strategic merge patch that empties the object",
+      STRATEGIC,
+      { $patch: "replace" },
+      400,
+      "name must be provided",
+    ],
   ])("%s", async (_what, type, body, code, message) => {
     const answer = await (await furnished())("PATCH", dry, body, type);
     expect([answer.code, answer.message]).toEqual([
@@ -265,12 +289,12 @@ describe("patches that make something else of a document", () => {
     ["{", "Invalid JSON Patch"],
     ["null", "Invalid JSON Patch"],
     ["[]", "cannot unmarshal array into Go value of type struct { APIVersion string"],
-  ])("a merge patch that nobody looks at before it is applied: %j", async (body, message) => {
+  ])("rejects the merge patch '%s' with fieldValidation=Ignore", async (body, message) => {
     const answer = await (await furnished())("PATCH", `${dry}&fieldValidation=Ignore`, body, MERGE);
     expect([answer.code, answer.message]).toEqual([body === "[]" ? 422 : 400, expect.stringContaining(message)]);
   });
 
-  it.each([[MERGE], [STRATEGIC]])("a field that stands twice in a patch is told of: %s", async (type) => {
+  it.each([[MERGE], [STRATEGIC]])("reports duplicate fields in %s according to fieldValidation", async (type) => {
     const ask = await furnished();
     const body = '{"metadata":{"labels":{"a":"1","a":"2"}}}';
     expect((await ask("PATCH", dry, body, type)).warning).toBe('299 - "duplicate field \\"metadata.labels.a\\""');
@@ -280,7 +304,7 @@ describe("patches that make something else of a document", () => {
     expect((await ask("PATCH", `${dry}&fieldValidation=Ignore`, body, type)).warning).toBeUndefined();
   });
 
-  it("managedFields are emptied by an empty list", async () => {
+  it("clears managedFields when patched with an empty list", async () => {
     const ask = await furnished();
     expect((await ask("GET", `${MAPS}/a`)).json.metadata.managedFields).toHaveLength(1);
     expect(
@@ -291,7 +315,7 @@ describe("patches that make something else of a document", () => {
   it.each([
     [1.5, "unable to convert unstructured object to apps/v1, Kind=Deployment: cannot convert float64 to int32"],
     ["x", "expected numeric (int or float), got string"],
-  ])("apply of replicas %j", async (replicas, message) => {
+  ])("rejects an apply with replicas: %s", async (replicas, message) => {
     const body = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "d" }, spec: { replicas } };
     const answer = await (await furnished())(
       "PATCH",
@@ -302,7 +326,7 @@ describe("patches that make something else of a document", () => {
     expect([answer.code, answer.message]).toEqual([500, expect.stringContaining(message)]);
   });
 
-  it("an applied number that its field is too small for loses its upper bits, as in Go", async () => {
+  it("truncates an applied integer that overflows int32, as Go does", async () => {
     const body =
       '{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"d"},"spec":{"replicas":9223372036854775807}}';
     const answer = await (await furnished())(

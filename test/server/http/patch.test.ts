@@ -18,8 +18,8 @@ const server = wired();
 const { ask, get200, make } = server;
 const at = `${HOME}/configmaps/map`;
 
-describe("wire: patches", () => {
-  it("merge: sets, adds, and null takes away", async () => {
+describe("PATCH", () => {
+  it("sets, adds and removes keys with a merge patch", async () => {
     await make(`${HOME}/configmaps`, config("map", { a: "1", b: "2" }));
     const { code, body } = await ask("patch", at, { type: MERGE, body: { data: { a: "9", b: null, c: "3" } } });
     expect([code, body.data]).toEqual([200, { a: "9", c: "3" }]);
@@ -28,7 +28,7 @@ describe("wire: patches", () => {
     ).toBeUndefined();
   });
 
-  it("JSON: six operations, all or none", async () => {
+  it("applies all six JSON patch operations atomically", async () => {
     await ask("put", at, { body: config("map", { a: "1" }, { annotations: { "example.org/note": "n" } }) });
     const operations = [
       { op: "test", path: "/data/a", value: "1" },
@@ -55,7 +55,7 @@ describe("wire: patches", () => {
     expect((await get200(at)).data).toEqual({ a: "3", c: "2", d: "n" });
   });
 
-  it("strategic: containers by name, $patch, and the order asked for", async () => {
+  it("merges containers by name and honours directives in a strategic merge patch", async () => {
     await make(`${APPS}/deployments`, deployment("strategic"));
     const path = `${APPS}/deployments/strategic`;
     const containers = async (patch: object) => {
@@ -84,7 +84,7 @@ describe("wire: patches", () => {
     ]);
   });
 
-  it("apply: creates, owns, is refused what others own, takes it by force, drops what it no longer says", async () => {
+  it("creates, detects conflicts, forces ownership and prunes with server-side apply", async () => {
     const path = `${HOME}/configmaps/applied`;
     const apply = (manager: string, data: object, more = "") =>
       ask("patch", `${path}?fieldManager=${manager}${more}`, {
@@ -107,7 +107,7 @@ describe("wire: patches", () => {
     expect(last.body.data).toEqual({ a: "2", b: "1", c: "1" });
     expect((await apply("ann", { c: "1" })).body.data).toEqual({ a: "2", c: "1" });
     const { metadata } = await get200(path);
-    // they stand in the order of their times, which may be one second or two
+    // entries are ordered by timestamp, which may differ by a second
     const managers = metadata.managedFields.map((m: { manager: string; operation: string; fieldsV1: object }) => [
       m.manager,
       m.operation,
@@ -119,7 +119,7 @@ describe("wire: patches", () => {
     ]);
   });
 
-  it("nothing changed is nothing written", async () => {
+  it("keeps the resourceVersion for a no-op patch", async () => {
     const before = await make(`${HOME}/configmaps`, config("same", { a: "1" }));
     for (const [type, body] of [
       [MERGE, { data: { a: "1" } }],
@@ -135,35 +135,29 @@ describe("wire: patches", () => {
   const service = "/api/v1/namespaces/default/services/kubernetes";
   refusals(server, [
     [
-      "missing",
+      "a missing object",
       "patch",
       `${HOME}/secrets/nobody`,
       failure(404, "NotFound", 'secrets "nobody" not found', { name: "nobody", kind: "secrets" }),
       { type: MERGE, body: {} },
     ],
     [
-      "a test that fails",
+      "a failed test operation",
       "patch",
       service,
       rejected,
       { type: JSON_PATCH, body: [{ op: "test", path: "/spec/type", value: "NodePort" }] },
     ],
     [
-      "a path that is not there",
+      "the removal of a missing path",
       "patch",
       service,
       rejected,
       { type: JSON_PATCH, body: [{ op: "remove", path: "/spec/nothing" }] },
     ],
+    ["an unknown operation", "patch", service, rejected, { type: JSON_PATCH, body: [{ op: "swap", path: "/spec" }] }],
     [
-      "an operation nobody knows",
-      "patch",
-      service,
-      rejected,
-      { type: JSON_PATCH, body: [{ op: "swap", path: "/spec" }] },
-    ],
-    [
-      "a JSON patch that is no list",
+      "a JSON patch that is not an array",
       "patch",
       service,
       failure(
@@ -174,7 +168,7 @@ describe("wire: patches", () => {
       { type: JSON_PATCH, body: {} },
     ],
     [
-      "a merge patch that is a list",
+      "a merge patch that is an array",
       "patch",
       service,
       failure(
@@ -185,7 +179,7 @@ describe("wire: patches", () => {
       { type: MERGE, body: [] },
     ],
     [
-      "a merge patch that is no JSON",
+      "a merge patch with invalid JSON",
       "patch",
       service,
       failure(
@@ -196,14 +190,14 @@ describe("wire: patches", () => {
       { type: MERGE, body: "{x" },
     ],
     [
-      "another name",
+      "a changed name",
       "patch",
       service,
       failure(400, "BadRequest", "the name of the object (other) does not match the name on the URL (kubernetes)"),
       { type: MERGE, body: { metadata: { name: "other" } } },
     ],
     [
-      "a version that has passed",
+      "a stale resourceVersion",
       "patch",
       service,
       failure(
@@ -215,7 +209,7 @@ describe("wire: patches", () => {
       { type: MERGE, body: { metadata: { resourceVersion: "1" } } },
     ],
     [
-      "apply without a manager",
+      "an apply without fieldManager",
       "patch",
       service,
       invalid(
@@ -229,14 +223,14 @@ describe("wire: patches", () => {
       { type: APPLY, body: {} },
     ],
     [
-      "apply with managedFields",
+      "an apply with managedFields",
       "patch",
       `${service}?fieldManager=ann`,
       failure(400, "BadRequest", "metadata.managedFields must be nil"),
       { type: APPLY, body: { apiVersion: "v1", kind: "Service", metadata: { name: "kubernetes", managedFields: [] } } },
     ],
     [
-      "force where there is nothing to force",
+      "force on a non-apply patch",
       "patch",
       `${service}?force=true`,
       invalid(

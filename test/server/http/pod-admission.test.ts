@@ -1,4 +1,4 @@
-/** The ServiceAccount and RuntimeClass plugins, on pods that name what they cannot have. */
+/** The ServiceAccount and RuntimeClass admission plugins, on pods with invalid references. */
 import { describe, expect, it } from "vitest";
 import { HOME, STRATEGIC, wired } from "./support.js";
 
@@ -14,27 +14,48 @@ describe("a mirror pod", () => {
     create({ nodeName: "node-0", ...spec }, { annotations: { "kubernetes.io/config.mirror": "1" } });
 
   it.each([
-    { imagePullSecrets: [{ name: "keys" }] },
-    { initContainers: [{ ...main, name: "init", envFrom: [{ secretRef: { name: "keys" } }] }] },
-    { volumes: [{ name: "v", projected: { sources: [{ secret: { name: "keys" } }] } }] },
-    { volumes: [{ name: "v", csi: { driver: "example.com", nodePublishSecretRef: { name: "keys" } } }] },
-  ])("may not reference a Secret in %j", async (spec) => {
+    ["imagePullSecrets", { imagePullSecrets: [{ name: "keys" }] }],
+    [
+      "an init container's envFrom",
+      { initContainers: [{ ...main, name: "init", envFrom: [{ secretRef: { name: "keys" } }] }] },
+    ],
+    ["a projected volume", { volumes: [{ name: "v", projected: { sources: [{ secret: { name: "keys" } }] } }] }],
+    [
+      "a CSI volume",
+      { volumes: [{ name: "v", csi: { driver: "example.com", nodePublishSecretRef: { name: "keys" } } }] },
+    ],
+  ])("may not reference a Secret in %s", async (_name, spec) => {
     expect((await createMirror(spec)).body.message).toBe(
       'pods "web" is forbidden: a mirror pod may not reference secrets',
     );
   });
 
-  it("gets an error about the whole object for resource claims", async () => {
+  it("may not have resource claims", async () => {
     const { body } = await createMirror({ resourceClaims: [{ name: "gpu", resourceClaimName: "gpu" }] });
     expect(body.message).toBe('Pod "web" is invalid: []: Forbidden: static pods do not support resource claims');
   });
 });
 
 it.each([
-  [{ serviceAccountName: "a/b" }, 403, `default/a/b: invalid resource name "a/b": [may not contain '/']`],
-  [{ serviceAccountName: "robot", runtimeClassName: "" }, 500, "resource name may not be empty"],
-  [{ serviceAccountName: "robot", runtimeClassName: ".." }, 500, `invalid resource name "..": [may not be '..']`],
-])("a name that cannot be looked up is refused as client-go refuses it: %j", async (spec, code, message) => {
+  [
+    "a slash in serviceAccountName",
+    { serviceAccountName: "a/b" },
+    403,
+    `default/a/b: invalid resource name "a/b": [may not contain '/']`,
+  ],
+  [
+    "an empty runtimeClassName",
+    { serviceAccountName: "robot", runtimeClassName: "" },
+    500,
+    "resource name may not be empty",
+  ],
+  [
+    "the runtimeClassName '..'",
+    { serviceAccountName: "robot", runtimeClassName: ".." },
+    500,
+    `invalid resource name "..": [may not be '..']`,
+  ],
+])("rejects a pod with %s, with client-go's message", async (_name, spec, code, message) => {
   await ask("post", `${HOME}/serviceaccounts`, { body: { metadata: { name: "robot" } } });
   expect((await create(spec)).body).toMatchObject({ code, message: expect.stringContaining(message) });
 });

@@ -40,7 +40,7 @@ function fields(bytes: Buffer): Map<number, (number | Buffer)[]> {
 const messages = (bytes: Buffer, field: number) => (fields(bytes).get(field) as Buffer[]).map(fields);
 
 describe("/debug/pprof", () => {
-  it("writes what V8 saw as stacks, innermost first, without the time of doing nothing", () => {
+  it("converts a V8 profile to leaf-first stacks without idle samples", () => {
     const bytes = toPprof(PROFILE);
     expect(messages(bytes, 2).map((sample) => [sample.get(1), sample.get(2)])).toEqual([
       [
@@ -58,7 +58,7 @@ describe("/debug/pprof", () => {
     ]);
   });
 
-  it("serves one profile at a time, and says of others that it does not know them", async () => {
+  it("serves one CPU profile at a time, and returns 404 for other profile types", async () => {
     let finish = (_: CpuProfile): void => {};
     const { app } = appOf(await world(), { recorder: () => new Promise((resolve) => (finish = resolve)) });
     // inject sends nothing before somebody waits for it

@@ -12,7 +12,7 @@ import type { Doc } from "../../support/http.js";
 import { HOME, wired } from "./support.js";
 
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
-/** What client-go sends where nobody says otherwise. */
+/** client-go's default Accept header. */
 const CLIENT_GO = `${PROTOBUF},application/json`;
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
 const server = wired();
@@ -23,7 +23,7 @@ interface Reply {
   readonly bytes: Buffer;
 }
 
-/** A request whose answer is bytes; `stop` sees the bytes so far and ends a stream. */
+/** Sends a request and returns the raw response. `stop` ends a stream, given the bytes so far. */
 const ask = (
   method: string,
   path: string,
@@ -138,38 +138,41 @@ const samples = SAMPLES.map((s) => {
   ] as const;
 });
 
-describe("protobuf: what client-go asks for by default", () => {
-  it.each(samples)("%s: created, read, listed, watched and deleted as in JSON", async (_, kind, object) => {
-    const path = pathOf(kind);
-    const made = await ask("POST", path, encodeProtobuf(decodeValue(kind.schema, object).object) as Buffer);
-    expect([made.code, made.type]).toEqual([201, PROTOBUF]);
-    const json = await server.get200(`${path}/sample`);
-    expect(opened(made.bytes, kind.schema.name)).toEqual(json);
-    expect(opened((await ask("GET", `${path}/sample`)).bytes, kind.schema.name)).toEqual(json);
+describe("protobuf with client-go's default Accept header", () => {
+  it.each(samples)(
+    "creates, gets, lists, watches and deletes a %s with the same results as JSON",
+    async (_, kind, object) => {
+      const path = pathOf(kind);
+      const made = await ask("POST", path, encodeProtobuf(decodeValue(kind.schema, object).object) as Buffer);
+      expect([made.code, made.type]).toEqual([201, PROTOBUF]);
+      const json = await server.get200(`${path}/sample`);
+      expect(opened(made.bytes, kind.schema.name)).toEqual(json);
+      expect(opened((await ask("GET", `${path}/sample`)).bytes, kind.schema.name)).toEqual(json);
 
-    const query = "fieldSelector=metadata.name%3Dsample";
-    const list = await server.get200(`${path}?${query}`);
-    const listed = opened((await ask("GET", `${path}?${query}`)).bytes, schemaOfList(kind));
-    expect({ ...listed, metadata: {} }).toEqual({ ...list, metadata: {} });
+      const query = "fieldSelector=metadata.name%3Dsample";
+      const list = await server.get200(`${path}?${query}`);
+      const listed = opened((await ask("GET", `${path}?${query}`)).bytes, schemaOfList(kind));
+      expect({ ...listed, metadata: {} }).toEqual({ ...list, metadata: {} });
 
-    const watched = await ask(
-      "GET",
-      `${path}?watch=1&${query}&resourceVersion=0`,
-      undefined,
-      (bytes) => frames(bytes).length > 0,
-    );
-    expect([watched.code, watched.type]).toEqual([200, `${PROTOBUF};stream=watch`]);
-    const [first] = frames(watched.bytes).map(event);
-    expect([first?.type, opened(first?.object as Buffer, kind.schema.name)]).toEqual(["ADDED", json]);
+      const watched = await ask(
+        "GET",
+        `${path}?watch=1&${query}&resourceVersion=0`,
+        undefined,
+        (bytes) => frames(bytes).length > 0,
+      );
+      expect([watched.code, watched.type]).toEqual([200, `${PROTOBUF};stream=watch`]);
+      const [first] = frames(watched.bytes).map(event);
+      expect([first?.type, opened(first?.object as Buffer, kind.schema.name)]).toEqual(["ADDED", json]);
 
-    const gone = await ask("DELETE", `${path}/sample?gracePeriodSeconds=0`);
-    expect([gone.code, gone.type]).toEqual([200, PROTOBUF]);
-    expect(status(await ask("GET", `${path}/sample`))).toMatchObject({
-      code: 404,
-      reason: "NotFound",
-      message: expect.stringContaining('"sample" not found'),
-    });
-  });
+      const gone = await ask("DELETE", `${path}/sample?gracePeriodSeconds=0`);
+      expect([gone.code, gone.type]).toEqual([200, PROTOBUF]);
+      expect(status(await ask("GET", `${path}/sample`))).toMatchObject({
+        code: 404,
+        reason: "NotFound",
+        message: expect.stringContaining('"sample" not found'),
+      });
+    },
+  );
 
   it("lists every kind of the registry", async () => {
     for (const kind of KINDS) {
@@ -186,7 +189,7 @@ describe("protobuf: what client-go asks for by default", () => {
     }
   });
 
-  it("gets Tables in JSON, and metadata alone in protobuf", async () => {
+  it("serves Tables in JSON and PartialObjectMetadata in protobuf", async () => {
     const table = "as=Table;v=v1;g=meta.k8s.io";
     const rows = await ask(
       "GET",
@@ -214,7 +217,7 @@ describe("protobuf: what client-go asks for by default", () => {
     });
   });
 
-  it("scales and evicts: subresources of another kind", async () => {
+  it("serves the scale and eviction subresources", async () => {
     const [, kind, object] = samples.find(([name]) => name === "Deployment") as (typeof samples)[number];
     await ask("POST", pathOf(kind), encodeProtobuf(decodeValue(kind.schema, object).object) as Buffer);
     const scale = {
@@ -236,7 +239,7 @@ describe("protobuf: what client-go asks for by default", () => {
   });
 });
 
-describe("protobuf: bodies that are none", () => {
+describe("malformed protobuf bodies", () => {
   const good = encodeProtobuf({ kind: "ConfigMap", apiVersion: "v1", metadata: { name: "cut" }, data: { k: "v" } } as {
     kind: string;
   }) as Buffer;
@@ -245,21 +248,21 @@ describe("protobuf: bodies that are none", () => {
   const unhandled = 'ConfigMap in version "v1" cannot be handled as a ConfigMap: ';
 
   it.each([
-    ["nothing", Buffer.alloc(0), `${unrecognized}empty data (<empty>)`],
+    ["an empty body", Buffer.alloc(0), `${unrecognized}empty data (<empty>)`],
     ["the magic number alone", good.subarray(0, 4), `${unrecognized}empty body (6b387300)`],
-    ["half an envelope", good.subarray(0, 7), `${unrecognized}unexpected EOF (6b3873000a0f0a)`],
-    ["a cut message", wrap("v1", "ConfigMap", raw.subarray(0, raw.length - 1)), `${unhandled}unexpected EOF`],
+    ["a truncated envelope", good.subarray(0, 7), `${unrecognized}unexpected EOF (6b3873000a0f0a)`],
+    ["a truncated message", wrap("v1", "ConfigMap", raw.subarray(0, raw.length - 1)), `${unhandled}unexpected EOF`],
     [
-      "a number where a message stands",
+      "a wrong wire type",
       wrap("v1", "ConfigMap", Buffer.from([0x08, 0x01])),
       `${unhandled}proto: wrong wireType = 0 for field ObjectMeta`,
     ],
     [
-      "a tag without a number",
+      "field number 0",
       wrap("v1", "ConfigMap", Buffer.from([0x02, 0x00])),
       `${unhandled}proto: ConfigMap: illegal tag 0 (wire type 2)`,
     ],
-  ])("%s is a 400 that says why", async (_, body, message) => {
+  ])("returns a descriptive 400 for %s", async (_, body, message) => {
     const reply = await ask("POST", `${HOME}/configmaps`, body);
     expect([reply.code, status(reply)]).toEqual([
       400,
@@ -267,7 +270,7 @@ describe("protobuf: bodies that are none", () => {
     ]);
   });
 
-  it("fields of a later version are passed over, strict or not", async () => {
+  it("ignores unknown fields even with fieldValidation=Strict", async () => {
     const later = Buffer.concat([raw, Buffer.from([0xfa, 0x07, 0x02, 0x68, 0x69])]);
     const reply = await ask("POST", `${HOME}/configmaps?fieldValidation=Strict`, wrap("v1", "ConfigMap", later));
     expect([reply.code, opened(reply.bytes, "io.k8s.api.core.v1.ConfigMap").data]).toEqual([201, { k: "v" }]);

@@ -7,10 +7,10 @@ const AS = "/apis/apiregistration.k8s.io/v1/apiservices";
 const FLOW = "/apis/flowcontrol.apiserver.k8s.io/v1";
 const names = (list: Doc): string[] => (list.items as { metadata: { name: string } }[]).map((o) => o.metadata.name);
 
-describe("registration: what a cluster begins with", () => {
+describe("APIService and flow control registration", () => {
   const server = wired();
 
-  it("has every group version of its own registered", async () => {
+  it("registers an APIService for every built-in group version", async () => {
     const services = await server.get200(AS);
     const groups = await server.get200("/apis");
     const served = (groups.groups as { name: string; versions: { version: string }[] }[]).flatMap((g) =>
@@ -25,7 +25,7 @@ describe("registration: what a cluster begins with", () => {
     expect((apps.metadata as Doc).labels).toEqual({ "kube-aggregator.kubernetes.io/automanaged": "onstart" });
   });
 
-  it("has flow schemas, each with its level", async () => {
+  it("creates the default FlowSchemas and their priority levels", async () => {
     const levels = names(await server.get200(`${FLOW}/prioritylevelconfigurations`));
     const schemas = (await server.get200(`${FLOW}/flowschemas`)).items as {
       spec: { priorityLevelConfiguration: { name: string } };
@@ -38,7 +38,7 @@ describe("registration: what a cluster begins with", () => {
     }
   });
 
-  it("says 503 of an API that is a service's, and lists its group where its priority puts it", async () => {
+  it("returns 503 for an unavailable aggregated API, and orders its group by priority", async () => {
     const spec = {
       group: "a.example.com",
       version: "v1",
@@ -66,7 +66,7 @@ describe("registration: what a cluster begins with", () => {
       version: "v1",
     });
     const groups = ((await server.get200("/apis")).groups as { name: string }[]).map((g) => g.name);
-    // as high as events, and its service comes first by name
+    // same priority as events.k8s.io, so the APIService name decides
     expect(groups.indexOf("a.example.com")).toBe(groups.indexOf("events.k8s.io") - 1);
     expect(groups.at(-1)).toBe("b.example.com");
     const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
@@ -83,12 +83,12 @@ describe("registration: what a cluster begins with", () => {
   });
 });
 
-describe("registration: controllers", () => {
+describe("API server controllers", () => {
   const clock = manualClock(Date.UTC(2030, 0, 1));
   const server = wired({ nodes: 0, environment: "none", clock });
   const conditions = async (path: string): Promise<unknown> => ((await server.get200(path)).status as Doc).conditions;
 
-  it("say what is known about APIs, schemas and policies", async () => {
+  it("updates the status of APIServices, FlowSchemas and admission policies", async () => {
     const spec = {
       group: "a.example.com",
       version: "v1",
@@ -123,7 +123,7 @@ describe("registration: controllers", () => {
     expect(await conditions(`${FLOW}/flowschemas/f`)).toMatchObject([{ status: "False", reason: "Found" }]);
   });
 
-  it("bring the server's own schemas and levels back within a minute", async () => {
+  it("restores deleted default FlowSchemas and priority levels within a minute", async () => {
     await server.ask("delete", `${FLOW}/flowschemas/probes`);
     await server.ask("delete", `${FLOW}/prioritylevelconfigurations/system`);
     await server.cluster.settle();

@@ -13,15 +13,15 @@ const NOT_ALLOWED = failure(
 );
 const MEDIA = "application/json, application/yaml, application/vnd.kubernetes.protobuf";
 
-describe("wire: paths", () => {
+describe("request paths", () => {
   refusals(server, [
-    ["a version nobody serves", "get", "/apis/storage.k8s.io/v7", NOT_THERE],
-    ["a resource nobody serves", "get", `${HOME}/gadgets`, NOT_THERE],
+    ["an unknown version", "get", "/apis/storage.k8s.io/v7", NOT_THERE],
+    ["an unknown resource", "get", `${HOME}/gadgets`, NOT_THERE],
     ["a kind instead of a resource", "get", `${HOME}/Secret`, NOT_THERE],
-    ["singular", "get", `${HOME}/secret/x`, NOT_THERE],
-    ["cluster-wide in a namespace", "get", `${HOME}/storageclasses`, NOT_THERE],
-    ["namespaced without one", "get", "/api/v1/secrets/x", NOT_THERE],
-    ["a subresource the kind lacks", "get", `${HOME}/secrets/x/scale`, NOT_THERE],
+    ["a singular resource name", "get", `${HOME}/secret/x`, NOT_THERE],
+    ["a cluster-scoped resource in a namespace", "get", `${HOME}/storageclasses`, NOT_THERE],
+    ["a namespaced object without a namespace", "get", "/api/v1/secrets/x", NOT_THERE],
+    ["an unsupported subresource", "get", `${HOME}/secrets/x/scale`, NOT_THERE],
     [
       "an empty namespace",
       "get",
@@ -36,7 +36,7 @@ describe("wire: paths", () => {
     "/apis/shop.example.org/v1/carts",
     "//api/v1/nodes",
     "/healthz/teapot",
-  ])("%s is plain text", async (path) => {
+  ])("returns a plain-text 404 for %s", async (path) => {
     const { code, text, headers } = await ask("get", path);
     expect([code, headers["content-type"], headers["x-content-type-options"], text]).toEqual([
       404,
@@ -50,31 +50,31 @@ describe("wire: paths", () => {
     ["/api/v1/nodes/", "NodeList"],
     ["/api/v1//", "APIResourceList"],
     ["/apis/apps//", "APIGroup"],
-  ])("slashes at the end are nothing: %s", async (path, kind) => expect((await get200(path)).kind).toBe(kind));
+  ])("ignores trailing slashes in %s", async (path, kind) => expect((await get200(path)).kind).toBe(kind));
 
-  it("a list in an empty namespace is one of all; nothing is created there", async () => {
+  it("lists all namespaces but rejects a create when the namespace segment is empty", async () => {
     expect((await get200("/api/v1/namespaces//configmaps")).items).not.toEqual([]);
     const { code, body } = await ask("post", "/api/v1/namespaces//configmaps", { body: { metadata: { name: "x" } } });
     expect([code, body.message]).toEqual([422, 'ConfigMap "x" is invalid: metadata.namespace: Required value']);
   });
 });
 
-describe("wire: methods and media types", () => {
+describe("methods and media types", () => {
   refusals(server, [
     ["POST to an object", "post", `${HOME}/secrets/x`, NOT_ALLOWED, { body: {} }],
     ["PUT to a collection", "put", `${HOME}/secrets`, NOT_ALLOWED, { body: {} }],
-    ["POST to all namespaces", "post", "/api/v1/secrets", NOT_ALLOWED, { body: {} }],
-    ["DELETE of a status", "delete", `${APPS}/statefulsets/x/status`, NOT_ALLOWED],
+    ["POST across all namespaces", "post", "/api/v1/secrets", NOT_ALLOWED, { body: {} }],
+    ["DELETE on status", "delete", `${APPS}/statefulsets/x/status`, NOT_ALLOWED],
     ["OPTIONS", "options", `${HOME}/secrets`, NOT_ALLOWED],
     [
-      "an answer nobody can give",
+      "an unsupported Accept type on a get",
       "get",
       "/api/v1/nodes/x",
       failure(406, "NotAcceptable", `406: Not Acceptable\n\nAvailable representations: ${MEDIA}`, {}),
       { accept: "image/png", raw: true },
     ],
     [
-      "the same of a list",
+      "an unsupported Accept type on a list",
       "get",
       "/api/v1/nodes",
       failure(
@@ -86,14 +86,14 @@ describe("wire: methods and media types", () => {
       { accept: "application/*" },
     ],
     [
-      "a form nobody knows",
+      "an unknown as= parameter",
       "get",
       "/api/v1/nodes",
       failure(406, "NotAcceptable", `only the following media types are accepted: ${MEDIA}`),
       { accept: "application/json;as=Chart;v=v1;g=meta.k8s.io", raw: true },
     ],
     [
-      "a body of another type",
+      "an unsupported Content-Type",
       "post",
       `${HOME}/secrets`,
       failure(
@@ -104,7 +104,7 @@ describe("wire: methods and media types", () => {
       { body: "name=x", type: "application/x-www-form-urlencoded" },
     ],
     [
-      "a patch of no type",
+      "an unsupported patch type",
       "patch",
       "/api/v1/namespaces/default",
       failure(415, "UnsupportedMediaType", "415: Unsupported Media Type", {}),
@@ -112,12 +112,12 @@ describe("wire: methods and media types", () => {
     ],
   ]);
 
-  it("HEAD is 405 and silent", async () => {
+  it("answers HEAD with 405 and no body", async () => {
     const { code, text } = await ask("head", `${HOME}/secrets`);
     expect([code, text ?? ""]).toEqual([405, ""]);
   });
 
-  it("YAML goes in and comes out", async () => {
+  it("accepts and returns YAML", async () => {
     const made = await ask("post", `${HOME}/configmaps`, {
       type: "application/yaml",
       body: "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: yaml\ndata:\n  when: 'on'\n",
@@ -131,13 +131,13 @@ describe("wire: methods and media types", () => {
   });
 });
 
-describe("wire: who asks", () => {
+describe("unauthenticated requests", () => {
   const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
   refusals(server, [
-    ["a bad token", "get", `${HOME}/secrets`, failure(401, "Unauthorized", "Unauthorized"), bearer("wrong")],
-    ["a bad token, even for health", "get", "/healthz", failure(401, "Unauthorized", "Unauthorized"), bearer("wrong")],
+    ["an invalid token", "get", `${HOME}/secrets`, failure(401, "Unauthorized", "Unauthorized"), bearer("wrong")],
+    ["an invalid token on /healthz", "get", "/healthz", failure(401, "Unauthorized", "Unauthorized"), bearer("wrong")],
     [
-      "nobody, a list",
+      "an anonymous list",
       "get",
       `${HOME}/secrets`,
       failure(
@@ -151,7 +151,7 @@ describe("wire: who asks", () => {
       { headers: { authorization: "" } },
     ],
     [
-      "nobody, a watch",
+      "an anonymous watch",
       "get",
       "/api/v1/nodes?watch=1",
       failure(
@@ -165,7 +165,7 @@ describe("wire: who asks", () => {
       { headers: { authorization: "" } },
     ],
     [
-      "nobody, an object of a group",
+      "an anonymous update",
       "put",
       `${APPS}/statefulsets/db`,
       failure(
@@ -177,7 +177,7 @@ describe("wire: who asks", () => {
       { headers: { authorization: "" }, body: {} },
     ],
     [
-      "a resource that is not there: 403 comes first",
+      "an anonymous request for an unknown resource with 403",
       "get",
       `${HOME}/gadgets`,
       failure(
@@ -191,7 +191,7 @@ describe("wire: who asks", () => {
       { headers: { authorization: "" } },
     ],
     [
-      "nobody, discovery",
+      "anonymous discovery",
       "get",
       "/apis",
       failure(403, "Forbidden", 'forbidden: User "system:anonymous" cannot get path "/apis"', {}),
@@ -199,12 +199,12 @@ describe("wire: who asks", () => {
     ],
   ]);
 
-  it.each(["/healthz", "/livez", "/readyz", "/version"])("%s is open to everybody", async (path) => {
+  it.each(["/healthz", "/livez", "/readyz", "/version"])("allows anonymous access to %s", async (path) => {
     expect((await ask("get", path, { headers: { authorization: "" } })).code).toBe(200);
   });
 });
 
-describe("wire: bodies", () => {
+describe("request bodies", () => {
   const odd = (what: string) =>
     failure(
       400,
@@ -213,16 +213,16 @@ describe("wire: bodies", () => {
     );
   const at = `${HOME}/configmaps`;
   refusals(server, [
-    ["none", "post", at, odd("unexpected end of JSON input (<empty>)")],
+    ["an empty body", "post", at, odd("unexpected end of JSON input (<empty>)")],
     [
-      "not JSON",
+      "invalid JSON",
       "post",
       at,
       odd("invalid character 'o' looking for beginning of object key string ({oops)"),
       { body: "{oops" },
     ],
     [
-      "a list",
+      "an array",
       "post",
       at,
       odd(
@@ -231,7 +231,7 @@ describe("wire: bodies", () => {
       { body: "[1]" },
     ],
     [
-      "another version",
+      "the wrong apiVersion",
       "post",
       `${APPS}/deployments`,
       failure(
@@ -242,7 +242,7 @@ describe("wire: bodies", () => {
       { body: { ...deployment("x"), apiVersion: "apps/v1beta2" } },
     ],
     [
-      "a text for a number",
+      "a string in a numeric field",
       "post",
       `${APPS}/deployments`,
       failure(
@@ -253,7 +253,7 @@ describe("wire: bodies", () => {
       { body: deployment("x", "many" as never) },
     ],
     [
-      "a number for a text",
+      "a number in a string field",
       "post",
       at,
       failure(
@@ -265,7 +265,7 @@ describe("wire: bodies", () => {
     ],
   ]);
 
-  it("ends at three megabytes", async () => {
+  it("returns 413 above 3 MiB", async () => {
     const at = 3 * 1024 * 1024;
     const { code, body } = await ask("post", `${HOME}/configmaps`, { body: config("big", { v: "x".repeat(at) }) });
     expect([code, body]).toEqual([
@@ -274,7 +274,7 @@ describe("wire: bodies", () => {
     ]);
   });
 
-  it("a ConfigMap ends at one", async () => {
+  it("rejects ConfigMap data above 1 MiB", async () => {
     const { code, body } = await ask("post", `${HOME}/configmaps`, {
       body: config("big", { v: "x".repeat(1024 * 1024 + 1) }),
     });
@@ -284,7 +284,7 @@ describe("wire: bodies", () => {
     ]);
   });
 
-  it("no path or body makes it fall over", async () => {
+  it("survives malformed paths and random bodies", async () => {
     const paths = [
       "/api/v1/%",
       "/api/v1/namespaces/%ff%fe/pods",
@@ -302,7 +302,7 @@ describe("wire: bodies", () => {
   });
 });
 
-describe("wire: fieldValidation", () => {
+describe("fieldValidation", () => {
   const typo = {
     ...deployment("typo"),
     spec: {
@@ -316,7 +316,7 @@ describe("wire: fieldValidation", () => {
 
   refusals(server, [
     [
-      "Strict refuses",
+      "unknown fields with Strict",
       "post",
       `${APPS}/deployments?fieldValidation=Strict`,
       failure(
@@ -327,7 +327,7 @@ describe("wire: fieldValidation", () => {
       { body: typo },
     ],
     [
-      "Strict refuses what is there twice",
+      "duplicate fields with Strict",
       "post",
       `${HOME}/configmaps?fieldValidation=Strict`,
       failure(
@@ -338,7 +338,7 @@ describe("wire: fieldValidation", () => {
       { body: '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"twice"},"data":{"k":"1","k":"2"}}' },
     ],
     [
-      "a mode that is none",
+      "an unknown mode",
       "post",
       `${HOME}/configmaps?fieldValidation=Relaxed`,
       failure(
@@ -361,7 +361,7 @@ describe("wire: fieldValidation", () => {
     ],
   ]);
 
-  it("Warn, which is the default, warns of each; Ignore is silent; both drop the field", async () => {
+  it("drops unknown fields, with warnings by default and silently with Ignore", async () => {
     for (const mode of ["", "?fieldValidation=Warn", "?fieldValidation=Ignore"]) {
       const { code, body, headers } = await ask("post", `${APPS}/deployments${mode}`, { body: typo });
       expect([code, body.spec.replicsa]).toEqual([201, undefined]);
@@ -374,8 +374,8 @@ describe("wire: fieldValidation", () => {
   });
 });
 
-describe("wire: discovery, version, health", () => {
-  it("the groups and what is in them", async () => {
+describe("discovery, version and health endpoints", () => {
+  it("lists API groups and their resources", async () => {
     expect(await get200("/api")).toEqual({
       kind: "APIVersions",
       versions: ["v1"],
@@ -415,7 +415,7 @@ describe("wire: discovery, version, health", () => {
     });
   });
 
-  it("aggregated, with an ETag that saves sending it again", async () => {
+  it("serves aggregated discovery with an ETag", async () => {
     const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";
     const { body, headers } = await ask("get", "/apis", { accept });
     expect([body.kind, body.apiVersion, headers["content-type"]]).toEqual([
@@ -438,7 +438,7 @@ describe("wire: discovery, version, health", () => {
     expect([again.code, again.text]).toEqual([304, ""]);
   });
 
-  it("says which version it is, and how it is", async () => {
+  it("reports the version and passes health checks", async () => {
     expect(await get200("/version")).toMatchObject({
       major: "1",
       minor: "36",

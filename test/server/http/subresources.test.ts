@@ -14,10 +14,14 @@ describe("/scale", () => {
   });
 
   it.each([
-    [{ labels: { "a/": "" } }, "metadata.labels"],
-    [{ finalizers: ["cleanup"] }, "metadata.finalizers[0]"],
-    [{ ownerReferences: [{ apiVersion: "v1", kind: "Pod", uid: "1" }] }, "metadata.ownerReferences.name"],
-  ])("validates the metadata %j", async (metadata, field) => {
+    ["labels", { labels: { "a/": "" } }, "metadata.labels"],
+    ["finalizers", { finalizers: ["cleanup"] }, "metadata.finalizers[0]"],
+    [
+      "ownerReferences",
+      { ownerReferences: [{ apiVersion: "v1", kind: "Pod", uid: "1" }] },
+      "metadata.ownerReferences.name",
+    ],
+  ])("rejects invalid %s", async (_name, metadata, field) => {
     const { code, body } = await patch(SCALE, { metadata });
     expect([code, body.details?.kind, body.details?.causes[0].field]).toEqual([422, "Scale", field]);
   });
@@ -43,7 +47,7 @@ describe.each(["resize", "ephemeralcontainers"])("pods/%s", (subresource) => {
     expect([code, body.details?.causes[0].field]).toEqual([409, ".metadata.labels.tier"]);
   });
 
-  it("lets a manager own such fields", async () => {
+  it("records ownership of applied fields that it does not change", async () => {
     const { metadata } = (await apply({ tier: "web" })).body;
     expect(metadata.managedFields.find((entry: Doc) => entry.manager === "tuner")).toMatchObject({
       subresource,
@@ -66,7 +70,7 @@ describe("/status applies the defaults that depend on the stored spec", () => {
   it.each([
     ["/apis/batch/v1/namespaces/default/jobs", "Never"],
     [`${HOME}/replicationcontrollers`, "Always"],
-  ])("%s keep the labels of their template", async (collection, restartPolicy) => {
+  ])("keeps the template's labels on %s", async (collection, restartPolicy) => {
     await make(collection, { metadata: { name: "task" }, spec: { template: template(restartPolicy) } });
     const { body } = await ask("put", `${collection}/task/status`, { body: { metadata: { name: "task" } } });
     expect(body.metadata.labels).toMatchObject({ app: "work" });
@@ -74,7 +78,7 @@ describe("/status applies the defaults that depend on the stored spec", () => {
 });
 
 describe("fields that a write drops", () => {
-  it("a changed deprecatedTopology raises the generation of an EndpointSlice", async () => {
+  it("increments an EndpointSlice's generation when deprecatedTopology changes", async () => {
     const slices = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices";
     const addresses = ["192.0.2.4"];
     await make(slices, { metadata: { name: "web" }, addressType: "IPv4", endpoints: [{ addresses }] });
@@ -83,14 +87,14 @@ describe("fields that a write drops", () => {
     expect([await change({}), await change({ rack: "a" })]).toEqual([1, 2]);
   });
 
-  it("the internalTrafficPolicy of an ExternalName Service is validated, and then hidden", async () => {
+  it("validates and then drops internalTrafficPolicy of an ExternalName Service", async () => {
     const spec = { type: "ExternalName", externalName: "db.example.com", internalTrafficPolicy: "Local" };
     const service = await make(`${HOME}/services`, { metadata: { name: "db" }, spec });
     expect(service.spec.internalTrafficPolicy).toBeUndefined();
     expect((await patch(`${HOME}/services/db`, { spec: { internalTrafficPolicy: "Near" } })).code).toBe(422);
   });
 
-  it("a TokenReview keeps the status that was sent, but is not authenticated by it", async () => {
+  it("echoes a TokenReview's submitted status, but not its authenticated flag", async () => {
     const { status } = await make("/apis/authentication.k8s.io/v1/tokenreviews", {
       spec: { token: "wrong" },
       status: { authenticated: true, user: { username: "ana" } },

@@ -40,19 +40,19 @@ export const invalid = (
     causes: [{ reason: cause, message, field }],
   });
 
-/** What a request is, where a table says so in one line: body (JSON, or text as it is), media type, other headers. */
+/** Request options. A string body is sent verbatim, any other as JSON. */
 export interface More {
   readonly body?: unknown;
   readonly type?: string;
   readonly accept?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** The answer went past all negotiation: laid out for a reader, without a newline at its end. */
+  /** The response bypasses content negotiation, so it is indented and has no trailing newline. */
   readonly raw?: boolean;
 }
 
 export type Method = "get" | "post" | "put" | "patch" | "delete" | "head" | "options";
 
-/** A cluster for the tests of a file; `ask` sends with supertest and gives what came. */
+/** Starts a cluster for the enclosing suite. `ask` sends a request with supertest. */
 export function wired(options: ClusterOptions = { controllers: false }) {
   let now: Wired;
   beforeAll(async () => {
@@ -80,7 +80,7 @@ export function wired(options: ClusterOptions = { controllers: false }) {
       return now.api;
     },
     ask,
-    /** Asks and expects the code; gives the body. */
+    /** Sends a GET, expects 200 and returns the body. */
     async get200(path: string, more: More = {}): Promise<Doc> {
       const { code, body, text } = await ask("get", path, more);
       expect([code, code === 200 ? "" : text]).toEqual([200, ""]);
@@ -98,7 +98,7 @@ export type Row = readonly [name: string, method: Method, path: string, expected
 
 /** One test for each row: the answer is exactly this Status. */
 export function refusals(server: { ask: ReturnType<typeof wired>["ask"] }, rows: readonly Row[]): void {
-  it.each(rows)("%s", async (_name, method, path, expected, more) => {
+  it.each(rows)("rejects %s", async (_name, method, path, expected, more) => {
     const { code, body, text } = await server.ask(method, path, more);
     expect(body).toEqual(expected);
     expect(code).toBe(expected.code);
@@ -107,7 +107,7 @@ export function refusals(server: { ask: ReturnType<typeof wired>["ask"] }, rows:
   });
 }
 
-/** What a service account's token says. */
+/** Decodes the claims of a service account token. */
 export const claimsOf = (token: string): Doc =>
   JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString("utf8"));
 

@@ -35,7 +35,7 @@ const pod = (name: string, serviceAccountName = "robot") => ({
 });
 
 describe("TokenRequest", () => {
-  it("answers with a token and what holds for it", async () => {
+  it("returns a token with the expected claims and expiration", async () => {
     const { metadata } = await robot();
     const { body, code } = await ask("post", TOKEN, { body: request({ expirationSeconds: 900 }) });
     const { creationTimestamp } = body.metadata;
@@ -62,7 +62,7 @@ describe("TokenRequest", () => {
       sub: "system:serviceaccount:default:robot",
     });
   });
-  it("binds tokens to a pod and its node, and makes those that admission asks for last a year", async () => {
+  it("binds a token to a pod and its node, and extends projected tokens to a year", async () => {
     const { metadata } = await make(`${HOME}/pods`, pod("web"));
     const [usual, injected, abroad] = await Promise.all(
       [{}, { expirationSeconds: 3607 }, { expirationSeconds: 3607, audiences: ["vault"] }].map(async (spec) =>
@@ -97,21 +97,21 @@ describe("TokenRequest", () => {
     failure(404, "NotFound", `${kind} "${name}" not found`, { name, kind });
   refusals(server, [
     [
-      "no such account",
+      "a missing service account",
       "post",
       `${HOME}/serviceaccounts/nobody/token`,
       missing("serviceaccounts", "nobody"),
       { body: request() },
     ],
     [
-      "too short",
+      "an expiration under 10 minutes",
       "post",
       TOKEN,
       invalid("TokenRequest", "", "spec.expirationSeconds", "FieldValueInvalid", `Invalid value: 599: ${short}`, GROUP),
       { body: request({ expirationSeconds: 599 }) },
     ],
     [
-      "another name",
+      "a name that differs from the service account's",
       "post",
       TOKEN,
       invalid(
@@ -124,23 +124,23 @@ describe("TokenRequest", () => {
       ),
       { body: request({}, { name: "x" }) },
     ],
-    ["no such pod", "post", TOKEN, missing("pods", "x"), { body: request(bindTo("Pod", "x")) }],
+    ["a missing bound pod", "post", TOKEN, missing("pods", "x"), { body: request(bindTo("Pod", "x")) }],
     [
-      "no name",
+      "a bound object without a name",
       "post",
       TOKEN,
       failure(400, "BadRequest", "Name parameter required."),
       { body: request(bindTo("Node", "")) },
     ],
     [
-      "bound to what lends no life",
+      "an unsupported bound object kind",
       "post",
       TOKEN,
       failure(400, "BadRequest", "cannot bind token to object of type apps/v1, Kind=Deployment"),
       { body: request({ boundObjectRef: { apiVersion: "apps/v1", kind: "Deployment", name: "x" } }) },
     ],
     [
-      "a pod made anew",
+      "a bound pod with another UID",
       "post",
       TOKEN,
       conflict(
@@ -151,13 +151,13 @@ describe("TokenRequest", () => {
       { body: request(bindTo("Pod", "web", { uid: "old" })) },
     ],
     [
-      "to read it",
+      "a GET",
       "get",
       TOKEN,
       failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {}),
     ],
     [
-      "without the right",
+      "an unauthorized user",
       "post",
       TOKEN,
       failure(
@@ -169,7 +169,7 @@ describe("TokenRequest", () => {
       { body: request(), headers: { "impersonate-user": "eve" } },
     ],
   ]);
-  it("refuses another account's pod, and an account made anew", async () => {
+  it("rejects another service account's pod and a mismatched UID", async () => {
     await make(`${HOME}/serviceaccounts`, { metadata: { name: "other" } });
     const refused = await ask("post", `${HOME}/serviceaccounts/other/token`, { body: request(bindTo("Pod", "web")) });
     expect([refused.code, refused.body.message]).toEqual([
@@ -184,8 +184,8 @@ describe("TokenRequest", () => {
   });
 });
 
-describe("who comes with a token", () => {
-  it("is its account, with what the token says beside it", async () => {
+describe("service account token authentication", () => {
+  it("authenticates as the service account, with pod and node as extra fields", async () => {
     const token = await tokenFor(bindTo("Pod", "web"));
     const { body } = await ask("post", `${WHO}/selfsubjectreviews`, { body: {}, ...bearer(token) });
     const { uid } = (await get200(`${HOME}/serviceaccounts/robot`)).metadata;
@@ -203,7 +203,7 @@ describe("who comes with a token", () => {
     expect(body.status.userInfo).toEqual(user);
     expect(await review(token)).toEqual({ authenticated: true, user, audiences: [ISSUER, "https://before.example"] });
   });
-  it("comes in vain with one for others, which a review knows for them", async () => {
+  it("accepts a token for other audiences only in a TokenReview that names them", async () => {
     const token = await tokenFor({ audiences: ["vault", "bank"] });
     expect((await ask("get", "/api", bearer(token))).code).toBe(401);
     expect(await review(token, ["shop", "bank"])).toMatchObject({ authenticated: true, audiences: ["bank"] });
@@ -212,7 +212,7 @@ describe("who comes with a token", () => {
       error: '[invalid bearer token, token audiences ["vault" "bank"] is invalid for the target audiences ["shop"]]',
     });
   });
-  it("has the rights of the account, and none when what the token is bound to has gone", async () => {
+  it("rejects a token once its bound object or service account is deleted", async () => {
     await make(`${HOME}/secrets`, { metadata: { name: "life", finalizers: ["example.com/wait"] } });
     const [free, bound] = [await tokenFor(), await tokenFor(bindTo("Secret", "life"))];
     const code = async (token: string) => (await ask("get", `${HOME}/secrets`, bearer(token))).code;
@@ -230,8 +230,8 @@ describe("who comes with a token", () => {
   });
 });
 
-describe("what others check tokens with", () => {
-  it("is there for accounts, and not for everybody", async () => {
+describe("OIDC discovery and JWKS", () => {
+  it("serves service accounts but not anonymous users", async () => {
     const [configuration, keys] = ["/.well-known/openid-configuration", "/openid/v1/jwks"];
     const token = await tokenFor();
     const documents = await Promise.all([configuration, keys].map((path) => ask("get", path, bearer(token))));
@@ -252,14 +252,14 @@ describe("what others check tokens with", () => {
   });
   refusals(server, [
     [
-      "in another form",
+      "an unsupported Accept type",
       "get",
       "/openid/v1/jwks",
       failure(406, "NotAcceptable", "406: Not Acceptable\n\nAvailable representations: application/jwk-set+json", {}),
       { accept: "application/json" },
     ],
     [
-      "posted",
+      "a POST",
       "post",
       "/openid/v1/jwks",
       failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {}),

@@ -38,7 +38,7 @@ interface Asked {
   readonly resumed: boolean;
 }
 
-/** Asks who one is, on a connection of its own unless an agent has some. */
+/** Sends a SelfSubjectReview, on a new connection unless an agent is given. */
 function whoAmI(shown: Partial<KeyAndCert>, token?: string, agent: https.Agent | false = false): Promise<Asked> {
   const headers = { "content-type": "application/json", ...(token ? { authorization: `Bearer ${token}` } : {}) };
   const url = `${server.cluster.url}/apis/authentication.k8s.io/v1/selfsubjectreviews`;
@@ -72,29 +72,29 @@ describe("client certificates", () => {
   const between = authority("CN=between", terms(), root);
 
   it.each<[string, KeyAndCert, Doc]>([
-    ["name and groups", jane, { username: "jane", groups: ["dev", "ops", "system:authenticated"] }],
+    ["a name and groups", jane, { username: "jane", groups: ["dev", "ops", "system:authenticated"] }],
     [
-      "of the file's other authority",
+      "the second CA in the file as issuer",
       issue("CN=till", terms(), second),
       { username: "till", groups: ["system:authenticated"] },
     ],
-    ["a uid", issue("CN=eve UID=7", terms(), root), { username: "eve", uid: "7", groups: ["system:authenticated"] }],
+    ["a UID", issue("CN=eve UID=7", terms(), root), { username: "eve", uid: "7", groups: ["system:authenticated"] }],
     [
-      "the last of several names, and odd ones",
+      "several common names and special characters",
       issue('CN=a O=a"b,c O= CN=<x>_&', terms(), root),
       { username: "<x> &", groups: ['a"b,c', "", "system:authenticated"] },
     ],
     [
-      "an authority in between",
+      "an intermediate CA",
       both(issue("CN=far", terms(), between), between),
       { username: "far", groups: ["system:authenticated"] },
     ],
     [
-      "a group of those who are nobody",
+      "the group system:unauthenticated",
       issue("CN=x O=system:unauthenticated", terms(), root),
       { username: "x", groups: ["system:unauthenticated"] },
     ],
-  ])("%s", async (_, certificate, user) => {
+  ])("derives the user from a certificate with %s", async (_, certificate, user) => {
     const credential = {
       "authentication.kubernetes.io/credential-id": [expect.stringMatching(/^X509SHA256=[0-9a-f]{64}$/)],
     };
@@ -106,29 +106,29 @@ describe("client certificates", () => {
   });
 
   it.each<[string, KeyAndCert, number]>([
-    ["without a name: nobody in particular", issue("O=dev", terms(), root), 403],
-    ["of an unknown authority", issue("CN=jane", terms()), 401],
-    ["of another authority with the same name", issue("CN=jane", terms(), authority("CN=root", terms())), 401],
-    ["for servers", issue("CN=jane", terms({ purposes: ["server"] }), root), 401],
+    ["without a common name", issue("O=dev", terms(), root), 403],
+    ["from an unknown CA", issue("CN=jane", terms()), 401],
+    ["from another CA with the same name", issue("CN=jane", terms(), authority("CN=root", terms())), 401],
+    ["for server authentication only", issue("CN=jane", terms({ purposes: ["server"] }), root), 401],
     ["that has expired", issue("CN=jane", terms({ until: NOW - 1 }), root), 401],
-    ["without the authority in between", issue("CN=far", terms(), between), 401],
+    ["without its intermediate CA", issue("CN=far", terms(), between), 401],
     ["with two uids", issue("CN=eve UID=7 UID=8", terms(), root), 401],
     ["with an empty uid", issue("CN=eve UID=", terms(), root), 401],
-  ])("one %s", async (_, certificate, code) => {
+  ])("does not authenticate a certificate %s", async (_, certificate, code) => {
     expect((await whoAmI(certificate)).code).toBe(code);
-    // another way to know who asks is enough, and comes second
+    // a valid token still authenticates the request
     expect(await whoAmI(certificate, server.cluster.token)).toMatchObject({ code: 201, user: { username: "admin" } });
   });
 
-  it("comes before a token, whatever that is", async () => {
+  it("takes precedence over a valid or invalid token", async () => {
     expect(await whoAmI(jane, server.cluster.token)).toMatchObject({ code: 201, user: { username: "jane" } });
     expect(await whoAmI(jane, "wrong")).toMatchObject({ code: 201, user: { username: "jane" } });
   });
 
   it.each<[string, KeyAndCert]>([
-    ["a certificate", jane],
-    ["one with an authority in between", both(issue("CN=jane", terms(), between), between)],
-  ])("a session that is resumed still has its user: %s", async (_, certificate) => {
+    ["a single certificate", jane],
+    ["a certificate chain", both(issue("CN=jane", terms(), between), between)],
+  ])("keeps the user of %s in a resumed TLS session", async (_, certificate) => {
     const agent = new https.Agent({ maxCachedSessions: 10 });
     const first = await whoAmI(certificate, undefined, agent);
     const then = await until(
@@ -139,7 +139,7 @@ describe("client certificates", () => {
     expect(then).toEqual({ ...first, resumed: true });
   });
 
-  it("counts until it expires, on connections that go on, too", async () => {
+  it("rejects a certificate that expires on an open connection", async () => {
     const agent = new https.Agent({ keepAlive: true, maxSockets: 1 });
     const short = issue("CN=short", terms({ until: clock.now() + HOUR }), root);
     expect((await whoAmI(short, undefined, agent)).code).toBe(201);
@@ -148,7 +148,7 @@ describe("client certificates", () => {
     agent.destroy();
   });
 
-  it("authorities come and go with the file", async () => {
+  it("reloads the client CA file when it changes", async () => {
     const third = authority("CN=third", terms());
     const late = issue("CN=late", terms(), third);
     expect((await whoAmI(late)).code).toBe(401);
@@ -183,7 +183,7 @@ describe("certificates that the cluster signs", () => {
     return { key, cert: Buffer.from(status.certificate, "base64").toString() };
   };
 
-  it("a request that is approved makes a user, whom roles give rights", async () => {
+  it("authenticates the user of an approved CSR until the certificate expires", async () => {
     const certificate = await signed("rose", "CN=rose O=gardeners", "kube-apiserver-client", ["client auth"], 3600);
     expect(await whoAmI(certificate)).toMatchObject({
       code: 201,
@@ -192,7 +192,7 @@ describe("certificates that the cluster signs", () => {
     clock.advance(2 * HOUR);
     expect((await whoAmI(certificate)).code).toBe(401);
   });
-  it("a node", async () => {
+  it("authenticates a node with a kubelet client certificate", async () => {
     const certificate = await signed("n1", "O=system:nodes CN=system:node:n1", "kube-apiserver-client-kubelet", [
       "client auth",
       "digital signature",
@@ -202,7 +202,7 @@ describe("certificates that the cluster signs", () => {
       user: { username: "system:node:n1", groups: ["system:nodes", "system:authenticated"] },
     });
   });
-  it("the library makes users in one call", async () => {
+  it("issues a certificate and kubeconfig with cluster.user()", async () => {
     const { kubeconfig, expires, ...jane } = server.cluster.user({
       name: "jane",
       groups: ["b", "a", "b"],
@@ -220,7 +220,7 @@ describe("certificates that the cluster signs", () => {
     ]);
     expect(Buffer.from(users[0].user["client-certificate-data"], "base64").toString()).toBe(jane.cert);
   });
-  it("other API servers are told whose certificates are good", async () => {
+  it("publishes the client CAs in extension-apiserver-authentication", async () => {
     const { data, metadata } = (
       await server.request("get", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication")
     ).body;
@@ -232,7 +232,7 @@ describe("certificates that the cluster signs", () => {
       { manager: "kube-apiserver", fieldsV1: { "f:data": { ".": {}, "f:client-ca-file": {} } } },
     ]);
   });
-  it("nobody but an administrator makes users", async () => {
+  it("restricts POST /mockube/users to administrators and validates its parameters", async () => {
     const make = (query: string) => server.request("post", `/mockube/users?${query}`);
     expect((await make("name=x").set("impersonate-user", "jane")).body.message).toBe(
       'forbidden: User "jane" cannot post path "/mockube/users"',

@@ -55,8 +55,8 @@ const item = (key: string, bytes = 1): WatchItem => ({
 const items = (count: number, bytes?: number): WatchItem[] =>
   Array.from({ length: count }, (_, i) => item(`k${i}`, bytes));
 
-describe("the events of a watch", () => {
-  it("go out at once where the client reads, in one piece for each turn", () => {
+describe("WatchQueue", () => {
+  it("sends events immediately after begin() while the client keeps up", () => {
     const client = reader();
     const { queue } = queueFor(client, 10);
     queue.add([item("early")]);
@@ -67,7 +67,7 @@ describe("the events of a watch", () => {
     expect(queue.behind).toBe(30);
   });
 
-  it("are encoded piece by piece, when there is room for them; all arrive, in order", async () => {
+  it("encodes events only as the client drains, and keeps their order", async () => {
     const client = reader();
     const { queue, encoded } = queueFor(client, KB);
     queue.begin();
@@ -80,7 +80,7 @@ describe("the events of a watch", () => {
     expect(String(client.got.at(-1))).toBe("BOOKMARK 7");
   });
 
-  it("count against a client that does not read them, but for the state that its watch began with", async () => {
+  it("counts queued events as backlog, except initial events", async () => {
     const client = reader();
     const { queue } = queueFor(client, 100 * KB);
     queue.begin();
@@ -94,7 +94,7 @@ describe("the events of a watch", () => {
     expect(queue.behind).toBe(0);
   });
 
-  it("are looked for in several turns, where few of many objects are selected", async () => {
+  it("yields to the event loop while scanning many unselected objects", async () => {
     const client = reader();
     const { queue } = queueFor(client, 10);
     queue.begin();
@@ -104,7 +104,7 @@ describe("the events of a watch", () => {
     expect(String(client.got)).toBe("lastlastla");
   });
 
-  it("that are sent at once are not measured: that would make their bytes", () => {
+  it("does not serialize an entry just to measure it when it is sent immediately", () => {
     const client = reader();
     const { queue } = queueFor(client, 10);
     queue.begin();
@@ -118,7 +118,7 @@ describe("the events of a watch", () => {
     expect(String(client.got)).toBe("kkkkkkkkkk");
   });
 
-  it("are dropped when the watch ends", async () => {
+  it("drops queued events when the watch ends", async () => {
     const client = reader();
     const { queue, encoded } = queueFor(client, 100 * KB);
     queue.begin();

@@ -17,8 +17,8 @@ const count =
   (events: readonly WatchEvent[]): boolean =>
     events.length >= n;
 
-describe("wire: watch", () => {
-  it("tells what happened since a version, in order, whole objects with kind and version", async () => {
+describe("watch", () => {
+  it("replays events since a resourceVersion in order, with kind and apiVersion", async () => {
     const from = await now();
     await make(maps, config("w", { v: "1" }));
     await set("w", "2");
@@ -30,7 +30,7 @@ describe("wire: watch", () => {
     expect(Object.keys(events[0].object).slice(0, 3)).toEqual(["kind", "apiVersion", "metadata"]);
   });
 
-  it("tells what happens while it looks", async () => {
+  it("streams live events", async () => {
     const from = await now();
     let seen = (): void => {};
     const first = new Promise<void>((resolve) => {
@@ -47,7 +47,7 @@ describe("wire: watch", () => {
     await ask("delete", `${maps}/live`);
   });
 
-  it("through a selector, what enters is ADDED and what leaves is DELETED as it was", async () => {
+  it("sends ADDED and DELETED as an object enters and leaves the selector", async () => {
     const from = await now();
     await make(maps, config("door", { v: "1" }));
     await set("door", "2", { inside: "yes" });
@@ -68,7 +68,7 @@ describe("wire: watch", () => {
     await ask("delete", `${maps}/door`);
   });
 
-  it("without a version it begins with what is there", async () => {
+  it("starts with the existing objects if no resourceVersion is given", async () => {
     for (const name of ["i", "h"]) await make(maps, config(name, { v: "1" }, { labels: { here: "1" } }));
     for (const query of ["watch=1", "watch=1&resourceVersion=0", "watch=perhaps"])
       expect(brief(await server.api.watch(`${maps}?${query}&labelSelector=here`, count(2)))).toEqual([
@@ -77,7 +77,7 @@ describe("wire: watch", () => {
       ]);
   });
 
-  it("sendInitialEvents ends them with a bookmark that says so", async () => {
+  it("ends the events of sendInitialEvents with a bookmark", async () => {
     const query = "watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
     const events = await server.api.watch(`${maps}?${query}&labelSelector=here`, count(3));
     expect(brief(events)).toEqual(["ADDED h 1", "ADDED i 1", "BOOKMARK"]);
@@ -104,7 +104,7 @@ describe("wire: watch", () => {
     ]);
   });
 
-  it("from before the history: one ERROR event, 410 Expired, and the end", async () => {
+  it("sends a single 410 Expired error event for a compacted resourceVersion", async () => {
     for (const accept of ["application/json", "application/json;as=Table;v=v1;g=meta.k8s.io"]) {
       const events = await server.api.watch(`${maps}?watch=1&resourceVersion=1`, () => false, 10_000, { accept });
       expect(events).toEqual([
@@ -116,7 +116,7 @@ describe("wire: watch", () => {
     }
   });
 
-  it("every watcher sees the same order as the list's versions", async () => {
+  it("delivers concurrent writes to all watchers in resourceVersion order", async () => {
     const from = await now();
     const watchers = Array.from({ length: 5 }, () =>
       server.api.watch(`${maps}?watch=1&resourceVersion=${from}`, count(40)),
@@ -135,7 +135,7 @@ describe("wire: watch", () => {
 
   refusals(server, [
     [
-      "sendInitialEvents wants NotOlderThan",
+      "sendInitialEvents without NotOlderThan",
       "get",
       `${maps}?watch=1&sendInitialEvents=true`,
       invalid(
@@ -148,7 +148,7 @@ describe("wire: watch", () => {
       ),
     ],
     [
-      "a match wants sendInitialEvents",
+      "resourceVersionMatch without sendInitialEvents",
       "get",
       `${maps}?watch=1&resourceVersionMatch=NotOlderThan`,
       invalid(
@@ -161,7 +161,7 @@ describe("wire: watch", () => {
       ),
     ],
     [
-      "a version that is none",
+      "a non-numeric resourceVersion",
       "get",
       `${maps}?watch=1&resourceVersion=new`,
       failure(
@@ -171,13 +171,13 @@ describe("wire: watch", () => {
       ),
     ],
     [
-      "a time that is none",
+      "a non-numeric timeoutSeconds",
       "get",
       `${maps}?watch=1&timeoutSeconds=soon`,
       failure(400, "BadRequest", 'strconv.ParseInt: parsing "soon": invalid syntax'),
     ],
     [
-      "a selector that is none",
+      "an unsupported field selector",
       "get",
       `${maps}?watch=1&fieldSelector=data.v%3D1`,
       failure(400, "BadRequest", '"data.v" is not a known field selector: only "metadata.name", "metadata.namespace"'),

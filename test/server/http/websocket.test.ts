@@ -14,7 +14,7 @@ interface Opened {
 
 const bearer = (): Record<string, string> => ({ authorization: `Bearer ${server.cluster.token}` });
 
-/** Opens a watch; rejects with the code of what is no switch of protocols. */
+/** Opens a watch. Rejects with the status code if the server does not upgrade. */
 function open(
   path: string,
   protocols: string[] = [],
@@ -38,7 +38,7 @@ function open(
 const seen = ({ messages }: Opened): string[] =>
   messages.map(({ text }) => JSON.parse(text)).map(({ type, object }) => `${type} ${object.metadata?.name}`);
 
-describe("wire: watches over WebSocket", () => {
+describe("watch over WebSocket", () => {
   it("sends each event in a text message", async () => {
     const watch = await open(`${HOME}/configmaps?watch=1`);
     await make(`${HOME}/configmaps`, config("one"));
@@ -52,7 +52,7 @@ describe("wire: watches over WebSocket", () => {
     watch.socket.close();
   });
 
-  it("answers the protocol that the client names, and takes a token that comes as one", async () => {
+  it("selects the client's subprotocol and accepts a bearer token subprotocol", async () => {
     const token = `base64url.bearer.authorization.k8s.io.${Buffer.from(server.cluster.token).toString("base64url")}`;
     const watch = await open("/api/v1/namespaces?watch=true", [token, "base64.binary.k8s.io"], {});
     expect(watch.socket.protocol).toBe("base64.binary.k8s.io");
@@ -66,15 +66,15 @@ describe("wire: watches over WebSocket", () => {
   it.each([
     ["a wrong token", ["base64url.bearer.authorization.k8s.io.eA", "v1"], {}, ORIGIN, "401"],
     ["a token without another protocol", ["base64url.bearer.authorization.k8s.io.eA"], {}, ORIGIN, "401"],
-    ["nobody in particular", [], {}, ORIGIN, "403"],
-    ["no origin", [], undefined, "", "403"],
-    ["an origin that is no address", [], undefined, "null", "403"],
+    ["an anonymous client", [], {}, ORIGIN, "403"],
+    ["a missing Origin", [], undefined, "", "403"],
+    ["an Origin that is not a URL", [], undefined, "null", "403"],
     ["two protocols", ["a", "b"], undefined, ORIGIN, "400"],
   ])("refuses %s", async (_what, protocols, headers, origin, code) => {
     await expect(open("/api/v1/namespaces?watch=1", protocols, headers ?? bearer(), origin)).rejects.toThrow(code);
   });
 
-  it("sends protobuf as bytes", async () => {
+  it("sends protobuf in binary messages", async () => {
     const watch = await open("/api/v1/namespaces?watch=1", [], {
       ...bearer(),
       accept: "application/vnd.kubernetes.protobuf",
@@ -88,12 +88,12 @@ describe("wire: watches over WebSocket", () => {
     watch.socket.close();
   });
 
-  it("closes when the time of the watch is up", async () => {
+  it("closes normally after timeoutSeconds", async () => {
     const watch = await open(`${HOME}/configmaps?watch=1&timeoutSeconds=1`);
     expect(await new Promise((resolve) => watch.socket.on("close", resolve))).toBe(1000);
   });
 
-  it("answers in HTTP what is no watch", async () => {
+  it("does not upgrade requests other than valid watches", async () => {
     await expect(open(`${HOME}/configmaps/one`)).rejects.toThrow("200");
     await expect(open("/api/v1/nothing?watch=1")).rejects.toThrow("404");
   });

@@ -16,8 +16,8 @@ const workload = (kind: string, name: string, annotations?: object) => ({
   },
 });
 
-describe("wire: annotations that are fields upstream", () => {
-  it("are the writer's, and show in the object but not where there is only metadata", async () => {
+describe("annotations that upstream converts to fields", () => {
+  it("appear in the object and its managedFields, but not in PartialObjectMetadata", async () => {
     const made = await make(`${APPS}/daemonsets`, workload("DaemonSet", "ds", { own: "1" }));
     expect(made.metadata.annotations).toEqual({ own: "1", [KEY]: "1" });
     expect(made.metadata.managedFields[0].fieldsV1["f:metadata"]).toEqual({
@@ -47,7 +47,7 @@ describe("wire: annotations that are fields upstream", () => {
       "1.0",
       'failed to parse annotation[deprecated.deployment.rollback.to]=1.0 as int64: strconv.ParseInt: parsing "1.0": invalid syntax',
     ],
-  ])("%s: %s=%j cannot be read", async (kind, key, value, why) => {
+  ])("rejects a %s with %s='%s'", async (kind, key, value, why) => {
     const { code, body } = await ask("post", `${APPS}/${kind.toLowerCase()}s`, {
       body: workload(kind, "odd", { [key]: value }),
     });
@@ -58,13 +58,13 @@ describe("wire: annotations that are fields upstream", () => {
   });
 });
 
-describe("wire: annotations that cannot be read, in patches", () => {
+describe("parsing of converted annotations", () => {
   const why = 'strconv.ParseInt: parsing "x": invalid syntax';
   const patch = (type: string, body: unknown, path = "patched") =>
     ask("patch", `${APPS}/daemonsets/${path}?fieldManager=m`, { type, body });
   const annotated = { metadata: { annotations: { [KEY]: "x" } } };
 
-  it("each kind of patch has its own answer", async () => {
+  it("returns upstream's error for each patch type", async () => {
     await make(`${APPS}/daemonsets`, workload("DaemonSet", "patched"));
     const merged = (await patch(MERGE, annotated)).body;
     expect([merged.code, merged.details.causes[0].field]).toEqual([422, "patch"]);
@@ -79,7 +79,7 @@ describe("wire: annotations that cannot be read, in patches", () => {
     );
   });
 
-  it("a Deployment's is a number or nothing", async () => {
+  it("normalizes a Deployment's rollback annotation, and drops it if empty", async () => {
     const key = "deprecated.deployment.rollback.to";
     const made = async (name: string, value: string) =>
       (await make(`${APPS}/deployments`, workload("Deployment", name, { [key]: value }))).metadata.annotations;
@@ -87,8 +87,8 @@ describe("wire: annotations that cannot be read, in patches", () => {
   });
 });
 
-describe("wire: an empty list that Go always writes", () => {
-  it("is its sender's, though storage has none", async () => {
+describe("an empty list without omitempty", () => {
+  it("is stored as null but owned by its field manager", async () => {
     const made = await make(`${HOME}/limitranges`, {
       apiVersion: "v1",
       kind: "LimitRange",

@@ -7,7 +7,7 @@ const LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
 const LONG_AGO = "2020-01-01T00:00:00Z";
 type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
 
-/** Answers of a server that has a config map `a`. */
+/** Returns a request function for a server that has a ConfigMap `a`. */
 async function furnished() {
   const made = await world();
   await made.create("configmaps/a", { data: { k: "v" } });
@@ -35,7 +35,7 @@ async function furnished() {
 const ownFields = (json: { metadata: { managedFields?: { fieldsV1: object }[] } }): string =>
   JSON.stringify(json.metadata.managedFields?.map((m) => m.fieldsV1));
 
-describe("what the server keeps of the metadata a client sends", () => {
+describe("client-supplied metadata", () => {
   const sent = {
     name: "b",
     uid: "u",
@@ -45,7 +45,7 @@ describe("what the server keeps of the metadata a client sends", () => {
     creationTimestamp: LONG_AGO,
   };
 
-  it("POST: nothing of the system's fields, and nobody owns them", async () => {
+  it("discards system fields on POST and leaves them out of managedFields", async () => {
     const ask = await furnished();
     const { code, json } = await ask("POST", MAPS, { metadata: sent, data: { a: "1" } });
     expect([
@@ -58,7 +58,7 @@ describe("what the server keeps of the metadata a client sends", () => {
     expect(ownFields(json)).toBe('[{"f:data":{".":{},"f:a":{}}}]');
   });
 
-  it("a PUT or an apply that creates keeps the time of deletion", async () => {
+  it("keeps deletionTimestamp when a PUT or apply creates the object", async () => {
     const ask = await furnished();
     const { uid: _, ...metadata } = sent;
     const put = await ask("PUT", `${LEASES}/b`, { metadata, spec: {} });
@@ -72,7 +72,7 @@ describe("what the server keeps of the metadata a client sends", () => {
     expect([applied.code, applied.json.metadata.deletionTimestamp]).toEqual([201, LONG_AGO]);
   });
 
-  it("a PUT that would create asks for the uid it names", async () => {
+  it("treats the UID as a precondition when a PUT would create the object", async () => {
     const { code, message } = await (await furnished())("PUT", `${LEASES}/b`, {
       metadata: { name: "b", uid: "u" },
       spec: {},
@@ -84,27 +84,31 @@ describe("what the server keeps of the metadata a client sends", () => {
   });
 
   it.each([
-    ["POST, a version", "POST", MAPS, "5", 500, "resourceVersion should not be set on objects to be created"],
-    ["POST in a dry run, a version", "POST", `${MAPS}?dryRun=All`, "5", 201, undefined],
-    ["POST, no version", "POST", MAPS, "abc", 201, undefined],
     [
-      "apply, no version",
+      "rejects a resourceVersion on POST",
+      "POST",
+      MAPS,
+      "5",
+      500,
+      "resourceVersion should not be set on objects to be created",
+    ],
+    ["accepts a resourceVersion on a dry-run POST", "POST", `${MAPS}?dryRun=All`, "5", 201, undefined],
+    ["ignores a non-numeric resourceVersion on POST", "POST", MAPS, "abc", 201, undefined],
+    [
+      "rejects a non-numeric resourceVersion on apply",
       "PATCH",
       `${MAPS}/b?fieldManager=m`,
       "abc",
       500,
       'strconv.ParseUint: parsing "abc": invalid syntax',
     ],
-  ] as const)(
-    "the resourceVersion of what is created: %s",
-    async (_what, method, url, resourceVersion, code, message) => {
-      const body = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "b", resourceVersion } };
-      const answer = await (await furnished())(method, url, body, method === "PATCH" ? APPLY : "application/json");
-      expect([answer.code, answer.message]).toEqual([code, message]);
-    },
-  );
+  ] as const)("%s", async (_what, method, url, resourceVersion, code, message) => {
+    const body = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "b", resourceVersion } };
+    const answer = await (await furnished())(method, url, body, method === "PATCH" ? APPLY : "application/json");
+    expect([answer.code, answer.message]).toEqual([code, message]);
+  });
 
-  it("a name that is taken, beside a prefix", async () => {
+  it("returns 409 with Retry-After for a duplicate name when generateName is also set", async () => {
     const answer = await (await furnished())("POST", MAPS, { metadata: { name: "a", generateName: "x" } });
     expect([answer.code, answer.message, answer.retryAfter]).toEqual([
       409,
@@ -114,10 +118,10 @@ describe("what the server keeps of the metadata a client sends", () => {
   });
 
   it.each([
-    ["a version that never was goes", "v2", []],
-    ["another group's goes", "apps/v1", []],
-    ["its own stays", "v1", ["x"]],
-  ])("managedFields from the client: %s", async (_what, apiVersion, managers) => {
+    ["drops managedFields of an unknown version", "v2", []],
+    ["drops managedFields of another group", "apps/v1", []],
+    ["keeps managedFields of the object's version", "v1", ["x"]],
+  ])("%s", async (_what, apiVersion, managers) => {
     const ask = await furnished();
     const managedFields = [
       { manager: "x", operation: "Update", apiVersion, fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:k": {} } } },
@@ -129,7 +133,7 @@ describe("what the server keeps of the metadata a client sends", () => {
     ]);
   });
 
-  it("managedFields from the client: a version that is no longer served stays", async () => {
+  it("keeps managedFields of a version that is no longer served", async () => {
     const made = await world();
     const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
     await made.create("deployments/d", { spec: { selector: { matchLabels: { a: "b" } }, template } });
@@ -154,22 +158,23 @@ describe("what the server keeps of the metadata a client sends", () => {
   });
 });
 
-describe("what is applied is YAML", () => {
+describe("YAML in server-side apply", () => {
   const text = (data: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: b}\n${data}\n`;
 
   it.each([
-    ["{", "yaml: line 1: did not find expected node content"],
-    ["{a: b", "yaml: line 1: did not find expected ',' or '}'"],
-    ["[a", "yaml: line 1: did not find expected ',' or ']'"],
-    ["a: b: c", "yaml: mapping values are not allowed in this context"],
-    ["a: b\nc: d: e", "yaml: line 2: mapping values are not allowed in this context"],
-    [`%YAML 1.2\n---\n${text("")}`, "yaml: found incompatible YAML document"],
-    [text("data: {null: b}"), 'unsupported map key of type: %!s(<nil>), key: <nil>, value: "b"'],
+    ["a lone opening bracket", "{", "yaml: line 1: did not find expected node content"],
+    ["an unclosed mapping", "{a: b", "yaml: line 1: did not find expected ',' or '}'"],
+    ["an unclosed sequence", "[a", "yaml: line 1: did not find expected ',' or ']'"],
+    ["two keys on the first line", "a: b: c", "yaml: mapping values are not allowed in this context"],
+    ["two keys on a later line", "a: b\nc: d: e", "yaml: line 2: mapping values are not allowed in this context"],
+    ["YAML 1.2", `%YAML 1.2\n---\n${text("")}`, "yaml: found incompatible YAML document"],
+    ["a null key", text("data: {null: b}"), 'unsupported map key of type: %!s(<nil>), key: <nil>, value: "b"'],
     [
+      "a null key with a list value",
       text("data: {null: [1, null]}"),
       "unsupported map key of type: %!s(<nil>), key: <nil>, value: []interface {}{1, interface {}(nil)}",
     ],
-  ])("%j is not", async (body, message) => {
+  ])("rejects %s", async (_name, body, message) => {
     const answer = await (await furnished())("PATCH", `${MAPS}/b?fieldManager=m`, body, APPLY);
     expect([answer.code, answer.message]).toEqual([
       400,
@@ -186,7 +191,7 @@ describe("what is applied is YAML", () => {
     ],
     ["Warn", 201, '299 - "line 4: key \\"a\\" already set in map"', undefined],
     ["Ignore", 201, undefined, undefined],
-  ])("a key given twice: %s", async (how, code, warning, message) => {
+  ])("answers a duplicate key under fieldValidation=%s with %i", async (how, code, warning, message) => {
     const answer = await (await furnished())(
       "PATCH",
       `${MAPS}/b?fieldManager=m&fieldValidation=${how}`,
@@ -196,7 +201,7 @@ describe("what is applied is YAML", () => {
     expect([answer.code, answer.warning, answer.message]).toEqual([code, warning, message]);
   });
 
-  it("a name that is no text is none", async () => {
+  it("rejects a non-string name and omits it from the message", async () => {
     const answer = await (await furnished())(
       "PATCH",
       `${MAPS}/b?fieldManager=m`,
@@ -209,21 +214,21 @@ describe("what is applied is YAML", () => {
   });
 });
 
-describe("options of a DELETE", () => {
+describe("DeleteOptions", () => {
   it.each([
     [
       "uid=x",
       /^Operation cannot be fulfilled on ConfigMap "a": the UID in the precondition \(x\) does not match the UID in record/,
     ],
     ["resourceVersion=1", /the ResourceVersion in the precondition \(1\) does not match the ResourceVersion in record/],
-  ])("?%s is a precondition, where there is no body", async (query, message) => {
+  ])("treats ?%s as a precondition only if there is no body", async (query, message) => {
     const ask = await furnished();
     const refused = await ask("DELETE", `${MAPS}/a?${query}`);
     expect([refused.code, refused.message]).toEqual([409, expect.stringMatching(message)]);
     expect((await ask("DELETE", `${MAPS}/a?${query}`, { kind: "DeleteOptions", apiVersion: "v1" })).code).toBe(200);
   });
 
-  it("a collection goes one by one until one does not", async () => {
+  it("stops a deletecollection at the first failed precondition", async () => {
     const ask = await furnished();
     await ask("POST", MAPS, { metadata: { name: "b" } });
     expect((await ask("DELETE", `${MAPS}?resourceVersion=0`)).code).toBe(409);
@@ -233,18 +238,23 @@ describe("options of a DELETE", () => {
   });
 
   it.each([
-    [{ kind: "Pod" }, 'no kind "Pod" is registered for version "meta.k8s.io/v1" in scheme "pkg/runtime/scheme.go:111"'],
     [
+      "without apiVersion",
+      { kind: "Pod" },
+      'no kind "Pod" is registered for version "meta.k8s.io/v1" in scheme "pkg/runtime/scheme.go:111"',
+    ],
+    [
+      "with apiVersion",
       { kind: "Pod", apiVersion: "v1" },
       'no kind "Pod" is registered for version "v1" in scheme "pkg/runtime/scheme.go:111"',
     ],
-  ])("%j", async (body, message) => {
+  ])("rejects a body of another kind %s", async (_name, body, message) => {
     const answer = await (await furnished())("DELETE", `${MAPS}/a`, body);
     expect([answer.code, answer.message]).toEqual([400, message]);
   });
 });
 
-describe("numbers in patches are as they are spelled", () => {
+describe("number literals in patches", () => {
   const generation = (number: string): string => `{"metadata":{"generation":${number}}}`;
   const add = (number: string): string => `[{"op":"add","path":"/metadata/generation","value":${number}}]`;
 
@@ -311,16 +321,19 @@ describe("numbers in patches are as they are spelled", () => {
       ".metadata.finalizers[=9007199254740993]: expected string",
     ],
     [APPLY, '{"apiVersion":5,"kind":"ConfigMap"}', 400, "invalid object type: /, Kind=ConfigMap"],
-  ])("%s %s", async (type, body, code, message) => {
+  ])("rejects the %s body %s", async (type, body, code, message) => {
     const answer = await (await furnished())("PATCH", `${MAPS}/a?fieldManager=m`, body, type);
     expect([answer.code, answer.message]).toEqual([code, expect.stringContaining(message)]);
   });
 
-  it.each(["1e5", "1.0", "9007199254740993"])("a strategic patch takes the float %s for an integer", async (number) => {
-    expect((await (await furnished())("PATCH", `${MAPS}/a`, generation(number), STRATEGIC)).code).toBe(200);
-  });
+  it.each(["1e5", "1.0", "9007199254740993"])(
+    "accepts %s for an integer in a strategic merge patch",
+    async (number) => {
+      expect((await (await furnished())("PATCH", `${MAPS}/a`, generation(number), STRATEGIC)).code).toBe(200);
+    },
+  );
 
-  it("a test of a JSON patch looks at the spelling", async () => {
+  it("distinguishes 1.0 from 1 in a JSON patch test", async () => {
     const ask = await furnished();
     const test = (value: string): string =>
       `[{"op":"add","path":"/x","value":1.0},{"op":"test","path":"/x","value":${value}},{"op":"remove","path":"/x"}]`;
@@ -328,7 +341,7 @@ describe("numbers in patches are as they are spelled", () => {
     expect((await ask("PATCH", `${MAPS}/a`, test("1"), JSON_PATCH)).code).toBe(422);
   });
 
-  it("new objects may carry numbers beyond a double's", async () => {
+  it("preserves integers beyond 2^53 on create", async () => {
     const { code, body } = await (await furnished())(
       "POST",
       MAPS,
@@ -338,31 +351,37 @@ describe("numbers in patches are as they are spelled", () => {
   });
 });
 
-describe("a Scale that is put", () => {
+describe("object identity checks", () => {
   const SCALE = "/apis/apps/v1/namespaces/default/deployments/d/scale";
   const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
   const deployment = { metadata: { name: "d" }, spec: { selector: { matchLabels: { a: "b" } }, template } };
   const elsewhere = "the namespace of the provided object does not match the namespace sent on the request";
 
   it.each<[string, Method, object, number, string]>([
-    ["another name", "PUT", { name: "e" }, 400, "the name of the object (e) does not match the name on the URL (d)"],
-    ["another namespace", "PUT", { name: "d", namespace: "o" }, 400, elsewhere],
-    ["another namespace, patched in", "PATCH", { namespace: "o" }, 400, elsewhere],
     [
-      "another uid",
+      "a PUT with another name",
+      "PUT",
+      { name: "e" },
+      400,
+      "the name of the object (e) does not match the name on the URL (d)",
+    ],
+    ["a PUT with another namespace", "PUT", { name: "d", namespace: "o" }, 400, elsewhere],
+    ["a patch with another namespace", "PATCH", { namespace: "o" }, 400, elsewhere],
+    [
+      "a PUT with another UID",
       "PUT",
       { name: "d", uid: "x" },
       409,
       'on deployments.apps "d": StorageError: invalid object, Code: 4, Key: /registry/deployments/default/d, ',
     ],
     [
-      "another uid, patched in",
+      "a patch with another UID",
       "PATCH",
       { uid: "x" },
       409,
       'on deployments/scale.apps "d": Precondition failed: UID in precondition: x, ',
     ],
-  ])("with %s", async (_what, method, metadata, code, message) => {
+  ])("rejects %s on /scale", async (_what, method, metadata, code, message) => {
     const ask = await furnished();
     expect((await ask("POST", "/apis/apps/v1/namespaces/default/deployments", deployment)).code).toBe(201);
     const answer = await ask(
@@ -374,14 +393,14 @@ describe("a Scale that is put", () => {
     expect([answer.code, answer.message]).toEqual([code, expect.stringContaining(message)]);
   });
 
-  it("keys in what a dry run says have no root", async () => {
+  it("omits /registry from the key in a dry run's precondition error", async () => {
     const ask = await furnished();
     await ask("POST", "/apis/apps/v1/namespaces/default/deployments", deployment);
     const answer = await ask("PUT", `${SCALE}?dryRun=All`, { metadata: { name: "d", uid: "x" }, spec: {} });
     expect(answer.message).toContain("Key: /deployments/default/d, ");
   });
 
-  it("a Service without a name has no address", async () => {
+  it("fails to allocate a cluster IP for a Service with an empty or invalid name", async () => {
     const ask = await furnished();
     const service = (name: string, spec: object) =>
       ask("POST", "/api/v1/namespaces/default/services", { metadata: { name }, spec });

@@ -30,17 +30,17 @@ const pod = (starts: Record<string, number>): Fixture => ({
   },
 });
 
-describe("metrics of pods, as metrics-server would have them that looks every 15 s", () => {
+describe("pod metrics with a 15 s scrape interval", () => {
   it.each<
     [string, Record<string, number>, number, [timestamp: number, window: string, ...containers: string[]] | undefined]
   >([
-    ["nothing before it has looked", { a: 1 }, 14, undefined],
-    ["a container of 10 s can be told at the first look", { a: 5 }, 16, [15, "10s", "a"]],
-    ["a younger one needs a second look", { a: 6 }, 29, undefined],
-    ["which is 15 s later", { a: 6 }, 30, [30, "15s", "a"]],
-    ["one young container hides the pod", { a: 0, b: 28 }, 31, undefined],
-    ["one that came since the last look does not", { a: 0, b: 32 }, 33, [30, "15s", "a"]],
-    ["and all of them are told in the end", { a: 0, b: 28 }, 50, [45, "15s", "a", "b"]],
+    ["reports nothing before the first scrape", { a: 1 }, 14, undefined],
+    ["reports a container that is 10 s old at the first scrape", { a: 5 }, 16, [15, "10s", "a"]],
+    ["omits a younger container until the second scrape", { a: 6 }, 29, undefined],
+    ["reports a younger container at the second scrape", { a: 6 }, 30, [30, "15s", "a"]],
+    ["omits the pod if one container is too young", { a: 0, b: 28 }, 31, undefined],
+    ["ignores a container that started after the last scrape", { a: 0, b: 32 }, 33, [30, "15s", "a"]],
+    ["reports all containers once they are old enough", { a: 0, b: 28 }, 50, [45, "15s", "a", "b"]],
   ])("%s", (_, starts, now, expected) => {
     const found = computePodMetrics(pod(starts), source(15_000), NOON + now * 1000);
     expect(found && [found.timestamp, found.window, ...found.containers.map((c: { name: string }) => c.name)]).toEqual(
@@ -48,7 +48,7 @@ describe("metrics of pods, as metrics-server would have them that looks every 15
     );
   });
 
-  it("writes amounts as metrics-server does, and gives them the pod's labels", () => {
+  it("formats quantities as metrics-server does and copies the pod's labels", () => {
     expect(computePodMetrics(pod({ a: 0 }), source(0), NOON)).toEqual({
       metadata: { name: "p", namespace: "n", creationTimestamp: "2030-01-01T12:00:00Z", labels: { a: "b" } },
       timestamp: "2030-01-01T12:00:00Z",
@@ -58,7 +58,7 @@ describe("metrics of pods, as metrics-server would have them that looks every 15
   });
 });
 
-describe("metrics of nodes", () => {
+describe("node metrics", () => {
   const node = (ready: string | undefined): Fixture => ({
     metadata: { name: "node-0", creationTimestamp: at(1) },
     status: { conditions: ready ? [{ type: "Ready", status: ready }] : [] },
@@ -69,15 +69,15 @@ describe("metrics of nodes", () => {
     ["False", true],
     ["Unknown", false],
     [undefined, false],
-  ])("a node whose Ready is %s answers: %s", (ready, answers) => {
+  ])("derives kubelet reachability from Ready=%s: %s", (ready, answers) => {
     expect(isKubeletReachable(node(ready))).toBe(answers);
   });
 
   it.each([
-    ["True", 29, undefined],
-    ["True", 30, { cpu: "2n", memory: "3" }],
-    ["Unknown", 30, undefined],
-  ])("Ready %s after %i s", (ready, now, usage) => {
+    ["reports nothing before the second scrape", "True", 29, undefined],
+    ["reports usage at the second scrape", "True", 30, { cpu: "2n", memory: "3" }],
+    ["reports nothing for an unreachable node", "Unknown", 30, undefined],
+  ])("%s", (_name, ready, now, usage) => {
     const found = computeNodeMetrics(node(ready), { cpu: 1, memory: 2 }, source(15_000), NOON + now * 1000);
     expect(found?.usage).toEqual(usage);
   });

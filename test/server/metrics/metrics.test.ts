@@ -27,7 +27,7 @@ const total = (code: number, verb: string, scope: string, dryRun = ""): string =
   `apiserver_request_total{code="${code}",component="apiserver",dry_run="${dryRun}",group="",${about(verb, scope)}}`;
 
 describe("/metrics", () => {
-  it("has the series of kube-apiserver's dashboards and alerts", async () => {
+  it("exposes the series that kube-apiserver dashboards and alerts use", async () => {
     const metadata = { name: "a" };
     await api.ask("POST", MAPS, { body: { metadata } });
     await api.ask("POST", MAPS, { body: { metadata } });
@@ -86,7 +86,7 @@ describe("/metrics", () => {
     expect(names).toEqual([...new Set(names)]);
   });
 
-  it("counts watches while they run, and what they send", async () => {
+  it("counts open watches and their events", async () => {
     const open = `apiserver_longrunning_requests{component="apiserver",group="",${about("WATCH", "cluster", "secrets")}}`;
     const ended = api.watch("/api/v1/secrets?watch=1", (events) => events.length > 0);
     await waitFor(async () => expect(readingOf(await metrics(), open)).toBe(1));
@@ -98,7 +98,7 @@ describe("/metrics", () => {
     await waitFor(async () => expect(readingOf(await metrics(), open)).toBe(0));
   });
 
-  it("clients make no series of their own", async () => {
+  it("does not create series from arbitrary request paths", async () => {
     const before = (await metrics()).length;
     for (const path of [
       "/api/v1/none",

@@ -62,8 +62,8 @@ const said = async (promise: Promise<unknown>): Promise<string[]> => {
 const MUST = (kind: { kind: string; apiVersion: string }) =>
   `spec.paramKind: Forbidden: user ${JANE} must have "get" permission on all objects of the referenced paramKind (kind=${kind.kind}, apiVersion=${kind.apiVersion})`;
 
-describe("who may have an admission policy read parameters", () => {
-  it("is who can read all of them", async () => {
+describe("authorization of an admission policy's paramKind", () => {
+  it("requires get permission on all objects of the kind", async () => {
     expect(await said(policy("p", CM, { user: jane }))).toEqual([MUST(CM)]);
     expect(await said(mutating("p", FOO, { user: jane }))).toEqual([MUST(FOO)]);
     await policy("none", undefined, { user: jane });
@@ -73,12 +73,12 @@ describe("who may have an admission policy read parameters", () => {
     expect(await said(policy("q", FOO, { user: jane }))).toEqual([MUST(FOO)]);
   });
 
-  it("is not who can read some of them", async () => {
+  it("rejects a user whose permission is limited by resourceNames", async () => {
     await grant([{ ...READ[0], resourceNames: ["a"] }]);
     expect(await said(policy("p", CM, { user: jane }))).toEqual([MUST(CM)]);
   });
 
-  it("is asked when the kind changes, and when nothing else is wrong", async () => {
+  it("runs only if paramKind changes and the policy is otherwise valid", async () => {
     const old = await policy("p", CM);
     const change = (paramKind: object, labels = {}) =>
       w.put(
@@ -94,7 +94,7 @@ describe("who may have an admission policy read parameters", () => {
   });
 });
 
-describe("who may bind an admission policy to parameters", () => {
+describe("authorization of a policy binding's paramRef", () => {
   const refused = (verb: string) => [
     `spec.paramRef: Forbidden: user ${JANE} does not have "${verb}" permission on the object referenced by paramRef`,
   ];
@@ -102,7 +102,7 @@ describe("who may bind an admission policy to parameters", () => {
     `spec.paramRef: Forbidden: unable to ${what} to determine minimum required permissions and user ${JANE} does not have "${verb}" permission for all groups, versions and resources`,
   ];
 
-  it("is who can read what is referred to", async () => {
+  it("requires read permission on the referenced parameters", async () => {
     await policy("p", CM);
     const one = ref({ name: "a", namespace: "default" });
     expect(await said(binding("validating", "p", one))).toEqual(refused("get"));
@@ -114,7 +114,7 @@ describe("who may bind an admission policy to parameters", () => {
     await binding("validating", "p", one);
   });
 
-  it("must be able to read everything where the policy does not say what", async () => {
+  it("requires permission on all resources if the paramKind cannot be resolved", async () => {
     await policy("foo", FOO);
     await policy("none", undefined);
     expect(await said(binding("validating", "missing", ref({ name: "a" })))).toEqual(
@@ -128,7 +128,7 @@ describe("who may bind an admission policy to parameters", () => {
     await binding("validating", "missing", ref({ name: "a" }), {});
   });
 
-  it("is told the other way around of a mutating one", async () => {
+  it("swaps user and verb in the message for a mutating binding, as upstream does", async () => {
     await mutating("m", CM);
     expect(await said(binding("mutating", "m", ref({ name: "a" })))).toEqual([
       `spec.paramRef: Forbidden: user get does not have "${JANE}" permission on the object referenced by paramRef`,

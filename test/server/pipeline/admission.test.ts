@@ -6,7 +6,7 @@ const pod = (spec: object = {}) => ({ spec: { ...podSpec, ...spec } });
 const service = (spec: object = {}) => ({ spec: { ports: [{ port: 80 }], ...spec } });
 
 describe("pipeline: admission of pods", () => {
-  it("mounts the account's token, once, and leaves it away where either says so", async () => {
+  it("mounts the service account token unless the pod or the account opts out", async () => {
     const made = await world();
     const { spec } = await made.create("pods/a", pod());
     const [volume] = spec.volumes;
@@ -28,7 +28,7 @@ describe("pipeline: admission of pods", () => {
     );
   });
 
-  it("lets a pod be resized to what its node has, and can do", async () => {
+  it("checks a resize against the node's capacity, features and OS", async () => {
     const made = await world();
     const features = ["InPlacePodLevelResourcesVerticalScaling"];
     const status = {
@@ -75,7 +75,7 @@ describe("pipeline: admission of pods", () => {
     expect((await resize("free", asking("99"))).spec.containers[0].resources.requests.cpu).toBe("99");
   });
 
-  it("adds the tolerations that are missing", async () => {
+  it("adds missing default tolerations", async () => {
     const made = await world();
     const keys = async (name: string, spec?: object) =>
       (await made.create(`pods/${name}`, pod(spec))).spec.tolerations?.map((t: { key?: string }) => t.key);
@@ -88,7 +88,7 @@ describe("pipeline: admission of pods", () => {
     ]);
   });
 
-  it("gives a pod that names its node the node's zone", async () => {
+  it("copies the zone label to a pod created with a nodeName", async () => {
     const made = await world();
     await made.create("nodes/n", { metadata: { labels: { "topology.kubernetes.io/zone": "z1", other: "x" } } });
     expect((await made.create("pods/a", pod({ nodeName: "n" }))).metadata.labels).toEqual({
@@ -96,7 +96,7 @@ describe("pipeline: admission of pods", () => {
     });
   });
 
-  it("leaves the fields of managers shared when it binds a pod", async () => {
+  it("keeps fieldsV1 shared in memory when binding a pod", async () => {
     const made = await world();
     // the parsed forms are kept for those who watch
     made.store.watch({ prefix: "/registry/pods/", after: made.store.revision, onEvents() {} });
@@ -111,7 +111,7 @@ describe("pipeline: admission of pods", () => {
     expect(bound).toBe(other);
   });
 
-  it("binds a pod once, with the node's labels and the condition", async () => {
+  it("binds a pod only once, adding topology labels and PodScheduled", async () => {
     const made = await world();
     await made.create("nodes/n", { metadata: { labels: { "topology.kubernetes.io/region": "r1" } } });
     await made.create("pods/a", pod());
@@ -146,7 +146,7 @@ describe("pipeline: admission of nodes and volumes", () => {
     ]);
   });
 
-  it("protects volumes and claims, and gives a claim the newest default class", async () => {
+  it("adds the protection finalizer and the newest default StorageClass to a PVC", async () => {
     const made = await world();
     const isDefault = { annotations: { "storageclass.kubernetes.io/is-default-class": "true" } };
     const claim = (name: string, spec: object = {}) =>
@@ -163,7 +163,7 @@ describe("pipeline: admission of nodes and volumes", () => {
     expect((await claim("empty", { storageClassName: "" })).spec.storageClassName).toBe("");
   });
 
-  it("lets a claim grow only when it is bound and its class allows it", async () => {
+  it("allows PVC expansion only if the StorageClass does", async () => {
     const made = await world();
     await made.create("storageclasses/grows", { provisioner: "x.io/p", allowVolumeExpansion: true });
     await made.create("storageclasses/fixed", { provisioner: "x.io/p" });
@@ -191,7 +191,7 @@ describe("pipeline: admission of nodes and volumes", () => {
 describe("pipeline: Services", () => {
   const small = { clusterIPs: "10.96.0.0/28", nodePorts: [30000, 30003] as const };
 
-  it("hands out every address of the range once, and takes back what is deleted", async () => {
+  it("allocates each cluster IP once and reuses it after deletion", async () => {
     const made = await world({ ranges: { ...small, nodePorts: [30000, 30003] } });
     const ips = new Set<string>();
     for (let i = 0; i < 14; i++) ips.add((await made.create(`services/s${i}`, service())).spec.clusterIP);
@@ -205,7 +205,7 @@ describe("pipeline: Services", () => {
     expect((await made.create("services/again", service())).spec.clusterIP).toBe(freed);
   });
 
-  it("takes an address that is asked for, if it is free and in the range", async () => {
+  it("allocates a requested cluster IP if it is free and in range", async () => {
     const made = await world();
     const ask = (name: string, clusterIP: string) => made.create(`services/${name}`, service({ clusterIP }));
     expect((await ask("a", "10.96.0.77")).spec.clusterIPs).toEqual(["10.96.0.77"]);
@@ -235,7 +235,7 @@ describe("pipeline: Services", () => {
     expect((await refusal(ask("far", 40000))).message).toContain("The range of valid ports is 30000-30003");
   });
 
-  it("has no address as an external name, and gets one when it is none any more", async () => {
+  it("allocates a cluster IP when an ExternalName Service becomes ClusterIP", async () => {
     const made: World = await world();
     const external = await made.create("services/a", { spec: { type: "ExternalName", externalName: "x.io" } });
     expect(external.spec.clusterIP).toBeUndefined();
@@ -247,14 +247,14 @@ describe("pipeline: Services", () => {
   });
 });
 
-describe("the default class of Ingresses", () => {
+describe("DefaultIngressClass admission", () => {
   const at = {
     metadata: { annotations: { "ingressclass.kubernetes.io/is-default-class": "true" } },
     spec: { controller: "a.b/c" },
   };
   const spec = { defaultBackend: { service: { name: "s", port: { number: 80 } } } };
 
-  it("is the newest that says so, and only for those that name none", async () => {
+  it("assigns the newest default class to Ingresses without one", async () => {
     const w = await world();
     expect((await w.create("ingresses/none", { spec })).spec.ingressClassName).toBeUndefined();
     await w.create("ingressclasses/b", at);

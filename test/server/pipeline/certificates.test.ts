@@ -27,24 +27,27 @@ const grant = async (name: string, verb: string, signer: string) => {
 const message = async (promise: Promise<unknown>): Promise<string> => (await refusal(promise)).message ?? "";
 const FORBIDDEN = 'certificatesigningrequests.certificates.k8s.io "c" is forbidden: ';
 
-describe("who decides on certificate requests, and who signs them", () => {
-  it("tells who asked", async () => {
+describe("CertificateSigningRequest admission", () => {
+  it("records the requesting user in the spec", async () => {
     expect((await ask()).spec).toMatchObject({ username: "jane", uid: "7", groups: ["dev"], extra: { k: ["v"] } });
   });
 
-  it.each(["example.com/x", "example.com/*"])("lets those approve who may for %s", async (signer) => {
-    const decided = { ...(await ask()), status: { conditions: [{ type: "Approved", status: "True" }] } };
-    const approve = () => w.put(`${CSR}/c/approval`, decided, { user: jane });
-    expect(await message(approve())).toBe(
-      `${FORBIDDEN}user not permitted to approve requests with signerName "example.com/x"`,
-    );
-    await grant("s", "sign", signer);
-    expect((await refusal(approve())).code).toBe(403);
-    await grant("a", "approve", signer);
-    expect((await approve()).status.conditions[0].type).toBe("Approved");
-  });
+  it.each(["example.com/x", "example.com/*"])(
+    "allows approval only with the approve verb on signer %s",
+    async (signer) => {
+      const decided = { ...(await ask()), status: { conditions: [{ type: "Approved", status: "True" }] } };
+      const approve = () => w.put(`${CSR}/c/approval`, decided, { user: jane });
+      expect(await message(approve())).toBe(
+        `${FORBIDDEN}user not permitted to approve requests with signerName "example.com/x"`,
+      );
+      await grant("s", "sign", signer);
+      expect((await refusal(approve())).code).toBe(403);
+      await grant("a", "approve", signer);
+      expect((await approve()).status.conditions[0].type).toBe("Approved");
+    },
+  );
 
-  it("lets those sign who may, and everybody write a status that says nothing new", async () => {
+  it("requires the sign verb to set the certificate, but not for an unchanged status", async () => {
     const asked = await ask();
     const sign = () =>
       w.put(`${CSR}/c/status`, { ...asked, status: { certificate: pem(CERTIFICATE, "CERTIFICATE") } }, { user: jane });
@@ -64,7 +67,7 @@ describe("who decides on certificate requests, and who signs them", () => {
   });
 
   it.each(["BMPString", "TeletexString", "IA5String"] as const)(
-    "makes no administrators, written as %s either",
+    "rejects system:masters encoded as %s",
     async (type) => {
       const request = requestFor([
         [attribute("2.5.4.3", stringValue("UTF8String", "me"))],
@@ -76,7 +79,7 @@ describe("who decides on certificate requests, and who signs them", () => {
     },
   );
 
-  it("makes no administrators", async () => {
+  it("rejects system:masters only for the kube-apiserver-client signer", async () => {
     const signer = "kubernetes.io/kube-apiserver-client";
     expect(await message(ask(signer, pem(MASTERS)))).toBe(
       `${FORBIDDEN}use of ${signer} signer with system:masters group is not allowed`,

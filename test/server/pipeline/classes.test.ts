@@ -5,7 +5,7 @@ import { podSpec, refusal, world } from "./world.js";
 const pod = (spec: object = {}) => ({ spec: { ...podSpec, ...spec } });
 
 describe("pipeline: priority classes", () => {
-  it("turn into a number; of two defaults the lower one counts, and a second is refused", async () => {
+  it("resolves a pod's priority, and rejects a second default, an unknown class or a mismatch", async () => {
     const made = await world();
     await made.create("priorityclasses/high", { value: 1000, preemptionPolicy: "Never", globalDefault: true });
     const { spec } = await made.create("pods/a", pod());
@@ -25,7 +25,7 @@ describe("pipeline: priority classes", () => {
     );
   });
 
-  it("of the system stay, by name", async () => {
+  it("forbids deleting a system PriorityClass", async () => {
     const made = await world();
     const refused = await refusal(made.remove("priorityclasses/system-node-critical"));
     expect([refused.code, refused.message]).toEqual([
@@ -36,7 +36,7 @@ describe("pipeline: priority classes", () => {
 });
 
 describe("pipeline: runtime classes", () => {
-  it("add their overhead, labels and tolerations to pods", async () => {
+  it("adds overhead, nodeSelector and tolerations to pods, and rejects conflicts", async () => {
     const made = await world();
     await made.create("runtimeclasses/kata", {
       handler: "kata",
@@ -68,7 +68,7 @@ describe("pipeline: runtime classes", () => {
     );
   });
 
-  it("merge tolerations, the wider of two stays", () => {
+  it("keeps the broader of two overlapping tolerations", () => {
     const exists = { operator: "Exists" };
     const key = { key: "k", operator: "Exists" };
     const value = { key: "k", operator: "Equal", value: "v", effect: "NoSchedule" };

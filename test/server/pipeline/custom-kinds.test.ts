@@ -59,8 +59,8 @@ const one = (name: string, rest: object = {}) => ({
   ...rest,
 });
 
-describe("a custom object that is parsed anew", () => {
-  it("is stored in the order of maps, and has its metadata in that of the struct", () => {
+describe("custom resource storage", () => {
+  it("stores keys sorted, and decodes metadata in struct order", () => {
     const { bytes } = encodeAt(
       { ...one("a", { spec: {} }), metadata: { annotations: { b: "c" }, generation: 1, name: "a" } },
       5,
@@ -77,7 +77,7 @@ describe("a custom object that is parsed anew", () => {
   });
 });
 
-describe("a custom kind comes while the server runs, is served, and goes", () => {
+describe("a custom kind registered at run time", () => {
   const begin = async () => {
     const made = await world();
     await made.server.start();
@@ -105,7 +105,7 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     return { made, kinds: made.services.kinds, ask };
   };
 
-  it("by every verb", async () => {
+  it("serves every verb", async () => {
     const { kinds, ask } = await begin();
     expect(await ask("GET", BUSES)).toEqual({ code: 404, body: "404 page not found\n" });
     kinds.change({ added: [bus] });
@@ -168,7 +168,7 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     });
   });
 
-  it("with refusals of its own", async () => {
+  it("returns the errors specific to custom resources", async () => {
     const { kinds, ask } = await begin();
     kinds.change({ added: [bus, { ...bus, kind: "Depot", resource: "depots", namespaced: false }] });
     const said = async (method: "GET" | "POST", url: string, body?: object): Promise<unknown[]> => {
@@ -195,7 +195,7 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     ]);
   });
 
-  it("in discovery, OpenAPI and APIServices", async () => {
+  it("is added to and removed from discovery, OpenAPI and APIServices", async () => {
     const { made, kinds, ask } = await begin();
     const seen = async () => {
       const groups = (await ask("GET", "/apis")).body.groups.map((g: { name: string }) => g.name);
@@ -217,7 +217,7 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
       { "kube-aggregator.kubernetes.io/automanaged": "true" },
       { group: "traffic.example.com", version: "v1", groupPriorityMinimum: 1000, versionPriority: 100 },
     ]);
-    // who deletes it gets another
+    // a deleted APIService is recreated
     await made.remove("apiservices/v1.traffic.example.com");
     await expect.poll(registered).toBe(true);
     kinds.change({ removed: [bus] });
@@ -226,7 +226,7 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     await made.server.stop();
   });
 
-  it("for controllers: quotas count it, owners take it along, and a namespace is emptied of it", async () => {
+  it("is handled by quotas, garbage collection and namespace deletion", async () => {
     const { made, kinds } = await begin();
     const { services, clock } = made;
     const client = createClient(services);
@@ -274,7 +274,7 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     await made.remove("namespaces/away");
     await settled();
     expect([made.has("away:buses/one"), made.has("namespaces/away")]).toEqual([false, false]);
-    // the same name again, as another kind: what followed the first one follows this one
+    // the controllers also pick up the same resource when it is registered again
     await made.remove("buses/blue");
     kinds.change({ removed: [bus] });
     expect(() => informers.informer<Fixture>(bus)).toThrow("not served");
@@ -289,7 +289,7 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     await made.server.stop();
   });
 
-  it("as its definition has it now: objects lose fields and gain defaults that they were not written with", async () => {
+  it("prunes and defaults stored objects on read after a schema change", async () => {
     const { made, kinds, ask } = await begin();
     const version = (spec: object): Kind =>
       kindOf(
@@ -317,7 +317,7 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     expect((await ask("GET", `${url}/t`)).body.spec).toEqual(spec);
     expect((await ask("GET", url)).body.items[0].spec).toEqual(spec);
     expect(createInformers(made.services).informer<Fixture>(second).get("default", "t")?.spec).toEqual(spec);
-    // it is stored so with the next write
+    // the next write persists the change
     const { body } = await ask(
       "PATCH",
       `${url}/t`,

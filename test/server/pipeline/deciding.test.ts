@@ -21,8 +21,8 @@ beforeEach(async () => {
 });
 afterEach(() => made.store.close());
 
-describe("a write sees what the writes before it in the same turn did", () => {
-  it("a pod finds the PriorityClass that was made just before it", async () => {
+describe("writes in the same event loop turn", () => {
+  it("lets a pod use a PriorityClass created just before it", async () => {
     const [, pod] = await Promise.all([
       made.create("priorityclasses/high", { value: 1000 }),
       made.create("pods/a", { spec: { ...podSpec, priorityClassName: "high" } }),
@@ -30,7 +30,7 @@ describe("a write sees what the writes before it in the same turn did", () => {
     expect(pod.spec.priority).toBe(1000);
   });
 
-  it("nothing gets into a namespace that has just become Terminating", async () => {
+  it("rejects content for a namespace that has just become Terminating", async () => {
     await made.create("namespaces/short", { spec: { finalizers: ["kubernetes"] } });
     const removed = made.remove("namespaces/short");
     expect(await refusal(made.create("short:configmaps/late", {}))).toMatchObject({
@@ -42,7 +42,7 @@ describe("a write sees what the writes before it in the same turn did", () => {
     expect(made.has("short:configmaps/late")).toBe(false);
   });
 
-  it("rights count as soon as they are given, and no longer than that", async () => {
+  it("applies RBAC grants and revocations immediately", async () => {
     const user = { name: "ann", groups: ["system:authenticated"] };
     const apply = (name: string) =>
       made.patch(
@@ -68,10 +68,7 @@ describe("a write sees what the writes before it in the same turn did", () => {
   });
 });
 
-/**
- * A plugin that asks somebody outside about every ConfigMap and Service; `answer` gets the object as it was asked
- * about.
- */
+/** An admission plugin that makes an external call for every ConfigMap and Service. `answer` handles the call. */
 function asking(answer: (object: KubeObject) => Promise<string>) {
   const asked: KubeObject[] = [];
   const question = (object: KubeObject) => ({
@@ -102,13 +99,13 @@ function asking(answer: (object: KubeObject) => Promise<string>) {
   return { asked, make };
 }
 
-/** Whoever writes into what comes out of here fails. */
+/** Deep-freezes a value, so that any mutation throws. */
 function frozen<T>(value: T): T {
   if (typeof value === "object" && value !== null) for (const part of Object.values(Object.freeze(value))) frozen(part);
   return value;
 }
 
-describe("a write leaves its request as it is", () => {
+describe("request bodies", () => {
   const template = { metadata: { labels: { app: "a" } }, spec: podSpec };
   const deployment = {
     apiVersion: "apps/v1",
@@ -124,7 +121,7 @@ describe("a write leaves its request as it is", () => {
     ["deployments/a", deployment],
     ["namespaces/a", { apiVersion: "v1", kind: "Namespace" }],
     ["configmaps/a", { apiVersion: "v1", kind: "ConfigMap", data: { a: "b" } }],
-  ])("POST, PUT, patches and applies on %s", async (path, object) => {
+  ])("are not mutated by POST, PUT, patch or apply on %s", async (path, object) => {
     const name = path.split("/")[1];
     const { services } = made;
     const target = made.target(path);
@@ -147,7 +144,7 @@ describe("a write leaves its request as it is", () => {
     expect(answer.object.metadata.labels).toMatchObject({ a: "c", b: "d" });
   });
 
-  it("PUT on a scale", async () => {
+  it("are not mutated by PUT on /scale", async () => {
     await made.create("deployments/a", deployment);
     const scale = frozen({
       apiVersion: "autoscaling/v1",
@@ -160,7 +157,7 @@ describe("a write leaves its request as it is", () => {
   });
 });
 
-describe("a store that cannot decide and commit in one turn", () => {
+describe("a store with optimistic concurrency", () => {
   const decisions = { count: 0 };
   beforeEach(async () => {
     await made.store.close();
@@ -168,7 +165,7 @@ describe("a store that cannot decide and commit in one turn", () => {
     decisions.count = 0;
   });
 
-  it("has a write decided again when something that it read has changed", async () => {
+  it("retries a write only if something that it read has changed", async () => {
     const ports = [{ port: 80 }];
     const spec = { clusterIP: "10.96.0.77", ports };
     const [first, ...others] = await Promise.allSettled([
@@ -184,7 +181,7 @@ describe("a store that cannot decide and commit in one turn", () => {
     expect(reason.message).toContain("failed to allocate IP 10.96.0.77: provided IP is already allocated");
   });
 
-  it("charges a quota once for each object, and never too much", async () => {
+  it("charges a quota once per object and never exceeds it", async () => {
     await made.create("resourcequotas/few", { spec: { hard: { configmaps: "2" } } });
     await made.patch("resourcequotas/few/status", { status: { hard: { configmaps: "2" }, used: { configmaps: "0" } } });
     const all = await Promise.allSettled(["a", "b", "c"].map((name) => made.create(`configmaps/${name}`, {})));
@@ -193,8 +190,8 @@ describe("a store that cannot decide and commit in one turn", () => {
   });
 });
 
-describe("a decision can wait for somebody outside", () => {
-  it("what was asked about is what is stored, whatever is drawn for it", async () => {
+describe("external calls during a write", () => {
+  it("stores the same generated values that the external call saw", async () => {
     const { asked, make } = asking(async () => {
       made.clock.advance(5_000);
       return "yes";
@@ -206,7 +203,7 @@ describe("a decision can wait for somebody outside", () => {
     expect(made.get(`ipaddresses/${(service as Fixture).spec.clusterIP}`).spec.parentRef.name).toBe("web");
   });
 
-  it("others write in the meantime, and it is decided again on what they wrote", async () => {
+  it("retries the write after a conflicting write during the call", async () => {
     const { asked, make } = asking(async (object) => {
       if (asked.length === 1)
         await made.create("services/other", { spec: { clusterIP: object.spec.clusterIP, ports: [{ port: 80 }] } });
@@ -221,7 +218,7 @@ describe("a decision can wait for somebody outside", () => {
     expect((service as Fixture).spec.clusterIP).not.toBe(other.spec.clusterIP);
   });
 
-  it("is refused by what has happened since, by the answer, and by a question that fails", async () => {
+  it("rejects the write after a state change, a denial or a failed call", async () => {
     await made.create("namespaces/short", { spec: { finalizers: ["kubernetes"] } });
     const late = asking(async () => {
       await made.remove("namespaces/short");
@@ -240,11 +237,11 @@ describe("a decision can wait for somebody outside", () => {
     expect([made.has("configmaps/a"), made.has("short:configmaps/a")]).toEqual([false, false]);
   });
 
-  it("a kind may need somebody else to convert what is stored", async () => {
+  it("supports asynchronous conversion to and from the stored version", async () => {
     const stored = made.target("configmaps").kind;
     const known = new Map<string, KubeObject>();
     const calls: string[] = [];
-    /** Turns the data around, as somebody outside would. */
+    /** Reverses the data asynchronously, like a conversion webhook. */
     const convert = (way: string) => (object: KubeObject) => {
       const text = way + JSON.stringify(object);
       const found = known.get(text);
@@ -275,7 +272,7 @@ describe("a decision can wait for somebody outside", () => {
     ]);
   });
 
-  it("ends when the question never stays the same", async () => {
+  it("returns 504 if the call's input changes on every retry", async () => {
     let n = 0;
     const restless: AdmissionPlugin = {
       name: "Restless",

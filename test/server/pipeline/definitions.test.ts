@@ -30,7 +30,7 @@ const definition = (longest = 3) => ({
 
 const PATH = "customresourcedefinitions/lines.traffic.example.com";
 
-/** Says that a definition's names are accepted, as a controller does; several conditions if wanted. */
+/** Sets NamesAccepted and any further conditions on the CRD, as its controller would. */
 const accept = (made: World, ...types: string[]): Promise<KubeObject> => {
   const conditions = ["NamesAccepted", ...types].map((type) => ({
     type,
@@ -42,8 +42,8 @@ const accept = (made: World, ...types: string[]): Promise<KubeObject> => {
   return made.patch(`${PATH}/status`, { status: { acceptedNames: definition().spec.names, conditions } });
 };
 
-describe("a definition brings its kind", () => {
-  it("from the turn on in which its names are accepted", async () => {
+describe("CRD registration", () => {
+  it("serves the kind as soon as its names are accepted", async () => {
     const made = await world();
     await made.create(PATH, definition());
     const found = () => made.services.kinds.find("traffic.example.com", "v1", "lines");
@@ -53,7 +53,7 @@ describe("a definition brings its kind", () => {
     expect((await made.create("lines/u1", { spec: { stops: ["a"] } })).spec).toEqual({ stops: ["a"], colour: "red" });
   });
 
-  it("and changes it, with a new schema for the same objects", async () => {
+  it("rebuilds the kind when the schema changes, but not for a label", async () => {
     const made = await world();
     await made.create(PATH, definition());
     await accept(made);
@@ -64,7 +64,7 @@ describe("a definition brings its kind", () => {
     expect(made.services.kinds.find("traffic.example.com", "v1", "lines")).not.toBe(before);
   });
 
-  it("which takes no new objects while the definition is being deleted", async () => {
+  it("rejects creates but allows updates while the CRD is terminating", async () => {
     const made = await world();
     await made.create(PATH, definition());
     await accept(made);
@@ -79,8 +79,8 @@ describe("a definition brings its kind", () => {
   });
 });
 
-describe("rules of a schema", () => {
-  it("refuse objects and changes", async () => {
+describe("CRD validation rules", () => {
+  it("rejects invalid objects and transitions", async () => {
     const made = await world();
     await made.create(PATH, definition(1));
     await accept(made);
@@ -94,7 +94,7 @@ describe("rules of a schema", () => {
     );
   });
 
-  it("warn of what was wrong before and has not changed", async () => {
+  it("only warns about unchanged invalid values (ratcheting)", async () => {
     const made = await world();
     await made.create(PATH, definition(3));
     await accept(made);

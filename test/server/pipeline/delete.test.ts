@@ -8,13 +8,13 @@ import { podSpec, refusal, type World, world } from "./world.js";
 const running = async (made: World, path = "pods/a", spec: object = podSpec) => {
   await made.create(path, { spec });
   await made.patch(`${path}/status`, { status: { phase: "Running" } });
-  // a pod that no node has is removed at once
+  // an unscheduled pod is deleted immediately
   return made.patch(path, { metadata: { labels: { bound: "yes" } } });
 };
 const bound = { ...podSpec, nodeName: "node-0" };
 
 describe("pipeline: delete", () => {
-  it("answers a Status that names what is gone, or the object where the kind says so", async () => {
+  it("returns a Status or the deleted object, depending on the kind", async () => {
     const made = await world();
     const map = await made.create("configmaps/a", {});
     const account = await made.create("serviceaccounts/a", {});
@@ -32,7 +32,7 @@ describe("pipeline: delete", () => {
     });
   });
 
-  it("marks a pod with its grace, shortens it on request, and removes it at nought", async () => {
+  it("sets a pod's grace period, only ever shortens it, and removes the pod at zero", async () => {
     const made = await world();
     await running(made, "pods/a", bound);
     const marked = await made.remove("pods/a");
@@ -61,7 +61,7 @@ describe("pipeline: delete", () => {
     expect(made.has("pods/a")).toBe(false);
   });
 
-  it("keeps what finalizers hold, writes nothing the second time, and lets it go with the last of them", async () => {
+  it("keeps an object until its last finalizer is removed, and ignores a repeated delete", async () => {
     const made = await world();
     await made.create("configmaps/a", { metadata: { finalizers: ["x.io/a"] } });
     const marked = await made.remove("configmaps/a");
@@ -87,13 +87,13 @@ describe("pipeline: delete", () => {
     ["Foreground", ["x.io/a", "foregroundDeletion"]],
     ["Orphan", ["x.io/a", "orphan"]],
     ["Background", ["x.io/a"]],
-  ] as const)("propagation %s leaves the finalizers %j", async (propagationPolicy, finalizers) => {
+  ] as const)("sets the finalizers for propagationPolicy %s", async (propagationPolicy, finalizers) => {
     const made = await world();
     await made.create("configmaps/a", { metadata: { finalizers: ["x.io/a"] } });
     expect((await made.remove("configmaps/a", { propagationPolicy })).metadata.finalizers).toEqual(finalizers);
   });
 
-  it("raises the generation of what it marks, where there is one", async () => {
+  it("increments generation once when marking an object for deletion", async () => {
     const made = await world();
     const spec = {
       selector: { matchLabels: { a: "b" } },
@@ -104,7 +104,7 @@ describe("pipeline: delete", () => {
     expect((await made.remove("replicasets/a")).metadata.generation).toBe(2);
   });
 
-  it("checks uid and version first, and says so in the kind's name", async () => {
+  it("checks UID and resourceVersion preconditions", async () => {
     const made = await world();
     const { metadata } = await made.create("configmaps/a", {});
     expect(await refusal(made.remove("configmaps/a", { preconditions: { uid: "other" } }))).toMatchObject({
@@ -120,7 +120,7 @@ describe("pipeline: delete", () => {
     });
   });
 
-  it("asks preconditions before admission, of a namespace in its own words", async () => {
+  it("checks a namespace's preconditions before admission", async () => {
     const made = await world();
     const { uid } = made.get("namespaces/default").metadata;
     expect(await refusal(made.remove("namespaces/default", { preconditions: { uid: "x" } }))).toMatchObject({
@@ -133,7 +133,7 @@ describe("pipeline: delete", () => {
     });
   });
 
-  it("shows what a dry run would do, and does nothing", async () => {
+  it("returns the result of a dry run without writing", async () => {
     const made = await world();
     await running(made, "pods/a", bound);
     await made.create("configmaps/a", { metadata: { finalizers: ["x.io/a"] } });
@@ -145,7 +145,7 @@ describe("pipeline: delete", () => {
     expect(made.store.revision).toBe(before);
   });
 
-  it("says 202 to orphanDependents=false while the object is still there", async () => {
+  it("returns 202 for orphanDependents=false while the object still exists", async () => {
     const made = await world();
     await running(made, "pods/a", bound);
     const ask = async () =>
@@ -162,7 +162,7 @@ describe("pipeline: delete", () => {
     ).toBe(200);
   });
 
-  it("takes a Service's Endpoints along, but not on a dry run", async () => {
+  it("deletes a Service's Endpoints with it, except in a dry run", async () => {
     const made = await world();
     await made.create("services/a", { spec: { ports: [{ port: 80 }] } });
     await made.create("endpoints/a", { subsets: [] });
@@ -172,7 +172,7 @@ describe("pipeline: delete", () => {
     expect(made.has("endpoints/a")).toBe(false);
   });
 
-  it("empties a namespace in two steps", async () => {
+  it("keeps a namespace Terminating until it is finalized", async () => {
     const made = await world();
     await made.create("namespaces/n", {});
     const marked = await made.remove("namespaces/n");
@@ -192,7 +192,7 @@ describe("pipeline: delete", () => {
     expect(made.has("namespaces/n")).toBe(false);
   });
 
-  it("deletes a collection by selector and no more than the limit", async () => {
+  it("honours selector and limit in a deletecollection", async () => {
     const made = await world();
     for (const name of ["a", "b", "c"])
       await made.create(`configmaps/${name}`, { metadata: { labels: { pick: name === "b" ? "no" : "yes" } } });
@@ -229,7 +229,7 @@ describe("pipeline: eviction", () => {
         made.services,
       );
 
-  it("deletes the pod, unless either place asks for a dry run", async () => {
+  it("deletes the pod unless the query or deleteOptions ask for a dry run", async () => {
     const made = await world();
     await running(made, "pods/a", podSpec);
     await evict(made, {}, true);

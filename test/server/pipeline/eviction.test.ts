@@ -45,14 +45,14 @@ const refused = async (made: World) => {
 };
 
 describe("eviction", () => {
-  it("without a budget: says why, then deletes with the pod's grace", async () => {
+  it("adds DisruptionTarget and deletes gracefully if there is no PodDisruptionBudget", async () => {
     const made = await withPod();
     expect(await eviction(made)).toMatchObject({ code: 201, object: { status: "Success" } });
     const { metadata, status } = made.get("pods/a");
     expect(metadata.deletionGracePeriodSeconds).toBe(30);
     expect(status.conditions.find((c: { type: string }) => c.type === "DisruptionTarget")).toMatchObject(CONDITION);
   });
-  it("spends a disruption, as the server itself, and notes the pod", async () => {
+  it("decrements disruptionsAllowed and records the pod in disruptedPods", async () => {
     const made = await withBudget({ disruptionsAllowed: 1, currentHealthy: 2, desiredHealthy: 1, expectedPods: 2 });
     await eviction(made, "a", { gracePeriodSeconds: 3 });
     const { status, metadata } = made.get("poddisruptionbudgets/b");
@@ -68,17 +68,17 @@ describe("eviction", () => {
   });
   it.each<[string, object, unknown[]]>([
     [
-      "healthy ones are needed",
+      "needs all healthy pods",
       { currentHealthy: 1, desiredHealthy: 1 },
       [429, undefined, "The disruption budget b needs 1 healthy pods and has 1 currently"],
     ],
     [
-      "not seen yet",
+      "has a stale observedGeneration",
       { observedGeneration: 0, disruptionsAllowed: 1 },
       [429, 10, "The disruption budget b is still being processed by the server."],
     ],
     [
-      "not counted",
+      "failed to sync",
       {
         conditions: [
           {
@@ -93,7 +93,7 @@ describe("eviction", () => {
       [429, undefined, "The disruption budget b does not allow evicting pods currently because it failed sync: why"],
     ],
     [
-      "otherwise",
+      "disallows disruptions for another reason",
       {
         currentHealthy: 2,
         desiredHealthy: 1,
@@ -110,21 +110,21 @@ describe("eviction", () => {
       [429, undefined, "The disruption budget b does not allow evicting pods currently (Odd): why"],
     ],
     [
-      "without a reason",
+      "disallows disruptions without a condition",
       { currentHealthy: 2, desiredHealthy: 1 },
       [429, undefined, "The disruption budget b does not allow evicting pods currently"],
     ],
-  ])("refuses: %s", async (_, status, want) => {
+  ])("returns 429 if the budget %s", async (_, status, want) => {
     const made = await withBudget(status);
     expect(await refused(made)).toEqual(want);
     expect(made.get("pods/a").metadata.deletionTimestamp).toBeUndefined();
   });
   it.each<[string, object, object, boolean]>([
-    ["an unready pod goes while the budget is kept", {}, { currentHealthy: 1, desiredHealthy: 1 }, true],
-    ["not when it is broken", {}, { currentHealthy: 0, desiredHealthy: 1 }, false],
-    ["not when nothing is wanted", {}, { currentHealthy: 0, desiredHealthy: 0 }, false],
+    ["evicts an unready pod while the budget is met", {}, { currentHealthy: 1, desiredHealthy: 1 }, true],
+    ["keeps an unready pod while the budget is violated", {}, { currentHealthy: 0, desiredHealthy: 1 }, false],
+    ["keeps an unready pod if desiredHealthy is 0", {}, { currentHealthy: 0, desiredHealthy: 0 }, false],
     [
-      "always under AlwaysAllow",
+      "evicts an unready pod under AlwaysAllow",
       { unhealthyPodEvictionPolicy: "AlwaysAllow" },
       { currentHealthy: 0, desiredHealthy: 1 },
       true,
@@ -137,12 +137,12 @@ describe("eviction", () => {
       expect(made.get("poddisruptionbudgets/b").status.disruptedPods).toBeUndefined();
     } else expect((await refusal(eviction(made))).code).toBe(429);
   });
-  it.each(["Pending", "Succeeded", "Failed"])("a pod that is %s needs no budget", async (phase) => {
+  it.each(["Pending", "Succeeded", "Failed"])("ignores the budget for a %s pod", async (phase) => {
     const made = await withBudget({}, {}, { phase });
     await eviction(made);
     expect(!made.has("pods/a") || made.get("pods/a").metadata.deletionTimestamp !== undefined).toBe(true);
   });
-  it("two budgets are one too many", async () => {
+  it("returns 500 if two budgets select the pod", async () => {
     const made = await withBudget({ disruptionsAllowed: 1 });
     await made.create("poddisruptionbudgets/c", { spec: { selector: {} } });
     expect(await refusal(eviction(made))).toEqual({
@@ -154,7 +154,7 @@ describe("eviction", () => {
       code: 500,
     });
   });
-  it("a dry run asks and changes nothing, wherever it is asked for", async () => {
+  it("checks the budget but writes nothing in a dry run", async () => {
     const made = await withBudget({ disruptionsAllowed: 1 });
     const before = made.store.revision;
     await eviction(made, "a", { dryRun: ["All"] });
@@ -163,7 +163,7 @@ describe("eviction", () => {
     await made.patch("poddisruptionbudgets/b/status", { status: { disruptionsAllowed: 0 } });
     expect((await refusal(eviction(made, "a", { dryRun: ["All"] }))).code).toBe(429);
   });
-  it("refuses what does not fit together", async () => {
+  it("rejects a wrong name, failed preconditions and invalid options", async () => {
     const made = await withPod();
     expect(
       await refusal(
@@ -186,7 +186,7 @@ describe("eviction", () => {
         'Eviction.policy "a" is invalid: deleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential: Invalid value: true: can not be set for pod eviction, try after removing the option',
     });
     expect(made.get("pods/a").status.conditions).toHaveLength(1);
-    // what is wrong with the deletion's own options is found when it comes to that, after all else
+    // DeleteOptions are validated last, after the condition was added
     const bad = await refusal(eviction(made, "a", { propagationPolicy: "Bad" }));
     expect(bad.message).toMatch(
       /^DeleteOptions\.meta\.k8s\.io "" is invalid: propagationPolicy: Unsupported value: "Bad"/,

@@ -9,24 +9,24 @@ const filled = (count: number): ExpiryQueue => {
   return line;
 };
 
-describe("a line of what falls due", () => {
-  it("is left in the order in which it was joined", () => {
+describe("ExpiryQueue", () => {
+  it("returns entries in insertion order", () => {
     const line = filled(5);
     const seen: (string | undefined)[] = [];
     for (; line.first; line.shift()) seen.push(`${line.first.key} ${line.first.revision} ${line.first.due}`);
     expect(seen).toEqual(["/0 0 0", "/1 1 10", "/2 2 20", "/3 3 30", "/4 4 40"]);
     expect(line.length).toBe(0);
   });
-  it("lets go of those that are gone", () => {
+  it("drops stale entries on tidy()", () => {
     const line = filled(100);
     line.shift();
     line.tidy((_, revision) => revision % 10 === 0);
     expect([line.length, line.first]).toEqual([9, { key: "/10", revision: 10, due: 100 }]);
   });
-  it("keeps thousands in their order while they are compressed, and lets go of the dead bit by bit", async () => {
+  it("keeps the order of compressed entries and drops stale ones incrementally", async () => {
     const line = filled(5000);
     line.add({ key: "/é", revision: 5000, due: Number.NaN });
-    // stands behind them
+    // queues behind the pending compressions in the thread pool
     for (let i = 0; i < 5; i++) await promisify(deflateRaw)("x".repeat(100_000));
     for (let i = 0; i < 700; i++) line.shift();
     const isLive = (_: string, revision: number): boolean => revision % 7 === 0;

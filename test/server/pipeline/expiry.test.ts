@@ -31,8 +31,8 @@ function types(made: World): string[] {
 /** Every write accepted before is committed once this one is. */
 const settled = (made: World) => made.create("configmaps", { metadata: { generateName: "x-" } });
 
-describe("pipeline: Events expire", () => {
-  it("removes an Event an hour after its last write, and watchers see it go", async () => {
+describe("Event expiry", () => {
+  it("deletes an Event an hour after its last write and notifies watchers", async () => {
     const made = await world();
     startEventExpiry(made.services, { clock: made.clock });
     await made.create("events/a", event);
@@ -49,7 +49,7 @@ describe("pipeline: Events expire", () => {
     expect(seen).toEqual(["ADDED", "MODIFIED", "DELETED", "DELETED"]);
   });
 
-  it("counts from the last write it can tell for Events that were there before", async () => {
+  it("expires Events from before startup by their last known write", async () => {
     const made = await world();
     await made.create("events/old", event);
     made.clock.advance(50 * MINUTE);
@@ -60,7 +60,7 @@ describe("pipeline: Events expire", () => {
     expect([made.has("events/old"), made.has("events/young")]).toEqual([false, true]);
   });
 
-  it("removes very many from before the start in portions, the oldest first", async () => {
+  it("deletes a large startup backlog in batches, oldest first", async () => {
     const made = await world();
     const text = JSON.stringify({ metadata: { creationTimestamp: new Date(made.clock.now()).toISOString() } });
     // the order of their keys is not that of their writes
@@ -86,7 +86,7 @@ describe("pipeline: Events expire", () => {
     expiry.stop();
   });
 
-  it("lets very many from before the start wait for more urgent work", async () => {
+  it("defers sorting a large startup backlog until sortsAfter resolves", async () => {
     const made = await world();
     await made.create("events/old", event);
     let release = (): void => {};

@@ -14,8 +14,8 @@ const withContainers = (containers: object[], more: object = {}) => ({
 });
 const container = (i: number) => ({ name: `c${i}`, image: "a" });
 
-describe("writes: what is twice as long takes twice as long", () => {
-  it("owners of an object", () => {
+describe("write complexity", () => {
+  it("deduplicates ownerReferences in linear time", () => {
     const ctx = { warn: () => {} } as unknown as RequestContext;
     const make = (count: number) => ({
       metadata: { ownerReferences: list(count, (i) => ({ apiVersion: "v1", kind: "Pod", name: "p", uid: `u${i}` })) },
@@ -23,26 +23,26 @@ describe("writes: what is twice as long takes twice as long", () => {
     expect(growthOf(make, (object) => dedupOwnerReferences(object, ctx, false))).toBeLessThan(5);
   });
 
-  it("finalizers of what is deleted", () => {
+  it("computes deletion finalizers in linear time", () => {
     const make = (count: number) => ({ finalizers: list(count, (i) => `a.com/f${i}`) });
     expect(growthOf(make, (metadata) => deletionFinalizers({}, metadata, {}))).toBeLessThan(5);
   });
 
   it.each([
-    ["that are there", (n: number) => withContainers(list(n, container))],
-    ["that are new", (n: number) => withContainers(list(n, (i) => container(-1 - i)))],
+    ["existing items", (n: number) => withContainers(list(n, container))],
+    ["new items", (n: number) => withContainers(list(n, (i) => container(-1 - i)))],
     [
-      "in an order",
+      "reordered items",
       (n: number) =>
         withContainers(list(n, container), { "$setElementOrder/containers": list(n, (i) => ({ name: `c${i}` })) }),
     ],
-    ["that go", (n: number) => withContainers(list(n, (i) => ({ name: `c${i}`, $patch: "delete" })))],
-  ])("a strategic patch of items %s", (_name, patchOf) => {
+    ["deleted items", (n: number) => withContainers(list(n, (i) => ({ name: `c${i}`, $patch: "delete" })))],
+  ])("applies a strategic merge patch of %s in linear time", (_name, patchOf) => {
     const make = (count: number) => [withContainers(list(count + 1, container)), patchOf(count)] as const;
     expect(growthOf(make, ([object, patch]) => applyStrategicMergePatch(deployment, object, patch))).toBeLessThan(5);
   });
 
-  it("plain values are merged as upstream does, each once", () => {
+  it("merges scalar lists without duplicates, in upstream's order", () => {
     expect(mergeScalars(["a", "b", "a", "c", "b"], ["d", "a", "e", "a"])).toEqual(["a", "b", "e", "c", "d"]);
     expect(mergeScalars(["a", "a", "a"], ["a"])).toEqual(["a"]);
     expect(mergeScalars(list(50_000, String), list(50_000, String))).toHaveLength(50_000);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { create } from "../../../server/pipeline/create.js";
 import { world } from "./world.js";
 
-/** In the order of their bytes. The first are in the way of one thing or another in JavaScript. */
+/** Keys that JavaScript objects treat specially, in byte order. */
 const ODD = ["0", "10", "9", "Ab", "__proto__", "a.b", "constructor"];
 const KEYS = [...ODD, ...Array.from({ length: 5000 }, (_, i) => `k${10_000 + i}`), "toJSON"];
 
@@ -12,10 +12,10 @@ const fields = (keys: readonly string[]): string => keys.map((key) => `"f:${key}
 
 describe("pipeline: maps with thousands of keys", () => {
   it.each([
-    ["configmaps", { data: entries("<") }, '"\\u003c"'],
-    ["secrets", { data: entries("QQ==") }, '"QQ=="'],
-    ["secrets", { stringData: entries("A") }, '"QQ=="'],
-  ])("are stored whole and in order, and so is who owns them: %s, %#", async (resource, given, value) => {
+    ["ConfigMap data", "configmaps", { data: entries("<") }, '"\\u003c"'],
+    ["Secret data", "secrets", { data: entries("QQ==") }, '"QQ=="'],
+    ["Secret stringData", "secrets", { stringData: entries("A") }, '"QQ=="'],
+  ])("stores all keys of %s in order, with their managedFields", async (_name, resource, given, value) => {
     const { services, ctx, target } = await world();
     const answer = await create(services, ctx(), target(`${resource}/a`), { metadata: { name: "a" }, ...given });
     const stored = answer.entry?.bytes.toString();
@@ -23,7 +23,7 @@ describe("pipeline: maps with thousands of keys", () => {
     expect(stored).toContain(`"f:data":{".":{},${fields(KEYS)}}`);
   });
 
-  it("take a patch, and what another manager applies", async () => {
+  it("supports patch and apply by different managers", async () => {
     const made = await world();
     await made.create("configmaps/a", { data: entries("v", KEYS.slice(5)) }, { fieldManager: "first" });
     await made.patch("configmaps/a", { data: { ...entries("w", ODD), k10000: null } }, undefined, {

@@ -19,7 +19,7 @@ describe("LimitRanger: defaults", () => {
     defaultRequest: { cpu: "200m", memory: "64Mi" },
   };
 
-  it("fills in what containers leave out, and says so", async () => {
+  it("defaults missing requests and limits, and annotates the pod", async () => {
     const made = await limited(limits);
     const made1 = await made.create("pods/a", {
       spec: {
@@ -32,7 +32,7 @@ describe("LimitRanger: defaults", () => {
     );
     expect(resources).toEqual([
       { limits: { cpu: "500m", memory: "1Gi" }, requests: { cpu: "200m", memory: "64Mi" } },
-      // a limit makes the request, before any range is asked
+      // API defaulting copies the limit to the request before admission runs
       { limits: { cpu: "400m", memory: "1Gi" }, requests: { cpu: "400m", memory: "64Mi" } },
       { limits: { cpu: "500m", memory: "1Gi" }, requests: { cpu: "200m", memory: "1Mi" } },
     ]);
@@ -41,7 +41,7 @@ describe("LimitRanger: defaults", () => {
     );
   });
 
-  it("leaves pods alone that say everything, and those that are there already", async () => {
+  it("does not change fully specified or existing pods", async () => {
     const made = await world();
     const old = await made.create("pods/old", pod(container("c")));
     await made.create("limitranges/lr", {
@@ -59,60 +59,60 @@ describe("LimitRanger: bounds", () => {
     container("c", { ...(requests ? { requests } : {}), ...(limits ? { limits } : {}) });
   it.each<[string, object, object, string]>([
     [
-      "no request",
+      "a request defaulted from a limit below the minimum",
       { type: "Container", min: { "ephemeral-storage": "1Gi" } },
       of({ cpu: "1" }, { "ephemeral-storage": "1" }),
       "minimum ephemeral-storage usage per Container is 1Gi, but request is 1",
     ],
     [
-      "request below",
+      "a request below the minimum",
       { type: "Container", min: { cpu: "100m" } },
       of({ cpu: "50m" }),
       "minimum cpu usage per Container is 100m, but request is 50m",
     ],
     [
-      "limit above",
+      "a limit above the maximum",
       { type: "Container", max: { memory: "1Gi" } },
       of(undefined, { memory: "2048Mi" }),
       "maximum memory usage per Container is 1Gi, but limit is 2Gi",
     ],
     [
-      "ratio",
+      "an excessive limit to request ratio",
       { type: "Container", maxLimitRequestRatio: { cpu: "4" } },
       of({ cpu: "100m" }, { cpu: "1" }),
       "cpu max limit to request ratio per Container is 4, but provided ratio is 10.000000",
     ],
     [
-      "no limit for a ratio",
+      "a missing limit when a ratio is set",
       { type: "Container", maxLimitRequestRatio: { cpu: "4" } },
       of({ cpu: "1" }),
       "cpu max limit to request ratio per Container is 4, but no limit is specified or limit is 0",
     ],
     [
-      "no request for a ratio",
+      "a missing request when a ratio is set",
       { type: "Pod", maxLimitRequestRatio: { cpu: "4" } },
       of(),
       "cpu max limit to request ratio per Pod is 4, but no request is specified or request is 0",
     ],
     [
-      "pod without a limit",
+      "a pod without a limit when a maximum is set",
       { type: "Pod", max: { cpu: "1" } },
       of({ cpu: "1" }),
       "maximum cpu usage per Pod is 1.  No limit is specified",
     ],
     [
-      "pod without a request",
+      "a pod without a request when a minimum is set",
       { type: "Pod", min: { cpu: "1" } },
       of({ memory: "1" }),
       "minimum cpu usage per Pod is 1.  No request is specified",
     ],
     [
-      "several",
+      "several violations in one message",
       { type: "Pod", max: { cpu: "1", memory: "1" }, min: { cpu: "1" } },
       of({ cpu: "1m" }, { cpu: "2", memory: "2" }),
       "[minimum cpu usage per Pod is 1, but request is 1m, maximum cpu usage per Pod is 1, but limit is 2, maximum memory usage per Pod is 1, but limit is 2]",
     ],
-  ])("%s", async (_, limits, one, message) => {
+  ])("rejects %s", async (_, limits, one, message) => {
     const made = await limited(limits);
     const status = await refusal(made.create("pods/x", pod(one)));
     expect(status).toMatchObject({
@@ -123,7 +123,7 @@ describe("LimitRanger: bounds", () => {
     });
   });
 
-  it("says the same thing about two containers once", async () => {
+  it("reports an identical violation of two containers once", async () => {
     const made = await limited({ type: "Container", max: { cpu: "1" } });
     const two = { limits: { cpu: "2" } };
     expect((await refusal(made.create("pods/x", pod(container("c", two), container("d", two))))).message).toBe(
@@ -131,7 +131,7 @@ describe("LimitRanger: bounds", () => {
     );
   });
 
-  it("counts a pod's own cpu instead of its containers', and no overhead", async () => {
+  it("checks pod-level resources instead of the containers' sum", async () => {
     const made = await limited({ type: "Pod", max: { cpu: "1500m" } });
     const half = container("c", { limits: { cpu: "500m" }, requests: { cpu: "100m" } });
     await made.create("pods/fits", {
@@ -148,7 +148,7 @@ describe("LimitRanger: bounds", () => {
     ).toBe('pods "x" is forbidden: maximum cpu usage per Pod is 1500m, but limit is 2');
   });
 
-  it("judges claims by what they request, on updates too", async () => {
+  it("checks PVC storage requests on create and update", async () => {
     const made = await limited({ type: "PersistentVolumeClaim", max: { storage: "5Gi" }, min: { storage: "1Gi" } });
     const refused = async (storage: string) =>
       (await refusal(made.create("persistentvolumeclaims/c", claim(storage)))).message;
@@ -173,7 +173,7 @@ describe("LimitRanger: bounds", () => {
 });
 
 describe("LimitRange", () => {
-  it("without a name gets a uid for one; nobody else does", async () => {
+  it("gets a UUID as its name if it has none, unlike other kinds", async () => {
     const made = await world();
     expect((await made.create("limitranges", { spec: { limits: [] } })).metadata.name).toMatch(
       /^[0-9a-f]{8}-[0-9a-f-]{27}$/,

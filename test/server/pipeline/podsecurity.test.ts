@@ -36,7 +36,7 @@ async function notes(
 }
 
 describe("Pod Security: pods", () => {
-  it("are refused by what their namespace enforces, and looked at again when they get other images", async () => {
+  it("enforces the level on create, ephemeral containers and image changes", async () => {
     const made = await worldWith({ enforce: "baseline" });
     expect(await refusal(made.create("team:pods/a", PRIVILEGED))).toMatchObject({
       code: 403,
@@ -62,12 +62,12 @@ describe("Pod Security: pods", () => {
     );
   });
 
-  it("are refused to controllers, too", async () => {
+  it("enforces the level on pods created by controllers", async () => {
     const made = await worldWith({ enforce: "baseline" });
     expect((await refusal(made.create("team:pods/a", PRIVILEGED, { trusted: true }))).message).toContain(REFUSED);
   });
 
-  it("bring warnings and notes in the audit log", async () => {
+  it("adds warnings and audit annotations", async () => {
     const made = await worldWith({
       enforce: "baseline",
       "enforce-version": "v1.30",
@@ -79,7 +79,7 @@ describe("Pod Security: pods", () => {
       'would violate PodSecurity "restricted:latest": allowPrivilegeEscalation != false (container "c" must set securityContext.allowPrivilegeEscalation=false), unrestricted capabilities (container "c" must set securityContext.capabilities.drop=["ALL"]), runAsNonRoot != true (pod or container "c" must set securityContext.runAsNonRoot=true), seccompProfile (pod or container "c" must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost")',
     ]);
     expect(found).toEqual({ "enforce-policy": "baseline:v1.30", "audit-violations": made.warnings[0] });
-    // who is refused is not warned as well
+    // a rejected pod gets no additional warning
     const refused = await notes((changes) => made.create("team:pods/b", PRIVILEGED, changes));
     expect(refused["audit-violations"]).toMatch(/^would violate PodSecurity "restricted:latest": privileged \(/);
     expect(made.warnings).toHaveLength(1);
@@ -103,16 +103,16 @@ const TEMPLATES: Readonly<Record<string, object>> = {
   cronjobs: { spec: { schedule: "* * * * *", jobTemplate: { spec: job } } },
 };
 
-describe("Pod Security: templates of pods", () => {
-  it.each(Object.entries(TEMPLATES))("%s are accepted with a warning", async (resource, body) => {
+describe("Pod Security: pod templates", () => {
+  it.each(Object.entries(TEMPLATES))("accepts violating %s with a warning", async (resource, body) => {
     const made = await worldWith({ enforce: "baseline" });
     await made.create(`team:${resource}/a`, body as Record<string, unknown>);
     expect(made.warnings).toEqual([REFUSED.replace("violates", "would violate")]);
   });
 });
 
-describe("Pod Security: labels of namespaces", () => {
-  it("have to say something, unless they were there before", async () => {
+describe("Pod Security: namespace labels", () => {
+  it("rejects an invalid level unless the plugin is disabled", async () => {
     const made = await world();
     const text = `metadata.labels[${PREFIX}enforce]: Invalid value: "x": must be one of privileged, baseline, restricted`;
     expect(await refusal(made.create("namespaces/a", labelled({ enforce: "x" })))).toMatchObject({
@@ -126,7 +126,7 @@ describe("Pod Security: labels of namespaces", () => {
     expect(unchecked.has("namespaces/a")).toBe(true);
   });
 
-  it("bring warnings of the pods that are there when they ask for more than before", async () => {
+  it("warns about existing pods when enforcement is tightened", async () => {
     const made = await worldWith({});
     const owner = (uid: string) => ({
       ownerReferences: [{ apiVersion: "apps/v1", kind: "ReplicaSet", name: uid, uid, controller: true }],
@@ -158,7 +158,7 @@ describe("Pod Security: labels of namespaces", () => {
     expect(await tell({ enforce: "baseline" })).toEqual([]);
   });
 
-  it("are compared with so many pods, and for so long", async () => {
+  it("checks at most 3000 existing pods and stops at the deadline", async () => {
     const made = await worldWith({});
     const pods = Array.from({ length: 3002 }, (_, i) => ({
       key: "",
@@ -192,7 +192,7 @@ describe("Pod Security: exemptions", () => {
   const exemptions = { usernames: ["zoe"], namespaces: ["team"], runtimeClasses: ["vm"] };
   const zoe = { user: { name: "zoe", groups: ["system:masters"] } };
 
-  it("are for users, namespaces and runtime classes", async () => {
+  it("exempts configured users, namespaces and runtime classes", async () => {
     const made = await worldWith({ enforce: "baseline" }, { exemptions });
     await made.patch("namespaces/default", labelled({ enforce: "baseline" }));
     await made.create("runtimeclasses/vm", { handler: "vm" });
@@ -206,7 +206,7 @@ describe("Pod Security: exemptions", () => {
     expect((await refusal(made.create("pods/d", PRIVILEGED))).code).toBe(403);
   });
 
-  it("make labels useless, of which their namespace warns", async () => {
+  it("warns that an exempt namespace's labels are ignored", async () => {
     const made = await world({ admission: { podSecurity: { exemptions } } });
     await made.create("namespaces/team", labelled({ enforce: "baseline", "audit-version": "v1.20" }));
     await made.patch("namespaces/team", labelled({ enforce: "restricted", audit: "baseline" }));
@@ -218,7 +218,7 @@ describe("Pod Security: exemptions", () => {
     ]);
   });
 
-  it("stand beside defaults for namespaces without labels", async () => {
+  it("applies the configured defaults only to unlabelled namespaces", async () => {
     const made = await worldWith({ enforce: "privileged" }, { defaults: { enforce: "baseline" } });
     expect((await refusal(made.create("pods/a", PRIVILEGED))).message).toContain(REFUSED);
     await made.create("team:pods/a", PRIVILEGED);

@@ -20,7 +20,7 @@ const used = (w: World, name = "q"): List => w.get(`resourcequotas/${name}`).sta
 const messageOf = async (promise: Promise<unknown>): Promise<string | undefined> => (await refusal(promise)).message;
 
 describe("ResourceQuota: charging", () => {
-  it("charges what is made, in the write before it, as the server itself", async () => {
+  it("charges the quota as kube-apiserver, one revision before the create", async () => {
     const w = await withQuota({ pods: "2", "requests.cpu": "1" });
     const made = await w.create("pods/a", pod({ cpu: "300m" }));
     const quota = w.get("resourcequotas/q");
@@ -37,7 +37,7 @@ describe("ResourceQuota: charging", () => {
     });
   });
 
-  it("refuses what does not fit, naming what is over and nothing else", async () => {
+  it("rejects an object over quota and names only the exceeded resources", async () => {
     const w = await withQuota({ pods: "2", "requests.cpu": "1", "limits.memory": "1Gi" }, { "requests.cpu": "600m" });
     const limited = {
       spec: {
@@ -54,7 +54,7 @@ describe("ResourceQuota: charging", () => {
     expect(used(w)).toEqual({ pods: "0", "requests.cpu": "600m", "limits.memory": "0" });
   });
 
-  it("demands that pods say what is limited", async () => {
+  it("requires pods to specify the resources that the quota limits", async () => {
     const w = await withQuota({ "requests.cpu": "1" });
     expect(await messageOf(w.create("pods/a", pod()))).toBe(
       'pods "a" is forbidden: failed quota: q: must specify requests.cpu for: c',
@@ -71,7 +71,7 @@ describe("ResourceQuota: charging", () => {
     await w.create("secrets/s", {});
   });
 
-  it("asks every quota that covers the object, and charges them all or none", async () => {
+  it("charges all matching quotas atomically", async () => {
     const w = await withQuota({ pods: "5" });
     await withQuota({ pods: "1" }, {}, { scopes: ["NotBestEffort"] }, w, "s");
     await w.create("pods/best-effort", pod());
@@ -98,14 +98,14 @@ describe("ResourceQuota: charging", () => {
     expect(used(w)).toEqual({ ...known, pods: "1" });
   });
 
-  it("is exact for writes that arrive together", async () => {
+  it("never exceeds the quota with concurrent creates", async () => {
     const w = await withQuota({ pods: "3" });
     const results = await Promise.allSettled(Array.from({ length: 5 }, (_, i) => w.create(`pods/p${i}`, pod())));
     expect(results.map((r) => r.status)).toEqual(["fulfilled", "fulfilled", "fulfilled", "rejected", "rejected"]);
     expect(used(w)).toEqual({ pods: "3" });
   });
 
-  it("counts every kind, and its own", async () => {
+  it("enforces object count quotas, including on ResourceQuotas", async () => {
     const w = await withQuota({ "count/deployments.apps": "0", resourcequotas: "1", "count/configmaps": "1" });
     const template = { metadata: { labels: { a: "b" } }, ...pod() };
     expect(
@@ -138,7 +138,7 @@ describe("ResourceQuota: updates", () => {
   const service = (spec: object = {}) => ({ spec: { ports: [{ port: 80 }], ...spec } });
   const changed = (object: KubeObject, spec: object): KubeObject => ({ ...object, spec: { ...object.spec, ...spec } });
 
-  it("charges the difference, and gives nothing back", async () => {
+  it("charges increases but does not release decreases", async () => {
     const w = await withQuota({ services: "1", "services.nodeports": "2" });
     const made = await w.create("services/s", service());
     const two = await w.put(
@@ -158,7 +158,7 @@ describe("ResourceQuota: updates", () => {
       'services "s" is forbidden: exceeded quota: q, requested: services.nodeports=1, used: services.nodeports=2, limited: services.nodeports=2',
     );
     await w.put("services/s", changed(two, { type: "ClusterIP", ports: [{ port: 80 }] }));
-    // the controller's to give back
+    // only the controller releases usage
     expect(used(w)).toEqual({ services: "1", "services.nodeports": "2" });
   });
 
@@ -170,7 +170,7 @@ describe("ResourceQuota: updates", () => {
     expect(used(w)).toEqual({ pods: "1" });
   });
 
-  it("charges storage that grows, and what a controller reports even over the limit", async () => {
+  it("charges a PVC's allocatedResources from a status update, even over the limit", async () => {
     const w = await withQuota({ "requests.storage": "3Gi" });
     const claim = { spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "2Gi" } } } };
     const made = await w.create("persistentvolumeclaims/c", claim);

@@ -36,7 +36,7 @@ const names = (got: { entries: readonly { key: string }[] }) =>
   got.entries.map((e) => e.key.split("/").at(-1)).join("");
 
 describe("pipeline: get and list", () => {
-  it("reads versions as far as they exist", async () => {
+  it("rejects future and malformed resourceVersions", async () => {
     const made = await filled(["a"]);
     const at = made.target("configmaps/a");
     expect(get(made.services, at, "0").object.metadata.name).toBe("a");
@@ -49,7 +49,7 @@ describe("pipeline: get and list", () => {
     expect(refused(() => page(made, { resourceVersion: "-1" }))).toMatchObject({ code: 400 });
   });
 
-  it("pages through one state, whatever is written meanwhile", async () => {
+  it("paginates a consistent snapshot despite concurrent writes", async () => {
     const made = await filled(["a", "b", "c"]);
     const first = page(made, { limit: 1 });
     expect([names(first), first.remainingItemCount]).toEqual(["a", 2]);
@@ -67,7 +67,7 @@ describe("pipeline: get and list", () => {
     expect([second.resourceVersion, third.resourceVersion]).toEqual([first.resourceVersion, first.resourceVersion]);
   });
 
-  it("offers a fresh token where the state is compacted, which goes on in today's", async () => {
+  it("returns a new continue token for the current state after compaction", async () => {
     const made = await filled(["a", "b", "c"]);
     const first = page(made, { limit: 1 });
     await made.create("configmaps/bb", {});
@@ -82,7 +82,7 @@ describe("pipeline: get and list", () => {
     });
   });
 
-  it("reads the exact state, or a state no older", async () => {
+  it("honours resourceVersionMatch Exact and NotOlderThan", async () => {
     const made = await filled(["a", "b"]);
     const then = String(made.store.revision);
     await made.create("configmaps/c", {});
@@ -93,7 +93,7 @@ describe("pipeline: get and list", () => {
     expect(names(page(made, { limit: -1 }))).toBe("abc");
   });
 
-  it("fills a selective page and does not count what is left", async () => {
+  it("fills a page with matching items and omits remainingItemCount", async () => {
     const made = await filled(["a", "b", "c", "d", "e"]);
     const selection = parseSelection(made.target("configmaps").kind, "odd=1", "");
     const first = page(made, { limit: 2 }, selection);
@@ -102,14 +102,19 @@ describe("pipeline: get and list", () => {
   });
 
   it.each([
-    ["!", "illegal base64 data at input byte 0"],
-    ["bnVsbA", "server does not recognize this encoded version "],
+    ["invalid base64", "!", "illegal base64 data at input byte 0"],
+    ["no version", "bnVsbA", "server does not recognize this encoded version "],
     [
+      "a string as rv",
       Buffer.from('{"v":"meta.k8s.io/v1","rv":"1","start":"a"}').toString("base64url"),
       "json: cannot unmarshal string into Go struct field continueToken.rv of type int64",
     ],
-    [Buffer.from('{"v":"meta.k8s.io/v1","rv":1,"start":"../secrets/"}').toString("base64url"), "../secrets/"],
-  ])("refuses the token %s", async (token, why) => {
+    [
+      "a start key outside the collection",
+      Buffer.from('{"v":"meta.k8s.io/v1","rv":1,"start":"../secrets/"}').toString("base64url"),
+      "../secrets/",
+    ],
+  ])("rejects a continue token with %s", async (_name, token, why) => {
     const made = await filled([]);
     expect(refused(() => page(made, { continue: token })).message).toBe(
       `invalid continue token: continue key is not valid: ${why}`,
@@ -117,13 +122,13 @@ describe("pipeline: get and list", () => {
   });
 });
 
-describe("pipeline: selection", () => {
+describe("pipeline: selectors", () => {
   it.each([
     ["pods", "", "spec.nodeName=,status.phase=Pending", true],
     ["pods", "app in (a,b),!x", "metadata.name!=q", true],
     ["pods", "constructor", "", false],
     ["nodes", "", "spec.unschedulable=false", true],
-  ])("of %s by %j and %j: %s", async (resource, labels, fields, picked) => {
+  ])("matches %s against labels '%s' and fields '%s': %s", async (resource, labels, fields, picked) => {
     const made = await world();
     const object = { metadata: { name: "p", labels: { app: "a" } }, spec: podSpec, status: { phase: "Pending" } };
     expect(parseSelection(made.target(resource).kind, labels, fields).matches(object)).toBe(picked);
@@ -133,7 +138,7 @@ describe("pipeline: selection", () => {
     ["pods", "spec.x=1", "field label not supported: spec.x"],
     ["pods", "__proto__=1", "field label not supported: __proto__"],
     ["configmaps", "data=1", '"data" is not a known field selector: only "metadata.name", "metadata.namespace"'],
-  ])("of %s by the unknown field of %s is refused", async (resource, fields, message) => {
+  ])("rejects selecting %s by %s", async (resource, fields, message) => {
     const made = await world();
     expect(refused(() => parseSelection(made.target(resource).kind, "", fields))).toMatchObject({ code: 400, message });
   });
@@ -160,7 +165,7 @@ function watching(made: World, parameters: Partial<WatchParameters>, selection: 
 }
 
 describe("pipeline: watch", () => {
-  it("begins with the state, says where it ends when asked, and goes on in the turn of each commit", async () => {
+  it("sends initial events and an end marker, then events as they commit", async () => {
     const made = await filled(["a", "b"]);
     const { seen, watcher } = watching(made, { sendInitialEvents: true });
     expect(seen).toEqual(["ADDED a@0", "ADDED b@0", "END@0"]);
@@ -173,7 +178,7 @@ describe("pipeline: watch", () => {
     expect(seen).toHaveLength(5);
   });
 
-  it("goes on from a version, without the state", async () => {
+  it("resumes from a resourceVersion without initial events", async () => {
     const made = await filled(["a"]);
     const from = String(made.store.revision);
     await made.create("configmaps/b", {});
@@ -183,7 +188,7 @@ describe("pipeline: watch", () => {
     expect(watching(made, { resourceVersion: "999" }).seen).toEqual([]);
   });
 
-  it("refuses what is compacted, what is no version, and a state of the future", async () => {
+  it("rejects compacted, malformed and future resourceVersions", async () => {
     const made = await filled(["a", "b"]);
     await made.store.compact(made.store.revision);
     expect(refused(() => watching(made, { resourceVersion: "2" }))).toMatchObject({
@@ -196,7 +201,7 @@ describe("pipeline: watch", () => {
     });
   });
 
-  it("shows what enters a selection as added and what leaves it as deleted, in its last selected form", async () => {
+  it("sends ADDED and DELETED as an object enters and leaves the selector", async () => {
     const made = await filled(["a"]);
     const { kind } = made.target("configmaps");
     const { seen } = watching(made, { resourceVersion: String(made.store.revision) }, parseSelection(kind, "pick", ""));
@@ -210,23 +215,23 @@ describe("pipeline: watch", () => {
   });
 });
 
-describe("pipeline: pages", () => {
+describe("pipeline: pagination", () => {
   const token = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString("base64url");
   const at = (start: unknown, rv: unknown = -1) => token({ v: "meta.k8s.io/v1", rv, start });
 
   it.each([
-    ["/b\0", "cd"],
-    ["b\0", "cd"],
-    ["/b", "bcd"],
-    ["bb", "cd"],
-    ["/", "abcd"],
-    ["/zz", ""],
-  ])("go on from %j with %s", async (start, expected) => {
+    ["just after an item", "/b\0", "cd"],
+    ["without a leading slash", "b\0", "cd"],
+    ["equal to an item", "/b", "bcd"],
+    ["between two items", "bb", "cd"],
+    ["before all items", "/", "abcd"],
+    ["after all items", "/zz", ""],
+  ])("continues from a start key %s", async (_name, start, expected) => {
     const made = await filled(["a", "b", "c", "d"]);
     expect(names(page(made, { continue: at(start) }))).toBe(expected);
   });
 
-  it("begin their tokens with a slash, as the watch cache has its keys", async () => {
+  it("starts token keys with a slash, as the watch cache does", async () => {
     const made = await filled(["a", "b"]);
     const { continue: next } = page(made, { limit: 1 });
     expect(JSON.parse(Buffer.from(next, "base64url").toString())).toEqual({
@@ -242,7 +247,7 @@ describe("pipeline: pages", () => {
     ["/./c", "continue key is not valid: /./c"],
     ["", "encoded start key empty (version meta.k8s.io/v1)"],
     [5, "json: cannot unmarshal number into Go struct field continueToken.start of type string"],
-  ])("refuse a token that starts at %j", async (start, message) => {
+  ])("rejects a token with the start key '%s'", async (start, message) => {
     const made = await filled([]);
     expect(refused(() => page(made, { continue: at(start) }))).toMatchObject({
       code: 400,
@@ -250,7 +255,7 @@ describe("pipeline: pages", () => {
     });
   });
 
-  it("of Events come past the watch cache: a limit counts at version 0, keys have no slash, and what is too old is told otherwise", async () => {
+  it("serves Events with etcd semantics, bypassing the watch cache", async () => {
     const made = await world();
     for (const name of ["a", "b"]) await made.create(`events/${name}`, { involvedObject: { namespace: "default" } });
     for (const group of ["", "events.k8s.io"]) {
@@ -283,12 +288,12 @@ describe("pipeline: pages", () => {
     }
   });
 
-  it("know a token's fields whatever their case", async () => {
+  it("parses token fields case-insensitively", async () => {
     const made = await filled(["a", "b"]);
     expect(names(page(made, { continue: token({ V: "meta.k8s.io/v1", RV: -1, Start: "b" }) }))).toBe("b");
   });
 
-  it("say that a version does not go with a token before they look at the version", async () => {
+  it("rejects resourceVersion with continue before parsing the version", async () => {
     const made = await filled(["a"]);
     expect(refused(() => page(made, { continue: at("a"), resourceVersion: "x" }))).toMatchObject({
       code: 400,
@@ -296,7 +301,7 @@ describe("pipeline: pages", () => {
     });
   });
 
-  it("are none where a selector names the one object: that is read by its key", async () => {
+  it("returns no continue token when metadata.name selects a single key", async () => {
     const made = await filled(["a", "b", "c"]);
     const { kind } = made.target("configmaps");
     const one = page(made, { limit: 1 }, parseSelection(kind, "", "metadata.name=b"));

@@ -6,8 +6,8 @@ import { world } from "./world.js";
 
 const MAPS = { group: "", version: "v1", resource: "configmaps" };
 
-describe("work that writes have in common", () => {
-  it("leaves a tombstone with the revision of the deletion, whatever the object says of versions", async () => {
+describe("reuse of work between writes", () => {
+  it("rewrites only metadata.resourceVersion in a deletion event", async () => {
     const { services } = await world();
     const maps = createClient(services).resource<Fixture>(MAPS);
     const data = { resourceVersion: String(services.store.revision + 1) };
@@ -26,7 +26,7 @@ describe("work that writes have in common", () => {
     );
   });
 
-  it("gives similar objects the same managed fields after the same change, and others after another one", async () => {
+  it("computes the right managedFields for identical and different patches of similar objects", async () => {
     const { services } = await world();
     const maps = createClient(services).resource<Fixture>(MAPS);
     const owned: unknown[] = [];

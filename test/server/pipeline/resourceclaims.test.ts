@@ -28,8 +28,8 @@ const causes = (promise: Promise<unknown>): Promise<readonly string[]> =>
 const claim = (spec: object = plain) => w.create("resourceclaims", { metadata: { name: "c" }, spec });
 const FORBIDDEN = `Forbidden: admin access to devices requires the \`${LABEL}: true\` label on the containing namespace`;
 
-describe("access to devices for administrators", () => {
-  it("wants a label on the namespace", async () => {
+describe("ResourceClaim adminAccess", () => {
+  it("requires the admin-access label on the namespace", async () => {
     expect(await causes(claim(asAdmin))).toEqual([`spec.devices.requests[0].adminAccess: ${FORBIDDEN}`]);
     expect(
       await causes(w.create("resourceclaimtemplates", { metadata: { name: "t" }, spec: { spec: asAdmin } })),
@@ -47,7 +47,7 @@ describe("access to devices for administrators", () => {
     await w.create("resourceclaimtemplates", { metadata: { name: "t" }, spec: { spec: asAdmin } });
   });
 
-  it("is found before anything else that is wrong", async () => {
+  it("is reported before other validation errors", async () => {
     const spec = { devices: { requests: [{ name: "R", exactly: { deviceClassName: "gpu", adminAccess: true } }] } };
     expect((await causes(claim(spec))).map((c) => c.split(":")[0])).toEqual([
       "spec.devices.requests[0].adminAccess",
@@ -56,7 +56,7 @@ describe("access to devices for administrators", () => {
   });
 });
 
-describe("who may write which part of a claim's status", () => {
+describe("ResourceClaim status authorization", () => {
   const NODE = { "authentication.kubernetes.io/node-name": ["n1"] };
   const driver: UserInfo = {
     name: "system:serviceaccount:default:driver",
@@ -97,7 +97,7 @@ describe("who may write which part of a claim's status", () => {
     ...(resourceNames ? { resourceNames } : {}),
   });
 
-  it("allocation and reservations are for those who may bind", async () => {
+  it("requires resourceclaims/binding permission to change the allocation", async () => {
     await claim();
     const status = { allocation: { devices: { results: [result] } } };
     const [said] = await write(nobody, status);
@@ -109,7 +109,7 @@ describe("who may write which part of a claim's status", () => {
     expect(await write(nobody, status)).toEqual([]);
   });
 
-  it("devices are for those who may speak for the driver, from anywhere or from the node", async () => {
+  it("requires resourceclaims/driver permission to change status.devices", async () => {
     await allocate("n1");
     const { allocation } = w.get("resourceclaims/c").status;
     const status = { allocation, devices: [device] };
@@ -123,18 +123,18 @@ describe("who may write which part of a claim's status", () => {
     expect((await write(driver, status))[0]).toContain('verb="[associated-node:update arbitrary-node:update]"');
     await grant(driver, [resource("driver", ["associated-node:update"], [DRIVER])]);
     expect(await write(driver, status)).toEqual([]);
-    // and what it does not change it need not be allowed to write
+    // unchanged fields need no permission
     expect(await write(nobody, status)).toEqual([]);
   });
 
-  it("an account on another node is anywhere", async () => {
+  it("requires arbitrary-node permission for a service account on another node", async () => {
     await allocate("n2");
     await grant(driver, [resource("driver", ["associated-node:update"])]);
     const { allocation } = w.get("resourceclaims/c").status;
     expect((await write(driver, { allocation, devices: [device] }))[0]).toContain('verb="[arbitrary-node:update]"');
   });
 
-  it("giving an allocation back is binding, and the process's own may do all", async () => {
+  it("requires permission to deallocate, except for in-process clients", async () => {
     await allocate("n1");
     expect((await write(nobody, {})).length).toBe(1);
     await w.put(

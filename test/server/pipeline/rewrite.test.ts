@@ -11,12 +11,12 @@ const of = (rest: object): KubeObject => ({
 
 describe("the stored bytes of an object", () => {
   it.each([
-    ["plain", {}],
-    ["with keys that JavaScript would put in front", { data: { b: "1", 10: "2", 9: "3" } }],
-    ["with what HTML must not see", { data: { a: "<b> & \u2028" } }],
-    ["in other scripts", { data: { ü: "€ 漢字" } }],
-    ["with a number beyond 2^53", { spec: { port: 2n ** 60n } }],
-  ])("are made again of its parsed form: %s", (_, rest) => {
+    ["only metadata", {}],
+    ["numeric keys", { data: { b: "1", 10: "2", 9: "3" } }],
+    ["HTML characters", { data: { a: "<b> & \u2028" } }],
+    ["non-ASCII text", { data: { ü: "€ 漢字" } }],
+    ["an integer beyond 2^53", { spec: { port: 2n ** 60n } }],
+  ])("can be reproduced from a parsed object with %s", (_, rest) => {
     const { bytes, memo, form } = encodeAt(of(rest), 5);
     expect(form?.text(memo)).toBe(bytes);
   });

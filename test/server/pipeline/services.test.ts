@@ -27,7 +27,7 @@ const NARROW = { clusterIPs: "10.0.0.0/30", nodePorts: [30000, 30003] } as const
 const MISMATCH = "the provided network does not match the current range";
 
 describe("IPAddresses of Services", () => {
-  it("come and go with them, in one commit", async () => {
+  it("are created and deleted in the same commit as the Service", async () => {
     const w = await world();
     const { events, stop } = record(w);
     await w.create("services/a", service({ clusterIP: "10.96.0.7" }));
@@ -59,7 +59,7 @@ describe("IPAddresses of Services", () => {
     ]);
   });
 
-  it("are there for whoever needs an address, and only then", async () => {
+  it("exist only for Services with a cluster IP", async () => {
     const w = await world();
     await w.create("services/headless", service({ clusterIP: "None" }));
     await w.create("services/external", { spec: { type: "ExternalName", externalName: "a.b" } });
@@ -70,7 +70,7 @@ describe("IPAddresses of Services", () => {
     expect(w.store.count("/registry/ipaddresses/")).toBe(0);
   });
 
-  it("are not written where the Service is refused, or tried", async () => {
+  it("are not changed by rejected requests or dry runs", async () => {
     const w = await world();
     await refusal(w.create("services/a", service({ sessionAffinity: "Sometimes" })));
     await w.create("services/a", service(), { dryRun: true });
@@ -81,7 +81,7 @@ describe("IPAddresses of Services", () => {
     expect(w.store.count("/registry/ipaddresses/")).toBe(1);
   });
 
-  it("hold an address against everybody, whoever wrote them", async () => {
+  it("reserve their address even if a user created them", async () => {
     const w = await world();
     await w.create("ipaddresses/10.96.0.9", {
       spec: { parentRef: { group: "example.com", resource: "things", name: "t" } },
@@ -93,7 +93,7 @@ describe("IPAddresses of Services", () => {
     expect((await w.create("services/a", service({ clusterIP: "10.96.0.9" }))).spec.clusterIP).toBe("10.96.0.9");
   });
 
-  it("that are held by a finalizer are marked when their Service goes", async () => {
+  it("are marked for deletion with their Service if they have a finalizer", async () => {
     const w = await world();
     await w.create("services/a", service({ clusterIP: "10.96.0.7" }));
     await w.patch("ipaddresses/10.96.0.7", { metadata: { finalizers: ["example.com/x"] } });
@@ -110,7 +110,7 @@ describe("IPAddresses of Services", () => {
           fieldManager: "x",
         }),
     ],
-  ])("come with a Service that a %s makes, and go with its last finalizer", async (_, make) => {
+  ])("are created by a %s and deleted with the Service's last finalizer", async (_, make) => {
     const w = await world();
     await make(w);
     expect(w.get("ipaddresses/10.96.0.7").spec.parentRef.name).toBe("a");
@@ -121,7 +121,7 @@ describe("IPAddresses of Services", () => {
     expect([w.has("services/a"), w.has("ipaddresses/10.96.0.7")]).toEqual([false, false]);
   });
 
-  it("go to different Services that are made in the same turn", async () => {
+  it("are distinct for concurrently created Services", async () => {
     const w = await world({ ranges: NARROW });
     const made = await Promise.allSettled(["a", "b", "c"].map((name) => w.create(`services/${name}`, service())));
     expect(made.map((one) => one.status)).toEqual(["fulfilled", "fulfilled", "rejected"]);
@@ -131,8 +131,8 @@ describe("IPAddresses of Services", () => {
   });
 });
 
-describe("ServiceCIDRs give addresses", () => {
-  it("once they are there, and no more when they are not ready or going", async () => {
+describe("cluster IP allocation", () => {
+  it("uses only ServiceCIDRs that are ready and not terminating", async () => {
     const w = await world({ ranges: NARROW });
     for (const name of ["a", "b"]) await w.create(`services/${name}`, service());
     expect(await refusal(w.create("services/c", service()))).toMatchObject({
@@ -150,11 +150,11 @@ describe("ServiceCIDRs give addresses", () => {
   });
 
   it.each([
-    ["10.96.0.0", MISMATCH],
-    ["10.96.255.255", MISMATCH],
-    ["11.0.0.1", MISMATCH],
-    ["10.96.255.254", undefined],
-  ])("may a Service have %s?", async (clusterIP, why) => {
+    ["rejects the network address", "10.96.0.0", MISMATCH],
+    ["rejects the broadcast address", "10.96.255.255", MISMATCH],
+    ["rejects an address outside the range", "11.0.0.1", MISMATCH],
+    ["accepts the last usable address", "10.96.255.254", undefined],
+  ])("%s", async (_name, clusterIP, why) => {
     const w = await world();
     const asked = w.create("services/a", service({ clusterIP }));
     if (why === undefined) expect((await asked).spec.clusterIP).toBe(clusterIP);
@@ -164,7 +164,7 @@ describe("ServiceCIDRs give addresses", () => {
       );
   });
 
-  it("none on a dry run: it shows the network's own address, and asks for the range alone", async () => {
+  it("returns the network address and checks only the range in a dry run", async () => {
     const w = await world();
     const dry = { dryRun: true };
     expect((await w.create("services/a", service(), dry)).spec.clusterIP).toBe("10.96.0.0");
@@ -179,7 +179,7 @@ describe("ServiceCIDRs give addresses", () => {
     );
   });
 
-  it("leave the first addresses of a large network to those who choose", () => {
+  it("uses the static band only when the dynamic band is full", () => {
     const at = (text: string) => addressRanges([{ metadata: {}, ...cidr(text) }] as Fixture)[0];
     const first = (text: string) =>
       pickFreeAddress(
@@ -197,7 +197,7 @@ describe("ServiceCIDRs give addresses", () => {
     expect(pickFreeAddress([at("10.0.0.0/24") as never], taken, () => 0.99)).toBe("10.0.0.3");
   });
 
-  it("of the IPv4 networks only, each once", () => {
+  it("uses only IPv4 ranges and deduplicates them", () => {
     const going = { metadata: { deletionTimestamp: "t" }, ...cidr("10.0.0.0/24") };
     expect(addressRanges([{ metadata: {}, ...cidr("10.0.0.0/24", "2001:db8::/64") }, going] as Fixture)).toMatchObject([
       { cidr: "10.0.0.0/24", ready: true },
@@ -210,7 +210,7 @@ describe("node ports", () => {
   const operation = (taken: number[] = [], dryRun = false, random = 0) =>
     new PortOperation([30000, 32767], taken, () => random, dryRun);
 
-  it("are drawn above the static band, then in it", () => {
+  it("are allocated above the static band first", () => {
     expect([
       staticBand([30000, 32767]),
       staticBand([30000, 30015]),
@@ -223,7 +223,7 @@ describe("node ports", () => {
     expect(operation([...upper, ...Array.from({ length: 86 }, (_, i) => 30000 + i)]).next()).toBeUndefined();
   });
 
-  it("are made up on a dry run, which looks at no range", () => {
+  it("are faked in a dry run, without a range check", () => {
     const dry = operation([30001], true);
     expect([dry.next(), dry.next(), dry.allocate(80), dry.allocate(80), dry.allocate(30001)]).toEqual([
       32769,
@@ -234,7 +234,7 @@ describe("node ports", () => {
     ]);
   });
 
-  it("serve one Service's port twice, not two of its ports", async () => {
+  it("can be shared by TCP and UDP of one port, but not by two ports", async () => {
     const w = await world();
     const ports = (...list: object[]) => service({ type: "NodePort", ports: list });
     const twice = ports(
@@ -253,7 +253,7 @@ describe("node ports", () => {
     );
   });
 
-  it("of an update: kept, taken, or wanted twice", async () => {
+  it("are checked for conflicts and released on update", async () => {
     const w = await world();
     const of = (...list: object[]) => ({ metadata: { name: "a" }, spec: { type: "NodePort", ports: list } });
     await w.create("services/a", of({ name: "a", port: 1, nodePort: 30001 }));
@@ -276,7 +276,7 @@ describe("node ports", () => {
     ).toBe(30001);
   });
 
-  it("go to different Services that are made in the same turn", async () => {
+  it("are distinct for concurrently created Services", async () => {
     const w = await world({ ranges: { clusterIPs: "10.96.0.0/24", nodePorts: [30000, 30001] } });
     const of = (name: string, nodePort?: number) =>
       w.create(`services/${name}`, { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
@@ -286,7 +286,7 @@ describe("node ports", () => {
     expect([a, b].sort()).toEqual([30000, 30001]);
   });
 
-  it("for health checks of local load balancers", async () => {
+  it("are allocated and released for a LoadBalancer's healthCheckNodePort", async () => {
     const w = await world();
     const local = (healthCheckNodePort?: number) =>
       service({ type: "LoadBalancer", externalTrafficPolicy: "Local", healthCheckNodePort });

@@ -12,8 +12,8 @@ export function decidingTwice(store: Store): Store {
 }
 
 /**
- * A store as one on another machine would be: others write between a decision and its commit. It compares what was
- * read, and has the write decided again if that has changed. `decisions` counts.
+ * A store with optimistic concurrency: other writes can land between a decision and its commit, and a write is retried
+ * if its reads changed. `decisions` counts the attempts.
  */
 export function committingLater(store: Store, decisions = { count: 0 }): Store {
   return writing(store, async (key, decide) => {

@@ -16,8 +16,8 @@ const pod = (i: number) => ({
   },
 });
 
-describe("parsed objects that rest", () => {
-  it("have in common what they say alike, and say the same as before", () => {
+describe("shareParts", () => {
+  it("shares equal subtrees without changing either object's value", () => {
     const [first, second] = [pod(0), pod(1)];
     shareParts(second, first);
     expect([first, second]).toEqual([pod(0), pod(1)]);
@@ -28,14 +28,14 @@ describe("parsed objects that rest", () => {
   });
 
   it.each([
-    ["a number and its text", { a: 1 }, { a: "1" }],
+    ["a number and a numeric string", { a: 1 }, { a: "1" }],
     ["a list and a map", { a: ["x"] }, { a: { 0: "x" } }],
-    ["keys in another order, which is that of the bytes", { a: { b: 1, c: 2 } }, { a: { c: 2, b: 1 } }],
-    ["what a text seems to say", { a: { b: "c" } }, { a: 'b"1' }],
-    ["null and nothing", { a: { b: null } }, { a: { b: undefined } }],
-    ["empty ones", { a: [] }, { a: {} }],
-    ["text that is kept as it is", { a: new RawText("{}") }, { a: new RawText("{}") }],
-  ])("keep apart: %s", (_, one: { a: unknown }, other: { a: unknown }) => {
+    ["maps with different key order", { a: { b: 1, c: 2 } }, { a: { c: 2, b: 1 } }],
+    ["a map and a similar-looking string", { a: { b: "c" } }, { a: 'b"1' }],
+    ["null and undefined", { a: { b: null } }, { a: { b: undefined } }],
+    ["an empty list and an empty map", { a: [] }, { a: {} }],
+    ["RawText values", { a: new RawText("{}") }, { a: new RawText("{}") }],
+  ])("does not merge %s", (_, one: { a: unknown }, other: { a: unknown }) => {
     const [a, b] = [one.a, other.a];
     expect(shareParts(other, one)).toBe(false);
     expect(one.a).toBe(a);
@@ -43,7 +43,7 @@ describe("parsed objects that rest", () => {
     expect(other).not.toBe(one);
   });
 
-  it("what is frozen stays as it is", () => {
+  it("leaves frozen objects unchanged", () => {
     const frozen = Object.freeze({ a: { b: 1 } });
     const own = frozen.a;
     shareParts({ c: frozen }, { c: { a: { b: 1 }, d: 2 } });

@@ -32,14 +32,14 @@ function watched() {
   return { log, order, add, resume: () => pauses.shift()?.() };
 }
 
-describe("the order of a watch whose objects are converted", () => {
-  it("runs at once what waits for nothing", () => {
+describe("WatchConversionQueue", () => {
+  it("runs steps synchronously if no conversion is pending", () => {
     const { log, order } = watched();
     for (const name of ["a", "b"]) order.add({ run: () => void log.push(name), bytes: 1 });
     expect(log).toEqual(["a", "b"]);
   });
 
-  it("holds back what comes after a step that fails, and pauses longer each time", async () => {
+  it("retries a failed step with back-off and holds back later ones", async () => {
     const { log, order, add, resume } = watched();
     let failures = 4;
     add("a", async () => {
@@ -55,7 +55,7 @@ describe("the order of a watch whose objects are converted", () => {
     expect(log).toEqual([ask, "pause 200", ask, "pause 400", ask, "pause 800", ask, "pause 1000", ask, "a", "b"]);
   });
 
-  it("cuts off who is too far behind, and is silent after the end", async () => {
+  it("disconnects a client with too large a backlog, and runs nothing after stop()", async () => {
     const { log, add } = watched();
     add("a", () => new Promise(() => {}));
     for (let i = 0; i < 17; i++) add(`large ${i}`, undefined, 1024 * 1024);

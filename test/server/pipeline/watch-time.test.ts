@@ -16,7 +16,7 @@ afterAll(async () => {
   await app.close();
 });
 
-/** Reads a watch to its end; `heard` hears how many events there are after each. */
+/** Reads a watch to its end, calling back with the event count after each event. */
 function watch(path: string, heard: (count: number) => void): Promise<WatchEvent[]> {
   const events: WatchEvent[] = [];
   return new Promise((resolve, reject) => {
@@ -45,7 +45,7 @@ function watch(path: string, heard: (count: number) => void): Promise<WatchEvent
   });
 }
 
-it("bookmarks come after what was there, once a minute and shortly before the end, which comes when it was asked for", async () => {
+it("sends bookmarks after the initial events, every minute and just before timeoutSeconds", async () => {
   await made.create("default:configmaps/once", { data: { v: "1" } });
   const steps: Readonly<Record<number, number>> = { 2: 60_000, 3: 38_000, 4: 2000 };
   const events = await watch(

@@ -1,4 +1,4 @@
-/** One cluster's pipeline over a store in memory: no wire, no controllers, time under control. */
+/** A request pipeline over an in-memory store, with a manual clock and without HTTP or controllers. */
 
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
@@ -21,7 +21,7 @@ import { openStore } from "../../../storage/index.js";
 import type { Store } from "../../../storage/store.js";
 import { decidingTwice } from "./stores.js";
 
-/** Where the clock of every world stands at first. */
+/** The initial time of every world's clock. */
 export const START = Date.parse("2026-01-02T03:04:05Z");
 
 export interface World {
@@ -29,7 +29,7 @@ export interface World {
   readonly services: Services;
   readonly store: Store;
   readonly clock: ManualClock;
-  /** What the requests so far were warned of. */
+  /** The warnings returned so far. */
   readonly warnings: string[];
   ctx(changes?: Partial<RequestContext>): RequestContext;
   /** `pods/web-0` in default, `kube-system:pods/web-0`, `nodes/n`; `pods/web-0/status` for a view. */
@@ -46,13 +46,10 @@ export interface World {
 export interface WorldOptions {
   readonly ranges?: ServiceRanges;
   readonly seed?: number;
-  /**
-   * Default: a store in memory. One that has been a world's before goes on where that ended; it needs another seed, or
-   * uids come twice.
-   */
+  /** Default: an in-memory store. Reopening an earlier world's file needs another seed, or UIDs repeat. */
   readonly file?: string;
   readonly clock?: ManualClock;
-  /** Who asks over HTTP; default: the administrator. */
+  /** By default, every HTTP request is authenticated as the administrator. */
   readonly authenticator?: Authenticator;
   readonly admission?: AdmissionSettings;
   /** Default: a store that decides every write twice. */
@@ -139,7 +136,7 @@ export async function world(options: WorldOptions = {}): Promise<World> {
   return made;
 }
 
-/** The Status of what a promise was refused with. */
+/** The Status of the ApiError that a promise rejects with. */
 export async function refusal(promise: Promise<unknown>): Promise<Status> {
   try {
     await promise;
@@ -150,7 +147,7 @@ export async function refusal(promise: Promise<unknown>): Promise<Status> {
   throw new Error("was not refused");
 }
 
-/** The HTTP side of a world, to be asked with `inject`; `internal` collects the errors that are ours. */
+/** A world's Fastify app, for use with `inject`. `internal` collects internal errors. */
 export function appOf(made: World, options: Partial<HttpOptions> = {}) {
   const internal: { readonly error: unknown; readonly url: string }[] = [];
   const app = made.server.http({

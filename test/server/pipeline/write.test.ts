@@ -10,7 +10,7 @@ const workload = {
 };
 
 describe("pipeline: create", () => {
-  it("fills in what is the server's to say, and ignores what a client says of it", async () => {
+  it("sets system metadata and ignores the client's values", async () => {
     const made = await world();
     const { metadata } = await made.create("configmaps/a", {
       metadata: {
@@ -31,7 +31,7 @@ describe("pipeline: create", () => {
     expect([metadata.deletionTimestamp, metadata.selfLink]).toEqual([undefined, undefined]);
   });
 
-  it("takes a namespace from the path and no other", async () => {
+  it("requires the namespace to exist and match the path, and clears it for cluster-scoped kinds", async () => {
     const made = await world();
     expect((await refusal(made.create("configmaps/a", { metadata: { namespace: "kube-system" } }))).message).toBe(
       "the namespace of the provided object does not match the namespace sent on the request",
@@ -43,7 +43,7 @@ describe("pipeline: create", () => {
     expect((await made.create("nodes/n", { metadata: { namespace: "default" } })).metadata.namespace).toBeUndefined();
   });
 
-  it("refuses a version, passes over what is none, and a name that is taken", async () => {
+  it("rejects a non-zero numeric resourceVersion and a duplicate name", async () => {
     const made = await world();
     expect(await refusal(made.create("configmaps/a", { metadata: { resourceVersion: "5" } }))).toMatchObject({
       code: 500,
@@ -59,7 +59,7 @@ describe("pipeline: create", () => {
     expect(await refusal(made.create("configmaps/a", {}, { dryRun: true }))).toMatchObject({ code: 409 });
   });
 
-  it("draws names, again when one is taken, and gives up with a text of its own", async () => {
+  it("generates names, and returns 409 if every attempt collides", async () => {
     expect(generateName("x".repeat(80), () => 0)).toBe(`${"x".repeat(58)}bbbbb`);
     const made = await world();
     const first = await made.create("configmaps", { metadata: { generateName: "g-" } });
@@ -74,7 +74,7 @@ describe("pipeline: create", () => {
     });
   });
 
-  it("stores nothing on a dry run, and shows no version", async () => {
+  it("stores nothing and returns no resourceVersion in a dry run", async () => {
     const made = await world();
     const before = made.store.revision;
     const { metadata } = await made.create("configmaps/a", {}, { dryRun: true });
@@ -86,7 +86,7 @@ describe("pipeline: create", () => {
     ]).toEqual([undefined, true, before, false]);
   });
 
-  it("folds equal owners with a warning", async () => {
+  it("deduplicates ownerReferences with a warning", async () => {
     const made = await world();
     const owner = { apiVersion: "v1", kind: "Pod", name: "p", uid: "u" };
     const { metadata } = await made.create("configmaps/a", { metadata: { ownerReferences: [owner, owner] } });
@@ -96,7 +96,7 @@ describe("pipeline: create", () => {
 });
 
 describe("pipeline: update", () => {
-  it("compares versions, and needs one where the kind says so", async () => {
+  it("rejects a stale resourceVersion, and a missing one if the kind requires it", async () => {
     const made = await world();
     const map = await made.create("configmaps/a", { data: { k: "1" } });
     const put = (resourceVersion: string | undefined, k: string) =>
@@ -119,7 +119,7 @@ describe("pipeline: update", () => {
     );
   });
 
-  it("stores nothing when nothing changes, not even the time of a manager", async () => {
+  it("skips a no-op update, including managedFields timestamps", async () => {
     const made = await world();
     const map = await made.create("configmaps/a", { data: { k: "1" } });
     made.clock.advance(60_000);
@@ -130,7 +130,7 @@ describe("pipeline: update", () => {
     );
   });
 
-  it("sees a change under a name that objects inherit", async () => {
+  it("detects changes to keys such as constructor", async () => {
     expect(sameJson({}, { constructor: "x" })).toBe(false);
     expect(sameJson({ a: undefined }, {})).toBe(true);
     const odd = JSON.parse('{"__proto__":{"a":1}}');
@@ -142,7 +142,7 @@ describe("pipeline: update", () => {
     ).toEqual({ constructor: "2", k: "1" });
   });
 
-  it("creates on PUT only where the kind allows it; another uid is a conflict", async () => {
+  it("creates on PUT only if the kind allows it, and rejects a mismatched UID", async () => {
     const made = await world();
     expect(await refusal(made.put("configmaps/a", { metadata: { name: "a" } }))).toMatchObject({ code: 404 });
     expect((await made.put("leases/l", { metadata: { name: "l" }, spec: {} })).metadata.uid).toBeDefined();
@@ -152,7 +152,7 @@ describe("pipeline: update", () => {
     );
   });
 
-  it("wants the name of the path in the body", async () => {
+  it("requires the name in the body to match the path", async () => {
     const made = await world();
     await made.create("configmaps/a", {});
     expect(
@@ -163,7 +163,7 @@ describe("pipeline: update", () => {
     );
   });
 
-  it("moves the generation with the spec and with nothing else", async () => {
+  it("increments generation only for spec changes", async () => {
     const made = await world();
     await made.create("replicasets/a", { spec: workload });
     const generation = async (body: object, path = "replicasets/a") =>
@@ -174,7 +174,7 @@ describe("pipeline: update", () => {
     expect(await generation({ metadata: { generation: 9 } })).toBe(2);
   });
 
-  it("lets status touch status only, and the object everything but status", async () => {
+  it("updates only status through /status, and everything else through the main resource", async () => {
     const made = await world();
     await made.create("replicasets/a", { spec: workload });
     const status = await made.patch("replicasets/a/status", { spec: { replicas: 5 }, status: { replicas: 2 } });
@@ -183,7 +183,7 @@ describe("pipeline: update", () => {
     expect([whole.spec.replicas, whole.status.replicas]).toEqual([5, 2]);
   });
 
-  it("shows the object as sent when an update lets it go, on a dry run too", async () => {
+  it("returns the updated object when removing the last finalizer deletes it", async () => {
     const made = await world();
     await made.create("configmaps/a", { metadata: { finalizers: ["x.io/a"] }, data: { k: "1" } });
     await made.remove("configmaps/a");

@@ -13,16 +13,16 @@ beforeAll(async () => {
   await world.patch("pods/web/status", { status: { podIPs: [{ ip: "10.244.0.5" }] } });
 });
 
-describe("proxy: other protocols", () => {
+describe("proxy: upgrades", () => {
   const UPGRADE = "Host: a\r\nConnection: keep-alive, Upgrade\r\nUpgrade: chat\r\n\r\n";
 
-  it("joins both sides when the program agrees", async () => {
+  it("tunnels the connection when the backend switches protocols", async () => {
     inside.says("HTTP/1.1 101 Switching Protocols\r\nUpgrade: chat\r\nConnection: Upgrade\r\nx-odd: 1\r\n\r\nhello");
     const answer = await inside.ask(`GET ${WEB}/talk?a=1 HTTP/1.1\r\n${UPGRADE}`, /hello$/);
     expect(answer).toBe(
       "HTTP/1.1 101 Switching Protocols\r\nUpgrade: chat\r\nConnection: Upgrade\r\nx-odd: 1\r\n\r\nhello",
     );
-    // the query is lost there, as upstream
+    // the query is dropped, as upstream does
     expect(inside.asked.at(-1)).toBe(
       "GET /talk HTTP/1.1\r\nHost: a\r\nUser-Agent: Go-http-client/1.1\r\nConnection: keep-alive, Upgrade\r\nUpgrade: chat\r\nX-Forwarded-For: 127.0.0.1\r\n\r\n",
     );
@@ -30,12 +30,12 @@ describe("proxy: other protocols", () => {
 
   it.each([
     [
-      "hands on a refusal",
+      "passes on an error response",
       "HTTP/1.1 418 Teapot\r\nContent-Length: 2\r\n\r\nno",
       /^HTTP\/1.1 418 Teapot\r\n[\s\S]*\r\n\r\nno$/,
     ],
     [
-      "does not take an answer for an agreement",
+      "returns 500 if the backend answers an upgrade with 200",
       "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok",
       /^HTTP\/1.1 500 [\s\S]*"invalid upgrade response: status code 200"/,
     ],
@@ -44,7 +44,7 @@ describe("proxy: other protocols", () => {
     expect(await inside.ask(`GET ${WEB}/ HTTP/1.1\r\n${UPGRADE}`)).toMatch(expected);
   });
 
-  it("says in other words that nobody listens", async () => {
+  it("reports a refused connection as 'error dialing backend'", async () => {
     const answer = await inside.ask(`GET ${POD}/web:1/proxy/ HTTP/1.1\r\n${UPGRADE}`);
     expect(answer).toContain(
       '"message":"error dialing backend: dial tcp 10.244.0.5:1: connect: connection refused","code":500',
@@ -55,7 +55,7 @@ describe("proxy: other protocols", () => {
 describe("proxy: large bodies", () => {
   const BLOCK = Buffer.alloc(64 * 1024, "x");
 
-  it("takes more than the API server's own limit", async () => {
+  it("forwards a body above the API server's size limit", async () => {
     inside.says("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
     const body = "y".repeat(5 * 1024 * 1024);
     expect(
@@ -66,7 +66,7 @@ describe("proxy: large bodies", () => {
     expect(inside.asked.at(-1)?.endsWith(body)).toBe(true);
   });
 
-  it("asks the program for no more than the client reads", async () => {
+  it("applies backpressure to the backend when the client stops reading", async () => {
     let made = 0;
     const endless: Duplex = new Duplex({
       read() {
@@ -81,7 +81,7 @@ describe("proxy: large bodies", () => {
     await new Promise<void>((resolve) => {
       const asked = request(`${server.url}${WEB}/`, (answer) => {
         answer.pause();
-        // whoever does not read holds up nobody else
+        // a stalled client does not block others
         void server.get(`${POD}/web`).then(({ code }) => {
           expect(code).toBe(200);
           asked.destroy();

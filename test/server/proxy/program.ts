@@ -1,11 +1,11 @@
-/** A program behind the proxy: it keeps what it is sent, and answers what it is told to. */
+/** A backend for proxy tests, which records requests and sends a configurable response. */
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { afterAll, beforeAll } from "vitest";
 import type { served } from "../streams/served.js";
 
 const OK = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
 
-/** Where there is a head, and all of the body that it promises. */
+/** Whether the text holds complete headers and the whole body. */
 function isWhole(text: string): boolean {
   const [head = "", ...rest] = text.split("\r\n\r\n");
   if (rest.length === 0) return false;
@@ -15,7 +15,7 @@ function isWhole(text: string): boolean {
     : body.length >= Number(/content-length: (\d+)/i.exec(head)?.[1] ?? 0);
 }
 
-/** Stands behind port 8080 of every pod; nobody listens at the others. */
+/** Listens on port 8080 of every pod. Other ports are closed. */
 export function program(server: ReturnType<typeof served>) {
   const asked: string[] = [];
   let answer = OK;
@@ -41,7 +41,7 @@ export function program(server: ReturnType<typeof served>) {
   afterAll(() => void inside.close());
   return {
     asked,
-    /** What it says from now on. */
+    /** Sets the raw response. */
     says(text: string): void {
       answer = text;
     },

@@ -18,48 +18,54 @@ beforeAll(async () => {
   await world.patch("pods/web/status", { status: { podIPs: [{ ip: "10.244.0.5" }] } });
 });
 
-describe("proxy: what a program gets", () => {
+describe("proxy: requests", () => {
   // as apimachinery's UpgradeAwareHandler sends them
   it.each([
     [
+      "a path with escapes and dot segments",
       `GET ${PODS}/a%20b/c%2Fd/../e//f/;x=1,(y)!?q=a%20b&c=%zz+`,
       "",
       `GET /a%20b/c/e/f/;x=1,%28y%29%21?q=a%20b&c=%zz+`,
       `${REST(`${PODS}/a b/c/e/f/;x=1,(y)!/a%20b/c/e/f/;x=1,%28y%29%21`)}${GZIP}\r\n`,
     ],
     [
+      "the client's Accept-Encoding",
       `GET ${PODS}/`,
       "Accept-Encoding: br\r\n",
       "GET /",
       `${REST(`${PODS}/`).replace("X-F", "Accept-Encoding: br\r\nX-F")}\r\n`,
     ],
-    [`HEAD ${PODS}/h`, "", "HEAD /h", `${REST(`${PODS}/h`)}\r\n`],
-    [`DELETE ${PODS}/d`, "", "DELETE /d", `${REST(`${PODS}/d`)}${GZIP}\r\n`],
+    ["HEAD", `HEAD ${PODS}/h`, "", "HEAD /h", `${REST(`${PODS}/h`)}\r\n`],
+    ["DELETE", `DELETE ${PODS}/d`, "", "DELETE /d", `${REST(`${PODS}/d`)}${GZIP}\r\n`],
     [
+      "OPTIONS without identity headers",
       `OPTIONS ${PODS}/o`,
       "Impersonate-User: me\r\nImpersonate-Group: system:masters\r\nX-Remote-User: me\r\n",
       "OPTIONS /o",
       `${REST(`${PODS}/o`)}${GZIP}\r\n`,
     ],
     [
+      "a POST with a body",
       `POST ${PODS}?a=1`,
       "Content-Length: 3\r\n\r\nabc",
       "POST /?a=1",
       `Content-Length: 3\r\n${REST(`${PODS}/`)}${GZIP}\r\nabc`,
     ],
     [
+      "an empty POST with a User-Agent",
       `POST ${PODS}`,
       "User-Agent: u\r\nContent-Length: 0\r\n",
       "POST /",
       `User-Agent: u\r\nContent-Length: 0\r\n${REST(`${PODS}/`)}${GZIP}\r\n`,
     ],
     [
+      "a chunked PATCH without hop-by-hop headers",
       `PATCH ${PODS}/`,
       "Transfer-Encoding: chunked\r\nTE: trailers\r\nConnection: keep-alive, zeta\r\nKeep-Alive: 3\r\n\r\n3\r\nabc\r\n0\r\n\r\n",
       "PATCH /",
       `Transfer-Encoding: chunked\r\n${REST(`${PODS}/`).replace("X-F", "Te: trailers\r\nX-F").replace("Zeta: 1\r\n", "")}${GZIP}\r\n3\r\nabc\r\n0\r\n\r\n`,
     ],
-  ])("%s", async (line, more, target, rest) => {
+  ])("forwards %s as upstream does", async (_name, line, more, target, rest) => {
     const headers = more.includes("\r\n\r\n") ? more : `${more}\r\n`;
     expect(await inside.ask(`${line} HTTP/1.1\r\n${HEAD}${headers}`)).toMatch(/^HTTP\/1.1 200 OK/);
     expect(inside.asked.at(-1)).toBe(`${target} HTTP/1.1\r\nHost: api.example\r\n${rest}`);
@@ -73,8 +79,8 @@ const answered = async (text: string, line = `GET ${PODS}/x`, more = ""): Promis
   return answer.replace(/^audit-id:.*\r\n|^date:.*\r\n/gim, "");
 };
 
-describe("proxy: what the client gets", () => {
-  it("has the headers of both servers", async () => {
+describe("proxy: responses", () => {
+  it("merges the headers of the backend and the API server", async () => {
     const answer = await answered(
       "HTTP/1.1 203 Odd\r\nx-b: 2\r\nX-Multi: a\r\nX-Multi: b\r\nCache-Control: max-age=3\r\nKeep-Alive: 1\r\nAccess-Control-Allow-Origin: *\r\nContent-Length: 2\r\n\r\nok",
     );
@@ -94,8 +100,8 @@ describe("proxy: what the client gets", () => {
   });
 
   it.each([
-    ["unpacks what only the API server wanted packed", "", "packed", false],
-    ["leaves it as it is where the client can read it", "Accept-Encoding: gzip\r\n", packed.toString("latin1"), true],
+    ["decompresses gzip that the client did not ask for", "", "packed", false],
+    ["passes gzip through if the client accepts it", "Accept-Encoding: gzip\r\n", packed.toString("latin1"), true],
   ])("%s", async (_, more, body, isPacked) => {
     const text = `HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: ${packed.length}\r\n\r\n${packed.toString("latin1")}`;
     const answer = await answered(text, undefined, more);
@@ -109,7 +115,7 @@ describe("proxy: what the client gets", () => {
     ["http://api.example/a", `http://api.example${PODS}/a`],
     ["https://example.com/a", "https://example.com/a"],
     ["next", "next"],
-  ])("leads to %s through the proxy", async (given, location) => {
+  ])("maps Location: %s to %s", async (given, location) => {
     const answer = await answered(`HTTP/1.1 302 Found\r\nLocation: ${given}\r\nContent-Length: 0\r\n\r\n`);
     expect(/^location: (.*)$/im.exec(answer)?.[1]?.trim()).toBe(location);
   });
@@ -123,14 +129,14 @@ describe("proxy: what the client gets", () => {
     ).toContain(`<!-- <a href=/x> --><a href="${PODS}/a">b</A><img src="b.png"><script>"<a href=/c>"</script>`);
   });
 
-  it("is sent into the folder where it asks for none", async () => {
+  it("redirects to add a missing trailing slash", async () => {
     expect(await answered("", `GET ${PODS}?a=1`)).toMatch(
       /^HTTP\/1.1 301 [\s\S]*location: \/api\/v1\/namespaces\/default\/pods\/web:8080\/proxy\/\?a=1\r\n/i,
     );
   });
 });
 
-describe("proxy: what goes wrong", () => {
+describe("proxy: errors", () => {
   const unreachable = (why: string): string => `error trying to reach service: ${why}`;
   it.each([
     ["web:80", 503, unreachable("dial tcp 10.244.0.5:80: connect: connection refused")],
@@ -142,23 +148,28 @@ describe("proxy: what goes wrong", () => {
     ["none", 404, 'pods "none" not found'],
     ["a:b:c:d", 400, 'invalid pod request "a:b:c:d"'],
     ["ftp:web:1", 400, 'invalid pod request "ftp:web:1"'],
-  ])("%s", async (name, code, message) => {
+  ])("answers a request for pod %s with %i", async (name, code, message) => {
     const { body } = await server.get(`${POD}/${name}/proxy/`);
     expect([body.code, body.message]).toEqual([code, message]);
   });
 
   it.each([
-    ["", "EOF"],
-    ["hello\r\n\r\n", 'net/http: HTTP/1.x transport connection broken: malformed HTTP response "hello"'],
+    ["nothing", "", "EOF"],
     [
+      "a non-HTTP response",
+      "hello\r\n\r\n",
+      'net/http: HTTP/1.x transport connection broken: malformed HTTP response "hello"',
+    ],
+    [
+      "a malformed status line",
       "-ERR unknown command\r\n",
       'net/http: HTTP/1.x transport connection broken: malformed HTTP status code "unknown"',
     ],
-  ])("a program that says %j", async (text, why) => {
+  ])("reports a backend that sends %s", async (_name, text, why) => {
     expect(await answered(text)).toContain(JSON.stringify(unreachable(why)));
   });
 
-  it("cuts the answer where the program does", async () => {
+  it("ends or aborts the response when the backend does", async () => {
     const answer = await answered("HTTP/1.1 200 OK\r\nTransfer-Encoding: identity\r\n\r\nall of it");
     expect(answer).toMatch(/all of it/);
     inside.says("HTTP/1.1 200 OK\r\nX-Wanted: content\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\nzz");

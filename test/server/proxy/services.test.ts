@@ -34,11 +34,14 @@ beforeAll(async () => {
   await add("other", [{ addresses: [{ ip: "10.0.0.1" }], ports: http }]);
 });
 
-describe("proxy: which endpoint of a service is asked", () => {
-  it.each(["web:http", "web:80", "http:web:80", "plain", "plain:80", "http:plain:"])("%s", async (name) => {
-    inside.says("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
-    expect(await server.get(`${SERVICES}/${name}/proxy/`)).toMatchObject({ code: 200, text: "ok" });
-  });
+describe("Service proxy", () => {
+  it.each(["web:http", "web:80", "http:web:80", "plain", "plain:80", "http:plain:"])(
+    "routes %s to a ready endpoint",
+    async (name) => {
+      inside.says("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
+      expect(await server.get(`${SERVICES}/${name}/proxy/`)).toMatchObject({ code: 200, text: "ok" });
+    },
+  );
 
   it.each([
     ["web", 503, 'no endpoints available for service "web"'],
@@ -49,7 +52,7 @@ describe("proxy: which endpoint of a service is asked", () => {
     ["new:http", 404, 'endpoints "new" not found'],
     ["none:80", 404, 'services "none" not found'],
     ["x:web:80", 400, 'invalid service request "x:web:80"'],
-  ])("%s: %i", async (name, code, message) => {
+  ])("answers a request for %s with %i", async (name, code, message) => {
     const { body } = await server.get(`${SERVICES}/${name}/proxy/`);
     expect([body.code, body.message]).toEqual([code, message]);
   });

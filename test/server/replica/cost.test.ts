@@ -8,8 +8,8 @@ const isLongBody = (text: string | Buffer, method = "POST"): boolean =>
 const many = (count: number, item: (i: number) => string, separator: string): string =>
   Array.from({ length: count }, (_, i) => item(i)).join(separator);
 
-describe("requests that others would wait for", () => {
-  it("have thousands of values, however they are written", () => {
+describe("expensive write detection", () => {
+  it("flags thousands of values in JSON, YAML or protobuf", () => {
     expect(isLongBody(`[${many(5000, () => "{}", ",")}]`)).toBe(true);
     expect(isLongBody(many(5000, (i) => `k${i}: v`, "\n"))).toBe(true);
     expect(isLongBody(Buffer.concat([Buffer.from("k8s\0"), Buffer.from(many(5000, () => '\n\x03"ab', ""))]))).toBe(
@@ -18,21 +18,21 @@ describe("requests that others would wait for", () => {
     expect(isLongBody(`[${many(3000, () => "{}", ",")}]`)).toBe(false);
   });
 
-  it("are not those with a long text in them", () => {
+  it("ignores punctuation inside strings, but flags a very large body", () => {
     const text = many(20_000, () => 'a,\n\\"b', ",");
     expect(isLongBody(JSON.stringify({ data: { text } }))).toBe(false);
     expect(isLongBody(JSON.stringify({ data: { text: `${text}\\` } }))).toBe(false);
     expect(isLongBody(JSON.stringify({ data: { text: "x".repeat(600_000) } }))).toBe(true);
   });
 
-  it("may be small, and change an object that is large", () => {
+  it("flags a small write to a large object", () => {
     const large = entry(JSON.stringify(Array.from({ length: 5000 }, (_, i) => i)));
     expect([isLarge(large), isLarge(entry("{}")), isLarge(undefined)]).toEqual([true, false, false]);
     const ask = (method: string): boolean => isExpensiveWrite({ method, body: undefined } as never, () => large);
     expect(["DELETE", "PATCH", "GET"].map(ask)).toEqual([true, true, false]);
   });
 
-  it("are known before there is a text, too", () => {
+  it("counts the values of an already parsed object", () => {
     const deep = { a: [{ b: Array.from({ length: 5000 }, () => "") }] };
     expect([hasManyValues(deep), hasManyValues({ a: "x".repeat(9000) }), hasManyValues(null)]).toEqual([
       true,

@@ -12,11 +12,11 @@ import type { World } from "../pipeline/world.js";
 type Name = keyof ReplicaOrigin;
 
 interface Surroundings extends Partial<Pick<OriginOptions, "webhooks" | "tokens">> {
-  /** Hears each call before it is performed. */
+  /** Called before each call to the origin. */
   readonly before?: (name: Name, given: readonly unknown[]) => Promise<void> | void;
 }
 
-/** What the thread would get: a copy, and errors as they arrive there. */
+/** Clones the result or error, as sending it to a worker thread would. */
 function crossing<T>(run: () => T): T {
   try {
     return structuredClone(run());
@@ -25,10 +25,7 @@ function crossing<T>(run: () => T): T {
   }
 }
 
-/**
- * The API server of a thread over a world's store, in this thread: all that crosses is copied as it would be on its
- * way.
- */
+/** A replica of a world's API server that runs in this thread. Messages are cloned as if they crossed threads. */
 export function replicaOf(
   { server, services, store }: World,
   { before, webhooks, tokens }: Surroundings = {},

@@ -41,18 +41,18 @@ async function asking(
   return { ...answer, text: Buffer.from(answer.body).toString() };
 }
 
-describe("an API server over the store of another", () => {
+describe("replica API server", () => {
   it.each<[string, readonly Request[]]>([
     [
-      "creates once",
+      "a create and a duplicate",
       [
         ["POST", MAPS, { metadata: { name: "a" }, data: { resourceVersion: "7", b: "ä\u2028" } }],
         ["POST", MAPS, { metadata: { name: "a" } }],
       ],
     ],
-    ["draws names", [["POST", PODS, { metadata: { generateName: "web-" }, spec: podSpec }]]],
+    ["generateName", [["POST", PODS, { metadata: { generateName: "web-" }, spec: podSpec }]]],
     [
-      "allocates",
+      "cluster IP and node port allocation",
       [
         [
           "POST",
@@ -62,16 +62,16 @@ describe("an API server over the store of another", () => {
       ],
     ],
     [
-      "refuses what is wrong",
+      "invalid requests",
       [
         ["POST", PODS, { metadata: { name: "A" }, spec: {} }],
         ["POST", MAPS, "{"],
         ["POST", `${MAPS}?fieldValidation=Strict`, { metadata: { name: "a" }, x: 1 }],
       ],
     ],
-    ["warns", [["POST", MAPS, { metadata: { name: "a" }, x: 1, y: 2 }]]],
+    ["warnings", [["POST", MAPS, { metadata: { name: "a" }, x: 1, y: 2 }]]],
     [
-      "reads YAML, and answers as asked",
+      "YAML",
       [
         [
           "POST",
@@ -82,11 +82,11 @@ describe("an API server over the store of another", () => {
       ],
     ],
     [
-      "shows tables",
+      "Tables",
       [["POST", MAPS, { metadata: { name: "a" } }, { accept: "application/json;as=Table;g=meta.k8s.io;v=v1" }]],
     ],
     [
-      "changes, and deletes",
+      "updates, patches and deletes",
       [
         ["POST", MAPS, { metadata: { name: "a", finalizers: ["a.com/b"] }, data: { a: "1", b: "2" } }],
         ["PATCH", `${MAPS}/a`, { data: { a: null, c: "3" } }, { "content-type": MERGE }],
@@ -109,20 +109,20 @@ describe("an API server over the store of another", () => {
       ],
     ],
     [
-      "stores nothing in a dry run",
+      "a dry run",
       [
         ["POST", `${MAPS}?dryRun=All`, { metadata: { name: "a" } }],
         ["DELETE", `${MAPS}/a`],
       ],
     ],
     [
-      "knows no more than the other",
+      "unknown namespaces and resources",
       [
         ["POST", "/api/v1/namespaces/none/configmaps", { metadata: { name: "a" } }],
         ["POST", "/apis/a.com/v1/as", {}],
       ],
     ],
-  ])("%s", async (_, requests) => {
+  ])("matches the main server for %s", async (_, requests) => {
     const [here, there] = await Promise.all([world(), world()]);
     const { app } = appOf(here);
     const replica = replicaOf(there);
@@ -148,7 +148,7 @@ describe("an API server over the store of another", () => {
     await app.close();
   });
 
-  it("decides again when something that it has read has changed", async () => {
+  it("retries a write if an object that it read has changed", async () => {
     const made = await world();
     await made.create("configmaps/a", { data: { a: "1" } });
     let times = 0;
@@ -164,7 +164,7 @@ describe("an API server over the store of another", () => {
     expect([code, times, made.get("configmaps/a").data]).toEqual([200, 2, { a: "1", b: "2", c: "3" }]);
   });
 
-  it("decides again when there is more of what it has listed", async () => {
+  it("retries a write if a collection that it listed has grown", async () => {
     const made = await world();
     const before = async (name: string): Promise<void> => {
       if (name !== "commit" || made.has("limitranges/small")) return;
@@ -176,7 +176,7 @@ describe("an API server over the store of another", () => {
     expect(text).toContain("maximum cpu usage per Container is 1, but limit is 2");
   });
 
-  it("charges a quota in the commit of the object", async () => {
+  it("charges a quota in the same commit as the object", async () => {
     const made = await world();
     await made.create("resourcequotas/one", { spec: { hard: { configmaps: "1" } } });
     await made.patch("resourcequotas/one/status", { status: { hard: { configmaps: "1" }, used: { configmaps: "0" } } });
@@ -189,7 +189,7 @@ describe("an API server over the store of another", () => {
     ]);
   });
 
-  it("hears of custom kinds as they come", async () => {
+  it("picks up new CRDs", async () => {
     const made = await world();
     const replica = replicaOf(made);
     const url = "/apis/a.com/v1/namespaces/default/boxes";
@@ -216,7 +216,7 @@ describe("an API server over the store of another", () => {
     expect(made.get("boxes/a")).toMatchObject(box);
   });
 
-  it("asks webhooks where the other server reaches them", async () => {
+  it("calls webhooks through the main server", async () => {
     const made = await world();
     const webhook = {
       name: "a.b.c",
@@ -251,7 +251,7 @@ describe("an API server over the store of another", () => {
     expect([simulated.code, simulated.headers.warning]).toEqual([201, '299 - "the webhook was not asked"']);
   });
 
-  it("tells what the audit log wants to hear, and no more", async () => {
+  it("returns only the audit data that the audit level needs", async () => {
     const made = await world();
     const replica = replicaOf(made);
     const told = async (name: string, audit: ReplicaRequest["audit"]) =>

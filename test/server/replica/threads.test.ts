@@ -5,7 +5,7 @@ import type { Cluster } from "../../../cluster/index.js";
 import { buildPackage } from "../../support/built.js";
 import { Api } from "../../support/http.js";
 
-// threads begin with a file that Node can read, so this is the built library
+// worker threads need JavaScript files, so this uses the built library
 let cluster: Cluster;
 let api: Api;
 beforeAll(async () => {
@@ -25,8 +25,8 @@ const PATIENTLY = { timeoutMs: 60_000 };
 const MAPS = "/api/v1/namespaces/default/configmaps";
 const many = <T>(count: number, make: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => make(i));
 
-describe("a long request", () => {
-  it("holds nobody up", async () => {
+describe("expensive writes in a worker thread", () => {
+  it("do not block other requests", async () => {
     const data = Object.fromEntries(many(60_000, (i) => [`k${i}`, "v"]));
     const answered: string[] = [];
     const long = api
@@ -41,7 +41,7 @@ describe("a long request", () => {
         .requests({ resource: "configmaps", verb: "create" })
         .map(({ objectRef, responseStatus }) => [objectRef?.name, responseStatus?.code]),
     ).toContainEqual(["long", 201]);
-    // what changes a large object is as long
+    // a patch of a large object is expensive too
     const type = "application/merge-patch+json";
     const { body } = await api.ask("PATCH", `${MAPS}/long`, { body: { data: { k0: "w" } }, type });
     expect([body.data.k0, body.data.k59999]).toEqual(["w", "v"]);
@@ -49,7 +49,7 @@ describe("a long request", () => {
     expect((await api.get(`${MAPS}/long`)).code).toBe(404);
   });
 
-  it("is given up when its client does, and the next one is served", async () => {
+  it("are aborted at the client's timeout, without affecting the next one", async () => {
     const data = Object.fromEntries(many(60_000, (i) => [`k${i}`, "v"]));
     const { code, body } = await api.ask("POST", `${MAPS}?timeout=1ms`, { body: { metadata: { name: "late" }, data } });
     expect([code, body.message]).toEqual([504, "Timeout: request did not complete within the allotted timeout"]);
@@ -60,7 +60,7 @@ describe("a long request", () => {
     expect(next.code).toBe(201);
   });
 
-  it("of a controller is one, too: large pods come up, are changed and go", async () => {
+  it("let controllers create, update and delete large pods", async () => {
     const env = many(5000, (i) => ({ name: `E${i}`, value: "v" }));
     const template = {
       metadata: { labels: { app: "web" } },

@@ -23,26 +23,26 @@ const NO_PROGRAM =
 
 describe("exec: over WebSocket", () => {
   it.each([
-    ["what it writes", V5, ["both"], ["1:out", "2:err", success]],
-    ["its exit code", V5, ["exit", "3"], [failed("command terminated with exit code 3", 3)]],
-    ["its exit code in v4", V4, ["exit", "3"], [failed("error executing command [exit 3], exit code 3", 3)]],
+    ["stdout and stderr", V5, ["both"], ["1:out", "2:err", success]],
+    ["the exit code in v5", V5, ["exit", "3"], [failed("command terminated with exit code 3", 3)]],
+    ["the exit code in v4", V4, ["exit", "3"], [failed("error executing command [exit 3], exit code 3", 3)]],
     [
-      "its exit code in v1",
+      "the exit code in v1",
       "channel.k8s.io",
       ["exit", "3"],
       ["3:command terminated with non-zero exit code: error executing command [exit 3], exit code 3"],
     ],
-    ["no success in v1", "channel.k8s.io", ["echo", "a b"], ["1:a b\n"]],
-    ["what could not be started", V5, ["nothing"], [broken(`Internal error occurred: ${NO_PROGRAM}`)]],
-    ["the same in v4", V4, ["nothing"], [broken(NO_PROGRAM)]],
-  ])("tells %s", async (_what, protocol, command, expected) => {
+    ["no success status in v1", "channel.k8s.io", ["echo", "a b"], ["1:a b\n"]],
+    ["a start failure in v5", V5, ["nothing"], [broken(`Internal error occurred: ${NO_PROGRAM}`)]],
+    ["a start failure in v4", V4, ["nothing"], [broken(NO_PROGRAM)]],
+  ])("sends %s", async (_what, protocol, command, expected) => {
     const answer = await heard(server.socket(run("web", command), [protocol]));
     expect([answer.protocol, read(answer.messages)]).toEqual([protocol, expected]);
-    // the first message is empty: the connection stands
+    // an empty first message signals that the connection is ready
     expect(answer.messages[0]).toEqual(Buffer.of(1));
   });
 
-  it("prefers v5, and reads base64", async () => {
+  it("prefers v5 and supports the base64 protocol", async () => {
     expect((await heard(server.socket(run("web", ["echo"]), [V4, V5]))).protocol).toBe(V5);
     const socket = server.socket(run("web", ["size"], "stdin=1&stdout=1&tty=1"), ["v4.base64.channel.k8s.io"]);
     socket.on("open", () => socket.send(`4${Buffer.from('{"Width":120,"Height":40}').toString("base64")}`));
@@ -53,18 +53,18 @@ describe("exec: over WebSocket", () => {
     ]);
   });
 
-  it("gives a command a terminal of the client's size from its start on", async () => {
+  it("starts the command with the client's terminal size", async () => {
     const socket = server.socket(run("web", ["first size"], "stdout=1&tty=1"), [V5]);
     socket.on("open", () => socket.send(Buffer.from('\x04{"Width":120,"Height":40}')));
     expect(read((await heard(socket)).messages)).toEqual(["1:120x40", success]);
-    // one that says none is not waited for long
+    // falls back to the default if the client sends no size
     expect(read((await heard(server.socket(run("web", ["first size"], "stdout=1&tty=1"), [V5]))).messages)).toEqual([
       "1:80x24",
       success,
     ]);
   });
 
-  it("hands on what is typed until the client says that this is all", async () => {
+  it("forwards stdin until the client closes the stream", async () => {
     const socket = server.socket(run("web", ["cat"], "stdin=true&stdout=true"), [V5]);
     socket.on("open", () => {
       for (const message of ["\0one", "\0", "\x07nobody", "\0two"]) socket.send(Buffer.from(message));
@@ -76,7 +76,7 @@ describe("exec: over WebSocket", () => {
     expect(read(messages).at(-1)).toBe(success);
   });
 
-  it("takes what the client still sends when the command is over", async () => {
+  it("drains stdin that arrives after the command has exited", async () => {
     const socket = server.socket(run("web", ["exit", "2"], "stdin=true&stdout=true"), [V5]);
     const sent: boolean[] = [];
     socket.on("open", () => {
@@ -87,7 +87,7 @@ describe("exec: over WebSocket", () => {
     expect(sent).toEqual(Array(51).fill(true));
   });
 
-  it("ends with its client", async () => {
+  it("stops the command when the client disconnects", async () => {
     const socket = server.socket(run("web", ["wait"]), [V5]);
     socket.on("message", () => socket.terminate());
     await until(
@@ -96,7 +96,7 @@ describe("exec: over WebSocket", () => {
     );
   });
 
-  it("sends much without keeping it", async () => {
+  it("streams 20 MiB of output completely", async () => {
     const socket = server.socket(run("web", ["flood", "20"]), [V5]);
     const { messages } = await heard(socket);
     expect(messages.reduce((sum, { length }) => sum + Math.max(0, length - 1), 0)).toBe(
@@ -106,7 +106,7 @@ describe("exec: over WebSocket", () => {
 });
 
 describe("attach: over WebSocket", () => {
-  it("talks to the container's own program, whose exit code is not told", async () => {
+  it("connects to the main process and does not report its exit code", async () => {
     const socket = server.socket(`${POD}/typed/attach?stdin=true&stdout=true&tty=true`, [V5]);
     socket.on("open", () => {
       socket.send(Buffer.from("\0you"));
@@ -116,14 +116,14 @@ describe("attach: over WebSocket", () => {
   });
 });
 
-describe("exec and attach: refusals", () => {
+describe("exec and attach: errors", () => {
   it.each([
-    ["no upgrade", "web/exec?command=ls&stdout=1", 400, "Upgrade request required"],
-    ["no such container", "web/exec?container=x&command=ls", 400, "container x is not valid for pod web"],
-    ["a pod that is nowhere", "nowhere/exec?command=ls", 400, "pod nowhere does not have a host assigned"],
+    ["a request without an upgrade", "web/exec?command=ls&stdout=1", 400, "Upgrade request required"],
+    ["an unknown container", "web/exec?container=x&command=ls", 400, "container x is not valid for pod web"],
+    ["an unscheduled pod", "nowhere/exec?command=ls", 400, "pod nowhere does not have a host assigned"],
     ["a dry run", "web/exec?command=ls&dryRun=All", 400, "dryRun is not supported"],
-    ["a pod that is not there", "none/attach", 404, 'pods "none" not found'],
-  ])("%s", async (_what, path, code, message) => {
+    ["a missing pod", "none/attach", 404, 'pods "none" not found'],
+  ])("rejects %s", async (_what, path, code, message) => {
     const { body } = await server.get(`${POD}/${path}`);
     expect([body.code, body.message]).toEqual([code, message]);
   });
@@ -131,28 +131,40 @@ describe("exec and attach: refusals", () => {
   it.each([
     ["no streams", "web/exec?command=ls", [V5], 400, "you must specify at least 1 of stdin, stdout, stderr"],
     [
-      "nothing but stderr, with a terminal",
+      "only stderr with a TTY",
       "web/exec?command=ls&stderr=1&tty=1",
       [V5],
       400,
       "you must specify at least 1 of stdin, stdout, stderr",
     ],
-    ["a container that does not run", "new/exec?command=ls&stdout=1", [V5], 500, 'container not found ("main")'],
-    ["the same for attach", "new/attach?stdout=1", [V4], 500, "container main not found in pod new_default"],
     [
-      "a terminal's stderr",
+      "exec into a container that is not running",
+      "new/exec?command=ls&stdout=1",
+      [V5],
+      500,
+      'container not found ("main")',
+    ],
+    [
+      "attach to a container that is not running",
+      "new/attach?stdout=1",
+      [V4],
+      500,
+      "container main not found in pod new_default",
+    ],
+    [
+      "stderr of a TTY container",
       "typed/attach?stdout=1&stderr=1",
       [V4],
       500,
       "rpc error: code = InvalidArgument desc = tty and stderr cannot both be true",
     ],
-    ["another protocol", "web/exec?command=ls&stdout=1", ["v6.channel.k8s.io"], 403, ""],
-  ])("%s, where a connection was to be upgraded", async (_what, path, protocols, code, text) => {
+    ["an unknown protocol", "web/exec?command=ls&stdout=1", ["v6.channel.k8s.io"], 403, ""],
+  ])("rejects an upgrade for %s", async (_what, path, protocols, code, text) => {
     expect((await heard(server.socket(`${POD}/${path}`, protocols))).refusal).toEqual({ code, text });
   });
 });
 
-describe("exec: who may", () => {
+describe("exec: authorization", () => {
   const grant = async (name: string, ...verbs: string[]): Promise<void> => {
     await server.world.create(`roles/${name}`, {
       rules: [{ apiGroups: [""], resources: ["pods/exec", "pods/log"], verbs }],
@@ -164,7 +176,7 @@ describe("exec: who may", () => {
     });
   };
 
-  it("needs the right to create, also for a GET", async () => {
+  it("requires the create verb even for a GET", async () => {
     await grant("reader", "get");
     await grant("maker", "get", "create");
     const ask = (user: string) => heard(server.socket(run("web", ["echo"]), [V5], { authorization: `Bearer ${user}` }));

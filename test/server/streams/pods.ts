@@ -1,4 +1,4 @@
-/** Running pods for tests of the wire: each command is a few lines of code. */
+/** Fake pods for streaming protocol tests. Each command is a small function. */
 import { Duplex, PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
@@ -13,7 +13,7 @@ import type {
 
 interface Running extends CommandStreams {
   readonly args: readonly string[];
-  /** Of the terminal, when the command starts. */
+  /** The initial terminal size. */
   readonly first?: TerminalSize;
   /** The next size that the terminal gets. */
   size(): Promise<TerminalSize>;
@@ -54,7 +54,7 @@ const COMMANDS: Readonly<Record<string, (running: Running) => number | Promise<n
 };
 
 export class FakePods implements StreamingRuntime {
-  /** What was asked for, and which sessions, logs and connections their clients have left. */
+  /** The requests received, and the sessions, logs and connections that clients have closed. */
   readonly asked: unknown[] = [];
   readonly left: string[] = [];
 

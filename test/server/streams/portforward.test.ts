@@ -16,7 +16,7 @@ async function direct(): Promise<SpdyClient> {
 }
 
 async function tunnelled(): Promise<SpdyClient> {
-  // the library takes no name with a slash, neither asked for nor answered
+  // ws rejects subprotocol names with a slash, in both request and response
   const socket = new WebSocket(`${server.url.replace("http", "ws")}${PATH}`, {
     headers: { "sec-websocket-protocol": TUNNEL },
   });
@@ -38,9 +38,9 @@ function connect(client: SpdyClient, port: number, requestid: string): { error: 
 
 describe.each([
   ["SPDY", direct],
-  ["the tunnel of newer clients", tunnelled],
+  ["SPDY tunnelled in a WebSocket", tunnelled],
 ])("port-forward: over %s", (_what, open) => {
-  it("carries many connections at once", async () => {
+  it("multiplexes 50 connections", async () => {
     const client = await open();
     const all = Array.from({ length: 50 }, (_, i) => connect(client, 7, String(i)));
     for (const [i, { data }] of all.entries()) client.send(data, `message ${i}`, true);
@@ -54,7 +54,7 @@ describe.each([
     client.socket.destroy();
   });
 
-  it("ends the data where the port does", async () => {
+  it("ends the data stream when the pod closes the connection", async () => {
     const client = await open();
     const { data } = connect(client, 80, "0");
     client.send(data, "a question");
@@ -66,7 +66,7 @@ describe.each([
     client.socket.destroy();
   });
 
-  it("tells of each port what went wrong, and goes on", async () => {
+  it("reports a refused port without affecting other streams", async () => {
     const client = await open();
     const [closed, fine] = [connect(client, 9, "0"), connect(client, 7, "1")];
     client.send(fine.data, "still here", true);
@@ -78,7 +78,7 @@ describe.each([
     client.socket.destroy();
   });
 
-  it("closes the ports of a client that goes away", async () => {
+  it("closes pod connections when the client disconnects", async () => {
     const client = await open();
     const { data } = connect(client, 7, "0");
     client.send(data, "x");
@@ -94,7 +94,7 @@ describe.each([
     );
   });
 
-  it("resets streams that make no sense", async () => {
+  it("resets streams with an invalid port or type", async () => {
     const client = await open();
     for (const [streamtype, port] of [
       ["data", ""],
@@ -112,8 +112,8 @@ describe.each([
   });
 });
 
-describe("port-forward: in channels of a WebSocket", () => {
-  it("has two for each port, which begin with its number", async () => {
+describe("port-forward: over WebSocket channels", () => {
+  it("opens a data and an error channel per port, each prefixed with the port number", async () => {
     const socket = server.socket(`${PATH}?ports=80&ports=9`, ["v4.channel.k8s.io"]);
     socket.on("open", () => socket.send(Buffer.from("\0hello")));
     const { messages } = await heard(socket);
@@ -128,14 +128,14 @@ describe("port-forward: in channels of a WebSocket", () => {
   });
 
   it.each([
-    ["no port", PATH, 400, 'query parameter "port" is required'],
+    ["a request without a port", PATH, 400, 'query parameter "port" is required'],
     ["port 0", `${PATH}?ports=0`, 400, 'port "0" must be > 0'],
-    ["a pod without a place in the network", `${POD}/new/portforward?ports=80`, 500, 'pod not found ("new_default")'],
+    ["a pod without a sandbox", `${POD}/new/portforward?ports=80`, 500, 'pod not found ("new_default")'],
   ])("refuses %s", async (_what, path, code, text) => {
     expect((await heard(server.socket(path, ["v4.channel.k8s.io"]))).refusal).toEqual({ code, text });
   });
 
-  it("refuses a port that is none, and a request that does not upgrade", async () => {
+  it("rejects a non-numeric port and a request without an upgrade", async () => {
     expect((await server.get(`${PATH}?ports=x`)).body.message).toBe(
       'cannot convert to []int32: strconv.ParseUint: parsing "x": invalid syntax',
     );

@@ -50,10 +50,7 @@ async function fill(made: World): Promise<void> {
   await pod("lost", { nodeName: "node-9" });
 }
 
-/**
- * An API server that listens, over pods that run as FakePods has them. The bearer token is the name of the user;
- * without one it is the admin.
- */
+/** A listening API server backed by FakePods. The bearer token is the user name, and defaults to the administrator. */
 export function served() {
   const pods = new FakePods();
   let made: World;
@@ -109,7 +106,7 @@ export function served() {
   };
 }
 
-/** What a WebSocket brings until it is closed; of one that is refused, the answer. */
+/** Collects a WebSocket's messages until it closes, or the HTTP response if the upgrade is rejected. */
 export function heard(
   socket: WebSocket,
 ): Promise<{ messages: Buffer[]; protocol: string; refusal?: { code: number; text: string } }> {

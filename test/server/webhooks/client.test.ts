@@ -15,7 +15,7 @@ import { world } from "../pipeline/world.js";
 
 const BROKEN = "net/http: HTTP/1.x transport connection broken: ";
 
-describe("webhooks are asked as upstream asks them", () => {
+describe("webhook client", () => {
   const client = createWebhookClient((namespace, name) => {
     if (name === "none") throw new Error('service "none" not found');
     return { host: "127.0.0.1", port: namespace === "own" ? hook.port : 1 };
@@ -37,7 +37,7 @@ describe("webhooks are asked as upstream asks them", () => {
       .catch((error: Error) => error.message);
   const plain = (text: string): string => text.replaceAll(String(hook.port), "PORT");
 
-  it("with its headers and time limit, on one connection", async () => {
+  it("sends upstream's headers and timeout parameter, and reuses the connection", async () => {
     const seen: unknown[] = [];
     answer = (body, { method, url, headers, socket }) => {
       seen.push([method, url, headers.accept, headers["content-type"], headers["user-agent"], body, socket.remotePort]);
@@ -66,28 +66,32 @@ describe("webhooks are asked as upstream asks them", () => {
   });
 
   it.each<[string, Partial<WebhookAddress>, string]>([
-    ["the name of the service", { service: { namespace: "own", name: "hook", path: "/p" } }, "yes"],
     [
-      "another name",
+      "verifies the certificate against the Service's DNS name",
+      { service: { namespace: "own", name: "hook", path: "/p" } },
+      "yes",
+    ],
+    [
+      "rejects a certificate for another name",
       { service: { namespace: "own", name: "other" } },
       'Post "https://other.own.svc:443/?timeout=30s": tls: failed to verify certificate: x509: certificate is valid for localhost, hook.own.svc, not other.own.svc',
     ],
     [
-      "a service that is not there",
+      "reports a missing Service",
       { service: { namespace: "a", name: "none", port: 8443 } },
       'Post "https://none.a.svc:8443/?timeout=30s": service "none" not found',
     ],
     [
-      "nobody",
+      "reports a refused connection",
       { service: { namespace: "a", name: "b" } },
       'Post "https://b.a.svc:443/?timeout=30s": dial tcp 127.0.0.1:1: connect: connection refused',
     ],
     [
-      "an unknown authority",
+      "rejects a certificate from an unknown CA",
       { caBundle: undefined },
       'Post "https://127.0.0.1:PORT/x?timeout=30s": tls: failed to verify certificate: x509: certificate signed by unknown authority',
     ],
-  ])("connects to %s", async (_, to, expected) => {
+  ])("%s", async (_, to, expected) => {
     answer = () => "yes";
     expect(plain(await ask(to.service ? { url: undefined, ...to } : to))).toBe(expected);
   });
@@ -104,7 +108,7 @@ describe("webhooks are asked as upstream asks them", () => {
       'an error on the server ("went wrong") has prevented the request from succeeding',
     ],
     [
-      "500 and JSON",
+      "500 with a JSON body",
       status(500, "{}", { "content-type": "application/json" }),
       'an error on the server ("unknown") has prevented the request from succeeding',
     ],
@@ -112,24 +116,24 @@ describe("webhooks are asked as upstream asks them", () => {
     ["403", status(403, "not you"), "not you"],
     ["418", status(418), "the server responded with the status code 418 but did not return more information"],
     ["a Status", status(409, failed("taken"), { "content-type": "application/json" }), "taken"],
-    ["nothing", status(200), "0-length response with status code: 200 and content type: application/json"],
+    ["an empty body", status(200), "0-length response with status code: 200 and content type: application/json"],
     [
-      "the end of the connection",
+      "a closed connection",
       (_, { socket }) => void socket.destroy(),
       'Post "https://127.0.0.1:PORT/x?timeout=30s": EOF',
     ],
     [
-      "half an answer",
+      "a truncated body",
       (_, { socket }, response) =>
         void response.writeHead(200, { "content-length": 9 }).write("{", () => socket.destroy()),
       "unexpected error when reading response body. Please retry. Original error: unexpected EOF",
     ],
-  ])("says so when it gets %s", async (_, how, expected) => {
+  ])("reports upstream's error for %s", async (_, how, expected) => {
     answer = how;
     expect(plain(await ask())).toBe(expected);
   });
 
-  it("does not mind that an idle connection was closed", async () => {
+  it("reconnects after an idle connection was closed", async () => {
     answer = () => "yes";
     const got: string[] = [];
     for (let i = 0; i < 5; i++) {
@@ -139,7 +143,7 @@ describe("webhooks are asked as upstream asks them", () => {
     expect(got).toEqual(Array(5).fill("yes"));
   });
 
-  it("waits as long as it was told to", async () => {
+  it("times out while waiting for the headers or the body", async () => {
     // on a busy machine, these timeouts can expire before the server has seen the request
     await waitFor(async () => {
       answer = () => undefined;
@@ -151,7 +155,7 @@ describe("webhooks are asked as upstream asks them", () => {
     });
   });
 
-  it("asks again when it is asked to, and follows to where it is sent", async () => {
+  it("honours Retry-After and follows redirects", async () => {
     const ways: unknown[] = [];
     answer = (body, { url = "", method }, response) => {
       ways.push([method, url, body]);
@@ -172,7 +176,7 @@ describe("webhooks are asked as upstream asks them", () => {
     ]);
   });
 
-  it("knows HTTP where HTTPS should be", async () => {
+  it("reports a plain HTTP response to an HTTPS request", async () => {
     const server = createServer((socket) =>
       socket.on("error", () => {}).on("data", () => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n")),
     );
@@ -186,32 +190,42 @@ describe("webhooks are asked as upstream asks them", () => {
 
   it.each([
     [
+      "ECONNREFUSED",
       { code: "ECONNREFUSED", syscall: "connect", address: "::1", port: 9 },
       "dial tcp [::1]:9: connect: connection refused",
     ],
     [
+      "EHOSTUNREACH",
       { errors: [{ code: "EHOSTUNREACH", syscall: "connect", address: "10.0.0.1", port: 9 }] },
       "dial tcp 10.0.0.1:9: connect: no route to host",
     ],
-    [{ code: "ENOTFOUND", syscall: "getaddrinfo" }, "dial tcp: lookup hook: no such host"],
-    [{ code: "ECONNRESET", syscall: "read" }, "read tcp 10.0.0.1:5->10.0.0.2:9: read: connection reset by peer"],
+    ["ENOTFOUND", { code: "ENOTFOUND", syscall: "getaddrinfo" }, "dial tcp: lookup hook: no such host"],
     [
+      "ECONNRESET",
+      { code: "ECONNRESET", syscall: "read" },
+      "read tcp 10.0.0.1:5->10.0.0.2:9: read: connection reset by peer",
+    ],
+    [
+      "a non-HTTP response",
       { code: "HPE_INVALID_CONSTANT", rawPacket: Buffer.from("SSH-2.0\r\n") },
       `${BROKEN}malformed HTTP response "SSH-2.0"`,
     ],
     [
+      "a malformed status code",
       { code: "HPE_INVALID_CONSTANT", rawPacket: Buffer.from("220 mail ready\r\n") },
       `${BROKEN}malformed HTTP status code "mail"`,
     ],
     [
+      "a malformed HTTP version",
       { code: "HPE_INVALID_VERSION", rawPacket: Buffer.from("HTTP/3.x 200 OK\r\n\r\n") },
       `${BROKEN}malformed HTTP version "HTTP/3.x"`,
     ],
     [
+      "a malformed header",
       { code: "HPE_INVALID_HEADER_TOKEN", rawPacket: Buffer.from("HTTP/1.1 200 OK\r\nno colon\r\n\r\n") },
       `${BROKEN}malformed MIME header: missing colon: "no colon"`,
     ],
-  ])("says %j in Go's words", (error, expected) => {
+  ])("translates %s to Go's message", (_name, error, expected) => {
     expect(goError(Object.assign(new Error("?"), error), "hook", "10.0.0.1:5->10.0.0.2:9")).toBe(expected);
   });
 
@@ -224,13 +238,13 @@ describe("webhooks are asked as upstream asks them", () => {
     ["::1", "IP Address:0:0:0:0:0:0:0:1", undefined],
     ["10.0.0.1", "DNS:a", "x509: cannot validate certificate for 10.0.0.1 because it doesn't contain any IP SANs"],
     ["10.0.0.1", "IP Address:10.0.0.2", "x509: certificate is valid for 10.0.0.2, not 10.0.0.1"],
-  ])("%s with a certificate for %j", (host, subjectaltname, expected) => {
+  ])("verifies host %s against SAN '%s' as Go does", (host, subjectaltname, expected) => {
     expect(verifyHostname(host, subjectaltname, "hook")).toBe(expected);
   });
 });
 
-describe("services with simulated pods", () => {
-  /** What comes of looking for a service of the world, and the warning for whoever asked. */
+describe("webhook Service resolution", () => {
+  /** A world with a resolver that returns a Service's address, or the error and its warning. */
   async function finder(reach?: ServiceRouting) {
     const made = await world();
     const find = createServiceResolver(made.store, reach);
@@ -250,7 +264,7 @@ describe("services with simulated pods", () => {
     ports: [{ port: 9443 }],
   });
 
-  it("are found as kube-apiserver finds them", async () => {
+  it("resolves Services as kube-apiserver does", async () => {
     const { create, said } = await finder();
     const { clusterIP } = (await create("services/hook", { spec: { ports: [{ port: 443 }] } })).spec;
     await create("services/headless", { spec: { clusterIP: "None" } });
@@ -264,7 +278,7 @@ describe("services with simulated pods", () => {
     ]);
   });
 
-  it("tell that nobody could answer, unless webhooks are strict", async () => {
+  it("adds a warning if only simulated pods back the Service, except in strict mode", async () => {
     for (const strict of [false, true]) {
       const { create, said } = await finder({ strict });
       const { clusterIP } = (await create("services/hook", { spec: { ports: [{ port: 443 }] } })).spec;
@@ -280,7 +294,7 @@ describe("services with simulated pods", () => {
     }
   });
 
-  it("lead nowhere outside where the cluster is closed", async () => {
+  it("blocks outbound connections from a closed cluster, except to overrides", async () => {
     const { create, said } = await finder({
       isClosed: true,
       programs: parseServiceOverrides({ "known.default": "127.0.0.1:9443" }),
@@ -302,7 +316,7 @@ describe("services with simulated pods", () => {
     );
     client.close();
   });
-  it("are programs where somebody has named some", async () => {
+  it("routes to a --service override or a local served-at address", async () => {
     const programs = parseServiceOverrides({ "hook.default": "127.0.0.1:9443", "hook.default:80": "[::1]:9080" });
     const { create, said } = await finder({ programs });
     const served = (at: string) => ({
@@ -346,13 +360,13 @@ describe("services with simulated pods", () => {
       address,
       `"${address}" is not a valid address: use HOST:PORT, such as 127.0.0.1:9443`,
     ]),
-  ])("%s cannot be at %s", (name, address, expected) => {
+  ])("rejects the override %s=%s", (name, address, expected) => {
     expect(() => parseServiceOverrides({ [name as string]: address as string })).toThrow(expected as string);
   });
 });
 
 describe("webhooks behind a proxy", () => {
-  it("are asked through it where a URL says where they are, not where a service does", async () => {
+  it("uses the proxy for URL webhooks but not for Service webhooks", async () => {
     const certificates = await generateCertificates(["hook.example", "hook.own.svc"], ["127.0.0.1"], Date.now());
     const hook = await webhook(() => "yes", 0, certificates);
     const [plain, secure] = [

@@ -15,7 +15,7 @@ const broken = (why: string): string =>
   `unexpected error when reading response body. Please retry. Original error: ${why}`;
 const untrusted = (why: string): string => `Post "URL": tls: failed to verify certificate: x509: ${why}`;
 
-/** A certificate without an authority, for the address or for nobody. */
+/** A self-signed certificate, with or without the SAN 127.0.0.1. */
 function selfSigned(name: string, isNamed: boolean): KeyAndCert {
   const names = writeNames({ dns: [], email: [], uri: [], ip: isNamed ? [Buffer.from([127, 0, 0, 1])] : [] });
   return issue(name, {
@@ -26,7 +26,7 @@ function selfSigned(name: string, isNamed: boolean): KeyAndCert {
   });
 }
 
-describe("webhooks that misbehave get the errors of kube-apiserver", () => {
+describe("webhook client with a misbehaving server", () => {
   const client = createWebhookClient((_, __, port) => ({ host: "127.0.0.1", port }));
   const servers: Server[] = [];
   const asked: (string | undefined)[] = [];
@@ -55,7 +55,7 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     head: (response) => response.writeHead(200, { "x-much": "x".repeat(1024 * 1024) }).end("yes"),
     marked: (response) => response.end("\ufeffyes"),
   };
-  /** 30 MB, as fast as they are taken. */
+  /** Writes 30 MB, respecting backpressure. */
   function pour(response: ServerResponse, part: Buffer, last = ""): void {
     let left = (30 * 1024 * 1024) / part.length;
     const go = (): void => {
@@ -99,28 +99,42 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
   });
 
   it.each([
-    ["loop", 'Post "/loop": stopped after 10 redirects'],
-    ["away", 'Post "ftp://example.com/x": unsupported protocol scheme "ftp"'],
-    ["nowhere", 'Post "https://127.0.0.1:1/x": dial tcp 127.0.0.1:1: connect: connection refused'],
-    ["lost", 'Post "URL": failed to parse Location header "https://a:b/": parse "https://a:b/": invalid URL'],
-    ["much", broken("more than 4718592 bytes")],
-    ["words", "x".repeat(16 * 1024)],
-    ["blank", "yes"],
+    ["stops a redirect loop", "loop", 'Post "/loop": stopped after 10 redirects'],
+    ["rejects a redirect to ftp", "away", 'Post "ftp://example.com/x": unsupported protocol scheme "ftp"'],
     [
+      "reports a redirect to a closed port",
+      "nowhere",
+      'Post "https://127.0.0.1:1/x": dial tcp 127.0.0.1:1: connect: connection refused',
+    ],
+    [
+      "rejects an invalid Location",
+      "lost",
+      'Post "URL": failed to parse Location header "https://a:b/": parse "https://a:b/": invalid URL',
+    ],
+    ["rejects an oversized JSON body", "much", broken("more than 4718592 bytes")],
+    ["truncates a huge non-JSON body", "words", "x".repeat(16 * 1024)],
+    ["skips leading whitespace of any length", "blank", "yes"],
+    [
+      "truncates a huge error body",
       "refusal",
       `an error on the server ("${"no ".repeat(683).slice(0, 2048).trim()}") has prevented the request from succeeding`,
     ],
-    ["packed", "unpacked"],
-    ["bomb", broken("more than 4718592 bytes")],
-    ["unpacked", broken("gzip: invalid header")],
-    ["cut", broken("unexpected EOF")],
-    ["nothing", "0-length response with status code: 200 and content type: application/json"],
+    ["decompresses gzip", "packed", "unpacked"],
+    ["limits the decompressed size", "bomb", broken("more than 4718592 bytes")],
+    ["rejects invalid gzip", "unpacked", broken("gzip: invalid header")],
+    ["rejects truncated gzip", "cut", broken("unexpected EOF")],
     [
+      "rejects an empty gzip body",
+      "nothing",
+      "0-length response with status code: 200 and content type: application/json",
+    ],
+    [
+      "rejects oversized headers",
       "head",
       'Post "URL": net/http: HTTP/1.x transport connection broken: net/http: server response headers exceeded 1048576 bytes; aborted',
     ],
-    ["marked", "yes"],
-  ])("%s", async (path, expected) => {
+    ["strips a byte order mark", "marked", "yes"],
+  ])("%s", async (_name, path, expected) => {
     asked.length = 0;
     expect(await ask(path)).toBe(expected);
     expect(asked).toHaveLength(path === "loop" ? 10 : 1);
@@ -131,13 +145,13 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     ["/a//b/", "/a/b"],
     ["/a/../b/./c", "/b/c"],
     ["/%61%2fb c!é", "/a/b%20c%21%C3%A9"],
-  ])("the path %j is asked as %j", async (path, expected) => {
+  ])("normalizes the path '%s' to '%s'", async (path, expected) => {
     asked.length = 0;
     await client.post({ url: `https://127.0.0.1:${port}${path}`, caBundle: base64(good.ca.cert) }, "{}", 5);
     expect(asked).toEqual([`${expected}?timeout=5s`]);
   });
 
-  it("certificates are judged in Go's order and words", async () => {
+  it("reports certificate errors with Go's precedence and messages", async () => {
     const old = await generateCertificates([], ["10.0.0.1"], Date.now() - 11 * YEAR);
     const young = await generateCertificates([], ["127.0.0.1"], Date.now() + YEAR);
     const [alone, unnamed] = [selfSigned("CN=hook", true), selfSigned("CN=127.0.0.1", false)];
@@ -166,7 +180,7 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     expect(await ask("", port, base64("some words", other.ca.cert, good.ca.cert))).toBe("yes");
   });
 
-  it("a certificate may have the name of its authority, as those of Knative do", async () => {
+  it("accepts a certificate with the same subject as its CA, as Knative issues", async () => {
     const [ca, stranger] = [authority("CN=hook"), authority("CN=hook")];
     // subjectAltName with the address 127.0.0.1
     const extensions = [{ type: "2.5.29.17", value: Buffer.from("300687047f000001", "hex") }];
@@ -178,7 +192,7 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     expect(await ask("", ofClient, base64(ca.cert))).toContain("incompatible key usage");
   });
 
-  it("a bundle without certificates leaves nobody to ask", async () => {
+  it("rejects a caBundle without certificates", async () => {
     const failure = await client
       .post({ url: "https://127.0.0.1:1", caBundle: base64("no PEM") }, "{}", 1)
       .catch((error: unknown) => error);
@@ -186,7 +200,7 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     expect((failure as Error).message).toBe("unable to load root certificates: unable to parse bytes as PEM block");
   });
 
-  it("connections that come to nothing", async () => {
+  it("reports failed TLS handshakes with Go's messages", async () => {
     const wantsMore = { requestCert: true, rejectUnauthorized: true, ca: good.ca.cert };
     expect([
       await ask("", await raw((socket) => socket.resume().end())),

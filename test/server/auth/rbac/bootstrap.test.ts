@@ -4,8 +4,8 @@ import { START, world } from "../../pipeline/world.js";
 
 const AUTO = "rbac.authorization.kubernetes.io/autoupdate";
 
-describe("RBAC: the policy in the store", () => {
-  it("is written in one commit, as if the server and the controller had made it", async () => {
+describe("RBAC bootstrap policy", () => {
+  it("is written in one commit, with aggregated rules and managedFields", async () => {
     const w = await world();
     const before = w.store.revision;
     const commits: number[] = [];
@@ -57,13 +57,13 @@ describe("RBAC: the policy in the store", () => {
         },
       ],
     });
-    // admin holds what edit holds, and edit what view holds
+    // admin includes the rules of edit, and edit those of view
     const rules = (name: string): string[] => w.get(`clusterroles/${name}`).rules.map((r: object) => JSON.stringify(r));
     expect(rules("admin")).toEqual([...rules("edit"), ...rules("system:aggregate-to-admin")]);
     expect(rules("edit")).toEqual([...rules("system:aggregate-to-edit"), ...rules("view")]);
   });
 
-  it("is what the pipeline would have stored", async () => {
+  it("stores the same objects as create requests would", async () => {
     const w = await world();
     await ensurePolicy(w.services, false);
     for (const path of [
@@ -88,13 +88,13 @@ describe("RBAC: the policy in the store", () => {
     }
   });
 
-  it("without controllers nobody gathers rules", async () => {
+  it("does not aggregate rules when controllers are disabled", async () => {
     const w = await world();
     await ensurePolicy(w.services, false);
     expect(w.get("clusterroles/admin").rules).toBeNull();
   });
 
-  it("a later start brings back what is missing and leaves what was told to stay", async () => {
+  it("restores missing roles and bindings on restart, unless autoupdate is false", async () => {
     const w = await world();
     await ensurePolicy(w.services, true);
     const done = w.store.revision;

@@ -17,7 +17,7 @@ const edwards = generateKeyPairSync("ed25519").privateKey.export({ format: "pem"
 const NO_PUBLIC = "data does not contain any valid RSA or ECDSA public keys";
 const NO_PRIVATE = "data does not contain a valid RSA or ECDSA private key";
 
-describe("keys of service account tokens", () => {
+describe("service account signing keys", () => {
   it.each([
     ["RSA", rsa, "RS256", "sha256"],
     ["RSA in PKCS #1", pem(rsa, "pkcs1"), "RS256", "sha256"],
@@ -26,13 +26,13 @@ describe("keys of service account tokens", () => {
     ["P-384", p384, "ES384", "sha384"],
     ["P-521", p521, "ES512", "sha512"],
     [
-      "parameters before it",
+      "P-256 after an EC PARAMETERS block",
       `-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n${p256}`,
       "ES256",
       "sha256",
     ],
-    ["the cluster's own", generateSigningKey(), "ES256", "sha256"],
-  ])("sign as their kind wants it: %s", (_name, text, algorithm, hash) => {
+    ["a generated key", generateSigningKey(), "ES256", "sha256"],
+  ])("signs with the matching algorithm for %s", (_name, text, algorithm, hash) => {
     const key = signingKey(text);
     expect(key.algorithm).toBe(algorithm);
     expect(
@@ -41,13 +41,13 @@ describe("keys of service account tokens", () => {
   });
   it.each([
     ["a public key", open(rsa), NO_PRIVATE],
-    ["another kind of key", edwards, NO_PRIVATE],
-    ["nothing", "", NO_PRIVATE],
-    ["no end", rsa.slice(0, -10), NO_PRIVATE],
-    ["another curve", ec("secp256k1"), "unknown private key curve, must be 256, 384, or 521"],
-  ])("cannot sign: %s", (_name, text, message) => expect(() => signingKey(text)).toThrow(message));
+    ["an Ed25519 key", edwards, NO_PRIVATE],
+    ["an empty file", "", NO_PRIVATE],
+    ["a truncated key", rsa.slice(0, -10), NO_PRIVATE],
+    ["an unsupported curve", ec("secp256k1"), "unknown private key curve, must be 256, 384, or 521"],
+  ])("rejects %s as a signing key", (_name, text, message) => expect(() => signingKey(text)).toThrow(message));
 
-  it("have a name that does not tell them, the same for both halves", () => {
+  it("derives the same key ID from the private and the public key", () => {
     const { id } = signingKey(rsa);
     expect(id).toMatch(/^[\w-]{43}$/);
     expect(publicKeys(open(rsa)).map((key) => key.id)).toEqual([id]);
@@ -56,21 +56,23 @@ describe("keys of service account tokens", () => {
     ["public keys", open(rsa) + open(p384), ["RS256", "ES384"]],
     ["private keys", pem(rsa) + pem(rsa, "pkcs1") + p521, ["RS256", "RS256", "ES512"]],
     [
-      "what is none stands between them",
+      "unrelated text and PEM blocks",
       `note\n${edwards}${open(p256)}-----BEGIN X-----\nAAAA\n-----END X-----\n`,
       ["ES256"],
     ],
-  ])("are found in a file: %s", (_name, text, algorithms) =>
+  ])("reads verification keys from a file with %s", (_name, text, algorithms) =>
     expect(publicKeys(text).map((key) => key.algorithm)).toEqual(algorithms),
   );
-  it("are found in a certificate", async () => {
+  it("reads the public key from a certificate", async () => {
     const { ca } = await generateCertificates([], [], Date.now());
     expect(publicKeys(ca.cert).map(({ id }) => id)).toEqual(publicKeys(open(ca.key)).map(({ id }) => id));
   });
   it.each([
-    ["nothing", ""],
+    ["an empty file", ""],
     ["a public key in PKCS #1", open(rsa, "pkcs1")],
     ["a private EC key in PKCS #8", pem(p256)],
-    ["another kind of key", edwards],
-  ])("are not read by upstream either: %s", (_name, text) => expect(() => publicKeys(text)).toThrow(NO_PUBLIC));
+    ["an Ed25519 key", edwards],
+  ])("rejects %s as a verification key, as upstream does", (_name, text) =>
+    expect(() => publicKeys(text)).toThrow(NO_PUBLIC),
+  );
 });

@@ -29,7 +29,7 @@ function token(claims: object | string = {}, header: object = HEADER, by = key):
 }
 const bound = (more: object) => token({ "kubernetes.io": { ...BOUND, ...more } });
 
-/** What is there: `pods/shop/web`, and its UID. */
+/** `objects` maps paths such as `pods/shop/web` to a UID or to metadata. */
 function world(objects: Record<string, string | KubeObject["metadata"]> = {}) {
   const there = new Map<string, string | KubeObject["metadata"]>(
     Object.entries({ "serviceaccounts/shop/robot": "u1", ...objects }),
@@ -58,11 +58,11 @@ const user = (extra: Record<string, string> = {}) => ({
   ),
 });
 
-describe("service account tokens: whose they are", () => {
+describe("service account token authentication", () => {
   it.each<[string, string, Record<string, string>, object]>([
-    ["an account's", token(), {}, user()],
-    ["one of an issuer before", token({ iss: "we" }), {}, user()],
-    ["one that names no key", token({}, { alg: "ES256" }), {}, user()],
+    ["without a bound object", token(), {}, user()],
+    ["from a previous issuer", token({ iss: "we" }), {}, user()],
+    ["without a key ID", token({}, { alg: "ES256" }), {}, user()],
     [
       "bound to a pod",
       bound({ pod: { name: "web", uid: "u2" } }),
@@ -70,7 +70,7 @@ describe("service account tokens: whose they are", () => {
       user({ "pod-name": "web", "pod-uid": "u2" }),
     ],
     [
-      "bound to a pod whose node has gone",
+      "bound to a pod whose node was deleted",
       bound({ pod: { name: "web", uid: "u2" }, node: { name: "n", uid: "u3" } }),
       { "pods/shop/web": "u2" },
       user({ "node-name": "n", "node-uid": "u3", "pod-name": "web", "pod-uid": "u2" }),
@@ -82,14 +82,14 @@ describe("service account tokens: whose they are", () => {
       { "nodes/n": "u3" },
       user({ "node-name": "n", "node-uid": "u3" }),
     ],
-  ])("%s", async (_name, text, objects, expected) => {
+  ])("accepts a token %s", async (_name, text, objects, expected) => {
     const { knows } = world(objects);
     const owner = { user: expected, audiences: ["api"] };
     expect(await knows(text, ["api"])).toEqual(owner);
-    // known by now: nobody waits
+    // cached, so the result is synchronous
     expect(knows(text, ["api"])).toEqual(owner);
   });
-  it("for those audiences that both sides name; one that names none is the server's own", async () => {
+  it("intersects audiences, and defaults to the API audience", async () => {
     const { knows } = world();
     expect((await knows(token({ aud: ["a", "b", "api"] }), ["c", "b", "a"]))?.audiences).toEqual(["b", "a"]);
     expect((await knows(token({ aud: [] }), ["api"]))?.audiences).toEqual(["api"]);
@@ -98,71 +98,75 @@ describe("service account tokens: whose they are", () => {
 
   const [head, body, signature] = token().split(".") as [string, string, string];
   it.each([
-    ["of another issuer", token({ iss: "them" })],
-    ["static", "secret"],
+    ["from another issuer", token({ iss: "them" })],
+    ["that is not a JWT", "secret"],
     ["without a signature", `${head}.${body}`],
-    ["encrypted", `${head}.${body}.${signature}.a.b`],
-    ["with a signature that is no text", `${head}.${body}.!`],
-    ["with a payload that is no object", `${head}.${encoded("[]")}.${signature}`],
+    ["that is encrypted", `${head}.${body}.${signature}.a.b`],
+    ["with a signature that is not base64url", `${head}.${body}.!`],
+    ["with a non-object payload", `${head}.${encoded("[]")}.${signature}`],
     ["with a number as its algorithm", `${encoded({ alg: 5 })}.${body}.${signature}`],
-  ])("is somebody else's to know: %s", async (_name, text) =>
+  ])("passes a token %s on to the next authenticator", async (_name, text) =>
     expect(await world().knows(text, ["api"])).toBeUndefined(),
   );
 
   const BROKEN = "go-jose/go-jose: error in cryptographic primitive";
   const PRIMITIVE = [
-    ["not signed", `${encoded({ alg: "none" })}.${body}.`],
+    ["that is unsigned", `${encoded({ alg: "none" })}.${body}.`],
     ["signed with the public key as a secret", token({}, { alg: "HS256", kid: key.id })],
-    ["changed", `${head}.${encoded({ ...CLAIMS, sub: "root" })}.${signature}`],
-    ["signed by another", token({}, HEADER, other)],
-    ["with a header that is critical to somebody", token({}, { ...HEADER, crit: ["x"], x: 1 })],
+    ["with a tampered payload", `${head}.${encoded({ ...CLAIMS, sub: "root" })}.${signature}`],
+    ["signed with another key", token({}, HEADER, other)],
+    ["with an unknown critical header", token({}, { ...HEADER, crit: ["x"], x: 1 })],
   ].map(([name, text]) => [name, text, BROKEN] as [string, string, string]);
   const gone = "service account token has been invalidated";
   it.each<[string, string, string, Record<string, string | object>?]>([
     ...PRIMITIVE,
-    ["a key that is not ours", token({}, { ...HEADER, kid: "x" }), "invalid signature, no keys found"],
-    ["for others", token({ aud: ["a", "b"] }), 'token audiences ["a" "b"] is invalid for the target audiences ["api"]'],
-    ["late", token({ exp: AT - 61 }), "service account token has expired"],
-    ["early", token({ nbf: AT + 61 }), "service account token is not valid yet"],
-    ["from the future", token({ iat: AT + 61 }), "service account token is issued in the future"],
+    ["with an unknown key ID", token({}, { ...HEADER, kid: "x" }), "invalid signature, no keys found"],
     [
-      "a time that is none",
+      "for other audiences",
+      token({ aud: ["a", "b"] }),
+      'token audiences ["a" "b"] is invalid for the target audiences ["api"]',
+    ],
+    ["that has expired", token({ exp: AT - 61 }), "service account token has expired"],
+    ["that is not valid yet", token({ nbf: AT + 61 }), "service account token is not valid yet"],
+    ["issued in the future", token({ iat: AT + 61 }), "service account token is issued in the future"],
+    [
+      "with a malformed exp claim",
       token({ exp: "soon" }),
       "go-jose/go-jose/jwt: expected number value to unmarshal NumericDate",
     ],
     [
-      "an audience that is none",
+      "with a malformed aud claim",
       token({ aud: [5] }),
       "go-jose/go-jose/jwt: expected string or array value to unmarshal to Audience",
     ],
-    ["an ID that is none", token({ jti: 5 }), "json: cannot unmarshal number into Go value of type string"],
+    ["with a malformed jti claim", token({ jti: 5 }), "json: cannot unmarshal number into Go value of type string"],
     [
-      "an account that is none",
+      "with a malformed serviceaccount claim",
       bound({ serviceaccount: [] }),
       "json: cannot unmarshal array into Go value of type serviceaccount.ref",
     ],
-    ["of nobody", token({ "kubernetes.io": null }), "resource name may not be empty"],
-    ["an account that has gone", bound({ serviceaccount: { name: "x" } }), 'serviceaccounts "x" not found'],
+    ["without a service account", token({ "kubernetes.io": null }), "resource name may not be empty"],
+    ["of a deleted service account", bound({ serviceaccount: { name: "x" } }), 'serviceaccounts "x" not found'],
     [
-      "an account made anew",
+      "of a recreated service account",
       token(),
       "service account UID (u9) does not match claim (u1)",
       { "serviceaccounts/shop/robot": "u9" },
     ],
-    ["a pod that has gone", bound({ pod: { name: "web", uid: "u2" } }), gone],
+    ["bound to a deleted pod", bound({ pod: { name: "web", uid: "u2" } }), gone],
     [
-      "a pod made anew",
+      "bound to a recreated pod",
       bound({ pod: { name: "web", uid: "u2" } }),
       "pod UID (u9) does not match service account pod ref claim (u2)",
       { "pods/shop/web": "u9" },
     ],
-    ["a secret that has gone", bound({ secret: { name: "s", uid: "u2" } }), gone],
-    ["a node that has gone", bound({ node: { name: "n", uid: "u2" } }), gone],
-  ])("is no good: %s", async (_name, text, message, objects = {}) => {
+    ["bound to a deleted Secret", bound({ secret: { name: "s", uid: "u2" } }), gone],
+    ["bound to a deleted node", bound({ node: { name: "n", uid: "u2" } }), gone],
+  ])("rejects a token %s", async (_name, text, message, objects = {}) => {
     await expect(async () => world(objects as Record<string, string>).knows(text, ["api"])).rejects.toThrow(message);
   });
 
-  it("ends when its time is over, and a minute after what it is bound to is deleted", async () => {
+  it("rejects a cached token one minute after it expires or its bound object is deleted", async () => {
     const { knows, time, there } = world({ "pods/shop/web": "u2" });
     const text = bound({ pod: { name: "web", uid: "u2" } });
     await knows(text, ["api"]);
@@ -177,7 +181,7 @@ describe("service account tokens: whose they are", () => {
     time.now = NOW + 661_000;
     expect(() => knows(text, ["api"])).toThrow("service account token has expired");
   });
-  it("tells the audit log where another should be used by now", async () => {
+  it("adds the stale-token audit annotation after warnafter", async () => {
     const { knows, time } = world();
     const text = bound({ warnafter: AT + 60 });
     const notes: string[][] = [];
@@ -192,7 +196,7 @@ describe("service account tokens: whose they are", () => {
       ],
     ]);
   });
-  it("of many, those that are in use are known at once", async () => {
+  it("keeps recently used tokens cached and evicts the others", async () => {
     const { knows } = world();
     const used = token();
     await knows(used, ["api"]);

@@ -8,9 +8,7 @@ import { longRun } from "../../../support/long.js";
 import { appOf, world } from "../../pipeline/world.js";
 import { beginnings, requests } from "./requests.js";
 
-/**
- * Every error beyond 499 that upstream gives for what a client sends, by the rule that gives it. Anything else is ours.
- */
+/** The 5xx messages that upstream also returns for bad input. Any other 5xx is a bug. */
 const ALLOWED: readonly RegExp[] = [
   // storage.APIObjectVersioner.ParseResourceVersion, of a GET's or a watch's parameter and of the metadata of what is
   // written
@@ -30,20 +28,20 @@ const ALLOWED: readonly RegExp[] = [
   /^cannot (apply|find|restore) /,
   // pods/binding: field errors as one plain error (BindingREST.Create, errs.ToAggregate)
   /^\[?target\.(kind|name): /,
-  // services: errors of the allocators that are told as they are
+  // services: allocator errors, which are returned verbatim
   /^duplicate nodePort: \{/,
   /^Internal error occurred: failed to allocate a (serviceIP|nodePort)/,
-  // what is said to be missing
+  // unsupported features
   /^mockube does not support /,
 ];
 
 /** How many requests the long run makes. */
 const LONG = longRun(100_000);
 const PER_WORLD = 2500;
-/** No request takes this long by itself, on a busy machine either. */
+/** A request that takes this long has hung, even on a busy machine. */
 const HANG_MS = 10_000;
 
-/** A world that gets so many requests; in its right mind all along. */
+/** Sends `count` fuzzed requests to a new server, and checks that it stays healthy. */
 async function fuzz(seed: number, count: number): Promise<void> {
   const made = await world({ seed });
   const { app, internal } = appOf(made);
@@ -81,7 +79,7 @@ async function fuzz(seed: number, count: number): Promise<void> {
   await app.close();
 }
 
-/** What a Status says, in any form. */
+/** The message of a Status in any encoding. */
 function messageOf(body: Buffer, type: string): string | undefined {
   const text = body.toString();
   if (type.includes("json")) return (JSON.parse(text) as { message?: string }).message;
@@ -89,12 +87,12 @@ function messageOf(body: Buffer, type: string): string | undefined {
   return decodeMessage("io.k8s.apimachinery.pkg.apis.meta.v1.Status", unwrap(body).raw).message as string | undefined;
 }
 
-describe("bad input is answered", () => {
-  it.each([7, 8, 9, 10])("with no error of ours and without a hang, seed %s", (seed) => fuzz(seed, 150));
+describe("request fuzzing", () => {
+  it.each([7, 8, 9, 10])("causes no internal error or hang with seed %s", (seed) => fuzz(seed, 150));
 
-  // a test that is not run is a test that was skipped: it is there for those who ask for it
+  // defined only on request, because CI treats a skipped test as a failure
   if (LONG > 0)
-    it(`${LONG} requests leave nothing behind`, async () => {
+    it(`leaks no memory over ${LONG} requests`, async () => {
       v8.setFlagsFromString("--expose-gc");
       const collect = vm.runInNewContext("gc") as () => void;
       const used = (): number => {
@@ -118,13 +116,13 @@ describe("bad input is answered", () => {
 const JSON_TYPE = { "content-type": "application/json" };
 const CONFIGMAPS = "/api/v1/namespaces/default/configmaps";
 
-describe("bad input: single cases", () => {
+describe("malformed requests", () => {
   const speak = async () => {
     const { app, internal } = appOf(await world());
     return { app, internal };
   };
 
-  it("keeps data under names that every object inherits, through every kind of write", async () => {
+  it("preserves keys such as __proto__ and toString through every kind of write", async () => {
     const { app } = await speak();
     const send = async (method: "POST" | "PUT" | "PATCH", url: string, payload: string, type = "application/json") =>
       (await app.inject({ method, url, payload, headers: { "content-type": type } })).json().data;
@@ -156,7 +154,7 @@ describe("bad input: single cases", () => {
     ).toEqual(["__proto__=7", "valueOf=8"]);
   });
 
-  it("does not let a refused patch write into what all objects inherit", async () => {
+  it("does not pollute Object.prototype through a JSON patch", async () => {
     const { app } = await speak();
     await app.inject({
       method: "POST",
@@ -180,15 +178,15 @@ describe("bad input: single cases", () => {
   });
 
   it.each([
-    ["an anchor in itself", "a: &a [*a]", "anchor 'a' value contains itself"],
+    ["a recursive anchor", "a: &a [*a]", "anchor 'a' value contains itself"],
     [
-      "anchors that grow",
+      "exponential aliases",
       `a: &a [${"x,".repeat(20)}]\n${[..."bcdef"].map((c, i) => `${c}: &${c} [${`*${"abcdef"[i]},`.repeat(20)}]`).join("\n")}`,
       "excessive aliasing",
     ],
-    ["lists without end", "- ".repeat(11_000), "exceeded max depth"],
-    ["brackets without end", "[".repeat(11_000), "exceeded max depth"],
-    ["JSON without end", `{"data":${'{"a":'.repeat(11_000)}1${"}".repeat(11_001)}`, "exceeded max depth"],
+    ["too deeply nested block lists", "- ".repeat(11_000), "exceeded max depth"],
+    ["too deeply nested flow lists", "[".repeat(11_000), "exceeded max depth"],
+    ["too deeply nested JSON", `{"data":${'{"a":'.repeat(11_000)}1${"}".repeat(11_001)}`, "exceeded max depth"],
   ])("refuses YAML with %s", async (_what, payload, message) => {
     const { app } = await speak();
     const answer = await app.inject({
@@ -200,7 +198,7 @@ describe("bad input: single cases", () => {
     expect([answer.statusCode, answer.json().message]).toEqual([400, expect.stringContaining(message)]);
   });
 
-  it("limits what the copies of one JSON patch may add", async () => {
+  it("limits the size that copy operations in a JSON patch may add", async () => {
     const { app } = await speak();
     await app.inject({
       method: "POST",
@@ -223,7 +221,7 @@ describe("bad input: single cases", () => {
     ]);
   });
 
-  it("puts warnings into headers as bytes, leaves out what a header cannot hold, and cuts them when they are many", async () => {
+  it("encodes, escapes and truncates Warning headers", async () => {
     const { app } = await speak();
     const warnings = async (fields: object) => {
       const payload = JSON.stringify({ metadata: { generateName: "w-" }, ...fields });
@@ -268,7 +266,7 @@ describe("bad input: single cases", () => {
     ["pods?limit=%zz&labelSelector=%zz", 200, undefined],
     ["pods?limit=-1", 200, undefined],
     ["configmaps/x?resourceVersion=abc", 500, 'strconv.ParseUint: parsing "abc": invalid syntax'],
-  ])("answers %s", async (path, code, message) => {
+  ])("answers GET %s with %i", async (path, code, message) => {
     const { app } = await speak();
     const answer = await app.inject(`/api/v1/namespaces/default/${path}`);
     expect(answer.statusCode).toBe(code);

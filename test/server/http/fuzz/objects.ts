@@ -1,7 +1,4 @@
-/**
- * An object of every kind that is fine, and what its subresources are sent: what a fuzzed request carries is one of
- * these after an accident.
- */
+/** A valid object of every kind, and bodies for subresources. The fuzzer mutates these. */
 import type { Kind } from "../../../../api/kinds/kind.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
 import { EC } from "../../../api/kinds/certificates/samples.js";
@@ -394,7 +391,7 @@ const OBJECTS: Readonly<Record<string, Fields>> = {
   },
 };
 
-/** What a subresource is sent that is no view of its object. */
+/** Bodies for subresources whose kind differs from their parent's. */
 export const ACTIONS: Readonly<Record<string, Fields>> = {
   scale: { kind: "Scale", apiVersion: "autoscaling/v1", metadata: { name: "a" }, spec: { replicas: 3 } },
   eviction: {

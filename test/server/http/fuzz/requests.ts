@@ -231,7 +231,7 @@ function protobuf({ kind }: Seed, object: unknown): string | Buffer {
   }
 }
 
-/** An object after accidents, in one of the forms that bodies have; sets the Content-Type. */
+/** A mutated object in a random encoding. Sets the Content-Type. */
 function bodyOf(
   random: Draw,
   seed: Seed,
@@ -295,13 +295,13 @@ function queryOf(random: Draw): string {
   return terms.length ? `?${terms.join("&")}` : "";
 }
 
-/** The names the fuzzed objects go by; few, so that most requests meet one. */
+/** Picks from only a few names, so that most requests hit an existing object. */
 function nameOf(random: Draw, seed: Seed): string {
   const how = random();
   return how < 0.75 ? seed.name : how < 0.85 ? pick(random, ["b", "c"]) : pick(random, NAMES);
 }
 
-/** What a request to this place sends, if it is sensible: the object itself, or what the subresource is made for. */
+/** A valid body for the resource or subresource. */
 function contentOf(random: Draw, { object }: Seed, subresource: string, name: string): Record<string, unknown> {
   const base = ACTIONS[subresource] ?? object;
   return random() < 0.8 ? { ...base, metadata: { ...(base.metadata as object | undefined), name } } : base;
@@ -374,7 +374,7 @@ function requestOf(random: Draw): FuzzRequest {
       payload: undefined,
     };
   const name = nameOf(random, seed);
-  // what was deleted comes back, so that the others have something to hit
+  // recreate deleted objects, so that later requests have a target
   if (what < 0.1)
     return {
       method: "POST",
@@ -413,7 +413,7 @@ export function* requests(seed: number, count: number): Generator<FuzzRequest> {
   for (let i = 0; i < count; i++) yield requestOf(random);
 }
 
-/** Kinds that make nothing of their own, and kinds whose object is another kind's too. */
+/** Kinds that store no object, and API versions that share their objects with another. */
 const LATER = ["bindings"];
 const TWINS = ["/apis/events.k8s.io", "/apis/autoscaling/v1"];
 

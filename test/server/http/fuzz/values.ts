@@ -1,4 +1,4 @@
-/** Values that no client would send, and the accidents that put them into objects that are fine. */
+/** Unusual values, and mutations that insert them into valid objects. */
 import { type FieldFact, fieldsOf, type TypeRef } from "../../../../api/kinds/schema/index.js";
 
 export type Draw = () => number;
@@ -234,7 +234,7 @@ function graft(random: Draw, object: object, schema: string): object {
   return copy;
 }
 
-/** One to three accidents: values of the right type in odd places, or of none. */
+/** Applies one to three random mutations, which may or may not respect the schema. */
 export function accidents(random: Draw, value: unknown, schema?: string): unknown {
   let out = value;
   for (let n = Math.floor(random() * 3); n >= 0; n--) {

@@ -69,7 +69,7 @@ describe("openapi: custom resources", () => {
   const { v3, v2, names } = build(schema, { "spec.cron": (o) => (o as Fixture).spec?.cron ?? "" });
   const own = v3.components.schemas["com.example.stable.v1.CronTab"];
 
-  it("have a document of their group version, none of their group", () => {
+  it("publishes a document for the group version but not for the group", () => {
     expect(names).toContain("apis/stable.example.com/v1");
     expect(names).not.toContain("apis/stable.example.com");
     expect(v3.info.title).toBe("Kubernetes CRD Swagger");
@@ -90,7 +90,7 @@ describe("openapi: custom resources", () => {
     expect(v2.paths).toHaveProperty([`${root}/crontabs`]);
   });
 
-  it("have their properties and keywords in Go's order", () => {
+  it("orders properties and keywords as Go does", () => {
     expect(Object.keys(own.properties)).toEqual(["apiVersion", "kind", "metadata", "spec"]);
     expect(Object.keys(own).slice(0, 3)).toEqual(["type", "required", "properties"]);
     const { cron, template } = own.properties.spec.properties;
@@ -100,13 +100,13 @@ describe("openapi: custom resources", () => {
     ]);
   });
 
-  it("name the fields to select by in both documents", () => {
+  it("publishes selectable fields for the kind and its list in v2", () => {
     const fields = [{ fieldPath: "spec.cron" }];
     expect(v2.definitions["com.example.stable.v1.CronTab"]["x-kubernetes-selectable-fields"]).toEqual(fields);
     expect(v2.definitions["com.example.stable.v1.CronTabList"]["x-kubernetes-selectable-fields"]).toEqual(fields);
   });
 
-  it("are published with metadata and what v3 can say", () => {
+  it("publishes the full schema with ObjectMeta in v3", () => {
     expect(own["x-kubernetes-group-version-kind"]).toEqual([
       { group: "stable.example.com", kind: "CronTab", version: "v1" },
     ]);
@@ -122,7 +122,7 @@ describe("openapi: custom resources", () => {
     expect(list.properties.items.items).toEqual({ $ref: "#/components/schemas/com.example.stable.v1.CronTab" });
   });
 
-  it("lose in v2 what kubectl cannot read", () => {
+  it("drops keywords that kubectl cannot read from v2", () => {
     const { spec } = v2.definitions["com.example.stable.v1.CronTab"].properties;
     expect(spec.required).toEqual(["cron"]);
     expect(spec.properties).toMatchObject({
@@ -136,7 +136,7 @@ describe("openapi: custom resources", () => {
     expect(spec.properties.either.oneOf).toBeUndefined();
   });
 
-  it("without a schema say nothing about fields", () => {
+  it("publishes no properties for a schemaless resource", () => {
     for (const open of [undefined, { type: "object", "x-kubernetes-preserve-unknown-fields": true }]) {
       const doc = build(open);
       expect(doc.v2.definitions["com.example.stable.v1.CronTab"].properties).toBeUndefined();

@@ -30,8 +30,8 @@ const resolve = (doc: unknown, ref: string): unknown =>
     .split("/")
     .reduce<Json>((d, key) => d?.[key], doc);
 
-describe("openapi: what is served is described", () => {
-  it.each(KINDS.map((k) => [`${gvOf(k)} ${k.resource}`, k] as const))("%s has its schema and its paths", (_, kind) => {
+describe("OpenAPI completeness", () => {
+  it.each(KINDS.map((k) => [`${gvOf(k)} ${k.resource}`, k] as const))("has the schema and paths of %s", (_, kind) => {
     const doc = v3(gvOf(kind));
     const schema = doc.components.schemas[kind.schema.name];
     expect(schema["x-kubernetes-group-version-kind"]).toContainEqual({
@@ -60,19 +60,19 @@ describe("openapi: what is served is described", () => {
     for (const path of Object.keys(doc.paths)) expect(v2.paths).toHaveProperty([path]);
   });
 
-  it("refers to nothing that is not there", () => {
+  it("has no dangling $ref", () => {
     for (const [name, doc] of [["v2", v2], ...documents.names.map((n) => [n, v3(n)])])
       for (const ref of new Set(refsOf(doc))) expect(resolve(doc, ref), `${ref} in ${name}`).toBeDefined();
   });
 
-  it("gives every operation an id of its own", () => {
+  it("gives every operation a unique operationId", () => {
     const ids = Object.values(v2.paths).flatMap((item: Json) =>
       Object.values(item).flatMap((op: Json) => op.operationId ?? []),
     );
     expect(new Set(ids).size).toBe(ids.length);
   });
 
-  it("lists the documents by path, those of no group among them", () => {
+  it("lists all v3 documents, including those outside API groups", () => {
     for (const name of [
       ".well-known/openid-configuration",
       "api",
@@ -88,11 +88,11 @@ describe("openapi: what is served is described", () => {
   });
 });
 
-describe("openapi: as kube-apiserver writes it", () => {
+describe("OpenAPI compatibility with kube-apiserver", () => {
   const apps = v3("apis/apps/v1");
   const spec = apps.components.schemas["io.k8s.api.apps.v1.StatefulSetSpec"];
 
-  it("has the facts about fields", () => {
+  it("includes required fields, enums, list types and patch strategies", () => {
     expect(spec.required).toEqual(["selector", "template"]);
     expect(spec.properties.replicas).toEqual({ type: "integer", format: "int32" });
     expect(spec.properties.podManagementPolicy).toEqual({ type: "string", enum: ["OrderedReady", "Parallel"] });
@@ -122,7 +122,7 @@ describe("openapi: as kube-apiserver writes it", () => {
     expect(spec.properties.serviceName).toEqual({ type: "string", default: "" });
   });
 
-  it("knows the types that are two things at once", () => {
+  it("describes Quantity and IntOrString with oneOf in v3 and as strings in v2", () => {
     const quantity = "io.k8s.apimachinery.pkg.api.resource.Quantity";
     const intOrString = "io.k8s.apimachinery.pkg.util.intstr.IntOrString";
     expect(apps.components.schemas[quantity]).toEqual({ oneOf: [{ type: "string" }, { type: "number" }] });
@@ -207,7 +207,7 @@ describe("openapi: as kube-apiserver writes it", () => {
 });
 
 describe("openapi: descriptions", () => {
-  it("stand on definitions, fields and parameters where there are some", () => {
+  it("adds available descriptions to definitions, fields and parameters", () => {
     const text = {
       definition: (name: string) => (name.endsWith("StatefulSetSpec") ? "A spec." : undefined),
       field: (name: string, field: string) =>

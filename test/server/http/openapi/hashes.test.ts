@@ -5,22 +5,22 @@ import { descriptions } from "../../../../api/kinds/schema/descriptions.js";
 import { createOpenApiDocuments } from "../../../../server/http/openapi/documents.js";
 import { HASHES } from "../../../../server/http/openapi/hashes.js";
 
-/** How the SHA-512 of others of its documents begin. */
+/** SHA-512 prefixes of kube-apiserver's other documents. */
 const V2 = { json: "276DB9A3BE4566FA", protobuf: "2570350B667C0B28" };
 const CORE_PROTOBUF = "98C1BA4C4C639585";
 
-describe("openapi: every document is that of kube-apiserver, byte for byte", () => {
-  // with texts of our own, nothing is taken as known
+describe("OpenAPI document hashes", () => {
+  // passing descriptions bypasses the precomputed hashes
   const documents = createOpenApiDocuments(KINDS, { text: descriptions() });
   const hashOf = (bytes: Buffer): string => createHash("sha512").update(bytes).digest("hex").toUpperCase().slice(0, 16);
 
-  it("v3, by which clients keep them", () => {
+  it("matches kube-apiserver for every v3 document", () => {
     expect(Object.fromEntries(documents.names.map((name) => [name, documents.v3(name)!.hash]))).toEqual(HASHES);
   });
-  it("v2", () => {
+  it("matches kube-apiserver for v2", () => {
     expect(documents.v2().hash.slice(0, 16)).toBe(V2.json);
   });
-  it("as protobuf", () => {
+  it("matches kube-apiserver for the protobuf encodings", () => {
     expect([hashOf(documents.v2().protobuf()), hashOf(documents.v3("api/v1")!.protobuf())]).toEqual([
       V2.protobuf,
       CORE_PROTOBUF,

@@ -38,7 +38,7 @@ const namesOf = (map: Buffer): string[] => (fieldsOf(map).get(1) ?? []).map((ent
 describe("openapi: protobuf", () => {
   const documents = createOpenApiDocuments(KINDS);
 
-  it("writes v2 as openapi.v2.Document: numbers and nesting", () => {
+  it("encodes v2 with the field numbers of openapi.v2.Document", () => {
     const schema = {
       $ref: "#/definitions/A",
       type: "string",
@@ -55,7 +55,7 @@ describe("openapi: protobuf", () => {
     expect([only(entry, 31, 1), only(entry, 31, 2, 2)].map(String)).toEqual(["x-kubernetes-list-map-keys", "- a b\n"]);
   });
 
-  it("tells references from what they stand for", () => {
+  it("encodes references and query, path and body parameters in different fields", () => {
     const operation = {
       parameters: [
         { $ref: "#/parameters/p" },
@@ -83,7 +83,7 @@ describe("openapi: protobuf", () => {
     expect(only(encode(V3_MESSAGES, "Schema", { default: {} }), 33)).toHaveLength(0);
   });
 
-  it("refuses what has no field, names of JavaScript's own among it", () => {
+  it("rejects unknown fields, but accepts a property named constructor", () => {
     expect(() => encode(V2_MESSAGES, "Info", { nope: 1 })).toThrow("Info has no field nope");
     expect(namesOf(encode(V2_MESSAGES, "Properties", { constructor: { type: "string" }, default: {} }))).toEqual([
       "constructor",
@@ -91,7 +91,7 @@ describe("openapi: protobuf", () => {
     ]);
   });
 
-  it("has every definition of the JSON forms", () => {
+  it("contains every definition of the JSON documents", () => {
     const v2 = documents.v2();
     expect(namesOf(only(v2.protobuf(), 9))).toEqual(Object.keys(JSON.parse(v2.json.toString()).definitions));
     for (const name of documents.names) {
@@ -103,16 +103,16 @@ describe("openapi: protobuf", () => {
   });
 
   it.each([
-    ["plain", "plain\n"],
-    ["merge,retainKeys", "merge,retainKeys\n"],
-    ["SIGRTMIN+1", "SIGRTMIN+1\n"],
-    ["true", '"true"\n'],
-    [true, "true\n"],
-    [3, "3\n"],
-    [[{ group: "", kind: "Pod" }], '- group: ""\n  kind: Pod\n'],
-    [[{ d: "type", f: { a: "B" } }], "- d: type\n  f:\n    a: B\n"],
-    [[], "[]\n"],
-  ])("%j as YAML", (value, text) => expect(yaml(value, "")).toBe(text));
+    ["a plain string", "plain", "plain\n"],
+    ["a string with a comma", "merge,retainKeys", "merge,retainKeys\n"],
+    ["a string with a plus sign", "SIGRTMIN+1", "SIGRTMIN+1\n"],
+    ["the string 'true'", "true", '"true"\n'],
+    ["a boolean", true, "true\n"],
+    ["a number", 3, "3\n"],
+    ["a list of maps", [{ group: "", kind: "Pod" }], '- group: ""\n  kind: Pod\n'],
+    ["nested maps", [{ d: "type", f: { a: "B" } }], "- d: type\n  f:\n    a: B\n"],
+    ["an empty list", [], "[]\n"],
+  ])("encodes %s as embedded YAML", (_name, value, text) => expect(yaml(value, "")).toBe(text));
 });
 
 describe("openapi: descriptions", () => {
@@ -127,13 +127,13 @@ describe("openapi: descriptions", () => {
     expect(text.field("io.k8s.api.core.v1.PodSpec", "nope")).toBeUndefined();
   });
 
-  it("tells types of one name in several groups apart", () => {
+  it("distinguishes types with the same name in different groups", () => {
     expect(text.field("io.k8s.api.events.v1.Event", "note")).toBeTruthy();
     expect(text.field("io.k8s.api.core.v1.Event", "message")).toBeTruthy();
     expect(text.field("io.k8s.api.events.v1.Event", "message")).toBeUndefined();
   });
 
-  it("a field that is an object has a description of its own, not that of its type", () => {
+  it("gives an object field its own description instead of its type's", () => {
     expect(text.field("io.k8s.api.core.v1.PodSpec", "affinity")).toBe("If specified, the pod's scheduling constraints");
     expect(text.field("io.k8s.api.apps.v1.Deployment", "spec")).toBe(
       "Specification of the desired behavior of the Deployment.",
@@ -147,7 +147,7 @@ describe("openapi: descriptions", () => {
         .filter((field) => !text.field(schema, field.name))
         .map((f) => `${schema} ${f.name}`),
     );
-    // the one that upstream is silent about
+    // upstream has no description for this field either
     expect(silent).toEqual(["io.k8s.api.certificates.v1.CertificateSigningRequest metadata"]);
   });
 });

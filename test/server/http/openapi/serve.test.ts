@@ -41,7 +41,7 @@ describe("openapi over HTTP", () => {
     );
   });
 
-  it("lets a document be kept for ever under its hash, and sends on from an old one", async () => {
+  it("marks a hashed URL immutable and redirects from a stale hash", async () => {
     const url = await urlOf("apis/apps/v1");
     const kept = await get(url);
     expect(kept.statusCode).toBe(200);
@@ -73,7 +73,7 @@ describe("openapi over HTTP", () => {
     ["application/com.github.proto-openapi.spec.vN.v1.0+protobuf;q=0.4,application/json;q=0.5", "application/json"],
     ["application/yaml", undefined],
     ["text/html", undefined],
-  ])("Accept %s is answered with %s", async (accept, type) => {
+  ])("negotiates Accept: %s to %s", async (accept, type) => {
     for (const version of ["v2", "v3"]) {
       const headers: Record<string, string> = accept ? { accept: accept.replaceAll("vN", version) } : {};
       const answer = await get(version === "v2" ? "/openapi/v2" : "/openapi/v3/apis/apps/v1", headers);
@@ -84,7 +84,7 @@ describe("openapi over HTTP", () => {
     }
   });
 
-  it("answers 404 with nothing for an unknown document, in words elsewhere", async () => {
+  it("returns an empty 404 for an unknown document and a text 404 for other paths", async () => {
     for (const url of ["/openapi/v3/apis/nope/v1", "/openapi/v3/"]) {
       const answer = await get(url);
       expect([answer.statusCode, answer.headers["content-type"], answer.body]).toEqual([404, undefined, ""]);
@@ -93,7 +93,7 @@ describe("openapi over HTTP", () => {
       expect((await get(url)).body).toBe("404 page not found\n");
   });
 
-  it("compresses v2 for those who ask, serves ranges, and heads alone", async () => {
+  it("supports gzip, Range and HEAD for v2", async () => {
     const whole = await get("/openapi/v2");
     const zipped = await get("/openapi/v2", { "accept-encoding": "gzip" });
     expect(zipped.headers["content-encoding"]).toBe("gzip");
@@ -104,7 +104,7 @@ describe("openapi over HTTP", () => {
     expect([head.headers["content-length"], head.body]).toEqual([whole.headers["content-length"], ""]);
   });
 
-  it("follows the kinds", async () => {
+  it("updates the index when kinds are added", async () => {
     const kinds = new KindCatalogue(KINDS.filter((k) => k.group === ""));
     const changing = serve(kinds);
     const index = async () => Object.keys((await changing.inject({ url: "/openapi/v3" })).json().paths);
@@ -113,7 +113,7 @@ describe("openapi over HTTP", () => {
     expect(await index()).toContain("apis/apps/v1");
   });
 
-  it("of one cluster says nothing of the kinds of another, although they begin with the same", async () => {
+  it("does not leak one cluster's custom kinds into another's index", async () => {
     const [one, other] = [new KindCatalogue(), new KindCatalogue()];
     const [changing, still] = [serve(one), serve(other)];
     const index = async (app: FastifyInstance) => Object.keys((await app.inject({ url: "/openapi/v3" })).json().paths);

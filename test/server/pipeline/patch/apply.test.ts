@@ -27,7 +27,7 @@ const busSchema = (props: JSONSchemaProps): CustomSchema => ({
 const STATUS = [["status"]];
 
 let clock = 0;
-/** A new second for every write, so that the order of entries tells who wrote last. */
+/** Advances one second per write, so that entries sort by write order. */
 const tick = (): string => new Date(1_700_000_000_000 + clock++ * 1000).toISOString();
 
 const stored = (o: KubeObject): KubeObject => ({ ...o, metadata: { ...o.metadata, uid: "u1" } });
@@ -91,7 +91,7 @@ const writeShop = (live: KubeObject | undefined, manager: string, next: KubeObje
   );
 
 describe("managedFields: creates and updates", () => {
-  it("owns what was sent, struct defaults of Go included, metadata and reset fields not", () => {
+  it("owns the sent fields and Go's struct defaults, but not identity or reset fields", () => {
     const o = writeShop(undefined, "kubectl", shop({}, { replicas: 7 }));
     expect(o.metadata.managedFields).toEqual([
       {
@@ -127,7 +127,7 @@ describe("managedFields: creates and updates", () => {
     ]);
   });
 
-  it("moves fields between managers and keeps the time of those that only lose", () => {
+  it("transfers changed fields and keeps the previous manager's timestamp", () => {
     const one = writeShop(undefined, "ann", shop());
     const two = writeShop(one, "bob", shop({ replicas: 3 }));
     expect(owned(two, "bob")).toEqual({ "f:spec": { "f:replicas": {} } });
@@ -136,7 +136,7 @@ describe("managedFields: creates and updates", () => {
     expect(two.metadata.managedFields?.map((m) => m.manager)).toEqual(["ann", "bob"]);
   });
 
-  it("leaves everything alone when nothing changes, whatever is absent or empty", () => {
+  it("leaves managedFields unchanged when only empty values differ", () => {
     const one = writeShop(undefined, "ann", shop());
     const next = shop({ strategy: {}, minReadySeconds: 0 });
     next.metadata.managedFields = undefined;
@@ -173,14 +173,14 @@ describe("managedFields: creates and updates", () => {
     });
   });
 
-  it("sorts numeric keys by size", () => {
+  it("sorts numeric list keys by value", () => {
     const ports = [{ containerPort: 443 }, { containerPort: 80 }, { containerPort: 8080 }];
     const o = writeShop(undefined, "ann", shop({ template: { spec: { containers: [{ name: "till", ports }] } } }));
     const text = JSON.stringify(owned(o, "ann"));
     expect([...text.matchAll(/containerPort\\":(\d+)/g)].map((m) => m[1])).toEqual(["80", "443", "8080"]);
   });
 
-  it("takes a client's own managedFields on the main resource only, and empties them on a reset", () => {
+  it("accepts or resets client-supplied managedFields only on the main resource", () => {
     const one = writeMenu(undefined, "ann", menu({ soup: "1" }));
     const mine: ManagedFieldsEntry = {
       manager: "me",
@@ -222,7 +222,7 @@ describe("managedFields: creates and updates", () => {
     expect(owned(o, "ancient-changes")).toEqual({ "f:data": { ".": {}, "f:k0": {}, "f:k1": {}, "f:k2": {} } });
   });
 
-  it("gives duplicates in a keyed list one owner and no content", () => {
+  it("tracks duplicate keys in a list as one atomic item", () => {
     const env = [
       { name: "A", value: "1" },
       { name: "A", value: "2" },
@@ -231,7 +231,7 @@ describe("managedFields: creates and updates", () => {
     expect(JSON.stringify(owned(o, "ann"))).toContain('"f:env":{".":{},"k:{\\"name\\":\\"A\\"}":{}}');
   });
 
-  it("tracks custom resources by their schema, and drops managedFields of what does not fit it", () => {
+  it("tracks custom resources by their schema, and drops managedFields on a schema mismatch", () => {
     const schema = busSchema({
       type: "object",
       properties: {
@@ -297,7 +297,7 @@ describe("apply: custom resources", () => {
       apply({ schema, live, patchObject: bus(seats), manager, apiVersion: "example.com/v1", nowIso: tick() }).object,
     );
 
-  it("merge by the keys of their schema", () => {
+  it("merges lists by x-kubernetes-list-map-keys", () => {
     const one = run(keyed, undefined, "ann", [{ no: 1, who: "x" }]);
     const two = run(keyed, one, "bob", [{ no: 2, who: "y" }]);
     expect(two.spec.seats).toEqual([
@@ -307,7 +307,7 @@ describe("apply: custom resources", () => {
     expect(run(keyed, two, "ann", []).spec.seats).toEqual([{ no: 2, who: "y" }]);
   });
 
-  it("lose their managers where a version that one of them wrote has no room for a field; applies say which", () => {
+  it("clears managedFields on update, and fails an apply, if a manager's version lacks a field", () => {
     const older = busType({ type: "array", items: { type: "object", properties: { no: { type: "integer" } } } });
     const convert = (object: KubeObject, apiVersion: string) => ({
       type: getMergeType(older),
@@ -330,7 +330,7 @@ describe("apply: custom resources", () => {
     expect(failing(applied)).toMatchObject({ code: 500, message: ".spec.seats[0].who: field not declared in schema" });
   });
 
-  it("are owned as a whole once the schema says so", () => {
+  it("owns a whole list after the schema makes it atomic", () => {
     const one = run(keyed, undefined, "ann", [{ no: 1, who: "x" }]);
     expect(failing(() => run(atomic, one, "bob", [{ no: 2 }])).message).toBe(
       'Apply failed with 1 conflict: conflict with "ann": .spec.seats',
@@ -347,8 +347,8 @@ describe("apply: custom resources", () => {
   });
 });
 
-describe("apply: stories", () => {
-  it("creates, drops a key and leaves other people's alone", () => {
+describe("server-side apply", () => {
+  it("prunes omitted keys but keeps those of other managers", () => {
     const one = stored(applyMenu(undefined, "cook", menu({ soup: "tomato", salad: "green" })).object);
     expect(owned(one, "cook")).toEqual({ "f:data": { "f:salad": {}, "f:soup": {} } });
     const two = writeMenu(one, "waiter", { ...one, data: { ...(one.data as object), wine: "red" } });
@@ -358,13 +358,13 @@ describe("apply: stories", () => {
     expect(owned(three.object, "waiter")).toEqual({ "f:data": { "f:wine": {} } });
   });
 
-  it("applying the same again changes nothing, times included", () => {
+  it("treats a repeated apply as a no-op, including timestamps", () => {
     const one = stored(applyMenu(undefined, "cook", menu({ soup: "tomato" })).object);
     const again = applyMenu(one, "cook", menu({ soup: "tomato" }));
     expect(again).toEqual({ object: one, changed: false, merged: false });
   });
 
-  it("conflicts over values, shares equal ones, yields to force", () => {
+  it("conflicts on different values, shares equal ones and transfers ownership with force", () => {
     const one = stored(applyMenu(undefined, "cook", menu({ soup: "tomato", salad: "green" })).object);
     const both = failing(() => applyMenu(one, "chef", menu({ soup: "onion", salad: "mixed" })));
     expect(both).toMatchObject({ code: 409, reason: "Conflict" });
@@ -381,13 +381,13 @@ describe("apply: stories", () => {
     const forced = applyMenu(shared, "chef", menu({ soup: "onion", salad: "green" }), true).object;
     expect((forced as Fixture).data).toEqual({ soup: "onion", salad: "green" });
     expect(owned(forced, "cook")).toEqual({ "f:data": { "f:salad": {} } });
-    // what two share stays until both let go
+    // a shared field stays until both managers omit it
     const left = stored(applyMenu(forced, "cook", menu(undefined)).object);
     expect(left.data).toEqual({ soup: "onion", salad: "green" });
     expect((applyMenu(left, "chef", menu({ soup: "onion" })).object as Fixture).data).toEqual({ soup: "onion" });
   });
 
-  it("names updaters with their version in conflicts, and subresources", () => {
+  it("names an updater's apiVersion and subresource in conflicts", () => {
     const one = writeShop(undefined, "kubectl-edit", shop());
     const scaled = {
       apiVersion: "apps/v1",
@@ -412,7 +412,7 @@ describe("apply: stories", () => {
     );
   });
 
-  it("merges keyed lists: own order for shared items, defaults complete keys, dropped items go with what nobody owns in them", () => {
+  it("merges, orders and prunes keyed lists, defaulting missing key fields", () => {
     const containers = (list: object[]) => ({
       apiVersion: "apps/v1",
       kind: "Deployment",
@@ -450,7 +450,7 @@ describe("apply: stories", () => {
     ]);
     expect(list(two).map((c) => c.name)).toEqual(["c", "a", "b"]);
     expect(list(two)[1]?.ports).toEqual([{ containerPort: 80, protocol: "TCP", name: "web" }]);
-    // defaults land in what was applied, owned by nobody
+    // simulate defaulting, whose fields have no manager
     for (const c of list(two)) Object.assign(c, { imagePullPolicy: "Always" });
     const three = run(two, "ann", [{ name: "a", image: "a:1" }]);
     expect(list(three).map((c) => c.name)).toEqual(["c", "a"]);
@@ -469,7 +469,7 @@ describe("apply: stories", () => {
     ).toEqual(["c", "z", "a"]);
   });
 
-  it("starts from before-first-apply on objects never tracked", () => {
+  it("assigns an untracked object's fields to before-first-apply", () => {
     const bare = stored(menu({ soup: "tomato" }));
     const conflict = failing(() => applyMenu(bare, "cook", menu({ soup: "onion" })));
     expect(conflict.message).toBe(
@@ -482,7 +482,7 @@ describe("apply: stories", () => {
     ]);
   });
 
-  it("kubectl takes over from client-side apply what stands as last applied, and keeps the annotation in step", () => {
+  it("migrates from client-side apply for kubectl and updates the last-applied annotation", () => {
     const last = {
       apiVersion: "v1",
       kind: "ConfigMap",
@@ -509,7 +509,7 @@ describe("apply: stories", () => {
     expect(failing(() => applyMenu(one, "other", menu({ soup: "onion" }))).code).toBe(409);
   });
 
-  it("takes back times when nothing else changed", () => {
+  it("discards changes that affect only managedFields timestamps", () => {
     const one = stored(applyMenu(undefined, "cook", menu({ soup: "tomato" })).object);
     const later = {
       ...one,
@@ -524,7 +524,7 @@ describe("apply: stories", () => {
   });
 });
 
-describe("apply: refusals", () => {
+describe("server-side apply errors", () => {
   const table: [string, object, number, string][] = [
     ["another kind", { kind: "Secret" }, 400, "invalid object type: /v1, Kind=Secret"],
     ["another version", { apiVersion: "v2" }, 400, "invalid object type: /v2, Kind=ConfigMap"],
@@ -536,43 +536,43 @@ describe("apply: refusals", () => {
       "failed to create typed patch object (/menu; /v1, Kind=ConfigMap): .dish: field not declared in schema",
     ],
     [
-      "a number for a text",
+      "a number in a string field",
       { data: { soup: 1 } },
       500,
       "failed to create typed patch object (/menu; /v1, Kind=ConfigMap): .data.soup: expected string, got &value.valueUnstructured{Value:1}",
     ],
     [
-      "a text for a map",
+      "a string in a map field",
       { data: "soup" },
       500,
       "failed to create typed patch object (/menu; /v1, Kind=ConfigMap): .data: expected map, got &{soup}",
     ],
     [
-      "a map for a list",
+      "a map in a list field",
       { metadata: { name: "menu", finalizers: {} } },
       500,
       "failed to create typed patch object (/menu; /v1, Kind=ConfigMap): .metadata.finalizers: expected list, got &{map[]}",
     ],
     [
-      "a text for a boolean",
+      "a string in a boolean field",
       { immutable: "yes" },
       500,
       "failed to create typed patch object (/menu; /v1, Kind=ConfigMap): .immutable: expected boolean, got &{yes}",
     ],
     [
-      "several faults",
+      "several type errors in one message",
       { immutable: 1, data: 2 },
       500,
       "failed to create typed patch object (/menu; /v1, Kind=ConfigMap): errors:\n  .immutable: expected boolean, got &{1}\n  .data: expected map, got &{2}",
     ],
     [
-      "a value twice in a set",
+      "a duplicate value in a set",
       { metadata: { name: "menu", namespace: "inn", finalizers: ["x/y", "x/y"] } },
       500,
       'failed to create typed patch object (inn/menu; /v1, Kind=ConfigMap): .metadata.finalizers: duplicate entries for key [="x/y"]',
     ],
   ];
-  it.each(table)("%s", (_, change, code, message) => {
+  it.each(table)("rejects %s", (_, change, code, message) => {
     const status = failing(() => applyMenu(undefined, "cook", { ...menu(undefined), ...change } as KubeObject));
     expect([status.code, status.message]).toEqual([code, message]);
     expect(status.reason).toBe(code === 400 ? "BadRequest" : undefined);
@@ -581,7 +581,7 @@ describe("apply: refusals", () => {
 
 describe("managedFields: scale and names", () => {
   const paths = { "apps/v1": ["spec", "replicas"] };
-  it("shows the owners of replicas on a scale, and brings a change back", () => {
+  it("maps ownership of replicas to and from a Scale", () => {
     const one = writeShop(undefined, "ann", shop());
     const scale = toScaleManagedFields(one.metadata.managedFields, paths) as ManagedFieldsEntry[];
     expect(scale.map((m) => [m.manager, m.apiVersion, m.fieldsV1])).toEqual([

@@ -28,29 +28,33 @@ describe("patch: JSON patch", () => {
     gone: null,
   });
   const table: [string, unknown[], unknown][] = [
-    ["add to a map", [{ op: "add", path: "/data/size", value: "L" }], { ...doc, data: { ...doc.data, size: "L" } }],
-    ["add inside a list", [{ op: "add", path: "/list/1", value: "w" }], { ...doc, list: ["x", "w", "y", "z"] }],
-    ["append", [{ op: "add", path: "/list/-", value: "w" }], { ...doc, list: ["x", "y", "z", "w"] }],
-    ["index -1 is the last", [{ op: "replace", path: "/list/-1", value: "w" }], { ...doc, list: ["x", "y", "w"] }],
-    ["adding at -1 appends", [{ op: "add", path: "/list/-1", value: "w" }], { ...doc, list: ["x", "y", "z", "w"] }],
-    ["remove by index", [{ op: "remove", path: "/list/0" }], { ...doc, list: ["y", "z"] }],
+    ["adds a map key", [{ op: "add", path: "/data/size", value: "L" }], { ...doc, data: { ...doc.data, size: "L" } }],
+    ["inserts into a list", [{ op: "add", path: "/list/1", value: "w" }], { ...doc, list: ["x", "w", "y", "z"] }],
+    ["appends to a list", [{ op: "add", path: "/list/-", value: "w" }], { ...doc, list: ["x", "y", "z", "w"] }],
     [
-      "replace of a missing key adds it",
+      "replaces the last item at index -1",
+      [{ op: "replace", path: "/list/-1", value: "w" }],
+      { ...doc, list: ["x", "y", "w"] },
+    ],
+    ["appends at index -1", [{ op: "add", path: "/list/-1", value: "w" }], { ...doc, list: ["x", "y", "z", "w"] }],
+    ["removes by index", [{ op: "remove", path: "/list/0" }], { ...doc, list: ["y", "z"] }],
+    [
+      "adds a missing key on replace",
       [{ op: "replace", path: "/data/new", value: 1 }],
       { ...doc, data: { ...doc.data, new: 1 } },
     ],
     [
-      "escaped keys",
+      "unescapes keys",
       [{ op: "replace", path: "/data/a~1b", value: "2" }],
       { ...doc, data: { color: "blue", "a/b": "2" } },
     ],
     [
-      "move",
+      "moves a value",
       [{ op: "move", from: "/data/color", path: "/color" }],
       { data: { "a/b": "1" }, list: doc.list, gone: null, color: "blue" },
     ],
     [
-      "copy is deep",
+      "copies deeply",
       [
         { op: "copy", from: "/list", path: "/twin" },
         { op: "add", path: "/twin/-", value: 1 },
@@ -58,42 +62,42 @@ describe("patch: JSON patch", () => {
       { ...doc, twin: ["x", "y", "z", 1] },
     ],
     [
-      "copy of a missing key",
+      "copies a missing key as null",
       [{ op: "copy", from: "/data/none", path: "/data/n" }],
       { ...doc, data: { ...doc.data, n: null } },
     ],
-    ["test of a missing key against null", [{ op: "test", path: "/data/none", value: null }], doc],
-    ["test of a whole list", [{ op: "test", path: "/list", value: ["x", "y", "z"] }], doc],
-    ["replace of the whole", [{ op: "replace", path: "", value: { a: 1 } }], { a: 1 }],
-    ["null patch", null as never, doc],
+    ["tests a missing key as equal to null", [{ op: "test", path: "/data/none", value: null }], doc],
+    ["tests a whole list", [{ op: "test", path: "/list", value: ["x", "y", "z"] }], doc],
+    ["replaces the whole document", [{ op: "replace", path: "", value: { a: 1 } }], { a: 1 }],
+    ["treats a null patch as a no-op", null as never, doc],
   ];
   it.each(table)("%s", (_, patch, want) => expect(applyJsonPatch(doc, patch)).toEqual(want));
 
   const failures: [string, unknown[]][] = [
-    ["test fails", [{ op: "test", path: "/data/color", value: "red" }]],
-    ["remove of nothing", [{ op: "remove", path: "/data/none" }]],
-    ["below nothing", [{ op: "add", path: "/no/where", value: 1 }]],
-    ["below null", [{ op: "add", path: "/gone/x", value: 1 }]],
-    ["out of range", [{ op: "replace", path: "/list/3", value: 1 }]],
-    ["add beyond the end", [{ op: "add", path: "/list/4", value: 1 }]],
-    ["not an index", [{ op: "add", path: "/list/first", value: 1 }]],
-    ["unknown op", [{ op: "swap", path: "/list" }]],
-    ["no path", [{ op: "add", value: 1 }]],
+    ["a failed test", [{ op: "test", path: "/data/color", value: "red" }]],
+    ["removing a missing key", [{ op: "remove", path: "/data/none" }]],
+    ["adding below a missing key", [{ op: "add", path: "/no/where", value: 1 }]],
+    ["adding below null", [{ op: "add", path: "/gone/x", value: 1 }]],
+    ["replacing an index out of range", [{ op: "replace", path: "/list/3", value: 1 }]],
+    ["adding beyond the end of a list", [{ op: "add", path: "/list/4", value: 1 }]],
+    ["a non-numeric index", [{ op: "add", path: "/list/first", value: 1 }]],
+    ["an unknown operation", [{ op: "swap", path: "/list" }]],
+    ["an operation without a path", [{ op: "add", value: 1 }]],
     ["a path without a slash", [{ op: "remove", path: "data" }]],
   ];
-  it.each(failures)("fails: %s", (_, patch) => expect(failing(() => applyJsonPatch(doc, patch))).toEqual(REJECTED));
+  it.each(failures)("rejects %s", (_, patch) => expect(failing(() => applyJsonPatch(doc, patch))).toEqual(REJECTED));
 
-  it("does not take away what has no value", () => {
+  it("rejects removing a key whose value is undefined", () => {
     expect(failing(() => applyJsonPatch({ spec: undefined }, [{ op: "remove", path: "/spec" }]))).toEqual(REJECTED);
   });
 
-  it("shares what it does not touch and leaves the document alone", () => {
+  it("shares untouched subtrees and does not mutate the document", () => {
     const out = applyJsonPatch(doc, [{ op: "add", path: "/list/0", value: "v" }]);
     expect(out.data).toBe(doc.data);
     expect(doc.list).toEqual(["x", "y", "z"]);
   });
 
-  it("words undecodable patches as Go does", () => {
+  it("reports undecodable patches with Go's messages", () => {
     const text = (p: unknown, fieldValidation?: string) => failing(() => applyJsonPatch(doc, p, { fieldValidation }));
     expect(text({})).toEqual({
       code: 400,
@@ -108,7 +112,7 @@ describe("patch: JSON patch", () => {
     expect(text({}, "Ignore").message).toBe("json: cannot unmarshal object into Go value of type jsonpatch.Patch");
   });
 
-  it("limits the operations and names unknown members", () => {
+  it("limits the number of operations and reports unknown fields", () => {
     const many = Array.from({ length: 10_001 }, () => ({ op: "test", path: "/gone", value: null }));
     expect(failing(() => applyJsonPatch(doc, many))).toEqual({
       code: 413,
@@ -122,21 +126,26 @@ describe("patch: JSON patch", () => {
 
 describe("patch: merge patch", () => {
   const table: [string, object, unknown, unknown][] = [
-    ["changes and adds", { a: 1, b: { c: 2 } }, { b: { d: 3 }, e: 4 }, { a: 1, b: { c: 2, d: 3 }, e: 4 }],
-    ["null deletes", { a: 1, b: 2 }, { a: null, z: null }, { b: 2 }],
-    ["lists are replaced", { l: [1, 2] }, { l: [3] }, { l: [3] }],
     [
-      "nulls in what is added are dropped",
+      "merges nested maps and adds keys",
+      { a: 1, b: { c: 2 } },
+      { b: { d: 3 }, e: 4 },
+      { a: 1, b: { c: 2, d: 3 }, e: 4 },
+    ],
+    ["deletes keys set to null", { a: 1, b: 2 }, { a: null, z: null }, { b: 2 }],
+    ["replaces lists", { l: [1, 2] }, { l: [3] }, { l: [3] }],
+    [
+      "drops null fields in added values",
       {},
       { m: { a: null, b: 1 }, l: [{ x: null }, null] },
       { m: { b: 1 }, l: [{}, null] },
     ],
-    ["a list in a map's place keeps its nulls", { m: { a: 1 } }, { m: [{ x: null }] }, { m: [{ x: null }] }],
-    ["a map in a scalar's place", { m: 1 }, { m: { a: null, b: 2 } }, { m: { b: 2 } }],
+    ["keeps nulls in a list that replaces a map", { m: { a: 1 } }, { m: [{ x: null }] }, { m: [{ x: null }] }],
+    ["replaces a scalar with a map", { m: 1 }, { m: { a: null, b: 2 } }, { m: { b: 2 } }],
   ];
   it.each(table)("%s", (_, doc, patch, want) => expect(applyMergePatch(Object.freeze(doc), patch)).toEqual(want));
 
-  it("refuses what is no object", () => {
+  it("rejects a patch that is not an object", () => {
     const text = (p: unknown, fieldValidation?: string) => failing(() => applyMergePatch({}, p, { fieldValidation }));
     expect(text([])).toEqual({
       code: 400,
@@ -176,12 +185,12 @@ describe("patch: strategic merge", () => {
 
   const table: [string, object, object][] = [
     [
-      "items merge by key",
+      "merges list items by key",
       { containers: [{ name: "web", image: "web:2" }] },
       { containers: [{ ...pod.containers[0], image: "web:2" }, pod.containers[1]] },
     ],
     [
-      "nested keyed lists",
+      "merges nested keyed lists",
       {
         containers: [
           {
@@ -196,29 +205,37 @@ describe("patch: strategic merge", () => {
       { containers: [{ ...pod.containers[0], env: [{ name: "B", value: "3" }] }, pod.containers[1]] },
     ],
     [
-      "atomic lists are replaced",
+      "replaces atomic lists",
       { containers: [{ name: "web", args: ["-q"] }] },
       { containers: [{ ...pod.containers[0], args: ["-q"] }, pod.containers[1]] },
     ],
-    ["deleting an item", { containers: [{ name: "log", $patch: "delete" }] }, { containers: [pod.containers[0]] }],
     [
-      "replacing a list",
+      "deletes a list item by directive",
+      { containers: [{ name: "log", $patch: "delete" }] },
+      { containers: [pod.containers[0]] },
+    ],
+    [
+      "replaces a list by directive",
       { volumes: [{ $patch: "replace" }, { name: "new", emptyDir: {} }] },
       { volumes: [{ name: "new", emptyDir: {} }] },
     ],
-    ["replacing a map", { nodeSelector: { $patch: "replace", zone: "a" } }, { nodeSelector: { zone: "a" } }],
-    ["emptying a map", { nodeSelector: { $patch: "delete" } }, { nodeSelector: {} }],
-    ["null deletes a field", { nodeSelector: null }, { nodeSelector: undefined }],
     [
-      "retained keys",
+      "replaces a map by directive",
+      { nodeSelector: { $patch: "replace", zone: "a" } },
+      { nodeSelector: { zone: "a" } },
+    ],
+    ["empties a map by directive", { nodeSelector: { $patch: "delete" } }, { nodeSelector: {} }],
+    ["deletes a field set to null", { nodeSelector: null }, { nodeSelector: undefined }],
+    [
+      "honours retainKeys",
       { volumes: [{ name: "tmp", $retainKeys: ["name", "hostPath"], hostPath: { path: "/x" } }] },
       { volumes: [{ name: "tmp", hostPath: { path: "/x" } }] },
     ],
-    ["unknown fields stay for strict decoding", { nope: 1 }, { nope: 1 }],
+    ["keeps unknown fields for strict decoding", { nope: 1 }, { nope: 1 }],
   ];
   it.each(table)("%s", (_, patch, want) => expect(run(patch)).toEqual({ ...pod, ...want }));
 
-  it("orders: new items first, then along the live list; $setElementOrder decides when given", () => {
+  it("puts new items first unless $setElementOrder is given", () => {
     expect(names(run({ containers: [{ name: "new", image: "i" }] }).containers)).toEqual(["new", "web", "log"]);
     expect(names(run({ "$setElementOrder/containers": [{ name: "log" }, { name: "web" }] }).containers)).toEqual([
       "log",
@@ -231,7 +248,7 @@ describe("patch: strategic merge", () => {
     expect(names(run(both).containers)).toEqual(["web", "log", "new"]);
   });
 
-  it("primitive lists merge, and shrink by $deleteFromPrimitiveList", () => {
+  it("merges primitive lists and honours $deleteFromPrimitiveList", () => {
     const service = { metadata: { finalizers: ["x/a", "x/b"] } };
     const run2 = (metadata: object) => applyStrategicMergePatch(SERVICE, service, { metadata }).metadata.finalizers;
     expect(run2({ finalizers: ["x/c", "x/a"] })).toEqual(["x/c", "x/a", "x/b"]);
@@ -252,20 +269,20 @@ describe("patch: strategic merge", () => {
       "unknown patch type: explode in map: map[$patch:explode]",
     ],
     [
-      "a patch that retains less than it sets",
+      "a field that is missing from retainKeys",
       { volumes: [{ name: "tmp", $retainKeys: ["name"], emptyDir: { medium: "Memory" } }] },
       400,
       "invalid patch format of retainKeys",
     ],
     [
-      "an order without the patched item",
+      "an item that is missing from setElementOrder",
       { "$setElementOrder/containers": [{ name: "web" }], containers: [{ name: "stray", image: "m" }] },
       500,
       "The order in patch list:\n[map[image:m name:stray]]\n doesn't match $setElementOrder list:\n[map[name:web]]\n",
     ],
-    ["mixed items", { containers: [{ name: "web" }, "x"] }, 500, ""],
+    ["list items of mixed types", { containers: [{ name: "web" }, "x"] }, 500, ""],
     [
-      "an order that is no list",
+      "a setElementOrder that is not a list",
       { "$setElementOrder/containers": "x" },
       500,
       "expected a []interface {}, but received a string",
@@ -277,14 +294,14 @@ describe("patch: strategic merge", () => {
     if (message) expect(got.message).toBe(message);
   });
 
-  it("names fields the struct lacks when it has to look into them", () => {
+  it("reports an unknown field that it would have to merge", () => {
     const doc = { spec: { bogus: { a: 1 } } };
     expect(failing(() => applyStrategicMergePatch(SERVICE, doc, { spec: { bogus: { b: 2 } } })).message).toBe(
       'unable to find api field in struct ServiceSpec for the json field "bogus"',
     );
   });
 
-  it("does not write into the document or the patch", () => {
+  it("does not mutate the document or the patch", () => {
     const doc = spec(structuredClone(pod));
     const patch = spec({
       "$setElementOrder/containers": [{ name: "log" }, { name: "web" }],

@@ -8,7 +8,7 @@ import { HeaderWriter } from "../../../../server/streams/spdy/headers.js";
 export interface Upgraded {
   readonly code: number;
   readonly headers: http.IncomingHttpHeaders;
-  /** Of a refusal. */
+  /** The response body, if the upgrade was rejected. */
   readonly text: string;
   readonly socket?: Duplex;
 }

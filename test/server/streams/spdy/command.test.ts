@@ -18,7 +18,7 @@ describe("exec: over SPDY", () => {
   it.each([
     ["v4.channel.k8s.io,v3.channel.k8s.io", "v4.channel.k8s.io"],
     ["v9.channel.k8s.io, v2.channel.k8s.io", "v2.channel.k8s.io"],
-  ])("%s is answered with %s", async (protocols, chosen) => {
+  ])("negotiates %s to %s", async (protocols, chosen) => {
     const { headers, socket } = await upgrade(`${server.url}${POD}/web/exec?command=echo&stdout=1`, {
       [VERSION]: protocols,
     });
@@ -44,7 +44,7 @@ describe("exec: over SPDY", () => {
       "7",
       "command terminated with non-zero exit code: error executing command [exit 7], exit code 7",
     ],
-  ])("%s tells of exit code %s", async (protocol, code, text) => {
+  ])("uses the %s format to report exit code %s", async (protocol, code, text) => {
     const client = await open(`web/exec?command=exit&command=${code}&stdout=1`, protocol);
     const error = client.open({ streamtype: "error" }, true);
     client.open({ streamtype: "stdout" });
@@ -53,7 +53,7 @@ describe("exec: over SPDY", () => {
     expect(client.frames.map(({ type }) => type)).toEqual(["reply", "reply", "goaway"]);
   });
 
-  it("hands on what is typed, and the size of the terminal", async () => {
+  it("forwards stdin and terminal resizes", async () => {
     const cat = await open("web/exec?command=cat&stdin=1&stdout=1");
     const [, input, output] = ["error", "stdin", "stdout"].map((streamtype) => cat.open({ streamtype }));
     cat.send(input, "one ");
@@ -69,7 +69,7 @@ describe("exec: over SPDY", () => {
     expect(size.text(shown)).toBe("120x40");
   });
 
-  it("answers a ping, and ends with its client", async () => {
+  it("answers pings, and stops the command when the client disconnects", async () => {
     const client = await open("web/exec?command=wait&stdout=1");
     for (const streamtype of ["error", "stdout"]) client.open({ streamtype });
     client.socket.write(Buffer.from("8003000600000004000000ff", "hex"));
@@ -84,7 +84,7 @@ describe("exec: over SPDY", () => {
     );
   });
 
-  it("says goodbye to who breaks the protocol", async () => {
+  it("sends GOAWAY on a protocol error", async () => {
     const client = await open("web/exec?command=wait&stdout=1");
     client.socket.write(Buffer.from("ffffffffffffffff", "hex"));
     await client.closed;
@@ -93,14 +93,14 @@ describe("exec: over SPDY", () => {
 
   it.each([
     [
-      "no protocol",
+      "a missing protocol header",
       "web/exec?command=ls&stdout=1",
       {},
       400,
       /^unable to upgrade: header X-Stream-Protocol-Version does not exist in request with \d+ headers\n$/,
     ],
     [
-      "an unknown one",
+      "an unknown protocol",
       "web/exec?command=ls&stdout=1",
       { [VERSION]: "v5.channel.k8s.io" },
       403,
@@ -108,7 +108,7 @@ describe("exec: over SPDY", () => {
         "server accepts [v4.channel.k8s.io v3.channel.k8s.io v2.channel.k8s.io channel.k8s.io]\n",
     ],
     [
-      "no streams",
+      "a request without streams",
       "web/exec?command=ls",
       { [VERSION]: "v4.channel.k8s.io" },
       400,

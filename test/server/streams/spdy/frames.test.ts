@@ -19,7 +19,7 @@ const headers = new Map([
   ["port", "8080"],
 ]);
 
-/** Everything that the bytes say, if they come in pieces of a size. */
+/** Parses the bytes in chunks of `size`, and returns all frames. */
 function read(bytes: Buffer, size = bytes.length): unknown[] {
   const said: unknown[] = [];
   const reader = new FrameReader({
@@ -33,7 +33,7 @@ function read(bytes: Buffer, size = bytes.length): unknown[] {
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(" ", ""), "hex");
 
 describe("SPDY: frames", () => {
-  it.each([1, 7, 1000])("come in pieces of %d bytes", (size) => {
+  it.each([1, 7, 1000])("parses input split into chunks of %d bytes", (size) => {
     const writer = new HeaderWriter();
     const said = read(
       Buffer.concat([
@@ -60,7 +60,7 @@ describe("SPDY: frames", () => {
     ]);
   });
 
-  it("settings and windows are passed over", () => {
+  it("ignores SETTINGS and WINDOW_UPDATE", () => {
     expect(read(hex("8003 0004 0000000c 00000001 00000007 00010000 8003 0009 00000008 00000001 00001000"))).toEqual([
       { type: "other" },
       { type: "other" },
@@ -71,11 +71,11 @@ describe("SPDY: frames", () => {
     ["another version", "8002 0006 00000004 00000001"],
     ["an unknown type", "8003 000b 00000004 00000001"],
     ["a control frame that is too long", "8003 0001 00ffffff"],
-    ["data of no stream", "00000000 00000001 61"],
-    ["a ping without a number", "8003 0006 00000004 00000000"],
-    ["a reset without a reason", "8003 0003 00000008 00000001 00000000"],
-    ["settings that are not there", "8003 0004 00000004 00000001"],
-    ["a goodbye that is too short", "8003 0007 00000004 00000001"],
+    ["data for stream 0", "00000000 00000001 61"],
+    ["a PING with ID 0", "8003 0006 00000004 00000000"],
+    ["a RST_STREAM with status 0", "8003 0003 00000008 00000001 00000000"],
+    ["a truncated SETTINGS frame", "8003 0004 00000004 00000001"],
+    ["a truncated GOAWAY frame", "8003 0007 00000004 00000001"],
     ["headers that are not compressed", "8003 0001 00000012 00000001 00000000 0000 0000000000000000"],
   ])("refuses %s", (_what, bytes) => {
     expect(() => read(hex(bytes))).toThrow(SpdyError);
@@ -100,8 +100,8 @@ const block = (...words: readonly string[]): Buffer =>
 describe("SPDY: headers", () => {
   it.each([
     ["with the dictionary", DICTIONARY],
-    ["without it", undefined],
-  ])("are read %s, each with what came before", async (_what, dictionary) => {
+    ["without a dictionary", undefined],
+  ])("decompresses consecutive blocks of one zlib stream %s", async (_what, dictionary) => {
     const texts = [
       block("streamtype", "error", "port", "80"),
       block("streamtype", "data", "port", "80"),
@@ -121,17 +121,17 @@ describe("SPDY: headers", () => {
   });
 
   it.each([
-    ["upper case", block("Port", "80"), "lower case"],
-    ["one that comes twice", block("port", "80", "port", "81"), "twice"],
+    ["an upper-case name", block("Port", "80"), "lower case"],
+    ["a duplicate header", block("port", "80", "port", "81"), "twice"],
     ["a length beyond the end", block("port", "80").subarray(0, 10), "too short"],
-    ["too many", Buffer.of(0, 0, 1, 0), "too many"],
-    ["more than a frame should hold", block("x", "y".repeat(100_000)), "headers"],
+    ["too many headers", Buffer.of(0, 0, 1, 0), "too many"],
+    ["an oversized block", block("x", "y".repeat(100_000)), "headers"],
   ])("refuses %s", async (_what, text, why) => {
     const [bytes] = await deflated([text], DICTIONARY);
     expect(() => new HeaderReader().read(bytes)).toThrow(why);
   });
 
-  it("are written as zlib flushes them: an empty block is behind each, where Go's reader looks for the next", () => {
+  it("ends each block with a zlib sync flush, as Go's reader expects", () => {
     const writer = new HeaderWriter();
     const written = [writer.write(headers), writer.write(new Map()), writer.write(headers)];
     expect(written.map((bytes) => bytes.toString("hex").slice(-10))).toEqual([

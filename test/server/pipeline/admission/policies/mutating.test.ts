@@ -28,19 +28,30 @@ const write = (data: object = { a: "b" }): Promise<KubeObject> => w.create("conf
 const letter = (text: string) =>
   json(`[JSONPatch{op: 'add', path: '/data/x', value: (has(object.data.x) ? object.data.x : '') + '${text}'}]`);
 
-describe("what a MutatingAdmissionPolicy changes", () => {
-  it.each<[Given, object]>([
-    [{ mutations: [apply("Object{data: {'x': object.metadata.name}}")] }, { data: { a: "b", x: "a" } }],
+describe("MutatingAdmissionPolicy", () => {
+  it.each<[string, Given, object]>([
     [
+      "applies an ApplyConfiguration",
+      { mutations: [apply("Object{data: {'x': object.metadata.name}}")] },
+      { data: { a: "b", x: "a" } },
+    ],
+    [
+      "applies several mutations",
       { mutations: [apply("Object{metadata: Object.metadata{labels: {'a': 'b'}}}"), letter("y")] },
       { metadata: { labels: { a: "b" } }, data: { a: "b", x: "y" } },
     ],
     [
+      "supports jsonpatch.escapeKey",
       { mutations: [json("[JSONPatch{op: 'add', path: '/data/' + jsonpatch.escapeKey('a.b'), value: 'c'}]")] },
       { data: { a: "b", "a.b": "c" } },
     ],
-    [{ mutations: [json("[JSONPatch{op: 'move', from: '/data/a', path: '/data/b'}]")] }, { data: { b: "b" } }],
     [
+      "applies a JSON patch move",
+      { mutations: [json("[JSONPatch{op: 'move', from: '/data/a', path: '/data/b'}]")] },
+      { data: { b: "b" } },
+    ],
+    [
+      "skips a JSON patch whose test fails",
       {
         mutations: [
           json("[JSONPatch{op: 'test', path: '/data/a', value: 'x'}, JSONPatch{op: 'remove', path: '/data/a'}]"),
@@ -49,10 +60,12 @@ describe("what a MutatingAdmissionPolicy changes", () => {
       { data: { a: "b" } },
     ],
     [
+      "accepts a typed object as a patch value",
       { mutations: [json("[JSONPatch{op: 'add', path: '/metadata/labels', value: Object.metadata.labels{x: 'y'}}]")] },
       { metadata: { labels: { x: "y" } } },
     ],
     [
+      "evaluates variables",
       {
         variables: [{ name: "who", expression: "request.operation + namespaceObject.metadata.name" }],
         mutations: [apply("Object{data: {'x': variables.who}}")],
@@ -60,14 +73,17 @@ describe("what a MutatingAdmissionPolicy changes", () => {
       { data: { a: "b", x: "CREATEdefault" } },
     ],
     [
+      "skips requests that fail matchConditions",
       { matchConditions: [{ name: "a", expression: "object.metadata.name == 'b'" }], mutations: [letter("y")] },
       { data: { a: "b" } },
     ],
     [
+      "skips a failing mutation with failurePolicy Ignore",
       { failurePolicy: "Ignore", mutations: [apply("Object{data: {'x': string(object.x)}}"), letter("y")] },
       { data: { a: "b", x: "y" } },
     ],
     [
+      "reads params",
       {
         paramKind: { apiVersion: "v1", kind: "Secret" },
         binding: { paramRef: { name: "limits", parameterNotFoundAction: "Deny" } },
@@ -75,13 +91,13 @@ describe("what a MutatingAdmissionPolicy changes", () => {
       },
       { data: { a: "b", x: "Mw==" } },
     ],
-  ])("%j: %j", async (policy, expected) => {
+  ])("%s", async (_name, policy, expected) => {
     await policies.set(policy);
     expect(await write()).toMatchObject({ metadata: { name: "a" }, ...expected });
     expect((await write()).data).toEqual((expected as KubeObject).data ?? { a: "b" });
   });
 
-  it("merges lists by their keys, and gives what is new its defaults", async () => {
+  it("merges lists by key and defaults new items", async () => {
     const env =
       "object.spec.containers.map(c, Object.spec.containers{name: c.name, env: [Object.spec.containers.env{name: 'B', value: '2'}]})";
     const sidecar = "[Object.spec.initContainers{name: 's', image: 'i', restartPolicy: 'Always'}]";
@@ -111,7 +127,7 @@ describe("what a MutatingAdmissionPolicy changes", () => {
     });
   });
 
-  it("changes custom objects as their schema says", async () => {
+  it("mutates custom resources according to their schema", async () => {
     const properties = {
       spec: {
         type: "object",
@@ -143,7 +159,7 @@ describe("what a MutatingAdmissionPolicy changes", () => {
     expect(await said(w.create("boxes/b", { apiVersion: "x.io/v1", kind: "Box" }, dryRun))).toBe(wrong);
   });
 
-  it("changes it again if it wants to", async () => {
+  it("reinvokes a policy with reinvocationPolicy IfNeeded", async () => {
     await policies.set({ mutations: [letter("n")] }, "a");
     await policies.set({ reinvocationPolicy: "IfNeeded", mutations: [letter("i")] }, "b");
     await policies.set({ mutations: [letter("m")] }, "p");
@@ -153,12 +169,12 @@ describe("what a MutatingAdmissionPolicy changes", () => {
   });
 });
 
-describe("mutations that cannot be made", () => {
+describe("MutatingAdmissionPolicy failures", () => {
   const type = (expected: string, found: string): string =>
     `type mismatch: unexpected type name "${found}", expected "${expected}", which matches field name path from root Object type`;
   const apart = (why: string): string => `error applying patch: failed to convert patch object to typed object: ${why}`;
 
-  it("refuse the request", async () => {
+  it("denies the request with one cause per failed mutation", async () => {
     const expression = "Object{data: {'x': string(object.x)}}";
     await policies.set({ mutations: [apply(expression), apply("Object{spec: 1}")] });
     const first = `policy 'p' with binding 'p' denied request: expression '${expression}' resulted in error: no such key: x`;
@@ -172,43 +188,57 @@ describe("mutations that cannot be made", () => {
     });
   });
 
-  it.each<[object, string]>([
-    [apply("Object{data: Object.spec{x: 'y'}}"), type("Object.data", "Object.spec")],
+  it.each<[string, object, string]>([
+    ["a mismatched type name", apply("Object{data: Object.spec{x: 'y'}}"), type("Object.data", "Object.spec")],
     [
+      "a mismatched type name in a JSON patch",
       json("[JSONPatch{op: 'add', path: '/data', value: Object.data{a: Object.data.b{}}}]"),
       type("Object.data.a", "Object.data.b"),
     ],
-    [apply("Object{data: {'x': 1}}"), apart(".data.x: expected string, got &value.valueUnstructured{Value:1}")],
-    [apply("Object{immutable: null}"), apart(".immutable: expected boolean, got &{NULL_VALUE}")],
     [
+      "a number in a string field",
+      apply("Object{data: {'x': 1}}"),
+      apart(".data.x: expected string, got &value.valueUnstructured{Value:1}"),
+    ],
+    [
+      "null in a boolean field",
+      apply("Object{immutable: null}"),
+      apart(".immutable: expected boolean, got &{NULL_VALUE}"),
+    ],
+    [
+      "bytes in a string field",
       apply("Object{data: {'x': b'x'}}"),
       apart(".data.x: expected string, got &value.valueUnstructured{Value:[]uint8{0x78}}"),
     ],
     [
+      "a timestamp in a string field",
       apply("Object{data: {'x': timestamp('2020-01-02T00:00:00Z')}}"),
       apart(
         ".data.x: expected string, got &value.valueUnstructured{Value:time.Date(2020, time.January, 2, 0, 0, 0, 0, time.UTC)}",
       ),
     ],
     [
+      "the removal of a missing key",
       json("[JSONPatch{op: 'remove', path: '/data/x'}]"),
       "JSON Patch: error in remove for path: '/data/x': Unable to remove nonexistent key: x: missing value",
     ],
-    [json("[JSONPatch{op: 'nope', path: '/data/x'}]"), "JSON Patch: Unexpected kind: nope"],
+    ["an unknown operation", json("[JSONPatch{op: 'nope', path: '/data/x'}]"), "JSON Patch: Unexpected kind: nope"],
     [
+      "a non-string map key",
       json("[JSONPatch{op: 'add', path: '/data', value: {1: 'a'}}]"),
       "JSONPath valueExpression evaluated to a type that could not marshal to JSON: unsupported type conversion from 'int' to string",
     ],
     [
+      "an unknown field",
       json("[JSONPatch{op: 'add', path: '/x', value: 1}]"),
       'Internal error occurred: strict decoding error: unknown field "x"',
     ],
-  ])("%j: %s", async (mutation, expected) => {
+  ])("reports %s", async (_name, mutation, expected) => {
     await policies.set({ mutations: [mutation] });
     expect(await said(write())).toBe(expected);
   });
 
-  it("are those of lists, maps and structs that are replaced as a whole", async () => {
+  it("rejects an ApplyConfiguration that mutates atomic lists or maps", async () => {
     const containers = "containers: [Object.spec.containers{name: 'c', command: ['x']}]";
     await policies.set({
       ...about("pods"),
@@ -221,7 +251,7 @@ describe("mutations that cannot be made", () => {
     );
   });
 
-  it("are those of a policy that is not complete", async () => {
+  it("denies the request if the paramKind does not exist", async () => {
     await policies.set({ paramKind: { apiVersion: "x.io/v1", kind: "None" }, mutations: [letter("y")] });
     const { message, reason } = await refusal(write());
     const why = "failed to configure policy: failed to find resource referenced by paramKind: 'x.io/v1, Kind=None'";

@@ -14,7 +14,7 @@ export interface Given {
   readonly [field: string]: unknown;
 }
 
-/** A world's policies of one sort: each takes the place of the one before. */
+/** Installs validating or mutating policies. Each replaces the previous one of the same name. */
 export class Policies {
   constructor(
     private readonly world: World,
@@ -39,7 +39,7 @@ export class Policies {
   }
 }
 
-/** What a policy says against a write, behind the words that name it; "" when it lets it pass. */
+/** The denial message without the prefix that names the policy, or "" if the write is admitted. */
 export async function said(write: Promise<unknown>): Promise<string> {
   try {
     await write;

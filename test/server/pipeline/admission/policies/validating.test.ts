@@ -22,9 +22,7 @@ const conditions = (...expressions: string[]) => ({
   matchConditions: expressions.map((expression, i) => ({ name: `c${i}`, expression })),
 });
 const wrong = (expression: string, why: string): string => `expression '${expression}' resulted in error: ${why}`;
-/**
- * Two expressions that cost most of the million that each may cost: the first is quick, the second needs no authorizer.
- */
+/** Two expressions near the per-expression cost limit. The first is fast; the second needs no authorizer. */
 const CHECKS = "authorizer.path('/a').check('get').allowed() && authorizer.path('/b').check('get').allowed()";
 const LOOPS = ["a", "b", "c", "d", "e"].reduceRight(
   (inner, name) => `[1,2,3,4,5,6,7,8,9,10].all(${name}, ${inner})`,
@@ -34,8 +32,8 @@ const EXHAUSTED = "validation failed due to running out of cost budget, no furth
 const param = { apiVersion: "v1", kind: "ConfigMap" };
 const ref = (paramRef: object) => ({ binding: { paramRef: { parameterNotFoundAction: "Deny", ...paramRef } } });
 
-describe("what a ValidatingAdmissionPolicy refuses", () => {
-  it("says who refuses, and has the code of the reason", async () => {
+describe("ValidatingAdmissionPolicy", () => {
+  it("names the policy and binding, and maps the reason to a status code", async () => {
     const message = "ValidatingAdmissionPolicy 'p' with binding 'p' denied request: no";
     for (const [reason, code] of [
       [undefined, 422],
@@ -53,41 +51,72 @@ describe("what a ValidatingAdmissionPolicy refuses", () => {
     }
   });
 
-  it.each<[Given, string]>([
-    [when(" object.metadata.name == 'b' "), "failed expression: object.metadata.name == 'b'"],
-    [when("object.metadata.name == 'a'"), ""],
-    [when("false", { message: "m", messageExpression: "'it is ' + request.name" }), "it is a"],
-    [when("false", { message: "m", messageExpression: "' '" }), "m"],
-    [when("false", { message: "m", messageExpression: "'a\\nb'" }), "m"],
-    [when("false", { message: "m", messageExpression: "string(object.x)" }), "m"],
-    [when("object.x == 1"), wrong("object.x == 1", "no such key: x")],
-    [{ ...when("object.x == 1"), failurePolicy: "Ignore" }, ""],
+  it.each<[string, Given, string]>([
     [
+      "quotes the failed expression by default",
+      when(" object.metadata.name == 'b' "),
+      "failed expression: object.metadata.name == 'b'",
+    ],
+    ["admits a request that passes", when("object.metadata.name == 'a'"), ""],
+    [
+      "prefers messageExpression to message",
+      when("false", { message: "m", messageExpression: "'it is ' + request.name" }),
+      "it is a",
+    ],
+    ["ignores a blank messageExpression", when("false", { message: "m", messageExpression: "' '" }), "m"],
+    ["ignores a multi-line messageExpression", when("false", { message: "m", messageExpression: "'a\\nb'" }), "m"],
+    [
+      "ignores a failing messageExpression",
+      when("false", { message: "m", messageExpression: "string(object.x)" }),
+      "m",
+    ],
+    ["denies on an evaluation error", when("object.x == 1"), wrong("object.x == 1", "no such key: x")],
+    [
+      "admits on an evaluation error with failurePolicy Ignore",
+      { ...when("object.x == 1"), failurePolicy: "Ignore" },
+      "",
+    ],
+    [
+      "exposes request attributes",
       failing(
         "request.operation + request.kind.kind + request.resource.resource + request.namespace + string(request.dryRun)",
       ),
       "CREATEConfigMapconfigmapsdefaulttrue",
     ],
-    [failing("request.userInfo.username + request.options.kind + string(oldObject == null)"), "adminCreateOptionstrue"],
     [
+      "exposes userInfo, options and oldObject",
+      failing("request.userInfo.username + request.options.kind + string(oldObject == null)"),
+      "adminCreateOptionstrue",
+    ],
+    [
+      "exposes namespaceObject",
       failing(
         "namespaceObject.metadata.name + namespaceObject.status.phase + string(has(namespaceObject.metadata.annotations))",
       ),
       "defaultActivefalse",
     ],
     [
+      "treats namespaceObject's timestamp as a string",
       when("namespaceObject.metadata.creationTimestamp.getFullYear() > 1"),
       wrong("namespaceObject.metadata.creationTimestamp.getFullYear() > 1", "no such overload: getFullYear(string)"),
     ],
-    [when("authorizer.group('').resource('pods').namespace('default').check('get').allowed()"), ""],
-    [when("!authorizer.serviceAccount('default', 'default').group('').resource('pods').check('get').allowed()"), ""],
-    [when("authorizer.requestResource.check('create').allowed()"), ""],
-  ])("%j: %s", async (policy, expected) => {
+    [
+      "supports authorizer checks",
+      when("authorizer.group('').resource('pods').namespace('default').check('get').allowed()"),
+      "",
+    ],
+    [
+      "supports authorizer.serviceAccount",
+      when("!authorizer.serviceAccount('default', 'default').group('').resource('pods').check('get').allowed()"),
+      "",
+    ],
+    ["supports authorizer.requestResource", when("authorizer.requestResource.check('create').allowed()"), ""],
+  ])("%s", async (_name, policy, expected) => {
     await policies.set(policy);
     expect(await said(write())).toBe(expected);
   });
 
-  it("computes variables when they are used", async () => {
+  it("evaluates variables lazily", async () => {
     const variables = [
       { name: "size", expression: "object.data.size()" },
       { name: "twice", expression: "variables.size * 2" },
@@ -110,22 +139,27 @@ describe("what a ValidatingAdmissionPolicy refuses", () => {
     expect(await said(write())).toBe("");
   });
 
-  it.each<[Given, string]>([
-    [conditions("request.name == 'b'"), ""],
-    [conditions("object.x == 1", "false"), ""],
-    [conditions("true", "object.x == 1"), wrong("object.x == 1", "no such key: x")],
-    [{ ...conditions("object.x == 1"), failurePolicy: "Ignore" }, ""],
+  it.each<[string, Given, string]>([
+    ["skips a request that fails matchConditions", conditions("request.name == 'b'"), ""],
+    ["lets a false matchCondition override an error", conditions("object.x == 1", "false"), ""],
+    ["denies on a matchCondition error", conditions("true", "object.x == 1"), wrong("object.x == 1", "no such key: x")],
     [
+      "admits on a matchCondition error with failurePolicy Ignore",
+      { ...conditions("object.x == 1"), failurePolicy: "Ignore" },
+      "",
+    ],
+    [
+      "hides namespaceObject from matchConditions",
       conditions("namespaceObject.metadata.name != ''"),
       wrong("namespaceObject.metadata.name != ''", "no such key: metadata"),
     ],
-    [conditions(CHECKS, CHECKS, CHECKS, CHECKS), EXHAUSTED],
-  ])("%j: %s", async (policy, expected) => {
+    ["enforces the cost budget of matchConditions", conditions(CHECKS, CHECKS, CHECKS, CHECKS), EXHAUSTED],
+  ])("%s", async (_name, policy, expected) => {
     await policies.set(policy);
     expect(await said(write())).toBe(expected);
   });
 
-  it("ends what costs too much", async () => {
+  it("enforces the per-expression and total cost budgets", async () => {
     await policies.set({ validations: Array(15).fill({ expression: CHECKS }) });
     expect(await said(write())).toBe(EXHAUSTED);
     await policies.set({ validations: Array(14).fill({ expression: CHECKS, messageExpression: `string(${LOOPS})` }) });
@@ -135,7 +169,7 @@ describe("what a ValidatingAdmissionPolicy refuses", () => {
   });
 });
 
-describe("what policies are about", () => {
+describe("ValidatingAdmissionPolicy matching", () => {
   const rule = { apiGroups: ["*"], apiVersions: ["*"], resources: ["*"], operations: ["*"] };
   const about = (matchConstraints: object) => ({ matchConstraints: { resourceRules: [rule], ...matchConstraints } });
   /** A ConfigMap in default and one in red, a Namespace, the scale of a Deployment, a binding of a policy. */
@@ -166,21 +200,33 @@ describe("what policies are about", () => {
     await w.create("deployments/d", { spec: { selector: { matchLabels: { a: "b" } }, template } });
   });
 
-  it.each<[Given, string]>([
-    [about({}), "CRNW"],
-    [about({ resourceRules: [{ ...rule, resources: ["*/*"] }] }), "CRNSW"],
-    [about({ resourceRules: [{ ...rule, resourceNames: ["b"] }] }), "RW"],
-    [about({ excludeResourceRules: [{ ...rule, resources: ["configmaps"], resourceNames: ["b"] }] }), "CNW"],
-    [about({ namespaceSelector: { matchLabels: { colour: "red" } } }), "RNW"],
-    [about({ objectSelector: { matchLabels: { a: "b" } } }), "C"],
-    [{ ...about({}), binding: { matchResources: { namespaceSelector: { matchLabels: { colour: "red" } } } } }, "RNW"],
-    [{ ...about({}), binding: { matchResources: { resourceRules: [{ ...rule, resources: ["namespaces"] }] } } }, "N"],
-    [{ ...about({}), binding: { policyName: "other" } }, ""],
-  ])("%j: %s", async (policy, expected) => {
+  it.each<[string, Given, string]>([
+    ["a wildcard rule", about({}), "CRNW"],
+    ["a wildcard subresource rule", about({ resourceRules: [{ ...rule, resources: ["*/*"] }] }), "CRNSW"],
+    ["resourceNames", about({ resourceRules: [{ ...rule, resourceNames: ["b"] }] }), "RW"],
+    [
+      "excludeResourceRules",
+      about({ excludeResourceRules: [{ ...rule, resources: ["configmaps"], resourceNames: ["b"] }] }),
+      "CNW",
+    ],
+    ["namespaceSelector", about({ namespaceSelector: { matchLabels: { colour: "red" } } }), "RNW"],
+    ["objectSelector", about({ objectSelector: { matchLabels: { a: "b" } } }), "C"],
+    [
+      "the binding's namespaceSelector",
+      { ...about({}), binding: { matchResources: { namespaceSelector: { matchLabels: { colour: "red" } } } } },
+      "RNW",
+    ],
+    [
+      "the binding's resourceRules",
+      { ...about({}), binding: { matchResources: { resourceRules: [{ ...rule, resources: ["namespaces"] }] } } },
+      "N",
+    ],
+    ["the binding's policyName", { ...about({}), binding: { policyName: "other" } }, ""],
+  ])("selects requests by %s", async (_name, policy, expected) => {
     expect(await refused(policy)).toBe(expected);
   });
 
-  it("shows an object in the version that the rule names, unless it wants that version alone", async () => {
+  it("converts the object to the version that the rule names", async () => {
     const hpa = { spec: { maxReplicas: 3, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "d" } } };
     const resourceRules = [
       {
@@ -202,7 +248,7 @@ describe("what policies are about", () => {
   });
 });
 
-describe("parameters of policies", () => {
+describe("ValidatingAdmissionPolicy params", () => {
   const limit = {
     paramKind: param,
     ...when("object.data.a.size() <= int(params.data.max)", {
@@ -211,17 +257,48 @@ describe("parameters of policies", () => {
   };
   const DENY = "failed to configure binding: no params found for policy binding with `Deny` parameterNotFoundAction";
 
-  it.each<[Given, string, string]>([
-    [{ ...limit, ...ref({ name: "limits", namespace: "default" }) }, "abc", ""],
-    [{ ...limit, ...ref({ name: "limits", namespace: "default" }) }, "abcd", "longer than 3"],
-    [{ ...limit, ...ref({ name: "limits" }) }, "abcd", "longer than 3"],
-    [{ ...limit, ...ref({ selector: { matchLabels: { use: "limits" } } }) }, "abcd", "longer than 3"],
-    [{ ...limit, ...ref({ name: "none" }) }, "a", DENY],
-    [{ ...limit, ...ref({ selector: { matchLabels: { use: "none" } } }) }, "a", DENY],
-    [{ ...limit, ...ref({ name: "none", parameterNotFoundAction: "Allow" }) }, "abcd", ""],
-    [{ ...limit, ...ref({ name: "none" }), failurePolicy: "Ignore" }, "a", ""],
-    [{ paramKind: param, ...failing("string(params == null)") }, "a", "true"],
+  it.each<[string, Given, string, string]>([
     [
+      "admits a request within the limit in params",
+      { ...limit, ...ref({ name: "limits", namespace: "default" }) },
+      "abc",
+      "",
+    ],
+    [
+      "denies a request over the limit in params",
+      { ...limit, ...ref({ name: "limits", namespace: "default" }) },
+      "abcd",
+      "longer than 3",
+    ],
+    ["defaults to the request's namespace", { ...limit, ...ref({ name: "limits" }) }, "abcd", "longer than 3"],
+    [
+      "selects params by label",
+      { ...limit, ...ref({ selector: { matchLabels: { use: "limits" } } }) },
+      "abcd",
+      "longer than 3",
+    ],
+    ["denies if the named params are missing", { ...limit, ...ref({ name: "none" }) }, "a", DENY],
+    [
+      "denies if the selector matches nothing",
+      { ...limit, ...ref({ selector: { matchLabels: { use: "none" } } }) },
+      "a",
+      DENY,
+    ],
+    [
+      "admits missing params with parameterNotFoundAction Allow",
+      { ...limit, ...ref({ name: "none", parameterNotFoundAction: "Allow" }) },
+      "abcd",
+      "",
+    ],
+    [
+      "admits missing params with failurePolicy Ignore",
+      { ...limit, ...ref({ name: "none" }), failurePolicy: "Ignore" },
+      "a",
+      "",
+    ],
+    ["sets params to null without a paramRef", { paramKind: param, ...failing("string(params == null)") }, "a", "true"],
+    [
+      "reads cluster-scoped params",
       {
         paramKind: { apiVersion: "v1", kind: "Namespace" },
         ...failing("string(params.kind + params.metadata.name)"),
@@ -231,30 +308,32 @@ describe("parameters of policies", () => {
       "Namespacered",
     ],
     [
+      "rejects a namespace for cluster-scoped params",
       { ...limit, paramKind: { apiVersion: "v1", kind: "Namespace" }, ...ref({ name: "red", namespace: "red" }) },
       "a",
       "failed to configure binding: paramRef.namespace must not be provided for a cluster-scoped `paramKind`",
     ],
     [
+      "denies if the paramKind does not exist",
       { ...limit, paramKind: { apiVersion: "x.io/v1", kind: "Limit" }, ...ref({ name: "a" }) },
       "a",
       "failed to configure policy: failed to find resource referenced by paramKind: 'x.io/v1, Kind=Limit'",
     ],
-  ])("%j with %s: %s", async (policy, a, expected) => {
+  ])("%s", async (_name, policy, a, expected) => {
     await policies.set(policy);
     expect(await said(write({ a }))).toBe(expected);
   });
 });
 
-describe("what a binding wants done", () => {
-  it("warns", async () => {
+describe("ValidatingAdmissionPolicyBinding", () => {
+  it("returns a warning with the Warn action", async () => {
     w.warnings.length = 0;
     await policies.set({ ...when("false", { message: "mind this" }), binding: { validationActions: ["Warn"] } });
     await write();
     expect(w.warnings).toEqual(["Validation failed for ValidatingAdmissionPolicy 'p' with binding 'p': mind this"]);
   });
 
-  it("writes into the audit log", async () => {
+  it("adds audit annotations with the Audit action", async () => {
     const auditAnnotations = [
       { key: "name", valueExpression: "'is ' + request.name" },
       { key: "none", valueExpression: "null" },
@@ -270,7 +349,7 @@ describe("what a binding wants done", () => {
     expect(notes).toEqual({ "p/name": "is a", "validation.policy.admission.k8s.io/validation_failure": failure });
   });
 
-  it("cannot have a value left out that fails", async () => {
+  it("denies on an auditAnnotation error unless failurePolicy is Ignore", async () => {
     const auditAnnotations = [{ key: "a", valueExpression: "string(object.x)" }];
     await policies.set({ ...when("true"), auditAnnotations, binding: { validationActions: ["Warn"] } });
     expect(await said(write())).toBe(wrong("string(object.x)", "no such key: x"));
@@ -278,7 +357,7 @@ describe("what a binding wants done", () => {
     expect(await said(write())).toBe("");
   });
 
-  it("ends with the binding", async () => {
+  it("stops enforcing once it is deleted", async () => {
     await policies.set(when("false"));
     expect(await said(write())).not.toBe("");
     await w.remove("validatingadmissionpolicybindings/p");

@@ -22,7 +22,7 @@ const raw = (review: object | string) => ({ raw: review });
 const UID = /[0-9a-f]{8}-[-0-9a-f]{27}/g;
 
 let count = 0;
-/** What a client hears when a webhook answers so: an error's code and message, or the data that was stored. */
+/** The result of a create when a webhook gives this response: the error's code and message, or the stored data. */
 async function heard(path: string, answer: object): Promise<unknown> {
   for (const each of ["fail", "ignore", "validating"]) hooks.on(each, () => (each === path ? answer : {}));
   try {
@@ -33,121 +33,121 @@ async function heard(path: string, answer: object): Promise<unknown> {
   }
 }
 
-describe("what webhooks answer", () => {
+describe("admission webhook responses", () => {
   const NO_ANSWER = '500 Internal error occurred: failed calling webhook "fail.example.com": ';
   it.each<[string, object, string]>([
-    ["another uid", { uid: "x" }, 'received invalid webhook response: expected response.uid="UID", got "x"'],
+    ["a mismatched UID", { uid: "x" }, 'received invalid webhook response: expected response.uid="UID", got "x"'],
     [
-      "nothing",
+      "a missing response",
       raw({ apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview" }),
       "received invalid webhook response: webhook response was absent",
     ],
     [
-      "something else",
+      "the wrong kind",
       raw({ apiVersion: "v1", kind: "Pod" }),
       'failed to call webhook: no kind "Pod" is registered for version "v1" in scheme "pkg/runtime/scheme.go:111"',
     ],
     [
-      "another version",
+      "the wrong version",
       raw({ apiVersion: "admission.k8s.io/v1beta1", kind: "AdmissionReview" }),
       "failed to call webhook: converting (v1beta1.AdmissionReview) to (v1.AdmissionReview): unknown conversion",
     ],
     [
-      "a wrong type",
+      "a non-boolean allowed field",
       { allowed: "yes" },
       "failed to call webhook: json: cannot unmarshal string into Go struct field AdmissionResponse.response.allowed of type bool",
     ],
     [
-      "a patch of no type",
+      "a patch without patchType",
       { patch: "W10=" },
       "received invalid webhook response: webhook returned response.patch but not response.patchType",
     ],
     [
-      "a type without patch",
+      "a patchType without a patch",
       { patchType: "JSONPatch" },
       "received invalid webhook response: webhook returned response.patchType but not response.patch",
     ],
-    ["a patch of another type", { ...patchOf({}), patchType: "Merge" }, 'unsupported patch type "Merge"'],
+    ["an unsupported patchType", { ...patchOf({}), patchType: "Merge" }, 'unsupported patch type "Merge"'],
     [
-      "no JSON",
+      "a patch that is not JSON",
       text("hello"),
       "received undecodable patch in webhook response: invalid character 'h' looking for beginning of value",
     ],
     [
-      "no list",
+      "a patch that is not an array",
       text("{}"),
       "received undecodable patch in webhook response: json: cannot unmarshal object into Go value of type jsonpatch.Patch",
     ],
     [
-      "no operations",
+      "a patch with non-object operations",
       text("[1]"),
       "received undecodable patch in webhook response: json: cannot unmarshal number into Go value of type jsonpatch.Operation",
     ],
-  ])("%s is no answer, which the failurePolicy may forgive", async (_, answer, message) => {
+  ])("treats %s as a call failure, subject to failurePolicy", async (_, answer, message) => {
     expect(await heard("fail", answer)).toBe(NO_ANSWER + message);
     expect(await heard("ignore", answer)).toEqual({ a: "b" });
   });
 
   it.each<[string, object, string]>([
     [
-      "no reason",
+      "a denial without a reason",
       { allowed: false },
       '400 admission webhook "ignore.example.com" denied the request without explanation',
     ],
     [
-      "a reason",
+      "a denial with a reason",
       { allowed: false, status: { reason: "Because" } },
       '400 admission webhook "ignore.example.com" denied the request: Because',
     ],
     [
-      "a code that is none",
+      "a denial with code 200",
       { allowed: false, status: { code: 200, message: "m" } },
       '400 admission webhook "ignore.example.com" denied the request: m',
     ],
     [
-      "a place that is not there",
+      "a patch that adds below a missing path",
       patchOf({ op: "add", path: "/metadata/labels/a", value: "b" }),
       '500 Internal error occurred: add operation does not apply: doc is missing path: "/metadata/labels/a": missing value',
     ],
     [
-      "nothing to remove",
+      "a patch that removes a missing key",
       patchOf({ op: "remove", path: "/data/z" }),
       "500 Internal error occurred: error in remove for path: '/data/z': Unable to remove nonexistent key: z: missing value",
     ],
     [
-      "a test that fails",
+      "a patch whose test fails",
       patchOf({ op: "test", path: "/data/a", value: "z" }),
       "500 Internal error occurred: testing value /data/a failed: test failed",
     ],
-    ["an unknown operation", patchOf({ op: "spell" }), "500 Internal error occurred: Unexpected kind: spell"],
+    ["an unknown patch operation", patchOf({ op: "spell" }), "500 Internal error occurred: Unexpected kind: spell"],
     [
-      "a wrong type",
+      "a patch that sets the wrong type",
       patchOf({ op: "replace", path: "/data/a", value: 5 }),
       "500 Internal error occurred: json: cannot unmarshal number into Go struct field ConfigMap.data of type string",
     ],
     [
-      "another kind",
+      "a patch that changes the kind",
       patchOf({ op: "replace", path: "/kind", value: "Endpoints" }),
       "500 converting (v1.Endpoints) to (core.ConfigMap): unknown conversion",
     ],
     [
-      "another namespace",
+      "a patch that changes the namespace",
       patchOf({ op: "replace", path: "/metadata/namespace", value: "kube-system" }),
       "400 the namespace of the provided object does not match the namespace sent on the request",
     ],
-  ])("a refusal with %s, or a patch of it, is never forgiven", async (_, answer, message) => {
+  ])("rejects the request on %s, even with failurePolicy Ignore", async (_, answer, message) => {
     expect(await heard("ignore", answer)).toBe(message);
   });
 
   it.each<[string, object, object]>([
-    ["no patch", text("null"), { a: "b" }],
+    ["accepts a null patch", text("null"), { a: "b" }],
     [
-      "unknown fields, which are dropped",
+      "drops unknown fields added by a patch",
       patchOf({ op: "add", path: "/data/b", value: "c" }, { op: "add", path: "/odd", value: 1 }),
       { a: "b", b: "c" },
     ],
     [
-      "broken managedFields, which are put back",
+      "accepts a patch that sets invalid managedFields",
       patchOf({ op: "add", path: "/metadata/managedFields", value: [{ operation: "Odd" }] }),
       { a: "b" },
     ],
@@ -155,13 +155,13 @@ describe("what webhooks answer", () => {
     expect(await heard("fail", answer)).toEqual(data);
   });
 
-  it("validating ones have no patches", async () => {
+  it("rejects a patch from a validating webhook", async () => {
     expect(await heard("validating", patchOf({ op: "remove", path: "/data" }))).toBe(
       '500 Internal error occurred: failed calling webhook "validating.example.com": received invalid webhook response: validating webhook may not return response.patch',
     );
   });
 
-  it("warnings and annotations are handed on, also those of a refusal", async () => {
+  it("passes on warnings and audit annotations, even from a denial", async () => {
     const notes: [string, string, string?][] = [];
     hooks.on("fail", () => patchOf({ op: "add", path: "/data/x", value: "y" }));
     hooks.on("ignore", () => ({ uid: "bad" }));

@@ -19,8 +19,8 @@ afterEach(async () => {
   await made.store.close();
 });
 
-describe("webhooks are asked about what is written", () => {
-  it("validating ones see what will be stored, and may refuse it", async () => {
+describe("admission webhook requests", () => {
+  it("sends validating webhooks the final object and honours a denial", async () => {
     await hooks.configure("validating", "a", { path: "v" });
     const stored = await made.create("configmaps/one", { data: { a: "b" } });
     hooks.on("v", () => ({ allowed: false, status: { code: 418, reason: "Teapot", message: "no coffee" } }));
@@ -39,7 +39,7 @@ describe("webhooks are asked about what is written", () => {
     expect(hooks.asked).toHaveLength(2);
   });
 
-  it("mutating ones change it, one after another, and before the others", async () => {
+  it("calls mutating webhooks in order, before validating ones", async () => {
     await hooks.configure("validating", "a", { path: "v" });
     await hooks.configure("mutating", "b", { path: "m" }, { path: "n" });
     await hooks.configure("mutating", "a", { path: "l" });
@@ -54,7 +54,7 @@ describe("webhooks are asked about what is written", () => {
     ]);
   });
 
-  it("with everything that there is to know", async () => {
+  it("populates every field of the AdmissionRequest", async () => {
     await hooks.configure("validating", "a", { path: "v", admissionReviewVersions: ["v9", "v1beta1", "v1"] });
     const user = { name: "ann", uid: "7", groups: ["system:masters"], extra: { from: ["home"] } };
     await made.create("configmaps/one", {});
@@ -82,7 +82,7 @@ describe("webhooks are asked about what is written", () => {
     expect([uid === first.uid, object?.data, oldObject]).toEqual([false, { a: "b" }, made.get("configmaps/one")]);
   });
 
-  it("below objects, and when they go", async () => {
+  it("calls webhooks for subresources and deletions", async () => {
     await made.create("pods/a", { spec: { ...podSpec, nodeName: "n" } });
     await made.create("pods/b", { spec: podSpec });
     await made.create("deployments/d", {
@@ -117,12 +117,12 @@ describe("webhooks are asked about what is written", () => {
       "UPDATE pods/status Pod",
       "DELETE pods/ Pod 5",
       "DELETE pods/ Pod 0",
-      // as it goes for good, upstream asks once more
+      // upstream calls the webhook again for the final removal
       "DELETE pods/ Pod 0",
     ]);
   });
 
-  it("each object of a collection that goes, without its name, and the quota that is charged", async () => {
+  it("calls webhooks for each object of a deletecollection and for quota status updates", async () => {
     await made.create("resourcequotas/q", { spec: { hard: { configmaps: "2" } } });
     await made.patch("resourcequotas/q/status", { status: { hard: { configmaps: "2" }, used: { configmaps: "0" } } });
     await hooks.configure("validating", "a", { path: "v", rules: rule("configmaps,resourcequotas/status") });
@@ -154,7 +154,7 @@ describe("webhooks are asked about what is written", () => {
     ]);
   });
 
-  it("nobody is asked about what says who is asked, or twice about the same", async () => {
+  it("skips webhook configurations, and calls each webhook once per request", async () => {
     await hooks.configure("validating", "a", { path: "v", rules: EVERYTHING });
     await hooks.configure("mutating", "a", { path: "m", rules: EVERYTHING });
     // the world's store decides every write twice
@@ -162,7 +162,7 @@ describe("webhooks are asked about what is written", () => {
     expect(hooks.asked.map(({ path }) => path)).toEqual(["m", "v"]);
   });
 
-  it("a configuration counts from the next request on", async () => {
+  it("applies a configuration change from the next request on", async () => {
     await hooks.configure("validating", "a", { path: "v" });
     await made.create("configmaps/one", {});
     await made.patch(
@@ -177,7 +177,7 @@ describe("webhooks are asked about what is written", () => {
     expect(hooks.asked.map(({ request }) => request.name)).toEqual(["one", "three"]);
   });
 
-  it("a webhook may rename what is made", async () => {
+  it("lets a mutating webhook rename a new object", async () => {
     await made.create("configmaps/taken", {});
     await hooks.configure("mutating", "a", { path: "m", rules: rule("configmaps", "CREATE") });
     hooks.on("m", () => patchOf({ op: "replace", path: "/metadata/name", value: "other" }));
@@ -189,7 +189,7 @@ describe("webhooks are asked about what is written", () => {
     });
   });
 
-  it("what the server needs to start waits for nobody", async () => {
+  it("bypasses webhooks for writes during server startup", async () => {
     await hooks.configure("validating", "a", { path: "v" });
     hooks.on("v", () => ({ allowed: false }));
     await made.create("configmaps/one", {}, { starting: true });

@@ -1,7 +1,7 @@
 import type { VerbResponse } from "../../../../../server/pipeline/types.js";
 import type { World } from "../../world.js";
 
-/** POST on a subresource that is no view. */
+/** Sends a POST to an action subresource such as binding or eviction. */
 export function connect(made: World, path: string, body: object): Promise<VerbResponse> {
   const target = made.target(path);
   const handler = made.services.resources.get(`${target.kind.group}/${target.kind.resource}`)?.connect?.[

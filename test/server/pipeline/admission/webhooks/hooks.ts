@@ -16,11 +16,11 @@ export type Request = Omit<AdmissionRequest, "kind" | "operation" | "object" | "
 type Answer = Partial<AdmissionResponse> | undefined;
 
 export interface Hooks {
-  /** What the webhooks were asked, in this order: their path, and the request. */
+  /** The requests that the webhooks received, in order. */
   readonly asked: { readonly path: string; readonly request: Request }[];
-  /** What a webhook answers; default: that it has nothing against it. */
+  /** Sets a webhook's response. By default it allows the request. */
   on(path: string, answer: (request: Request) => Answer | object): void;
-  /** Makes a configuration with one webhook for each path: `pods` are mutating and validating. */
+  /** Creates a configuration with one webhook for each path. */
   configure(
     kind: "mutating" | "validating",
     name: string,
@@ -41,7 +41,7 @@ export const patchOf = (...operations: readonly object[]) => ({
   patch: Buffer.from(JSON.stringify(operations)).toString("base64"),
 });
 
-/** Making them takes longer than most tests. */
+/** Cached, because generating them takes longer than most tests. */
 let certificates: ReturnType<typeof generateCertificates> | undefined;
 
 export async function hooksOf(made: World): Promise<Hooks> {

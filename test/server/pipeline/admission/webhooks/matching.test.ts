@@ -41,22 +41,39 @@ async function asked(webhook: object): Promise<string> {
     .join("");
 }
 
-describe("which webhooks are asked", () => {
-  it.each<[object, string]>([
-    [{}, "CUURN"],
-    [{ rules: rule("*") }, "CUURN"],
-    [{ rules: rule("*/*", "CREATE") }, "CRN"],
-    [{ rules: rule("*/status") }, ""],
-    [{ rules: rule("*", "*", "apps") }, ""],
-    [{ rules: rule("*").map((each) => ({ ...each, scope: "Cluster" })) }, "N"],
-    [{ rules: rule("*").map((each) => ({ ...each, scope: "Namespaced" })) }, "CUUR"],
-    [{ namespaceSelector: { matchLabels: { colour: "red" } } }, "RN"],
-    [{ namespaceSelector: { matchExpressions: [{ key: "colour", operator: "DoesNotExist" }] } }, "CUU"],
-    [{ objectSelector: { matchLabels: { a: "b" } } }, "CU"],
-    [{ matchConditions: [{ name: "a", expression: "oldObject != null && !has(oldObject.data)" }] }, "UU"],
-    [{ matchConditions: [{ name: "a", expression: "request.namespace == 'red'" }] }, "R"],
-    [{ failurePolicy: "Ignore", matchConditions: [{ name: "a", expression: "object.data.a == 'b'" }] }, "U"],
+describe("admission webhook matching", () => {
+  it.each<[string, object, string]>([
+    ["named resources", {}, "CUURN"],
+    ["a wildcard resource", { rules: rule("*") }, "CUURN"],
+    ["operation", { rules: rule("*/*", "CREATE") }, "CRN"],
+    ["subresource", { rules: rule("*/status") }, ""],
+    ["API group", { rules: rule("*", "*", "apps") }, ""],
+    ["Cluster scope", { rules: rule("*").map((each) => ({ ...each, scope: "Cluster" })) }, "N"],
+    ["Namespaced scope", { rules: rule("*").map((each) => ({ ...each, scope: "Namespaced" })) }, "CUUR"],
+    ["namespaceSelector labels", { namespaceSelector: { matchLabels: { colour: "red" } } }, "RN"],
     [
+      "namespaceSelector expressions",
+      { namespaceSelector: { matchExpressions: [{ key: "colour", operator: "DoesNotExist" }] } },
+      "CUU",
+    ],
+    ["objectSelector", { objectSelector: { matchLabels: { a: "b" } } }, "CU"],
+    [
+      "a matchCondition on oldObject",
+      { matchConditions: [{ name: "a", expression: "oldObject != null && !has(oldObject.data)" }] },
+      "UU",
+    ],
+    [
+      "a matchCondition on the request",
+      { matchConditions: [{ name: "a", expression: "request.namespace == 'red'" }] },
+      "R",
+    ],
+    [
+      "a failing matchCondition with failurePolicy Ignore",
+      { failurePolicy: "Ignore", matchConditions: [{ name: "a", expression: "object.data.a == 'b'" }] },
+      "U",
+    ],
+    [
+      "a false matchCondition next to a failing one",
       {
         matchConditions: [
           { name: "a", expression: "object.data.a == 'b'" },
@@ -65,8 +82,13 @@ describe("which webhooks are asked", () => {
       },
       "",
     ],
-    [{ matchConditions: [{ name: "a", expression: "authorizer.requestResource.check('get').allowed()" }] }, "CUURN"],
     [
+      "authorizer.requestResource",
+      { matchConditions: [{ name: "a", expression: "authorizer.requestResource.check('get').allowed()" }] },
+      "CUURN",
+    ],
+    [
+      "authorizer.serviceAccount",
       {
         matchConditions: [
           {
@@ -77,25 +99,32 @@ describe("which webhooks are asked", () => {
       },
       "",
     ],
-  ])("%j: %s", async (webhook, expected) => {
+  ])("selects requests by %s", async (_name, webhook, expected) => {
     expect(await asked(webhook)).toBe(expected);
   });
 
-  it.each<[string[], string]>([
-    [["object.data.a == 'b'"], "expression 'object.data.a == 'b'' resulted in error: no such key: data"],
+  it.each<[string, string[], string]>([
     [
+      "fail to evaluate",
+      ["object.data.a == 'b'"],
+      "expression 'object.data.a == 'b'' resulted in error: no such key: data",
+    ],
+    [
+      "have several errors",
       ["object.x == 1", "true", "object.y == 1"],
       "[expression 'object.x == 1' resulted in error: no such key: x, expression 'object.y == 1' resulted in error: no such key: y]",
     ],
     [
+      "misuse the authorizer",
       ["authorizer.group('').resource(' ').check('get').allowed()"],
       "expression 'authorizer.group('').resource(' ').check('get').allowed()' resulted in error: resource must not be empty",
     ],
     [
+      "exceed the cost budget",
       Array(4).fill("authorizer.path('/a').check('get').allowed() && authorizer.path('/b').check('get').allowed()"),
       "validation failed due to running out of cost budget, no further validation rules will be run",
     ],
-  ])("a condition that nobody can judge refuses the request: %j", async (expressions, why) => {
+  ])("denies the request if matchConditions %s", async (_name, expressions, why) => {
     const matchConditions = expressions.map((expression, i) => ({ name: `c${i}`, expression }));
     await hooks.configure("validating", "broken", { path: "broken", matchConditions });
     expect(await refusal(made.create("configmaps/x", {}))).toMatchObject({
@@ -108,7 +137,7 @@ describe("which webhooks are asked", () => {
   it.each<[string, string[]]>([
     ["Equivalent", ["autoscaling/v1", "autoscaling/v1"]],
     ["Exact", ["autoscaling/v1"]],
-  ])("%s: rules for one version, and objects of another", async (matchPolicy, versions) => {
+  ])("honours matchPolicy %s for an object of another version", async (matchPolicy, versions) => {
     await hooks.configure("mutating", "versions", {
       path: "versions",
       matchPolicy,
@@ -139,7 +168,7 @@ describe("which webhooks are asked", () => {
     await made.remove("mutatingwebhookconfigurations/versions");
   });
 
-  it("custom kinds, also in versions that are not served", async () => {
+  it("converts a custom resource to the rule's version, even if that is not served", async () => {
     const schema = {
       openAPIV3Schema: {
         type: "object",

@@ -27,12 +27,17 @@ const label =
     });
   };
 
-describe("webhooks have a second look when others have changed the object", () => {
+describe("mutating webhook reinvocation", () => {
   const again = { reinvocationPolicy: "IfNeeded" };
   it.each<[string, object, object, string]>([
-    ["the one before, which wants it", again, {}, "aba"],
-    ["nobody who does not want it", {}, again, "ab"],
-    ["nobody for the first time", { ...again, objectSelector: { matchLabels: { b: "x" } } }, again, "b"],
+    ["reinvokes an earlier webhook with IfNeeded", again, {}, "aba"],
+    ["does not reinvoke a webhook by default", {}, again, "ab"],
+    [
+      "does not call a webhook that did not match in the first pass",
+      { ...again, objectSelector: { matchLabels: { b: "x" } } },
+      again,
+      "b",
+    ],
   ])("%s", async (_, first, second, expected) => {
     await hooks.configure("mutating", "a", { path: "a", ...first }, { path: "b", ...second });
     hooks.on("a", label("a"));
@@ -42,10 +47,10 @@ describe("webhooks have a second look when others have changed the object", () =
   });
 
   it.each([
-    ["no patch", {}, "ab"],
-    ["an empty patch", patchOf(), "ab"],
-    // upstream compares times that it has with those that it reads back
-    ["a patch that changes nothing", patchOf({ op: "test", path: "/kind", value: "ConfigMap" }), "aba"],
+    ["does not reinvoke without a patch", {}, "ab"],
+    ["does not reinvoke after an empty patch", patchOf(), "ab"],
+    // upstream sees a change, because its timestamps differ after a JSON round trip
+    ["reinvokes after a no-op patch", patchOf({ op: "test", path: "/kind", value: "ConfigMap" }), "aba"],
   ])("%s", async (_, answer, expected) => {
     await hooks.configure("mutating", "a", { path: "a", ...again }, { path: "b", ...again });
     hooks.on("b", () => answer);
@@ -53,7 +58,7 @@ describe("webhooks have a second look when others have changed the object", () =
     expect(hooks.asked.map(({ path }) => path).join("")).toBe(expected);
   });
 
-  it("a container that a webhook adds is completed like the others, before the webhooks see it again", async () => {
+  it("applies defaults and built-in plugins to an injected container before reinvoking", async () => {
     await made.create("limitranges/l", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } });
     await hooks.configure("mutating", "a", { path: "side", rules: rule("pods"), ...again });
     hooks.on("side", ({ object }) =>
@@ -72,8 +77,8 @@ describe("webhooks have a second look when others have changed the object", () =
   });
 });
 
-describe("validating webhooks are asked at once", () => {
-  it("all of them, and the request waits for all", async () => {
+describe("validating webhooks", () => {
+  it("calls all of them before the request completes", async () => {
     await hooks.configure("validating", "a", { path: "a" }, { path: "b" });
     let open = 0;
     let most = 0;
@@ -90,9 +95,9 @@ describe("validating webhooks are asked at once", () => {
   });
 });
 
-describe("a client does not wait for ever", () => {
+describe("request deadline", () => {
   it.each(["mutating", "validating"] as const)(
-    "%s webhooks may take as long as it does, also those that can be ignored",
+    "fails a request whose %s webhook hangs, even with failurePolicy Ignore",
     async (kind) => {
       await hooks.configure(kind, "a", { path: "silent", failurePolicy: "Ignore" });
       hooks.on("silent", () => ({ raw: undefined }));
