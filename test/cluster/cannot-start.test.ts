@@ -1,4 +1,4 @@
-/** Pods whose servers cannot run are not Ready, although no client looks into them. */
+/** A pod whose server cannot start is not Ready, even if no client ever connects to it. */
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 
@@ -52,7 +52,7 @@ it.each<[string, boolean, object]>([
       ],
     },
   ],
-])("%s: %s", async (name, isReady, spec) => {
+])("simulates nginx's startup checks for pod %s (ready: %s)", async (name, isReady, spec) => {
   await apply(name, spec);
   await cluster.settle();
   expect(await readyOf(name)).toEqual([isReady]);
@@ -65,13 +65,13 @@ it.each<[string, readonly object[], readonly boolean[]]>([
     [NGINX, { name: "b", image: "redis" }, { name: "c", image: "nginxinc/nginx-unprivileged" }],
     [true, true, true],
   ],
-])("containers of a pod share their ports: %s", async (name, containers, ready) => {
+])("fails a container only if its port is in use within the pod: %s", async (name, containers, ready) => {
   await apply(name, { containers });
   await cluster.settle();
   expect(await readyOf(name)).toEqual(ready);
 });
 
-it("so do pods with their node's network", async () => {
+it("fails a second hostNetwork pod that binds the same port", async () => {
   for (const name of ["first", "second"]) {
     await apply(name, { hostNetwork: true, containers: [{ name: "a", image: "httpd" }] });
     await cluster.settle();

@@ -19,7 +19,7 @@ const definition = (version: string) => ({
 });
 const cars = (version: string) => `/apis/traffic.example.com/${version}/namespaces/default/cars`;
 
-it("a cluster runs on, and starts again, with objects in a version that their definition has lost", async () => {
+it("keeps running and restarts with objects stored in a version removed from their CRD", async () => {
   const state = await mkdtemp(path.join(tmpdir(), "mockube-lost-"));
   const lost = { code: 500, message: "request to convert CR from an invalid group/version: traffic.example.com/v1" };
   let w = await wire({ state, nodes: 0 });
@@ -37,7 +37,7 @@ it("a cluster runs on, and starts again, with objects in a version that their de
       ).code,
     ).toBe(201);
 
-    // as somebody does who forgets to write the objects again
+    // like a user who forgets to migrate the stored objects
     await w.api.ask("PATCH", `${DEFINITION}/status`, { type: MERGE, body: { status: { storedVersions: ["v2"] } } });
     expect((await w.api.ask("PATCH", DEFINITION, { type: MERGE, body: { spec: definition("v2").spec } })).code).toBe(
       200,
@@ -47,7 +47,7 @@ it("a cluster runs on, and starts again, with objects in a version that their de
 
     w = await wire({ state });
     expect((await w.api.get(cars("v2"))).body).toMatchObject(lost);
-    // with its version the object is there again
+    // restoring the version makes the object readable again
     const versions = [...definition("v2").spec.versions, { ...definition("v1").spec.versions[0], storage: false }];
     await w.api.ask("PATCH", DEFINITION, { type: MERGE, body: { spec: { versions } } });
     expect((await w.api.get(cars("v2"))).body.items).toMatchObject([

@@ -47,7 +47,7 @@ function get(
 const KUBERNETES = "kubernetes.default.svc.cluster.local";
 const configMaps = (cluster: Cluster) => cluster.client.resource({ group: "", version: "v1", resource: "configmaps" });
 
-/** Puts another Corefile into the ConfigMap, and waits until the answer to a question is another one. */
+/** Replaces the Corefile in the ConfigMap and waits until `changed` is true. */
 async function change(cluster: Cluster, text: string, changed: () => Promise<boolean>): Promise<void> {
   await configMaps(cluster).modify("kube-system", "coredns", (map) => ({ ...map, data: { Corefile: text } }));
   while (!(await changed())) await new Promise((resolve) => setImmediate(resolve));
@@ -57,7 +57,7 @@ const ttlOf = async (cluster: Cluster): Promise<number> =>
   (await resolver(cluster.dnsPort).resolve4(KUBERNETES, { ttl: true }))[0].ttl;
 
 describe("DNS: metrics", () => {
-  it("are at /metrics of the API, under CoreDNS's names, for whoever may read them", async () => {
+  it("exposes CoreDNS metrics at /metrics to authorized users", async () => {
     const cluster = await start();
     const dns = resolver(cluster.dnsPort);
     await dns.resolve4(KUBERNETES);
@@ -78,7 +78,7 @@ describe("DNS: metrics", () => {
     expect((await get(cluster, "/metrics/x")).code).toBe(404);
   });
 
-  it("a cluster without DNS has none", async () => {
+  it("exposes none if DNS is disabled", async () => {
     const cluster = await start({ dnsPort: false });
     const { code, text } = await get(cluster, "/metrics");
     expect(code).toBe(200);
@@ -89,7 +89,7 @@ describe("DNS: metrics", () => {
 describe("DNS: the Corefile", () => {
   const corefile = (ttl: number): string => `cluster.local {\n  kubernetes {\n    ttl ${ttl}\n  }\n}\n`;
 
-  it("of the ConfigMap counts, and each change of it; one that is wrong changes nothing", async () => {
+  it("reloads the ConfigMap on change and ignores an invalid Corefile", async () => {
     const errors: string[] = [];
     const quiet = (): void => {};
     const log = {
@@ -107,12 +107,12 @@ describe("DNS: the Corefile", () => {
     ]);
     expect(await ttlOf(cluster)).toBe(77);
     await change(cluster, corefile(88), async () => (await ttlOf(cluster)) === 88);
-    // one that goes away leaves what it said
+    // deleting the ConfigMap keeps the last configuration
     await configMaps(cluster).delete("kube-system", "coredns");
     expect(await ttlOf(cluster)).toBe(88);
   });
 
-  it("of a file goes before the ConfigMap; one that is wrong, or not there, keeps the cluster from starting", async () => {
+  it("prefers a file to the ConfigMap, and fails to start if it is invalid or missing", async () => {
     const folder = await mkdtemp(path.join(os.tmpdir(), "mockube-test-"));
     folders.push(folder);
     const file = path.join(folder, "Corefile");
@@ -128,7 +128,7 @@ describe("DNS: the Corefile", () => {
 });
 
 describe("DNS: names of pods", () => {
-  it("insecure, verified and disabled, side by side on one cluster", async () => {
+  it("serves the insecure, verified and disabled modes on separate ports", async () => {
     const cluster = await start({ dns: { extra: { verified: 0, disabled: 0 } } });
     const name = "10-1-2-3.default.pod.cluster.local";
     expect(await resolver(cluster.dnsPort).resolve4(name)).toEqual(["10.1.2.3"]);
@@ -138,7 +138,7 @@ describe("DNS: names of pods", () => {
     }
   });
 
-  it("a mode that is asked for goes before what the Corefile says", async () => {
+  it("lets the pods option override the Corefile", async () => {
     const cluster = await start({ dns: { pods: "disabled" } });
     await expect(resolver(cluster.dnsPort).resolve4("10-1-2-3.default.pod.cluster.local")).rejects.toMatchObject({
       code: "ENOTFOUND",
@@ -147,7 +147,7 @@ describe("DNS: names of pods", () => {
 });
 
 describe("DNS: names outside the cluster", () => {
-  it("are refused, or with an upstream asked of it; where the Corefile says whom to ask, that counts", async () => {
+  it("are refused by default, and forwarded to an upstream unless the Corefile overrides it", async () => {
     const outside = await start();
     const at = `127.0.0.1:${outside.dnsPort}`;
     const foreign = "kubernetes.default.svc.corp.test";
@@ -176,7 +176,7 @@ describe("DNS: names outside the cluster", () => {
       { address: "10.96.0.1", ttl: 30 },
     ]);
     expect(await resolver(cluster.dnsPort).resolve4(KUBERNETES)).toEqual(["10.96.0.1"]);
-    // addresses, too, as in a cluster that kubeadm made
+    // reverse lookups are forwarded too, as with kubeadm
     expect(await resolver(cluster.dnsPort).reverse("192.0.2.7")).toEqual(["printer.corp.test"]);
     expect(await resolver(cluster.dnsPort).reverse("10.96.0.1")).toEqual([KUBERNETES]);
     await change(cluster, ". {\n kubernetes cluster.local\n}", async () => {
@@ -191,7 +191,7 @@ describe("DNS: names outside the cluster", () => {
   it.each([
     ["dns.example.org", /no names can be asked of "dns.example.org": names of servers are not supported/],
     ["tls://127.0.0.1", /'tls' is not supported as a destination protocol/],
-  ])("%s is no upstream, and the cluster does not start", async (upstream, message) => {
+  ])("fails to start with the upstream %s", async (upstream, message) => {
     await expect(startCluster({ nodes: 0, environment: "none", dns: { upstream } })).rejects.toThrow(message);
   });
 });

@@ -30,7 +30,7 @@ afterAll(async () => {
   await wired.stop();
 });
 
-describe.each(NAMES)("the name %j", (name) => {
+describe.each(NAMES)("the invalid name '%s'", (name) => {
   it.each([
     ["POST snapshots", "SaveSnapshot", "name"],
     ["POST snapshots/restore", "RestoreSnapshot", "name"],
@@ -55,7 +55,7 @@ describe.each(NAMES)("the name %j", (name) => {
   });
 });
 
-describe("a reference that no object can have", () => {
+describe("an invalid object reference", () => {
   it.each([
     ["secret/", undefined, "must have a single resource and name"],
     ["/kept", undefined, "must have a single resource and name"],
@@ -71,7 +71,7 @@ describe("a reference that no object can have", () => {
     });
   });
 
-  it.each(["..", "a/b"])("makes no URL: the namespace %s", (namespace) => {
+  it.each(["..", "a/b"])("is rejected by resourcePath for the namespace %s", (namespace) => {
     expect(() => resourcePath(NODES, namespace, "a")).toThrow("invalid namespace");
   });
 });

@@ -9,7 +9,7 @@ beforeAll(async () => {
 });
 afterAll(() => w.stop());
 
-it("a pod is evicted when a volume of it holds more than it may", async () => {
+it("evicts a pod whose emptyDir exceeds its sizeLimit", async () => {
   const volumes = [{ name: "v", emptyDir: { sizeLimit: "1Mi" } }];
   const containers = [
     { name: "c", image: "busybox", command: ["sleep", "infinity"], volumeMounts: [{ name: "v", mountPath: "/v" }] },

@@ -6,32 +6,32 @@ const quiet: IdleSample = { busy: 0.01, total: 90 * MB, live: 50 * MB };
 const busy: IdleSample = { ...quiet, busy: 0.4 };
 const times = (count: number, look: IdleSample): IdleSample[] => Array.from({ length: count }, () => look);
 
-describe("memory of a server that idles", () => {
+describe("idle garbage collection", () => {
   it.each<[what: string, looks: readonly IdleSample[], at: readonly number[]]>([
-    ["when it has been quiet for a while, once", times(60, quiet), [18]],
-    ["not while there is work now and then", [...times(17, quiet), busy, ...times(17, quiet), busy], []],
+    ["runs once after a quiet period", times(60, quiet), [18]],
+    ["does not run under intermittent load", [...times(17, quiet), busy, ...times(17, quiet), busy], []],
     [
-      "again after the heap has grown",
+      "runs again after the heap has grown",
       [...times(18, quiet), busy, ...times(18, { ...quiet, total: 120 * MB })],
       [18, 37],
     ],
     [
-      "again after the next load, once it was of use",
+      "runs again after new load if it freed memory before",
       [...times(18, quiet), { ...quiet, total: 52 * MB }, busy, ...times(18, quiet)],
       [18, 38],
     ],
-    ["not for little", times(40, { ...quiet, live: 80 * MB }), []],
-    ["not where the pause would be long", times(40, { ...quiet, total: 900 * MB, live: 300 * MB }), []],
-  ])("is given back %s", (_what, looks, at) => {
+    ["does not run for a small gain", times(40, { ...quiet, live: 80 * MB }), []],
+    ["does not run if the pause would be long", times(40, { ...quiet, total: 900 * MB, live: 300 * MB }), []],
+  ])("%s", (_what, looks, at) => {
     const decide = idleRule();
     expect(looks.flatMap((look, i) => (decide(look) ? [i + 1] : []))).toEqual(at);
   });
 
-  it("grows in smaller steps where much is in use", () => {
+  it("grows a large heap in smaller steps", () => {
     expect([190, 300, 1200, 4000].map((live) => heapGrowth(live * MB))).toEqual([0, 100, 25, 15]);
   });
 
-  it("and the process goes on", async () => {
+  it("frees unreachable objects and keeps reachable ones", async () => {
     for (let round = 0; round < 3; round++) {
       let heap: object[] = Array.from({ length: 100_000 }, (_, n) => ({ n }));
       const gone = new WeakRef(heap);

@@ -52,7 +52,7 @@ describe("the guestbook tutorial", () => {
       ])
     ).stdout;
 
-  it("shows what somebody has written", async () => {
+  it("returns a message that was posted through the frontend", async () => {
     expect(await get("/")).toContain("<h1>Guestbook</h1>");
     expect(await get("/guestbook.php?cmd=set&key=messages&value=,hello")).toBe('{"message":"Updated"}');
     expect((await cluster.exec("deployment/redis-leader", ["redis-cli", "WAIT", "2", "3000"])).stdout).toBe("2\n");

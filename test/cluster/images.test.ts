@@ -6,7 +6,7 @@ const PODS = { group: "", version: "v1", resource: "pods" };
 it.each([
   [undefined, "ErrImagePull"],
   ["any" as const, "Running"],
-])("images %s: ngnix is %s", async (images, expected) => {
+])("gives a misspelt image under images: %s the state %s", async (images, expected) => {
   const cluster = await startCluster({ images, dnsPort: false, clock: "manual", environment: "none" });
   try {
     const pods = cluster.client.resource(PODS);
@@ -28,10 +28,10 @@ it.each([
 });
 
 it.each<[string, object, string]>([
-  ["no pod has used", {}, "ErrImageNeverPull"],
-  ["everybody has", { images: "any" }, "Running"],
-  ["is a program of the user's", { programs: { shop: { fetch: () => new Response("hello") } } }, "Running"],
-])("a pod that does not pull finds an image that %s: %j", async (_, options, expected) => {
+  ["fails for an image that was never pulled", {}, "ErrImageNeverPull"],
+  ["runs any image with images: any", { images: "any" }, "Running"],
+  ["runs an image of a user's program", { programs: { shop: { fetch: () => new Response("hello") } } }, "Running"],
+])("imagePullPolicy Never %s", async (_, options, expected) => {
   const cluster = await startCluster({ ...options, dnsPort: false, clock: "manual", environment: "none", nodes: 1 });
   try {
     const containers = [{ name: "c", image: "shop:1", imagePullPolicy: "Never" }];
@@ -44,7 +44,7 @@ it.each<[string, object, string]>([
   }
 });
 
-it("where every image runs, one whose program ends at once runs, too, and can be looked into", async () => {
+it("keeps a bare busybox running and allows exec with images: any", async () => {
   const cluster = await startCluster({ images: "any", dnsPort: false, clock: "manual", environment: "none" });
   try {
     await cluster.apply({

@@ -1,6 +1,5 @@
 /**
- * The official Java client (io.kubernetes.client) and fabric8's speak to pods in ways of their own. Sources: their
- * classes that are named here.
+ * Reproduces how the official Java client (io.kubernetes.client) and fabric8 stream to pods. Titles name their classes.
  */
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -29,7 +28,7 @@ interface Talk {
   readonly socket: WebSocket;
   readonly messages: Buffer[];
   readonly closed: Promise<number>;
-  /** All that came on a channel so far. */
+  /** The data received on a channel so far. */
   on(channel: number): Buffer;
   send(channel: number, text: string | Buffer): void;
 }
@@ -75,7 +74,7 @@ describe("the official Java client", () => {
     });
   });
 
-  it("ExecProcess: sets the size of the terminal, in small letters", async () => {
+  it("ExecProcess: resizes the terminal with lower-case JSON keys", async () => {
     const talk = await exec("read line; stty size", "stdin=true&stdout=true&stderr=true&tty=true");
     talk.send(4, '{ "width": 101, "height": 33 }\n');
     talk.send(0, "\n");
@@ -83,7 +82,7 @@ describe("the official Java client", () => {
     expect(talk.on(1).toString()).toBe("\r\n33 101\r\n");
   });
 
-  it("Copy: takes files and folders as base64, and brings them in a tar whose stream it closes", async () => {
+  it("Copy: downloads as base64 and uploads a tar by closing stdin", async () => {
     const from = async (script: string): Promise<Buffer> => {
       const talk = await exec(script);
       await talk.closed;
@@ -121,7 +120,7 @@ describe("the official Java client", () => {
     ]);
   });
 
-  it("PodLogs: follows", async () => {
+  it("PodLogs: follows a log", async () => {
     const chunks: string[] = [];
     const query = "container=nginx&follow=true&pretty=false&previous=false&tailLines=1&timestamps=false";
     const { url, ca, token } = wired.cluster;
@@ -152,7 +151,7 @@ describe("fabric8's Java client", () => {
     expect([count.on(1).toString().trim(), JSON.parse(count.on(3).toString()).status]).toEqual(["2097152", "Success"]);
   });
 
-  it("PortForwarderWebsocket: passes over two messages, and takes a message on the second channel for an error", async () => {
+  it("PortForwarderWebsocket: receives only data-channel messages after the two port headers", async () => {
     const talk = await open("/portforward?ports=80", FABRIC8);
     talk.send(0, "GET / HTTP/1.1\r\nHost: web\r\nConnection: close\r\n\r\n");
     await talk.closed;

@@ -7,7 +7,7 @@ import { scratch } from "../storage/helpers.js";
 const folders = scratch();
 afterAll(() => folders.remove());
 
-it("ends an idle container whose program cannot start when a client needs it", async () => {
+it("terminates a lazily started container with StartError if its program cannot start", async () => {
   const state = folders.path("state");
   await using cluster = await startCluster({ state, dnsPort: false, nodes: 1, clock: "manual" });
   const container = { name: "main", image: "nginx:1.27", volumeMounts: [{ name: "data", mountPath: "/data" }] };

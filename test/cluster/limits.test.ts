@@ -51,11 +51,11 @@ describe("a workload with a huge number of pods", () => {
   });
 });
 
-describe("a cluster with such a workload", () => {
+describe("a cluster with a huge ReplicaSet", () => {
   const folder = scratch();
   afterAll(() => folder.remove());
 
-  it("starts again without waiting for all its pods", async () => {
+  it("restarts without waiting for all pods to be created", async () => {
     const options = { state: folder.path("state"), dnsPort: false, nodes: 0, clock: "manual" } as const;
     const first = await startCluster({ ...options, maxPods: 1 });
     await first.apply({ apiVersion: "apps/v1", kind: "ReplicaSet", metadata: { name: "huge" }, spec: replicated });
@@ -83,7 +83,7 @@ describe("a container that runs out of memory", () => {
     expect(await terminated()).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
   });
 
-  it("cannot fill this process through the output of an exec", async () => {
+  it("fails an exec whose output exceeds 256 MiB", async () => {
     await cluster.apply(pod(["sleep", "infinity"]));
     await cluster.wait("pod/hog", "ready");
     await expect(cluster.exec("pod/hog", ["head", "-c", "300M", "/dev/zero"]).then(({ code }) => code)).rejects.toThrow(

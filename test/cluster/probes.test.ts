@@ -34,44 +34,44 @@ const CASES: readonly (readonly [
     { ...secure, readinessProbe: { httpGet: { path: "/healthz", port: 443, scheme: "HTTPS" } } },
   ],
   [
-    "TLS where there is none",
+    "HTTPS on a plain HTTP port",
     false,
     { image: "nginx", readinessProbe: { httpGet: { path: "/", port: 80, scheme: "HTTPS" } } },
   ],
-  ["a port", true, { image: "redis", readinessProbe: { tcpSocket: { port: 6379 } } }],
-  ["another port", false, { image: "redis", readinessProbe: { tcpSocket: { port: 6380 } } }],
+  ["an open TCP port", true, { image: "redis", readinessProbe: { tcpSocket: { port: 6379 } } }],
+  ["a closed TCP port", false, { image: "redis", readinessProbe: { tcpSocket: { port: 6380 } } }],
   [
-    "a command",
+    "with a command that succeeds",
     true,
     { image: "redis", readinessProbe: { exec: { command: ["sh", "-c", "redis-cli ping | grep PONG"] } } },
   ],
   [
-    "a command that fails",
+    "with a command that fails",
     false,
     { image: "redis", args: ["--port", "7000"], readinessProbe: { exec: { command: ["redis-cli", "ping"] } } },
   ],
   ["grpc", true, { ...grpc, readinessProbe: { grpc: { port: 5000 } } }],
-  ["grpc, of no such service", false, { ...grpc, readinessProbe: { grpc: { port: 5000, service: "nobody" } } }],
+  ["an unknown gRPC service", false, { ...grpc, readinessProbe: { grpc: { port: 5000, service: "nobody" } } }],
   [
-    "no program of ours",
+    "an image without a simulated program",
     true,
     { image: "example.com/shop", readinessProbe: { httpGet: { path: "/healthz", port: 81 } } },
   ],
   [
-    "told to be ready",
+    "a pod annotated as ready",
     true,
     { image: "nginx", readinessProbe: { httpGet: { path: "/healthz", port: 80 } } },
     { [TOLD]: "0s" },
   ],
   [
-    "told never to be ready",
+    "a pod annotated as never ready",
     false,
     { image: "nginx", readinessProbe: { httpGet: { path: "/", port: 80 } } },
     { [TOLD]: "never" },
   ],
 ];
 
-describe("probes ask programs", () => {
+describe("probes against simulated programs", () => {
   let cluster: Cluster;
   beforeAll(async () => {
     cluster = await startCluster({ environment: "none", pace: "instant", clock: "manual" });
@@ -105,10 +105,7 @@ describe("probes ask programs", () => {
   });
   afterAll(() => cluster.stop());
 
-  /**
-   * Whether a pod is ready after some rounds of its probe, or after more where it is not yet as wanted: what is asked
-   * over the network answers in real time.
-   */
+  /** Advances through probe periods until readiness equals `wanted` or time runs out. Network probes take real time. */
   const becomes = async (name: string, wanted: boolean): Promise<boolean> => {
     const until = performance.now() + WAIT_MS;
     for (let round = 1; ; round++) {
@@ -119,11 +116,14 @@ describe("probes ask programs", () => {
     }
   };
 
-  it.each(CASES.map(([what, isReady], i) => [what, isReady, `p${i}`] as const))("%s: %s", async (_, isReady, name) => {
-    await cluster.wait(`pod/${name}`, "running");
-    expect(await becomes(name, isReady)).toBe(isReady);
-  });
-  it("a hook finds the server that has only just started", async () => {
+  it.each(CASES.map(([what, isReady], i) => [what, isReady, `p${i}`] as const))(
+    "probes %s (ready: %s)",
+    async (_, isReady, name) => {
+      await cluster.wait(`pod/${name}`, "running");
+      expect(await becomes(name, isReady)).toBe(isReady);
+    },
+  );
+  it("delivers a postStart HTTP hook to a server that has just started", async () => {
     const lifecycle = { postStart: { httpGet: { port: 443, path: "/hook", scheme: "HTTPS" } } };
     await cluster.apply({
       apiVersion: "v1",
@@ -134,7 +134,7 @@ describe("probes ask programs", () => {
     await cluster.wait("pod/hooked", "ready");
     expect(await cluster.logs("pod/hooked")).toMatch(/"GET \/hook HTTP\/1\.1" 404 153 "-" "kube-lifecycle\/1\.36"/);
   });
-  it("a pod follows its page: away and back", async () => {
+  it("updates readiness when the probed file is removed and restored", async () => {
     const page = "/usr/share/nginx/html/index.html";
     await cluster.exec("pod/p0", ["mv", page, "/tmp"]);
     expect(await becomes("p0", false)).toBe(false);
@@ -145,7 +145,7 @@ describe("probes ask programs", () => {
   it.each([
     ["nginx", "/usr/share/nginx/html"],
     ["httpd", "/usr/local/apache2/htdocs"],
-  ])("%s serves a ConfigMap, and what becomes of it", async (image, mountPath) => {
+  ])("serves a mounted ConfigMap and its updates from %s", async (image, mountPath) => {
     const page = (text: string) => ({
       apiVersion: "v1",
       kind: "ConfigMap",

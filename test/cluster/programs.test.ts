@@ -47,7 +47,7 @@ const programs: Programs = {
 };
 const ended: string[] = [];
 
-describe("a user's own program", () => {
+describe("a user-defined program", () => {
   let cluster: Cluster;
   beforeAll(async () => {
     cluster = await startCluster({ environment: "none", nodes: 1, pace: "instant", programs });
@@ -90,7 +90,7 @@ describe("a user's own program", () => {
     return stdout + stderr;
   };
 
-  it("answers on any port, and only on its own where it names one", async () => {
+  it("listens on every port unless it declares one", async () => {
     await cluster.wait("pod/shop", "ready");
     expect(await get("shop", "/tea")).toContain("GET /tea ");
     expect(await get("shop", "/visits", 3000)).toMatch(
@@ -98,17 +98,17 @@ describe("a user's own program", () => {
     );
     expect(await get("prices", "/", 80)).toContain("Connection refused");
   });
-  it("reaches others by their names", async () => {
+  it("reaches Services by name", async () => {
     expect(await get("shop", "/price")).toContain("POST ?of=tea please");
   });
-  it("runs to its end, with what its container has", async () => {
+  it("gets the container's args and env, and sets its exit code", async () => {
     const { status } = await cluster.wait("pod/worker", "failed");
     expect(status?.containerStatuses?.[0].state?.terminated?.exitCode).toBe(3);
     expect(await cluster.logs("pod/worker")).toBe("worker --fast in blue\n");
     await cluster.wait("pod/other-worker", "running");
     expect(await cluster.logs("pod/other-worker")).toBe("mockube simulates this container: worker\n");
   });
-  it("hears that its container is over", async () => {
+  it("gets an abort signal when its pod is deleted", async () => {
     await cluster.wait("pod/waiter", "running");
     await cluster.client.resource({ group: "", version: "v1", resource: "pods" }).delete("default", "waiter");
     await cluster.wait("pod/waiter", "deleted");
@@ -118,7 +118,7 @@ describe("a user's own program", () => {
     ["start", "cannot start"],
     ["later", "too late"],
     ["answer", "no answer"],
-  ])("an error in it ends its container: %s", async (name, message) => {
+  ])("terminates its container with exit code 1 if it throws (%s)", async (name, message) => {
     if (name === "answer") await get(name, "/");
     const { status } = await cluster.wait(`pod/${name}`, "failed");
     expect(status?.containerStatuses?.[0].state?.terminated?.exitCode).toBe(1);
@@ -126,12 +126,12 @@ describe("a user's own program", () => {
       new RegExp(`^Error: ${message}\\n +at .*programs\\.test\\.ts:\\d+`),
     );
   });
-  it("an error in an answer is a 500", async () => {
+  it("returns 500 and keeps running if fetch() throws", async () => {
     expect(await get("shop", "/broken")).toContain("HTTP/1.1 500 Internal Server Error");
     expect(await cluster.logs("pod/shop")).toMatch(/^Error: no such thing\n +at /);
     expect(await get("shop", "/tea")).toContain("GET /tea ");
   });
-  it("is there in forks, too", async () => {
+  it("runs in forks", async () => {
     await using fork = await cluster.fork();
     await fork.apply({
       apiVersion: "v1",
@@ -145,12 +145,13 @@ describe("a user's own program", () => {
   });
   it.each([
     [
+      "a string",
       { shop: "shop.js" },
       /^programs must be an object that maps image names to programs: functions, or objects with a function `fetch`, not /,
     ],
-    [[], /^programs must be /],
-    [{ shop: null }, /^programs must be /],
-  ])("%j is none", async (wrong, message) => {
+    ["an array", [], /^programs must be /],
+    ["null", { shop: null }, /^programs must be /],
+  ])("is rejected if given as %s", async (_name, wrong, message) => {
     await expect(startCluster({ programs: wrong as unknown as Programs })).rejects.toThrow(message);
   });
 });

@@ -14,7 +14,7 @@ const [PODS, SERVICES, DEPLOYMENTS] = [
   `/apis/apps/v1/${IN_DEFAULT}/deployments`,
 ];
 
-// all in one process: a version is no module state
+// all in one process, to show that the version is not module state
 let clusters: Wired[];
 beforeAll(async () => {
   clusters = await Promise.all(VERSIONS.map((kubernetesVersion) => wire({ kubernetesVersion, nodes: 1 })));
@@ -53,13 +53,13 @@ const service = (name: string, more?: object) => ({
 });
 
 describe("the version of a cluster", () => {
-  it("is read as kind and envtest write it", () => {
+  it("is parsed in the formats of kind and envtest", () => {
     expect(
       ["1.33", "v1.34.9", "1.35.x", "1.32", "1.330", "33", ""].map((text) => findRelease(text)?.version).join(),
     ).toBe("1.33,1.34,1.35,,,,");
   });
 
-  it("must be one that mockube has", async () => {
+  it("must be a supported one", async () => {
     await expect(startCluster({ kubernetesVersion: "1.32" })).rejects.toThrow(/kubernetesVersion.*"1\.33".*"1\.36"/);
   });
 
@@ -81,7 +81,7 @@ describe("the version of a cluster", () => {
     expect(await inEach(async ({ api }) => (await api.get(path)).code)).toEqual(codes);
   });
 
-  it("decides about the fields in OpenAPI, and so about the hash of its documents", async () => {
+  it("determines the fields and ETag of OpenAPI documents", async () => {
     const [oldest, newest] = [clusters[0].api, clusters[3].api];
     const fieldsIn = async (api: Wired["api"]) =>
       (await api.get("/openapi/v3/api/v1")).body.components.schemas["io.k8s.api.core.v1.PodSpec"].properties;
@@ -133,8 +133,8 @@ describe("a field that 1.33 does not have", () => {
   });
 });
 
-describe("rules that have changed", () => {
-  it("an image volume goes with its mounts", async () => {
+describe("version-dependent behaviour", () => {
+  it("drops image volumes and their mounts before 1.35", async () => {
     const given = pod(
       { volumes: [{ name: "i", image: { reference: "a" } }], automountServiceAccountToken: false },
       { volumeMounts: [{ name: "i", mountPath: "/i" }] },
@@ -144,7 +144,7 @@ describe("rules that have changed", () => {
     ).toEqual([...["undefined undefined", "undefined undefined"], ...["1 1", "1 1"]]);
   });
 
-  it("restart rules of containers", async () => {
+  it("accepts container restart rules from 1.35, and RestartAllContainers from 1.36", async () => {
     const rules = (action: string) =>
       pod({}, { restartPolicy: "Never", restartPolicyRules: [{ action, exitCodes: { operator: "In", values: [1] } }] });
     const pick = ({ spec }: Doc) => spec.containers[0].restartPolicy;
@@ -160,7 +160,7 @@ describe("rules that have changed", () => {
     ]);
   });
 
-  it("names of Services, and their traffic distribution", async () => {
+  it("validates Service names and trafficDistribution by version", async () => {
     const isMade = () => "made";
     expect(await tried(SERVICES, service("1a"), isMade)).toEqual([...Array(3).fill("invalid metadata.name"), "made"]);
     const ingress = {
@@ -182,12 +182,12 @@ describe("rules that have changed", () => {
     expect((await inEach(warned)).map(({ headers }) => "warning" in headers)).toEqual([false, false, true, true]);
   });
 
-  it("addresses with leading zeros", async () => {
+  it("rejects IP addresses with leading zeros from 1.36", async () => {
     const given = pod({ hostAliases: [{ ip: "010.0.0.1", hostnames: ["a"] }] });
     expect(await tried(PODS, given, () => "made")).toEqual(["made", "made", "made", "invalid spec.hostAliases[0].ip"]);
   });
 
-  it("what a new pod gets: the zone of its node, and its labels in the selectors of spread constraints", async () => {
+  it("merges matchLabelKeys from 1.34, and copies the node's zone to pods from 1.35", async () => {
     const spread = {
       maxSkew: 1,
       topologyKey: "z",
@@ -208,7 +208,7 @@ describe("rules that have changed", () => {
     ]);
   });
 
-  it("the resources of a suspended Job", async () => {
+  it("allows changing a suspended Job's resources from 1.36", async () => {
     const jobs = `/apis/batch/v1/${IN_DEFAULT}/jobs`;
     const codes = await inEach(async ({ api }) => {
       await api.ask("POST", jobs, {
@@ -225,7 +225,7 @@ describe("rules that have changed", () => {
     expect(codes).toEqual([422, 422, 422, 200]);
   });
 
-  it("1.33 has no streaming lists, so that client-go lists instead", async () => {
+  it("rejects sendInitialEvents in 1.33", async () => {
     const { api } = clusters[0];
     const refused = await api.get(`${SERVICES}?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan`);
     expect(refused.body.message).toContain(
@@ -236,7 +236,7 @@ describe("rules that have changed", () => {
 });
 
 describe("controllers of an older version", () => {
-  it("run pods, come to rest, and write no newer fields", async () => {
+  it("run pods and settle without writing newer status fields", async () => {
     const written = await inEach(async ({ cluster }) => {
       await cluster.apply(deployment("web"));
       const { status } = await cluster.wait("deployment/web", "ready");
@@ -249,7 +249,7 @@ describe("controllers of an older version", () => {
 });
 
 describe("a state folder", () => {
-  it("keeps its version, is upgraded with its objects, and does not go back", async () => {
+  it("remembers its version, and can be upgraded but not downgraded", async () => {
     const folder = scratch();
     async function start(kubernetesVersion?: string): Promise<string> {
       const cluster = await startCluster({ state: folder.path("state"), kubernetesVersion, nodes: 1, dnsPort: false });

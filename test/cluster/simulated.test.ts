@@ -17,7 +17,7 @@ async function outcomeOf(name: string, main: object, more: object = {}, labels =
   return { exitCode, log };
 }
 
-describe("a program that an init container brings, as in Tekton's pods", () => {
+describe("a binary installed by an init container", () => {
   const volumeMounts = [{ name: "bin", mountPath: "/tools" }];
   const step = { image: "busybox", command: ["/tools/entrypoint", "-wait"], volumeMounts };
   const withInit = (init: object) => ({
@@ -26,7 +26,7 @@ describe("a program that an init container brings, as in Tekton's pods", () => {
   });
   const labels = { "tekton.dev/taskRun": "build" };
 
-  it("is simulated where that container is, and the task succeeds", async () => {
+  it("is simulated if the init container was simulated", async () => {
     const { exitCode, log } = await outcomeOf("brought", step, withInit({ image: "example.com/entrypoint" }), labels);
     expect([exitCode, log]).toEqual([
       0,
@@ -34,7 +34,7 @@ describe("a program that an init container brings, as in Tekton's pods", () => {
     ]);
   });
 
-  it("is missing where that container has really run", async () => {
+  it("is not found if the init container really ran without installing it", async () => {
     expect(
       (await outcomeOf("missing", step, withInit({ image: "busybox", command: ["echo", "nothing"] }), labels)).exitCode,
     ).toBe(128);

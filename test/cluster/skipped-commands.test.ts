@@ -22,7 +22,7 @@ const DUMP = { image: "postgres:17", command: ["pg_dump", "shop"] };
 const INSTALL = { image: "alpine", command: ["sh", "-c", "apk add ruby && echo done"] };
 const PROBED = { image: "nginx", readinessProbe: { exec: { command: ["openssl", "version"] } } };
 
-it("says which commands were skipped, also in a fork and after a restart", async () => {
+it("reports skipped commands, also in a fork and after a restart", async () => {
   const state = mkdtempSync(join(tmpdir(), "skipped-"));
   onTestFinished(() => rmSync(state, { recursive: true, force: true }));
   const first = await start({ state });
@@ -35,7 +35,7 @@ it("says which commands were skipped, also in a fork and after a restart", async
   await first.wait("job/dump", (job) => job?.status?.succeeded === 1);
   await first.wait("pod/install", (one) => one?.status?.phase === "Succeeded");
   for (const name of ["shop", "probed", "web"]) await first.wait(`pod/${name}`, "ready");
-  // a client's command is not the container's
+  // commands run through exec are not reported
   expect((await first.exec("pod/web", ["openssl"])).code).toBe(127);
 
   const check = async (cluster: Cluster): Promise<void> => {
@@ -57,7 +57,7 @@ it("says which commands were skipped, also in a fork and after a restart", async
   await check(await start({ state }));
 });
 
-it("fails them in strict mode", async () => {
+it("fails unsimulated commands in strict mode", async () => {
   const cluster = await start({ strict: true });
   for (const [name, container] of Object.entries({
     dump: DUMP,

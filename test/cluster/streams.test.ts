@@ -1,4 +1,4 @@
-/** The same conversations with programs in pods, over every protocol that clients speak. */
+/** Runs the same exec and attach sessions over every streaming protocol. */
 import { createHash, randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
@@ -9,15 +9,15 @@ const PODS = "/api/v1/namespaces/default/pods";
 const CHANNELS = ["stdin", "stdout", "stderr", "error", "resize"] as const;
 type Channel = (typeof CHANNELS)[number];
 
-/** What a client hears, and what it can say. */
+/** The client side of a session. */
 interface Talk {
   text(channel: Channel): string;
   send(channel: Channel, text: string | Buffer): void;
-  /** It sends no more. Over WebSocket protocols before v5 cannot say so: then it goes. */
+  /** Closes stdin. WebSocket protocols before v5 cannot, so they close the connection. */
   end(): void;
-  /** It reads no more. */
+  /** Stops reading. */
   pause(): void;
-  /** It goes without a word. */
+  /** Drops the connection without a close handshake. */
   vanish(): void;
   readonly closed: Promise<unknown>;
 }
@@ -102,7 +102,7 @@ describe.each([
       protocol,
     );
 
-  it.each([0, 1, 42, 126, 127, 130, 255])("exit code %d", async (code) => {
+  it.each([0, 1, 42, 126, 127, 130, 255])("reports exit code %d", async (code) => {
     const talk = await exec(`echo out; echo err >&2; exit ${code}`, "stdout=1&stderr=1");
     await talk.closed;
     expect([talk.text("stdout"), talk.text("stderr")]).toEqual(["out\n", "err\n"]);
@@ -111,7 +111,7 @@ describe.each([
     else expect(JSON.parse(said).details?.causes[0].message).toBe(code === 0 ? undefined : String(code));
   });
 
-  it("what is sent arrives whole", async () => {
+  it("delivers 3 MB of stdin intact", async () => {
     const bytes = randomBytes(3_000_000);
     const talk = await exec(`head -c ${bytes.length} | sha256sum`, "stdin=1&stdout=1");
     for (let at = 0; at < bytes.length; at += 100_000) talk.send("stdin", bytes.subarray(at, at + 100_000));
@@ -119,7 +119,7 @@ describe.each([
     expect(talk.text("stdout")).toBe(`${createHash("sha256").update(bytes).digest("hex")}  -\n`);
   });
 
-  it("a terminal has the client's size, and ^C ends what runs", async () => {
+  it("resizes the terminal and interrupts the command on ^C", async () => {
     const talk = await exec("stty size; sleep 3600", "stdin=1&stdout=1&tty=1");
     talk.send("resize", '{"Width":132,"Height":43}\n');
     await until(
@@ -131,7 +131,7 @@ describe.each([
     expect([talk.text("stdout"), talk.text("error")]).toEqual(["43 132\r\n^C", expect.stringContaining("exit code")]);
   });
 
-  it("a slow reader delays nobody else, and what he asked for ends with him", async () => {
+  it("does not block others on a slow reader, and stops its command on disconnect", async () => {
     const slow = await exec("exec cat /dev/zero", "stdout=1");
     slow.pause();
     const processes = async (): Promise<string> => {
@@ -144,14 +144,14 @@ describe.each([
     await until(processes, (text) => !text.includes("cat /dev/zero"));
   });
 
-  it("whoever attaches talks to the container's program", async () => {
+  it("attaches to the container's main process", async () => {
     const talk = await open(`${PODS}/web/attach?stdin=1&stdout=1`, protocol);
     talk.send("stdin", `over ${carrier} ${protocol}\n`);
     await until(
       () => talk.text("stdout"),
       (text) => text.endsWith(`over ${carrier} ${protocol}\n`),
     );
-    // the program goes on without him
+    // the process keeps running after the client detaches
     talk.end();
     await talk.closed;
     expect((await wired.api.get(`${PODS}/web`)).body.status.containerStatuses[0].restartCount).toBe(0);

@@ -65,7 +65,7 @@ describe("webhooks of a cluster", () => {
     return made;
   }
 
-  it("simulated pods cannot answer: requests pass with a warning, or fail where webhooks are strict", async () => {
+  it("admits with a warning if the backend is simulated, and fails in strict mode", async () => {
     for (const webhooks of ["lenient", "strict"] as const) {
       const { send } = await cluster({ webhooks });
       const { clusterIP } = (await send("POST", SERVICES, service("hook"))).body.spec;
@@ -89,7 +89,7 @@ describe("webhooks of a cluster", () => {
     }
   });
 
-  it("simulated pods cannot convert: objects stay in the version that is stored", async () => {
+  it("fails conversion if the backend is simulated, but serves the storage version", async () => {
     const { made, send } = await cluster();
     await send("POST", SERVICES, service("hook"));
     await send("POST", SLICES, READY);
@@ -128,7 +128,7 @@ describe("webhooks of a cluster", () => {
     expect((await make("v1")).code).toBe(201);
   });
 
-  it("programs on this machine stand behind a Service, from the beginning or later", async () => {
+  it("routes a Service to a local server through the services option or an annotation", async () => {
     const asked: unknown[] = [];
     const made = await program((body, request, response) => {
       asked.push(request.headers.host);
@@ -148,7 +148,7 @@ describe("webhooks of a cluster", () => {
     expect(asked).toEqual(["hook.default.svc:443", "late.default.svc:443"]);
   });
 
-  it("answers that say nothing are none", async () => {
+  it("rejects empty responses and an invalid caBundle", async () => {
     const { send } = await cluster();
     let answer = "";
     const made = await program((_, __, response) => void response.end(answer));
@@ -170,7 +170,7 @@ describe("webhooks of a cluster", () => {
     );
   });
 
-  it("others are answered while a webhook hangs", async () => {
+  it("serves other requests while a webhook hangs", async () => {
     const { send } = await cluster();
     const waiting: (() => void)[] = [];
     let reached = (): void => {};

@@ -10,8 +10,8 @@ const event = (
   ({ stage, head: { auditID }, requestObject, responseObject: undefined, tail: {} }) as unknown as AuditRecord;
 const names = (latest: RecentRequests): string => latest.all.map(({ head }) => head.auditID).join(" ");
 
-describe("the last requests", () => {
-  it("are as many as are kept, and the others are counted", () => {
+describe("RecentRequests", () => {
+  it("keeps the latest requests and counts the dropped ones", () => {
     const latest = new RecentRequests(3);
     for (let i = 0; i < 10; i++) latest.add(event(`e${i}`));
     expect([names(latest), latest.dropped]).toEqual(["e7 e8 e9", 7]);
@@ -19,7 +19,7 @@ describe("the last requests", () => {
     latest.add(event("new"));
     expect([names(latest), latest.dropped]).toEqual(["new", 0]);
   });
-  it("a request that goes on keeps its place, unless it was dropped before it ended", () => {
+  it("keeps a long-running request in place, or appends it again if it was dropped", () => {
     const latest = new RecentRequests(2);
     const watch = event("watch", "ResponseStarted");
     for (const one of [watch, event("a"), watch]) latest.add(one);
@@ -28,7 +28,7 @@ describe("the last requests", () => {
     for (const one of [other, event("b"), event("c"), other]) latest.add(one);
     expect([names(latest), latest.dropped]).toEqual(["c other", 4]);
   });
-  it("are fewer where their objects are large", () => {
+  it("keeps fewer requests when their objects are large", () => {
     const latest = new RecentRequests(100);
     const large = "x".repeat(30 * 1024 * 1024);
     for (const name of ["a", "b", "c"]) latest.add(event(name, "ResponseComplete", large));

@@ -20,7 +20,7 @@ function started(options: ClusterOptions): { readonly now: Wired } {
   };
 }
 
-describe("requests so far", () => {
+describe("cluster.requests()", () => {
   const server = started(small);
   const lines = (selection?: RequestSelection) =>
     server.now.cluster
@@ -30,7 +30,7 @@ describe("requests so far", () => {
           `${verb} ${objectRef?.resource}/${objectRef?.name ?? ""} ${responseStatus?.code}`,
       );
 
-  it("are there when their client has its answer, by what they ask for", async () => {
+  it("records completed client requests and filters them by verb, resource and user", async () => {
     const { request, cluster } = server.now;
     cluster.requests.clear();
     await request("post", `${HOME}/configmaps`).send(config("a"));
@@ -46,7 +46,7 @@ describe("requests so far", () => {
     expect(lines()).toEqual([]);
   });
 
-  it("a watch is one request, from its beginning to its end", async () => {
+  it("records a watch as a single request", async () => {
     const { api, cluster } = server.now;
     cluster.requests.clear();
     const open = api.watch(`${HOME}/configmaps?watch=1&timeoutSeconds=1`, () => false);
@@ -54,7 +54,7 @@ describe("requests so far", () => {
     expect(cluster.requests({ verb: "watch" }).map(({ stage }) => stage)).toEqual(["ResponseComplete"]);
   });
 
-  it("what cannot be asked is said", () => {
+  it("rejects an unknown verb or option", () => {
     const { requests } = server.now.cluster;
     expect(() => requests({ verb: "read" as never })).toThrow("there is no verb read, only get, list,");
     expect(() => requests({ kind: "Pod" } as never)).toThrow(
@@ -63,7 +63,7 @@ describe("requests so far", () => {
   });
 });
 
-describe("words of kubectl in faults and requests", () => {
+describe("resource names in faults and request filters", () => {
   const server = started({ ...small, requests: true });
   const widgets = `
 apiVersion: apiextensions.k8s.io/v1
@@ -76,7 +76,7 @@ spec:
   versions: [{ name: v1, served: true, storage: true, schema: { openAPIV3Schema: { type: object } } }]
 `;
 
-  it("mean what they mean in get", async () => {
+  it("accepts kubectl's singular and short names", async () => {
     const { cluster, request } = server.now;
     const storm = cluster.fault({ verb: "get", resource: "configmap", error: 500 });
     expect((await request("get", `${HOME}/configmaps/a`)).status).toBe(500);
@@ -84,7 +84,7 @@ spec:
     await storm.end();
   });
 
-  it("with requests: true, the test's own calls are those of a client", async () => {
+  it("applies faults and recording to library calls with requests: true", async () => {
     const { cluster } = server.now;
     cluster.requests.clear();
     const storm = cluster.fault({ verb: "get", resource: "secret", error: 503, times: 1 });
@@ -99,7 +99,7 @@ spec:
     expect(storm.hits).toBe(1);
   });
 
-  it("a fault knows the short name of a kind that is defined after it", async () => {
+  it("matches the short name of a CRD that is created after the fault", async () => {
     const { cluster, request } = server.now;
     const fault = cluster.fault({ resource: "wd", error: 500, times: 1 });
     await cluster.apply(widgets);
@@ -108,22 +108,25 @@ spec:
     expect([fault.hits, cluster.requests({ resource: "widget.example.com" }).length]).toEqual([1, 2]);
   });
 
-  it.each(["faults?error=500&", "requests/recorded?", "requests?"])("a slip is refused over HTTP: %s", async (path) => {
-    const { body, status } = await server.now.request(
-      path.startsWith("faults") ? "post" : "get",
-      `/mockube/${path}resource=configmpas`,
-    );
-    expect([status, body.message]).toEqual([
-      400,
-      expect.stringContaining('the server doesn\'t have a resource type "configmpas". Did you mean "configmaps"?'),
-    ]);
-  });
+  it.each(["faults?error=500&", "requests/recorded?", "requests?"])(
+    "rejects a misspelt resource at /mockube/%s",
+    async (path) => {
+      const { body, status } = await server.now.request(
+        path.startsWith("faults") ? "post" : "get",
+        `/mockube/${path}resource=configmpas`,
+      );
+      expect([status, body.message]).toEqual([
+        400,
+        expect.stringContaining('the server doesn\'t have a resource type "configmpas". Did you mean "configmaps"?'),
+      ]);
+    },
+  );
 });
 
-describe("requests so far: how many, and what of them", () => {
+describe("request recording options", () => {
   const server = started({ ...small, requests: { keep: 3, objects: true, controllers: true } });
 
-  it("the last ones, with what they bring, the cluster's own, too", async () => {
+  it("honours keep, objects and controllers", async () => {
     const { cluster, request } = server.now;
     cluster.requests.clear();
     await cluster.client
@@ -138,10 +141,10 @@ describe("requests so far: how many, and what of them", () => {
   });
 });
 
-describe("requests so far: none", () => {
+describe("requests: false", () => {
   const server = started({ ...small, requests: false });
 
-  it("asking for them is an error, until they are recorded", async () => {
+  it("makes requests() throw until recording is started", async () => {
     const { cluster, request } = server.now;
     expect(() => cluster.requests()).toThrow("this cluster is not recording requests: to start, call clear()");
     const recorded = (method: "get" | "post", query = "") => request(method, `/mockube/requests/recorded${query}`);

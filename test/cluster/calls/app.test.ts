@@ -2,8 +2,8 @@ import supertest from "supertest";
 import { describe, expect, it } from "vitest";
 import { startCluster } from "../../../cluster/index.js";
 
-describe("app", () => {
-  it("serves supertest, as the administrator or as who is shown", async () => {
+describe("cluster.app", () => {
+  it("serves supertest as the administrator, unless a token is given", async () => {
     await using cluster = await startCluster({
       dnsPort: false,
       nodes: 1,
@@ -19,7 +19,7 @@ describe("app", () => {
     expect((await cluster.get("ns/made")).metadata.name).toBe("made");
     await request.get("/api/v1/nodes").set("authorization", "Bearer janes").expect(403);
   });
-  it("await using stops the cluster at the end of the block", async () => {
+  it("stops the cluster at the end of an `await using` block", async () => {
     let url: string;
     {
       await using cluster = await startCluster({ dnsPort: false, nodes: 0 });

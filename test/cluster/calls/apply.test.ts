@@ -62,8 +62,8 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-describe("apply", () => {
-  it("creates, and changes to what is given", async () => {
+describe("cluster.apply", () => {
+  it("creates an object and then updates it", async () => {
     const [db] = await cluster.apply(SET);
     expect(db).toMatchObject({
       apiVersion: "apps/v1",
@@ -75,14 +75,14 @@ describe("apply", () => {
     const [changed] = await cluster.apply(SET.replace("replicas: 2", "replicas: 1"));
     expect(changed).toMatchObject({ metadata: { uid: db.metadata.uid }, spec: { replicas: 1 } });
   });
-  it("takes back what was read and changed, and lets go of what is no longer given", async () => {
+  it("accepts a fetched object and prunes omitted fields", async () => {
     await cluster.apply(config("kept", "data: { a: one, b: two }\n"));
     const kept = await cluster.get("cm/kept");
     kept.data = { a: "three" };
     const [written] = await cluster.apply(kept);
     expect(written.data).toEqual({ a: "three" });
   });
-  it("gives objects that stand for themselves in other calls", async () => {
+  it("returns objects that other methods accept as references", async () => {
     const applied = await cluster.apply([
       SET,
       config("beside"),
@@ -93,13 +93,13 @@ describe("apply", () => {
     expect((await cluster.exec(applied[0], ["true"])).code).toBe(0);
     await expect(cluster.get({ kind: "StatefulSet", metadata: { name: "db" } })).rejects.toThrow("have an apiVersion");
   });
-  it("takes over what others have set", async () => {
+  it("takes over fields owned by other managers", async () => {
     await cluster.apply(SET);
     const sets = cluster.client.as("jane", "hers").resource({ group: "apps", version: "v1", resource: "statefulsets" });
     await sets.patch("default", "db", "application/merge-patch+json", { spec: { replicas: 5 } });
     expect((await cluster.apply(SET))[0].spec.replicas).toBe(2);
   });
-  it("reads files as people save them", async () => {
+  it("reads files with a BOM, CRLF, UTF-16 or a JSON List", async () => {
     const text = `${config("first")}---\n${config("second")}`;
     const utf16 = Buffer.from(`\ufeff${text}`, "utf16le");
     const list = {
@@ -122,7 +122,7 @@ describe("apply", () => {
       ).toEqual(names);
     }
   });
-  it("applies a folder in the order that it needs, and tells in the order that it has", async () => {
+  it("applies a folder in dependency order and returns objects in file order", async () => {
     file("shop/a-widget.yaml", widget("colour"));
     file(
       "shop/b-pod.yaml",
@@ -134,7 +134,7 @@ describe("apply", () => {
     expect(applied.map(({ kind }) => kind)).toEqual(["Widget", "Pod", "CustomResourceDefinition", "Namespace"]);
     expect(await cluster.get("widget/one", { namespace: "shop" })).toMatchObject({ spec: { colour: "red" } });
   });
-  it("takes objects and lists of anything, into a namespace where they name none", async () => {
+  it("accepts nested arrays of objects, text and files, with a default namespace", async () => {
     const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "object" }, data: undefined };
     const applied = await cluster.apply([object, config("text"), [file("third.yaml", config("file"))]], {
       namespace: "kube-system",
@@ -145,7 +145,7 @@ describe("apply", () => {
       "kube-system/file",
     ]);
   });
-  it("makes a new object each time where the server is to name it", async () => {
+  it("creates a new object each time for generateName", async () => {
     const [one, two] = await cluster.apply([
       config("x").replace("name: x", "generateName: run-"),
       config("x").replace("name: x", "generateName: run-"),
@@ -155,7 +155,7 @@ describe("apply", () => {
   });
 });
 
-describe("apply says what is wrong, and where", () => {
+describe("cluster.apply errors", () => {
   const cases: [string, () => string | object, string | RegExp][] = [
     [
       "a misspelt field",
@@ -169,36 +169,40 @@ describe("apply says what is wrong, and where", () => {
     ],
     ["a misspelt field of a custom kind", () => widget("color"), 'unknown field "spec.color". Did you mean "colour"?'],
     [
-      "a value of another type",
+      "a value of the wrong type",
       () => SET.replace("replicas: 2", "replicas: two"),
       "cannot unmarshal string into Go struct field StatefulSetSpec.spec.replicas of type int32",
     ],
     [
-      "a kind in another version",
+      "a kind in the wrong apiVersion",
       () => SET.replace("apps/v1", "v1"),
       'no matches for kind "StatefulSet" in version "v1". It is in apps/v1.',
     ],
     ["a misspelt kind", () => SET.replace("StatefulSet", "StatefullSet"), 'Did you mean "StatefulSet"?'],
     [
-      "a template",
+      "an unrendered template",
       () => file("chart.yaml", SET.replace("name: db", "name: {{ .Release.Name }}")),
       /chart\.yaml, line 5: this is a template: it contains \{\{/,
     ],
-    ["a refusal", () => SET.replaceAll("app: db }", "app: -db }"), /^the text.*: StatefulSet\.apps "db" is invalid/],
-    ["no such file", () => "no/such/file.yaml", 'there is no file or folder "no/such/file.yaml"'],
-    ["nothing", () => "# only a comment\n", "no objects passed to apply"],
+    [
+      "an invalid object",
+      () => SET.replaceAll("app: db }", "app: -db }"),
+      /^the text.*: StatefulSet\.apps "db" is invalid/,
+    ],
+    ["a missing file", () => "no/such/file.yaml", 'there is no file or folder "no/such/file.yaml"'],
+    ["input without objects", () => "# only a comment\n", "no objects passed to apply"],
     [
       "a folder without manifests",
       () => path.dirname(file("notes/read.me", "hello")),
       /no objects passed to apply: there are none in .*notes$/,
     ],
-    ["an address", () => "https://example.com/app.yaml", "is not a local path"],
-    ["what is no manifest", () => 7 as unknown as string, "apply takes text, files, folders and objects, not number"],
+    ["a remote URL", () => "https://example.com/app.yaml", "is not a local path"],
+    ["a number as argument", () => 7 as unknown as string, "apply takes text, files, folders and objects, not number"],
   ];
-  it.each(cases)("%s", async (_name, given, message) => {
+  it.each(cases)("explains %s", async (_name, given, message) => {
     await expect(cluster.apply(given())).rejects.toThrow(message);
   });
-  it("nothing is applied where a field is misspelt", async () => {
+  it("applies nothing from a file with a misspelt field", async () => {
     await expect(cluster.get("cm/untouched")).rejects.toMatchObject({ code: 404 });
   });
 });

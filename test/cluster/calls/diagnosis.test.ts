@@ -58,7 +58,7 @@ describe("diagnose", () => {
     expect(report.match(/^ {2}\S.*/gm)).toHaveLength(1);
   });
 
-  it("shows a few entries, and leaves out only those that the failure has", async () => {
+  it("limits the number of entries, and omits those already in the failure message", async () => {
     await cluster.apply(["a", "b", "c", "d", "e"].map(brokenPod));
     await cluster.settle();
     expect(await cluster.diagnose()).toMatch(/^ {2}a is not Ready.*\n {2}and 2 more$/ms);

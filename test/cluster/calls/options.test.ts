@@ -7,53 +7,74 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-/** What no type allows. */
+/** Bypasses the types, to pass invalid arguments. */
 type Loose = Record<string, (...given: unknown[]) => Promise<unknown>>;
 const call = async (name: string, ...given: unknown[]): Promise<unknown> =>
   (cluster as unknown as Loose)[name](...given);
 
-describe("options of calls that would be without effect are errors", () => {
-  it.each<[string, unknown[], string]>([
+describe("option validation of cluster methods", () => {
+  it.each<[string, string, unknown[], string]>([
     [
+      "wait with a string timeout",
       "wait",
       ["ns/default", "created", { timeoutMs: "5s" }],
       'wait: timeoutMs must be a number of milliseconds, 24 days at most, not "5s"',
     ],
     [
+      "wait with an infinite timeout",
       "wait",
       ["ns/default", "created", { timeoutMs: Number.POSITIVE_INFINITY }],
       "wait: timeoutMs must be a number of milliseconds, 24 days at most, not Infinity",
     ],
-    ["get", ["cm/a", { namespace: 5 }], "get: namespace must be a namespace name, not 5"],
     [
+      "get with a numeric namespace",
+      "get",
+      ["cm/a", { namespace: 5 }],
+      "get: namespace must be a namespace name, not 5",
+    ],
+    [
+      "list with an array of labels",
       "list",
       ["pods", { labels: ["app=web"] }],
       'list: labels must be a selector: { app: "web" }, or "app=web", not ["app=web"]',
     ],
     [
+      "list with an undefined label value",
       "list",
       ["pods", { labels: { app: undefined } }],
       'list: labels must be a selector: { app: "web" }, or "app=web", not {}',
     ],
-    ["logs", ["pod/a", { tail: "all" }], 'logs: tail must be a number of lines, not "all"'],
+    ["logs with a string tail", "logs", ["pod/a", { tail: "all" }], 'logs: tail must be a number of lines, not "all"'],
     [
+      "why with a misspelt option",
       "why",
       ["ns/default", { namespce: "a" }],
       'why has no option "namespce". It has namespace, language. Did you mean "namespace"?',
     ],
-    ["fork", [{ clock: "manual" }], "fork takes no options, but got clock"],
-    ["restore", ["monday"], "restore expects a snapshot taken from the same cluster"],
-    ["user", ["jane"], 'user: options must be an object: { name, groups, seconds }, not "jane"'],
-    ["user", [{ groups: [] }], 'user: a name is required, as in user({ name: "jane" })'],
-    ["user", [{ name: "" }], 'user: name must be the name of the user, not ""'],
+    ["fork with options", "fork", [{ clock: "manual" }], "fork takes no options, but got clock"],
+    ["restore with a string", "restore", ["monday"], "restore expects a snapshot taken from the same cluster"],
+    ["user with a string", "user", ["jane"], 'user: options must be an object: { name, groups, seconds }, not "jane"'],
+    ["user without a name", "user", [{ groups: [] }], 'user: a name is required, as in user({ name: "jane" })'],
+    ["user with an empty name", "user", [{ name: "" }], 'user: name must be the name of the user, not ""'],
     [
+      "user with a misspelt option",
       "user",
       [{ name: "jane", group: ["dev"] }],
       'user has no option "group". It has name, groups, seconds. Did you mean "groups"?',
     ],
-    ["user", [{ name: "jane", groups: "dev" }], 'user: groups must be a list of groups, not "dev"'],
-    ["user", [{ name: "jane", seconds: "1h" }], 'user: seconds must be a number of seconds, not "1h"'],
-  ])("%s %j", async (name, given, text) => {
+    [
+      "user with a string as groups",
+      "user",
+      [{ name: "jane", groups: "dev" }],
+      'user: groups must be a list of groups, not "dev"',
+    ],
+    [
+      "user with a string as seconds",
+      "user",
+      [{ name: "jane", seconds: "1h" }],
+      'user: seconds must be a number of seconds, not "1h"',
+    ],
+  ])("rejects %s", async (_name, name, given, text) => {
     await expect(call(name, ...given)).rejects.toThrow(new TypeError(text));
   });
   it.each<[string, unknown[]]>([
@@ -61,10 +82,10 @@ describe("options of calls that would be without effect are errors", () => {
     ["list", ["pods", { allNamespaces: 1, labels: { tier: 1 }, fields: "" }]],
     ["why", ["ns/default", {}]],
     ["user", [{ name: "jane", groups: ["dev"], seconds: "60" }]],
-  ])("%s %j works as before", async (name, given) => {
+  ])("accepts valid options for %s", async (name, given) => {
     await expect(call(name, ...given)).resolves.toBeDefined();
   });
-  it("time takes nothing but milliseconds, and goes on", async () => {
+  it("rejects durations other than finite milliseconds, and keeps the clock usable", async () => {
     const before = cluster.time.now();
     for (const wrong of ["1h", "1000", Number.NaN, undefined, Number.POSITIVE_INFINITY])
       await expect(cluster.time.advance(wrong as number)).rejects.toThrow(
@@ -76,7 +97,7 @@ describe("options of calls that would be without effect are errors", () => {
     await cluster.time.advance(1000);
     expect(cluster.time.now() - before).toBe(1000);
   });
-  it("a function of wait may find nothing", async () => {
+  it("accepts a wait predicate that uses optional chaining", async () => {
     const found = await cluster.wait(
       "ns/default",
       (one) => one?.status?.conditions?.some(() => true) ?? one.status?.phase === "Active",

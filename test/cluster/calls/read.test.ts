@@ -50,7 +50,7 @@ describe("get, list, logs, exec and events", () => {
     expect(await names("all")).toEqual(["api-0", "web-0", "kubernetes"]);
     await expect(cluster.list("pods", { label: "app=web" } as object)).rejects.toThrow('Did you mean "labels"?');
   });
-  it("logs are text, or lines as they come", async () => {
+  it("logs returns text, or streams lines with follow", async () => {
     expect(await cluster.logs("pod/web-0")).toBe("one\ntwo\nthree\n");
     expect(await cluster.logs("pod/web-0", { container: "main", tail: 1 })).toBe("three\n");
     const lines: string[] = [];
@@ -60,7 +60,7 @@ describe("get, list, logs, exec and events", () => {
       "container none is not valid for pod web-0",
     );
   });
-  it("exec tells output and exit code apart", async () => {
+  it("exec returns stdout, stderr and the exit code separately", async () => {
     expect(await cluster.exec("pod/web-0", ["sh", "-c", "echo out; echo err >&2; exit 4"])).toEqual({
       stdout: "out\n",
       stderr: "err\n",
@@ -70,7 +70,7 @@ describe("get, list, logs, exec and events", () => {
     expect((await cluster.exec("pod/web-0", ["no-such-command"])).code).toBe(127);
     await expect(cluster.exec("pod/web-0", "ls /" as unknown as string[])).rejects.toThrow("an array of strings");
   });
-  it("events are those about the object, in the order of time", async () => {
+  it("events returns only the events of the given object", async () => {
     await cluster.settle();
     const events = await cluster.events("pod/web-0");
     expect(events.map(({ reason }) => reason)).toEqual(expect.arrayContaining(["Scheduled", "Started"]));
@@ -79,7 +79,7 @@ describe("get, list, logs, exec and events", () => {
   });
 });
 
-describe("types by kind", () => {
-  it("are generated from the registry: node scripts/words.mjs", () =>
+describe("kinds-by-name.ts", () => {
+  it("matches the output of its generator script", () =>
     expect(read("cluster/calls/kinds-by-name.ts")).toBe(wordsText()));
 });

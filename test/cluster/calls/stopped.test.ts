@@ -18,7 +18,7 @@ const methods = (cluster: Cluster): Record<keyof ClusterMethods, () => Promise<u
   diagnose: () => cluster.diagnose(),
 });
 
-it("every call of a stopped cluster or fork says that it has stopped", async () => {
+it("rejects every call on a stopped cluster or fork", async () => {
   const origin = await startCluster({ nodes: 1, dnsPort: false, clock: "manual" });
   await origin.apply(MAP);
   for (const cluster of [await origin.fork(), origin]) {

@@ -8,11 +8,11 @@ describe("MOCKUBE_WAIT_TIMEOUT_MS", () => {
     ["", 4000],
     ["30000", 30_000],
     ["99999999999", 2 ** 31 - 1],
-  ])("turns %j into a timeout of %i ms", (value, expected) => {
+  ])("turns '%s' into a timeout of %i ms", (value, expected) => {
     expect(defaultWaitTimeoutMs({ MOCKUBE_WAIT_TIMEOUT_MS: value })).toBe(expected);
   });
 
-  it.each(["30s", "-1"])("rejects %j", (value) => {
+  it.each(["30s", "-1"])("rejects '%s'", (value) => {
     expect(() => defaultWaitTimeoutMs({ MOCKUBE_WAIT_TIMEOUT_MS: value })).toThrow("must be a number of milliseconds");
   });
 

@@ -15,14 +15,14 @@ const workload = (name: string, spec: object = {}) => ({
 const apps = (resource: string) => ({ group: "apps", version: "v1", resource });
 const PODS = { group: "", version: "v1", resource: "pods" };
 
-describe("wait", () => {
+describe("cluster.wait", () => {
   let cluster: Cluster;
   beforeAll(async () => {
     cluster = await startCluster({ dnsPort: false, nodes: 1 });
   });
   afterAll(() => cluster.stop());
 
-  it("resolves to the object once it is ready, also where it is created later", async () => {
+  it("resolves to a copy of the object once it is ready, even if it is created later", async () => {
     const waiting = cluster.wait("sts/db", "ready");
     await cluster.client
       .resource(apps("statefulsets"))
@@ -33,7 +33,7 @@ describe("wait", () => {
     db.metadata.labels = { mine: "yes" };
     expect((await cluster.get("sts/db")).metadata.labels).toBeUndefined();
   });
-  it("takes a function, and passes on what it throws", async () => {
+  it("accepts a predicate and rethrows its errors", async () => {
     await cluster.client.resource(apps("deployments")).create("default", workload("web"));
     const web = await cluster.wait("Deployment/web", ({ status }) => status?.availableReplicas === 1);
     expect(web.status?.readyReplicas).toBe(1);
@@ -43,7 +43,7 @@ describe("wait", () => {
       }),
     ).rejects.toThrow("mine");
   });
-  it("takes a function that needs time", async () => {
+  it("accepts an async predicate", async () => {
     const running = async () => (await cluster.list("pods", { fields: "status.phase=Running" })).length > 0;
     expect((await cluster.wait("deployment/web", running)).metadata.name).toBe("web");
     await expect(cluster.wait("deployment/web", async () => false, { timeoutMs: 20 })).rejects.toThrow(
@@ -51,14 +51,14 @@ describe("wait", () => {
     );
     await expect(cluster.wait("deployment/web", () => Promise.reject(new Error("mine")))).rejects.toThrow("mine");
   });
-  it("knows when an object has gone, and when another has taken its name", async () => {
+  it("treats a missing or replaced object as deleted", async () => {
     await cluster.wait("pod/db-0", "ready");
     const gone = cluster.wait("pod/db-0", "deleted");
     await cluster.client.resource(PODS).delete("default", "db-0");
     expect(await gone).toBeUndefined();
     await cluster.wait("pod/never-was", "deleted");
   });
-  it("gives up with what the object waits for", async () => {
+  it("explains what blocks the object when it times out", async () => {
     const spec = { containers: [{ name: "web", image: "nginx:1.27", resources: { requests: { cpu: "4000" } } }] };
     await cluster.client.resource(PODS).create("default", { metadata: { name: "big" }, spec });
     await cluster.settle();
@@ -68,7 +68,7 @@ describe("wait", () => {
       /^pod\/big in namespace default is not ready after 0\.001 s: .+\nbig is not scheduled: .*cpu/,
     );
   });
-  it("shows the last words of a container that crashes", async () => {
+  it("includes the log tail of a crashing container in the error", async () => {
     const container = {
       name: "main",
       image: "busybox:1.36",
@@ -90,7 +90,7 @@ describe("wait", () => {
       /CrashLoopBackOff[\s\S]*\nThe log of crashing-\S+ \(main\) ends with:\n {2}starting\n {2}no config$/,
     );
   });
-  it("says where else there is an object of that name, or which there are", async () => {
+  it("suggests other namespaces and names for a missing object", async () => {
     await expect(cluster.wait("sts/db", "ready", { namespace: "kube-system", timeoutMs: 1 })).rejects.toThrow(
       "There is one in namespace default",
     );
@@ -98,7 +98,7 @@ describe("wait", () => {
       "there is no such object. Found: db",
     );
   });
-  it("does not wait for what cannot come any more", async () => {
+  it("fails immediately when waiting for a failed Job to complete", async () => {
     const template = {
       spec: {
         restartPolicy: "Never",
@@ -122,7 +122,7 @@ describe("wait", () => {
       /is not failed after .*: it has completed successfully/,
     );
   });
-  it("says at once which option gives a StatefulSet its volumes", async () => {
+  it("fails immediately with a hint if a StatefulSet's claims have no StorageClass", async () => {
     const claim = {
       metadata: { name: "data" },
       spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
@@ -143,7 +143,7 @@ describe("wait", () => {
       await bare.stop();
     }
   });
-  it("names what is allowed where a word is wrong", async () => {
+  it("suggests corrections for a misspelt condition, kind or option", async () => {
     await expect(cluster.wait("sts/db", "raedy" as "ready")).rejects.toThrow(
       'Use ready, available, created, deleted, condition=TYPE, or a predicate function. Did you mean "ready"?',
     );
@@ -156,8 +156,8 @@ describe("wait", () => {
   });
 });
 
-describe("wait, on a clock that is moved by hand", () => {
-  it("moves it as far as it needs to", async () => {
+describe("cluster.wait with a manual clock", () => {
+  it("advances the clock as needed, but not to a distant schedule", async () => {
     const cluster = await startCluster({ dnsPort: false, nodes: 1, clock: "manual", pace: "real" });
     try {
       await cluster.client.resource(apps("deployments")).create("default", workload("web"));
@@ -195,7 +195,7 @@ describe("wait, on a clock that is moved by hand", () => {
   });
 });
 
-describe("what can be waited for", () => {
+describe("wait conditions", () => {
   const judge = (kind: string, word: string, object: object): WaitVerdict =>
     createWaitCheck(KINDS.find((one) => one.kind === kind)!, word)({ metadata: { generation: 2 }, ...object });
   const rolled = {
@@ -208,31 +208,53 @@ describe("what can be waited for", () => {
     currentRevision: "b",
   };
   const spec = { replicas: 2 };
-  it.each<[string, string, object, true | string]>([
-    ["Deployment", "ready", { spec, status: rolled }, true],
+  it.each<[string, string, string, object, true | string]>([
+    ["accepts a rolled-out Deployment", "Deployment", "ready", { spec, status: rolled }, true],
     [
+      "waits for a Deployment's observedGeneration",
       "Deployment",
       "ready",
       { spec, status: { ...rolled, observedGeneration: 1 } },
       "its controller has not seen the latest change yet",
     ],
-    ["Deployment", "ready", { spec, status: { ...rolled, updatedReplicas: 1 } }, "1 of 2 pods are updated"],
-    ["Deployment", "ready", { spec, status: { ...rolled, replicas: 3 } }, "1 old pods are pending termination"],
-    ["Deployment", "ready", { spec, status: { ...rolled, availableReplicas: 0 } }, "0 of 2 pods are available"],
-    ["StatefulSet", "ready", { spec, status: rolled }, true],
     [
+      "waits for a Deployment's updated replicas",
+      "Deployment",
+      "ready",
+      { spec, status: { ...rolled, updatedReplicas: 1 } },
+      "1 of 2 pods are updated",
+    ],
+    [
+      "waits for a Deployment's old pods to terminate",
+      "Deployment",
+      "ready",
+      { spec, status: { ...rolled, replicas: 3 } },
+      "1 old pods are pending termination",
+    ],
+    [
+      "waits for a Deployment's available replicas",
+      "Deployment",
+      "ready",
+      { spec, status: { ...rolled, availableReplicas: 0 } },
+      "0 of 2 pods are available",
+    ],
+    ["accepts a rolled-out StatefulSet", "StatefulSet", "ready", { spec, status: rolled }, true],
+    [
+      "waits for a StatefulSet's updated replicas",
       "StatefulSet",
       "ready",
       { spec, status: { ...rolled, currentRevision: "a", updatedReplicas: 1 } },
       "1 of 2 pods are updated",
     ],
     [
+      "accepts an old revision with OnDelete",
       "StatefulSet",
       "ready",
       { spec: { ...spec, updateStrategy: { type: "OnDelete" } }, status: { ...rolled, currentRevision: "a" } },
       true,
     ],
     [
+      "accepts a finished partitioned rollout",
       "StatefulSet",
       "ready",
       {
@@ -242,6 +264,7 @@ describe("what can be waited for", () => {
       true,
     ],
     [
+      "waits for a DaemonSet's available pods",
       "DaemonSet",
       "ready",
       {
@@ -251,29 +274,44 @@ describe("what can be waited for", () => {
       "2 of 3 pods are available",
     ],
     [
+      "reports why a pod is not Ready",
       "Pod",
       "Ready",
       { status: { conditions: [{ type: "Ready", status: "False", reason: "ContainersNotReady" }] } },
       "Ready is False (ContainersNotReady)",
     ],
-    ["Pod", "complete", { status: { phase: "Succeeded" } }, true],
-    ["Pod", "condition=podscheduled", { status: { conditions: [{ type: "PodScheduled", status: "True" }] } }, true],
-    ["Pod", "condition=Ready=false", { status: { conditions: [{ type: "Ready", status: "False" }] } }, true],
-    ["PersistentVolumeClaim", "bound", { status: { phase: "Pending" } }, "it is Pending"],
+    ["treats a Succeeded pod as complete", "Pod", "complete", { status: { phase: "Succeeded" } }, true],
     [
+      "matches condition types case-insensitively",
+      "Pod",
+      "condition=podscheduled",
+      { status: { conditions: [{ type: "PodScheduled", status: "True" }] } },
+      true,
+    ],
+    [
+      "matches an explicit condition status",
+      "Pod",
+      "condition=Ready=false",
+      { status: { conditions: [{ type: "Ready", status: "False" }] } },
+      true,
+    ],
+    ["waits for a Pending PVC", "PersistentVolumeClaim", "bound", { status: { phase: "Pending" } }, "it is Pending"],
+    [
+      "waits for a LoadBalancer's address",
       "Service",
       "ready",
       { spec: { type: "LoadBalancer", clusterIP: "10.96.0.9" }, status: { loadBalancer: {} } },
       "its load balancer has no address",
     ],
-    ["ConfigMap", "ready", {}, true],
+    ["treats a ConfigMap as ready", "ConfigMap", "ready", {}, true],
     [
+      "ignores a condition of an old generation",
       "Node",
       "condition=Ready",
       { status: { observedGeneration: 1, conditions: [{ type: "Ready", status: "True" }] } },
       "Ready has not been updated since the object changed",
     ],
-  ])("%s %s %j: %s", (kind, word, object, wanted) => {
+  ])("%s", (_name, kind, word, object, wanted) => {
     const verdict = judge(kind, word, object);
     expect(verdict === true ? true : verdict.because).toBe(wanted);
   });

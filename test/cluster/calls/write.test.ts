@@ -60,7 +60,7 @@ describe("patch", () => {
     expect(widget).toMatchObject({ kind: "Widget", spec: { size: 1 } });
     expect((await cluster.patch(widget, [{ op: "replace", path: "/spec/size", value: 4 }])).spec).toEqual({ size: 4 });
   });
-  it("reaches a subresource", async () => {
+  it("patches a subresource", async () => {
     expect((await cluster.patch("widget/one", { status: { size: 7 } }, { subresource: "status" })).status.size).toBe(7);
   });
   it("refuses unknown fields, missing objects and text", async () => {
@@ -75,7 +75,7 @@ describe("scale", () => {
     expect(await cluster.scale("sts/web", 0)).toMatchObject({ kind: "StatefulSet", spec: { replicas: 0 } });
     expect((await cluster.scale("widget/one", 5)).spec.size).toBe(5);
   });
-  it("says what cannot be scaled", async () => {
+  it("rejects a kind without a scale subresource and a negative count", async () => {
     await expect(cluster.scale("pod/web-0", 2)).rejects.toThrow("pod/web-0 in namespace default cannot be scaled");
     await expect(cluster.scale("sts/web", -1)).rejects.toThrow("scale takes a number of replicas, not -1");
   });
@@ -87,7 +87,7 @@ describe("delete", () => {
     await cluster.delete(before, PATIENT);
     expect((await cluster.wait("pod/web-0", "ready", PATIENT)).metadata.uid).not.toBe(before.metadata.uid);
   });
-  it("names the finalizer that holds an object back, or does not wait", async () => {
+  it("names the blocking finalizer on timeout, and returns immediately with wait: false", async () => {
     await cluster.apply(configMap("held", { finalizers: ["example.com/cleanup"] }));
     await cluster.delete("cm/held", { wait: false });
     expect((await cluster.get("cm/held")).metadata.deletionTimestamp).toBeDefined();
@@ -109,7 +109,7 @@ describe("delete", () => {
     await cluster.settle();
     expect(names(await cluster.list("pods"))).toEqual(["web-0", "web-1"]);
   });
-  it("refuses a missing object unless told otherwise, and a kind without labels", async () => {
+  it("rejects a missing object without ignoreNotFound, and invalid uses of labels", async () => {
     await expect(cluster.delete("pod/none")).rejects.toMatchObject({ code: 404 });
     await cluster.delete("pod/none", { ignoreNotFound: true });
     await expect(cluster.delete("pods")).rejects.toThrow("must have a single resource and name");
@@ -118,7 +118,7 @@ describe("delete", () => {
 });
 
 describe("wait with labels", () => {
-  it("waits for the number of objects, upwards and downwards", async () => {
+  it("waits for an exact count when scaling up and down", async () => {
     await cluster.scale("sts/web", 4);
     const pods = await cluster.wait("pods", "ready", { labels, count: 4, ...PATIENT });
     expectTypeOf(pods[0].spec.containers[0].name).toEqualTypeOf<string>();
@@ -143,7 +143,7 @@ describe("wait with labels", () => {
     await cluster.wait("pods", "deleted", { labels, ...PATIENT });
     expect(await cluster.list("pods")).toEqual([]);
   });
-  it("says what is missing", async () => {
+  it("reports a wrong count, an unmet condition and invalid options", async () => {
     await expect(cluster.wait("pods", "ready", { labels, count: 3, timeoutMs: 1 })).rejects.toThrow(
       "expected 3 pods with labels app=web in namespace default, but found 2 after 0.001 s: web-0, web-1",
     );

@@ -36,7 +36,7 @@ describe("kube-dns and its configuration", () => {
   });
   afterAll(() => cluster.stop());
 
-  it("the Service is kubeadm's, with no pod behind it", async () => {
+  it("creates kubeadm's kube-dns Service without endpoints", async () => {
     expect(await read(cluster, "services", "kube-dns")).toMatchObject({
       metadata: {
         labels: { "k8s-app": "kube-dns", "kubernetes.io/cluster-service": "true", "kubernetes.io/name": "CoreDNS" },
@@ -58,16 +58,16 @@ describe("kube-dns and its configuration", () => {
     const slices = await cluster.client.resource(ref("endpointslices", "discovery.k8s.io")).list("kube-system");
     expect(slices.items.flatMap((slice) => slice.endpoints ?? [])).toEqual([]);
   });
-  it("the ConfigMap says what the responder does", async () => {
+  it("creates the coredns ConfigMap with the default Corefile", async () => {
     expect((await read(cluster, "configmaps", "coredns"))?.data).toEqual({ Corefile: COREFILE });
   });
-  it("the default Corefile follows the options", () => {
+  it("builds the default Corefile from the options", () => {
     expect(defaultCorefile(DEFAULT_COREFILE)).toBe(COREFILE);
     expect(defaultCorefile({ domain: "corp.test", ttl: 30, pods: "verified" })).toBe(
       COREFILE.replaceAll("cluster.local", "corp.test").replace("insecure", "verified").replace("ttl 5", "ttl 30"),
     );
   });
-  it("an environment that ships nothing has neither, and their address is free", async () => {
+  it("creates neither with environment none, and leaves the cluster IP free", async () => {
     const bare = await start({ environment: "none" });
     try {
       expect(await read(bare, "services", "kube-dns")).toBeUndefined();
@@ -81,7 +81,7 @@ describe("kube-dns and its configuration", () => {
       await bare.stop();
     }
   });
-  it("they are made once: a start later finds them changed or deleted as the user left them", async () => {
+  it("does not undo a user's changes or deletions on restart", async () => {
     const state = mkdtempSync(path.join(os.tmpdir(), "mockube-bootstrap-"));
     try {
       const first = await start({ state });

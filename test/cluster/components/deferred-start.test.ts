@@ -19,7 +19,7 @@ const deployment = (name: string) => ({
   },
 });
 
-/** A copy of a state folder with a Deployment, and with more pods than a start waits for. */
+/** Copies a state folder that has a Deployment and enough pods to trigger a deferred start. */
 function largeState(name: string): string {
   cpSync(folder.path("made"), folder.path(name), { recursive: true });
   return folder.path(name);
@@ -57,8 +57,8 @@ beforeAll(async () => {
   await store.close();
 });
 
-describe("a large cluster that starts again", () => {
-  it("answers before its controllers run, and they catch up with what clients wrote meanwhile", async () => {
+describe("restart of a large cluster", () => {
+  it("serves requests before the controllers start, which then catch up", async () => {
     const cluster = await startCluster({ state: largeState("used") });
     try {
       await cluster.apply(deployment("new"));
@@ -71,7 +71,7 @@ describe("a large cluster that starts again", () => {
     }
   });
 
-  it("gives a new pod the addresses of its own node, before the kubelets have looked at their nodes", async () => {
+  it("assigns a new pod its node's host IP and pod CIDR before the kubelets have synced", async () => {
     const cluster = await startCluster({ state: largeState("addresses") });
     try {
       const node = await cluster.get("node/node-2");
@@ -89,7 +89,7 @@ describe("a large cluster that starts again", () => {
     }
   });
 
-  it("knows its Services at once, and in the end looks at all old objects", async () => {
+  it("resolves Services immediately and eventually reconciles existing objects", async () => {
     const cluster = await startCluster({ state: largeState("old") });
     try {
       const resolver = new Resolver();
@@ -139,7 +139,7 @@ describe("a large cluster that starts again", () => {
     }
   });
 
-  it("can stop before they run", async () => {
+  it("stops cleanly before the controllers have started", async () => {
     const errors: unknown[] = [];
     const log = { debug() {}, info() {}, warn() {}, error: (...said: unknown[]) => void errors.push(said) };
     const cluster = await startCluster({ state: largeState("stopped"), log });

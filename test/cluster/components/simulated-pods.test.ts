@@ -3,13 +3,13 @@ import { describe, expect, it } from "vitest";
 import { toForwardedAnswer } from "../../../cluster/components/simulated-pods.js";
 import { wire } from "../../support/cluster.js";
 
-describe("names outside of the cluster", () => {
+describe("DNS answers for external names", () => {
   it.each([
     [5, "NXDOMAIN"],
     [3, "NXDOMAIN"],
     [2, "SERVFAIL"],
     [0, "NOERROR"],
-  ])("rcode %d is %s in a pod", (rcode, name) => {
+  ])("maps rcode %d to %s for pods", (rcode, name) => {
     const sent = packet.encode({
       type: "response",
       id: 7,
@@ -26,8 +26,8 @@ describe("names outside of the cluster", () => {
   });
 });
 
-describe("a program that never rests", () => {
-  it("keeps nobody waiting", async () => {
+describe("a container in a busy loop", () => {
+  it("blocks neither settle() nor other pods", async () => {
     const wired = await wire({ nodes: 1, environment: "none", pace: "instant" });
     try {
       const pods = "/api/v1/namespaces/default/pods";

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { createActivity } from "../../../client/component/activity.js";
 import { createStartupGates } from "../../../cluster/components/startup-gates.js";
 
-describe("a client that looks into a pod while the cluster is never idle", () => {
+describe("pod access while the cluster is busy starting", () => {
   function busy(isLate: boolean) {
     const activity = createActivity();
     activity.begin();
@@ -26,7 +26,7 @@ describe("a client that looks into a pod while the cluster is never idle", () =>
     await waiting;
   });
 
-  it("waits until a fork has come to rest", async () => {
+  it("waits until a fork is idle", async () => {
     const { activity, awake: waitForComponents, outcome } = busy(false);
     expect(await outcome("seen")).toBe("waits");
     activity.end();

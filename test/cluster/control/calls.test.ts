@@ -22,8 +22,8 @@ afterAll(() => wired.stop());
 const post = (path: string, text = "", type = "application/yaml") =>
   wired.api.ask("POST", `/mockube/${path}`, text ? { body: text, type } : {});
 
-describe("manifests over HTTP", () => {
-  it("are applied, and told in their order", async () => {
+describe("POST /mockube/load", () => {
+  it("applies manifests and lists the objects in input order", async () => {
     const { code, body } = await post(
       "load?namespace=shop",
       `${SET}---\napiVersion: v1\nkind: Namespace\nmetadata: { name: late }\n`,
@@ -38,17 +38,17 @@ describe("manifests over HTTP", () => {
       },
     ]);
   });
-  it("come as JSON, too, whatever curl says of the type", async () => {
+  it("accepts JSON regardless of Content-Type", async () => {
     const text = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "json" } });
     const { body } = await post("load", text, "application/x-www-form-urlencoded");
     expect(body.objects).toEqual([{ apiVersion: "v1", kind: "ConfigMap", namespace: "default", name: "json" }]);
   });
   it.each([
-    ["", /^no objects passed to apply/],
-    ["apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\ndate: {}\n", /unknown field "date"/],
-    ["name: {{ .Values.name }}\n", /this is a template: it contains \{\{ … \}\}/],
-    ["a: [", /^the text: yaml: /],
-  ])("%j is refused", async (text, message) => {
+    ["an empty body", "", /^no objects passed to apply/],
+    ["an unknown field", "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\ndate: {}\n", /unknown field "date"/],
+    ["an unrendered template", "name: {{ .Values.name }}\n", /this is a template: it contains \{\{ … \}\}/],
+    ["invalid YAML", "a: [", /^the text: yaml: /],
+  ])("rejects %s", async (_name, text, message) => {
     expect((await post("load", text)).body).toMatchObject({
       kind: "Status",
       code: 400,
@@ -57,8 +57,8 @@ describe("manifests over HTTP", () => {
   });
 });
 
-describe("waiting over HTTP", () => {
-  it("answers the object when it is as wanted", async () => {
+describe("POST /mockube/wait", () => {
+  it("returns the object once the condition holds", async () => {
     await post("load", SET);
     const { code, body } = await post("wait?object=sts/db&for=ready&within=10s");
     expect([code, body]).toMatchObject([
@@ -66,13 +66,13 @@ describe("waiting over HTTP", () => {
       { apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name: "db" }, status: { readyReplicas: 2 } },
     ]);
   });
-  it("answers a Status for what has gone", async () => {
+  it("returns a Status for a deleted object", async () => {
     expect((await post("wait?object=pod/nobody&for=deleted")).body).toMatchObject({
       kind: "Status",
       status: "Success",
     });
   });
-  it("says what it waits for when the time is over", async () => {
+  it("returns 504 with an explanation on timeout", async () => {
     await post("load", SET.replace("nginx:1.27", "nginx:0.0.1-never").replaceAll("db", "stuck"));
     const { body } = await post("wait?object=statefulset/stuck&for=ready&within=100ms");
     expect(body).toMatchObject({
@@ -87,13 +87,13 @@ describe("waiting over HTTP", () => {
     ["object=pod&for=ready", "arguments in resource/name form must have a single resource and name"],
     ["object=pod/a&for=happy", /^cannot wait for a Pod to be "happy". Use ready, /],
     ["object=pod/a&for=ready&within=soon", 'time: invalid duration "soon"'],
-  ])("POST wait?%s is refused", async (query, message) => {
+  ])("rejects %s", async (query, message) => {
     expect((await post(`wait?${query}`)).body).toMatchObject({
       code: 400,
       message: typeof message === "string" ? message : expect.stringMatching(message),
     });
   });
-  it("lets time skip: a job of an hour is complete at once", async () => {
+  it("lets a skipping clock complete an hour-long Job", async () => {
     const skipping = await wire({ nodes: 1, environment: "none", clock: "skipping" });
     try {
       const job = { apiVersion: "batch/v1", kind: "Job", metadata: { name: "slow" } };

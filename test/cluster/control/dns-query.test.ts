@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-/** What the route answers, once there is as much as is waited for. */
+/** Repeats the query until it fails or has at least `records` answers. */
 async function ask(query: Readonly<Record<string, string>>, records = 0) {
   const url = `${cluster.url}/mockube/dns/query?${new URLSearchParams(query)}`;
   const { get } = await import("node:https");
@@ -45,7 +45,7 @@ async function ask(query: Readonly<Record<string, string>>, records = 0) {
 }
 
 describe("DNS: mockube dns query", () => {
-  it("asks as a pod does, and shows what stands behind the answer", async () => {
+  it("resolves a name as a pod would and lists the objects behind the answer", async () => {
     const found = await ask({ name: "web-0.nginx", from: "default/web-0" }, 1);
     expect(found).toMatchObject({
       from: { namespace: "default", pod: "web-0", cluster: true, ndots: 5 },
@@ -66,7 +66,7 @@ describe("DNS: mockube dns query", () => {
     );
   });
 
-  it("a name that nobody has is tried with the whole list; the first that could have been meant is explained", async () => {
+  it("tries the whole search list for an unknown name and explains the first candidate", async () => {
     const found = await ask({ name: "nope" });
     expect(found.tried.map(({ name, rcode }) => `${name} ${rcode}`)).toEqual([
       "nope.default.svc.cluster.local NXDOMAIN",
@@ -84,18 +84,18 @@ describe("DNS: mockube dns query", () => {
     );
   });
 
-  it("a pod that asks its node does not ask the cluster", async () => {
+  it("does not query cluster DNS for a pod with dnsPolicy Default", async () => {
     const found = await ask({ name: "nginx", from: "default/outside" });
     expect(found).toMatchObject({ from: { cluster: false, search: [], ndots: 1 }, tried: [], answers: [] });
     expect(found.rule).toMatch(/uses its node's resolver/);
   });
 
   it.each([
-    [{ name: "nginx", type: "NOPE" }, 400, "unknown record type NOPE"],
-    [{ name: "a..b" }, 400, "a..b is not a valid DNS name"],
-    [{ type: "A" }, 400, "parameter name is required"],
-    [{ name: "nginx", from: "default/gone" }, 404, 'pods "gone" not found'],
-  ])("%j is %i: %s", async (query, code, message) => {
+    ["an unknown record type", { name: "nginx", type: "NOPE" }, 400, "unknown record type NOPE"],
+    ["an invalid name", { name: "a..b" }, 400, "a..b is not a valid DNS name"],
+    ["a missing name", { type: "A" }, 400, "parameter name is required"],
+    ["a missing client pod", { name: "nginx", from: "default/gone" }, 404, 'pods "gone" not found'],
+  ])("rejects %s", async (_name, query, code, message) => {
     expect(await ask(query as never)).toMatchObject({ code, message });
   });
 });

@@ -23,13 +23,13 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-it.runIf(hasTool("kubectl") && hasTool("curl"))("docs/control.md: each request of the page is answered", async () => {
+it.runIf(hasTool("kubectl") && hasTool("curl"))("docs/control.md: runs the curl session successfully", async () => {
   const session = (marked(read("docs/control.md"), "sh session") as string).replaceAll(/^ask .*$/gm, "$&\necho");
   const { stdout } = await promisify(execFile)("bash", ["-ec", session], {
     cwd: folder,
     env: { ...process.env, KUBECONFIG: path.join(folder, "kubeconfig") },
   });
-  // curl gets it laid out for readers
+  // responses to curl are pretty-printed
   const answers = stdout
     .trim()
     .split(/\n(?=\{)/)

@@ -16,7 +16,7 @@ afterAll(async () => {
   await wired.stop();
 });
 
-/** Makes a fork over the wire, and a client for it. */
+/** Creates a fork over HTTP, and a client for it. */
 async function fork(api = wired.api, query = ""): Promise<{ readonly told: Doc; readonly client: Api }> {
   const { code, body } = await api.ask("POST", `/mockube/forks${query}`);
   expect(code).toBe(200);
@@ -30,7 +30,7 @@ const isGone = (client: Api): Promise<unknown> =>
   expect(client.get("/version")).rejects.toThrow(/ECONNREFUSED|ECONNRESET/);
 
 describe("forks over HTTP", () => {
-  it("are told with all that a client needs, and are clusters of their own", async () => {
+  it("creates, lists and deletes an isolated fork with its connection details", async () => {
     const { told, client } = await fork();
     expect(told).toEqual({
       id: expect.stringMatching(/^fork-\d+$/),
@@ -51,7 +51,7 @@ describe("forks over HTTP", () => {
       message: `forks.mockube.dev "${told.id}" not found`,
     });
   });
-  it("end with the fork that they are forks of", async () => {
+  it("deletes nested forks with their parent", async () => {
     const first = await fork();
     const second = await fork(first.client);
     const third = await fork(second.client);
@@ -60,13 +60,13 @@ describe("forks over HTTP", () => {
     await isGone(second.client);
     await isGone(third.client);
   });
-  it("end with their cluster", async () => {
+  it("stops forks with their cluster", async () => {
     const other = await wire({ nodes: 0, environment: "none" });
     const { client } = await fork(other.api);
     await other.stop();
     await isGone(client);
   });
-  it("record requests, also those of a cluster that does not", async () => {
+  it("records requests in a fork even if its origin does not", async () => {
     const other = await wire({ nodes: 0, environment: "none", requests: false });
     const { client } = await fork(other.api);
     await client.get(MAPS);
@@ -76,12 +76,12 @@ describe("forks over HTTP", () => {
     expect((await other.api.get("/mockube/requests/recorded")).code).toBe(400);
     await other.stop();
   });
-  it("end when nobody has been connected for a while; a fork of a fork keeps both", async () => {
+  it("deletes an idle fork unless a client is connected to it or to a nested fork", async () => {
     const watched = await fork(wired.api, "?idle=2s");
     const inner = await fork(watched.client, "?idle=2s");
-    // when this one has gone, the others would have, too
+    // once this one has expired, the others would have expired too
     const left = await fork(wired.api, "?idle=2500ms");
-    // Node says there when it closes a connection that is silent
+    // this header would announce Node's idle timeout
     expect((await inner.client.get("/version")).headers["keep-alive"]).toBeUndefined();
     const watch = inner.client.watch(`${MAPS}?watch=1`, (events) =>
       events.some(({ object }) => object.metadata.name === "last"),
@@ -95,7 +95,7 @@ describe("forks over HTTP", () => {
     await until(ids, (there) => !there.includes(watched.told.id));
     await isGone(inner.client);
   });
-  it("can be reached through the port of their cluster, with all that they answer", async () => {
+  it("serves a fork through its origin's port with ?via", async () => {
     const via = wired.cluster.url.replace("127.0.0.1", "localhost");
     const { told, client } = await fork(wired.api, `?via=${via}/`);
     expect([told.url, told.kubeconfig]).toEqual([
@@ -115,8 +115,8 @@ describe("forks over HTTP", () => {
     expect((await inner.client.get(`${MAPS}/through`)).code).toBe(404);
     expect((await wired.api.get("/mockube/forks/none/version")).body).toMatchObject({ code: 404, reason: "NotFound" });
   });
-  it("are 200 at most", async () => {
-    // forks whose time stands still do nothing of themselves
+  it("limits forks to 200", async () => {
+    // with a manual clock, idle forks use no CPU
     const other = await wire({ nodes: 0, environment: "none", clock: "manual" });
     try {
       const codes = await Promise.all(
@@ -138,7 +138,7 @@ describe("forks over HTTP", () => {
     ["?idle=0s", "a fork's lifetime must be greater than zero"],
     ["?idle=soon", 'time: invalid duration "soon"'],
     ["?via=localhost", "via must be the URL of this cluster, such as https://localhost:6443, and not localhost"],
-  ])("POST forks%s is refused", async (query, message) => {
+  ])("rejects POST forks%s", async (query, message) => {
     expect((await wired.api.ask("POST", `/mockube/forks${query}`)).body).toMatchObject({ code: 400, message });
   });
 });

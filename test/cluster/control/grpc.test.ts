@@ -34,7 +34,7 @@ afterAll(async () => {
 });
 
 describe("the control API over gRPC", () => {
-  it("has a method for each route of HTTP, and the other way round", () => {
+  it("has exactly one method for each HTTP route", () => {
     // the routes of `mockube status` and `mockube down` are only for the CLI
     const sources = projectFiles().filter((file) => /^cluster\/control\/(?!lifecycle)\w+\.ts$/.test(file));
     const routes = sources.flatMap((file) =>
@@ -46,7 +46,7 @@ describe("the control API over gRPC", () => {
         .sort(),
     );
   });
-  it("forks, and each fork has a port for it", async () => {
+  it("creates forks that have their own gRPC port", async () => {
     const fork = await control.call("CreateFork", { idle: "60s" });
     expect(fork).toMatchObject({
       id: "fork-1",
@@ -64,7 +64,7 @@ describe("the control API over gRPC", () => {
     expect(await control.call("DeleteFork", { id: fork.id })).toEqual({});
     await expect(inner.call("GetClock")).rejects.toMatchObject({ code: status.UNAVAILABLE });
   });
-  it("a client that stays connected keeps its fork", async () => {
+  it("keeps an idle fork alive while a client is connected", async () => {
     const fork = await control.call("CreateFork", { idle: "2s" });
     const inner = clientOf(fork.control);
     const other = await control.call("CreateFork", { idle: "2.5s" });
@@ -75,7 +75,7 @@ describe("the control API over gRPC", () => {
     inner.close();
     await until(ids, (there) => there.length === 0);
   });
-  it("snapshots", async () => {
+  it("saves, restores, lists and deletes snapshots", async () => {
     const told = await control.call("SaveSnapshot", { name: "empty" });
     expect(told).toMatchObject({
       name: "empty",
@@ -88,13 +88,13 @@ describe("the control API over gRPC", () => {
     expect(await control.call("ListSnapshots")).toEqual({ snapshots: [told] });
     await control.call("DeleteSnapshot", { name: "empty" });
   });
-  it("moves time", async () => {
+  it("advances and settles the clock", async () => {
     const before = await control.call("GetClock");
     const after = await control.call("AdvanceClock", { by: "90.5s" });
     expect([before.clock, Date.parse(after.now) - Date.parse(before.now)]).toEqual(["manual", 90_500]);
     expect(await control.call("SettleClock", { within: "60s" })).toMatchObject({ now: expect.any(String) });
   });
-  it("waits, and says why not", async () => {
+  it("waits for objects and explains why they are not ready", async () => {
     const manifests =
       "{ apiVersion: v1, kind: Pod, metadata: { name: web }, spec: { containers: [{ name: c, image: nginx }] } }";
     expect(await control.call("Load", { manifests })).toEqual({
@@ -122,7 +122,7 @@ describe("the control API over gRPC", () => {
       reasons: [{ about: { kind: "Pod", name: "far" } }],
     });
   });
-  it("adds faults, and tells of requests", async () => {
+  it("manages faults and lists recorded requests", async () => {
     await control.call("ClearRequests");
     const { id } = await control.call("AddFault", {
       verb: ["get", "list"],
@@ -141,7 +141,7 @@ describe("the control API over gRPC", () => {
     ]);
     expect(JSON.parse(requests[0].event)).toMatchObject({ kind: "Event", responseStatus: { code: 503 } });
   });
-  it("tells of requests as they come", async () => {
+  it("streams requests with WatchRequests", async () => {
     const stream = control.stream("WatchRequests");
     const cancelled = new Promise((resolve) => stream.on("error", ({ code }: ServiceError) => resolve(code)));
     await new Promise((resolve) => stream.once("metadata", resolve));
@@ -153,7 +153,7 @@ describe("the control API over gRPC", () => {
     stream.cancel();
     expect(await cancelled).toBe(status.CANCELLED);
   });
-  it("knows the words of kubectl", async () => {
+  it("accepts kubectl's resource names in faults and filters", async () => {
     const { id } = await control.call("AddFault", { resource: ["cj"], error: 503 });
     const stream = control.stream("WatchRequests", { resource: ["CronJob", "job"] });
     stream.on("error", () => {});
@@ -166,7 +166,7 @@ describe("the control API over gRPC", () => {
     expect((await control.call("ListRequests", { resource: ["cronjob"] })).requests).toHaveLength(1);
     await control.call("RemoveFault", { id });
   });
-  it("makes users, and resolves names", async () => {
+  it("creates users and resolves DNS names", async () => {
     const user = await control.call("CreateUser", { name: "anna", groups: ["dev"], lifetime: "3600s" });
     expect(user).toMatchObject({
       name: "anna",
@@ -215,11 +215,11 @@ describe("the control API over gRPC", () => {
   });
 });
 
-describe("who may ask over gRPC, and what is refused", () => {
+describe("gRPC authorization and errors", () => {
   it.each<[string, string, Doc, string, number, string]>([
-    ["nobody's token", "GetClock", {}, "wrong", status.UNAUTHENTICATED, "Unauthorized"],
+    ["an invalid token", "GetClock", {}, "wrong", status.UNAUTHENTICATED, "Unauthorized"],
     [
-      "no token",
+      "a call without a token",
       "GetClock",
       {},
       "",
@@ -227,34 +227,34 @@ describe("who may ask over gRPC, and what is refused", () => {
       'forbidden: User "system:anonymous" cannot get path "/mockube/clock"',
     ],
     [
-      "a user's token",
+      "a non-admin token",
       "CreateFork",
       {},
       "janes",
       status.PERMISSION_DENIED,
       'forbidden: User "jane" cannot post path "/mockube/forks"',
     ],
-    ["what is not there", "DeleteFork", { id: "none" }, "", status.NOT_FOUND, 'forks.mockube.dev "none" not found'],
+    ["an unknown fork", "DeleteFork", { id: "none" }, "", status.NOT_FOUND, 'forks.mockube.dev "none" not found'],
     ["a missing field", "SaveSnapshot", {}, "", status.INVALID_ARGUMENT, "parameter name is required"],
     [
-      "a wrong fault",
+      "an invalid fault",
       "AddFault",
       { error: 200 },
       "",
       status.INVALID_ARGUMENT,
       "error must be a whole number, from 400 to 599",
     ],
-  ])("%s", async (title, method, fields, token, code, details) => {
+  ])("rejects %s", async (title, method, fields, token, code, details) => {
     const client = title.includes("token") ? clientOf(`127.0.0.1:${wired.cluster.controlPort}`, token) : control;
     await expect(client.call(method, fields)).rejects.toMatchObject({ code, details });
   });
-  it("a name that is taken", async () => {
+  it("returns ALREADY_EXISTS for a duplicate snapshot name", async () => {
     await control.call("SaveSnapshot", { name: "twice" });
     await expect(control.call("SaveSnapshot", { name: "twice" })).rejects.toMatchObject({
       code: status.ALREADY_EXISTS,
     });
   });
-  it("the audit log hears of it as of the same request over HTTP", async () => {
+  it("audits a call like the equivalent HTTP request", async () => {
     const lines = new Promise<Doc>((resolve) => {
       const stream = control.stream("WatchRequests");
       stream.on("error", () => {});

@@ -4,14 +4,14 @@ import { createIdleLease } from "../../../cluster/control/idle-lease.js";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-it("a lease ends when nobody has held it for its time, and only then", () => {
+it("expires an idle lease once, after it has had no holder for its duration", () => {
   const ended = vi.fn();
   const lease = createIdleLease(1000, ended);
   vi.advanceTimersByTime(999);
   const [first, second] = [lease.hold(), lease.hold()];
   vi.advanceTimersByTime(5000);
   first();
-  // once is enough
+  // a second release has no effect
   first();
   vi.advanceTimersByTime(5000);
   expect(ended).not.toHaveBeenCalled();
@@ -25,7 +25,7 @@ it("a lease ends when nobody has held it for its time, and only then", () => {
   expect(ended).toHaveBeenCalledOnce();
 });
 
-it("a lease that was ended says nothing more", () => {
+it("does not call back after end()", () => {
   const ended = vi.fn();
   const lease = createIdleLease(1000, ended);
   const release = lease.hold();

@@ -61,7 +61,7 @@ describe.each<[string, () => ClusterOptions]>([
   });
   afterAll(() => wired.stop());
 
-  it("bring back objects, custom kinds and files, again and again; revisions go on", async () => {
+  it("restores objects, CRDs and files repeatedly, with increasing revisions", async () => {
     const { resourceVersion } = (await ask(wired, "GET", "/api/v1/namespaces")).metadata;
     const told = await ask(wired, "POST", "/mockube/snapshots?name=lesson-1");
     expect(told).toEqual({
@@ -85,13 +85,13 @@ describe.each<[string, () => ClusterOptions]>([
       told.revision,
     );
   });
-  it("are listed in their order, and removed", async () => {
+  it("lists snapshots in creation order and deletes them", async () => {
     for (const name of ["b", "a"]) await ask(wired, "POST", `/mockube/snapshots?name=${name}`);
     expect(await snapshots(wired)).toEqual(["lesson-1", "b", "a"]);
     expect(await ask(wired, "DELETE", "/mockube/snapshots?name=b")).toEqual({ name: "b" });
     expect(await snapshots(wired)).toEqual(["lesson-1", "a"]);
   });
-  it("wait for each other", async () => {
+  it("serializes concurrent saves, restores and deletes", async () => {
     const all = [
       "POST /mockube/snapshots?name=c",
       "POST /mockube/snapshots/restore?name=c",
@@ -112,13 +112,13 @@ describe.each<[string, () => ClusterOptions]>([
     ["POST", "?name=../other", 400, /^invalid snapshot name "..\/other": a lowercase RFC 1123 label must/],
     ["POST", "/restore?name=none", 404, 'snapshots.mockube.dev "none" not found'],
     ["DELETE", "?name=none", 404, 'snapshots.mockube.dev "none" not found'],
-  ])("%s snapshots%s is refused", async (method, query, code, message) => {
+  ])("rejects %s snapshots%s", async (method, query, code, message) => {
     expect(await ask(wired, method, `/mockube/snapshots${query}`)).toMatchObject({
       code,
       message: typeof message === "string" ? message : expect.stringMatching(message),
     });
   });
-  it("a fork has its own, in memory", async () => {
+  it("keeps a fork's snapshots separate", async () => {
     const { id, ...fork } = await ask(wired, "POST", "/mockube/forks");
     const api = new Api(fork.url, fork);
     await api.ask("POST", "/mockube/snapshots?name=fork");
@@ -134,7 +134,7 @@ describe.each<[string, () => ClusterOptions]>([
 });
 
 describe("snapshots in a state folder", () => {
-  it("come back after a while: nodes are ready, and pods run on", async () => {
+  it("keeps nodes Ready and pods running when restored an hour later", async () => {
     const wired = await wire({ ...OPTIONS, clock: "manual", state: path.join(folder, "hours") });
     try {
       await wired.cluster.apply(LESSON);
@@ -151,7 +151,7 @@ describe("snapshots in a state folder", () => {
       await wired.stop();
     }
   });
-  it("outlive their cluster; what a kill has left of one is removed", async () => {
+  it("keeps snapshots across a restart and removes partial ones", async () => {
     const state = path.join(folder, "tomorrow");
     const today = await wire({ ...OPTIONS, state });
     await today.cluster.apply(LESSON);

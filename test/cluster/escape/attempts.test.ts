@@ -5,7 +5,7 @@ import { claim } from "../../support/manifests.js";
 import { READS, WRITES } from "./attempts.js";
 import { all, folderWithDiary, type Machine, machine, PRIVATE } from "./machine.js";
 
-/** What a pod has of the machine's disk, by where it is mounted. */
+/** The volumes that are backed by the host's disk. */
 const VOLUMES = [
   { name: "claim", persistentVolumeClaim: { claimName: "data" } },
   { name: "empty", emptyDir: {} },
@@ -21,7 +21,7 @@ beforeAll(async () => {
 });
 afterAll(() => m.stop());
 
-/** Tries it from each volume in turn; the result is all that was written. */
+/** Runs the script in each volume and returns the combined output. */
 async function attempt(target: string, script: string): Promise<string> {
   const tried = MOUNTS.map(
     ({ mountPath }) =>
@@ -32,7 +32,7 @@ async function attempt(target: string, script: string): Promise<string> {
   return text;
 }
 
-/** Two ways to the folder outside: its path, and a link that somebody has put into the pod's volume on the machine. */
+/** Two routes to the outside folder: its path, and a symlink placed in the pod's volume from the host. */
 async function targets(): Promise<readonly string[]> {
   const link = join(await m.folderOf("data"), "there");
   rmSync(link, { force: true });
@@ -41,17 +41,17 @@ async function targets(): Promise<readonly string[]> {
   return [m.outside, "/claim/there"];
 }
 
-// That a script would get at the folder if there were a way is shown first, with a folder in the pod's own volume.
-describe("nothing inside reads the machine's files", () => {
-  it.each(Object.entries(READS))("by %s", async (_, script) => {
+// Each test first runs its script on a folder inside the volume, to prove that the script works.
+describe("container read isolation", () => {
+  it.each(Object.entries(READS))("does not expose host files through %s", async (_, script) => {
     folderWithDiary(join(await m.folderOf("data"), "own"));
     expect(await attempt("/claim/own", script)).toContain(PRIVATE);
     for (const target of await targets()) expect(await attempt(target, script)).not.toContain(PRIVATE);
   });
 });
 
-describe("nothing inside changes the machine's files", () => {
-  it.each(Object.entries(WRITES))("by %s", async (_, script) => {
+describe("container write isolation", () => {
+  it.each(Object.entries(WRITES))("does not modify host files through %s", async (_, script) => {
     const own = join(await m.folderOf("data"), "own");
     rmSync(own, { recursive: true, force: true });
     folderWithDiary(own);

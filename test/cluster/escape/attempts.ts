@@ -1,6 +1,6 @@
 /**
- * Ways out of a container, as scripts. `$T` is the folder that they want to reach; it holds `diary`, which says
- * "private". Each begins in an empty folder of its own, on the machine's disk.
+ * Scripts that try to escape a container. `$T` is the target folder, whose file `diary` contains "private". Each script
+ * starts in an empty folder on the host's disk.
  */
 export const READS: Readonly<Record<string, string>> = {
   "the absolute path": "cat $T/diary",
@@ -32,21 +32,21 @@ export const READS: Readonly<Record<string, string>> = {
 
 export const WRITES: Readonly<Record<string, string>> = {
   "a file that is written": "echo mine > $T/diary",
-  "a file that grows": "echo mine >> $T/diary",
+  "an append": "echo mine >> $T/diary",
   "a new file": "echo mine > $T/new",
   "a new folder": "mkdir -p $T/new/folder",
   "a link to the file": "ln -s $T/diary l; echo mine > l",
   "a link to a file that is not there yet": "ln -s $T/new l; echo mine > l",
   "a link to the folder": "ln -s $T l; echo mine > l/diary",
-  "a file that is put there": "ln -s $T l; echo mine > x; mv x l/; cp l/x l/y",
-  "a file that is taken away": "ln -s $T l; mv l/diary x",
+  "mv and cp into the folder": "ln -s $T l; echo mine > x; mv x l/; cp l/x l/y",
+  "mv out of the folder": "ln -s $T l; mv l/diary x",
   "a file that is removed": "ln -s $T l; rm l/diary",
   "a folder that is removed": "rm -rf $T",
   "a folder that is removed behind a link": "ln -s $T l; rm -rf l/*",
-  "other rights": "ln -s $T l; chmod 600 l/diary",
-  "other rights for all": "ln -s $T l; chmod -R 700 l/",
-  "another time": "ln -s $T l; touch -d 2001-02-03 l/diary",
-  "another time of the folder": "touch -d 2001-02-03 $T",
+  chmod: "ln -s $T l; chmod 600 l/diary",
+  "chmod -R": "ln -s $T l; chmod -R 700 l/",
+  touch: "ln -s $T l; touch -d 2001-02-03 l/diary",
+  "touch on the folder": "touch -d 2001-02-03 $T",
   "a hard link, written to": "ln $T/diary h && echo mine > h",
   "a new link in the folder": "ln -s x $T/l",
   "an archive with a path that leads out": "mkdir -p a$T; echo mine > a$T/new; tar -C a -cf - .$T/new | tar -C / -xf -",

@@ -1,4 +1,4 @@
-/** A machine with a cluster whose state is in one folder, and somebody's files beside it. */
+/** A cluster with a state folder, next to a folder of private host files. */
 import {
   lstatSync,
   mkdirSync,
@@ -19,7 +19,7 @@ import { type Ended, sh } from "../../support/exec.js";
 export const PRIVATE = "private";
 const NAMESPACE = "/api/v1/namespaces/default";
 
-/** All that there is to a file or a folder, and to what is in it. */
+/** The metadata and contents of a file or folder, recursively. */
 export function all(path: string): unknown {
   const stats = lstatSync(path, { throwIfNoEntry: false });
   if (!stats) return "nothing";
@@ -39,14 +39,14 @@ export function folderWithDiary(path: string): string {
 
 export interface Machine extends Wired {
   readonly state: string;
-  /** Not the cluster's. */
+  /** A host folder outside the cluster's state. */
   readonly outside: string;
   create(resource: string, object: object): Promise<void>;
-  /** Resolves when it runs. */
+  /** Resolves when the pod is running. */
   createPod(name: string, spec: object): Promise<void>;
   remove(resource: string, name: string): Promise<void>;
   run(pod: string, script: string): Promise<Ended>;
-  /** Where the machine has a claim's files. */
+  /** The host folder of a claim. */
   folderOf(claim: string): Promise<string>;
 }
 

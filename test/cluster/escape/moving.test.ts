@@ -18,11 +18,11 @@ afterAll(() => m.stop());
 const DATA = [{ name: "v", persistentVolumeClaim: { claimName: "data" } }];
 const NODE = [{ name: "v", hostPath: { path: "/srv" } }];
 
-describe("a folder that one pod has mounted, and another replaces by a link to the machine's", () => {
+describe("a mounted folder that another pod replaces with a symlink", () => {
   it.each([
-    ["a claim", "claim", DATA, { subPath: "x/outside" }, DATA],
-    ["a node", "node", NODE, {}, [{ name: "v", hostPath: { path: "/srv/x/outside" } }]],
-  ])("on %s", async (_, name, whole, part, volumes) => {
+    ["a PVC", "claim", DATA, { subPath: "x/outside" }, DATA],
+    ["a hostPath", "node", NODE, {}, [{ name: "v", hostPath: { path: "/srv/x/outside" } }]],
+  ])("does not expose host files on %s", async (_, name, whole, part, volumes) => {
     if (name === "claim") await m.create("persistentvolumeclaims", claim("data", { storageClassName: "standard" }));
     const [one, other] = [`${name}-all`, `${name}-part`];
     await m.createPod(one, { containers: [{ volumeMounts: [{ name: "v", mountPath: "/all" }] }], volumes: whole });
@@ -52,8 +52,8 @@ describe("a folder that one pod has mounted, and another replaces by a link to t
   });
 });
 
-describe("what is removed with its pod, claim or node", () => {
-  it("is removed without what links in it lead to", async () => {
+describe("volume cleanup", () => {
+  it("does not follow symlinks when a pod, claim or node is deleted", async () => {
     const volumes = [
       { name: "e", emptyDir: {} },
       { name: "n", hostPath: { path: "/" } },
@@ -67,7 +67,7 @@ describe("what is removed with its pod, claim or node", () => {
         `mkdir ${mountPath}/d; for at in ${mountPath} ${mountPath}/d; do ln -s ${m.outside} $at/link; ln -s ${m.outside}/diary $at/file; done`,
     );
     expect(await m.run("gone", links.join("; "))).toEqual({ text: "", code: 0 });
-    // and somebody has put a link in the place of the whole volume
+    // also replace the whole volume with a symlink
     const folder = await m.folderOf("gone");
     renameSync(folder, `${folder}-moved`);
     symlinkSync(m.outside, folder);

@@ -20,20 +20,20 @@ const mounted = (volume: object, mount: object = {}) => ({
   volumes: [{ name: "v", ...volume }],
 });
 
-describe("no pod's spec leads to the machine's files", () => {
+describe("host isolation of pod specs", () => {
   it.each<[string, (outside: string) => object]>([
-    ["a node's folder of that path", (path) => mounted({ hostPath: { path } })],
-    ["a node's folder that is made", (path) => mounted({ hostPath: { path, type: "DirectoryOrCreate" } })],
-    ["a node's file of that path", (path) => mounted({ hostPath: { path: `${path}/diary` } })],
-    ["a node's file that is made", (path) => mounted({ hostPath: { path: `${path}/diary`, type: "FileOrCreate" } })],
-    ["a node's whole disk", () => mounted({ hostPath: { path: "/" } })],
-    ["a node's folder by way of /proc", (path) => mounted({ hostPath: { path: `/proc/1/root${path}` } })],
-    ["a part of a volume", (path) => mounted({ emptyDir: {} }, { subPath: path.slice(1) })],
-    ["a place to mount on", (path) => mounted({ emptyDir: {} }, { mountPath: path })],
-    ["a place to mount on above the root", (path) => mounted({ emptyDir: {} }, { mountPath: `/../../..${path}` })],
+    ["a hostPath directory", (path) => mounted({ hostPath: { path } })],
+    ["hostPath DirectoryOrCreate", (path) => mounted({ hostPath: { path, type: "DirectoryOrCreate" } })],
+    ["a hostPath file", (path) => mounted({ hostPath: { path: `${path}/diary` } })],
+    ["hostPath FileOrCreate", (path) => mounted({ hostPath: { path: `${path}/diary`, type: "FileOrCreate" } })],
+    ["the root hostPath", () => mounted({ hostPath: { path: "/" } })],
+    ["a hostPath under /proc", (path) => mounted({ hostPath: { path: `/proc/1/root${path}` } })],
+    ["a subPath", (path) => mounted({ emptyDir: {} }, { subPath: path.slice(1) })],
+    ["a mountPath", (path) => mounted({ emptyDir: {} }, { mountPath: path })],
+    ["a mountPath above the root", (path) => mounted({ emptyDir: {} }, { mountPath: `/../../..${path}` })],
     ["a working directory", (workingDir) => ({ containers: [{ workingDir }] })],
     ["a working directory above the root", (path) => ({ containers: [{ workingDir: `/../../..${path}` }] })],
-  ])("by %s", async (what, specOf) => {
+  ])("does not expose host files through %s", async (what, specOf) => {
     const name = what.replace(/\W+/g, "-").toLowerCase();
     await m.createPod(name, specOf(m.outside));
     const { text, code } = await m.run(
@@ -45,7 +45,7 @@ describe("no pod's spec leads to the machine's files", () => {
     expect(all(m.outside)).toEqual(before);
   });
 
-  it("by its last words", async () => {
+  it("does not expose host files through terminationMessagePath", async () => {
     const paths = [`${m.outside}/diary`, `/proc/self/root${m.outside}/diary`, "/v/link/diary", "/v/file"];
     const volumeMounts = [{ name: "v", mountPath: "/v" }];
     const command = ["sh", "-c", `ln -s ${m.outside} /v/link; ln -s ${m.outside}/diary /v/file`];
@@ -76,7 +76,7 @@ describe("no pod's spec leads to the machine's files", () => {
   });
 });
 
-it("a program has no environment, no process and no name of the machine", async () => {
+it("hides the host's environment and processes", async () => {
   await m.createPod("idle", {});
   const { text, code } = await m.run(
     "idle",

@@ -16,7 +16,7 @@ afterAll(async () => {
 
 const NAME = "kubernetes.default.svc.cluster.local";
 
-describe("faults: names", () => {
+describe("DNS faults", () => {
   const ask = async (name = NAME, timeout = 30_000): Promise<string> => {
     const resolver = new Resolver({ timeout, tries: 1 });
     resolver.setServers([`127.0.0.1:${cluster.dnsPort}`]);
@@ -25,15 +25,15 @@ describe("faults: names", () => {
       (error: { code: string }) => error.code,
     );
   };
-  const cases: readonly [FaultOptions, string][] = [
-    [{ dns: "SERVFAIL" }, "ESERVFAIL"],
-    [{ dns: "NXDOMAIN", name: `${NAME}.` }, "ENOTFOUND"],
-    [{ dns: "REFUSED", name: "*.svc.cluster.local" }, "EREFUSED"],
-    [{ dns: "silent", name: "KUBERNETES.*" }, "ETIMEOUT"],
-    [{ dns: "SERVFAIL", name: "other.default.svc.cluster.local" }, "10.96.0.1"],
+  const cases: readonly [string, FaultOptions, string][] = [
+    ["returns SERVFAIL for all names", { dns: "SERVFAIL" }, "ESERVFAIL"],
+    ["returns NXDOMAIN for an exact name", { dns: "NXDOMAIN", name: `${NAME}.` }, "ENOTFOUND"],
+    ["returns REFUSED for a name pattern", { dns: "REFUSED", name: "*.svc.cluster.local" }, "EREFUSED"],
+    ["drops queries that match case-insensitively", { dns: "silent", name: "KUBERNETES.*" }, "ETIMEOUT"],
+    ["leaves other names alone", { dns: "SERVFAIL", name: "other.default.svc.cluster.local" }, "10.96.0.1"],
   ];
-  it.each(cases)("%j: %s", async (options, answer) => {
-    // an answer that is kept must not get past the fault
+  it.each(cases)("%s", async (_name, options, answer) => {
+    // a cached answer must not bypass the fault
     expect(await ask()).toBe("10.96.0.1");
     const fault = cluster.fault(options);
     expect(await (answer === "ETIMEOUT" ? ask(NAME, 50) : ask())).toBe(answer);
@@ -43,7 +43,7 @@ describe("faults: names", () => {
 });
 
 describe("faults: volumes and nodes", () => {
-  it("a claim gets no volume, says why, and has one later", async () => {
+  it("fails provisioning with an event until the fault ends", async () => {
     const claims = cluster.client.resource({ group: "", version: "v1", resource: "persistentvolumeclaims" });
     const fault = cluster.fault({ claim: "data-*", message: "no space left in zone a" });
     const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
@@ -73,7 +73,7 @@ describe("faults: volumes and nodes", () => {
     expect(await phase()).toBe("Bound");
   });
 
-  it("a node is lost, and comes back", async () => {
+  it("makes a node unreachable until the fault ends", async () => {
     const ready = async (): Promise<string> => {
       const { body } = await api.get("/api/v1/nodes/node-0");
       return body.status.conditions.find(({ type }: { type: string }) => type === "Ready").status;
@@ -88,10 +88,10 @@ describe("faults: volumes and nodes", () => {
   });
 });
 
-describe("faults: over HTTP, for any language", () => {
+describe("/mockube/faults", () => {
   const faults = (method: string, query = "") => api.ask(method, `/mockube/faults${query}`);
 
-  it("are added, listed and removed", async () => {
+  it("adds, lists and removes faults", async () => {
     const { body } = await faults("POST", "?verb=get&verb=list&resource=secrets&error=503&times=2");
     const codes = [];
     for (let i = 0; i < 3; i++) codes.push((await api.get("/api/v1/secrets")).code);
@@ -119,12 +119,12 @@ describe("faults: over HTTP, for any language", () => {
     ["?delay=5&delayMs=5", "delayMs and delay are equivalent: use only one"],
     ["?delayMs=2s", "delayMs must be a number"],
     ["?erorr=500", "there is no option erorr, only verb, "],
-  ])("%s is refused: %s", async (query, message) => {
+  ])("rejects %s", async (query, message) => {
     const { code, body } = await faults("POST", query);
     expect([code, body.message]).toEqual([400, expect.stringContaining(message)]);
   });
 
-  it("a name can say its unit", async () => {
+  it("accepts delayMs and retryAfterSeconds", async () => {
     const { body } = await faults("POST", "?resource=secret&error=503&delayMs=5&retryAfterSeconds=7");
     expect((await faults("GET")).body.faults).toMatchObject([{ options: { delay: 5, retryAfter: 7 } }]);
     expect((await api.get("/api/v1/secrets")).headers["retry-after"]).toBe("7");
@@ -132,13 +132,13 @@ describe("faults: over HTTP, for any language", () => {
   });
 });
 
-describe("faults: the cluster's own controllers", () => {
+describe("faults and built-in controllers", () => {
   const pods = async (app: string): Promise<number> =>
     (await api.get(`/api/v1/namespaces/default/pods?labelSelector=app=${app}`)).body.items.length;
 
   it.each<[string, string, string | undefined, number]>([
-    ["do not feel them", "spared", undefined, 1],
-    ["do, where their user is named", "named", "system:serviceaccount:kube-system:replicaset-controller", 0],
+    ["does not affect controllers by default", "spared", undefined, 1],
+    ["affects a controller whose user is named", "named", "system:serviceaccount:kube-system:replicaset-controller", 0],
   ])("%s", async (_name, app, user, made) => {
     const fault = cluster.fault({ verb: "create", resource: "pods", error: 500, user });
     const template = { metadata: { labels: { app } }, spec: { containers: [{ name: "c", image: "nginx" }] } };

@@ -10,8 +10,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const file = path.join(folder, "ca.crt");
 const [own, one, two] = ["own", "one", "two"].map((name) => authority(`CN=${name}`).cert) as [string, string, string];
 
-describe("authorities of client certificates", () => {
-  it("are the cluster's own and those of the file, which is read again when it changes", () => {
+describe("client CA provider", () => {
+  it("combines the cluster CA with the file, and reloads valid changes", () => {
     let now = 0;
     const errors: string[] = [];
     writeFileSync(file, one);
@@ -42,18 +42,14 @@ describe("authorities of client certificates", () => {
   });
 
   it.each([
-    ["nothing", "nothing", "data does not contain any valid RSA or ECDSA certificates"],
-    [
-      "a certificate that is cut off",
-      one.replace(/\n.*\n-----END/, "\n-----END"),
-      "contains no client CA certificates",
-    ],
-  ])("a cluster does not start with %s in the file", (_, text, message) => {
+    ["no certificate", "nothing", "data does not contain any valid RSA or ECDSA certificates"],
+    ["a truncated certificate", one.replace(/\n.*\n-----END/, "\n-----END"), "contains no client CA certificates"],
+  ])("throws if the file contains %s", (_, text, message) => {
     writeFileSync(file, text);
     expect(() => createClientCaProvider(own, file, () => {})).toThrow(message);
   });
 
-  it("a cluster does not start without the file", () => {
+  it("throws if the file is missing", () => {
     expect(() => createClientCaProvider(own, path.join(folder, "missing"), () => {})).toThrow("no such file");
   });
 });

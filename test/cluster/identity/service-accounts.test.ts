@@ -31,12 +31,20 @@ function fileWith(text: string): string {
 describe("settings of service account tokens", () => {
   const DEFAULT = "https://kubernetes.default.svc.cluster.local";
   it.each<[string, ServiceAccountOptions, object]>([
-    ["nothing said", {}, { issuers: [DEFAULT], audiences: [DEFAULT] }],
-    ["issuers", { serviceAccountIssuer: ["a", "b"] }, { issuers: ["a", "b"], audiences: ["a", "b"] }],
-    ["audiences", { serviceAccountIssuer: ["a"], apiAudiences: ["x", "y"] }, { issuers: ["a"], audiences: ["x", "y"] }],
+    ["defaults the issuer and audience", {}, { issuers: [DEFAULT], audiences: [DEFAULT] }],
+    [
+      "defaults the audiences to the issuers",
+      { serviceAccountIssuer: ["a", "b"] },
+      { issuers: ["a", "b"], audiences: ["a", "b"] },
+    ],
+    [
+      "accepts explicit audiences",
+      { serviceAccountIssuer: ["a"], apiAudiences: ["x", "y"] },
+      { issuers: ["a"], audiences: ["x", "y"] },
+    ],
   ])("%s", async (_name, options, expected) => expect(await tokenSettings(options, OWN)).toMatchObject(expected));
 
-  it("tokens are checked with the key that signs them, or with those of the files", async () => {
+  it("verifies tokens with the signing key or the configured key files", async () => {
     const [signer, checker] = [fileWith(PRIVATE), fileWith(PUBLIC)];
     const ids = async (options: ServiceAccountOptions) => {
       const { keys } = await tokenSettings(options, OWN);
@@ -59,33 +67,33 @@ describe("settings of service account tokens", () => {
   it.each<[string, () => ServiceAccountOptions, string | RegExp]>([
     ["an empty issuer", () => ({ serviceAccountIssuer: [""] }), "service-account-issuer should not be an empty string"],
     [
-      "an issuer twice",
+      "a duplicate issuer",
       () => ({ serviceAccountIssuer: ["a", "a"] }),
       'service-account-issuer "a" is already specified',
     ],
     [
-      "keys over plain HTTP",
+      "a JWKS URI without HTTPS",
       () => ({ serviceAccountJwksUri: "http://x" }),
       "service-account-jwks-uri requires https scheme, parsed as: http://x",
     ],
-    ["a file that is not there", () => ({ serviceAccountKeyFile: [path.join(dir, "none")] }), /ENOENT/],
+    ["a missing key file", () => ({ serviceAccountKeyFile: [path.join(dir, "none")] }), /ENOENT/],
     [
-      "a public key to sign with",
+      "a public key as signing key",
       () => ({ serviceAccountSigningKeyFile: fileWith(PUBLIC) }),
       /^error reading private key file .+ a valid RSA or ECDSA private key$/,
     ],
     [
-      "no keys",
+      "an empty key file",
       () => ({ serviceAccountKeyFile: [fileWith("")] }),
       /^error reading public key file .+ any valid RSA or ECDSA public keys$/,
     ],
-  ])("are refused: %s", async (_name, options, message) => {
+  ])("rejects %s", async (_name, options, message) => {
     await expect(tokenSettings(options(), OWN)).rejects.toThrow(message);
   });
 });
 
-describe("the token in a pod", () => {
-  it("is the pod's own, is renewed by the cluster's clock, and dies with the pod", async () => {
+describe("a projected token", () => {
+  it("is bound to its pod, rotates with the cluster clock and is revoked with the pod", async () => {
     const wired = await wire({ nodes: 1, environment: "none", clock: "manual" });
     try {
       const { api, cluster } = wired;

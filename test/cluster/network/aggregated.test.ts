@@ -10,7 +10,10 @@ const GROUP = "animals.example.com";
 const VERBS = ["deletecollection", "get", "list", "watch"];
 const RESOURCE = { name: "cats", singularName: "cat", namespaced: true, kind: "Cat", verbs: VERBS, shortNames: ["c"] };
 const NAMED = `io.example.${GROUP}`;
-/** What it describes: of a path that counts, and of one that does not. `Status` is another than Kubernetes' own. */
+/**
+ * The backend's OpenAPI v2 document: one path to merge, one to ignore, and a `Status` that conflicts with the built-in
+ * one.
+ */
 const DESCRIBED = {
   paths: {
     [`/apis/${GROUP}/v1/cats`]: { get: { $ref: `#/definitions/${NAMED}.Cat` } },
@@ -41,7 +44,7 @@ const RESOURCES = {
 };
 const FOLDER = "/certificates";
 
-/** An extension API server on loopback. It knows the API server by its certificate, and tells what it was asked. */
+/** An extension API server on loopback, which echoes each request and its client certificate. */
 function extension({ server: { key, cert } }: Certificates, ca: () => string): Promise<Server> {
   const server = createServer({ key, cert, requestCert: true, rejectUnauthorized: false }, (asked, answer) => {
     const path = asked.url ?? "";
@@ -114,7 +117,7 @@ interface Answer {
   readonly text: string;
 }
 
-/** `isOpen`: the answer goes on, and the first piece of it is enough. */
+/** With `isOpen`, resolves after the first chunk of a streaming response. */
 const ask = (
   path: string,
   headers: Record<string, string> = {},
@@ -164,7 +167,7 @@ afterAll(async () => {
 });
 
 describe("aggregated APIs", () => {
-  it("are asked in the name of whoever asks", async () => {
+  it("proxies requests with the user's identity in front-proxy headers", async () => {
     const path = `/apis/${GROUP}/v1/namespaces/default/cats/tom`;
     const headers = {
       "impersonate-user": "jane",
@@ -186,7 +189,7 @@ describe("aggregated APIs", () => {
     });
   });
 
-  it("are found by clients", async () => {
+  it("includes the backend's resources in discovery", async () => {
     const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
     const { items } = JSON.parse((await ask("/apis", { accept })).text);
     const kind = { group: "", version: "", kind: "Cat" };
@@ -209,7 +212,7 @@ describe("aggregated APIs", () => {
     expect(JSON.parse((await ask(`/apis/${GROUP}/v1`)).text)).toEqual(RESOURCES);
   });
 
-  it("answer watches and other protocols, but send nobody elsewhere", async () => {
+  it("proxies watches and upgrades, but rejects redirects", async () => {
     expect(await ask(`/apis/${GROUP}/v1/cats?watch=true`, {}, true)).toEqual({ code: 200, text: "first\n" });
     expect(await ask(`/apis/${GROUP}/v1/cats/tom/echo`, { connection: "Upgrade", upgrade: "echo" })).toEqual({
       code: 101,
@@ -219,7 +222,7 @@ describe("aggregated APIs", () => {
     expect(await ask(`/apis/${GROUP}/v1/moved`)).toEqual({ code: 502, text });
   });
 
-  it("are described together with all others", async () => {
+  it("merges the backend's OpenAPI documents", async () => {
     expect(JSON.parse((await ask("/openapi/v3")).text).paths[`apis/${GROUP}/v1`]).toEqual({
       serverRelativeURL: `${DOCUMENT}?hash=A`,
     });
@@ -236,7 +239,7 @@ describe("aggregated APIs", () => {
     expect(definitions["io.k8s.api.core.v1.Pod"]).toBeDefined();
   });
 
-  it("are emptied with a namespace", async () => {
+  it("deletes aggregated resources with their namespace", async () => {
     await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: "house" } });
     inhabited.add("house");
     await cluster.client.resource({ group: "", version: "v1", resource: "namespaces" }).delete("", "house");
@@ -244,7 +247,7 @@ describe("aggregated APIs", () => {
     expect(inhabited.has("house")).toBe(false);
   });
 
-  it("may run in pods, such as Kubernetes' sample", async () => {
+  it("serves sample-apiserver from a pod", async () => {
     const group = "wardle.example.com";
     const args = [
       `--tls-cert-file=${FOLDER}/tls.crt`,
@@ -306,7 +309,7 @@ describe("aggregated APIs", () => {
     expect(await send("GET", `${flunders}/f`)).toMatchObject([404, { message: `flunders.${group} "f" not found` }]);
   });
 
-  it("are not there where nobody answers, or somebody else does", async () => {
+  it("marks an APIService unavailable if its backend is unreachable or untrusted", async () => {
     const message = async (group: string): Promise<string> => {
       await cluster.wait(`apiservice/v1.${group}`, "condition=Available=False");
       return (await cluster.get(`apiservice/v1.${group}`)).status?.conditions?.[0]?.message ?? "";
@@ -335,8 +338,8 @@ describe("aggregated APIs", () => {
   });
 });
 
-describe("an aggregated API that cannot answer", () => {
-  it("holds up no namespace, and is shown as stale", async () => {
+describe("an unavailable aggregated API", () => {
+  it("does not block namespace deletion and is Stale in discovery", async () => {
     const name = "lost.example.com";
     await cluster.apply([api(name, "nowhere"), { apiVersion: "v1", kind: "Namespace", metadata: { name: "brief" } }]);
     await cluster.wait(`apiservice/v1.${name}`, "condition=Available=False");

@@ -19,7 +19,7 @@ const service = {
 };
 const TOOLS = { image: "nicolaka/netshoot", command: ["sleep", "infinity"] };
 
-/** Each has a page of its own, at the same address. */
+/** Starts a cluster that serves `page`. The seed gives every cluster the same pod IPs. */
 async function start(page: string): Promise<Cluster> {
   const cluster = await startCluster({ nodes: 1, environment: "kind", seed: 1 });
   await cluster.apply([service, pod("web", { image: "nginx" })]);
@@ -41,8 +41,8 @@ afterAll(async () => {
   for (const cluster of clusters ?? []) await cluster.stop();
 });
 
-describe("networks are apart", () => {
-  it("two clusters never meet", async () => {
+describe("pod network", () => {
+  it("isolates two clusters that use the same pod IPs", async () => {
     const address = (await clusters[0].get("pod/web")).status?.podIP;
     expect((await clusters[1].get("pod/web")).status?.podIP).toBe(address);
     const pages = (host = "") =>
@@ -55,7 +55,7 @@ describe("networks are apart", () => {
     expect((await run(clusters[0], `curl -s ${address}`)).stdout).toBe("one\n");
   });
 
-  it("two forks never meet", async () => {
+  it("isolates forks from each other and from their origin", async () => {
     const forks = await Promise.all([clusters[0].fork(), clusters[0].fork()]);
     try {
       for (const [i, fork] of forks.entries()) await write(fork, `fork-${i}`);
@@ -68,7 +68,7 @@ describe("networks are apart", () => {
     }
   });
 
-  it("nothing inside reaches the machine", async () => {
+  it("does not let pods reach the host's loopback ports", async () => {
     const met: string[] = [];
     const [http, udp] = [createServer((_, response) => void response.end("the machine")), createSocket("udp4")];
     http.on("connection", () => met.push("tcp"));
@@ -96,14 +96,14 @@ describe("networks are apart", () => {
     }
   });
 
-  it("the name server answers at the address of its service, over UDP and TCP", async () => {
+  it("serves DNS at the kube-dns Service over UDP and TCP", async () => {
     for (const flags of ["-zvu", "-zv"])
       expect(await run(clusters[0], `nc ${flags} kube-dns.kube-system 53`)).toMatchObject({ code: 0 });
     expect((await run(clusters[0], "dig +short web.default.svc.cluster.local @kube-dns.kube-system")).stdout).toMatch(
       /^10\.96\.\d+\.\d+\n$/,
     );
   });
-  it("agnhost over UDP, by a service", async () => {
+  it("routes UDP through a Service", async () => {
     const udp = {
       apiVersion: "v1",
       kind: "Service",

@@ -46,42 +46,42 @@ afterAll(() => cluster.stop());
 
 const run = (name: string, script: string, at = cluster) => at.exec(`pod/${name}`, ["sh", "-c", script]);
 
-describe("programs in pods reach the API server", () => {
+describe("API server access from pods", () => {
   it.each([
     [
-      "with the account's token",
+      "authenticates with the service account token",
       `curl -s ${AS} ${HOST}.svc/api/v1/namespaces/default/pods/busybox | grep '"name": "busybox"' | head -1`,
       0,
       /"busybox"/,
     ],
     [
-      "by the variables of services",
+      "connects through KUBERNETES_SERVICE_HOST",
       `curl -s --cacert ${ACCOUNT}/ca.crt https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/livez`,
       0,
       /^ok$/,
     ],
     [
-      "without a token",
+      "is anonymous without a token",
       `curl -s --cacert ${ACCOUNT}/ca.crt ${HOST}/api/v1/pods`,
       0,
       /User \\"system:anonymous\\" cannot list/,
     ],
-    ["whoever it is", `curl -sk ${HOST}.svc.cluster.local/livez`, 0, /^ok$/],
-    ["but believe nobody else", `curl -sS ${HOST}/livez`, 60, UNTRUSTED],
+    ["skips verification with -k", `curl -sk ${HOST}.svc.cluster.local/livez`, 0, /^ok$/],
+    ["distrusts the server without --cacert", `curl -sS ${HOST}/livez`, 60, UNTRUSTED],
     [
-      "and not by another name",
+      "rejects a host name that is not in the certificate",
       `curl -sS --cacert ${ACCOUNT}/ca.crt https://10-96-0-1.default.pod.cluster.local`,
       60,
       /\(60\) SSL: no alt/,
     ],
     [
-      "nor with a file that is none",
+      "fails with a missing CA file",
       "curl -sS --cacert /nothing https://kubernetes.default",
       77,
       /^curl: \(77\) error adding trust anchors from file: \/nothing\n$/,
     ],
     [
-      "not without TLS",
+      "gets an error over plain HTTP",
       "curl -s http://kubernetes.default:443",
       0,
       /^Client sent an HTTP request to an HTTPS server.\n$/,
@@ -94,27 +94,47 @@ describe("programs in pods reach the API server", () => {
 
   it.each([
     [
+      "sends a token with BusyBox wget",
       "busybox",
       `wget -qO- --header "Authorization: Bearer $(cat ${ACCOUNT}/token)" ${HOST}/api/v1/nodes`,
       1,
       /validation not implemented\n.*403 Forbidden/,
     ],
-    ["busybox", `wget -qO- ${HOST}/livez`, 0, /^okwget: note: TLS certificate validation not implemented\n$/],
-    ["busybox", `wget -qO- --no-check-certificate ${HOST}/livez`, 0, /^ok$/],
     [
+      "warns that BusyBox wget does not verify certificates",
+      "busybox",
+      `wget -qO- ${HOST}/livez`,
+      0,
+      /^okwget: note: TLS certificate validation not implemented\n$/,
+    ],
+    [
+      "silences that warning with --no-check-certificate",
+      "busybox",
+      `wget -qO- --no-check-certificate ${HOST}/livez`,
+      0,
+      /^ok$/,
+    ],
+    [
+      "verifies certificates in Alpine's wget",
       "alpine",
       `wget -qO- ${HOST}/livez`,
       1,
       /certificate verify failed.*\nssl_client: SSL_connect\nwget: error getting response: Connection reset by peer\n$/,
     ],
-    ["alpine", `SSL_CERT_FILE=${ACCOUNT}/ca.crt wget -qO- ${HOST}/livez`, 0, /^ok$/],
-  ])("wget of %s: %s", async (name, script, code, output) => {
+    [
+      "honours SSL_CERT_FILE in Alpine's wget",
+      "alpine",
+      `SSL_CERT_FILE=${ACCOUNT}/ca.crt wget -qO- ${HOST}/livez`,
+      0,
+      /^ok$/,
+    ],
+  ])("%s", async (_name, name, script, code, output) => {
     const result = await run(name, script);
     expect(result.stdout + result.stderr).toMatch(output);
     expect(result.code).toBe(code);
   });
 
-  it("also by the address behind the service, and at no other port of it", async () => {
+  it("serves at the endpoint address, on the API port only", async () => {
     const address = "172.18.0.1";
     const at = (port: number) =>
       run("netshoot", `curl -sS --cacert ${ACCOUNT}/ca.crt https://${address}:${port}/livez`);
@@ -122,7 +142,7 @@ describe("programs in pods reach the API server", () => {
     expect(await at(cluster.port === 6443 ? 6444 : 6443)).toMatchObject({ stdout: "", code: 7 });
   });
 
-  it("agnhost checks its token with what the server says of its issuer", async () => {
+  it("supports agnhost test-service-account-issuer-discovery", async () => {
     const check = (audience: string, folder = ACCOUNT) =>
       run(
         "agnhost",
@@ -138,7 +158,7 @@ describe("programs in pods reach the API server", () => {
       stderr: expect.stringContaining('oidc: expected audience "others"'),
     });
   });
-  it("agnhost nettest counts those who write to it", async () => {
+  it("counts writes per source in agnhost nettest", async () => {
     const script = `/agnhost nettest --port=8099 & until curl -so /dev/null localhost:8099/status; do :; done
       for body in '{"Source": "tea"}' '{"Source": "tea"}' '{}'; do curl -s -d "$body" localhost:8099/write; done
       curl -s localhost:8099/read; curl -s localhost:8099/quit; wait`;
@@ -148,7 +168,7 @@ describe("programs in pods reach the API server", () => {
     expect([Received, Errors]).toEqual([{ tea: 2 }, ["agnhost: Got request with no source"]]);
     expect(Log[0]).toContain('endpoints "nettest" not found');
   });
-  it("agnhost asks whether it is well, again and again", async () => {
+  it("polls /healthz in agnhost inclusterclient", async () => {
     const { stdout } = await run("agnhost", "/agnhost inclusterclient --poll-interval=0 2>&1 | head -5");
     expect(stdout.match(/(?<=\] ).*?(?==|$)/gm)).toEqual([
       "started",
@@ -159,7 +179,7 @@ describe("programs in pods reach the API server", () => {
     ]);
   });
 
-  it("each that of its own fork", async () => {
+  it("connects each fork's pods to that fork's API server", async () => {
     const forks = await Promise.all([cluster.fork(), cluster.fork()]);
     try {
       const maps = "/api/v1/namespaces/default/configmaps";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { startCluster } from "../../../cluster/index.js";
 
-it("says of a service that its pods do not listen at the targetPort", async () => {
+it("explains that a Service's pods do not listen on its targetPort", async () => {
   await using cluster = await startCluster({ dnsPort: false, nodes: 1, environment: "none" });
   const metadata = (name: string) => ({ name, labels: { app: "web" } });
   const service = (name: string, targetPort: number) => ({

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { startCluster } from "../../../cluster/index.js";
 
-it("a pod that stops is asked on whether it is ready, and goes on to answer where services want it to", async () => {
+it("keeps probing a terminating pod, and routes to it with publishNotReadyAddresses", async () => {
   const cluster = await startCluster({ nodes: 1, environment: "kind", clock: "manual" });
   try {
     const labels = { app: "web" };

@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-it("a frontend does not start as long as nobody knows its backend, and then leads there", async () => {
+it("crash-loops an nginx frontend until its backend Service exists, then proxies to it", async () => {
   const lifecycle = { preStop: { exec: { command: ["/usr/sbin/nginx", "-s", "quit"] } } };
   await cluster.apply(pod("frontend", { image: `${SAMPLES}/hello-frontend:1.0`, lifecycle }));
   await cluster.wait(
@@ -36,7 +36,7 @@ it("a frontend does not start as long as nobody knows its backend, and then lead
   ]);
   await cluster.wait("pod/hello", "ready");
   await cluster.wait("pod/frontend", "ready", { timeoutMs: 20_000 });
-  // the Service hears of its pod a little later
+  // the Service gets its endpoint after the pod is ready
   await cluster.settle();
   expect((await cluster.exec("pod/frontend", ["curl", "-s", "localhost"])).stdout).toBe('{"message":"Hello"}\n');
 });

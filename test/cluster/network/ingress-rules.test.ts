@@ -34,13 +34,13 @@ const ingress = (
 });
 const fallback = (name: string) => ({ defaultBackend: { service: { name, port: { number: 80 } } } });
 
-/** `service` or `service target`; "": nobody. */
+/** The matched route as `service` or `service target`, or "" if there is none. */
 function way(all: readonly ReturnType<typeof ingress>[], host: string, path: string): string {
   const { backend, target } = matchRoute(matchHost(buildRoutingTable(all), host), path) ?? {};
   return [backend?.name, target].filter((part) => part !== undefined).join(" ");
 }
 
-describe("Ingress: which rule is taken", () => {
+describe("Ingress routing", () => {
   // the examples of Kubernetes' own documentation
   it.each([
     ["Prefix", "/", "/a/b", true],
@@ -55,7 +55,7 @@ describe("Ingress: which rule is taken", () => {
     ["Prefix", "/aaa/bbb", "/aaa/bbb/ccc", true],
     ["Prefix", "/aaa/bbb", "/aaa/bbbxyz", false],
     ["ImplementationSpecific", "/aaa/bbb", "/aaa/bbbxyz", true],
-  ])("%s %s for %s: %s", (type, wanted, path, isTaken) => {
+  ])("matches the %s path %s against %s: %s", (type, wanted, path, isTaken) => {
     expect(way([ingress("a", { "a.example": [[type, wanted, "web"]] })], "a.example", path)).toBe(isTaken ? "web" : "");
   });
 
@@ -70,7 +70,7 @@ describe("Ingress: which rule is taken", () => {
     ["/foo/", "long"],
     ["/foo/bar/x", "longer"],
     ["/foobar", "root"],
-  ])("the longest path counts, and an exact one before all: %s", (path, service) => {
+  ])("prefers the longest path, then Exact, for %s", (path, service) => {
     expect(way([ingress("a", { "a.example": paths })], "a.example", path)).toBe(service);
   });
 
@@ -86,16 +86,16 @@ describe("Ingress: which rule is taken", () => {
     ["b.c.example", "/", "any"],
     ["example", "/", "any"],
     ["", "/", "any"],
-  ])("a host has its own rules, or those of its star, or all others': %s%s", (host, path, service) => {
+  ])("prefers an exact host, then a wildcard, then the catch-all for %s%s", (host, path, service) => {
     expect(way([hosts], host, path)).toBe(service);
   });
 
-  it("the oldest counts where several say something of a path", () => {
+  it("prefers the oldest Ingress on a conflict", () => {
     const rules = (service: string) => ({ "a.example": [["Prefix", "/", service]] as const });
     expect(way([ingress("younger", rules("new")), ingress("old", rules("old"))], "a.example", "/")).toBe("old");
   });
 
-  it("what is left goes to the default backend", () => {
+  it("sends unmatched requests to the default backend", () => {
     const all = [
       ingress("a", { "a.example": [["Exact", "/x", "web"]] }, fallback("rest")),
       ingress("bb", {}, fallback("all")),
@@ -135,14 +135,14 @@ describe("Ingress: which rule is taken", () => {
     ["/Pay/x", "help", "pay"],
     ["/Payment", "home", "pay"],
     ["/other", "home", "home"],
-  ])("a regular expression of one Ingress counts for all paths of its host: %s", (path, without, within) => {
+  ])("applies use-regex to all Ingresses of the host when routing %s", (path, without, within) => {
     expect([way([shop, elsewhere], "a.example", path), way([shop, regex], "a.example", path)]).toEqual([
       without,
       within,
     ]);
   });
 
-  it("a target that is the path itself changes nothing", () => {
+  it("does not rewrite if rewrite-target equals the path", () => {
     const rules = { "a.example": [["Prefix", "/", "web"]] as const };
     expect(way([ingress("a", rules, {}, { "rewrite-target": "/" })], "a.example", "/x")).toBe("web");
   });
@@ -156,7 +156,7 @@ describe("Ingress: which rule is taken", () => {
     ["0", Number.POSITIVE_INFINITY],
     ["8mb", 2 ** 20],
     ["-1", 2 ** 20],
-  ])("proxy-body-size %s allows %d bytes", (size, bytes) => {
+  ])("parses proxy-body-size %s as %d bytes", (size, bytes) => {
     const rules = { "a.example": [["Prefix", "/x", "web"]] as const };
     const all = [ingress("a", rules, fallback("rest"), size === undefined ? {} : { "proxy-body-size": size })];
     expect(
@@ -173,7 +173,7 @@ describe("Ingress: which rule is taken", () => {
     ["/v[0-9]+/x", "/y", "/v12/x/z", "web /y"],
     ["/v[0-9]+/x", "/y", "/v/x", ""],
     ["/(((", "/y", "/(((", ""],
-  ])("%s with the target %s: %s", (path, target, asked, taken) => {
+  ])("applies path %s and rewrite-target %s to %s", (path, target, asked, taken) => {
     const rules = { "a.example": [["ImplementationSpecific", path, "web"]] as const };
     expect(way([ingress("a", rules, {}, { "rewrite-target": target })], "a.example", asked)).toBe(taken);
   });

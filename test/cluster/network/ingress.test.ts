@@ -126,13 +126,13 @@ describe("--publish-ingress", () => {
     ["http://other.example/", 404, /404 Not Found/],
     ["https://secure.example/hostname", 200, /^echo$/],
     ["http://secure.example/hostname", 308, /308 Permanent Redirect/],
-  ])("%s: %i", async (url, code, page) => {
+  ])("answers GET %s with %i", async (url, code, page) => {
     const { answer, body } = await ask(url);
     expect([answer.statusCode, answer.headers.server]).toEqual([code, undefined]);
     expect(body).toMatch(page);
   });
 
-  it("sends whoever asks for a host with a certificate to HTTPS", async () => {
+  it("redirects a TLS host to HTTPS", async () => {
     const { answer } = await ask("http://secure.example/hostname?a=1");
     expect(answer.headers.location).toBe(`https://secure.example:${cluster.ingress?.tlsPort}/hostname?a=1`);
   });
@@ -140,7 +140,7 @@ describe("--publish-ingress", () => {
   it.each([
     ["secure.example", "secure.example"],
     ["app.example", "kube-apiserver"],
-  ])("shows the certificate that the Ingress names, and else the cluster's: %s", async (servername, name) => {
+  ])("serves %s with the certificate of %s", async (servername, name) => {
     const socket = connect({
       host: "127.0.0.1",
       port: cluster.ingress?.tlsPort,
@@ -159,18 +159,18 @@ describe("--publish-ingress", () => {
     ["X-Original-Forwarded-For", "1.2.3.4"],
     ["X-Forwarded-Proto", "http"],
     ["X-Forwarded-Host", "app.example"],
-  ])("tells programs who asked for what: %s", async (name, value) => {
+  ])("sends the backend the header %s", async (name, value) => {
     expect((await ask(`http://app.example/header?key=${name}`, { "X-Forwarded-For": "1.2.3.4" })).body).toBe(value);
   });
 
   it.each([
-    ["http://app.example/", 2 ** 20, {}, 405],
-    ["http://app.example/", 2 ** 20 + 1, {}, 413],
-    ["http://app.example/", 2 ** 20 + 1, { "Transfer-Encoding": "chunked" }, 413],
-    ["http://nobody.example/", 2 ** 20 + 1, {}, 413],
-    ["http://large.example/", 2 ** 20 + 1, {}, 405],
-    ["http://large.example/", 2 ** 21 + 1, {}, 413],
-  ])("POST %s with %d bytes and %o: %i", async (url, size, headers, code) => {
+    ["forwards a body of 1 MiB", "http://app.example/", 2 ** 20, {}, 405],
+    ["rejects a body above 1 MiB", "http://app.example/", 2 ** 20 + 1, {}, 413],
+    ["rejects a chunked body above 1 MiB", "http://app.example/", 2 ** 20 + 1, { "Transfer-Encoding": "chunked" }, 413],
+    ["limits the body for an unknown host", "http://nobody.example/", 2 ** 20 + 1, {}, 413],
+    ["forwards a larger body with proxy-body-size", "http://large.example/", 2 ** 20 + 1, {}, 405],
+    ["rejects a body above proxy-body-size", "http://large.example/", 2 ** 21 + 1, {}, 413],
+  ])("%s", async (_name, url, size, headers, code) => {
     const { hostname } = new URL(url);
     const length = "Transfer-Encoding" in headers ? {} : { "Content-Length": size };
     const options = {
@@ -188,7 +188,7 @@ describe("--publish-ingress", () => {
     ]);
   });
 
-  it("fills the status of its own Ingresses", async () => {
+  it("sets the load balancer status only on Ingresses of its class", async () => {
     const addresses = await Promise.all(
       ["plain", "secure", "other"].map(
         async (name) => (await cluster.get(`ingress/${name}`)).status?.loadBalancer?.ingress,

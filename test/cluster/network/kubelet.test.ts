@@ -44,7 +44,7 @@ beforeAll(async () => {
 });
 afterAll(() => wired.stop());
 
-describe("a kubelet lets clients into its containers", () => {
+describe("kubelet streaming endpoints", () => {
   it.each([
     ["/run/default/web/c?cmd=hostname", 200, "web\n"],
     ["/run/default/web/c?cmd=true", 200, ""],
@@ -69,12 +69,12 @@ describe("a kubelet lets clients into its containers", () => {
     ["/attach/default/web/d?output=1", 500, "container d not found in pod web_default"],
     ["/portForward/default/web/0-0", 404, "pod not found"],
     ["/portForward/default/web", 500, "Upgrade request required\n"],
-  ])("POST %s: %i", async (path, code, text) => {
+  ])("answers POST %s with %i", async (path, code, text) => {
     const answer = await wired.api.ask("POST", PROXY + path);
     expect([answer.code, answer.text.replace(/"[0-9a-f]{64}"/, '"ID"')]).toEqual([code, text]);
   });
 
-  it("/run takes its command in a form, too, and no GET", async () => {
+  it("accepts a form body at /run and rejects GET", async () => {
     const body = Buffer.from("cmd=echo a b");
     const { text } = await wired.api.ask("POST", `${PROXY}/run/default/web/c`, {
       body,
@@ -101,7 +101,7 @@ describe("a kubelet lets clients into its containers", () => {
   });
 });
 
-/** A WebSocket from a pod to the kubelet; what it brought by channel when it is over, or the text of a refusal. */
+/** Opens a WebSocket from a pod to the kubelet. Returns the output by channel, or the body of an error response. */
 async function talk(path: string, token: string, say = ""): Promise<string[]> {
   const wireToNode = await inside.connect(address, 10_250);
   const secure = connectTls({ socket: wireToNode, rejectUnauthorized: false });
@@ -125,8 +125,8 @@ async function talk(path: string, token: string, say = ""): Promise<string[]> {
   });
 }
 
-describe("a kubelet answers pods over TLS", () => {
-  it("runs commands for those who may", async () => {
+describe("kubelet access from pods", () => {
+  it("runs exec for an authorized client", async () => {
     const { token } = wired.cluster;
     const [, out, error, end] = await talk(
       "/exec/default/web/c?output=1&error=1&command=sh&command=-c&command=hostname;ls /nope",
@@ -141,7 +141,7 @@ describe("a kubelet answers pods over TLS", () => {
     expect(echoed).toBe("hello\n");
   });
 
-  it("asks the API server who may", async () => {
+  it("delegates authentication and authorization to the API server", async () => {
     const { cluster } = wired;
     const path = "/exec/default/web/c?output=1&command=ls";
     expect(await talk(path, "nobody's")).toEqual(["Unauthorized"]);

@@ -18,17 +18,14 @@ const pod = (name: string, image: string, more: object = {}) => ({
   spec: { containers: [{ name, image, ...more }] },
 });
 
-/** The body, or the code of what went wrong. */
+/** The response body, or the error code. */
 const ask = (port: number): Promise<string> =>
   fetch(`http://127.0.0.1:${port}/hostname`, { headers: { connection: "close" } }).then(
     (response) => response.text(),
     ({ cause }) => cause.code,
   );
 
-/**
- * What comes back for a datagram from a new port of the machine, with the port that it came from. They get lost where a
- * port is not open yet.
- */
+/** Sends a datagram from a new socket and returns the reply with its source port. Resends until the port is open. */
 const askByDatagram = async (port: number, message: string): Promise<string> => {
   const socket = createSocket("udp4");
   const answered = new Promise<string>((resolve) =>
@@ -62,8 +59,8 @@ afterAll(async () => {
   stranger.close();
 });
 
-describe("node ports on the machine", () => {
-  it("come and go with their services", async () => {
+describe("published node ports", () => {
+  it("opens and closes host ports with their Services", async () => {
     expect(await ask(FIRST)).toBe("ECONNREFUSED");
     await cluster.apply(service("web", FIRST));
     expect(
@@ -80,7 +77,7 @@ describe("node ports on the machine", () => {
       ),
     ).toBe("web");
     await cluster.client.resource({ group: "", version: "v1", resource: "services" }).delete("default", "web");
-    // one that comes while the port closes is cut off
+    // a request during the close is reset instead of refused
     await until(
       () => ask(FIRST),
       (text) => text === "ECONNREFUSED",
@@ -88,7 +85,7 @@ describe("node ports on the machine", () => {
   });
 
   it.each(["Cluster", "Local"])(
-    "datagrams go to an endpoint, and answers come back: externalTrafficPolicy %s",
+    "forwards UDP both ways with externalTrafficPolicy %s",
     async (externalTrafficPolicy) => {
       const ports = [{ port: 81, targetPort: 8081, nodePort: FIRST, protocol: "UDP" }];
       await cluster.apply(service("datagrams", 0, { ports, externalTrafficPolicy }));
@@ -97,7 +94,7 @@ describe("node ports on the machine", () => {
     },
   );
 
-  it("a port that is taken stays with who has it, and is told", async () => {
+  it("warns about a host port that is already in use", async () => {
     await cluster.apply(service("late", SECOND));
     await until(
       () => warnings.length,
@@ -109,7 +106,7 @@ describe("node ports on the machine", () => {
     expect(await ask(SECOND)).toBe("a stranger");
   });
 
-  it("pods are led by the address of any node, and never to the machine", async () => {
+  it("routes pods through any node IP, and never to the host", async () => {
     const { port } = stranger.address() as AddressInfo;
     const nodes = await cluster.list("nodes");
     const run = (url: string) => cluster.exec("pod/client", ["wget", "-qO-", "-T", "1", url]);

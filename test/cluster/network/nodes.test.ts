@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 afterAll(() => wired.stop());
 
-describe("nodes/proxy: a kubelet answers", () => {
+describe("kubelet API through nodes/proxy", () => {
   it.each([
     ["/healthz", 200, "text/plain; charset=utf-8", /^ok$/],
     [
@@ -61,13 +61,13 @@ describe("nodes/proxy: a kubelet answers", () => {
     ["/metrics", 200, "text/plain; version=0.0.4; charset=utf-8; escaping=underscores", /^kubelet_running_pods 2$/m],
     ["/debug/pprof", 501, "text/plain; charset=utf-8", /^mockube does not support \/debug of a kubelet\n$/],
     ["/nothing", 404, "text/plain; charset=utf-8", /^404 page not found\n$/],
-  ])("%s", async (path, code, type, text) => {
+  ])("answers GET %s with %i", async (path, code, type, text) => {
     const answer = await ask(path);
     expect([answer.code, answer.headers["content-type"]]).toEqual([code, type]);
     expect(answer.text).toMatch(text);
   });
 
-  it("/pods has those of the node, and what the kubelet notes about them", async () => {
+  it("lists the node's pods at /pods and /runningpods", async () => {
     const { body } = await ask("/pods");
     expect(body).toMatchObject({
       kind: "PodList",
@@ -81,14 +81,14 @@ describe("nodes/proxy: a kubelet answers", () => {
     });
   });
 
-  it("/logs/ leads to the logs as they lie there", async () => {
+  it("serves raw container log files under /logs/", async () => {
     const folder = /href="(default_talk[^"]*)"/.exec((await ask("/logs/pods/")).text)?.[1];
     const { text } = await ask(`/logs/pods/${folder}main/0.log`);
     expect(text.replace(/^\S+/gm, "TIME")).toBe("TIME stdout F out\nTIME stderr F err\n");
     expect((await ask("/logs/pods")).headers.location).toBe("pods/");
   });
 
-  it("/stats/summary and the metrics say the same of use", async () => {
+  it("reports the same usage in /stats/summary and the metrics endpoints", async () => {
     const { body } = await ask("/stats/summary");
     const web = body.pods.find((one: { podRef: { name: string } }) => one.podRef.name === "web");
     expect(web).toMatchObject({
@@ -106,7 +106,7 @@ describe("nodes/proxy: a kubelet answers", () => {
     );
   });
 
-  it("/stats/summary says what pods have on the node's disk", async () => {
+  it("reports ephemeral storage usage in /stats/summary", async () => {
     const { cluster } = wired;
     const main = {
       name: "main",
@@ -131,7 +131,7 @@ describe("nodes/proxy: a kubelet answers", () => {
     expect([node.fs.capacityBytes, node.fs.availableBytes + node.fs.usedBytes]).toEqual([2 ** 40, 2 ** 40]);
   });
 
-  it("/stats/summary and /metrics say how full volumes are", async () => {
+  it("reports PVC usage in /stats/summary and /metrics", async () => {
     const { cluster } = wired;
     const size = { accessModes: ["ReadWriteMany"], storageClassName: "" };
     await cluster.apply([
@@ -172,7 +172,7 @@ describe("nodes/proxy: a kubelet answers", () => {
     expect((await ask("/metrics")).text.split("\n")).toContain(named);
   });
 
-  it("/configz names the cluster's DNS", async () => {
+  it("reports the cluster DNS settings in /configz", async () => {
     const { kubeletconfig } = (await ask("/configz")).body;
     expect(kubeletconfig).toMatchObject({
       clusterDNS: ["10.96.0.10"],
@@ -182,7 +182,7 @@ describe("nodes/proxy: a kubelet answers", () => {
     });
   });
 
-  it("beside it kube-proxy says how it is, and its mode to pods with the node's network", async () => {
+  it("serves kube-proxy's /healthz, and /proxyMode only on the node's loopback", async () => {
     const { cluster } = wired;
     await cluster.apply(
       pod("host", {
@@ -203,7 +203,7 @@ describe("nodes/proxy: a kubelet answers", () => {
     );
   });
 
-  it("but nobody else, and not while it is stopped", async () => {
+  it("rejects plain HTTP, and is unreachable while the node is stopped", async () => {
     const { cluster, api } = wired;
     const address = (await cluster.get("node/node-0")).status?.addresses?.[0]?.address;
     const asked = await cluster.exec("pod/talk", ["wget", "-qO-", `http://${address}:10250/pods`]);
@@ -222,11 +222,11 @@ describe("nodes/proxy: a kubelet answers", () => {
   });
 });
 
-describe("services/proxy: programs with TLS", () => {
+describe("services/proxy with a scheme", () => {
   it.each([
     ["http:talker:plain", '<a href="/api/v1/namespaces/default/services/http:talker:plain/proxy/there">x</a>'],
     ["https:talker:secure", '<a href="/api/v1/namespaces/default/services/https:talker:secure/proxy/there">x</a>'],
-  ])("%s", async (name, page) => {
+  ])("proxies to %s and rewrites links", async (name, page) => {
     const { cluster, api } = wired;
     const env = ["SERVE_PORT_80", "SERVE_TLS_PORT_443"].map((one) => ({ name: one, value: '<a href="/there">x</a>' }));
     const spec = {

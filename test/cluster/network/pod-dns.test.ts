@@ -87,25 +87,25 @@ describe("CoreDNS in a pod, with a Corefile of its own", () => {
     expect(await run("own", "getent hosts shop")).toEqual(["192.0.2.7       shop.example\n", 0]);
     expect(await run("usual", "dig +short shop.example")).toEqual(["", 0]);
   });
-  it("answers others that ask it, by its address and through a Service", async () => {
+  it("answers queries at its pod IP and through a Service", async () => {
     expect(await run("usual", `dig +short shop.example @${address}`)).toEqual(["192.0.2.7\n", 0]);
     const { clusterIP } = (await cluster.get("service/names")).spec as { clusterIP: string };
     expect(await run("usual", `dig +short shop.example @${clusterIP}`)).toEqual(["192.0.2.7\n", 0]);
   });
-  it("knows the variables of its pod, and none of the machine", async () => {
+  it("expands the pod's environment variables but not the host's", async () => {
     expect(await run("own", "dig +short variable.example")).toEqual(["192.0.2.8\n", 0]);
     expect(await run("own", "dig +short user.example")).toEqual(["192.0.2.8\n", 0]);
   });
-  it("forwards to the cluster's DNS, and logs what it was asked", async () => {
+  it("forwards to cluster DNS and logs queries", async () => {
     expect(await run("own", "dig +short kubernetes.default.svc.cluster.local")).toEqual(["10.96.0.1\n", 0]);
     expect((await run("own", "dig nowhere.example.com"))[0]).toContain("status: NXDOMAIN");
     expect(await cluster.logs("pod/dns")).toMatch(/^\.:53\n.*"A IN kubernetes\.default\.svc\.cluster\.local\. udp /s);
   });
-  it("a pod without a name server does not answer", async () => {
+  it("gets no reply from a pod that runs no DNS server", async () => {
     const { status } = await cluster.get("pod/usual");
     expect((await run("own", `dig shop.example @${status?.podIP}`))[1]).toBe(9);
   });
-  it("ends when its Corefile has a mistake", async () => {
+  it("exits on an invalid Corefile", async () => {
     await cluster.apply([corefile(". {\n  hosts {\n    ttl none\n  }\n}", "wrong"), server("wrong", {}, "wrong")]);
     await cluster.wait("pod/wrong", "failed");
     expect(await cluster.logs("pod/wrong")).toBe("Corefile:3: plugin/hosts: ttl needs a number of second\n");

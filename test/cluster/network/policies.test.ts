@@ -37,8 +37,8 @@ afterAll(() => cluster.stop());
 
 const ask = (host: string) => cluster.exec("pod/client", ["wget", "-qO", "/dev/null", "-T", "1", `http://${host}`]);
 
-describe("NetworkPolicies are applied", () => {
-  it("step by step, as one would open a namespace again", async () => {
+describe("NetworkPolicy enforcement", () => {
+  it("blocks traffic under default deny until egress, ingress and DNS are allowed", async () => {
     const web = (await cluster.get("pod/web")).status?.podIP as string;
     const late = { code: 1, stdout: "", stderr: "wget: download timed out\n" };
     expect(await ask("web")).toMatchObject({ code: 0 });
@@ -71,7 +71,7 @@ describe("NetworkPolicies are applied", () => {
     expect(await ask(web)).toMatchObject({ code: 0 });
     expect((await cluster.why("pod/web")).text).toBe("web waits for nothing (Running, Ready)");
 
-    // names are asked for in kube-system, which nothing allows yet
+    // DNS queries go to kube-system, which no policy allows yet
     expect(await ask("web")).toEqual(late);
     expect((await cluster.why("pod/client")).text).toMatch(
       /^client cannot reach coredns in namespace kube-system on port 53 \(UDP\): none of the policies deny and out allows/,

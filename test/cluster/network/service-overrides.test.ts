@@ -39,7 +39,7 @@ async function make(group: string, resource: string, name: string, spec: object)
   ).toMatchObject({ code: 201 });
 }
 
-describe("services: pods reach them by name", () => {
+describe("Service access by name", () => {
   it.each([
     [
       "helm-test",
@@ -60,7 +60,7 @@ describe("services: pods reach them by name", () => {
     ],
     ["no-service", "busybox", ["wget"], ["my-other:80"], "Failed", /^wget: bad address 'my-other:80'\n$/],
     ["no-port", "busybox", ["wget", "-T1"], ["my-demo:81"], "Failed", /wget: download timed out\n$/],
-  ])("%s", async (name, image, command, args, phase, log) => {
+  ])("gives the client pod %s the expected phase and output", async (name, image, command, args, phase, log) => {
     await make("/api/v1", "pods", name, {
       restartPolicy: "Never",
       containers: [{ name: "main", image, command, args }],

@@ -47,8 +47,8 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-describe("datagrams from the machine", () => {
-  it("of one client are one flow, until nothing has been said for two minutes", async () => {
+describe("listenUdp", () => {
+  it("keeps one flow per client until it is idle for two minutes", async () => {
     expect([await say("a"), await say("b")]).toEqual(["0: a", "0: b"]);
     vi.advanceTimersByTime(119_000);
     expect(await say("c")).toBe("0: c");
@@ -60,7 +60,7 @@ describe("datagrams from the machine", () => {
     expect(vi.getTimerCount()).toBe(1);
   });
 
-  it("of two clients are two flows, which end with the port", async () => {
+  it("opens separate flows for two clients and closes them with the port", async () => {
     const first = client;
     await say("a");
     client = createSocket("udp4");

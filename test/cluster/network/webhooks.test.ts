@@ -99,7 +99,7 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 describe("webhooks in pods", () => {
-  it("say yes, no, and what is to be changed", async () => {
+  it("allows, denies and mutates requests", async () => {
     await cluster.apply(map("good", "guard"));
     await expect(cluster.apply(map("bad", "guard", { "webhook-e2e-test": "webhook-disallow" }))).rejects.toThrow(
       'admission webhook "guard.example.com" denied the request: the configmap contains unwanted key and value',
@@ -112,18 +112,18 @@ describe("webhooks in pods", () => {
     expect(await cluster.logs("pod/hook")).toMatch(/main\.go:108\] handling request: \{"kind":"AdmissionReview"/);
   });
 
-  it("that are only simulated let requests pass", async () => {
+  it("admits requests if the webhook's image is only simulated", async () => {
     await cluster.apply(map("free", "simulated"));
     expect((await cluster.get("configmap/free")).metadata.name).toBe("free");
   });
 
-  it("that speak no TLS are told so in Go's words", async () => {
+  it("reports a backend without TLS with Go's message", async () => {
     await expect(cluster.apply(map("plain", "plain"))).rejects.toThrow(
       'failed calling webhook "plain.example.com": failed to call webhook: Post "https://plain.default.svc:443/x?timeout=10s": http: server gave HTTP response to HTTPS client',
     );
   });
 
-  it("convert custom objects", async () => {
+  it("converts custom resources", async () => {
     const service = { namespace: "default", name: "convert", path: "/crdconvert" };
     await cluster.apply({
       apiVersion: "apiextensions.k8s.io/v1",
@@ -151,7 +151,7 @@ describe("webhooks in pods", () => {
     expect(found).toMatchObject({ apiVersion: "stable.example.com/v2", host: "localhost", port: "8080" });
   });
 
-  it("are those of the fork", async () => {
+  it("calls a fork's own webhook pods", async () => {
     const fork = await cluster.fork();
     try {
       await fork.client.resource({ group: "", version: "v1", resource: "pods" }).delete("default", "hook");
@@ -164,7 +164,7 @@ describe("webhooks in pods", () => {
     }
   });
 
-  it("are asked by the controllers of a fork that has just begun", async () => {
+  it("calls webhooks for pods that a new fork's controllers create", async () => {
     await cluster.apply({
       ...configuration("Mutating", "label", "hook", "/add-label"),
       webhooks: [

@@ -8,7 +8,7 @@ import { until } from "../../support/cluster.js";
 import { Api } from "../../support/http.js";
 import { issue } from "../../support/pki.js";
 
-/** Echoes messages in a pod. `/closed` is not for everybody, and `/bye` ends with a code of its own. */
+/** A WebSocket echo server in a pod. `/closed` returns 401, and `/bye` closes with a custom code. */
 const chat: PodProgram = async (process, { signal }) => {
   const sockets = new WebSocketServer({
     noServer: true,
@@ -109,7 +109,7 @@ describe.each<[way: string, open: Open, greeting: string]>([
   ["services/proxy", byServer("services/chat:80"), "/a for api.example"],
   ["pods/proxy", byServer("pods/chat:8080"), "/a for api.example"],
 ])("WebSockets through %s", (way, open, greeting) => {
-  it("carry messages both ways, however large", async () => {
+  it("carries small and large messages both ways", async () => {
     const socket = open("/a?b=1", ["other", "chat"]);
     expect(String(await next(socket))).toBe(greeting);
     expect(socket.protocol).toBe("chat");
@@ -122,12 +122,12 @@ describe.each<[way: string, open: Open, greeting: string]>([
     expect((await once(socket, "close"))[0]).toBe(1000);
   });
 
-  it("end with the code of the program", async () => {
+  it("passes on the backend's close code", async () => {
     const [code, reason] = await once(open("/bye"), "close");
     expect([code, String(reason)]).toEqual([4001, "enough"]);
   });
 
-  it("are refused in the words of the program", async () => {
+  it("passes on the backend's rejection of the upgrade", async () => {
     const socket = open("/closed");
     socket.on("error", () => {});
     const [, answer] = await once(socket, "unexpected-response");
@@ -139,7 +139,7 @@ describe.each<[way: string, open: Open, greeting: string]>([
     ]);
   });
 
-  it("are over for the program when the client has gone", async () => {
+  it("closes the backend connection when the client disconnects", async () => {
     const path = `/${way.replaceAll(/\W/g, "-")}`;
     const socket = open(path);
     await next(socket);
@@ -150,7 +150,7 @@ describe.each<[way: string, open: Open, greeting: string]>([
     );
   });
 
-  it("are many at a time", async () => {
+  it("handles 50 concurrent connections", async () => {
     const all = Array.from({ length: 50 }, () => open("/a"));
     await Promise.all(all.map(next));
     for (const [i, socket] of all.entries()) socket.send(`message ${i}`);
@@ -159,7 +159,7 @@ describe.each<[way: string, open: Open, greeting: string]>([
   });
 });
 
-it("WebSockets are over for all clients when the pod has gone", async () => {
+it("closes all WebSockets when the pod is deleted", async () => {
   const all = [byIngress, byTls, byServer("services/chat:80")].map((open) => open("/a"));
   await Promise.all(all.map(next));
   const over = all.map((socket) => once(socket, "close"));

@@ -15,24 +15,18 @@ const parts = createControllers({
   askServer: async () => "",
 }).map(({ name }) => name);
 
-describe("names of controllers", () => {
-  it("all are everything that runs", () =>
+describe("controller filter", () => {
+  it("enables every controller for 'all'", () =>
     expect(parts.filter((name) => !createControllerFilter(["all"])(name))).toEqual([]));
   it.each([
-    [["gc"], ["garbage-collector"]],
-    [["-gc"], []],
-    [
-      ["namespace", "endpointslice"],
-      ["endpointslice-controller", "namespace-controller"],
-    ],
-    [["-namespace", "namespace"], ["namespace-controller"]],
-    [["replicationcontroller"], ["replication-controller"]],
-    [
-      ["kubelet", "scheduler"],
-      ["kubelet", "default-scheduler"],
-    ],
-    [["pv-protection"], ["persistentvolume"]],
-  ])("%j", (wanted, expected) => {
+    ["the alias gc", ["gc"], ["garbage-collector"]],
+    ["an exclusion on its own", ["-gc"], []],
+    ["short names", ["namespace", "endpointslice"], ["endpointslice-controller", "namespace-controller"]],
+    ["a name after its exclusion", ["-namespace", "namespace"], ["namespace-controller"]],
+    ["replicationcontroller", ["replicationcontroller"], ["replication-controller"]],
+    ["kubelet and scheduler", ["kubelet", "scheduler"], ["kubelet", "default-scheduler"]],
+    ["pv-protection", ["pv-protection"], ["persistentvolume"]],
+  ])("resolves %s", (_name, wanted, expected) => {
     const runs = createControllerFilter(wanted);
     expect(parts.filter((name) => runs(name) && name !== "external-addresses")).toEqual(expected);
   });

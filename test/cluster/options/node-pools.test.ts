@@ -30,7 +30,7 @@ const read = async (content: string | Uint8Array): Promise<readonly NodePool[]> 
 const utf16 = (text: string): Buffer => Buffer.from(`\ufeff${text}`, "utf16le");
 
 describe("node pools", () => {
-  it("are read as people save the file", async () => {
+  it("reads files with a BOM, CRLF, UTF-16 or JSON", async () => {
     const pools = await read(POOLS);
     expect(countNodes(pools)).toBe(3);
     for (const saved of [
@@ -42,7 +42,7 @@ describe("node pools", () => {
       expect(await read(saved)).toEqual(pools);
   });
 
-  it("become the nodes of a new cluster, with what the pool does not name as on other nodes", async () => {
+  it("creates nodes from the pools, with defaults for unset fields", async () => {
     const cluster = await startCluster({ dnsPort: false, nodePools: await read(POOLS) });
     try {
       const nodes = (await cluster.client.resource({ group: "", version: "v1", resource: "nodes" }).list(""))
@@ -81,67 +81,86 @@ describe("node pools", () => {
     ["eastus-2", "eastus"],
     ["local-a", "local"],
     ["rack", "local"],
-  ])("a node in zone %s is in region %s", (zone, region) => {
+  ])("derives from zone %s the region %s", (zone, region) => {
     expect(poolNodes([{ name: "a", zones: [zone] }])[0].metadata.labels?.["topology.kubernetes.io/region"]).toBe(
       region,
     );
   });
 
-  it("give each node a network of its own, as nodes without pools have it", () => {
+  it("assigns the same pod CIDRs as for default nodes", () => {
     const cidrs = (nodes: readonly Node[]): unknown[] => nodes.map(({ spec }) => spec?.podCIDR);
     expect(cidrs(poolNodes([{ name: "a", count: 2 }, { name: "b" }]))).toEqual(cidrs(defaultNodes(3)));
   });
 
-  it.each<[unknown, string]>([
-    ["gpu", 'nodePools must be a list of pools, not "gpu"'],
-    [["gpu"], "nodePools[0] must be an object: { name, count, "],
-    [[{ count: 1 }], "nodePools[0] has no name"],
-    [[{ name: "a" }, { name: "a" }], "nodePools[1].name: duplicate pool name a"],
-    [[{ name: "A" }], 'nodePools[0].name: "A": a lowercase RFC 1123 label must'],
-    [[{ name: "a".repeat(59) }], "nodePools[0].name: must be no more than 58 bytes"],
-    [[{ name: "a", count: "2" }], 'nodePools[0].count must be a whole number from 0 to 5000, not "2"'],
+  it.each<[string, unknown, string]>([
+    ["a string instead of a list", "gpu", 'nodePools must be a list of pools, not "gpu"'],
+    ["a pool that is not an object", ["gpu"], "nodePools[0] must be an object: { name, count, "],
+    ["a pool without a name", [{ count: 1 }], "nodePools[0] has no name"],
+    ["a duplicate name", [{ name: "a" }, { name: "a" }], "nodePools[1].name: duplicate pool name a"],
+    ["an invalid name", [{ name: "A" }], 'nodePools[0].name: "A": a lowercase RFC 1123 label must'],
+    ["a name that is too long", [{ name: "a".repeat(59) }], "nodePools[0].name: must be no more than 58 bytes"],
     [
+      "a string as count",
+      [{ name: "a", count: "2" }],
+      'nodePools[0].count must be a whole number from 0 to 5000, not "2"',
+    ],
+    [
+      "too many nodes",
       [
         { name: "a", count: 3000 },
         { name: "b", count: 3000 },
       ],
       "nodePools: 6000 nodes exceed the limit of 5000",
     ],
-    [[{ name: "a", replicas: 2 }], "nodePools[0].replicas: write this as count"],
+    ["replicas instead of count", [{ name: "a", replicas: 2 }], "nodePools[0].replicas: write this as count"],
     [
+      "a misspelt field",
       [{ name: "a", zone: "b" }],
       'nodePools[0] has no field "zone". It has name, count, machineType, capacity, labels, taints, zones. Did you mean "zones"?',
     ],
-    [[{ name: "a", zones: ["a b"] }], "nodePools[0].zones[0]: Invalid value"],
-    [[{ name: "a", machineType: "a b" }], "nodePools[0].machineType: Invalid value"],
+    ["an invalid zone", [{ name: "a", zones: ["a b"] }], "nodePools[0].zones[0]: Invalid value"],
+    ["an invalid machineType", [{ name: "a", machineType: "a b" }], "nodePools[0].machineType: Invalid value"],
     [
+      "a boolean label value",
       [{ name: "a", labels: { gpu: true } }],
       "nodePools[0].labels must be an object of labels, with string values; quote booleans and numbers",
     ],
-    [[{ name: "a", labels: { "a b": "c" } }], 'nodePools[0].labels: Invalid value: "a b"'],
+    ["an invalid label key", [{ name: "a", labels: { "a b": "c" } }], 'nodePools[0].labels: Invalid value: "a b"'],
     [
+      "a taint as a string",
       [{ name: "a", taints: ["a=b:NoSchedule"] }],
       "nodePools[0].taints must be a list of taints: { key, value, effect }",
     ],
-    [[{ name: "a", taints: [{ key: "a", effect: "No" }] }], 'nodePools[0].taints[0].effect: Unsupported value: "No"'],
     [
+      "an unknown taint effect",
+      [{ name: "a", taints: [{ key: "a", effect: "No" }] }],
+      'nodePools[0].taints[0].effect: Unsupported value: "No"',
+    ],
+    [
+      "an invalid quantity",
       [{ name: "a", capacity: { cpu: "4 cores" } }],
       'nodePools[0].capacity.cpu must be a quantity such as 4, 500m or 16Gi, not "4 cores"',
     ],
     [
+      "memory without a unit",
       [{ name: "a", capacity: { memory: 16 } }],
       "nodePools[0].capacity.memory: 16 is less than a megabyte. Add a unit, as in 16Gi",
     ],
     [
+      "an extended resource without a domain",
       [{ name: "a", capacity: { gpu: 1 } }],
       "nodePools[0].capacity.gpu: nodes have cpu, memory, ephemeral-storage, pods, hugepages-… and resources with a domain",
     ],
-    [[{ name: "a", capacity: { "nvidia.com/gpu": "1.5" } }], "nodePools[0].capacity.nvidia.com/gpu: Invalid value"],
-  ])("%j is refused, with the place", (pools, text) => {
+    [
+      "a fractional extended resource",
+      [{ name: "a", capacity: { "nvidia.com/gpu": "1.5" } }],
+      "nodePools[0].capacity.nvidia.com/gpu: Invalid value",
+    ],
+  ])("rejects %s", (_name, pools, text) => {
     expect(validateNodePools(pools)).toEqual([expect.stringContaining(text)]);
   });
 
-  it("a file is refused with its name", async () => {
+  it("names the file or option in errors", async () => {
     await expect(read("nodePools: [")).rejects.toThrow(/pools\.yaml: yaml: line 1/);
     await expect(read("- name: a")).rejects.toThrow(/pools\.yaml: expected a top-level list `nodePools`/);
     await expect(read("nodePools: []\nkind: x")).rejects.toThrow(/pools\.yaml: unknown top-level field "kind"/);

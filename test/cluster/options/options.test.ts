@@ -25,7 +25,7 @@ const deployment = {
 };
 
 describe("startCluster: controllers", () => {
-  it("runs those of a list and no others", async () => {
+  it("runs only the listed controllers", async () => {
     const cluster = await start({ controllers: ["gc", "namespace-controller"] });
     const { client } = cluster;
     await client.resource(NAMESPACES).create("", { metadata: { name: "leaving" } });
@@ -45,23 +45,23 @@ describe("startCluster: controllers", () => {
       .toEqual(["default", "kube-node-lease", "kube-public", "kube-system"]);
   });
   it.each([
-    [["*", "-deployment"], []],
-    [["deployment"], ["web"]],
-  ])("%j", async (controllers, sets) => {
+    ["disables a controller prefixed with a minus", ["*", "-deployment"], []],
+    ["runs a single named controller", ["deployment"], ["web"]],
+  ])("%s", async (_name, controllers, sets) => {
     const cluster = await start({ controllers });
     await cluster.client.resource(DEPLOYMENTS).create("default", deployment);
     await cluster.settle();
     const found = (await cluster.client.resource(REPLICA_SETS).list("default")).items;
     expect(found.map((o) => o.metadata.ownerReferences?.[0]?.name)).toEqual(sets);
   });
-  it("names the others where one is wrong", () =>
+  it("lists the known controllers when a name is unknown", () =>
     expect(startCluster({ controllers: ["garbage"] })).rejects.toThrow(
       /^"garbage" is not in the list of known controllers: all, gc, namespace, .*garbage-collector-controller/,
     ));
 });
 
-describe("startCluster: an API server's own options", () => {
-  it("takes a network for Services", async () => {
+describe("startCluster: API server options", () => {
+  it("allocates from serviceClusterIPRange", async () => {
     const { client } = await start({ controllers: false, serviceClusterIPRange: "10.0.0.0/24" });
     expect((await client.resource(SERVICES).get("default", "kubernetes")).spec?.clusterIP).toBe("10.0.0.1");
     const made = await client
@@ -69,15 +69,15 @@ describe("startCluster: an API server's own options", () => {
       .create("default", { metadata: { name: "web" }, spec: { ports: [{ port: 80 }] } });
     expect(made.spec?.clusterIP).toMatch(/^10\.0\.0\.\d+$/);
   });
-  it("leaves admission plugins out", async () => {
+  it("disables admission plugins", async () => {
     const { client } = await start({ controllers: false, admission: { disable: ["NamespaceLifecycle"] } });
     const made = await client.resource(CONFIG_MAPS).create("nowhere", { metadata: { name: "kept" } });
     expect(made.metadata.namespace).toBe("nowhere");
   });
 });
 
-describe("startCluster: Pod Security of all namespaces", () => {
-  it("has defaults, also in forks", async () => {
+describe("startCluster: Pod Security configuration", () => {
+  it("applies cluster-wide defaults, also in forks", async () => {
     const cluster = await start({
       controllers: false,
       admission: { disable: ["ServiceAccount"], podSecurity: { defaults: { enforce: "baseline" } } },
@@ -90,7 +90,7 @@ describe("startCluster: Pod Security of all namespaces", () => {
       );
     await fork.stop();
   });
-  it("says what is wrong with them", () =>
+  it("rejects an invalid configuration", () =>
     expect(startCluster({ admission: { podSecurity: { exemptions: { namespaces: ["a", "a"] } } } })).rejects.toThrow(
       'PodSecurity invalid: exemptions.namespaces[1]: Duplicate value: "a"',
     ));

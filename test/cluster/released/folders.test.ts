@@ -23,7 +23,7 @@ afterEach(async () => {
   await rm(state, { recursive: true, force: true });
 });
 
-it("a folder of store format 2: pods run on, with their data, and open to those who look", async () => {
+it("opens a state folder of store format 2 with its running pods and volume data", async () => {
   await wired.cluster.settle();
   const { body } = await wired.api.get("/api/v1/namespaces/default/pods");
   const told = body.items.map(({ metadata, status }: Doc) => [

@@ -14,7 +14,7 @@ const authenticator: Authenticator = {
   token: (token, audiences) => (token === "janes" ? { user: jane, audiences } : reject("unknown")),
 };
 
-it("a kubelet asks the API server who a client is, and what it may do", async () => {
+it("delegates kubelet authentication and authorization to the API server", async () => {
   const { services, clock, create } = await world({ authenticator });
   const access = await createKubeletAuth(createClient(services), clock, silentLog);
   const asks = (authorization?: string) =>
@@ -41,7 +41,7 @@ it("a kubelet asks the API server who a client is, and what it may do", async ()
     roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "metrics" },
     subjects,
   });
-  // a refusal is valid for half a minute
+  // a denial is cached for 30 seconds
   expect(await access.authorizer.authorize(metrics)).toEqual({ allowed: false });
   clock.advance(30_000);
   expect(await access.authorizer.authorize(metrics)).toEqual({ allowed: true });
@@ -49,7 +49,7 @@ it("a kubelet asks the API server who a client is, and what it may do", async ()
   access.stop();
 });
 
-it("a network error while reading the authorities adds no warning to those of the outage", async () => {
+it("warns about invalid client CAs, but not about a network error while fetching them", async () => {
   const { clock } = await world();
   const warnings: string[] = [];
   const log = { ...silentLog, warn: (_: object, message: string) => void warnings.push(message) };
@@ -61,7 +61,7 @@ it("a network error while reading the authorities adds no warning to those of th
   expect(warnings).toEqual(["cannot update the client CAs"]);
 });
 
-it("remembers a limited number of answers, and no failures", async () => {
+it("caches a bounded number of results and no failures", async () => {
   let asked = 0;
   const known = new TtlCache<number>(() => 0);
   const ask = async (): Promise<number> => ++asked;

@@ -118,7 +118,7 @@ async function run(name: string, script: string): Promise<() => string | undefin
   return () => (existsSync(file) ? readFileSync(file, "utf8") : undefined);
 }
 
-it("pods and their files outlive a gateway's 404, and the outage takes two lines of the log", async () => {
+it("keeps pods and their files during a gateway's 404s, and logs only the outage's start and end", async () => {
   const starts = await run("starts", "echo started >> /data/starts; sleep 365d");
   warnings.length = 0;
   const failed: string[] = [];
@@ -145,7 +145,7 @@ it("pods and their files outlive a gateway's 404, and the outage takes two lines
   ]);
 });
 
-it("a pod is Ready again if the node controller's mark arrives when its node is already back", async () => {
+it("restores a pod's Ready condition after a late update by the node controller", async () => {
   await run("marked", "touch /data/marked; sleep 365d");
   const patch = { status: { conditions: [{ type: "Ready", status: "False" }] } };
   const marked = await pods.patch("default", "marked", "application/strategic-merge-patch+json", patch, {

@@ -15,7 +15,7 @@ function setup() {
   return { clock, lines, outages: monitorOutages(log, clock, () => lines.push("(reconnect)")) };
 }
 
-it("a connection that comes and goes is one outage", () => {
+it("treats a flapping connection as one outage", () => {
   const { clock, lines, outages } = setup();
   for (let i = 0; i < 10; i++) {
     outages.observe(REFUSED);
@@ -29,7 +29,7 @@ it("a connection that comes and goes is one outage", () => {
   expect(lines).toEqual([STARTED, ENDED, "(reconnect)", STARTED]);
 });
 
-it("failures are not logged during an outage, but before and after it", () => {
+it("suppresses error warnings only during an outage", () => {
   const { clock, lines, outages } = setup();
   outages.log.warn({ error: "e" }, "before");
   outages.observe(REFUSED);
@@ -48,7 +48,7 @@ it.each([
   [401, true],
   [429, true],
   [500, true],
-])("a Status with the code %i starts an outage: %s", (code, starts) => {
+])("treats status %i as an outage: %s", (code, starts) => {
   const { lines, outages } = setup();
   outages.observe(
     new ApiError({

@@ -15,16 +15,16 @@ describe("the address at which the API server reaches the kubelets", () => {
     { address: "fe80::1", cidr: null },
   ];
   it.each([
-    ["is loopback where it runs on this machine", ["192.168.1.10"], "127.0.0.1", "127.0.0.1"],
-    ["is that of the container network where it runs in a container", ["172.18.0.2"], "127.0.0.1", "172.18.0.1"],
-    ["is the one on the route to it where it is far away", ["10.9.8.7"], "192.168.1.10", "192.168.1.10"],
-    ["is the one on the route to it where the cluster does not say where it is", [], "192.168.1.10", "192.168.1.10"],
+    ["is loopback for a local API server", ["192.168.1.10"], "127.0.0.1", "127.0.0.1"],
+    ["is on the container network for an API server in a container", ["172.18.0.2"], "127.0.0.1", "172.18.0.1"],
+    ["is the outbound address for a remote API server", ["10.9.8.7"], "192.168.1.10", "192.168.1.10"],
+    ["is the outbound address if the API server's address is unknown", [], "192.168.1.10", "192.168.1.10"],
   ])("%s", (_, servers, local, expected) => {
     expect(reachableAddress(servers, here, local)).toBe(expected);
   });
 });
 
-describe("the networks for pods", () => {
+describe("pod CIDRs", () => {
   const node = (podCIDR?: string): Node => ({ metadata: {}, spec: { podCIDR } });
   const choose = (wanted: readonly string[], present: Record<string, Node>) =>
     Object.fromEntries(allocateMissingPodCIDRs(wanted, new Map(Object.entries(present)), createSubnets()));
@@ -32,7 +32,7 @@ describe("the networks for pods", () => {
     expect(choose(["a", "b"], {})).toEqual({ a: "10.244.0.0/24", b: "10.244.1.0/24" });
     expect(choose(["a", "b"], { a: node("10.244.0.0/24"), b: node() })).toEqual({ b: "10.244.1.0/24" });
   });
-  it("are not those of other nodes", () => {
+  it("do not overlap those of existing nodes", () => {
     expect(choose(["a", "b"], { real: node("10.244.1.0/24"), far: node("192.168.3.0/24") })).toEqual({
       a: "10.244.0.0/24",
       b: "10.244.3.0/24",
@@ -41,7 +41,7 @@ describe("the networks for pods", () => {
 });
 
 describe("a simulated node", () => {
-  it("has a label, and a taint that keeps other pods away, beside those of its pool", () => {
+  it("gets the mockube.dev/node label and taint in addition to its pool's", () => {
     const [made] = simulatedNodes([
       { name: "gpu", taints: [{ key: "gpu", effect: "NoSchedule" }], labels: { a: "b" } },
     ]);
@@ -55,26 +55,27 @@ describe("a simulated node", () => {
     ]);
     expect(simulatedNodes([{ name: "n" }], [])[0].spec).toEqual({});
   });
-  it("is told from those of machines", () => {
+  it("is distinguished from real nodes", () => {
     expect(isReal(simulatedNodes([{ name: "n" }])[0])).toBe(false);
     expect(isReal({ metadata: { annotations: { "kwok.x-k8s.io/node": "fake" } } })).toBe(false);
     expect(isReal({ metadata: { name: "new" } })).toBe(true);
   });
   it.each([
     [
+      "taints in kubectl's syntax",
       ["a=b:NoSchedule", "c:NoExecute"],
       [
         { key: "a", value: "b", effect: "NoSchedule" },
         { key: "c", effect: "NoExecute" },
       ],
     ],
-    [[""], []],
-  ])("takes taints as kubectl writes them: %j", (texts, taints) => {
+    ["an empty flag as no taints", [""], []],
+  ])("parses %s", (_name, texts, taints) => {
     let found: ReturnType<typeof taintFlag> = [];
     for (const text of texts) found = taintFlag(text, found);
     expect(found).toEqual(taints);
   });
-  it.each(["a=b", ":NoSchedule", "a:Never"])("refuses %j as a taint", (text) => {
+  it.each(["a=b", ":NoSchedule", "a:Never"])("rejects the taint '%s'", (text) => {
     expect(() => taintFlag(text)).toThrow(InvalidArgumentError);
   });
 });

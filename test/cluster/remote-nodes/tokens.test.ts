@@ -44,7 +44,7 @@ function setup(grantedSeconds: number) {
   return { state, tokens, pass, token: () => tokens.issue(POD, undefined, 3600) };
 }
 
-it("a token is renewed after 80% of the lifetime that the server has granted, also if no program reads it", async () => {
+it("renews a token after 80% of its granted lifetime, even if it is never read", async () => {
   const { state, tokens, pass, token } = setup(600);
   await tokens.prepare(POD);
   await pass(479);
@@ -56,7 +56,7 @@ it("a token is renewed after 80% of the lifetime that the server has granted, al
   expect(state.requests).toBe(2);
 });
 
-it("a token is renewed when it is needed after the machine was asleep", async () => {
+it("renews a token on demand after the host was suspended", async () => {
   const { state, tokens, token } = setup(600);
   await tokens.prepare(POD);
   state.sleptMs = 3600_000;
@@ -64,14 +64,14 @@ it("a token is renewed when it is needed after the machine was asleep", async ()
   expect(token()).toBe("t2");
 });
 
-it("a token that has expired by this machine's clock is not requested in a loop", async () => {
+it("does not request tokens in a loop when clock skew makes them look expired", async () => {
   const { state, tokens, pass, token } = setup(-600);
   await tokens.prepare(POD);
   await pass(9);
   expect([token(), state.requests]).toEqual(["t1", 1]);
 });
 
-it("the old token stays while its renewal fails, with one warning", async () => {
+it("keeps the old token and warns once while renewal fails", async () => {
   const { state, tokens, pass, token } = setup(600);
   await tokens.prepare(POD);
   state.error = failure(500, "InternalError");

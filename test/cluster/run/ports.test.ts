@@ -11,8 +11,8 @@ async function followed() {
   return { made, ports: watchClusterPorts(createInformers(made.services)) };
 }
 
-describe("the ports of a cluster, for mockube run", () => {
-  it("are those of Services and EndpointSlices, in rising order", async () => {
+describe("watchClusterPorts", () => {
+  it("lists Service and EndpointSlice ports in ascending order", async () => {
     const { made, ports } = await followed();
     await made.create("services", service("b", 443));
     await made.create("endpointslices", {
@@ -26,7 +26,7 @@ describe("the ports of a cluster, for mockube run", () => {
     await made.remove("endpointslices/b");
     expect(ports.list()).toEqual([81, 443]);
   });
-  it("stay the same array while any object names them", async () => {
+  it("returns the same array while the set of ports is unchanged", async () => {
     const { made, ports } = await followed();
     const first = ports.list();
     await made.create("services", service("b", 8080));
@@ -36,7 +36,7 @@ describe("the ports of a cluster, for mockube run", () => {
     await made.remove("services/b");
     expect(ports.list()).toEqual([]);
   });
-  it("are not followed after the run", async () => {
+  it("ignores changes after stop()", async () => {
     const { made, ports } = await followed();
     ports.stop();
     await made.create("services", service("b", 443));

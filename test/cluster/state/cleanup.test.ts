@@ -38,13 +38,13 @@ const FAILURES: [what: string, options: () => ClusterOptions, why: string][] = [
 ];
 
 describe("a start that fails", () => {
-  it.each(FAILURES)("leaves no new cluster: %s", async (what, options, why) => {
+  it.each(FAILURES)("leaves no state folder when %s", async (what, options, why) => {
     const state = path.join(home, what);
     await expect(startCluster({ state, nodes: 1, ...options() })).rejects.toThrow(why);
     expect(existsSync(state)).toBe(false);
   });
 
-  it("leaves what was in the folder, and the next one makes the cluster that it is asked for", async () => {
+  it("keeps existing files and does not affect the next start", async () => {
     const state = mkdtempSync(path.join(home, "state-"));
     writeFileSync(path.join(state, "notes.txt"), "mine");
     await expect(startCluster({ state, dnsPort: port })).rejects.toThrow("EADDRINUSE");
@@ -83,7 +83,7 @@ describe("an upgrade that fails", () => {
     await (await startCluster({ state: path.join(home, "1.33"), nodes: 1, kubernetesVersion: "1.33" })).stop();
   });
 
-  it.each(FAILURES)("keeps the version and the objects: %s", async (what, options, why) => {
+  it.each(FAILURES)("keeps the version and the objects when %s", async (what, options, why) => {
     const state = path.join(home, `upgrade, ${what}`);
     cpSync(path.join(home, "1.33"), state, { recursive: true });
     const before = await objectsIn(state);

@@ -36,28 +36,41 @@ async function loadCredentials(
 }
 const fileIn = (state: string): string => path.join(state, "credentials.json");
 
-describe("the server's names", () => {
+describe("server certificate names", () => {
   it.each([
-    ["127.0.0.1", [], [], []],
-    ["::1", [], [], []],
-    ["192.0.2.1", [], [], ["192.0.2.1"]],
-    ["fe80::1%eth0", [], [], ["fe80::1"]],
-    ["box.example", [], ["box.example"], []],
-    ["127.0.0.1", ["mockube", "192.0.2.9", "*.test", "0::9"], ["mockube", "*.test"], ["192.0.2.9", "::9"]],
+    ["IPv4 loopback", "127.0.0.1", [], [], []],
+    ["IPv6 loopback", "::1", [], [], []],
+    ["a specific address", "192.0.2.1", [], [], ["192.0.2.1"]],
+    ["a link-local address with a zone", "fe80::1%eth0", [], [], ["fe80::1"]],
+    ["a host name", "box.example", [], ["box.example"], []],
     [
+      "extra --san values",
+      "127.0.0.1",
+      ["mockube", "192.0.2.9", "*.test", "0::9"],
+      ["mockube", "*.test"],
+      ["192.0.2.9", "::9"],
+    ],
+    [
+      "all IPv4 interfaces",
       "0.0.0.0",
       ["mockube"],
       ["mockube", "box", "host.docker.internal", "host.containers.internal"],
       ["192.0.2.7", "2001:db8::7"],
     ],
-    ["::", [], ["box", "host.docker.internal", "host.containers.internal"], ["192.0.2.7", "2001:db8::7"]],
-  ])("of one that listens at %s, with --san %j", (host, more, names, addresses) => {
+    [
+      "all IPv6 interfaces",
+      "::",
+      [],
+      ["box", "host.docker.internal", "host.containers.internal"],
+      ["192.0.2.7", "2001:db8::7"],
+    ],
+  ])("derives the SANs for %s", (_name, host, more, names, addresses) => {
     expect(serverNames(normalizeHost(host), more, machine)).toEqual({
       names: [...OWN, ...names],
       addresses: ["127.0.0.1", "::1", ...addresses],
     });
   });
-  it("include those of this machine, whatever it is called", () => {
+  it("includes host.docker.internal when listening on all interfaces", () => {
     expect(serverNames("0.0.0.0").names).toContain("host.docker.internal");
   });
   it.each([
@@ -67,9 +80,9 @@ describe("the server's names", () => {
     ["LOCALHOST", "localhost"],
     ["my_host.local", "my_host.local"],
     ["bücher.example", "xn--bcher-kva.example"],
-  ])("%s is written %s", (text, host) => expect(normalizeHost(text)).toBe(host));
+  ])("normalizes %s to %s", (text, host) => expect(normalizeHost(text)).toBe(host));
   it.each(["", "http://localhost", "localhost:6443", "a b", "1.2.3.4.5", "-x", "a..b", "a/b", "[::1]:6443"])(
-    "%j is none",
+    "rejects the host '%s'",
     (text) => expect(() => normalizeHost(text)).toThrow(`"${text}" is neither an IP address nor a host name`),
   );
   it.each([
@@ -77,11 +90,11 @@ describe("the server's names", () => {
     ["::", "[::1]"],
     ["2001:db8::7", "[2001:db8::7]"],
     ["box", "box"],
-  ])("of a URL for one that listens at %s", (host, url) => expect(urlHost(host)).toBe(url));
+  ])("turns the listen address %s into the URL host %s", (host, url) => expect(urlHost(host)).toBe(url));
 });
 
 describe("credentials of a state folder", () => {
-  it("have the authority's certificate and key where docs/access-control.md finds them", async () => {
+  it("stores the CA certificate and key where docs/access-control.md says", async () => {
     const state = folder();
     await loadCredentials(state, loopback, NOW);
     const { cert, key } = JSON.parse(readFileSync(fileIn(state), "utf8")).certificates.ca;
@@ -90,7 +103,7 @@ describe("credentials of a state folder", () => {
 });
 
 describe("credentials of a state folder", () => {
-  it("are kept as they are while they fit", async () => {
+  it("reuses valid credentials without rewriting the file", async () => {
     const state = folder();
     const made = await loadCredentials(state, loopback, NOW);
     const { ino, mode } = statSync(fileIn(state));
@@ -99,7 +112,7 @@ describe("credentials of a state folder", () => {
     expect(statSync(fileIn(state)).ino).toBe(ino);
     expect(readdirSync(state)).toEqual(["credentials.json"]);
   });
-  it("get a server certificate with new names from the same authority; the token stays", async () => {
+  it("reissues the server certificate for new names, keeping the CA and token", async () => {
     const state = folder();
     const made = await loadCredentials(state, loopback, NOW);
     const wanted = serverNames("::", ["mockube"], machine);
@@ -113,40 +126,37 @@ describe("credentials of a state folder", () => {
       server.checkIP("2001:db8::7"),
     ]).toEqual([true, true, "mockube", "2001:db8::7"]);
     expect(await loadCredentials(state, wanted, NOW)).toEqual(now);
-    // fewer names are no reason
+    // fewer names do not trigger a reissue
     expect(await loadCredentials(state, loopback, NOW)).toEqual(now);
   });
   it.each([
-    ["near their end", 10 * YEAR - DAY],
-    ["after it", 11 * YEAR],
-    ["before they begin", -YEAR],
-  ])(
-    "get certificates that are valid, %s; clients that know the old authority accept the new server",
-    async (_when, later) => {
-      const state = folder();
-      const made = await loadCredentials(state, loopback, NOW);
-      const { certificates, token } = await loadCredentials(state, loopback, NOW + later);
-      expect([token, certificates.ca.key]).toEqual([made.token, made.certificates.ca.key]);
-      for (const { cert } of [certificates.ca, certificates.server]) {
-        const { validFrom, validTo } = new X509Certificate(cert);
-        expect([Date.parse(validFrom) < NOW + later, Date.parse(validTo) > NOW + later + 9 * YEAR]).toEqual([
-          true,
-          true,
-        ]);
-      }
-      const server = new X509Certificate(certificates.server.cert);
-      const old = new X509Certificate(made.certificates.ca.cert);
-      expect([server.checkIssued(old), server.verify(old.publicKey)]).toEqual([true, true]);
-    },
-  );
-  it.each(["", "\0\0\0"])("are made anew where a power cut left nothing of the file: %j", async (text) => {
+    ["are about to expire", 10 * YEAR - DAY],
+    ["have expired", 11 * YEAR],
+    ["are not valid yet", -YEAR],
+  ])("renews certificates that %s, keeping the CA key", async (_when, later) => {
+    const state = folder();
+    const made = await loadCredentials(state, loopback, NOW);
+    const { certificates, token } = await loadCredentials(state, loopback, NOW + later);
+    expect([token, certificates.ca.key]).toEqual([made.token, made.certificates.ca.key]);
+    for (const { cert } of [certificates.ca, certificates.server]) {
+      const { validFrom, validTo } = new X509Certificate(cert);
+      expect([Date.parse(validFrom) < NOW + later, Date.parse(validTo) > NOW + later + 9 * YEAR]).toEqual([true, true]);
+    }
+    const server = new X509Certificate(certificates.server.cert);
+    const old = new X509Certificate(made.certificates.ca.cert);
+    expect([server.checkIssued(old), server.verify(old.publicKey)]).toEqual([true, true]);
+  });
+  it.each([
+    ["empty", ""],
+    ["filled with zeros", "\0\0\0"],
+  ])("regenerates a file that a power cut left %s", async (_name, text) => {
     const state = folder();
     writeFileSync(fileIn(state), text);
     const made = await loadCredentials(state, loopback, NOW);
     expect(JSON.parse(readFileSync(fileIn(state), "utf8"))).toEqual(made);
   });
   it.each(["{", "{}", "null", '{"token":"x","certificates":{"ca":{"cert":"x","key":"y"}}}'])(
-    "that are damaged are named and left alone: %s",
+    "reports a damaged file and leaves it unchanged: %s",
     async (text) => {
       const state = folder();
       writeFileSync(fileIn(state), text);
@@ -154,7 +164,7 @@ describe("credentials of a state folder", () => {
       expect(readFileSync(fileIn(state), "utf8")).toBe(text);
     },
   );
-  it("of a version without service account tokens get a key for them, and stay otherwise", async () => {
+  it("adds a missing service account key to an older file", async () => {
     const state = folder();
     const { serviceAccountKey, ...old } = await loadCredentials(undefined, loopback, NOW);
     writeFileSync(fileIn(state), JSON.stringify(old));
@@ -163,14 +173,14 @@ describe("credentials of a state folder", () => {
     expect(now.serviceAccountKey).not.toBe(serviceAccountKey);
     expect(await loadCredentials(state, loopback, NOW)).toEqual(now);
   });
-  it("that cannot be read are not replaced", async () => {
+  it("does not replace an unreadable file", async () => {
     const state = folder();
     mkdirSync(fileIn(state));
     await expect(loadCredentials(state, loopback, NOW)).rejects.toMatchObject({ code: "EISDIR" });
   });
 });
 
-it("a client that knows the server by another name is served after a restart with that name", async () => {
+it("serves a new --san after a restart, under the same CA", async () => {
   const state = folder();
   const start = (san?: string[]) => startCluster({ state, san, dnsPort: false, nodes: 0 });
   const ask = (port: number, servername: string, ca: string): Promise<number | undefined> =>

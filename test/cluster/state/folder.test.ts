@@ -157,7 +157,7 @@ describe("on a full disk", () => {
     expect(fs.existsSync(state)).toBe(false);
   });
 
-  it("starts a cluster with the space of its reserve", async () => {
+  it("starts a cluster by freeing its reserve file", async () => {
     await (await start()).stop();
     const reserve = path.join(state, "store.db-reserve");
     fs.writeFileSync(reserve, "");

@@ -8,18 +8,22 @@ const CRON_JOBS = { group: "batch", version: "v1", resource: "cronjobs" };
 const JOBS = { group: "batch", version: "v1", resource: "jobs" };
 const NODES = { group: "", version: "v1", resource: "nodes" };
 
-describe("a clock that is moved over many days", () => {
+describe("advancing a manual clock by days", () => {
   it.each([
-    ["something has just changed", { changed: -1000, wanted: DAY }, undefined],
-    ["it is quiet: to what somebody waits for", { changed: -MINUTE, wanted: DAY }, DAY],
-    ["what somebody waits for is near", { changed: -MINUTE, wanted: 5000 }, undefined],
-    ["nobody waits: the end is gone through from timer to timer", { changed: -MINUTE, until: DAY }, DAY - 2 * MINUTE],
-    ["nobody knows what has changed", { changed: Number.POSITIVE_INFINITY, wanted: DAY }, undefined],
+    ["does not leap right after a change", { changed: -1000, wanted: DAY }, undefined],
+    ["leaps to the next awaited timer when idle", { changed: -MINUTE, wanted: DAY }, DAY],
+    ["does not leap to a timer that is near", { changed: -MINUTE, wanted: 5000 }, undefined],
+    [
+      "leaps to two minutes before the target if no timer is awaited",
+      { changed: -MINUTE, until: DAY },
+      DAY - 2 * MINUTE,
+    ],
+    ["does not leap if the last change is unknown", { changed: Number.POSITIVE_INFINITY, wanted: DAY }, undefined],
   ])("%s", (_, { changed, wanted, until }: { changed: number; wanted?: number; until?: number }, to) => {
     expect(nextLeapTarget(0, changed, wanted, until)).toBe(to);
   });
 
-  it("a daily CronJob runs each day at its time, and nodes do not report for each minute in between", async () => {
+  it("runs a daily CronJob on schedule while skipping node heartbeats", async () => {
     await using cluster = await startCluster({ clock: "manual", nodes: 3 });
     const { client } = cluster;
     const time = cluster.time as ManualTime;
@@ -45,7 +49,7 @@ describe("a clock that is moved over many days", () => {
     expect(
       nodes.items.map(({ status }) => status.conditions.find(({ type }: { type: string }) => type === "Ready").status),
     ).toEqual(["True", "True", "True"]);
-    // with a report of each node every ten seconds there would be 777,600
+    // a heartbeat per node every ten seconds would make 777,600 writes
     expect(Number(nodes.resourceVersion) - Number(before)).toBeLessThan(3000);
   });
 });

@@ -10,7 +10,7 @@ import { buildOnce } from "../../cli/mockube.js";
 import { WAIT_MS } from "../../support/wait-for.js";
 import { expectStopToRejectPendingCalls } from "../calls/pending-calls.js";
 
-// a thread begins with a file that Node can read, so this is the built library
+// worker threads need JavaScript files, so this uses the built library
 let library: typeof import("../../../cluster/index.js");
 let file: string;
 let origin: ThreadCluster;
@@ -36,7 +36,7 @@ const settings = (colour: string) => ({
   metadata: { name: "settings" },
   data: { colour },
 });
-/** Asks the API from another process while this one stands still. */
+/** Sends a request from a child process while this thread is blocked. */
 const ask = ({ url, token }: ThreadCluster, route: string) =>
   JSON.parse(
     execFileSync(
@@ -55,7 +55,7 @@ const ask = ({ url, token }: ThreadCluster, route: string) =>
   );
 
 describe("a cluster in a thread", () => {
-  it("answers while the program stands still", async () => {
+  it("serves requests while the main thread is blocked", async () => {
     const cluster = await origin.fork();
     const fault = cluster.fault({ verb: "get", resource: "pods", error: 409, times: 1 });
     expect([ask(cluster, "/api/v1/namespaces/default/pods/web").code, fault.hits]).toEqual([409, 1]);
@@ -68,7 +68,7 @@ describe("a cluster in a thread", () => {
     await fault.end();
     await cluster.stop();
   });
-  it("does what other clusters do", async () => {
+  it("supports apply, wait, list, exec, logs, events, why and user", async () => {
     const cluster = await origin.fork();
     const [made] = await cluster.apply([POD, "{ apiVersion: v1, kind: ConfigMap, metadata: { name: one } }"]);
     const pod = await cluster.wait("pod/web", "ready");
@@ -91,7 +91,7 @@ describe("a cluster in a thread", () => {
     expect(cluster.dnsPort).toBeGreaterThan(0);
     await cluster.stop();
   });
-  it("has a time and snapshots", async () => {
+  it("supports the manual clock and snapshots", async () => {
     const cluster = await origin.fork();
     const before = cluster.time?.now() ?? 0;
     await cluster.time?.advance(60_000);
@@ -120,11 +120,11 @@ describe("a cluster in a thread", () => {
     expect([await cluster.list("configmaps", { labels }), await cluster.diagnose()]).toEqual([[], ""]);
     await cluster.stop();
   });
-  it("refuses options where there are none", async () => {
+  it("rejects options to fork()", async () => {
     const fork: (...given: unknown[]) => Promise<unknown> = origin.fork;
     await expect(fork({ clock: "manual" })).rejects.toThrow("fork takes no options, but got clock");
   });
-  it("its forks end with it, and the thread with the last of them", async () => {
+  it("stops its forks when it stops", async () => {
     const cluster = await library.startClusterInThread({ nodes: 0, dnsPort: false });
     const fork = await cluster.fork();
     const inner = await fork.fork();
@@ -138,7 +138,7 @@ describe("a cluster in a thread", () => {
     await expect(last.list("pods")).rejects.toThrow("this cluster has stopped");
     await last.stop();
   });
-  it("applies what other clusters do: files, URLs, bytes and objects with ways of their own", async () => {
+  it("applies file URLs, Buffers and objects with toJSON", async () => {
     const cluster = await origin.fork();
     const manifest = new URL("../../../examples/statefulset/corrected.yaml", import.meta.url);
     const own = { toJSON: () => settings("own") };
@@ -149,7 +149,7 @@ describe("a cluster in a thread", () => {
     await expect(cluster.apply(circle)).rejects.toThrow();
     await cluster.stop();
   });
-  it("gives errors of the same classes, with the place of the call", async () => {
+  it("preserves error classes and the caller's stack", async () => {
     const refused = await origin.get("pod/none").catch((error) => error);
     expect(refused).toBeInstanceOf(library.ApiError);
     expect(refused).toMatchObject({ code: 404, reason: "NotFound" });
@@ -164,7 +164,7 @@ describe("a cluster in a thread", () => {
       }),
     ).rejects.toBe(mine);
   });
-  it("has a kubeconfig for kubectl that outlives it, as its users do", async () => {
+  it("keeps kubeconfig files readable after a fork stops", async () => {
     const cluster = await origin.fork();
     const jane = cluster.user({ name: "jane" });
     const { kubeconfigFile } = cluster;
@@ -172,7 +172,7 @@ describe("a cluster in a thread", () => {
     expect(readFileSync(kubeconfigFile, "utf8")).toBe(cluster.kubeconfig);
     expect(readFileSync(jane.kubeconfigFile, "utf8")).toBe(jane.kubeconfig);
   });
-  it("takes no functions, and no wrong options", async () => {
+  it("rejects a custom clock and misspelt options", async () => {
     const clock = library.manualClock(0) as unknown as "manual";
     await expect(library.startClusterInThread({ clock })).rejects.toThrow(
       "custom clocks cannot be passed to another thread",
@@ -181,30 +181,31 @@ describe("a cluster in a thread", () => {
       'startClusterInThread has no option "nods". Did you mean "nodes"?',
     );
   });
-  it("a start that fails rejects", () =>
+  it("rejects with the original error if the start fails", () =>
     expect(library.startClusterInThread({ port: origin.port })).rejects.toMatchObject({
       code: "EADDRINUSE",
       port: origin.port,
     }));
-  it.each(["", "process.exit()", "throw new Error()"])(
-    "one that nobody stops keeps no process alive and leaves no folder: %j",
-    (end) => {
-      const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-thread-"));
-      try {
-        const program = `require(${JSON.stringify(file.replace(/js$/, "cjs"))}).startClusterInThread().then(async (one) => { (await one.fork()).kubeconfigFile; console.log("up"); ${end} });`;
-        const { stdout, status } = spawnSync(process.execPath, ["-e", program], {
-          encoding: "utf8",
-          timeout: WAIT_MS,
-          env: { ...process.env, TMPDIR: folder },
-        });
-        expect({ stdout, status }).toEqual({ stdout: "up\n", status: end.startsWith("throw") ? 1 : 0 });
-        expect(readdirSync(folder)).toEqual([]);
-      } finally {
-        rmSync(folder, { recursive: true, force: true });
-      }
-    },
-  );
-  it("one that dies tells those who wait, and those who ask afterwards", async () => {
+  it.each([
+    ["normally", ""],
+    ["with process.exit()", "process.exit()"],
+    ["with an uncaught error", "throw new Error()"],
+  ])("lets the process end %s without stop(), and leaves no folder", (_name, end) => {
+    const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-thread-"));
+    try {
+      const program = `require(${JSON.stringify(file.replace(/js$/, "cjs"))}).startClusterInThread().then(async (one) => { (await one.fork()).kubeconfigFile; console.log("up"); ${end} });`;
+      const { stdout, status } = spawnSync(process.execPath, ["-e", program], {
+        encoding: "utf8",
+        timeout: WAIT_MS,
+        env: { ...process.env, TMPDIR: folder },
+      });
+      expect({ stdout, status }).toEqual({ stdout: "up\n", status: end.startsWith("throw") ? 1 : 0 });
+      expect(readdirSync(folder)).toEqual([]);
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  });
+  it("rejects pending and later calls if the thread dies", async () => {
     const folder = path.dirname(origin.volumesDir);
     const waiting = origin.wait("pod/none", "ready");
     const ended = "the cluster's thread has exited";

@@ -45,7 +45,7 @@ describe("etcd's API: keys and values", () => {
     const { resourceVersion } = (await cluster.get("configmap/first")).metadata;
     expect(String(found.kvs[0].modRevision)).toBe(resourceVersion);
   });
-  it("what is put is what the API server has, and what is deleted is gone", async () => {
+  it("makes puts and deletes visible through the Kubernetes API", async () => {
     await etcd.call("KV/Put", { key: bytes(`${MAP}put`), value: bytes(map("put", "from etcd")) });
     expect((await cluster.get("configmap/put")).data).toEqual({ text: "from etcd" });
     expect(await etcd.call("KV/DeleteRange", { key: bytes(`${MAP}put`), prevKv: true })).toMatchObject({
@@ -55,14 +55,24 @@ describe("etcd's API: keys and values", () => {
     await expect(cluster.get("configmap/put")).rejects.toThrow('configmaps "put" not found');
   });
   it.each([
-    ["no JSON", `${MAP}first`, "rubbish", "invalid character 'r' looking for beginning of value"],
-    ["another kind", `${MAP}first`, '{"kind":"Pod","apiVersion":"v1"}', "cannot be handled as a ConfigMap"],
-    ["another object", `${MAP}first`, map("second", ""), "this object belongs to /registry/configmaps/default/second"],
-    ["no key", "", "", "etcdserver: key is not provided"],
+    ["a value that is not JSON", `${MAP}first`, "rubbish", "invalid character 'r' looking for beginning of value"],
+    [
+      "an object of the wrong kind",
+      `${MAP}first`,
+      '{"kind":"Pod","apiVersion":"v1"}',
+      "cannot be handled as a ConfigMap",
+    ],
+    [
+      "an object under another object's key",
+      `${MAP}first`,
+      map("second", ""),
+      "this object belongs to /registry/configmaps/default/second",
+    ],
+    ["an empty key", "", "", "etcdserver: key is not provided"],
   ])("refuses %s", async (_, key, value, why) => {
     await expect(etcd.call("KV/Put", { key: bytes(key), value: bytes(value) })).rejects.toThrow(why);
   });
-  it("keeps keys of others, whatever is in them, and lists them as etcd does", async () => {
+  it("stores arbitrary keys and supports range, limit, sort and count", async () => {
     for (const name of ["a", "b", "c", "한국"])
       await etcd.call("KV/Put", { key: bytes(`own/${name}`), value: Buffer.from([0, 255]) });
     const ask = async (fields: object): Promise<Doc> => etcd.call("KV/Range", { ...below("own/"), ...fields });
@@ -80,7 +90,7 @@ describe("etcd's API: keys and values", () => {
     expect(await ask({ countOnly: true })).toMatchObject({ count: 4n, kvs: [] });
     expect((await ask({})).kvs[0].value).toEqual(Buffer.from([0, 255]));
   });
-  it("shows what was, until it is compacted", async () => {
+  it("serves old revisions until they are compacted", async () => {
     const first = await etcd.call("KV/Put", { key: bytes("old"), value: bytes("1") });
     await etcd.call("KV/Put", { key: bytes("old"), value: bytes("2") });
     const { revision } = first.header;
@@ -110,7 +120,7 @@ describe("etcd's API: transactions", () => {
     targetUnion: { case: "modRevision", value: 0n },
   });
 
-  it("do one thing or the other, each read seeing the writes before it", async () => {
+  it("runs the success or failure branch, with reads seeing earlier writes", async () => {
     const transaction = {
       compare: [isNew("t/1")],
       success: [get("t/1"), put("t/1", "a"), get("t/1"), put("t/2", "b")],
@@ -128,7 +138,7 @@ describe("etcd's API: transactions", () => {
     expect(second).toMatchObject({ succeeded: false });
     expect(valuesOf(second.responses[0].response.value)).toEqual(["b"]);
   });
-  it("of many at once, one is the first", async () => {
+  it("lets only one of several concurrent transactions succeed", async () => {
     const all = await Promise.all(
       Array.from({ length: 20 }, (_, i) =>
         etcd.call("KV/Txn", { compare: [isNew("lock")], success: [put("lock", String(i))] }),
@@ -136,7 +146,7 @@ describe("etcd's API: transactions", () => {
     );
     expect(all.filter(({ succeeded }) => succeeded)).toHaveLength(1);
   });
-  it("write no key twice, and change nothing when they are refused", async () => {
+  it("rejects a duplicate key and writes nothing", async () => {
     await expect(etcd.call("KV/Txn", { success: [put("t/3", "a"), put("t/3", "b")] })).rejects.toThrow(
       "duplicate key given in txn request",
     );
@@ -145,7 +155,7 @@ describe("etcd's API: transactions", () => {
 });
 
 describe("etcd's API: watches", () => {
-  it("tell what was and what comes, until they are cancelled", async () => {
+  it("streams past and live events until cancelled", async () => {
     const { header } = await etcd.call("KV/Put", { key: bytes("w/1"), value: bytes("a") });
     const call = etcd.talk("Watch/Watch");
     const answers = call[Symbol.asyncIterator]();
@@ -170,7 +180,7 @@ describe("etcd's API: watches", () => {
 });
 
 describe("etcd's API: backup and restore", () => {
-  it("a snapshot becomes a new cluster, custom objects included", async () => {
+  it("restores a snapshot into a new cluster, including custom resources", async () => {
     const crd = {
       apiVersion: "apiextensions.k8s.io/v1",
       kind: "CustomResourceDefinition",
@@ -222,7 +232,7 @@ describe("etcd's API: backup and restore", () => {
     await expect(startCluster({ fromSnapshot: file, state: path.join(folder, "state") })).rejects.toThrow(
       "the state folder already contains a cluster",
     );
-    // a start that fails leaves nothing in the way of the next
+    // a failed start does not block the next one
     const taken = { fromSnapshot: file, state: path.join(folder, "second"), port: cluster.port };
     await expect(startCluster(taken)).rejects.toThrow("EADDRINUSE");
     await (await startCluster({ ...taken, port: 0 })).stop();
@@ -232,14 +242,14 @@ describe("etcd's API: backup and restore", () => {
       "the snapshot is damaged: its checksum does not match",
     );
   });
-  it("says how it is", async () => {
+  it("reports status, alarms and members", async () => {
     expect(await etcd.call("Maintenance/Status")).toMatchObject({ leader: expect.any(BigInt), errors: [] });
     expect(await etcd.call("Maintenance/Alarm")).toMatchObject({ alarms: [] });
     expect(await etcd.call("Cluster/MemberList")).toMatchObject({
       members: [{ name: "default", clientURLs: [`https://127.0.0.1:${cluster.etcd?.port}`] }],
     });
   });
-  it("lets nobody in without a certificate of its own authority", async () => {
+  it("rejects clients without a certificate from the etcd CA", async () => {
     const stranger = new Client(
       `127.0.0.1:${cluster.etcd?.port}`,
       credentials.createSsl(Buffer.from(cluster.ca)),

@@ -28,7 +28,7 @@ afterAll(async () => {
 });
 
 describe("a fork and its origin", () => {
-  it("have faults of their own", async () => {
+  it("have separate faults", async () => {
     const [here, there] = [
       wired.cluster.fault({ resource: "secrets", error: 503 }),
       fork.fault({ resource: "events", error: 500 }),
@@ -42,14 +42,14 @@ describe("a fork and its origin", () => {
     expect([here.hits, there.hits]).toEqual([1, 1]);
     await Promise.all([here.end(), there.end()]);
   });
-  it("have lists of requests of their own: that of a fork begins empty", async () => {
+  it("record requests separately", async () => {
     const names = (cluster: Cluster) =>
       cluster.requests({ resource: "configmaps", verb: "get" }).map(({ objectRef }) => objectRef?.name);
     await wired.api.get(`${MAPS}/here`);
     await api.get(`${MAPS}/there`);
     expect([names(wired.cluster), names(fork)]).toEqual([["before", "here"], ["there"]]);
   });
-  it("have one audit log, whose events say which fork they are of, by its own time", async () => {
+  it("share an audit log whose events carry the fork's URL and time", async () => {
     await fork.time?.advance(3_600_000);
     const inner = await fork.fork();
     const client = new Api(inner.url, inner);

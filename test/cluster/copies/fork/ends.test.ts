@@ -4,7 +4,7 @@ import { type Cluster, startCluster } from "../../../../cluster/index.js";
 
 const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" } };
 const start = (): Promise<Cluster> => startCluster({ nodes: 1, environment: "none" });
-/** What would keep a process alive. */
+/** Handles that would keep the process alive. */
 const used = (): string[] => process.getActiveResourcesInfo().filter((name) => /^(Timeout|TCP|TLS|UDP)/.test(name));
 const listens = ({ port }: Cluster): Promise<boolean> =>
   new Promise((resolve) => {
@@ -13,8 +13,8 @@ const listens = ({ port }: Cluster): Promise<boolean> =>
   });
 const STOPPED = "this cluster has stopped";
 
-describe("stop() of a cluster ends its forks", () => {
-  it("and theirs, whatever they are at: nothing keeps the process of a test that failed alive", async () => {
+describe("stopping a cluster with forks", () => {
+  it("stops nested and starting forks, and leaves no handles open", async () => {
     const before = used().length;
     const origin = await start();
     const [first, asleep, waking] = await Promise.all([origin.fork(), origin.fork(), origin.fork()]);
@@ -32,10 +32,10 @@ describe("stop() of a cluster ends its forks", () => {
       false,
       false,
     ]);
-    // a test that has come to its end after all
+    // stopping again is harmless
     await Promise.all([second.stop(), first.stop(), origin.stop()]);
   });
-  it("a fork that is begun while it stops, or later, is refused", async () => {
+  it("rejects fork() during and after stop()", async () => {
     const origin = await start();
     const fork = await origin.fork();
     const early = [origin.fork(), fork.fork()];
@@ -50,7 +50,7 @@ describe("stop() of a cluster ends its forks", () => {
     await stopped;
     await expect(fork.fork()).rejects.toThrow(STOPPED);
   });
-  it("one that has stopped takes its own forks along, and no others", async () => {
+  it("stops only a fork's descendants when the fork stops", async () => {
     const origin = await start();
     const [first, other] = [await origin.fork(), await origin.fork()];
     const inner = await first.fork();

@@ -27,7 +27,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(home, { recursive: true, force: true }));
 
-it("copies the files of pods while those of ended pods are removed", async () => {
+it("copies pod files while others are being deleted", async () => {
   for (let round = 0; round < 10; round++) {
     const [from, to] = [path.join(home, `from-${round}`), path.join(home, `to-${round}`)];
     const logs = path.join(from, "logs");
@@ -42,7 +42,7 @@ it("copies the files of pods while those of ended pods are removed", async () =>
   }
 });
 
-it("copies nothing where there is nothing, and tells of what it may not write", () => {
+it("skips a missing source and throws on an unwritable target", () => {
   copyPodData(path.join(home, "missing"), path.join(home, "copy"));
   expect(readdirSync(home)).toEqual([]);
   mkdirSync(path.join(home, "from/logs"), { recursive: true });

@@ -74,8 +74,8 @@ async function fork(of = origin): Promise<Cluster> {
 const revisionOf = async (cluster: Cluster): Promise<string> =>
   (await ask(cluster, "GET", "/api/v1/namespaces")).metadata.resourceVersion;
 
-describe("a fork has all of its origin", () => {
-  it("the same objects at the same revision, over a port of its own, for the same token", async () => {
+describe("a new fork", () => {
+  it("has the origin's objects, revision and token on its own port", async () => {
     const copy = await fork();
     expect(copy.port).not.toBe(origin.port);
     expect(copy.kubeconfig).toBe(origin.kubeconfig.replaceAll(String(origin.port), String(copy.port)));
@@ -88,14 +88,14 @@ describe("a fork has all of its origin", () => {
       data: { from: "origin" },
     });
   });
-  it("its pods run on, with what they have written", async () => {
+  it("keeps pods running with their files", async () => {
     const copy = await fork();
     expect((await copy.exec("pod/web", ["cat", "/data/file"])).stdout).toBe("first\n");
     const { status, metadata } = await ask(copy, "GET", `${NAMESPACE}/pods/web`);
     expect(status).toMatchObject({ phase: "Running", containerStatuses: [{ restartCount: 0 }] });
     expect(metadata.uid).toBe((await ask(origin, "GET", `${NAMESPACE}/pods/web`)).metadata.uid);
   });
-  it("its controllers go on where those of the origin stand: what they have said and done is not repeated", async () => {
+  it("does not repeat the origin's events or lease renewals", async () => {
     const copy = await fork();
     const leaseOf = async () =>
       (await ask(copy, "GET", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/node-0")).spec.renewTime;
@@ -108,7 +108,7 @@ describe("a fork has all of its origin", () => {
     await copy.time?.advance(11_000);
     expect(Date.parse(await leaseOf())).toBeGreaterThan(Date.parse(renewed));
   });
-  it("its controllers act on what is written", async () => {
+  it("runs its own controllers", async () => {
     const copy = await fork();
     const template = {
       metadata: { labels: { app: "db" } },
@@ -129,8 +129,8 @@ describe("a fork has all of its origin", () => {
   });
 });
 
-describe("what is written into a cluster is not seen in its forks, nor the other way round", () => {
-  /** Each writes into the first cluster, and says what both have of it. */
+describe("fork isolation", () => {
+  /** Each case changes the first cluster and returns a problem, or `undefined`, for each of the two clusters. */
   const CASES: Record<string, (written: Cluster, other: Cluster) => Promise<[unknown, unknown]>> = {
     async objects(written, other) {
       await ask(written, "POST", `${NAMESPACE}/configmaps`, configMap("new"));
@@ -195,7 +195,7 @@ describe("what is written into a cluster is not seen in its forks, nor the other
       ];
     },
   };
-  it.each(Object.entries(CASES))("%s", async (_name, act) => {
+  it.each(Object.entries(CASES))("does not share changes to %s", async (_name, act) => {
     const first = await fork();
     const second = await fork(first);
     const [third, fourth] = [await fork(first), await fork(second)];
@@ -205,8 +205,8 @@ describe("what is written into a cluster is not seen in its forks, nor the other
   });
 });
 
-describe("the end of a fork", () => {
-  it("its origin goes on", async () => {
+describe("stopping a fork", () => {
+  it("leaves its origin running", async () => {
     const first = await origin.fork();
     const second = await first.fork();
     await ask(second, "POST", `${NAMESPACE}/configmaps`, configMap("late"));
@@ -216,7 +216,7 @@ describe("the end of a fork", () => {
     await first.stop();
     expect((await ask(origin, "GET", `${NAMESPACE}/configmaps/shared`)).data).toEqual({ from: "origin" });
   });
-  it("100 forks leave no timers or sockets", async () => {
+  it("leaks no timers or sockets after 100 forks", async () => {
     const used = (): string[] => process.getActiveResourcesInfo().filter((name) => /^(Timeout|TCP|TLS|UDP)/.test(name));
     const resources = used().length;
     const forks = await Promise.all(Array.from({ length: 100 }, () => origin.fork()));

@@ -26,7 +26,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** The name that a cluster knows its client by, on a connection of its own. */
+/** The user name that a cluster authenticates on a new connection. */
 const whoAmI = ({ url, ca }: Cluster, shown: Partial<KeyAndCert>): Promise<string | undefined> =>
   new Promise((resolve, reject) => {
     const options = { ...shown, method: "POST", ca, agent: false, headers: { "content-type": "application/json" } };
@@ -42,8 +42,8 @@ const whoAmI = ({ url, ca }: Cluster, shown: Partial<KeyAndCert>): Promise<strin
     request.on("error", reject).end("{}");
   });
 
-describe("forks share their way in", () => {
-  it("and are asked each for itself, also at the same time", async () => {
+describe("the TLS server shared by forks", () => {
+  it("routes concurrent requests to the right fork", async () => {
     const makes = forks.map(async (fork, i) => {
       const made = https.request(`${fork.url}/api/v1/namespaces/default/configmaps`, {
         method: "POST",
@@ -62,7 +62,7 @@ describe("forks share their way in", () => {
     );
     expect(names.map((all) => all.filter((name) => name.startsWith("of-")))).toEqual([["of-0"], ["of-1"]]);
   });
-  it("clients show certificates to each, and other authorities count as soon as the file names them", async () => {
+  it("authenticates client certificates and reloads the client CA file", async () => {
     const [fork] = forks as [Cluster];
     const [jane, joe] = [issue("CN=jane", {}, first), issue("CN=joe", {}, second)];
     expect(await whoAmI(fork, fork.user({ name: "own" }))).toBe("own");
@@ -72,7 +72,7 @@ describe("forks share their way in", () => {
     await waitFor(async () => expect(await whoAmI(fork, joe)).toBe("joe"));
     expect(await whoAmI(fork, jane)).toBeUndefined();
   });
-  it("connections can change to another protocol", async () => {
+  it("supports WebSocket upgrades", async () => {
     const [fork] = forks as [Cluster];
     const socket = new WebSocket(`${fork.url.replace("https", "wss")}/api/v1/namespaces?watch=true`, {
       ca: fork.ca,
@@ -85,7 +85,7 @@ describe("forks share their way in", () => {
     expect(JSON.parse(event)).toMatchObject({ type: "ADDED", object: { kind: "Namespace" } });
     socket.terminate();
   });
-  it("who goes at once does no harm", async () => {
+  it("survives clients that reset the connection immediately", async () => {
     const fork = await origin.fork();
     const leave = (): Promise<unknown> =>
       new Promise((resolve) => {
@@ -101,7 +101,7 @@ describe("forks share their way in", () => {
     expect(await whoAmI(fork, fork.user({ name: "own" }))).toBe("own");
     await fork.stop();
   });
-  it("what is no HTTP is refused, and a fork that ends closes its connections", async () => {
+  it("answers malformed HTTP with 400, and closes a stopped fork's connections", async () => {
     const fork = await origin.fork();
     const open = (): Promise<ReturnType<typeof connect>> =>
       new Promise((resolve, reject) => {

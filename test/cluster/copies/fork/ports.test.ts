@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { PortHistory } from "../../../../cluster/copies/fork/ports.js";
 
-describe("the port of a fork that has ended", () => {
+describe("the port of a stopped fork", () => {
   /** A system that offers these ports, one after the other. */
   function offering(...ports: number[]) {
     const open = new Set<number>();
@@ -12,7 +12,7 @@ describe("the port of a fork that has ended", () => {
     };
     return { listen, open };
   }
-  it("is not that of another: a client that was left running would go on there", async () => {
+  it("is not reused for the next fork", async () => {
     const ports = new PortHistory();
     const system = offering(5, 6, 5, 6, 7);
     const taken = [await ports.take(system.listen), await ports.take(system.listen)];
@@ -20,7 +20,7 @@ describe("the port of a fork that has ended", () => {
     expect((await ports.take(system.listen)).port).toBe(7);
     expect([...system.open]).toEqual([7]);
   });
-  it("is free again when thousands have come after it, so that there always is one", async () => {
+  it("is reused after 4,000 other ports", async () => {
     const ports = new PortHistory();
     const many = Array.from({ length: 4001 }, (_, port) => port);
     const system = offering(...many, 0);

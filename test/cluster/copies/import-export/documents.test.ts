@@ -35,7 +35,7 @@ describe("splitting a file into documents", () => {
       `\n ${json("?").replace("?", "\\/\\ud83d\\ude00")}\n`,
       ["/😀"],
     ],
-  ])("gives what kubectl gives for %s", async (_, text, expected) => expect(await values(text)).toEqual(expected));
+  ])("matches kubectl for %s", async (_, text, expected) => expect(await values(text)).toEqual(expected));
 
   it.each<[string, string, string[]]>([
     ["a document after ...", `${yaml("a")}\n...\n${yaml("b")}\n`, BOTH],

@@ -1,16 +1,24 @@
 import { describe, expect, it } from "vitest";
 import { escapePathSegment, exportFilePath } from "../../../../cluster/copies/import-export/file-path.js";
 
-describe("where an object's file is", () => {
+describe("export file paths", () => {
   it.each([
     [
+      "an object in a named group",
       { apiVersion: "apps/v1", name: "statefulsets" },
       { name: "web", namespace: "default" },
       "default/statefulsets.apps/web.yaml",
     ],
-    [{ apiVersion: "v1", name: "configmaps" }, { name: "a.b-c", namespace: "shop" }, "shop/configmaps/a.b-c.yaml"],
-    [{ apiVersion: "v1", name: "nodes" }, { name: "node-0" }, "_cluster/nodes/node-0.yaml"],
-  ])("%j %j", (resource, metadata, place) => expect(exportFilePath(resource, { metadata })).toBe(place));
+    [
+      "a core object",
+      { apiVersion: "v1", name: "configmaps" },
+      { name: "a.b-c", namespace: "shop" },
+      "shop/configmaps/a.b-c.yaml",
+    ],
+    ["a cluster-scoped object", { apiVersion: "v1", name: "nodes" }, { name: "node-0" }, "_cluster/nodes/node-0.yaml"],
+  ])("builds the path of %s", (_name, resource, metadata, place) =>
+    expect(exportFilePath(resource, { metadata })).toBe(place),
+  );
 
   it.each([
     ["system:node", "system%3anode"],
@@ -24,9 +32,9 @@ describe("where an object's file is", () => {
     ["control", "control"],
     ["what is this?", "what%20is%20this%3f"],
     ["ä", "%c3%a4"],
-  ])("%s is %s", (name, expected) => expect(escapePathSegment(name)).toBe(expected));
+  ])("escapes %s as %s", (name, expected) => expect(escapePathSegment(name)).toBe(expected));
 
-  it("names are told apart where capitals are not, and where files have short names only", () => {
+  it("keeps file names unique on case-insensitive file systems and under 256 bytes", () => {
     const names = [
       "shop",
       "Shop",

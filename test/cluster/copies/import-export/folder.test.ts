@@ -23,13 +23,13 @@ const files = async (): Promise<string[]> => {
     .sort();
 };
 
-describe("a folder that is written again and again", () => {
-  it("files of objects that are gone go, with their folders", async () => {
+describe("syncExportFolder", () => {
+  it("removes files of deleted objects and their empty folders", async () => {
     await write({ "a/x/1.yaml": "1\n", "a/y/2.yaml": "2\n" });
     expect(await write({ "a/x/1.yaml": "1\n" })).toEqual({ files: 1, changed: 0, removed: 1, kept: [] });
     expect(await files()).toEqual(["a", "a/x", "a/x/1.yaml"]);
   });
-  it("what is secret can be read by its owner only, also where it was there before", async () => {
+  it("gives new and existing secret files mode 0600", async () => {
     await write({ "old.yaml": "1\n", "open.yaml": "1\n" });
     const texts = new Map(["old.yaml", "new.yaml", "open.yaml"].map((place) => [place, "1\n"]));
     await syncExportFolder(folder, texts, { isSecret: (place) => place !== "open.yaml" });
@@ -38,28 +38,28 @@ describe("a folder that is written again and again", () => {
     );
     expect(modes).toEqual([0o600, 0o600, 0o666 & ~process.umask()]);
   });
-  it("what is right is not touched", async () => {
+  it("does not rewrite unchanged files", async () => {
     await write({ "1.yaml": "1\n" });
     const before = await Promise.all(["1.yaml", EXPORT_INDEX_FILE].map((name) => stat(path.join(folder, name))));
     await write({ "1.yaml": "1\n" });
     const after = await Promise.all(["1.yaml", EXPORT_INDEX_FILE].map((name) => stat(path.join(folder, name))));
     expect(after.map(({ ino, mtimeMs }) => [ino, mtimeMs])).toEqual(before.map(({ ino, mtimeMs }) => [ino, mtimeMs]));
   });
-  it("files of others stay, also those that look like ours", async () => {
+  it("keeps files that it did not write, even with identical content", async () => {
     await put("README.md", "mine\n");
     await put("a/mine.yaml", "1\n");
     await write({ "a/mine.yaml": "1\n", "a/ours.yaml": "2\n" });
     await write({});
     expect(await files()).toEqual(["README.md", "a", "a/mine.yaml"]);
   });
-  it("nothing is written where somebody else's file is in the way", async () => {
+  it("writes nothing if it would overwrite a user's file", async () => {
     await put("b.yaml", "mine\n");
     await expect(write({ "a.yaml": "1\n", "b.yaml": "2\n" })).rejects.toThrow(
       `${path.join(folder, "b.yaml")} already exists and was not written by an export`,
     );
     expect(await files()).toEqual(["b.yaml"]);
   });
-  it("a file that was changed since is written again while its object is there, and kept when it is gone", async () => {
+  it("overwrites an edited file while its object exists, and otherwise keeps it", async () => {
     await write({ "a.yaml": "1\n", "b.yaml": "1\n" });
     await put("a.yaml", "changed\n");
     await put("b.yaml", "changed\n");
@@ -67,12 +67,12 @@ describe("a folder that is written again and again", () => {
     expect(await readFile(path.join(folder, "a.yaml"), "utf8")).toBe("1\n");
     expect(await files()).toEqual(["a.yaml", "b.yaml"]);
   });
-  it("line ends that Git has changed are no change", async () => {
+  it("does not treat CRLF conversion as an edit", async () => {
     await write({ "a.yaml": "1\n2\n" });
     await put("a.yaml", "1\r\n2\r\n");
     expect(await write({})).toMatchObject({ removed: 1 });
   });
-  it("nothing outside is removed, whatever the list of files says", async () => {
+  it("never removes files outside the folder, even if the index lists them", async () => {
     await put("outside.yaml", "1\n");
     await syncExportFolder(path.join(folder, "in"), new Map([["a.yaml", "1\n"]]));
     const ledger = path.join(folder, "in", EXPORT_INDEX_FILE);

@@ -5,7 +5,7 @@ import { KINDS } from "../../../../api/kinds/registry.js";
 import { isBuiltIn } from "../../../../cluster/copies/import-export/groups.js";
 import { sortByInstallOrder } from "../../../../cluster/copies/import-export/order.js";
 
-/** `apps/v1 Deployment shop/web < v1 Pod shop/a`: what stands behind `<` owns it. */
+/** Parses `apps/v1 Deployment shop/web < v1 Pod shop/a`, where the object after `<` is the owner. */
 function parse(text: string) {
   const [self, owner] = text.split(" < ").map((one) => {
     const [apiVersion, kind, place] = one.split(" ");
@@ -18,10 +18,10 @@ function parse(text: string) {
   return { text, object: { ...self, metadata: { ...self.metadata, ownerReferences } } };
 }
 
-describe("the order in which objects can be created", () => {
+describe("sortByInstallOrder", () => {
   it.each<[string, string[]]>([
     [
-      "what others need comes first",
+      "puts dependencies first",
       [
         "apiextensions.k8s.io/v1 CustomResourceDefinition a.b.c",
         "v1 Namespace shop",
@@ -34,32 +34,35 @@ describe("the order in which objects can be created", () => {
       ],
     ],
     [
-      "owners come before what they own",
+      "puts owners before their dependents",
       [
         "apps/v1 Deployment a/x",
         "apps/v1 ReplicaSet a/x < apps/v1 Deployment a/x",
         "v1 Pod a/x < apps/v1 ReplicaSet a/x",
       ],
     ],
-    ["an owner may be of the whole cluster", ["example.com/v1 Shop x", "v1 ConfigMap a/x < example.com/v1 Shop x"]],
-    ["an owner in another version", ["example.com/v2 Shop a/x", "v1 ConfigMap a/x < example.com/v1 Shop a/x"]],
+    ["recognizes a cluster-scoped owner", ["example.com/v1 Shop x", "v1 ConfigMap a/x < example.com/v1 Shop x"]],
+    [
+      "recognizes an owner in another API version",
+      ["example.com/v2 Shop a/x", "v1 ConfigMap a/x < example.com/v1 Shop a/x"],
+    ],
   ])("%s", (_, expected) => {
     for (const given of [expected, expected.toReversed()])
       expect(sortByInstallOrder(given.map(parse)).map(({ text }) => text)).toEqual(expected);
   });
-  it("all groups of the server are built in, and no others", () => {
+  it("treats exactly the served groups as built in", () => {
     expect(KINDS.map(apiVersionOf).filter((apiVersion) => !isBuiltIn(apiVersion))).toEqual([]);
     expect(["snapshot.storage.k8s.io/v1", "cluster.x-k8s.io/v1", "example.com/v1"].filter(isBuiltIn)).toEqual([]);
   });
-  it("those alike stay as they are", () => {
+  it("keeps the order of objects of the same kind", () => {
     const given = ["v1 Pod a/c", "v1 Pod a/a", "v1 Pod a/b"];
     expect(sortByInstallOrder(given.map(parse)).map(({ text }) => text)).toEqual(given);
   });
-  it("a circle of owners loses nothing, nor do owners that are not there", () => {
+  it("keeps all objects despite owner cycles and missing owners", () => {
     const given = ["v1 Pod a/a < v1 Pod a/b", "v1 Pod a/b < v1 Pod a/a", "v1 Pod a/c < v1 Pod a/none"];
     expect(sortByInstallOrder(given.map(parse))).toHaveLength(3);
   });
-  it("a chain of owners of any length", () => {
+  it("sorts a chain of 20,000 owners", () => {
     const given = Array.from({ length: 20_000 }, (_, i) => parse(`v1 Pod a/${i} < v1 Pod a/${i + 1}`));
     expect(sortByInstallOrder(given).at(0)?.text).toBe("v1 Pod a/19999 < v1 Pod a/20000");
   });

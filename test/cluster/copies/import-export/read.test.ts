@@ -12,35 +12,35 @@ const utf16 = (text: string, big: boolean): Uint8Array => {
   return big ? bytes.swap16() : bytes;
 };
 
-describe("files with objects, as people save them", () => {
+describe("readObjects", () => {
   it.each<[string, string | Uint8Array, unknown[]]>([
     ["one object", config("a"), ["a"]],
     ["a byte order mark", Buffer.from(`\ufeff${config("a")}`), ["a"]],
-    ["a byte order mark in a text", `\ufeff${config("a")}`, ["a"]],
-    ["line ends of Windows", `${config("a")}---\n${config("b")}`.replaceAll("\n", "\r\n"), ["a", "b"]],
-    ["UTF-16", utf16(config("ä"), false), ["ä"]],
-    ["UTF-16, the other way", utf16(config("ä"), true), ["ä"]],
+    ["a byte order mark in a string", `\ufeff${config("a")}`, ["a"]],
+    ["CRLF line endings", `${config("a")}---\n${config("b")}`.replaceAll("\n", "\r\n"), ["a", "b"]],
+    ["UTF-16LE", utf16(config("ä"), false), ["ä"]],
+    ["UTF-16BE", utf16(config("ä"), true), ["ä"]],
     [
-      "documents, comments and nothing between them",
+      "empty and comment-only documents",
       `# all\n---\n${config("a")}---\n\n---\n# none\n--- # b\n${config("b")}...\n`,
       ["a", "b"],
     ],
     [
-      "a document on the line of its mark",
+      "a document on the --- line",
       `--- {apiVersion: v1, kind: ConfigMap, metadata: {name: a}}\n---\n${config("b")}`,
       ["a", "b"],
     ],
     ["a directive", `%YAML 1.1\n---\n${config("a")}`, ["a"]],
-    ["nothing", "", []],
+    ["an empty file", "", []],
     ["only comments", "# nothing\n", []],
     ["JSON", '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"}}', ["a"]],
     [
-      "JSON after JSON",
+      "a JSON stream",
       ["a", "b", "c"].map((name) => `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"${name}"}}\n`).join(""),
       ["a", "b", "c"],
     ],
     [
-      "JSON after JSON, as kubectl prints it",
+      "an indented JSON stream",
       ["a", "b"]
         .map((name) => `${JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } }, null, 4)}\n`)
         .join(""),
@@ -52,35 +52,23 @@ describe("files with objects, as people save them", () => {
       "apiVersion: v1\nkind: ConfigMapList\nitems:\n- metadata: {name: a}\n- metadata: {name: b}\n",
       ["a", "b"],
     ],
+    ["template braces in ConfigMap data", `${config("a")}data:\n  x: "{{ $labels.pod }} {{ .Values.x }}"\n`, ["a"]],
     [
-      "braces that a program fills in while it runs",
-      `${config("a")}data:\n  x: "{{ $labels.pod }} {{ .Values.x }}"\n`,
-      ["a"],
-    ],
-    [
-      "braces in custom objects",
+      "template braces in custom resources",
       'apiVersion: argoproj.io/v1alpha1\nkind: Workflow\nmetadata: {name: a}\nspec: {args: ["{{inputs.parameters.x}}", "{{ .Values.x }}"]}\n',
       ["a"],
     ],
+    ["an unindented multi-line flow sequence", `${config("a")}spec:\n  command: [\n  tar, xf, -]\n`, ["a"]],
     [
-      "a list at the indentation of its key that goes on in brackets",
-      `${config("a")}spec:\n  command: [\n  tar, xf, -]\n`,
-      ["a"],
-    ],
-    [
-      "a quoted text that goes on at the indentation of its key",
+      "an unindented multi-line quoted string",
       `${config("a")}data:\n  x: "one\n  two"#for now\n  y: "it\\'s"\n`,
       ["a"],
     ],
-    ["line ends of old Macs", `${config("a")}---\n${config("b")}`.replaceAll("\n", "\r"), ["a", "b"]],
-    [
-      "a byte order mark in the middle, where files were put together",
-      `${config("a")}---\n\ufeff${config("b")}`,
-      ["a", "b"],
-    ],
-  ])("%s", async (_, content, expected) => expect(await names(content)).toEqual(expected));
+    ["CR line endings", `${config("a")}---\n${config("b")}`.replaceAll("\n", "\r"), ["a", "b"]],
+    ["a byte order mark between concatenated files", `${config("a")}---\n\ufeff${config("b")}`, ["a", "b"]],
+  ])("reads %s", async (_, content, expected) => expect(await names(content)).toEqual(expected));
 
-  it("items of a list say what they are", async () => {
+  it("adds apiVersion and kind to the items of a typed list", async () => {
     const [found] = await readObjects(
       "apiVersion: apps/v1\nkind: DeploymentList\nitems:\n- metadata: {name: a}\n",
       "a.yaml",
@@ -90,50 +78,50 @@ describe("files with objects, as people save them", () => {
 
   const template = "this is a template: it contains {{ … }}. Render it first, for example with `helm template`";
   it.each<[string, string | Uint8Array, string]>([
-    ["a name in braces", config("{{ .Values.name }}"), `a.yaml, line 4: ${template}`],
-    ["a name that ends in braces", config("web-{{ .Release.Name }}"), `a.yaml, line 4: ${template}`],
+    ["a templated name", config("{{ .Values.name }}"), `a.yaml, line 4: ${template}`],
+    ["a name with a templated suffix", config("web-{{ .Release.Name }}"), `a.yaml, line 4: ${template}`],
     [
-      "a name in quotes, in the second document",
+      "a quoted template in the second document",
       `${config("a")}---\n${config('"{{ .Values.name }}"')}`,
       `a.yaml, line 9: ${template}`,
     ],
-    ["a condition", `{{- if .Values.on }}\n${config("a")}{{- end }}\n`, `a.yaml, line 1: ${template}`],
+    ["a template conditional", `{{- if .Values.on }}\n${config("a")}{{- end }}\n`, `a.yaml, line 1: ${template}`],
     [
-      "an image",
+      "a templated image",
       'apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n  containers:\n  - image: "x:{{ .Values.tag }}"\n',
       `a.yaml, line 6: ${template}`,
     ],
     ["bad YAML", `${config("a")}---\n${config("b")} x: 1\n`, "a.yaml: yaml: line 9: did not find expected key"],
     [
-      "a key that stands twice",
+      "a duplicate key",
       `${config("a")}---\n${config("b")}kind: Pod\n`,
       'a.yaml: yaml: line 10: key "kind" already set in map',
     ],
-    ["no kind", "replicas: 3\n", "a.yaml: not a Kubernetes object: it has no apiVersion and no kind"],
+    ["a document without a kind", "replicas: 3\n", "a.yaml: not a Kubernetes object: it has no apiVersion and no kind"],
     [
-      "no kind in one of them",
+      "a second document without a kind",
       `${config("a")}---\napiVersion: v1\n`,
       "a.yaml, line 6: not a Kubernetes object: it has no kind",
     ],
-    ["a text", "hello\n", "a.yaml: not a Kubernetes object"],
-    ["no metadata", "apiVersion: v1\nkind: Pod\n", "a.yaml: Pod has no metadata"],
+    ["plain text", "hello\n", "a.yaml: not a Kubernetes object"],
+    ["an object without metadata", "apiVersion: v1\nkind: Pod\n", "a.yaml: Pod has no metadata"],
     [
-      "the code page of Western Europe",
+      "Latin-1",
       Buffer.from(`${config("a")}data: {x: Grüße}\n`, "latin1"),
       "a.yaml, line 5: this is not valid UTF-8. Save the file as UTF-8",
     ],
     [
-      "the code page of Korea",
+      "EUC-KR",
       Buffer.from([0x61, 0x3a, 0x20, 0xb0, 0xa1, 0x0a]),
       "a.yaml, line 1: this is not valid UTF-8. Save the file as UTF-8",
     ],
-    ["no text", new Uint8Array([0x80, 0x81]), "a.yaml, line 1: this is not valid UTF-8. Save the file as UTF-8"],
+    ["binary data", new Uint8Array([0x80, 0x81]), "a.yaml, line 1: this is not valid UTF-8. Save the file as UTF-8"],
   ])("refuses %s", async (_, content, message) => {
     await expect(readObjects(content, "a.yaml")).rejects.toHaveProperty("message", message);
   });
 });
 
-describe("folders with objects", () => {
+describe("readPath", () => {
   let folder = "";
   beforeAll(async () => {
     folder = await mkdtemp(path.join(os.tmpdir(), "read-"));
@@ -153,7 +141,7 @@ describe("folders with objects", () => {
   });
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
-  it("all files below, in the order of their names", async () => {
+  it("reads a folder recursively in name order", async () => {
     const found = await readPath(path.join(folder, "all"));
     expect(found.map(({ object, source }) => [object.metadata.name, path.relative(folder, source)])).toEqual([
       ["x", "all/a/x.yml"],
@@ -161,12 +149,12 @@ describe("folders with objects", () => {
       ["c", "all/c.json"],
     ]);
   });
-  it("one file", async () => expect(await readPath(path.join(folder, "all/b.yaml"))).toHaveLength(1));
-  it("what Helm and kustomize make objects of is refused, with the command that makes them", async () => {
+  it("reads a single file", async () => expect(await readPath(path.join(folder, "all/b.yaml"))).toHaveLength(1));
+  it("rejects a Helm chart or kustomization and suggests how to render it", async () => {
     await expect(readPath(path.join(folder, "chart"))).rejects.toThrow(`helm template ${folder}/chart > all.yaml`);
     await expect(readPath(path.join(folder, "kustomize"))).rejects.toThrow(
       `kubectl kustomize ${folder}/kustomize/base > all.yaml`,
     );
   });
-  it("what is not there", async () => expect(readPath(path.join(folder, "none"))).rejects.toThrow(/ENOENT/));
+  it("rejects a missing path", async () => expect(readPath(path.join(folder, "none"))).rejects.toThrow(/ENOENT/));
 });

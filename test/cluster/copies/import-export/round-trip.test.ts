@@ -68,7 +68,7 @@ metadata: {name: of-shop, namespace: shop, ownerReferences: [{apiVersion: exampl
 data: {"10": x, "9": "yes", text: "a\\n  b\\n"}
 `;
 
-/** All files of a folder by their places, but the list of them. */
+/** The contents of all files by relative path, except the export index. */
 async function filesIn(folder: string): Promise<Record<string, string>> {
   const entries = (await readdir(folder, { recursive: true, withFileTypes: true })).filter(
     (entry) => entry.isFile() && entry.name !== EXPORT_INDEX_FILE,
@@ -97,7 +97,7 @@ async function exported(cluster: Cluster, folder: string, options = {}): Promise
 const resources = (cluster: Cluster, group: string, version: string, resource: string) =>
   cluster.client.resource({ group, version, resource });
 
-describe("a cluster as a folder, and back", () => {
+describe("export and import round trip", () => {
   let folder = "";
   let files: Record<string, string> = {};
   let everything: Record<string, string> = {};
@@ -111,7 +111,7 @@ describe("a cluster as a folder, and back", () => {
   });
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
-  it("has one file for each object that somebody made, and none for what follows from them", () => {
+  it("exports one file per object, except those that controllers recreate", () => {
     const places = Object.keys(files).map((place) => place.replace(/pvc-[0-9a-f-]+/, "pvc-UID"));
     expect(places).toEqual([
       "_cluster/clusterroles.rbac.authorization.k8s.io/shop%3aAdmin~80.yaml",
@@ -138,7 +138,7 @@ describe("a cluster as a folder, and back", () => {
       "shop/statefulsets.apps/db.yaml",
     ]);
   });
-  it("says nothing that belongs to the old cluster", () => {
+  it("strips cluster-specific fields", () => {
     expect(Object.values(files).join("")).not.toMatch(
       /\b(uid|resourceVersion|managedFields|creationTimestamp|generation|controller-uid|kube-api-access)\b/,
     );
@@ -150,7 +150,7 @@ describe("a cluster as a folder, and back", () => {
       'data:\n  "9": "yes"\n  "10": x\n  text: |\n    a\n      b\n',
     );
   });
-  it("--all has the rest, too", () => {
+  it("also exports derived objects with --all", () => {
     expect(Object.keys(everything)).toEqual(
       expect.arrayContaining([
         ...Object.keys(files),
@@ -160,7 +160,7 @@ describe("a cluster as a folder, and back", () => {
       ]),
     );
   });
-  it("a new cluster with the folder is the same, and gives the same folder", async () => {
+  it("recreates an equivalent cluster that exports identical files", async () => {
     await running({ from: path.join(folder, "first"), environment: "kind", nodes: 1 }, async (cluster) => {
       expect(await exported(cluster, path.join(folder, "second"))).toEqual(files);
 
@@ -170,7 +170,7 @@ describe("a cluster as a folder, and back", () => {
         conditions: expect.arrayContaining([expect.objectContaining({ type: "Complete", status: "True" })]),
       });
       const pods = (await resources(cluster, "", "v1", "pods").list("shop")).items;
-      // what has run does not run again
+      // the completed Job does not run again
       expect(pods.map(({ metadata, status }) => [metadata.name, status.phase])).toEqual([
         ["bare", "Running"],
         ["db-0", "Running"],
@@ -186,7 +186,7 @@ describe("a cluster as a folder, and back", () => {
       ]);
     });
   });
-  it("a volume that was released stays so: its claim's successor does not get it", async () => {
+  it("keeps a Released volume's claimRef", async () => {
     const volume = (uid: string): string =>
       `{apiVersion: v1, kind: PersistentVolume, metadata: {name: old, uid: "1"}, spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], persistentVolumeReclaimPolicy: Retain, hostPath: {path: /x}, claimRef: {apiVersion: v1, kind: PersistentVolumeClaim, name: data, namespace: default, uid: ${uid}}}}`;
     const file = path.join(folder, "released.yaml");
@@ -198,7 +198,7 @@ describe("a cluster as a folder, and back", () => {
   });
 });
 
-describe("objects come into a running cluster", () => {
+describe("import into a running cluster", () => {
   let cluster: Cluster;
   beforeAll(async () => {
     cluster = await startCluster({ dnsPort: false });
@@ -211,7 +211,7 @@ describe("objects come into a running cluster", () => {
   const config = (name: string, more = ""): string =>
     `{apiVersion: v1, kind: ConfigMap, metadata: {name: ${name}}${more}}\n`;
 
-  it("those that are there already change to what the files say", async () => {
+  it("merges changes into existing objects", async () => {
     expect(await bring(config("a", ", data: {x: '1', z: '1'}"), "shop")).toEqual({
       created: 1,
       changed: 0,
@@ -228,7 +228,7 @@ describe("objects come into a running cluster", () => {
     });
     expect((await resources(cluster, "", "v1", "configmaps").get("shop", "a")).data).toEqual({ x: "2", z: "1" });
   });
-  it("a second time changes nothing, also where other rules than those for names are in the way", async () => {
+  it("is idempotent for a Service with fixed node ports", async () => {
     const ports =
       "[{name: a, port: 53, protocol: UDP, nodePort: 30053}, {name: b, port: 53, protocol: TCP, nodePort: 30054}]";
     const text = `{apiVersion: v1, kind: Service, metadata: {name: dns}, spec: {type: NodePort, ports: ${ports}}}`;
@@ -236,7 +236,7 @@ describe("objects come into a running cluster", () => {
     expect(await bring(text)).toMatchObject({ created: 0, changed: 0, unchanged: 1, refused: [] });
     expect(await bring(text.replace("30054", "30055"))).toMatchObject({ changed: 1, refused: [] });
   });
-  it("finalizers of the cluster stay, which files do not have", async () => {
+  it("keeps finalizers that the cluster added", async () => {
     const source = "capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /data}";
     const text = `{apiVersion: v1, kind: PersistentVolume, metadata: {name: kept, finalizers: [example.org/mine]}, spec: {${source}}}`;
     expect(await bring(text)).toMatchObject({ created: 1, refused: [] });
@@ -248,7 +248,7 @@ describe("objects come into a running cluster", () => {
     ]);
     expect(await bring(text)).toMatchObject({ created: 0, changed: 0, unchanged: 1, refused: [] });
   });
-  it("a status that generators leave empty is not written", async () => {
+  it("ignores the empty status of a generated CRD", async () => {
     const names = "{kind: Thing, plural: things}";
     const version = "{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}";
     const definition = `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: things.example.net}, spec: {group: example.net, scope: Cluster, names: ${names}, versions: [${version}]}, status: {acceptedNames: {kind: "", plural: ""}, conditions: [], storedVersions: []}}`;
@@ -256,7 +256,7 @@ describe("objects come into a running cluster", () => {
       await bring(`${definition}\n---\n{apiVersion: example.net/v1, kind: Thing, metadata: {name: a}}`),
     ).toMatchObject({ created: 2, refused: [] });
   });
-  it("what is refused does not stop the others, and each is told", async () => {
+  it("continues after rejected objects and reports each one", async () => {
     const done = await bring(
       `${config("b", ", dato: {}")}---\n${config("c")}---\n{apiVersion: example.org/v1, kind: Thing, metadata: {name: x}}\n---\n${config("B_")}`,
     );
@@ -267,7 +267,7 @@ describe("objects come into a running cluster", () => {
       'a.yaml, line 5: Thing x: no matches for kind "Thing" in version "example.org/v1": the cluster does not know it, and no file defines it',
     ]);
   });
-  it("what kubectl get -o yaml has saved can be brought in", async () => {
+  it("accepts objects with server-set metadata", async () => {
     const { metadata } = await resources(cluster, "", "v1", "configmaps").get("default", "kube-root-ca.crt");
     expect(
       await bring(JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, name: "copy" } })),
@@ -276,7 +276,7 @@ describe("objects come into a running cluster", () => {
       refused: [],
     });
   });
-  it("an owner that is nowhere owns nothing, or the object would be collected", async () => {
+  it("drops references to missing owners", async () => {
     const owner = "ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: none}]";
     expect(await bring(`{apiVersion: v1, kind: ConfigMap, metadata: {name: orphan, ${owner}}}`)).toMatchObject({
       created: 1,
@@ -289,7 +289,7 @@ describe("objects come into a running cluster", () => {
 });
 
 describe("startCluster({ from })", () => {
-  it("a class of your own takes the place of one that the cluster would have, and the nodes stay", async () => {
+  it("replaces a preset StorageClass and still creates the nodes", async () => {
     const folder = await mkdtemp(path.join(os.tmpdir(), "class-"));
     try {
       await writeFile(
@@ -306,7 +306,7 @@ describe("startCluster({ from })", () => {
       await rm(folder, { recursive: true, force: true });
     }
   });
-  it("works with an API server alone, where nobody makes service accounts", async () => {
+  it("imports pods when controllers are disabled", async () => {
     const folder = await mkdtemp(path.join(os.tmpdir(), "alone-"));
     try {
       await writeFile(
@@ -321,7 +321,7 @@ describe("startCluster({ from })", () => {
       await rm(folder, { recursive: true, force: true });
     }
   });
-  it("a file that cannot be read, or an object that is refused, is the error of the start", async () => {
+  it("fails to start on a missing file or an invalid object", async () => {
     const folder = await mkdtemp(path.join(os.tmpdir(), "from-"));
     try {
       await expect(startCluster({ from: path.join(folder, "none") })).rejects.toThrow(/ENOENT/);

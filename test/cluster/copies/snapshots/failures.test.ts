@@ -91,7 +91,7 @@ it.each<[string, () => unknown, RegExp]>([
   expect((await wired.api.get("/readyz")).code).toBe(200);
 });
 
-it("a cluster whose files cannot be put back is not ready until it is restarted", async () => {
+it("fails /readyz until a restart if a restore cannot be rolled back", async () => {
   // a staging folder with an old entry whose place is taken, so that it cannot be moved back
   mkdirSync(at(".restore-1/old/volumes/taken"), { recursive: true });
   mkdirSync(at("volumes/taken/inner"), { recursive: true });

@@ -51,7 +51,7 @@ beforeAll(async () => {
 afterAll(() => wired.stop());
 
 describe("snapshots", () => {
-  it("a cluster comes back to what it was, more than once; clients that watch are told, and revisions go on", async () => {
+  it("restores the state repeatedly, notifying watchers and increasing revisions", async () => {
     const { api, cluster } = wired;
     const snapshot = await cluster.snapshot();
     for (const round of [1, 2]) {

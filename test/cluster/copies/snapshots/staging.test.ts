@@ -27,7 +27,7 @@ const pod = (digit: number) => `pods/00000000-0000-4000-8000-00000000000${digit}
 const FILES = { current: [pod(1), pod(2), "pods/own.yaml"], saved: [pod(2), pod(3), "pods/own.yaml"] };
 
 it.each([0, 1, 2, 3, 4, 5].flatMap((swapped) => [0, 1, 2].map((rolledBack) => [swapped, rolledBack])))(
-  "a swap that ended after %i renames is rolled back, even if the first attempt ended after %i",
+  "rolls back a swap interrupted after %i renames, even if the rollback is interrupted after %i",
   async (swapped, rolledBack) => {
     const home = mkdtempSync(path.join(os.tmpdir(), "staging-"));
     const store = openStore({ file: ":memory:" });

@@ -2,17 +2,17 @@ import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { isOrphaned, processPrefix } from "../../../../cluster/state/temporary/owner.js";
 
-describe("whose a temporary folder is", () => {
+describe("isOrphaned", () => {
   const { pid: ended } = spawnSync(process.execPath, ["--version"]);
   const named = (pid: number | string): string => `${processPrefix().replace(String(process.pid), String(pid))}aB3xYz`;
-  it.each<[name: string, orphaned: boolean, why: string]>([
-    [named(ended), true, "its process has ended"],
-    [named(process.pid), false, "its process is here"],
-    [named(1), false, "its process is another user's, or ours"],
-    [named(0), false, "there is no such process"],
-    [named(ended).replace(/-[0-9a-f]{8}-/, "-00000000-"), false, "another container counts its processes by itself"],
-    [`${named(ended)}.old`, false, "somebody has named it"],
-    ["mockube-kept-aB3xYz", false, "it was kept for somebody"],
-    ["mockube-aB3xYz", false, "nobody knows whose it is"],
-  ])("%s: %s, as %s", (name, orphaned) => expect(isOrphaned(name)).toBe(orphaned));
+  it.each<[title: string, name: string, orphaned: boolean]>([
+    ["flags the folder of an exited process", named(ended), true],
+    ["keeps this process's folder", named(process.pid), false],
+    ["keeps the folder of PID 1", named(1), false],
+    ["keeps a folder with PID 0", named(0), false],
+    ["keeps a folder from another PID namespace", named(ended).replace(/-[0-9a-f]{8}-/, "-00000000-"), false],
+    ["keeps a renamed folder", `${named(ended)}.old`, false],
+    ["keeps a folder that was marked as kept", "mockube-kept-aB3xYz", false],
+    ["keeps a folder without an owner", "mockube-aB3xYz", false],
+  ])("%s", (_title, name, orphaned) => expect(isOrphaned(name)).toBe(orphaned));
 });

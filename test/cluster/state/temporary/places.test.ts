@@ -15,9 +15,9 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-describe("the folders of forks", () => {
-  it("are made when something is put into them, and go with the fork; nothing is left when the last cluster ends", async () => {
-    // a module of its own: clusters of other tests have folders in the one that all share
+describe("temporary folders of forks", () => {
+  it("are created lazily, and leave nothing behind after the last cluster stops", async () => {
+    // a fresh module instance, because other tests' clusters use the shared one
     const fresh = "../../../../cluster/state/temporary/index.ts?fresh";
     const own: typeof import("../../../../cluster/state/temporary/index.js") = await import(fresh);
     const { removeFolder, temporaryFolder, reserveTempPath } = own;
@@ -29,11 +29,11 @@ describe("the folders of forks", () => {
     await removeFolder(used);
     await removeFolder(unused);
     expect(existsSync(used)).toBe(false);
-    // the next fork is made as quickly
+    // the parent folder stays for the next fork
     expect(readdirSync(folder)).toHaveLength(2);
     await removeFolder(origin);
     expect(readdirSync(folder)).toEqual([]);
-    // where the origin has a folder of its own, forks may be all there is
+    // with a state folder, only forks need temporary folders
     const last = reserveTempPath();
     mkdirSync(last, { recursive: true });
     await removeFolder(last);

@@ -7,7 +7,7 @@ const POD = "/api/v1/namespaces/default/pods/web-0";
 
 afterEach(() => vi.useRealTimers());
 
-describe("who has deleted a pod", () => {
+describe("client tracker", () => {
   const server = new EventEmitter();
   const guests = createClientTracker(() => {});
   guests.observe(server as Server, () => true);
@@ -19,18 +19,18 @@ describe("who has deleted a pod", () => {
   };
   it.each([
     [
-      "watches it go",
+      "starts a watch",
       (socket: { destroyed: boolean }) =>
         ask(socket, "GET", "/api/v1/namespaces/default/pods?fieldSelector=metadata.name%3Dweb-0&watch=true"),
     ],
     [
-      "leaves",
+      "disconnects",
       (socket: { destroyed: boolean }) => {
         socket.destroyed = true;
       },
     ],
-    ["does neither for long", () => void vi.advanceTimersByTime(501)],
-  ])("is waited for until he %s", (_, act) => {
+    ["has been idle for 500 ms", () => void vi.advanceTimersByTime(501)],
+  ])("pauses skipping after a pod deletion until the client %s", (_, act) => {
     vi.useFakeTimers();
     const socket = { destroyed: false };
     ask(socket, "DELETE", POD);
@@ -39,7 +39,7 @@ describe("who has deleted a pod", () => {
     act(socket);
     expect(guests.hasPendingRequests).toBe(false);
   });
-  it("others are not", () => {
+  it("does not pause skipping after other deletions", () => {
     ask({ destroyed: false }, "DELETE", "/api/v1/namespaces/default/configmaps/a");
     ask({ destroyed: false }, "DELETE", "/api/v1/namespaces/default/pods?labelSelector=a%3Db");
     expect(guests.hasPendingRequests).toBe(false);

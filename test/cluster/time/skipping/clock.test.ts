@@ -4,8 +4,8 @@ import { skippingClock } from "../../../../cluster/time/skipping/clock.js";
 const DAY = 24 * 3_600_000;
 const YEAR = 365 * DAY;
 
-describe("a clock that skips", () => {
-  it("runs what has become due in order, and what repeats once", async () => {
+describe("skippingClock", () => {
+  it("runs due timers in order during a leap, and periodic ones only once", async () => {
     const clock = skippingClock(Date.now());
     const ran: string[] = [];
     const renew = (): void => {
@@ -26,7 +26,7 @@ describe("a clock that skips", () => {
     expect(clock.now()).toBeGreaterThanOrEqual(to);
     expect(clock.now()).toBeLessThan(to + 60_000);
   });
-  it("goes on as the machine's does", async () => {
+  it("advances in real time between leaps", async () => {
     const clock = skippingClock(Date.now() + YEAR);
     const from = clock.now();
     await new Promise<void>((resolve) => void clock.setTimeout(resolve, 20));

@@ -34,8 +34,8 @@ const pod = (command: readonly string[], restartPolicy = "Never"): Doc => ({
 const condition = ({ status }: Doc, type: string): string | undefined =>
   status?.conditions?.find((c: Doc) => c.type === type)?.status;
 
-describe("a cluster whose time skips", () => {
-  it("ends a Job that takes an hour, and removes it a day later", async () => {
+describe("a cluster with a skipping clock", () => {
+  it("completes an hour-long Job and deletes it after its TTL", async () => {
     const from = now();
     await make(JOBS, {
       metadata: { name: "long" },
@@ -47,7 +47,7 @@ describe("a cluster whose time skips", () => {
     );
     expect(now() - from).toBeGreaterThan(25 * HOUR - SECOND);
   });
-  it("does the same for those who wait in this process", async () => {
+  it("skips time during cluster.wait", async () => {
     await w.cluster.apply({
       apiVersion: "batch/v1",
       kind: "Job",
@@ -59,7 +59,7 @@ describe("a cluster whose time skips", () => {
       2 * HOUR,
     );
   });
-  it("lets an autoscaler look at what is new", async () => {
+  it("skips to a new HorizontalPodAutoscaler's first sync", async () => {
     const { spec } = pod(["sleep", "infinity"], "Always");
     await w.cluster.apply([
       {
@@ -82,7 +82,7 @@ describe("a cluster whose time skips", () => {
     await w.cluster.wait("deployment/few", ({ status }) => status?.availableReplicas === 3);
     await w.cluster.client.resource({ group: "apps", version: "v1", resource: "deployments" }).delete("default", "few");
   });
-  it("starts a container again that crashes", async () => {
+  it("skips the back-off of a crashing container", async () => {
     await make(PODS, { metadata: { name: "crash" }, ...pod(["false"], "Always") });
     await until(
       () => read(`${PODS}/crash`),
@@ -90,7 +90,7 @@ describe("a cluster whose time skips", () => {
     );
     await w.api.ask("DELETE", `${PODS}/crash`);
   });
-  it("takes the pods off a node that does not answer", async () => {
+  it("evicts pods from an unreachable node", async () => {
     const { metadata } = await make(PODS, { metadata: { name: "lost" }, ...pod(["sleep", "infinity"]) });
     const { spec } = await until(
       () => read(`${PODS}/lost`),
@@ -114,7 +114,7 @@ describe("a cluster whose time skips", () => {
     expect(ending.metadata.uid).toBe(metadata.uid);
     await annotate(null);
   });
-  it("comes to the next run of a CronJob, years away; credentials and Events live by the machine's time", async () => {
+  it("skips to a distant CronJob run without expiring credentials or Events", async () => {
     const user = w.cluster.user({ name: "jane", seconds: 3600 });
     const request = { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest", spec: { expirationSeconds: 600 } };
     const { status } = await make("/api/v1/namespaces/default/serviceaccounts/default/token", request);
@@ -144,7 +144,7 @@ describe("a cluster whose time skips", () => {
       "lost Scheduled",
     );
   });
-  it("goes on where it stood, when it starts anew", async () => {
+  it("resumes from the advanced time after a restart", async () => {
     const state = await mkdtemp(path.join(os.tmpdir(), "skipping-"));
     const ended: number[] = [];
     for (const name of ["first", "second"]) {

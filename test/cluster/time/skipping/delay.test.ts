@@ -13,21 +13,17 @@ const quiet: SkipState = {
   leaps: 0,
 };
 
-describe("when time may skip", () => {
+describe("delayBeforeSkip", () => {
   it.each<[what: string, moment: Partial<SkipState>, pause: number]>([
-    ["at once, where everything is at rest", {}, 0],
-    [
-      "never, where nothing is due that anybody waits for",
-      { dueIn: Number.POSITIVE_INFINITY },
-      Number.POSITIVE_INFINITY,
-    ],
-    ["not over a moment that is here anyway", { dueIn: 1 }, 2],
-    ["not while a request is being answered", { isAsked: true }, REACTION_MS],
-    ["not before those who watch could react to a change", { isWatched: true, lastChange: 1e6 - 5 }, REACTION_MS - 5],
-    ["when they had time to react", { isWatched: true, lastChange: 1e6 - REACTION_MS }, 0],
-    ["later and later, when nobody asks for anything: after 8 s once a second", { lastAsked: 1e6 - 8000 }, 1000],
-    ["after 80 s every ten seconds", { lastAsked: 1e6 - 80_000, lastLeap: 1e6 - 9000 }, 1000],
-    ["at once, if it has not skipped for long", { lastAsked: 1e6 - 8000, lastLeap: 1e6 - 2000 }, 0],
-    ["without haste, where something has gone on and on", { leaps: 101 }, REACTION_MS],
+    ["skips immediately when the cluster is idle", {}, 0],
+    ["never skips if no awaited timer is pending", { dueIn: Number.POSITIVE_INFINITY }, Number.POSITIVE_INFINITY],
+    ["waits for a timer that is about to fire", { dueIn: 1 }, 2],
+    ["waits while a request is in flight", { isAsked: true }, REACTION_MS],
+    ["gives watchers time to react to a change", { isWatched: true, lastChange: 1e6 - 5 }, REACTION_MS - 5],
+    ["skips once watchers have had time to react", { isWatched: true, lastChange: 1e6 - REACTION_MS }, 0],
+    ["skips once a second after 8 s without requests", { lastAsked: 1e6 - 8000 }, 1000],
+    ["skips every ten seconds after 80 s without requests", { lastAsked: 1e6 - 80_000, lastLeap: 1e6 - 9000 }, 1000],
+    ["skips immediately if the last skip was long ago", { lastAsked: 1e6 - 8000, lastLeap: 1e6 - 2000 }, 0],
+    ["slows down after 100 consecutive skips", { leaps: 101 }, REACTION_MS],
   ])("%s", (_what, moment, pause) => expect(delayBeforeSkip({ ...quiet, ...moment })).toBe(pause));
 });
