@@ -1,4 +1,4 @@
-/** Containers for tests: their files are in memory, and their time moves when it is told to. */
+/** Test containers with in-memory files and a manual clock. */
 import { manualClock } from "../../client/clock/clock.js";
 import type { ProcessUser } from "../../containers/files/files.js";
 import { executable, type FolderEntry, folder, merged } from "../../containers/files/layer.js";
@@ -14,7 +14,7 @@ import { COMMANDS } from "../../containers/shell/commands.js";
 
 export const ROOT: ProcessUser = { uid: 0, gid: 0, groups: [] };
 
-/** What was written to it, as text. */
+/** A descriptor that collects its output. */
 export function collector(): Descriptor & { readonly text: string; readonly bytes: Buffer } {
   const chunks: Uint8Array[] = [];
   const sink = {
@@ -30,7 +30,7 @@ export function collector(): Descriptor & { readonly text: string; readonly byte
   }) as Descriptor & { readonly text: string; readonly bytes: Buffer };
 }
 
-/** Reads the text, then the end. */
+/** A descriptor that yields the text and then EOF. */
 export function given(text: string | Uint8Array): Descriptor {
   const left: Uint8Array[] = text.length > 0 ? [Buffer.from(text)] : [];
   return reading({
@@ -43,7 +43,7 @@ export function given(text: string | Uint8Array): Descriptor {
 }
 
 export interface BootOptions {
-  /** Beside /bin with all commands, /tmp and /etc. */
+  /** Files in addition to /bin, /tmp and /etc. */
   readonly layer?: FolderEntry;
   readonly mounts?: readonly TreeMount[];
   readonly user?: ProcessUser;
@@ -51,7 +51,7 @@ export interface BootOptions {
   readonly programs?: Readonly<Record<string, Program>>;
   /** The pod's name server. */
   readonly ask?: (message: Uint8Array) => Promise<Uint8Array | undefined>;
-  /** Where ports of services lead. */
+  /** Resolves Service ports to endpoints. */
   readonly route?: WiresOptions["route"];
 }
 
@@ -116,7 +116,7 @@ export function boot({
     kernel,
     wires,
     start,
-    /** Whether any program is at work. */
+    /** Whether any process is busy. */
     isAtWork: () => working > 0,
     /** Runs a command to its end; time does not pass by itself. */
     async run(args: readonly string[], stdin: string | Uint8Array = ""): Promise<Result> {

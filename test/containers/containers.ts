@@ -1,4 +1,4 @@
-/** Containers of a cluster for tests, with a clock that moves when it is told to. */
+/** A container runtime for tests, with a manual clock. */
 
 import { request } from "node:http";
 import { PassThrough } from "node:stream";
@@ -47,7 +47,7 @@ export function cluster(state = "/nowhere", options = {}) {
       });
       return { container, out, error };
     },
-    /** Asks a server in a container. */
+    /** Sends an HTTP request to a server in a container. */
     async get(
       path: string,
       port = 80,

@@ -8,21 +8,34 @@ const SERVER = "10.244.1.3";
 
 describe("UDP between pods", () => {
   it.each([
-    ["busybox", `echo hostname | nc -u -w 1 ${SERVER} 8081`, 0, "web"],
-    ["busybox", `echo echo Hello | nc -u -w 1 ${SERVER} 8081`, 0, "hello"],
-    ["busybox", `echo hostname | nc -u -w 1 ${SERVER} 8082`, 0, ""],
-    [NETSHOOT, `echo hostname | nc -u -w 1 ${SERVER} 8081`, 0, "web"],
-    [NETSHOOT, `nc -zvu ${SERVER} 8081 2>&1`, 0, `Connection to ${SERVER} 8081 port [udp/*] succeeded!\n`],
-    [NETSHOOT, `nc -zvu ${SERVER} 8082 2>&1`, 1, ""],
-    [AGNHOST, `/agnhost connect --protocol udp --timeout 3s ${SERVER}:8081`, 0, ""],
-    [AGNHOST, `/agnhost connect --protocol udp --timeout 3s ${SERVER}:8082 2>&1`, 1, "REFUSED\n"],
+    ["gets a hostname reply with BusyBox nc", "busybox", `echo hostname | nc -u -w 1 ${SERVER} 8081`, 0, "web"],
+    ["gets an echo reply with BusyBox nc", "busybox", `echo echo Hello | nc -u -w 1 ${SERVER} 8081`, 0, "hello"],
+    ["gets no reply from a closed port", "busybox", `echo hostname | nc -u -w 1 ${SERVER} 8082`, 0, ""],
+    ["gets a reply with OpenBSD nc", NETSHOOT, `echo hostname | nc -u -w 1 ${SERVER} 8081`, 0, "web"],
     [
+      "detects an open port with nc -z",
+      NETSHOOT,
+      `nc -zvu ${SERVER} 8081 2>&1`,
+      0,
+      `Connection to ${SERVER} 8081 port [udp/*] succeeded!\n`,
+    ],
+    ["detects a closed port with nc -z", NETSHOOT, `nc -zvu ${SERVER} 8082 2>&1`, 1, ""],
+    ["succeeds with agnhost connect", AGNHOST, `/agnhost connect --protocol udp --timeout 3s ${SERVER}:8081`, 0, ""],
+    [
+      "reports REFUSED with agnhost connect",
+      AGNHOST,
+      `/agnhost connect --protocol udp --timeout 3s ${SERVER}:8082 2>&1`,
+      1,
+      "REFUSED\n",
+    ],
+    [
+      "supports netexec's /dial",
       NETSHOOT,
       `curl -s "${SERVER}:8080/dial?host=${SERVER}&port=8081&protocol=udp&request=serverport&tries=2"`,
       0,
       '{"responses":["8081","8081"]}',
     ],
-  ])("%s: %s", async (image, script, code, out) => {
+  ])("%s", async (_name, image, script, code, out) => {
     const { start, clock } = cluster();
     const server = start({ image: AGNHOST, args: ["netexec"], hostname: "web", address: SERVER });
     await server.container.rest();
@@ -57,7 +70,7 @@ describe("UDP between pods", () => {
     }
   });
 
-  it("porter says over UDP what its variables say", async () => {
+  it("porter serves only the UDP ports in its environment", async () => {
     const { start } = cluster();
     await start({
       image: AGNHOST,
@@ -72,7 +85,7 @@ describe("UDP between pods", () => {
     expect(await connect(80)).toMatchObject({ code: 1, error: "REFUSED\n" });
   });
 
-  it("nc answers who writes first", async () => {
+  it("nc -u -l replies to the first sender", async () => {
     const { start, clock } = cluster();
     const { container, out } = start({ command: ["sh", "-c", "echo welcome | nc -u -l -p 5000"] });
     await container.rest();
@@ -113,13 +126,13 @@ describe("UDP and services", () => {
       send: (text: string) => client.send(Buffer.from(text), SERVICE.address, SERVICE.port),
     };
   }
-  it("a client stays with one endpoint, and hears the service", async () => {
+  it("keeps a client on one endpoint and replies from the Service address", async () => {
     const { send, heard, answers } = world();
     for (const text of ["a", "b", "c"]) expect(await send(text)).toBe(true);
     expect(new Set(heard).size).toBe(1);
     expect(answers).toEqual(["a 10.96.0.9:53", "b 10.96.0.9:53", "c 10.96.0.9:53"]);
   });
-  it("policies stop what is sent without a word, and never an answer", async () => {
+  it("silently drops datagrams that a policy denies, but not replies", async () => {
     const [stopped, open] = [world({ lets: () => false }), world({ lets: (from) => from === "10.244.1.2" })];
     expect([await stopped.send("a"), stopped.heard, stopped.answers]).toEqual([true, [], []]);
     expect([await open.send("a"), open.heard.length, open.answers.length]).toEqual([true, 1, 1]);

@@ -8,8 +8,8 @@ import { machine, TIME, text } from "./files-mounted.js";
 
 const WEB: ProcessUser = { uid: 1000, gid: 1000, groups: [2000] };
 
-describe("folders of the machine", () => {
-  it("hold what a container wrote, for the next one", () => {
+describe("disk-backed volumes", () => {
+  it("keep files and links for the next container", () => {
     const { start, folder } = machine();
     expect(existsSync(folder)).toBe(false);
     const first = start();
@@ -29,7 +29,7 @@ describe("folders of the machine", () => {
     expect(start().names("/data")).toEqual(["same"]);
     expect(readFileSync(join(folder, "same"), "utf8")).toBe("one\ntwo\n");
   });
-  it("are one for all who mount them", () => {
+  it("share owners and modes between containers", () => {
     const { state, start } = machine();
     const disks = new Disks(state, () => TIME);
     const [one, other] = [start(undefined, {}, disks), start(WEB, {}, disks)];
@@ -61,7 +61,7 @@ describe("folders of the machine", () => {
     expect(copy.stat("/data/mine")).toMatchObject({ uid: 1000 });
     expect(copy.stat("/data")).toMatchObject({ mode: 0o755 });
   });
-  it("give all names of a file the same owner and mode", () => {
+  it("give hard links the same owner and mode", () => {
     const { start } = machine();
     const files = start();
     files.write("/data/a", "1");
@@ -70,7 +70,7 @@ describe("folders of the machine", () => {
     files.setMode("/data/a", 0o640);
     files.rename("/data/a", "/data/c");
     files.join("/data/d", "/data/b");
-    // long enough to be written anew
+    // enough changes to compact the metadata file
     for (let time = 0; time < 4000; time++) files.setMode("/data/d", time % 2 === 0 ? 0o666 : 0o600);
     const next = start();
     const all = (): unknown[] => ["b", "c", "d"].map((name) => next.stat(`/data/${name}`));
@@ -83,14 +83,14 @@ describe("folders of the machine", () => {
     next.setOwner("/data/b", 7, 7);
     expect(start().stat("/data/c")).toMatchObject({ uid: 0, mode: 0o777, links: 2 });
   });
-  it("forget them when the folder is made anew", () => {
+  it("forget owners when the folder is recreated", () => {
     const { start, folder } = machine();
     start(WEB).write("/data/x", "1");
     rmSync(folder, { recursive: true });
     start().write("/data/x", "1");
     expect(start().stat("/data/x")).toMatchObject({ uid: 0 });
   });
-  it("give nobody on the machine more rights", () => {
+  it("never set setuid, sticky or shared write bits on the host", () => {
     const { start, folder } = machine();
     const files = start();
     files.write("/data/sh", "#!", { mode: 0o777 });
@@ -115,7 +115,7 @@ describe("folders of the machine", () => {
       { gid: 2000 },
     ]);
   });
-  it("are full at the size of the volume", () => {
+  it("fail with ENOSPC at the volume's size", () => {
     const files = machine().start(undefined, { size: () => 1000 });
     files.write("/data/a", "x".repeat(600));
     expect(() => files.write("/data/b", "x".repeat(401))).toThrow("No space left on device");
@@ -123,7 +123,7 @@ describe("folders of the machine", () => {
     files.remove("/data/a");
     files.write("/data/b", "x".repeat(401));
   });
-  it("keep a file that is open and has lost its name", () => {
+  it("keep an unlinked file readable while it is open", () => {
     const files = machine().start();
     files.write("/data/x", "old");
     const handle = files.open("/data/x", { read: true });
@@ -135,8 +135,8 @@ describe("folders of the machine", () => {
   });
 });
 
-describe("nothing leads out", () => {
-  it("through a link that a container makes", () => {
+describe("volume confinement", () => {
+  it("does not follow a container's symlink to the host", () => {
     const { start, outside, isUntouched } = machine();
     const files = start();
     files.makeLink("/data/there", outside);
@@ -152,7 +152,7 @@ describe("nothing leads out", () => {
     files.remove("/data/there");
     isUntouched();
   });
-  it("through a link that somebody puts there on the machine", () => {
+  it("does not follow a symlink placed from the host", () => {
     const { start, outside, folder, isUntouched } = machine();
     start().makeFolder("/data/sub");
     symlinkSync(outside, join(folder, "sub", "there"));
@@ -165,7 +165,7 @@ describe("nothing leads out", () => {
     files.setTime("/data", 0);
     isUntouched();
   });
-  it("where the folder itself, or one on the way to it, is a link", () => {
+  it("rejects a volume whose path contains a symlink", () => {
     const { start, outside, state, folder, isUntouched } = machine();
     mkdirSync(join(state, "volumes"));
     symlinkSync(outside, folder);
@@ -179,22 +179,25 @@ describe("nothing leads out", () => {
     isUntouched();
   });
   it.each(["", ".", "..", "volumes", "../outside", "volumes/../../outside/x", "volumes/pvc-1/../../../outside"])(
-    "for a volume at %j",
+    "rejects a volume at the state path '%s'",
     (path) => {
       const { start, state, isUntouched } = machine();
       expect(() => start(undefined, { folder: `${state}/${path}` })).toThrow("Permission denied");
       isUntouched();
     },
   );
-  it.each(["..", "../..", "../../..", "../../../outside", "x/../../../../outside"])("by %s", (path) => {
-    const { start } = machine();
-    const files = start();
-    files.makeFolder("/data/x");
-    files.enter("/data");
-    expect(files.kind(`${path}/diary`)).toBeUndefined();
-    expect(files.kind(`/data/${path}/../../../outside/diary`)).toBeUndefined();
-  });
-  it("by names that mean something elsewhere", () => {
+  it.each(["..", "../..", "../../..", "../../../outside", "x/../../../../outside"])(
+    "does not escape through %s",
+    (path) => {
+      const { start } = machine();
+      const files = start();
+      files.makeFolder("/data/x");
+      files.enter("/data");
+      expect(files.kind(`${path}/diary`)).toBeUndefined();
+      expect(files.kind(`/data/${path}/../../../outside/diary`)).toBeUndefined();
+    },
+  );
+  it("treats names with special meaning on other systems literally", () => {
     const { start, folder } = machine();
     const files = start();
     expect(() => files.write("/data/x\0y", "")).toThrow("Invalid argument");
@@ -219,7 +222,7 @@ describe("nothing leads out", () => {
     expect(files.names("/")).toEqual(["data"]);
     expect(existsSync(join(folder, "__proto__"))).toBe(true);
   });
-  it("by what is neither file, folder nor link", () => {
+  it("hides special files of the host", () => {
     const { start, folder } = machine();
     start();
     // not a socket, whose path is limited to about 100 bytes
@@ -228,7 +231,7 @@ describe("nothing leads out", () => {
     expect([files.names("/data"), files.kind("/data/pipe")]).toEqual([[], undefined]);
     expect(() => files.write("/data/pipe", "x")).toThrow("File exists");
   });
-  it("by a hard link", () => {
+  it("rejects hard links to host files", () => {
     const { start, outside, isUntouched } = machine();
     const files = start();
     files.makeLink("/data/link", join(outside, "diary"));

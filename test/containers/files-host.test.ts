@@ -37,7 +37,7 @@ function impossiblePaths({ fold, allows }: SimulatedHost, folder: string): strin
 }
 
 describe("escaped names", () => {
-  it.each(NAMES)("%j is portable once escaped, and can be restored", (name) => {
+  it.each(NAMES)("escapes %o portably and reversibly", (name) => {
     expect(isPortableName(escapeName(name))).toBe(true);
     expect(unescapeName(escapeName(name))).toBe(name);
   });
@@ -47,13 +47,13 @@ describe("escaped names", () => {
   });
 
   it.each(["a%3ab", "a%3ab~0123456789abcdef", "%zz~0123456789abcdef", escapeName(".."), escapeName("a/b")])(
-    "do not include %j",
+    "leaves the lookalike %s unchanged when unescaping",
     (stored) => expect(unescapeName(stored)).toBe(stored),
   );
 });
 
 describe.each(Object.entries(HOSTS))("a volume on %s", (_, host) => {
-  it("keeps all names apart, also after a restart and in a copy on this machine", () => {
+  it("keeps all names distinct, including after a restart and a copy", () => {
     const { files, folder, state, restart } = on(host);
     for (const name of NAMES) files.write(`/data/${name}`, name);
     expect(impossiblePaths(host, folder)).toEqual([]);
@@ -77,7 +77,7 @@ describe.each(Object.entries(HOSTS))("a volume on %s", (_, host) => {
     expect(text(files.read("/data/makefile"))).toBe("pod");
   });
 
-  it("behaves like one on this machine under random changes", () => {
+  it("matches a native volume under random operations", () => {
     const { files, folder, restart } = on(host);
     const reference = machine().start();
     const names = ["x", "X", "x.", "\u00e9", "e\u0301", "nul"];
@@ -112,7 +112,7 @@ describe.each(Object.entries(HOSTS))("a volume on %s", (_, host) => {
     }
   });
 
-  it("keeps subPaths and hostPaths apart", () => {
+  it("keeps similar subPaths and hostPaths distinct", () => {
     const { state } = machine();
     const disks = new Disks(state, () => TIME, host);
     const folders = createFolders(state, (folder, path) => disks.hostPath(folder, path));
@@ -154,7 +154,7 @@ describe.each(Object.entries(HOSTS))("a volume on %s", (_, host) => {
 });
 
 describe("a volume on Windows", () => {
-  it("keeps modes without the host's help", () => {
+  it("preserves modes although the host does not", () => {
     const { files, folder, restart } = on(HOSTS.NTFS);
     files.write("/data/run.sh", "");
     files.setMode("/data/run.sh", 0o700);
@@ -169,7 +169,7 @@ describe("a volume on Windows", () => {
     expect(() => on(HOSTS.NTFS).files.makeLink("/data/link", "x")).toThrow("volumes have no symbolic links on Windows");
   });
 
-  it("tells files apart whose IDs do not fit in a number", () => {
+  it("distinguishes files whose IDs exceed 2^53", () => {
     const inodes = [1n, 2n].map((index) => {
       const ino = (0x7fffn << 48n) + index;
       return withExactInode({ ino: Number(ino) } as Stats, () => ({ ino })).ino;
@@ -179,7 +179,7 @@ describe("a volume on Windows", () => {
 });
 
 describe.runIf(process.platform === "linux")("a volume on Linux", () => {
-  it("stores names as they are, and nothing else", () => {
+  it("stores names unescaped, without extra files", () => {
     const { files, folder, state } = on(THIS_HOST);
     const names = NAMES.filter((name) => name !== escapeName("X"));
     for (const name of names) files.write(`/data/${name}`, name);
@@ -187,7 +187,7 @@ describe.runIf(process.platform === "linux")("a volume on Linux", () => {
     expect(readdirSync(join(state, "volumes"))).toEqual(["pvc-1"]);
   });
 
-  it("is found to have no restrictions", () => {
+  it("detects no file name restrictions", () => {
     const folder = scratch();
     expect(THIS_HOST.nameRules(folder)).toEqual({ hasAliases: false, changesNames: false });
     expect(THIS_HOST.nameRules(join(folder, "missing"))).toBeUndefined();

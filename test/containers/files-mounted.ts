@@ -12,7 +12,7 @@ import { FileTree } from "../../containers/files/tree.js";
 import { FileTreeView } from "../../containers/files/view.js";
 import { ROOT } from "./boot.js";
 
-/** A folder of the machine that goes away after the tests, with all that is built for them. */
+/** A temporary host folder, which is removed with the test build. */
 export const scratch = (): string => realpathSync(mkdtempSync(join(inject("build"), "files-")));
 
 export const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
@@ -36,7 +36,7 @@ export function mounted(
 
 export const TIME = Date.parse("2026-01-02T03:04:05Z");
 
-/** A machine with a state folder, a claim in it, and something beside them that is nobody's business. */
+/** A state folder with a claim, next to a folder of private host files. */
 export function machine() {
   const base = scratch();
   const [state, outside] = [join(base, "state"), join(base, "outside")];

@@ -8,8 +8,8 @@ const key = (path: string, content: string, mode = 0o644): VolumeFile => ({ path
 const files = (...all: readonly VolumeFile[]): VolumeSource => ({ kind: "files", files: () => all });
 const now = at("2026-01-02T03:04:05Z");
 
-describe("volumes made of objects", () => {
-  it("are links into the folder of the day", () => {
+describe("projected volumes", () => {
+  it("are read-only symlinks into a timestamped directory", () => {
     const source = files(key("a.conf", "one"), key("more/b", "two", 0o400), key("more/deep/c", "three"));
     const view = mounted([{ path: "/etc/config", source }], { now });
     const [folderName, ...names] = view.names("/etc/config");
@@ -25,7 +25,7 @@ describe("volumes made of objects", () => {
     expect(() => view.write("/etc/config/a.conf", "mine")).toThrow("Read-only file system");
     expect(() => view.write("/etc/config/new", "mine")).toThrow("Read-only file system");
   });
-  it("follow their objects, but for what has a subPath or is open", () => {
+  it("update with their source, except for subPath mounts and open files", () => {
     let list = [key("a", "1"), key("b", "1")];
     const source: VolumeSource = { kind: "files", files: () => list };
     const view = mounted([
@@ -56,7 +56,7 @@ describe("volumes made of objects", () => {
     ]);
     expect(text(view.read("/x/a"))).toBe("");
   });
-  it("can have any name", () => {
+  it("accept keys such as __proto__ and .hidden", () => {
     const view = mounted([
       { path: "/x", source: files(key("__proto__", "1"), key("constructor", "2"), key(".hidden", "3")) },
     ]);
@@ -70,7 +70,7 @@ describe("volumes made of objects", () => {
 
 describe("mounts", () => {
   const hosts: VolumeSource = { kind: "file", content: () => "127.0.0.1 localhost\n" };
-  it("lie on folders and files that are made for them, outer ones first", () => {
+  it("create their mount points, outer ones first", () => {
     const disks = new Disks(scratch(), now);
     const source: VolumeSource = { kind: "folder", folder: `${disks.root}/pods/1/volumes/cache` };
     const mounts: Mount[] = [
@@ -86,10 +86,10 @@ describe("mounts", () => {
     expect(text(view.read("/etc/hosts"))).toBe("127.0.0.1 localhost\n::1 localhost\n");
     expect(() => view.remove("/etc/hosts")).toThrow("Resource busy");
     expect(() => view.rename("/run", "/gone")).toThrow("Resource busy");
-    // the folder to mount on is in the volume, as runc leaves it
+    // the mount point stays in the volume, as with runc
     expect(mounted([{ path: "/x", source }], { disks }).names("/x")).toEqual(["conf"]);
   });
-  it("are on the node's disk, or in its memory", () => {
+  it("appear as ext4 or tmpfs", () => {
     const view = mounted([
       { path: "/etc/hosts", source: hosts },
       { path: "/config", source: files(key("a", "1")) },
@@ -105,20 +105,20 @@ describe("mounts", () => {
   });
   it.each<[string, readonly Mount[], string]>([
     [
-      "a folder to be made in a read-only volume",
+      "a new mount point in a read-only volume",
       [
         { path: "/c", source: { kind: "image", image: "i" } },
         { path: "/c/d", source: files() },
       ],
       "Read-only file system",
     ],
-    ["a folder on a file", [{ path: "/etc/motd", source: files() }], "Not a directory"],
-    ["a file on a folder", [{ path: "/etc", source: hosts }], "Not a directory"],
-    ["the root", [{ path: "/../", source: files() }], "Invalid argument"],
+    ["a directory over a file", [{ path: "/etc/motd", source: files() }], "Not a directory"],
+    ["a file over a directory", [{ path: "/etc", source: hosts }], "Not a directory"],
+    ["a mount over the root", [{ path: "/../", source: files() }], "Invalid argument"],
   ])("refuse %s", (_, mounts, error) => {
     expect(() => mounted(mounts, { layer: folder({ etc: folder({ motd: file("") }) }) })).toThrow(error);
   });
-  it("lie in volumes made of objects, whatever becomes of these", () => {
+  it("survive updates of the projected volume that they are nested in", () => {
     let list = [key("a", "1")];
     const view = mounted([
       { path: "/c", source: { kind: "files", files: () => list } },
@@ -133,7 +133,7 @@ describe("mounts", () => {
     list = [key("a", "4")];
     expect(all()).toEqual([["a", "d", "e"], "4", "2", "3"]);
   });
-  it("move nothing from one to the other, even of one volume", () => {
+  it("reject renames across mounts, even of the same volume", () => {
     const disks = new Disks(scratch(), now);
     const source: VolumeSource = { kind: "folder", folder: `${disks.root}/pods/1/volumes/a` };
     const view = mounted(
@@ -161,13 +161,13 @@ describe("subPath", () => {
       part: (subPath: string) => mounted([{ path: "/p", source, subPath }], { disks }),
     };
   };
-  it("is made as a folder like its volume", () => {
+  it("is created with the volume's group and mode", () => {
     const { whole, part } = setUp();
     part("a/b").write("/p/x", "1");
     expect(text(whole.read("/v/a/b/x"))).toBe("1");
     expect(whole.stat("/v/a/b")).toMatchObject({ gid: 5, mode: 0o2777 });
   });
-  it("can be a file, or behind a link in its volume", () => {
+  it("can be a file or go through a symlink inside the volume", () => {
     const { whole, part } = setUp();
     whole.makeFolder("/v/v1");
     whole.write("/v/v1/x", "1");
@@ -175,18 +175,21 @@ describe("subPath", () => {
     expect(text(part("now").read("/p/x"))).toBe("1");
     expect(text(part("now/x").read("/p"))).toBe("1");
   });
-  it("can lie as deep as anybody needs", () => {
+  it("supports 200 levels and rejects much deeper paths", () => {
     const { part, whole } = setUp();
     const path = (depth: number): string => Array(depth).fill("y").join("/");
     part(path(200)).write("/p/x", "1");
     expect(text(whole.read(`/v/${path(200)}/x`))).toBe("1");
     for (const depth of [300, 3000]) expect(() => part(path(depth))).toThrow("File name too long");
   });
-  it.each(["/v/v1", "/", "..", "../../nodes", "v1/../../x"])("does not leave its volume by a link to %s", (target) => {
-    const { whole, part } = setUp();
-    whole.makeFolder("/v/v1");
-    whole.makeLink("/v/link", target);
-    expect(() => part("link")).toThrow(/Permission denied|No such file or directory/);
-    expect(() => part("link/more")).toThrow(/Permission denied|No such file or directory/);
-  });
+  it.each(["/v/v1", "/", "..", "../../nodes", "v1/../../x"])(
+    "cannot escape its volume through a symlink to %s",
+    (target) => {
+      const { whole, part } = setUp();
+      whole.makeFolder("/v/v1");
+      whole.makeLink("/v/link", target);
+      expect(() => part("link")).toThrow(/Permission denied|No such file or directory/);
+      expect(() => part("link/more")).toThrow(/Permission denied|No such file or directory/);
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** One container mounts a part of what another one has whole, and that one moves things about. */
+/** One container mounts a subdirectory of a volume, while another mounts all of it and renames directories. */
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Mount } from "../../containers/container.js";
@@ -37,11 +37,11 @@ const answers = (...calls: readonly (() => unknown)[]): unknown[] =>
     }
   });
 
-describe.each(Object.entries(PARTS))("%s", (_, mount) => {
+describe.each(Object.entries(PARTS))("a mount of %s", (_, mount) => {
   it.each([
     ["the folder", "/all/a/outside", "/all/a/c", "/all/a/c"],
-    ["one above it", "/all/a", "/all/z", "/all/z/outside"],
-  ])("goes along when %s is renamed, and follows no link that takes its place", (_name, from, to, now) => {
+    ["its parent", "/all/a", "/all/z", "/all/z/outside"],
+  ])("stays attached when %s is renamed and replaced by a symlink", (_name, from, to, now) => {
     const { all, part, outside, isUntouched } = sharing(mount);
     part.write("/part/x", "1");
     const open = part.open("/part/x", { read: true, write: true });
@@ -63,7 +63,7 @@ describe.each(Object.entries(PARTS))("%s", (_, mount) => {
     isUntouched();
   });
 
-  it("is gone with its folder, whatever gets the name next", () => {
+  it("stays deleted when its directory is removed and the name is reused", () => {
     const { all, part, outside, isUntouched } = sharing(mount);
     const ask = (): unknown[] =>
       answers(
@@ -85,7 +85,7 @@ describe.each(Object.entries(PARTS))("%s", (_, mount) => {
   });
 });
 
-it("a file that is mounted alone follows no link that takes its place", () => {
+it("does not follow a symlink that replaces a mounted file", () => {
   const { all, part, outside, isUntouched } = sharing((folder) => ({
     source: { kind: "folder", folder: join(folder, "diary"), isFile: true },
   }));

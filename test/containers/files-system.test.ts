@@ -35,8 +35,8 @@ function container() {
   return box;
 }
 
-describe("/proc", () => {
-  it("tells of processes", async () => {
+describe("/proc, /dev and /sys", () => {
+  it("describes running processes", async () => {
     const { run, kernel, files } = container();
     const first = run(["/bin/waits", "a b", "c"]);
     const read = (path: string): string => text(files.read(`/proc/1/${path}`));
@@ -55,7 +55,7 @@ describe("/proc", () => {
     expect((await first).code).toBe(137);
     expect(files.kind("/proc/1")).toBeUndefined();
   });
-  it("tells of the machine", async () => {
+  it("provides uptime, meminfo, cpuinfo and mounts", async () => {
     const { files, run } = container();
     const read = (path: string): string => text(files.read(`/proc/${path}`));
     expect(read("uptime")).toBe("5.00 5.00\n");
@@ -71,7 +71,7 @@ describe("/proc", () => {
       expect(() => files.write(path, ""), path).toThrow("No such file or directory");
     expect(() => files.write("/proc/uptime", "")).toThrow(/Read-only file system|Operation not permitted/);
   });
-  it("has devices that keep nothing", () => {
+  it("provides /dev/null, zero, urandom, full and shm", () => {
     const { files } = container();
     files.write("/dev/null", "gone");
     expect(files.read("/dev/null")).toHaveLength(0);
@@ -81,7 +81,7 @@ describe("/proc", () => {
     files.write("/dev/shm/x", "1");
     expect(text(files.read("/dev/shm/x"))).toBe("1");
   });
-  it("has little in /sys", () => {
+  it("provides the MAC address of eth0", () => {
     const { files } = container();
     expect(text(files.read("/sys/class/net/eth0/address"))).toBe("02:42:0a:f4:01:02\n");
   });

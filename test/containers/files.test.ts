@@ -7,14 +7,14 @@ import { boot } from "./boot.js";
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
-describe("files", () => {
+describe("container file system", () => {
   it("writes into its own copy of the image's files", () => {
     const layer = folder({ etc: folder({ motd: file("hello\n") }) });
     const [one, other] = [boot({ layer }).files, boot({ layer }).files];
     one.write("/etc/motd", "you\n", { append: true });
     expect([text(one.read("/etc/motd")), text(other.read("/etc/motd"))]).toEqual(["hello\nyou\n", "hello\n"]);
   });
-  it("follows links within the tree only", () => {
+  it("resolves symlinks within the root and detects loops", () => {
     const { files } = boot({
       layer: folder({ up: link("../../../../tmp"), loop: link("loop"), data: folder({ here: link(".") }) }),
     });
@@ -23,7 +23,7 @@ describe("files", () => {
     expect(files.real("/data/here/../../..")).toBe("/");
     expect(() => files.read("/loop")).toThrow("Too many levels of symbolic links");
   });
-  it("keeps what is mounted read-only", () => {
+  it("rejects writes to a read-only mount", () => {
     const volume = memoryVolume({ layer: folder({ key: file("secret") }), size: 100, now: () => 0 });
     const { files } = boot({
       mounts: [{ path: "/etc/keys", volume, readOnly: true }],
@@ -34,7 +34,7 @@ describe("files", () => {
     expect(() => files.remove("/etc/keys/key")).toThrow("Read-only file system");
     expect(() => files.removeFolder("/etc/keys")).toThrow("Resource busy");
   });
-  it("asks for rights", () => {
+  it("enforces permissions", () => {
     const layer = folder({
       private: folder({ own: file("x") }, { mode: 0o700 }),
       note: file("x", { mode: 0o640, gid: 5 }),
@@ -44,7 +44,7 @@ describe("files", () => {
     expect(text(files.read("/note"))).toBe("x");
     expect(() => files.write("/note", "y")).toThrow("Permission denied");
   });
-  it("says when it is full, and has the room again", () => {
+  it("fails with ENOSPC when full and frees space on delete", () => {
     const volume = memoryVolume({ size: 10, now: () => 0 });
     const { files } = boot({ mounts: [{ path: "/tmp", volume }] });
     files.write("/tmp/a", "123456");
@@ -53,7 +53,7 @@ describe("files", () => {
     files.write("/tmp/b", "12345");
     expect(text(files.read("/tmp/b"))).toBe("12345");
   });
-  it("gives the room back only when nobody has the file open any more", () => {
+  it("frees a deleted file's space only after it is closed", () => {
     const { files } = boot({ mounts: [{ path: "/tmp", volume: memoryVolume({ size: 10, now: () => 0 }) }] });
     files.write("/tmp/a", "123456");
     const handle = files.open("/tmp/a", { read: true });
@@ -63,7 +63,7 @@ describe("files", () => {
     files.close();
     files.write("/tmp/b", "12345");
   });
-  it("keeps files open that were handed on to another process", async () => {
+  it("keeps inherited descriptors open after the parent exits", async () => {
     const box = boot({
       programs: {
         parent: async (process) => {
@@ -91,7 +91,7 @@ describe("files", () => {
     expect((await done).code).toBe(0);
     expect(text(box.files.read("/tmp/log"))).toBe("late\n");
   });
-  it("names can be anything", () => {
+  it("accepts names such as __proto__ and constructor", () => {
     const layer = folder({ ["__proto__"]: folder({ a: file("1") }), constructor: file("2") });
     const { files } = boot({ layer: merged(layer, folder({ ["__proto__"]: folder({ b: file("3") }) })) });
     expect([files.names("/__proto__"), files.kind("/toString"), text(files.read("/constructor"))]).toEqual([
@@ -102,7 +102,7 @@ describe("files", () => {
   });
 });
 
-describe("files behave as on Linux", () => {
+describe("Linux file semantics", () => {
   const layer = folder({
     d: folder({ f: file("f"), sub: folder({ x: file("x") }) }),
     e: folder({}),
@@ -143,10 +143,10 @@ describe("files behave as on Linux", () => {
     ["ln f g", (files) => files.join("/g", "/f"), "File exists"],
     ["ln -s '' x", (files) => files.makeLink("/x", ""), "No such file or directory"],
     ["readlink f", (files) => files.readLink("/f"), "Invalid argument"],
-  ])("refuses %s", (_, run, error) => {
+  ])("fails with Linux's error for %s", (_, run, error) => {
     expect(() => run(start())).toThrow(error);
   });
-  it("moves over what is there", () => {
+  it("replaces the target of a rename", () => {
     const files = start();
     files.rename("/f", "/g");
     files.rename("/d/sub/", "/e/");
@@ -162,19 +162,19 @@ describe("files behave as on Linux", () => {
     files.rename("/h", "/g");
     expect([files.stat("/h").links, files.stat("/h").inode]).toEqual([2, files.stat("/g").inode]);
   });
-  it("makes a file where a link leads, unless it must be new", () => {
+  it("creates the target of a dangling symlink, except with O_EXCL", () => {
     const files = start();
     expect(() => files.open("/dangling", { write: true, create: true, exclusive: true })).toThrow("File exists");
     files.write("/dangling", "1");
     expect(text(files.read("/e/new"))).toBe("1");
   });
-  it("lets users take away only their own from a sticky folder", () => {
+  it("lets users remove only their own files from a sticky directory", () => {
     const files = start(7);
     expect(() => files.remove("/shared/theirs")).toThrow("Operation not permitted");
     expect(() => files.rename("/shared/own", "/shared/theirs")).toThrow("Operation not permitted");
     files.remove("/shared/own");
   });
-  it("hands on the group of a folder with setgid", () => {
+  it("inherits the group of a setgid directory", () => {
     const files = start(7);
     files.makeFolder("/group/d");
     files.write("/group/d/x", "");
@@ -187,14 +187,14 @@ describe("files behave as on Linux", () => {
     files.setMode("/group/d/x", 0o2755);
     expect(files.stat("/group/d/x").mode).toBe(0o755);
   });
-  it("lets a process stay where it may not go any more", () => {
+  it("keeps a working directory usable if its parent is inaccessible", () => {
     const files = boot({ layer: folder({ srv: folder({ here: folder({ x: file("x") }) }, { mode: 0o700 }) }) }).files;
     files.enter("/srv/here");
     const child = files.fork({ uid: 7, gid: 7, groups: [] });
     expect(text(child.read("x"))).toBe("x");
     expect(() => child.read("/srv/here/x")).toThrow("Permission denied");
   });
-  it("closes what a process has open, and lets it have no more than 1024 files", () => {
+  it("limits a process to 1024 open files and closes them on exit", () => {
     const files = start();
     const handles = Array.from({ length: 1024 }, () => files.open("/f", { read: true }));
     expect(() => files.open("/f", { read: true })).toThrow("No file descriptors available");

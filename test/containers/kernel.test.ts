@@ -16,14 +16,14 @@ const busy: Program = async (process) => {
   for (;;) await process.turn();
 };
 
-describe("processes", () => {
-  it("ends with its exit code, and says why it failed", async () => {
+describe("container kernel", () => {
+  it("returns a process's exit code and prints uncaught errors", async () => {
     const broken: Program = (process) => process.files.read("/nowhere").length;
     const { run } = boot({ programs: { seven: () => 7, broken } });
     expect(await run(["seven"])).toEqual({ code: 7, out: "", error: "" });
     expect(await run(["broken"])).toEqual({ code: 1, out: "", error: "broken: No such file or directory\n" });
   });
-  it("waits on the cluster's clock, and is at rest meanwhile", async () => {
+  it("treats a process that sleeps on the cluster clock as idle", async () => {
     const { start, clock, kernel, isAtWork } = boot({ programs: { sleeper } });
     const child = start(["sleeper"], NULL, NULL, NULL);
     expect(isAtWork()).toBe(true);
@@ -32,7 +32,7 @@ describe("processes", () => {
     clock.advance(5000);
     expect(await child.exited).toBe(0);
   });
-  it("a pipe's writer waits for its reader, and ends when nobody reads", async () => {
+  it("sends SIGPIPE to a writer when its reader exits", async () => {
     const { start, kernel } = boot({
       programs: { first: async (process) => (await process.stdin.read())?.[0] ?? 1, yes, idle: sleeper },
     });
@@ -42,7 +42,7 @@ describe("processes", () => {
     expect(await Promise.all([writes.exited, reads.exited])).toEqual([141, "y".charCodeAt(0)]);
     expect(kernel.processes().map((p) => p.args)).toEqual([["idle"]]);
   });
-  it("a program that only computes holds up nobody, and can be ended", async () => {
+  it("keeps a CPU-bound process interruptible", async () => {
     const { start, kernel } = boot({ programs: { idle: sleeper, busy } });
     start(["idle"], NULL, NULL, NULL);
     const child = start(["busy"], NULL, NULL, NULL);
@@ -51,7 +51,7 @@ describe("processes", () => {
     expect(await child.exited).toBe(143);
     kernel.kill();
   });
-  it("the first process hears only what it asks for; the others end with it", async () => {
+  it("delivers only handled signals to PID 1, and kills the others when it exits", async () => {
     const { start, kernel } = boot({
       programs: {
         idle: sleeper,
@@ -68,7 +68,7 @@ describe("processes", () => {
     first.signal("TERM");
     expect(await Promise.all([first.exited, other.exited])).toEqual([3, 137]);
   });
-  it("finds programs in PATH, runs scripts with their interpreters, and says what is no program", async () => {
+  it("searches PATH, runs shebang scripts and rejects non-executables", async () => {
     const layer = folder({
       "run.sh": { kind: "file", mode: 0o755, uid: 0, gid: 0, content: "#!/bin/cat -n\nhello\n" },
       data: { kind: "file", mode: 0o755, uid: 0, gid: 0, content: "data" },

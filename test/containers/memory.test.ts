@@ -55,7 +55,7 @@ describe("a program that buffers without bound", () => {
     expect([await small.exited, await large.exited]).toEqual([0, 137]);
   });
 
-  it("does not take a learner's machine with it", async () => {
+  it("is killed without stopping a lab's workstation container", async () => {
     const { container } = cluster(undefined, { memory: 2 * MIB, laptop: {} }).start(idle);
     expect(await execute(container, ["sh", "-c", "tail /dev/zero; echo $?"])).toMatchObject({
       code: 0,
@@ -64,21 +64,21 @@ describe("a program that buffers without bound", () => {
   });
 });
 
-describe("memory that a program has given back", () => {
+describe("freed memory", () => {
   it.each([
     "for i in $(seq 8); do head -c 600000 /dev/zero | tail; done",
     'for i in $(seq 20); do x=$(printf %200000s); a=("$x"); unset a; done',
     "yes $(seq 1000) | head -c 5000000 | tail -n 1",
     "yes $(seq 1000) | head -c 5000000 | grep -c -B 2 y | cat",
     "awk 'BEGIN { while (i++ < 40000) { a[i] = i; delete a[i - 1] } }'",
-  ])("does not count: %s", async (script) => {
+  ])("does not count towards the limit: %s", async (script) => {
     const { container } = cluster(undefined, { memory: 2 * MIB }).start({ image: DEBIAN, ...idle });
     expect((await execute(container, ["bash", "-c", `{ ${script}; } > /dev/null`])).code).toBe(0);
   });
 });
 
 describe("files in memory", () => {
-  it("share one quota, which an ended container leaves", async () => {
+  it("share one quota, which is freed when a container exits", async () => {
     const { start } = cluster(undefined, { memory: 2 * MIB });
     const [first, second] = [start(idle).container, start(idle).container];
     const fill = ["truncate", "-s", "200M", "/file"];
@@ -110,7 +110,7 @@ describe("a huge field width", () => {
   });
 
   it.each(["seq -f %400000000g 1", "printf '%*s\\n' -400000000 x", `awk 'BEGIN { printf "%.400000000d\\n", 1 }'`])(
-    "is reduced: %s",
+    "is capped: %s",
     async (script) => {
       const { container } = cluster().start(idle);
       expect((await execute(container, ["sh", "-c", `${script} | wc -c`])).out).toBe("1000001\n");

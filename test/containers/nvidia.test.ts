@@ -18,7 +18,7 @@ describe("nvidia-smi", () => {
     ["--query-gpu=memory.total --format=csv,noheader,nounits", "81920\n16384\n", 0],
     ["--query-gpu=colour --format=csv", "the field colour is not simulated by mockube, or does not exist\n", 2],
     ["--no-such", "nvidia-smi --no-such is not simulated by mockube, or does not exist\n", 2],
-  ])("%s", async (options, out, code) => {
+  ])("prints the expected output for %s", async (options, out, code) => {
     expect(await execute(container, ["nvidia-smi", ...options.split(" ")])).toMatchObject({ out, code });
   });
 

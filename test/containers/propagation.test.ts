@@ -50,8 +50,8 @@ function node() {
 
 const MISSING = "cat: can't open '/data/a/file': No such file or directory\n";
 
-describe("mounts that programs make", () => {
-  it("are shared as the propagation of their volume says", async () => {
+describe("mounts inside containers", () => {
+  it("propagate according to mountPropagation", async () => {
     const { run } = node();
     const [master, slave, alone] = [
       run({ propagation: "Bidirectional" }),
@@ -65,7 +65,7 @@ describe("mounts that programs make", () => {
     ).toEqual(["", 0]);
     for (const one of [master, slave]) expect(await one("cat /data/a/file")).toEqual(["one\n", 0]);
     expect(await alone("cat /data/a/file")).toEqual([MISSING, 1]);
-    // it is there when the container starts
+    // a new container sees existing mounts
     expect(await run()("cat /data/a/file")).toEqual(["one\n", 0]);
 
     await slave("mkdir /data/b && mount -t tmpfs -o size=1m mine /data/b && echo two > /data/b/file");
@@ -79,7 +79,7 @@ describe("mounts that programs make", () => {
     expect(await master("umount /data/a; rmdir /data/a")).toEqual(["", 0]);
     expect(await slave("cat /data/a/file")).toEqual([MISSING, 1]);
   });
-  it("nsenter works on the node", async () => {
+  it("are shared with the node through nsenter", async () => {
     const { run, admin } = node();
     const [master, alone] = [run({ propagation: "Bidirectional" }), run()];
     await master("mkdir /data/a && mount -t tmpfs mine /data/a && echo one > /data/a/file");
@@ -105,7 +105,7 @@ describe("mounts that programs make", () => {
     await master("umount /data/a");
     expect(await enter("sh -c 'umount /srv/data/b; rm -r /srv/data/a /srv/data/b; ls /srv/data'")).toEqual(["", 0]);
   });
-  it("need the right to make them", async () => {
+  it("require a privileged container", async () => {
     const plain = node().run({}, {});
     expect(await plain("mkdir /data/a; mount -t tmpfs mine /data/a")).toEqual([
       "mount: permission denied (are you root?)\n",
@@ -117,7 +117,7 @@ describe("mounts that programs make", () => {
       1,
     ]);
   });
-  it("can be another folder, and fail for what does not exist", async () => {
+  it("support bind mounts, and fail for a missing target or file system", async () => {
     const own = node().run();
     expect(await own("mkdir /a /b; echo x > /a/file; mount --bind /a /b; cat /b/file")).toEqual(["x\n", 0]);
     expect(await own("mount -t tmpfs mine /nowhere")).toEqual([

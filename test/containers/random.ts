@@ -1,4 +1,4 @@
-/** Numbers that only look random. */
+/** A seeded pseudo-random number generator. */
 export function random(seed: number): (below: number) => number {
   let state = seed;
   return (below) => {

@@ -4,8 +4,8 @@ import type { ProgramActivity } from "../../containers/container.js";
 import { readBuffered } from "../support/streams.js";
 import { cluster, execute, START } from "./containers.js";
 
-describe("containers", () => {
-  it("a program gets files, volumes and a user", async () => {
+describe("container runtime", () => {
+  it("runs a command with its mounts as the given user", async () => {
     const { container, out } = cluster().start({
       command: ["cat", "/etc/config/a/key", "/etc/hostname"],
       mounts: [
@@ -20,7 +20,7 @@ describe("containers", () => {
     expect(await container.exited).toBe(0);
     expect(out.text).toBe("value\nweb-0\n");
   });
-  it("has settings of the kernel, which only a privileged container may change", async () => {
+  it("exposes sysctls, which only a privileged container may change", async () => {
     const map = "vm.max_map_count";
     const { start } = cluster();
     const sysctls = new Map([["kernel.shm_rmid_forced", "1"]]);
@@ -45,9 +45,9 @@ describe("containers", () => {
     expect((await sysctl(plain, "-a"))[0]).toContain(`\n${map} = 1048576\n`);
   });
   it.each([
-    [{}, "Effective uid: 0\n"],
-    [{ isBound: true }, "Effective uid: 1000\n"],
-  ])("a program can run as the owner of its file, unless that is forbidden: %j", async (more, text) => {
+    ["runs a setuid program as its owner", {}, "Effective uid: 0\n"],
+    ["ignores setuid with no_new_privs", { isBound: true }, "Effective uid: 1000\n"],
+  ])("%s", async (_name, more, text) => {
     const { container, out } = cluster().start({
       image: "registry.k8s.io/e2e-test-images/nonewprivs:1.4",
       uid: 1000,
@@ -56,7 +56,7 @@ describe("containers", () => {
     expect(await container.exited).toBe(0);
     expect(out.text).toBe(text);
   });
-  it("containers can share their processes, and signals reach them", async () => {
+  it("shares a process namespace between containers", async () => {
     const { start } = cluster();
     const share = (isPod: boolean) => ({ command: ["sleep", "9"], processes: { name: `${isPod}`, isPod } });
     const [one, other, debugged] = [share(true), share(true), share(false)].map((config) => start(config).container);
@@ -78,7 +78,7 @@ describe("containers", () => {
     debugger_.kill();
     expect(await ps(debugged)).toEqual(["1 sleep 9"]);
   });
-  it("can ask what it may use, and hears of changes", async () => {
+  it("exposes current resource limits in cgroup files", async () => {
     let limits = {};
     const { container } = cluster().start({ command: ["sleep", "9"], limits: () => limits });
     const ask = async (): Promise<string> => {
@@ -92,7 +92,7 @@ describe("containers", () => {
       /^cgroup on \/sys\/fs\/cgroup type cgroup2 /,
     );
   });
-  it("the files of another image can be mounted, and only read", async () => {
+  it("mounts an image volume read-only", async () => {
     const image = "registry.k8s.io/e2e-test-images/kitten:1.9";
     const { container, out, error } = cluster().start({
       command: ["sh", "-c", "cat /v/data.json /other/os-release | grep -e image -e ^NAME; echo > /v/x"],
@@ -107,23 +107,23 @@ describe("containers", () => {
       "sh: can't create /v/x: Read-only file system\n",
     ]);
   });
-  it("says what cannot be started", () => {
+  it("fails to start a missing or non-executable command", () => {
     const { start } = cluster();
     expect(() => start({ command: ["no-such-program"] })).toThrow("No such file or directory");
     expect(() => start({ command: ["/etc/passwd"] })).toThrow("Permission denied");
   });
-  it.each<[string, string[], boolean, string?]>([
-    ["nginx:1.27", ["ngnix"], true],
-    ["nginx:alpine", ["envsubst"], false],
-    ["alpine:3.22", ["/nope"], true],
-    ["alpine:3.22", ["python3", "-V"], true],
-    ["debian:12", ["/usr/bin/dpkg", "-l"], false],
-    ["redis:8", ["redis-sentinel", "/etc/sentinel.conf"], false],
+  it.each<[string, string, string[], boolean, string?]>([
+    ["fails for a misspelt command in nginx", "nginx:1.27", ["ngnix"], true],
+    ["simulates envsubst in nginx:alpine", "nginx:alpine", ["envsubst"], false],
+    ["fails for a missing path in alpine", "alpine:3.22", ["/nope"], true],
+    ["fails for python3 in alpine", "alpine:3.22", ["python3", "-V"], true],
+    ["simulates dpkg in debian", "debian:12", ["/usr/bin/dpkg", "-l"], false],
+    ["simulates redis-sentinel in redis", "redis:8", ["redis-sentinel", "/etc/sentinel.conf"], false],
     // a volume can have it
-    ["alpine:3.22", ["/tools/own"], false, "/tools"],
-    ["alpine:3.22", ["own"], false, "/usr/local/bin"],
-    ["alpine:3.22", ["own"], true, "/tools"],
-  ])("%s lacks %j: %s", async (image, command, isMissing, mount) => {
+    ["simulates a path inside an image volume", "alpine:3.22", ["/tools/own"], false, "/tools"],
+    ["simulates a command if an image volume is on PATH", "alpine:3.22", ["own"], false, "/usr/local/bin"],
+    ["fails for a command if the image volume is not on PATH", "alpine:3.22", ["own"], true, "/tools"],
+  ])("%s", async (_name, image, command, isMissing, mount) => {
     const mounts = mount ? [{ path: mount, source: { kind: "image" as const, image: "example.com/tools" } }] : [];
     const start = () => cluster().start({ image: `docker.io/library/${image}`, command, mounts });
     if (isMissing) return expect(start).toThrow("No such file or directory");
@@ -131,7 +131,7 @@ describe("containers", () => {
     await container.rest();
     expect(out.text).toBe(`mockube simulates this container: ${command.join(" ")}\n`);
   });
-  it("what nobody has described says so, and runs until it is stopped", async () => {
+  it("runs a placeholder for an unknown image until it is stopped", async () => {
     const { container, out } = cluster().start({ image: "example.com/shop:2", args: ["--port", "80"] });
     await container.rest();
     expect(out.text).toBe("mockube simulates this container: shop --port 80\n");
@@ -139,7 +139,7 @@ describe("containers", () => {
     container.signal("TERM");
     expect(await container.exited).toBe(0);
   });
-  it("what nobody has described is a shell for whoever brings a terminal", async () => {
+  it("gives an unknown image a shell if it has a TTY", async () => {
     const { container, out } = cluster().start({ image: "example.com/tools:1", stdin: true, tty: true });
     const stdin = new PassThrough();
     container.attach({ stdin });
@@ -157,7 +157,7 @@ describe("containers", () => {
     expect(out.text).toBe("one\nmockube simulates this container: sh -c echo one; perl app.pl\n");
     expect(await execute(container, ["ls", "-d", "/proc/1"])).toMatchObject({ code: 0 });
   });
-  it("runs commands in it, and lets others read along and type", async () => {
+  it("supports exec, and attach with stdin", async () => {
     const { container, out } = cluster().start({ command: ["cat"], stdin: true, stdinOnce: true });
     expect(await execute(container, ["cat", "/etc/group", "/nowhere"])).toMatchObject({
       code: 1,
@@ -170,7 +170,7 @@ describe("containers", () => {
     expect([out.text, String(readBuffered(seen))]).toEqual(["typed", "typed"]);
     expect(() => container.exec(["cat"], {})).toThrow("No such process");
   });
-  it("who is attached and does not read is waited for, and then cut off", async () => {
+  it("disconnects an attached client that stops reading for ten seconds", async () => {
     const { start, clock } = cluster();
     const { container, out } = start({ command: ["cat", "/dev/stdin"], stdin: true, stdinOnce: true });
     const stuck = new Writable({ highWaterMark: 1, write: () => {} });
@@ -186,7 +186,7 @@ describe("containers", () => {
     expect(await container.exited).toBe(0);
     expect([out.text, stuck.destroyed]).toEqual(["onetwo", true]);
   });
-  it("one that is looked at late began in the past", async () => {
+  it("backdates the logs of a lazily started container", async () => {
     // catching up is limited in real time, which a busy machine would exceed
     const now = vi.spyOn(performance, "now").mockReturnValue(performance.now());
     onTestFinished(() => now.mockRestore());
@@ -206,12 +206,32 @@ describe("scripts in volumes", () => {
       { path: "/scripts", source: { kind: "files", files: () => [{ path: "start.sh", content: text, mode: 0o755 }] } },
     ] as const;
   const image = "docker.io/library/redis:7";
-  it.each<[string, string[], string]>([
-    ["#!/bin/sh\nexec redis-server --port 7000\n", ["/scripts/start.sh"], "Ready to accept connections tcp\n"],
-    ["#!/bin/bash\nexec redis-server\n", ["sh", "-c", "/scripts/start.sh 1"], "Ready to accept connections tcp\n"],
-    ["#!/bin/sh\nexec redis-sentinel\n", ["/scripts/start.sh"], "mockube simulates this container: "],
-    ["#!/bin/sh\nexec no-such-server\n", ["/scripts/start.sh"], "no-such-server: not found"],
-  ])("runs %j as %j", async (text, command, log) => {
+  it.each<[string, string, string[], string]>([
+    [
+      "runs a script as the command",
+      "#!/bin/sh\nexec redis-server --port 7000\n",
+      ["/scripts/start.sh"],
+      "Ready to accept connections tcp\n",
+    ],
+    [
+      "runs a script through sh -c",
+      "#!/bin/bash\nexec redis-server\n",
+      ["sh", "-c", "/scripts/start.sh 1"],
+      "Ready to accept connections tcp\n",
+    ],
+    [
+      "simulates a script that starts an unsimulated server",
+      "#!/bin/sh\nexec redis-sentinel\n",
+      ["/scripts/start.sh"],
+      "mockube simulates this container: ",
+    ],
+    [
+      "fails a script that starts a missing command",
+      "#!/bin/sh\nexec no-such-server\n",
+      ["/scripts/start.sh"],
+      "no-such-server: not found",
+    ],
+  ])("%s", async (_name, text, command, log) => {
     const { container, out, error } = cluster().start({ image, command, mounts: script(text) });
     await container.rest();
     expect(out.text + error.text).toContain(log);
@@ -224,7 +244,7 @@ describe("scripts in volumes", () => {
   });
 });
 
-describe("what runs before anybody looks", () => {
+describe("classifyCommand", () => {
   const { containers } = cluster();
   it.each<[ProgramActivity, string, string[]?, string[]?]>([
     ["waits", "docker.io/library/nginx:1.27"],
@@ -274,7 +294,7 @@ describe("what runs before anybody looks", () => {
     ["none", "docker.io/library/nginx:1.27", ["openssl", "version"]],
     ["none", "docker.io/library/python:3.13", ["gunicorn"]],
     ["waits", "curlimages/curl", undefined, ["sleep", "infinity"]],
-  ])("%s: %s %j %j", (nature, image, command, args) => {
+  ])("returns '%s' for %s with command %s and args %s", (nature, image, command, args) => {
     expect(containers.classifyCommand(image, command, args, { places: [] })).toBe(nature);
   });
 });

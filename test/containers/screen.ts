@@ -1,4 +1,4 @@
-/** A terminal for tests: what its user sees after a program's output. */
+/** A minimal terminal emulator for tests. */
 
 const isWide = (char: string): boolean => /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uff00-\uff60]/.test(char);
 
@@ -6,7 +6,7 @@ export class Screen {
   private cells: string[][];
   private row = 0;
   private column = 0;
-  /** The screen that a program has left for its own one. */
+  /** The main screen, saved while the alternate screen is active. */
   private before: { readonly cells: string[][]; readonly row: number; readonly column: number } | undefined;
 
   constructor(

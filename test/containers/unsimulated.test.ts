@@ -106,12 +106,12 @@ describe("under kubectl exec", () => {
 });
 
 describe("a container's command", () => {
-  it.each([[["curl", "-sS", "localhost:1"]], [["-sS", "localhost:1"]]])(
-    "alpine/curl runs curl with %j",
-    async (args) => {
-      expect(await cluster().start({ image: "docker.io/alpine/curl:8.5.0", args }).container.exited).toBe(7);
-    },
-  );
+  it.each([
+    ["repeat the program name", ["curl", "-sS", "localhost:1"]],
+    ["are only options", ["-sS", "localhost:1"]],
+  ])("runs curl in alpine/curl with args that %s", async (_name, args) => {
+    expect(await cluster().start({ image: "docker.io/alpine/curl:8.5.0", args }).container.exited).toBe(7);
+  });
 
   it.each(["alpine", "busybox"])("fails in %s if its interpreter is missing", async (image) => {
     const mounts = mounted("/s", "run.sh", "#!/bin/bash\nruby app.rb\n");

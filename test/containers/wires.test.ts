@@ -7,25 +7,26 @@ import { cluster, execute } from "./containers.js";
 const SIMULATED = { image: "example.com/shop:2", address: "10.244.1.3" };
 const TEXT = "mockube simulates this container: shop\n";
 
-describe("what we have no program for can be reached", () => {
+describe("a placeholder container's ports", () => {
   it.each([
-    ["curl -s 10.244.1.3:8080/any/page", 0, TEXT],
+    ["answer GET on any port", "curl -s 10.244.1.3:8080/any/page", 0, TEXT],
     [
+      "answer HEAD",
       "curl -sI 10.244.1.3",
       0,
       `HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: ${TEXT.length}\r\nConnection: close\r\n\r\n`,
     ],
-    ["curl -s -d a=1 10.244.1.3:1", 0, TEXT],
-    ["echo hello | nc 10.244.1.3 5000", 0, ""],
-    ["nc -z 10.244.1.3 80", 0, ""],
-    ["nc -z 10.244.1.2 80", 1, ""],
-  ])("%s", async (script, code, out) => {
+    ["answer POST", "curl -s -d a=1 10.244.1.3:1", 0, TEXT],
+    ["accept non-HTTP data without a reply", "echo hello | nc 10.244.1.3 5000", 0, ""],
+    ["appear open to nc -z", "nc -z 10.244.1.3 80", 0, ""],
+    ["are not open on other pods", "nc -z 10.244.1.2 80", 1, ""],
+  ])("%s", async (_name, script, code, out) => {
     const { start } = cluster();
     await start(SIMULATED).container.rest();
     const { container } = start({ image: "docker.io/nicolaka/netshoot:latest", command: ["sleep", "100000"] });
     expect(await execute(container, ["sh", "-c", script])).toMatchObject({ code, out });
   });
-  it("leaves their ports to the pod's other containers", async () => {
+  it("do not shadow ports of the pod's other containers", async () => {
     const { start } = cluster();
     await start(SIMULATED).container.rest();
     const { container } = start({ image: "docker.io/library/nginx:1.27", address: SIMULATED.address });
@@ -34,7 +35,7 @@ describe("what we have no program for can be reached", () => {
       (await execute(container, ["curl", "-s", `localhost:${port}`])).out;
     expect([await ask(80), await ask(81)]).toEqual([expect.stringContaining("Welcome to nginx!"), TEXT]);
   });
-  it("has its own ports only, where the address is not its pod's alone", async () => {
+  it("are limited to the declared ones on a shared address", async () => {
     const { start, containers } = cluster();
     const { container } = start({ ...SIMULATED, ports: [9100] });
     await container.rest();
@@ -47,8 +48,8 @@ describe("what we have no program for can be reached", () => {
   });
 });
 
-describe("servers know who asks", () => {
-  it("another pod, the node, or the pod itself", async () => {
+describe("client addresses", () => {
+  it("are logged for loopback, another pod and the node", async () => {
     const { start, containers } = cluster();
     const { container, out } = start({ image: "docker.io/library/nginx:1.27", address: "10.244.1.3" });
     await container.rest();
@@ -72,13 +73,13 @@ describe("connections from outside of the pods", () => {
     ["10.96.0.10:80", []],
   ]);
   it.each([
-    ["a pod", "10.244.1.3", 8080, "172.18.0.1"],
-    ["a service", "10.96.0.9", 80, "172.18.0.1"],
-    ["a port that nobody listens on", "10.244.1.3", 81, "ECONNREFUSED"],
-    ["a port that the service does not have", "10.96.0.9", 81, "ETIMEDOUT"],
-    ["a service without endpoints", "10.96.0.10", 80, "ECONNREFUSED"],
-    ["an address of nobody", "10.244.9.9", 80, "EHOSTUNREACH"],
-    ["the caller itself, which has no programs", "127.0.0.1", 8080, "EHOSTUNREACH"],
+    ["reach a pod", "10.244.1.3", 8080, "172.18.0.1"],
+    ["reach a Service", "10.96.0.9", 80, "172.18.0.1"],
+    ["are refused on a closed port", "10.244.1.3", 81, "ECONNREFUSED"],
+    ["time out on a port that the Service does not expose", "10.96.0.9", 81, "ETIMEDOUT"],
+    ["are refused by a Service without endpoints", "10.96.0.10", 80, "ECONNREFUSED"],
+    ["fail with EHOSTUNREACH for an unassigned address", "10.244.9.9", 80, "EHOSTUNREACH"],
+    ["fail with EHOSTUNREACH for loopback", "127.0.0.1", 8080, "EHOSTUNREACH"],
   ])("%s", async (_what, address, port, expected) => {
     const wires = new Wires({
       route: ({ address, port }) => {
@@ -107,7 +108,7 @@ describe("the nc of netcat-openbsd", () => {
     ["nc -zv web 81", 1, "", "nc: connect to web (10.244.1.3) port 81 (tcp) failed: Connection refused\n"],
     ["nc -z web 79-81", 0, "", ""],
     ["nc -z nowhere 80", 1, "", 'nc: getaddrinfo for host "nowhere" port 80: Name does not resolve\n'],
-  ])("%s", async (script, code, out, error) => {
+  ])("prints the expected output for %s", async (script, code, out, error) => {
     const { start } = cluster();
     await start({
       image: "registry.k8s.io/e2e-test-images/agnhost:2.57",

@@ -10,7 +10,7 @@ const run = async (name: string, script: string, uid = 0) => {
 };
 
 describe("--help", () => {
-  it("lists the options that a command has here", async () => {
+  it("lists the options that are simulated", async () => {
     expect((await boot().run(["grep", "--help"])).out).toContain("\n  -v, --invert-match\n");
     const { code, out, error } = await boot().run(["head", "--help"]);
     expect([code, error]).toEqual([0, ""]);
@@ -18,7 +18,7 @@ describe("--help", () => {
   });
 });
 
-describe("busybox's web server", () => {
+describe("BusyBox httpd", () => {
   const start = async (script: string) => {
     const { start, get } = cluster();
     const { container, error } = start({ command: ["sh", "-c", script] });
@@ -52,7 +52,7 @@ describe("busybox's web server", () => {
       "",
     ]);
   });
-  it("goes to the background without -f, and runs scripts", async () => {
+  it("daemonizes without -f and runs CGI scripts", async () => {
     const script =
       "mkdir -p /www/cgi-bin; printf '#!/bin/sh\\necho \"Status: 201 Made\"; echo Content-Type: text/plain; echo; echo $REQUEST_METHOD $QUERY_STRING; cat' > /www/cgi-bin/x";
     const { get, container } = await start(`${script}; chmod +x /www/cgi-bin/x; cd /www; httpd; echo $?; sleep 1000`);
@@ -76,28 +76,30 @@ describe("busybox's web server", () => {
 
 describe("flock", () => {
   it.each([
-    ["flock /tmp/l -c 'echo locked'", "locked\n", 0],
-    ["flock /tmp/l sh -c 'exit 3'", "", 3],
-    ["flock /tmp/l flock -n /tmp/l echo twice", "", 1],
-    ["flock -s /tmp/l flock -ns /tmp/l echo both", "both\n", 0],
+    ["runs a command with -c", "flock /tmp/l -c 'echo locked'", "locked\n", 0],
+    ["returns the command's exit code", "flock /tmp/l sh -c 'exit 3'", "", 3],
+    ["fails with -n if the lock is held", "flock /tmp/l flock -n /tmp/l echo twice", "", 1],
+    ["allows two shared locks", "flock -s /tmp/l flock -ns /tmp/l echo both", "both\n", 0],
     [
+      "waits for a held lock",
       "mkfifo /tmp/p; flock /tmp/l sh -c 'echo held > /tmp/p; echo one' & read x < /tmp/p; flock /tmp/l echo two; wait",
       "one\ntwo\n",
       0,
     ],
     [
+      "releases the lock when its descriptor closes",
       "(flock -n 9 || exit 5; flock -n /tmp/l true || echo taken) 9> /tmp/l; flock -n /tmp/l echo free",
       "taken\nfree\n",
       0,
     ],
-    ["exec 9> /tmp/l; flock 9; flock -u 9; flock -n /tmp/l echo open", "open\n", 0],
-  ])("%s", async (script, out, code) => {
+    ["unlocks with -u", "exec 9> /tmp/l; flock 9; flock -u 9; flock -n /tmp/l echo open", "open\n", 0],
+  ])("%s", async (_name, script, out, code) => {
     expect(await boot().run(["sh", "-c", script])).toEqual({ code, out, error: "" });
   });
 });
 
 describe("ncat", () => {
-  it("sends backups to other pods, as the tutorial for a replicated MySQL does", async () => {
+  it("streams a backup to xbstream and reports connection errors", async () => {
     const script = `ncat --listen --keep-open --send-only --max-conns=1 3307 -c "echo copy 2; echo x" & sleep 1
 ncat --recv-only 127.0.0.1 3307 | xbstream -x -C /tmp && cat /tmp/copy; echo x | xbstream -x || echo refused; ncat --recv-only 127.0.0.1 9; ncat no-such-host 9`;
     const { start, clock } = cluster();
@@ -118,34 +120,39 @@ ncat --recv-only 127.0.0.1 3307 | xbstream -x -C /tmp && cat /tmp/copy; echo x |
   });
 });
 
-describe("accounts", () => {
+describe("user and group commands", () => {
   it.each([
     [
+      "creates a user with adduser",
       "alpine",
       "adduser -D node && id -un node && id node && ls -ld /home/node | cut -c1-10 && grep ^node /etc/passwd",
       "node\nuid=1000(node) gid=1000(node) groups=1000(node)\ndrwxr-sr-x\nnode:x:1000:1000:Linux User,,,:/home/node:/bin/sh\n",
     ],
     [
+      "creates a system user and group",
       "alpine",
       "addgroup -S you && adduser -S -G you -H you && id you && tail -1 /etc/passwd",
       "uid=100(you) gid=101(you) groups=101(you)\nyou:x:100:101:Linux User,,,:/home/you:/bin/false\n",
     ],
     [
+      "changes group membership and deletes a user",
       "busybox",
       "addgroup -g 3000 w; adduser -D -u 2000 bo; adduser bo w; id -G bo; delgroup bo w; id -G bo; deluser bo; id bo; echo $?",
       "2000 3000\n2000\n1\n",
     ],
     [
+      "supports Debian's useradd and groupadd",
       "debian",
       "groupadd -g 999 you && useradd -r -u 999 -g you -G users you && useradd -m bo && id you && id -u bo && ls /home",
       "uid=999(you) gid=999(you) groups=999(you),100(users)\n1000\nbo\n",
     ],
     [
+      "switches users with su",
       "alpine",
       "adduser -D node; su node -c 'id -un; pwd'; su - node -c 'pwd; echo $HOME'",
       "node\n/\n/home/node\n/home/node\n",
     ],
-  ])("%s: %s", async (name, script, out) => {
+  ])("%s", async (_name, name, script, out) => {
     expect((await run(name, script)).out).toBe(out);
   });
   it.each([
@@ -160,7 +167,7 @@ describe("accounts", () => {
 });
 
 describe("crond", () => {
-  it("runs jobs at their times, as their users", async () => {
+  it("runs jobs on schedule as their users", async () => {
     const { start, clock } = cluster();
     const script = `adduser -D node; echo "* * * * * id -un" > /etc/crontabs/node; echo "10 3 * * * echo at three" | crontab -; exec crond -f -L /dev/stderr`;
     const { container, out, error } = start({ image: image("alpine"), command: ["sh", "-c", script] });
@@ -176,7 +183,7 @@ describe("crond", () => {
     expect(out.text.split("\n").sort()).toEqual(["", "at three", "node", "node", "node", "node", "node", "node"]);
     expect(error.text).toMatch(/^crond: USER root pid +\d+ cmd echo at three$/m);
   });
-  it("needs its folder, which busybox's image does not have", async () => {
+  it("fails in the busybox image, which has no crontabs directory", async () => {
     expect(await run("busybox", "crond -f")).toMatchObject({
       code: 1,
       error: "crond: can't change directory to '/var/spool/cron/crontabs': No such file or directory\n",
@@ -193,17 +200,17 @@ describe("crond", () => {
     ["0 0 * * 7 x", "2026-01-04T00:00:00Z", true],
     ["@daily x", "2026-01-02T00:00:00Z", true],
     ["@reboot x", "2026-01-02T00:00:00Z", false],
-  ])("%s at %s: %s", (line, time, expected) => {
+  ])("evaluates '%s' at %s (due: %s)", (line, time, expected) => {
     const { jobs, wrong } = readCrontab(`# a comment\nMAILTO=me\n${line}\n`);
     expect([jobs.length, wrong]).toEqual([1, []]);
     expect(isDue(jobs[0], Date.parse(time))).toBe(expected);
   });
-  it("says which field is wrong", () =>
+  it("reports an invalid crontab field", () =>
     expect(readCrontab("x 3 * * * echo\n1 2 3\n")).toMatchObject({ jobs: [{ command: "echo" }], wrong: ["x"] }));
 });
 
-describe("what busybox has and mockube lacks", () => {
-  it("says so, and fails", async () => {
+describe("an unsimulated BusyBox applet", () => {
+  it("exits with 127 and says that it is not simulated", async () => {
     expect(await run("busybox", "unzip x.zip; echo $?")).toEqual({
       code: 0,
       out: "127\n",

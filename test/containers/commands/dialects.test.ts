@@ -23,7 +23,7 @@ type Cases = Readonly<Record<string, string | readonly [output: string, code: nu
 const NONE = "No such file or directory\n";
 const hint = (name: string): string => `Try '${name} --help' for more information.\n`;
 
-/** What Debian 12 answers: both outputs in one text, and the exit code where it is not 0. */
+/** Debian 12's combined output, and the exit code if it is not 0. */
 const GNU: Cases = {
   "cat nothing": [`cat: nothing: ${NONE}`, 1],
   "cat d": ["cat: d: Is a directory\n", 1],
@@ -125,7 +125,7 @@ const GNU: Cases = {
   "date -d @0 --rfc-3339=seconds": "1970-01-01 00:00:00+00:00\n",
 };
 
-/** The same of busybox. */
+/** The same for BusyBox. */
 const OWN: Cases = {
   "cat nothing": [`cat: can't open 'nothing': ${NONE}`, 1],
   "ls -lh d/sub": "total 4K     \n-rw-r--r--    1 root     root           2 Jan  2 03:04 x.log\n",
@@ -152,7 +152,7 @@ const OWN: Cases = {
   "busybox nonsense": ["nonsense: applet not found\n", 127],
 };
 
-describe("commands speak as those of their system", () => {
+describe("command dialects", () => {
   const all = [
     ["Debian", DEBIAN, GNU],
     ["busybox", BUSYBOX, OWN],
@@ -161,7 +161,7 @@ describe("commands speak as those of their system", () => {
     all.flatMap(([system, layer, cases]) =>
       Object.entries(cases).map(([line, wanted]) => ({ system, line, layer, wanted })),
     ),
-  )("$system: $line", async ({ line, layer, wanted }) => {
+  )("matches the output of $system for $line", async ({ line, layer, wanted }) => {
     const [output, code] = typeof wanted === "string" ? [wanted, 0] : wanted;
     const { files, run } = boot({ layer });
     files.enter("/data");

@@ -6,7 +6,7 @@ const said = (records: string, bytes: string): string =>
   `${records} records in\n${records} records out\n${bytes} copied, `;
 
 describe("dd and truncate", () => {
-  it("copies blocks, and says how many", async () => {
+  it("dd copies blocks and reports record counts", async () => {
     const { run, files } = boot();
     const made = await run(["dd", "if=/dev/zero", "of=/tmp/a", "bs=1M", "count=3"]);
     expect([made.code, made.error]).toEqual([0, expect.stringContaining(said("3+0", "3145728 bytes (3.0MB)"))]);
@@ -17,7 +17,7 @@ describe("dd and truncate", () => {
     await run(["dd", "of=/tmp/b", "bs=1", "conv=notrunc"], "ab");
     expect(Buffer.from(files.read("/tmp/b")).toString()).toBe("abxy");
   });
-  it("truncate cuts and fills", async () => {
+  it("truncate shrinks and extends files, and both reject invalid arguments", async () => {
     await steps([
       ["truncate -s 10 /tmp/a", ""],
       ["truncate -s +1K /tmp/a", ""],

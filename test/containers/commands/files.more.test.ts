@@ -17,7 +17,7 @@ const layer = folder({
 });
 
 const CASES: Readonly<Record<string, readonly Step[]>> = {
-  "find goes through folders": [
+  "find filters, prunes, executes and deletes": [
     ["find /data", "/data\n/data/a\n/data/b.TXT\n/data/sub\n/data/sub/c\n/data/sub/l\n"],
     ["find /data -type f -name *.txt", ""],
     ["find /data -type f -iname *.txt", "/data/b.TXT\n"],
@@ -34,7 +34,7 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["find /data/sub", "find: /data/sub: No such file or directory\n", 1],
     ["find /data -what", "find: -what is not simulated by mockube, or does not exist\n", 1],
   ],
-  "paths and their links": [
+  "basename, dirname, readlink, realpath and which resolve paths": [
     ["basename /a/b.txt .txt", "b\n"],
     ["basename /a/b/", "b\n"],
     ["dirname /a/b /a a", "/a\n/\n.\n"],
@@ -45,7 +45,7 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["realpath /no/new", "realpath: /no/new: No such file or directory\n", 1],
     ["which ls nothing", "/bin/ls\n", 1],
   ],
-  "rights and owners": [
+  "chmod, chown, chgrp and install set modes and owners": [
     ["chmod 640 /data/a", ""],
     ["stat -c %a,%A,%U,%s,%F /data/a", "640,-rw-r-----,root,6,regular file\n"],
     ["chmod u+x,g-r,o=r /data/a", ""],
@@ -62,7 +62,7 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["install -D -m 711 /data/a /new/bin/a", ""],
     ["stat -c %a /new/bin/a", "711\n"],
   ],
-  "sums and codes": [
+  "md5sum, sha256sum, base64 and gzip process files": [
     ["md5sum /data/a", "b1946ac92492d2347c6235b4d2611184  /data/a\n"],
     ["sha256sum /data/a", "5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03  /data/a\n"],
     ["base64 /data/a", "aGVsbG8K\n"],
@@ -74,7 +74,7 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["ls /data", "a\nb.TXT\nsub\n"],
     ["zcat /data/a", "zcat: invalid magic\n", 1],
   ],
-  "how much there is": [
+  "du, tree and file describe a directory": [
     ["du -s /data", "16\t/data\n"],
     ["du -ah /data/sub", "4.0K\t/data/sub/c\n0\t/data/sub/l\n8.0K\t/data/sub\n"],
     ["tree /data", "/data\n├── a\n├── b.TXT\n└── sub\n    ├── c\n    └── l -> ../a\n\n1 directories, 4 files\n"],
@@ -82,7 +82,7 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
   ],
 };
 
-describe("more commands for files", () => {
+describe("file utilities", () => {
   it.each(Object.entries(CASES))("%s", async (_, list) => {
     await steps(list, { layer });
   });
@@ -112,7 +112,7 @@ describe("more commands for files", () => {
     ["mkfifo x; seq 1 20000 > x & tail -n 1 x", "20000\n"],
     ["mkfifo x; { read line; echo $line; read line; echo $line; } < x & { echo 1; echo 2; } > x; wait", "1\n2\n"],
     ["mkfifo x; head -n 1 x & yes > x; echo $?; wait", "y\n141\n"],
-  ])("pipes with names: %s", async (script, output) => {
+  ])("supports named pipes in %s", async (script, output) => {
     const { files, run } = boot();
     files.enter("/tmp");
     const { out, error } = await run(["sh", "-c", script]);

@@ -27,7 +27,7 @@ describe("tar, as kubectl cp runs it", () => {
     expect([files.readLink("/out/src/link"), files.readLink("/out/src/far")]).toEqual(["a b", `/${long}`]);
     expect(files.stat("/out/src/run").mode).toBe(0o755);
   });
-  it("lists, strips and leaves out", async () => {
+  it("supports listing, --strip-components and --exclude", async () => {
     await steps(
       [
         ["tar czf /tmp/a.tgz -C /src run sub", ""],
@@ -43,7 +43,7 @@ describe("tar, as kubectl cp runs it", () => {
       { layer },
     );
   });
-  it("says what is not there and what is no archive", async () => {
+  it("reports missing files and invalid archives", async () => {
     await steps(
       [
         [
@@ -58,10 +58,10 @@ describe("tar, as kubectl cp runs it", () => {
       { layer },
     );
   });
-  it("writes nowhere but below its folder", async () => {
+  it("rejects a member path that escapes the target directory", async () => {
     const { run, files } = boot({ layer: folder({ src: folder({ x: file("x") }) }) });
     const { out } = await run(["tar", "cf", "-", "-C", "/src", "x"]);
-    // the name alone is changed: its sum is too
+    // change the member name and recompute the header checksum
     const bytes = Buffer.from(out, "latin1");
     bytes.write("../../etc/x", 0);
     bytes.fill(32, 148, 156);

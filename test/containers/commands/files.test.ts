@@ -16,7 +16,7 @@ const data = folder({
 });
 
 const CASES: Readonly<Record<string, readonly Step[]>> = {
-  "ls names files, and says what is not there": [
+  "ls lists files and reports missing ones": [
     ["ls /data", "a\nb.txt\nlatest\nsub\n"],
     ["ls -a /data/sub", ".\n..\ndeep\n"],
     ["ls -A /data", ".hidden\na\nb.txt\nlatest\nsub\n"],
@@ -47,7 +47,7 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["ls -ln /data/a", "-rwxr-xr-x    1 0        0                2 Mar  9  2024 /data/a\n"],
     ["ls -t /data", "b.txt\nlatest\nsub\na\n"],
   ],
-  "mkdir, rmdir, touch and rm": [
+  "mkdir, rmdir, touch and rm create and remove files": [
     ["mkdir /x/y", "mkdir: can't create directory '/x/y': No such file or directory\n", 1],
     ["mkdir -p /x/y/z", ""],
     ["mkdir /x", "mkdir: can't create directory '/x': File exists\n", 1],
@@ -90,7 +90,7 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["mv /nothing /tmp", "mv: can't rename '/nothing': No such file or directory\n", 1],
     ["mv /data /data/sub", "mv: can't rename '/data': Invalid argument\n", 1],
   ],
-  "ln makes links and second names": [
+  "ln creates symbolic and hard links": [
     ["ln -s /data/b.txt /tmp/soft", ""],
     ["cat /tmp/soft", "bbb\n"],
     ["ln -s /data/a /tmp/soft", "ln: /tmp/soft: File exists\n", 1],
@@ -119,11 +119,11 @@ const GNU: readonly Step[] = [
   ["ls /x", "ls: cannot access '/x': No such file or directory\n", 2],
 ];
 
-describe("commands for files", () => {
+describe("file commands", () => {
   it.each(Object.entries(CASES))("%s", async (_, list) => {
     await steps(list, { layer: data });
   });
-  it("ls in Debian", async () => {
+  it("ls uses GNU's format in Debian", async () => {
     const etc = folder({ debian_version: file("13.2\n"), big: file("x".repeat(11_500)) });
     await steps(GNU, {
       layer: folder({ ...data.entries, etc: folder({ ...(data.entries.etc as FolderEntry).entries, ...etc.entries }) }),
@@ -143,7 +143,7 @@ describe("commands for files", () => {
     expect(files.stat("/mnt/sub/deep").modified).toBe(86_400_000);
     expect(files.stat("/tmp/deep").modified).toBe(86_400_000);
   });
-  it("rm -i asks", async () => {
+  it("rm -i prompts before removing", async () => {
     const { run, files } = boot({ layer: data });
     expect(await run(["rm", "-i", "/data/a"], "n\n")).toEqual({ code: 0, out: "", error: "rm: remove '/data/a'? " });
     await run(["rm", "-i", "/data/a"], "y\n");

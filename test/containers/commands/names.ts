@@ -1,4 +1,4 @@
-/** A name server for tests, with another library's idea of DNS messages. */
+/** A test DNS server that encodes messages with an independent library. */
 import packet from "dns-packet";
 
 export type Zone = Readonly<Record<string, readonly packet.Answer[]>>;

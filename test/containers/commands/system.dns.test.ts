@@ -78,20 +78,20 @@ const OTHERS: readonly Step[] = [
   ["getent hosts web-1", "10.244.1.2      web-1\n"],
 ];
 
-describe("names of the cluster", () => {
-  it("busybox's nslookup", async () => {
+describe("DNS tools", () => {
+  it("matches the output of BusyBox nslookup", async () => {
     await steps(BUSYBOX, { layer: folder({ etc: folder(etc) }), ask: server() });
   });
-  it("busybox's nslookup up to 1.28", async () => {
+  it("matches the output of nslookup in BusyBox 1.28", async () => {
     await steps(OLD, { layer: folder({ etc: folder(etc) }), ask: server(), programs: { nslookup: nslookup128 } });
   });
-  it("BIND's nslookup", async () => {
+  it("matches the output of BIND's nslookup", async () => {
     await steps(BIND, { layer: folder({ etc: folder(etc) }), ask: server(), programs: { nslookup: bindNslookup } });
   });
-  it("dig, host and getent", async () => {
+  it("matches the output of dig, host and getent", async () => {
     await steps(OTHERS, { layer: folder({ etc: folder(etc) }), ask: server() });
   });
-  it("a broken answer is none", async () => {
+  it("treats a response with a compression loop as a timeout", async () => {
     const loop = async (message: Uint8Array): Promise<Uint8Array> => {
       const answer = Buffer.concat([
         message,
@@ -106,7 +106,7 @@ describe("names of the cluster", () => {
       ask: loop,
     });
   });
-  it("no answer is waited for", async () => {
+  it("times out after five seconds without a response", async () => {
     const { start, kernel, clock } = boot({ layer: folder({ etc: folder(etc) }), ask: async () => undefined });
     const out = collector();
     const child = start(["nslookup", "-type=a", "a.b"], NULL, out, out);
@@ -122,11 +122,11 @@ describe("names of the cluster", () => {
     ["20010db8000000000000000000000001", "2001:db8::1"],
     ["00000000000000000000000000000000", "::"],
     ["fd000000000100000000000000000002", "fd00:0:1::2"],
-  ])("writes the address %s short", (hex, text) => {
+  ])("formats the IPv6 address %s as %s", (hex, text) => {
     expect(ipv6Text(Buffer.from(hex, "hex"))).toBe(text);
     expect(reverseName(text)).toBe(`${[...hex].reverse().join(".")}.ip6.arpa`);
   });
-  it("refuses what is no name", () => {
+  it("rejects an oversized label and a truncated message", () => {
     expect(() => encodeQuestion(1, "x".repeat(64), "A")).toThrow("not a name");
     expect(() => decodeAnswer(Buffer.alloc(5))).toThrow("too short");
   });

@@ -56,16 +56,16 @@ const CASES: readonly Step[] = [
   ["nc -zv 10.244.1.3 81", "nc: 10.244.1.3 (10.244.1.3:81): Connection refused\n", 1],
 ];
 
-describe("ports of other pods", () => {
+describe("network tools", () => {
   it.each(CASES.map(([command, output, code = 0]) => ({ command, output, code })))(
-    "$command",
+    "prints the expected output for $command",
     async ({ command, output, code }) => {
       const { run } = web();
       const result = await run(command.replace("\\n", "\n").split(" "));
       expect({ output: result.out + result.error, code: result.code }).toEqual({ output, code });
     },
   );
-  it("curl gives up on the cluster's clock", async () => {
+  it("curl -m times out by the cluster clock", async () => {
     const { start, kernel, clock, wires } = boot({ layer, ask: server() });
     wires.at("10.244.1.3", server()).listen(80, () => {});
     const child = start(["curl", "-s", "-m", "5", "http://nginx/"], NULL, NULL, NULL);
@@ -84,7 +84,7 @@ describe("ports of other pods", () => {
       131_000,
       28,
     ],
-  ])("%s: nobody answers at a port that the service does not have", async (command, output, ms, code) => {
+  ])("%s times out on a port that the Service does not expose", async (command, output, ms, code) => {
     const { run, kernel, clock } = boot({ layer, route: () => "lost" });
     const result = run(command.split(" "));
     await kernel.rest();
@@ -94,7 +94,7 @@ describe("ports of other pods", () => {
     clock.advance(1);
     expect(await result).toEqual({ code, out: "", error: output });
   });
-  it("a service leads to the first of its pods that listens", async () => {
+  it("routes a Service to its first listening endpoint", async () => {
     const places = [1, 2, 3].map((last) => ({ address: `10.244.1.${last}`, port: 8080 }));
     const { run, wires } = boot({ route: ({ address }) => (address === "10.96.0.9" ? { places } : undefined) });
     wires.at("10.244.1.2", server()).listen(8080, (connection) => connection.end("two"));
@@ -104,7 +104,7 @@ describe("ports of other pods", () => {
       error: "nc: 10.244.1.2 (10.244.1.2:80): Connection refused\n",
     });
   });
-  it("nc listens, and talks both ways", async () => {
+  it("nc listens and transfers data both ways", async () => {
     const { start, run, kernel } = boot();
     start(["sleep", "100"], NULL, NULL, NULL);
     const listener = run(["nc", "-l", "-p", "8080"], "from the server");
@@ -113,7 +113,7 @@ describe("ports of other pods", () => {
     expect((await listener).out).toBe("from the client");
     kernel.kill();
   });
-  it("ping reaches what is there", async () => {
+  it("ping reaches localhost and rejects an unknown host", async () => {
     await steps([
       [
         "ping -c 1 localhost",

@@ -7,7 +7,7 @@ import { boot } from "../boot.js";
 import { type Step, steps } from "./steps.js";
 
 const CASES: Readonly<Record<string, readonly Step[]>> = {
-  "says what it runs on": [
+  "uname, arch, nproc and ip describe the system": [
     ["uname", "Linux\n"],
     ["uname -n", "web-0\n"],
     ["uname -sm", "Linux x86_64\n"],
@@ -30,7 +30,7 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["ip -j addr", "ip: the option '-j' is not simulated by mockube\n", 1],
     ["ip link add x", "ip: RTNETLINK answers: Operation not permitted\n", 2],
   ],
-  "puts options in order": [
+  "getopt normalizes options": [
     [
       "getopt -Q -o a -l bar:,baz:: -- --ba=1",
       "getopt: option '--ba=1' is ambiguous; possibilities: '--bar' '--baz'\n",
@@ -42,14 +42,14 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["getopt ab: -b 1 x -a", " -b 1 -a -- x\n"],
     ["getopt -T", "", 4],
   ],
-  "runs other commands": [
+  "nice, nohup, timeout and time run a command": [
     ["nice hostname", "web-0\n"],
     ["nohup hostname", "web-0\n"],
     ["timeout 5 hostname", "web-0\n"],
     ["timeout 5 nothing", "timeout: can't execute 'nothing': No such file or directory\n", 127],
     ["time hostname", "web-0\nreal\t0m 0.00s\nuser\t0m 0.00s\nsys\t0m 0.00s\n"],
   ],
-  "knows signals": [
+  "kill translates signal names and reports missing processes": [
     ["kill -l 9", "KILL\n"],
     ["kill -l 143", "TERM\n"],
     ["kill -l TERM", "15\n"],
@@ -60,8 +60,8 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
   ],
 };
 
-describe("commands for processes", () => {
-  it("chroot makes a folder the root, with what is mounted below it and nothing else", async () => {
+describe("process commands", () => {
+  it("chroot confines a process to a directory and its mounts", async () => {
     const bin = folder({ sh: executable(COMMANDS.sh), ls: executable(COMMANDS.ls) });
     const mounts = [{ path: "/host/bin", volume: memoryVolume({ layer: bin, size: 0, now: () => 0 }) }];
     const script = `mkdir /host/etc; echo node > /host/etc/name; ln -s /etc/name /host/link
@@ -72,7 +72,7 @@ chroot /host sh -c 'cd ..; pwd; ls; ls ../../bin; read x < /link; echo $x; exit 
       out: "/\nbin\netc\nlink\nls\nsh\nnode\n3\n",
     });
   });
-  it("chroot is for root", async () => {
+  it("chroot requires root", async () => {
     const refused = "chroot: can't change root directory to '/tmp': Operation not permitted\n";
     expect(await boot({ user: { uid: 1000, gid: 1000, groups: [] } }).run(["chroot", "/tmp", "ls"])).toMatchObject({
       code: 1,
@@ -82,7 +82,7 @@ chroot /host sh -c 'cd ..; pwd; ls; ls ../../bin; read x < /link; echo $x; exit 
   it.each(Object.entries(CASES))("%s", async (_, list) => {
     await steps(list);
   });
-  it("timeout ends what takes too long, on the cluster's clock", async () => {
+  it("timeout terminates a command by the cluster clock", async () => {
     const { start, clock, kernel } = boot();
     const child = start(["timeout", "5", "sleep", "100"], NULL, NULL, NULL);
     await kernel.rest();
@@ -91,7 +91,7 @@ chroot /host sh -c 'cd ..; pwd; ls; ls ../../bin; read x < /link; echo $x; exit 
     expect(await child.exited).toBe(143);
     expect(kernel.processes()).toEqual([]);
   });
-  it("kill, killall and pidof reach others", async () => {
+  it("kill, killall and pidof find and signal other processes", async () => {
     const { start, run, kernel } = boot();
     start(["sleep", "1000"], NULL, NULL, NULL);
     const [one, other] = [start(["sleep", "1"], NULL, NULL, NULL), start(["nc", "-l", "-p", "80"], NULL, NULL, NULL)];
@@ -101,7 +101,7 @@ chroot /host sh -c 'cd ..; pwd; ls; ls ../../bin; read x < /link; echo $x; exit 
     expect((await run(["kill", "-9", "2"])).code).toBe(0);
     expect((await run(["killall", "nc"])).code).toBe(0);
     expect(await Promise.all([one.exited, other.exited])).toEqual([137, 143]);
-    // the first process hears only what it asks for
+    // PID 1 ignores signals without a handler
     await run(["kill", "1"]);
     expect(kernel.processes()).toHaveLength(1);
     kernel.kill();

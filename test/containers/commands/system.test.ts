@@ -20,13 +20,13 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["env A=1 nothing", "env: can't execute 'nothing': No such file or directory\n", 127],
     ["printenv HOME PATH", "/home\n/bin\n"],
   ],
-  "hostname says where a pod is": [
+  "hostname prints the pod's name, FQDN and IP": [
     ["hostname", "web-0\n"],
     ["hostname -f", "web-0.nginx.default.svc.cluster.local\n"],
     ["hostname -i", "10.244.1.2\n"],
     ["hostname other", "hostname: sethostname: Operation not permitted\n", 1],
   ],
-  "id knows users and groups": [
+  "id, whoami and groups look up users": [
     ["id", "uid=0(root) gid=0(root) groups=0(root)\n"],
     ["id anna", "uid=1000(anna) gid=1000(anna) groups=1000(anna),10(wheel)\n"],
     ["id -u", "0\n"],
@@ -36,7 +36,7 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["whoami", "root\n"],
     ["groups anna", "anna wheel\n"],
   ],
-  "date is that of the cluster": [
+  "date formats the cluster's time": [
     ["date", "Fri Jan  2 03:04:05 UTC 2026\n"],
     ["date +%Y-%m-%dT%H:%M:%SZ", "2026-01-02T03:04:05Z\n"],
     ["date +%s", "1767323045\n"],
@@ -51,11 +51,11 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
   ],
 };
 
-describe("commands for the system", () => {
+describe("system commands", () => {
   it.each(Object.entries(CASES))("%s", async (_, list) => {
     await steps(list, { layer, env: { HOME: "/home" } });
   });
-  it("a user without a name is a number", async () => {
+  it("id prints a numeric UID for an unknown user", async () => {
     await steps(
       [
         ["id", "uid=2000 gid=0(root) groups=0(root),10(wheel)\n"],
@@ -64,7 +64,7 @@ describe("commands for the system", () => {
       { layer, user: { uid: 2000, gid: 0, groups: [10] } },
     );
   });
-  it("the kernel's list of groups has an order", async () => {
+  it("id orders groups as BusyBox and GNU do", async () => {
     const user = { uid: 2000, gid: 20, groups: [5, 20, 10] };
     await steps(
       [
@@ -88,7 +88,7 @@ describe("commands for the system", () => {
     expect(await child.exited).toBe(0);
     expect(await run(["sleep", "soon"])).toEqual({ code: 1, out: "", error: "sleep: invalid number 'soon'\n" });
   });
-  it("env goes on as the command that it runs", async () => {
+  it("env replaces itself with its command", async () => {
     const { start, kernel } = boot();
     start(["env", "A=1", "sleep", "5"], NULL, NULL, NULL);
     await kernel.rest();

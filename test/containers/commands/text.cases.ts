@@ -7,7 +7,7 @@ import { boot } from "../boot.js";
 export interface Case {
   readonly input?: string;
   readonly out?: string;
-  /** What is complained about. */
+  /** The expected stderr. */
   readonly error?: string;
   readonly code?: number;
 }
@@ -25,13 +25,13 @@ export const FILES = {
   ten: "1\n2\n3\n4\n5\n6\n7\n8\n9\n10\n",
 };
 
-/** One test for each command line. A text alone is its output. */
+/** Defines one test per command line. A string value is the expected stdout. */
 export function answers(
   cases: Readonly<Record<string, string | Case>>,
   programs: Readonly<Record<string, Program>> = {},
 ): void {
   const data = folder(Object.fromEntries(Object.entries(FILES).map(([name, text]) => [name, file(text)])));
-  it.each(Object.entries(cases))("%s", async (line, wanted) => {
+  it.each(Object.entries(cases))("prints the expected output for %s", async (line, wanted) => {
     const { input = "", out = "", error = "", code = 0 } = typeof wanted === "string" ? { out: wanted } : wanted;
     const { files, run } = boot({ layer: folder({ data }), programs });
     files.enter("/data");

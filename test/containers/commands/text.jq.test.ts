@@ -5,19 +5,27 @@ const PODS =
   '{"items":[{"metadata":{"name":"web-0"},"status":{"phase":"Running"}},{"metadata":{"name":"web-1"},"status":{"phase":"Pending"}}]}\n';
 
 describe("jq", () => {
-  it.each<[string[], string]>([
-    [["-r", '.items[] | "\\(.metadata.name) \\(.status.phase)"'], "web-0 Running\nweb-1 Pending\n"],
-    [["-c", '[.items[] | select(.status.phase != "Running") | .metadata]'], '[{"name":"web-1"}]\n'],
-    [["-r", '.items | map(.metadata.name) | join(",")'], "web-0,web-1\n"],
-    [["-n", "--arg", "x", "1", "{x: $x, y: ([1, 2] | add)}"], '{\n  "x": "1",\n  "y": 3\n}\n'],
-    [["-c", ".items[0] | to_entries | map(.key)"], '["metadata","status"]\n'],
-  ])("%j", async (args, out) => {
+  it.each<[string, string[], string]>([
+    [
+      "string interpolation",
+      ["-r", '.items[] | "\\(.metadata.name) \\(.status.phase)"'],
+      "web-0 Running\nweb-1 Pending\n",
+    ],
+    ["select", ["-c", '[.items[] | select(.status.phase != "Running") | .metadata]'], '[{"name":"web-1"}]\n'],
+    ["map and join", ["-r", '.items | map(.metadata.name) | join(",")'], "web-0,web-1\n"],
+    [
+      "--arg and object construction",
+      ["-n", "--arg", "x", "1", "{x: $x, y: ([1, 2] | add)}"],
+      '{\n  "x": "1",\n  "y": 3\n}\n',
+    ],
+    ["to_entries", ["-c", ".items[0] | to_entries | map(.key)"], '["metadata","status"]\n'],
+  ])("supports %s", async (_name, args, out) => {
     expect(await boot().run(["jq", ...args], PODS)).toEqual({ code: 0, out, error: "" });
   });
-  it("tells with -e whether there is a value", async () => {
+  it("exits with 1 for a null result with -e", async () => {
     expect((await boot().run(["jq", "-e", ".items[5].metadata"], PODS)).code).toBe(1);
   });
-  it("says what is wrong", async () => {
+  it("reports a runtime error with exit code 5", async () => {
     expect(await boot().run(["jq", ".items.name"], PODS)).toEqual({
       code: 5,
       out: "",

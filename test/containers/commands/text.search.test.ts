@@ -55,7 +55,9 @@ describe("regular expressions", () => {
     ["a\\|ab", "xab", "ab"],
     ["x$y", "x$y", "x$y"],
     ["a^b", "a^b", "a^b"],
-  ])("basic: %s in %s", (source, text, wanted) => expect(new Regex(source).find(text)?.groups[0]).toBe(wanted));
+  ])("matches the basic expression %s against '%s'", (source, text, wanted) =>
+    expect(new Regex(source).find(text)?.groups[0]).toBe(wanted),
+  );
   it.each([
     ["a+b?", "xaab", "aab"],
     ["foo|foobar", "a foobar", "foobar"],
@@ -68,10 +70,10 @@ describe("regular expressions", () => {
     ["^$", "", ""],
     ["(^| )b( |$)", "a b c", " b "],
     ["\\w+\\s\\W", "ab  -", "ab  "],
-  ])("extended: %s in %s", (source, text, wanted) =>
+  ])("matches the extended expression %s against '%s'", (source, text, wanted) =>
     expect(new Regex(source, { extended: true }).find(text)?.groups[0]).toBe(wanted),
   );
-  it("expressions with too many ways to match take no longer than others", () => {
+  it("avoids catastrophic backtracking", () => {
     const text = `${"a".repeat(20_000)}!`;
     for (const source of ["(a+)+b", "(a|a)*b", "(a*)*b", "a*a*a*a*a*b", "(.*)(.*)(.*)(.*)(.*)[0-9]"])
       expect(new Regex(source, { extended: true }).test(text)).toBe(false);
@@ -114,7 +116,7 @@ describe("sed", () => {
     "sed 'b x' few": { error: "sed: can't find label for jump to 'x'\n", code: 1 },
     "sed s/(/x/ -E few": { error: "sed: bad regex '(': Unmatched ( or \\(\n", code: 1 },
   });
-  it("changes files in their place, and keeps the old ones where that is asked for", async () => {
+  it("edits in place with -i and keeps a backup with a suffix", async () => {
     const { files, run } = boot();
     files.write("/tmp/a", "x: 1\n", { mode: 0o640 });
     expect(await run(["sed", "-i.old", "s/1/2/", "/tmp/a"])).toEqual({ code: 0, out: "", error: "" });
@@ -128,7 +130,7 @@ describe("sed", () => {
     });
     expect(files.stat("/tmp/a").size).toBe(0);
   });
-  it("a script without an end holds up nobody, and can be ended", async () => {
+  it("yields during an endless loop and can be terminated", async () => {
     const { start } = boot();
     start(["tail", "-f", "/dev/null"], NULL, NULL, NULL);
     const child = start(["sed", ":a;ba"], given("x\n"), NULL, NULL);

@@ -37,7 +37,7 @@ describe("cat, head, tail and wc", () => {
   });
 
   it.each(["cat", "head -c 256", "tail -c 256", "tail -c +1", "tee", "sed s/x/x/", "sed -z p;d", "tac", "tr a a"])(
-    "%s passes bytes on as they are",
+    "%s preserves binary data",
     async (line) => {
       const bytes = Uint8Array.from({ length: 256 }, (_, i) => i ^ 128);
       const out = collector();
@@ -47,7 +47,7 @@ describe("cat, head, tail and wc", () => {
     },
   );
 
-  it("tail -f waits for nothing where nothing can come, and shows what a file gets", async () => {
+  it("tail -f follows appends and truncation, and idles on /dev/null", async () => {
     const { clock, files, kernel, start } = boot();
     const [idle, log] = [collector(), collector()];
     files.write("/tmp/log", "a\nb\n");

@@ -13,20 +13,20 @@ const lines = (from: number): readonly string[] => [0, 1, 2, 3].map((i) => `line
 
 describe("less", () => {
   it.each<[string, string[], readonly string[]]>([
-    ["begins with the name", [], [...lines(1), "f"]],
-    ["goes on by pages and lines", [" ", "j", "j", "k"], [...lines(6), ":"]],
-    ["goes back", [" ", " ", "b"], [...lines(5), ":"]],
+    ["shows the first page and the file name", [], [...lines(1), "f"]],
+    ["scrolls by pages and lines", [" ", "j", "j", "k"], [...lines(6), ":"]],
+    ["scrolls back a page", [" ", " ", "b"], [...lines(5), ":"]],
     ["stops at the end", ["G", " ", "j"], [...lines(27), "(END)"]],
     ["goes to a line", ["12g"], [...lines(12), ":"]],
-    ["finds what is searched for", ["/1[5-9]\r", "n"], [...lines(16), ":"]],
-    ["finds it backwards", ["G", "?ne 2\r"], [...lines(26), ":"]],
-    ["says what it does not find", ["/x\r"], [...lines(1), "Pattern not found"]],
-    ["gives the screen back", ["q"], ["left 0"]],
+    ["searches forwards", ["/1[5-9]\r", "n"], [...lines(16), ":"]],
+    ["searches backwards", ["G", "?ne 2\r"], [...lines(26), ":"]],
+    ["reports a pattern without a match", ["/x\r"], [...lines(1), "Pattern not found"]],
+    ["restores the screen on exit", ["q"], ["left 0"]],
   ])("%s", async (_, keys, expected) => {
     expect(await shown("less f", keys)).toEqual(expected);
   });
 
-  it("shows what comes from a pipe, also while more is to come", async () => {
+  it("pages a pipe that is still open", async () => {
     expect(await shown("cat f | less", ["G"])).toEqual([...lines(27), "(END)"]);
     expect(await shown("{ cat f; sleep 1000; } | less", ["G"])).toEqual([
       ...lines(1),
@@ -35,7 +35,7 @@ describe("less", () => {
     expect(await shown("{ cat f; sleep 1000; } | less", ["G", "\x03", " "])).toEqual([...lines(5), ":"]);
   });
 
-  it("continues long lines in the next row, or cuts them", async () => {
+  it("wraps long lines, or truncates them with -S", async () => {
     expect(await shown("less long", ["j"])).toEqual(["0123456789".repeat(4), "0123456789end", "last", "~", "(END)"]);
     expect(await shown("less -SN long", [])).toEqual([
       `      1 ${"0123456789".repeat(4).slice(0, 32)}`,
@@ -46,7 +46,7 @@ describe("less", () => {
     ]);
   });
 
-  it("only prints where no terminal is", async () => {
+  it("acts like cat without a terminal", async () => {
     expect(await shown("less f | tail -1", [])).toEqual(["line 30", "left 0"]);
     expect(await shown("less none", [])).toEqual(["less: none: No such file or directory", "left 1"]);
   });

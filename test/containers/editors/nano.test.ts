@@ -30,7 +30,7 @@ const edit = async (args: readonly string[], keys: Parameters<typeof typed>[1], 
 const [SAVE, EXIT, FIND, CUT, PASTE, REPLACE] = ["\x0f", "\x18", "\x17", "\x0b", "\x15", "\x1c"];
 
 describe("nano", () => {
-  it("shows the file, and what its keys do", async () => {
+  it("shows the file and the shortcut bar", async () => {
     const { screen } = await edit(["f"], []);
     expect(screen.text.split("\n")).toEqual([
       "  GNU nano 7.2               f",
@@ -46,33 +46,29 @@ describe("nano", () => {
   });
 
   it.each<[string, string[], string]>([
-    ["typed text", ["zero\r"], `zero\n${TEXT}`],
+    ["inserts typed text", ["zero\r"], `zero\n${TEXT}`],
     [
-      "moves by characters, also wide ones",
+      "moves the cursor over wide characters",
       [DOWN, DOWN, RIGHT, "x", END, "y", UP, "z"],
       "one\ntwo twoz\n한x글 threey\n",
     ],
-    [
-      "a column that shorter lines do not have is found again",
-      [DOWN, END, UP, DOWN, "x"],
-      "one\ntwo twox\n한글 three\n",
-    ],
-    ["Backspace joins lines", [DOWN, "\x7f", END, "\x1b[3~"], "onetwo two한글 three\n"],
-    ["^K twice, and ^U", [CUT, CUT, DOWN, PASTE], "한글 three\none\ntwo two\n"],
-    ["marked text", ["\x1ba", RIGHT, RIGHT, CUT, END, PASTE], "eon\ntwo two\n한글 three\n"],
-    ["M-6 copies", ["\x1b6", PASTE], "one\none\ntwo two\n한글 three\n"],
-    ["M-U and M-E", ["abc", DOWN, "d", "\x1bu", "\x1bu", "\x1be"], `abc${TEXT}`],
-    ["^W finds, and M-W goes on", [FIND, "TWO\r", "a", "\x1bw", "b"], "one\natwo btwo\n한글 three\n"],
-    ["^\\ replaces some", [REPLACE, "two\r", "2\r", "n", "y"], "one\ntwo 2\n한글 three\n"],
-    ["^\\ replaces all", [REPLACE, "t\r", "tt\r", "a"], "one\nttwo ttwo\n한글 tthree\n"],
-    ["^R inserts a file", ["\x12", "other\r"], `other\n${TEXT}`],
-    ["^/ goes to a line", ["\x1f", "3,3\r", "x"], "one\ntwo two\n한x글 three\n"],
-    ["a paste", ["\x1b[200~a: 1\r  b: 2\x1b[201~"], `a: 1\n  b: 2${TEXT}`],
+    ["remembers the column across shorter lines", [DOWN, END, UP, DOWN, "x"], "one\ntwo twox\n한글 three\n"],
+    ["joins lines with Backspace and Delete", [DOWN, "\x7f", END, "\x1b[3~"], "onetwo two한글 three\n"],
+    ["cuts consecutive lines with ^K and pastes them with ^U", [CUT, CUT, DOWN, PASTE], "한글 three\none\ntwo two\n"],
+    ["cuts and pastes a selection", ["\x1ba", RIGHT, RIGHT, CUT, END, PASTE], "eon\ntwo two\n한글 three\n"],
+    ["copies a line with M-6", ["\x1b6", PASTE], "one\none\ntwo two\n한글 three\n"],
+    ["undoes and redoes with M-U and M-E", ["abc", DOWN, "d", "\x1bu", "\x1bu", "\x1be"], `abc${TEXT}`],
+    ["searches with ^W and repeats with M-W", [FIND, "TWO\r", "a", "\x1bw", "b"], "one\natwo btwo\n한글 three\n"],
+    ["replaces selected matches with ^\\", [REPLACE, "two\r", "2\r", "n", "y"], "one\ntwo 2\n한글 three\n"],
+    ["replaces all matches with ^\\", [REPLACE, "t\r", "tt\r", "a"], "one\nttwo ttwo\n한글 tthree\n"],
+    ["inserts a file with ^R", ["\x12", "other\r"], `other\n${TEXT}`],
+    ["goes to a line with ^/", ["\x1f", "3,3\r", "x"], "one\ntwo two\n한x글 three\n"],
+    ["inserts a bracketed paste", ["\x1b[200~a: 1\r  b: 2\x1b[201~"], `a: 1\n  b: 2${TEXT}`],
   ])("%s", async (_, keys, expected) => {
     expect((await edit(["f"], [...keys, "\x13"])).text("f")).toBe(expected);
   });
 
-  it("asks before it leaves, and saves under another name", async () => {
+  it("prompts to save on exit and accepts a new file name", async () => {
     const { screen, status, text } = await edit(["f"], ["x", EXIT, "y", "2\r"]);
     expect([screen.text, status, text("f"), text("f2")]).toEqual(["", 0, TEXT, `x${TEXT}`]);
     expect((await edit(["f"], ["x", EXIT, "n"])).status).toBe(0);
@@ -80,14 +76,14 @@ describe("nano", () => {
     expect((await edit(["f"], [EXIT])).status).toBe(0);
   });
 
-  it("asks before it writes over another file", async () => {
+  it("prompts before overwriting another file", async () => {
     const keys = [SAVE, "\x15", "other\r"];
     expect((await edit(["f"], keys)).screen.text).toContain('\nFile "other" exists; OVERWRITE?\n Y Yes');
     expect((await edit(["f"], [...keys, "n"])).text("other")).toBe("other\n");
     expect((await edit(["f"], [...keys, "y"])).text("other")).toBe(TEXT);
   });
 
-  it("says which files it cannot write or read", async () => {
+  it("reports unwritable files and directories", async () => {
     const { screen, text } = await edit(["/etc/fixed"], ["x", SAVE, "\r"], 1000);
     expect(screen.text).toContain("[ Error writing /etc/fixed: Permission denied ]");
     expect(text("/etc/fixed")).toBe("fixed\n");
@@ -95,7 +91,7 @@ describe("nano", () => {
     expect((await edit(["/etc"], [])).screen.text).toContain('[ "/etc" is a directory ]');
   });
 
-  it("shows the part of a long line where the cursor is", async () => {
+  it("scrolls a long line horizontally", async () => {
     const { screen } = await edit(["long"], []);
     expect(screen.text.split("\n")[1]).toBe(`${"0123456789".repeat(6).slice(0, 59)}>`);
     const { screen: end } = await edit(["long"], [END]);
@@ -103,12 +99,12 @@ describe("nano", () => {
     expect(end.cursor[1]).toBe(end.text.split("\n")[1].length);
   });
 
-  it("fits another size, and scrolls", async () => {
+  it("scrolls and redraws after a resize", async () => {
     const { screen } = await edit(["many"], [PAGE_DOWN, PAGE_DOWN, { columns: 30, rows: 8 }, DOWN, HOME, LEFT]);
     expect(screen.text.split("\n").slice(0, 5)).toEqual(["  GNU nano 7.2 many", ...["6", "7", "8", "9"]]);
   });
 
-  it("begins with the settings in ~/.nanorc", async () => {
+  it("reads settings from ~/.nanorc", async () => {
     const own = folder({
       home: folder({ you: folder({ ".nanorc": file("# mine\nset tabsize 2\nset tabstospaces\nset autoindent\n") }) }),
     });
@@ -119,7 +115,7 @@ describe("nano", () => {
     expect(Buffer.from(files.read("/tmp/new.yaml")).toString()).toBe("a:\n  b:\n  c:\n");
   });
 
-  it("has help", async () => {
+  it("opens and closes the help screen", async () => {
     expect((await edit(["f"], ["\x07"])).screen.text).toContain("^X leaves this help");
     expect((await edit(["f"], ["\x07", EXIT])).screen.text).toContain("two two");
   });

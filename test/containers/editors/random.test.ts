@@ -62,11 +62,11 @@ function editorWith(text: string, isVi: boolean): FullScreen {
   return editor;
 }
 
-describe("an editor", () => {
+describe("editor fuzzing", () => {
   it.each([
     ["vi", true],
     ["nano", false],
-  ])("%s bears any keys, and its picture always fits", (_, isVi) => {
+  ])("%s survives random keys and never draws outside the screen", (_, isVi) => {
     const next = random(7);
     for (let round = 0; round < 30; round++) {
       const editor = editorWith(TEXTS[next(TEXTS.length)], isVi);

@@ -39,73 +39,78 @@ const leaves = async (keys: readonly string[]): Promise<string> =>
 
 describe("vi", () => {
   // what vim 9.0 leaves after the same keys
-  it.each<[string[], string]>([
-    [["x3x"], '|two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["wdw"], 'one |three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["cwnew", ESC, "w."], 'new ne|w  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["$D", "3h", "d0"], '|thre\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["A!", ESC, "0i<", ESC], '|<one two  three!\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["3ia", ESC], 'aa|aone two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["oa", ESC, "2."], 'one two  three\na\na\n|a\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["Oa", ESC, "j."], 'a\n|a\none two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["ddp"], '  (six seven)\n|one two  three\nkey: "a b"\n한글 foo\n'],
-    [["Gdd", "ggP"], '|한글 foo\none two  three\n  (six seven)\nkey: "a b"\n'],
-    [["yyjp"], 'one two  three\n  (six seven)\n|one two  three\nkey: "a b"\n한글 foo\n'],
-    [["2J"], 'one two  three| (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["jci(x", ESC], 'one two  three\n  (|x)\nkey: "a b"\n한글 foo\n'],
-    [['3Gci"x', ESC], 'one two  three\n  (six seven)\nkey: "|x"\n한글 foo\n'],
-    [['3Gf"da"'], "one two  three\n  (six seven)\nkey|:\n한글 foo\n"],
-    [["Gl", "rb"], 'one two  three\n  (six seven)\nkey: "a b"\n한|b foo\n'],
-    [["wyiwj0viwp"], 'one two  three\ntw|o(six seven)\nkey: "a b"\n한글 foo\n'],
-    [["Vjd"], '|key: "a b"\n한글 foo\n'],
-    [["wv$d"], 'one |  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["wvjy$p"], 'one two  three|two  three\n  (si\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["/foo\r", "D"], 'one two  three\n  (six seven)\nkey: "a b"\n한글| \n'],
-    [["/e\r", "n", "N", "x"], 'on| two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["fo;", "i<", ESC], 'one tw|<o  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["5~", "r-"], 'ONE T|-o  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["Rab", "\b", "c", ESC], 'a|ce two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [[":%s/o\\(.\\)/\\1o/g\r"], 'noe tw o three\n  (six seven)\nkey: "a b"\n|한글 foo\n'],
-    [[":2,3d\r"], "one two  three\n|한글 foo\n"],
-    [[":g/e/d\r"], "|한글 foo\n"],
-    [["ma2j", "d'a"], "|한글 foo\n"],
-    [['"ayyj"ap'], 'one two  three\n  (six seven)\n|one two  three\nkey: "a b"\n한글 foo\n'],
-    [[">j", "j<<"], '\tone two  three\n  |(six seven)\nkey: "a b"\n한글 foo\n'],
-    [["j%x"], 'one two  three\n  (six seve|n\nkey: "a b"\n한글 foo\n'],
-    [["wgUiw", "b."], '|ONE TWO  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["wd}"], "one| \n"],
-    [["2GdG"], "|one two  three\n"],
-    [["jdgg"], '|key: "a b"\n한글 foo\n'],
-    [["ylp"], 'o|one two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["tthx", ";x"], 'on two |three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["2dw", "."], '|six seven)\nkey: "a b"\n한글 foo\n'],
-    [["jS-", ESC], 'one two  three\n|-\nkey: "a b"\n한글 foo\n'],
-    [["wC-", ESC], 'one |-\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["Ithe ", ESC], 'the| one two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["ea,", ESC], 'one|, two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["wbcw1", ESC], '|1 two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
-    [["*x"], '|ne two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+  it.each<[string, string[], string]>([
+    ["x with a count", ["x3x"], '|two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["dw", ["wdw"], 'one |three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["cw repeated with .", ["cwnew", ESC, "w."], 'new ne|w  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["D and d0", ["$D", "3h", "d0"], '|thre\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["A and i", ["A!", ESC, "0i<", ESC], '|<one two  three!\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["i with a count", ["3ia", ESC], 'aa|aone two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["o repeated with a count", ["oa", ESC, "2."], 'one two  three\na\na\n|a\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["O repeated with .", ["Oa", ESC, "j."], 'a\n|a\none two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["ddp", ["ddp"], '  (six seven)\n|one two  three\nkey: "a b"\n한글 foo\n'],
+    ["dd on the last line and P", ["Gdd", "ggP"], '|한글 foo\none two  three\n  (six seven)\nkey: "a b"\n'],
+    ["yy and p", ["yyjp"], 'one two  three\n  (six seven)\n|one two  three\nkey: "a b"\n한글 foo\n'],
+    ["J", ["2J"], 'one two  three| (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["ci(", ["jci(x", ESC], 'one two  three\n  (|x)\nkey: "a b"\n한글 foo\n'],
+    ["ci with quotes", ['3Gci"x', ESC], 'one two  three\n  (six seven)\nkey: "|x"\n한글 foo\n'],
+    ["da with quotes", ['3Gf"da"'], "one two  three\n  (six seven)\nkey|:\n한글 foo\n"],
+    ["r on a wide character", ["Gl", "rb"], 'one two  three\n  (six seven)\nkey: "a b"\n한|b foo\n'],
+    ["yiw and a visual paste", ["wyiwj0viwp"], 'one two  three\ntw|o(six seven)\nkey: "a b"\n한글 foo\n'],
+    ["a linewise visual delete", ["Vjd"], '|key: "a b"\n한글 foo\n'],
+    ["a visual delete to the end of the line", ["wv$d"], 'one |  (six seven)\nkey: "a b"\n한글 foo\n'],
     [
+      "a visual yank across lines",
+      ["wvjy$p"],
+      'one two  three|two  three\n  (si\n  (six seven)\nkey: "a b"\n한글 foo\n',
+    ],
+    ["a search and D", ["/foo\r", "D"], 'one two  three\n  (six seven)\nkey: "a b"\n한글| \n'],
+    ["n and N", ["/e\r", "n", "N", "x"], 'on| two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["f and ;", ["fo;", "i<", ESC], 'one tw|<o  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["~ with a count", ["5~", "r-"], 'ONE T|-o  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["R with Backspace", ["Rab", "\b", "c", ESC], 'a|ce two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    [":s with a back-reference", [":%s/o\\(.\\)/\\1o/g\r"], 'noe tw o three\n  (six seven)\nkey: "a b"\n|한글 foo\n'],
+    [":d with a range", [":2,3d\r"], "one two  three\n|한글 foo\n"],
+    [":g with d", [":g/e/d\r"], "|한글 foo\n"],
+    ["a delete to a mark", ["ma2j", "d'a"], "|한글 foo\n"],
+    ["a named register", ['"ayyj"ap'], 'one two  three\n  (six seven)\n|one two  three\nkey: "a b"\n한글 foo\n'],
+    ["> and <<", [">j", "j<<"], '\tone two  three\n  |(six seven)\nkey: "a b"\n한글 foo\n'],
+    ["bracket matching", ["j%x"], 'one two  three\n  (six seve|n\nkey: "a b"\n한글 foo\n'],
+    ["gU repeated with .", ["wgUiw", "b."], '|ONE TWO  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["d}", ["wd}"], "one| \n"],
+    ["dG", ["2GdG"], "|one two  three\n"],
+    ["dgg", ["jdgg"], '|key: "a b"\n한글 foo\n'],
+    ["yl and p", ["ylp"], 'o|one two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["t and ;", ["tthx", ";x"], 'on two |three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["2dw repeated with .", ["2dw", "."], '|six seven)\nkey: "a b"\n한글 foo\n'],
+    ["S", ["jS-", ESC], 'one two  three\n|-\nkey: "a b"\n한글 foo\n'],
+    ["C", ["wC-", ESC], 'one |-\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["I", ["Ithe ", ESC], 'the| one two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["e and a", ["ea,", ESC], 'one|, two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["b and cw", ["wbcw1", ESC], '|1 two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    ["*", ["*x"], '|ne two  three\n  (six seven)\nkey: "a b"\n한글 foo\n'],
+    [
+      "P with a count",
       ["yyGp", "2P"],
       'one two  three\n  (six seven)\nkey: "a b"\n한글 foo\n|one two  three\none two  three\none two  three\n',
     ],
-  ])("%j", async (keys, expected) => {
+  ])("matches vim for %s", async (_name, keys, expected) => {
     expect(await leaves(keys)).toBe(expected);
   });
 
-  it.each<[string[], string]>([
-    [["x", "x", UNDO], `|${TEXT.slice(1)}`],
-    [["xx", UNDO, UNDO, REDO], `|${TEXT.slice(1)}`],
-    [["Gdd", UNDO], TEXT.replace("한", "|한")],
-    [["wcwnew", ESC, UNDO], TEXT.replace("two", "|two")],
-    [[":%s/e/E/g\r", UNDO], `|${TEXT}`],
-    [["dG", UNDO], `|${TEXT}`],
-    [["jddjdd", UNDO, UNDO, REDO], 'one two  three\n|key: "a b"\n한글 foo\n'],
-  ])("undoes %j", async (keys, expected) => {
+  it.each<[string, string[], string]>([
+    ["the last of two deletions", ["x", "x", UNDO], `|${TEXT.slice(1)}`],
+    ["two deletions and redoes one", ["xx", UNDO, UNDO, REDO], `|${TEXT.slice(1)}`],
+    ["the deletion of the last line", ["Gdd", UNDO], TEXT.replace("한", "|한")],
+    ["a changed word", ["wcwnew", ESC, UNDO], TEXT.replace("two", "|two")],
+    ["a global substitution", [":%s/e/E/g\r", UNDO], `|${TEXT}`],
+    ["the deletion of all lines", ["dG", UNDO], `|${TEXT}`],
+    ["two line deletions and redoes one", ["jddjdd", UNDO, UNDO, REDO], 'one two  three\n|key: "a b"\n한글 foo\n'],
+  ])("undoes %s", async (_name, keys, expected) => {
     expect(await leaves(keys)).toBe(expected);
   });
 
-  it("shows the text, the mode and the place", async () => {
+  it("shows the text, mode and cursor position", async () => {
     const { rows, screen } = await edit(["f"], []);
     expect(rows).toEqual([
       ...TEXT.trimEnd().split("\n"),
@@ -120,7 +125,7 @@ describe("vi", () => {
     expect((await edit(["f"], [":se"])).screen.cursor).toEqual([7, 3]);
   });
 
-  it("continues long lines in the next row, scrolls, and fits another size", async () => {
+  it("wraps long lines, scrolls and redraws after a resize", async () => {
     const { rows, screen } = await edit(["long"], ["$"]);
     expect([rows.slice(0, 3), screen.cursor]).toEqual([
       ["0123456789".repeat(6), `${"0123456789".repeat(3)}end`, "last"],
@@ -131,26 +136,26 @@ describe("vi", () => {
   });
 
   it.each<[string, string, string[], string]>([
-    ["a change that is not saved", "f", ["x:q\r"], "E37: No write since last change (add ! to override)"],
+    ["unsaved changes on :q", "f", ["x:q\r"], "E37: No write since last change (add ! to override)"],
     ["a pattern without a match", "f", ["/zz\r"], "E486: Pattern not found: zz"],
-    ["an expression that is none", "f", [":s/\\(/x/\r"], "bad regex"],
+    ["an invalid regular expression", "f", [":s/\\(/x/\r"], "bad regex"],
     ["an unknown command", "f", [":foo\r"], "E492: Not an editor command: foo"],
-    ["a file that exists", "f", [":w other\r"], "E13: File exists (add ! to override)"],
-    ["a file without the right to write", "/etc/fixed", ["x:w\r"], "E45: 'readonly' option is set (add ! to override)"],
-    ["even with force", "/etc/fixed", ["x:w!\r"], '"/etc/fixed" E212: Can\'t open file for writing: Permission'],
-    ["a new file", "new", ["ia", ESC, ":w\r"], '"new" [New] 1L, 2B written'],
-  ])("tells of %s", async (_, path, keys, message) => {
+    ["an existing target file", "f", [":w other\r"], "E13: File exists (add ! to override)"],
+    ["a read-only file", "/etc/fixed", ["x:w\r"], "E45: 'readonly' option is set (add ! to override)"],
+    ["a failed forced write", "/etc/fixed", ["x:w!\r"], '"/etc/fixed" E212: Can\'t open file for writing: Permission'],
+    ["a newly written file", "new", ["ia", ESC, ":w\r"], '"new" [New] 1L, 2B written'],
+  ])("reports %s", async (_, path, keys, message) => {
     expect((await edit([path], keys)).rows[7]).toContain(message);
   });
 
-  it.each<[string[], number | undefined, string]>([
-    [["x", ":wq\r"], 0, "ne"],
-    [["x", ":x\r"], 0, "ne"],
-    [["x", "ZZ"], 0, "ne"],
-    [["x", ":q!\r"], 0, "one"],
-    [["x", ":cq\r"], 1, "one"],
-    [["x", ":w\r"], undefined, "ne"],
-  ])("leaves with %j", async (keys, code, begin) => {
+  it.each<[string, string[], number | undefined, string]>([
+    ["saves and exits with :wq", ["x", ":wq\r"], 0, "ne"],
+    ["saves and exits with :x", ["x", ":x\r"], 0, "ne"],
+    ["saves and exits with ZZ", ["x", "ZZ"], 0, "ne"],
+    ["discards changes with :q!", ["x", ":q!\r"], 0, "one"],
+    ["exits with 1 on :cq", ["x", ":cq\r"], 1, "one"],
+    ["saves without exiting with :w", ["x", ":w\r"], undefined, "ne"],
+  ])("%s", async (_name, keys, code, begin) => {
     const { status, text } = await edit(["f"], keys);
     expect([status, text("f").split(" ")[0]]).toEqual([code, begin]);
   });
@@ -159,7 +164,7 @@ describe("vi", () => {
     expect((await edit(["f"], [":%s/e/E/gc\r", "y", "n", "y", "q", ":w\r"])).text("f")).toMatch(/^onE two {2}threE\n/);
   });
 
-  it("begins with the settings in ~/.vimrc", async () => {
+  it("reads settings from ~/.vimrc", async () => {
     expect((await edit(["f", "+2"], ["oa", "\ty", ESC, ">>", ":w\r"], { HOME: "/home/you" })).text("f")).toContain(
       "\n    a y\n",
     );
@@ -182,7 +187,7 @@ describe("vi", () => {
     );
   });
 
-  it("keeps bytes that are no text", async () => {
+  it("preserves invalid UTF-8", async () => {
     const bytes = Uint8Array.of(97, 0xff, 0xfe, 98, 10, 0xc3, 10);
     const odd = folder({ tmp: folder({ odd: file(bytes) }) });
     const { files } = await typed(["vi", "odd"], ["x:s/b/c/\r", ":wq\r"], { layer: odd });

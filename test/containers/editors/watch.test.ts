@@ -13,7 +13,10 @@ describe("watch", () => {
     expect([rows, status]).toEqual([["", "a", "500000000"], undefined]);
   });
 
-  it.each(["q", "\x03"])("leaves with %j, also while the command runs, and gives the screen back", async (key) => {
+  it.each([
+    ["q", "q"],
+    ["^C", "\x03"],
+  ])("exits on %s while the command runs, and restores the screen", async (_name, key) => {
     const { screen } = await typed(
       ["sh", "-c", "watch 'echo a; sleep 1000'; echo left; ps | grep -c '[1]000$'"],
       [key],
@@ -22,7 +25,7 @@ describe("watch", () => {
     expect(screen.text).toBe("left\n0");
   });
 
-  it("marks what has changed", async () => {
+  it("highlights changes with -d", async () => {
     const { shown } = await typed(["watch", "-d", "-t", "-n", "0.5", "date +1%N"], [{ columns: 50, rows: 7 }], {
       size,
     });

@@ -14,7 +14,7 @@ import { cluster } from "../containers.js";
 
 const IMAGE = "registry.k8s.io/e2e-test-images/agnhost:2.63.0";
 
-/** Of pods, where it says nothing else. */
+/** An AdmissionRequest, for pods by default. */
 const asked = (more: Partial<AdmissionRequest>, resource = "pods", group = ""): AdmissionRequest => ({
   uid: "1",
   resource: { group, version: "v1", resource },
@@ -28,28 +28,28 @@ const pod = (name: string, containers: readonly string[], labels = {}) => ({
 
 describe("agnhost as a webhook", () => {
   it.each([
-    ["a pod", pods(asked({ object: pod("a", ["b"]) })), undefined, true],
+    ["allows an ordinary pod", pods(asked({ object: pod("a", ["b"]) })), undefined, true],
     [
-      "all that is wrong with a pod",
+      "lists all reasons for denying a pod",
       pods(asked({ object: pod("a", ["webhook-disallow"], { "webhook-e2e-test": "webhook-disallow" }) })),
       "the pod contains unwanted label; the pod contains unwanted container name;",
       false,
     ],
-    ["what is no pod", pods(asked({}, "nodes")), "expect resource to be { v1 pods}", false],
+    ["denies a resource other than pods", pods(asked({}, "nodes")), "expect resource to be { v1 pods}", false],
     [
-      "any other definition",
+      "allows an ordinary CRD",
       definitions(asked({ object: { metadata: {} } }, "customresourcedefinitions", "apiextensions.k8s.io")),
       undefined,
       true,
     ],
     [
-      "what is no definition",
+      "denies a resource other than CRDs",
       definitions(asked({})),
       "expect resource to be one of [{apiextensions.k8s.io v1beta1 customresourcedefinitions}, {apiextensions.k8s.io v1 customresourcedefinitions}] but got { v1 pods}",
       false,
     ],
     [
-      "whoever attaches",
+      "denies attaching to the test pod",
       attachments(
         asked({
           name: "to-be-attached-pod",
@@ -61,16 +61,16 @@ describe("agnhost as a webhook", () => {
       false,
     ],
     [
-      "no sidecar without an image",
+      "denies sidecar injection without an image",
       addSidecar("")(asked({})),
       "No image specified by the sidecar-image parameter",
       false,
     ],
-  ])("judges %s", (_what, verdict, message, allowed) => {
+  ])("%s", (_what, verdict, message, allowed) => {
     expect(verdict).toMatchObject({ allowed, ...(message === undefined ? {} : { status: { message } }) });
   });
 
-  it("changes pods once, and has nothing to say of what it does not expect", () => {
+  it("mutates only the test pod and ignores unexpected resources", () => {
     const patched = mutatePods(asked({ object: pod("webhook-to-be-mutated", []) }));
     expect(JSON.parse(Buffer.from(patched?.patch ?? "", "base64").toString())).toMatchObject([
       { op: "add", path: "/spec/initContainers" },
@@ -79,7 +79,7 @@ describe("agnhost as a webhook", () => {
     expect([mutatePods(asked({}, "nodes")), configMaps(asked({}))]).toEqual([undefined, undefined]);
   });
 
-  it("shows the certificate of its files, and ends where there is none", async () => {
+  it("serves the given certificate, and exits if it is missing or invalid", async () => {
     const { start, containers } = cluster();
     const [own, other] = await Promise.all([1, 2].map(() => generateCertificates(["hook"], [], Date.now())));
     const file = (path: string, text: string) => ({ path, source: { kind: "file", content: () => text } as const });

@@ -11,33 +11,42 @@ const secret = {
 };
 
 describe("agnhost: commands", () => {
-  it.each<[readonly string[], number, string]>([
-    [["entrypoint-tester", "override", "arguments"], 0, "[/agnhost entrypoint-tester override arguments]\n"],
+  it.each<[string, readonly string[], number, string]>([
     [
+      "entrypoint-tester",
+      ["entrypoint-tester", "override", "arguments"],
+      0,
+      "[/agnhost entrypoint-tester override arguments]\n",
+    ],
+    [
+      "mounttest on an existing file",
       ["mounttest", "--file_content=/etc/secret/data-1", "--file_mode=/etc/secret/data-1"],
       0,
       'mode of file "/etc/secret/data-1": -r--------\ncontent of file "/etc/secret/data-1": value-1\n',
     ],
     [
+      "mounttest on a new file",
       ["mounttest", "--new_file_0666=/tmp/x", "--file_perm=/tmp/x"],
       0,
       'content of file "/tmp/x": mount-tester new file\n\nperms of file "/tmp/x": -rw-rw-rw-\n',
     ],
     [
+      "mounttest --fs_type and --file_owner",
       ["mounttest", "--fs_type=/dev", "--file_owner=/uploads"],
       0,
       'mount type of "/dev": tmpfs\nowner UID of "/uploads": 0\nowner GID of "/uploads": 0\n',
     ],
-    [["mounttest", "--file_mode", "/tmp"], 0, 'mode of file "/tmp": dtrwxrwxrwx\n'],
+    ["mounttest on a sticky directory", ["mounttest", "--file_mode", "/tmp"], 0, 'mode of file "/tmp": dtrwxrwxrwx\n'],
     [
+      "mounttest on a missing file",
       ["mounttest", "--file_content=/nowhere"],
       1,
       'error reading file content for "/nowhere": open /nowhere: no such file or directory\n',
     ],
-    [["etc-hosts"], 0, "127.0.0.1 localhost\n\n"],
-    [["dns-suffix"], 0, "default.svc.cluster.local,svc.cluster.local\n"],
-    [["dns-server-list"], 0, "10.96.0.10\n"],
-  ])("%j", async (args, code, text) => {
+    ["etc-hosts", ["etc-hosts"], 0, "127.0.0.1 localhost\n\n"],
+    ["dns-suffix", ["dns-suffix"], 0, "default.svc.cluster.local,svc.cluster.local\n"],
+    ["dns-server-list", ["dns-server-list"], 0, "10.96.0.10\n"],
+  ])("prints the expected output for %s", async (_name, args, code, text) => {
     const file = (path: string, content: string) => ({
       path,
       source: { kind: "file", content: () => content } as const,
@@ -50,7 +59,7 @@ describe("agnhost: commands", () => {
     const { container, out } = cluster().start({ image: IMAGE, args, mounts: [secret, hosts, resolver] });
     expect([await container.exited, out.text]).toEqual([code, text]);
   });
-  it("mounttest looks again until its time is over", async () => {
+  it("mounttest rereads a file until --retry_time expires", async () => {
     const { start, clock } = cluster();
     let value = "one";
     const source = { kind: "file", content: () => value } as const;
@@ -64,7 +73,7 @@ describe("agnhost: commands", () => {
     expect(await container.exited).toBe(0);
     expect(out.text).toMatch(/^content of file "\/x": one\ncontent of file "\/x": (?:one|two)\n$/);
   });
-  it("pause says why it ends", async () => {
+  it("pause writes a termination message on SIGTERM", async () => {
     const { container, out } = cluster().start({ image: IMAGE, terminationMessagePath: "/dev/termination-log" });
     await container.rest();
     expect(out.text).toBe("Paused\nSignals registered\n");
@@ -74,7 +83,7 @@ describe("agnhost: commands", () => {
       'exiting because of signal "terminated"\n',
     );
   });
-  it("logs-generator spreads its lines", async () => {
+  it("logs-generator spreads its lines over --run-duration", async () => {
     const { start, clock } = cluster();
     const { container, error } = start({ image: IMAGE, args: ["logs-generator", "-t", "3", "--run-duration=3s"] });
     for (let i = 1; i <= 3; i++) {
@@ -90,7 +99,7 @@ describe("agnhost: commands", () => {
 });
 
 describe("agnhost: servers", () => {
-  it("netexec answers, and logs what it was asked", async () => {
+  it("netexec serves its endpoints and logs requests", async () => {
     const { start, get } = cluster();
     const { container, error } = start({ image: IMAGE, args: ["netexec"] });
     await container.rest();
@@ -110,7 +119,7 @@ describe("agnhost: servers", () => {
     expect((await get("/exit?code=3", 8080).catch(() => undefined))?.status ?? 200).toBe(200);
     expect(await container.exited).toBe(3);
   });
-  it("liveness is ill after ten seconds", async () => {
+  it("liveness turns unhealthy after ten seconds", async () => {
     const { start, get, clock } = cluster();
     const { container } = start({ image: IMAGE, args: ["liveness"] });
     await container.rest();
@@ -119,7 +128,7 @@ describe("agnhost: servers", () => {
     expect(await get("/healthz", 8080)).toMatchObject({ status: 500, body: "error: 11" });
     expect((await get("/started", 8080)).body).toBe("11s");
   });
-  it("serves files, names and what the environment says", async () => {
+  it("test-webserver, serve-hostname and porter answer HTTP requests", async () => {
     const { start, get, containers } = cluster();
     await start({ image: IMAGE, args: ["test-webserver"], mounts: [secret] }).container.rest();
     expect((await get("/etc/secret/data-1")).body).toBe("value-1");
@@ -131,7 +140,7 @@ describe("agnhost: servers", () => {
     expect((await get("/any", 82)).body).toBe("eighty");
     await expect(containers.connect("10.244.1.2", 83)).rejects.toThrow("Connection refused");
   });
-  it("has a certificate with its key, to serve HTTPS", async () => {
+  it("netexec serves HTTPS with the bundled certificate", async () => {
     const { start, containers } = cluster();
     const { container } = start({
       image: IMAGE,
@@ -143,7 +152,7 @@ describe("agnhost: servers", () => {
     expect(socket.getPeerCertificate().subjectaltname).toContain("DNS:localhost");
     socket.destroy();
   });
-  it("guestbook keeps what it is told", async () => {
+  it("guestbook stores and returns messages", async () => {
     const { start, get } = cluster();
     await start({ image: IMAGE, args: ["guestbook", "--backend-port", "6379"] }).container.rest();
     expect((await get("/set?key=messages&value=hi")).body).toBe('{"message":"Updated"}');

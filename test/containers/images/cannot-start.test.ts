@@ -1,4 +1,4 @@
-/** Servers that cannot start: what is known of that before they run, and what they say when they do. */
+/** Servers that cannot start: how they are classified in advance, and what they log. */
 import { describe, expect, it } from "vitest";
 import type { ContainerConfig, Mount, ProgramActivity } from "../../../containers/container.js";
 import { cluster } from "../containers.js";
@@ -13,7 +13,7 @@ const written = (path: string, content: string): Mount => ({
   source: { kind: "files", files: () => [{ path: path.slice(path.lastIndexOf("/") + 1), content, mode: 0o644 }] },
 });
 
-describe("servers that may not write", () => {
+describe("servers without write access", () => {
   const { containers } = cluster();
   const natureOf = (
     image: string,
@@ -22,55 +22,66 @@ describe("servers that may not write", () => {
     open: readonly string[],
   ): ProgramActivity =>
     containers.classifyCommand(image, undefined, undefined, { restriction: { uid, isRootReadOnly, open } });
-  it.each<[ProgramActivity, string, number | undefined, boolean, string[]]>([
-    ["acts", NGINX, 1000, false, []],
-    ["acts", NGINX, 101, false, []],
-    ["waits", NGINX, 0, false, []],
-    ["acts", NGINX, undefined, true, []],
-    ["acts", NGINX, undefined, true, ["/var/cache/nginx"]],
-    ["waits", NGINX, undefined, true, ["/var/cache/nginx", "/run"]],
+  it.each<[string, ProgramActivity, string, number | undefined, boolean, string[]]>([
+    ["starts nginx eagerly as a non-root user", "acts", NGINX, 1000, false, []],
+    ["starts nginx eagerly as the nginx user", "acts", NGINX, 101, false, []],
+    ["defers nginx as root", "waits", NGINX, 0, false, []],
+    ["starts nginx eagerly on a read-only root", "acts", NGINX, undefined, true, []],
+    ["starts nginx eagerly if only its cache is writable", "acts", NGINX, undefined, true, ["/var/cache/nginx"]],
+    ["defers nginx with a writable cache and /run", "waits", NGINX, undefined, true, ["/var/cache/nginx", "/run"]],
     // a link to /run
-    ["waits", NGINX, 101, true, ["/var/cache/nginx", "/var/run"]],
-    // the new volume has no folder nginx
-    ["acts", NGINX, 101, true, ["/var/cache", "/var/run"]],
-    ["waits", UNPRIVILEGED, 1000, false, []],
-    ["acts", UNPRIVILEGED, undefined, true, []],
-    ["waits", UNPRIVILEGED, undefined, true, ["/tmp"]],
-    ["acts", HTTPD, 1000, false, []],
-    ["acts", HTTPD, undefined, true, []],
-    ["waits", HTTPD, undefined, true, ["/usr/local/apache2/logs"]],
-    ["waits", "docker.io/library/redis:7", 1000, true, []],
-  ])("%s: %s as %s, read-only: %s, besides %j", (nature, image, uid, isRootReadOnly, open) =>
+    ["defers nginx with a writable cache and /var/run", "waits", NGINX, 101, true, ["/var/cache/nginx", "/var/run"]],
+    // the new volume has no nginx directory
+    [
+      "starts nginx eagerly if a volume hides its cache directory",
+      "acts",
+      NGINX,
+      101,
+      true,
+      ["/var/cache", "/var/run"],
+    ],
+    ["defers nginx-unprivileged as a non-root user", "waits", UNPRIVILEGED, 1000, false, []],
+    ["starts nginx-unprivileged eagerly on a read-only root", "acts", UNPRIVILEGED, undefined, true, []],
+    ["defers nginx-unprivileged with a writable /tmp", "waits", UNPRIVILEGED, undefined, true, ["/tmp"]],
+    ["starts httpd eagerly as a non-root user", "acts", HTTPD, 1000, false, []],
+    ["starts httpd eagerly on a read-only root", "acts", HTTPD, undefined, true, []],
+    ["defers httpd with a writable logs directory", "waits", HTTPD, undefined, true, ["/usr/local/apache2/logs"]],
+    ["defers redis despite both restrictions", "waits", "docker.io/library/redis:7", 1000, true, []],
+  ])("%s", (_name, nature, image, uid, isRootReadOnly, open) =>
     expect(natureOf(image, uid, isRootReadOnly, open)).toBe(nature),
   );
 
-  it.each<[string, Pick<ContainerConfig, "uid" | "isRootReadOnly">, string]>([
+  it.each<[string, string, Pick<ContainerConfig, "uid" | "isRootReadOnly">, string]>([
     [
+      "nginx as a non-root user",
       NGINX,
       { uid: 1000 },
       'nginx: [warn] the "user" directive makes sense only if the master process runs with super-user privileges, ignored in',
     ],
     [
+      "nginx-unprivileged on a read-only root",
       UNPRIVILEGED,
       { isRootReadOnly: true },
       'nginx: [emerg] mkdir() "/tmp/client_temp" failed (30: Read-only file system)\n',
     ],
     [
+      "httpd as a non-root user",
       HTTPD,
       { uid: 1000 },
       "(13)Permission denied: AH00100: httpd: could not log pid to file /usr/local/apache2/logs/httpd.pid\n",
     ],
     [
+      "httpd on a read-only root",
       HTTPD,
       { isRootReadOnly: true },
       "(30)Read-only file system: AH00099: could not create /usr/local/apache2/logs/httpd.pid.",
     ],
-  ])("%s %j ends with its own words", async (image, settings, text) => {
+  ])("exits with the real error for %s", async (_name, image, settings, text) => {
     const { container, error } = cluster().start({ image, ...settings });
     expect(await container.exited).toBe(1);
     expect(error.text).toContain(text);
   });
-  it("nginx without root's rights works where its image is made for that", async () => {
+  it("runs nginx-unprivileged as a non-root user", async () => {
     const { start, get } = cluster();
     const { container } = start({ image: UNPRIVILEGED, uid: 1000 });
     await container.rest();
@@ -78,7 +89,7 @@ describe("servers that may not write", () => {
   });
 });
 
-describe("a port that another server of the pod has", () => {
+describe("a port conflict within a pod", () => {
   it.each([
     [
       "docker.io/library/httpd:2.4",
@@ -98,7 +109,7 @@ describe("a port that another server of the pod has", () => {
       "docker.io/library/mariadb:11",
       "[ERROR] Can't start server: Bind on TCP/IP port. Got error: 98: Address already in use\n",
     ],
-  ])("%s ends", async (image, text) => {
+  ])("makes %s exit with its bind error", async (image, text) => {
     const { start } = cluster();
     const env = { POSTGRES_PASSWORD: "x", MYSQL_ROOT_PASSWORD: "x" };
     const first = start({ image, env });
@@ -108,7 +119,7 @@ describe("a port that another server of the pod has", () => {
     expect(second.error.text).toContain(text);
     expect(first.error.text).not.toMatch(TAKEN);
   });
-  it("nginx tries it five times", async () => {
+  it("makes nginx exit after five attempts", async () => {
     const { start, clock } = cluster();
     const first = start({ image: NGINX });
     await first.container.rest();
@@ -140,20 +151,20 @@ describe("a port that another server of the pod has", () => {
 
 describe("commands that the image does not have", () => {
   const places = [{ mountPath: "/scripts" }];
-  it.each<[ProgramActivity, string, string[]]>([
-    ["acts", NGINX, ["ngnix"]],
-    ["acts", NGINX, ["/usr/sbin/ngnix", "-g", "daemon off;"]],
-    ["acts", NGINX, ["ps"]],
-    ["acts", "docker.io/library/alpine:3.20", ["/nope"]],
-    ["acts", "docker.io/library/alpine:3.20", ["apt-get", "update"]],
-    ["acts", "docker.io/library/nginx:1.27-alpine", ["bash", "-c", "ruby"]],
-    ["acts", NGINX, ["/scripts/serve"]],
+  it.each<[string, ProgramActivity, string, string[]]>([
+    ["fails for a misspelt command", "acts", NGINX, ["ngnix"]],
+    ["fails for a misspelt path", "acts", NGINX, ["/usr/sbin/ngnix", "-g", "daemon off;"]],
+    ["fails for ps in nginx", "acts", NGINX, ["ps"]],
+    ["fails for a missing path in alpine", "acts", "docker.io/library/alpine:3.20", ["/nope"]],
+    ["fails for apt-get in alpine", "acts", "docker.io/library/alpine:3.20", ["apt-get", "update"]],
+    ["fails for bash in nginx:alpine", "acts", "docker.io/library/nginx:1.27-alpine", ["bash", "-c", "ruby"]],
+    ["fails for a script that its volume lacks", "acts", NGINX, ["/scripts/serve"]],
     // the real image has these
-    ["none", NGINX, ["perl", "-e", "1"]],
-    ["none", "docker.io/library/postgres:17", ["/usr/lib/postgresql/17/bin/pg_dump"]],
-    ["none", "example.com/shop:2", ["shpo"]],
-    ["none", "docker.io/library/python:3.13", ["gunicorn"]],
-  ])("%s: %s %j", (nature, image, command) => {
+    ["simulates perl in nginx", "none", NGINX, ["perl", "-e", "1"]],
+    ["simulates pg_dump in postgres", "none", "docker.io/library/postgres:17", ["/usr/lib/postgresql/17/bin/pg_dump"]],
+    ["simulates any command in an unknown image", "none", "example.com/shop:2", ["shpo"]],
+    ["simulates gunicorn in python", "none", "docker.io/library/python:3.13", ["gunicorn"]],
+  ])("%s", (_name, nature, image, command) => {
     const { containers, start } = cluster();
     expect(containers.classifyCommand(image, command, undefined, { places })).toBe(nature);
     const run = () => start({ image, command, mounts: [written("/scripts/readme", "")] }).container;
@@ -163,7 +174,7 @@ describe("commands that the image does not have", () => {
   it.each([
     [HTTPD, "/usr/local/apache2/bin/httpd"],
     ["docker.io/library/postgres:17", "/usr/lib/postgresql/17/bin/postgres"],
-  ])("%s can have %s, although mockube's program is in another folder", async (image, program) => {
+  ])("accepts in %s the real image's path %s", async (image, program) => {
     const { container, out } = cluster().start({ image, command: [program] });
     await container.rest();
     expect(out.text).toContain(`mockube simulates this container: ${program}\n`);
@@ -174,24 +185,39 @@ describe("commands that the image does not have", () => {
 describe("nginx's configuration", () => {
   const EVENTS = "events {}\n";
   it.each([
-    [`${EVENTS}http { serverr { } }`, 'unknown directive "serverr" in /etc/nginx/nginx.conf:2'],
-    ["server { listen 80; }", '"server" directive is not allowed here in /etc/nginx/nginx.conf:1'],
+    ["an unknown directive", `${EVENTS}http { serverr { } }`, 'unknown directive "serverr" in /etc/nginx/nginx.conf:2'],
     [
+      "a top-level server block",
+      "server { listen 80; }",
+      '"server" directive is not allowed here in /etc/nginx/nginx.conf:1',
+    ],
+    [
+      "listen inside a location",
       `${EVENTS}http {\n  server { location / { listen 80; } }\n}`,
       '"listen" directive is not allowed here in /etc/nginx/nginx.conf:3',
     ],
     [
+      "a missing argument",
       `${EVENTS}http { server { listen; } }`,
       'invalid number of arguments in "listen" directive in /etc/nginx/nginx.conf:2',
     ],
     [
+      "an invalid on/off value",
       `${EVENTS}http { gzip yes; }`,
       'invalid value "yes" in "gzip" directive, it must be "on" or "off" in /etc/nginx/nginx.conf:2',
     ],
-    [`${EVENTS}http;`, 'directive "http" has no opening "{" in /etc/nginx/nginx.conf:2'],
-    [`${EVENTS}http { sendfile on { } }`, 'directive "sendfile" is not terminated by ";" in /etc/nginx/nginx.conf:2'],
-    ["http { server { listen 80; } }", 'no "events" section in configuration'],
-  ])("%j: %s", async (text, message) => {
+    [
+      "a block directive without a block",
+      `${EVENTS}http;`,
+      'directive "http" has no opening "{" in /etc/nginx/nginx.conf:2',
+    ],
+    [
+      "a simple directive with a block",
+      `${EVENTS}http { sendfile on { } }`,
+      'directive "sendfile" is not terminated by ";" in /etc/nginx/nginx.conf:2',
+    ],
+    ["a missing events section", "http { server { listen 80; } }", 'no "events" section in configuration'],
+  ])("rejects %s", async (_name, text, message) => {
     const { container, error } = cluster().start({
       image: NGINX,
       command: ["nginx", "-t"],
@@ -201,12 +227,24 @@ describe("nginx's configuration", () => {
     expect(error.text).toContain(`nginx: [emerg] ${message}\n`);
   });
   it.each([
-    `${EVENTS}http { map $host $name { hostnames; default 0; example.com 1; } types { text/html html; } upstream a { server b:80 backup; keepalive 8; } }`,
-    `${EVENTS}http { server { if ($scheme = http) { return 301 https://$host; } location / { if ($arg_x) { add_header X-Y z always; } limit_except GET { deny all; } } } }`,
-    `load_module modules/ngx_http_js_module.so;\n${EVENTS}http { js_import main from a.js; }`,
-    `${EVENTS}stream { server { listen 53 udp; proxy_pass 127.0.0.1:53; } }`,
-    `user nginx; pid /tmp/pid; ${EVENTS}http { client_body_temp_path /tmp/a 1 2; proxy_temp_path /tmp/b; }`,
-  ])("takes %j", async (text) => {
+    [
+      "map, types and upstream",
+      `${EVENTS}http { map $host $name { hostnames; default 0; example.com 1; } types { text/html html; } upstream a { server b:80 backup; keepalive 8; } }`,
+    ],
+    [
+      "if and limit_except",
+      `${EVENTS}http { server { if ($scheme = http) { return 301 https://$host; } location / { if ($arg_x) { add_header X-Y z always; } limit_except GET { deny all; } } } }`,
+    ],
+    [
+      "directives of a loaded module",
+      `load_module modules/ngx_http_js_module.so;\n${EVENTS}http { js_import main from a.js; }`,
+    ],
+    ["a stream block", `${EVENTS}stream { server { listen 53 udp; proxy_pass 127.0.0.1:53; } }`],
+    [
+      "user, pid and temp paths",
+      `user nginx; pid /tmp/pid; ${EVENTS}http { client_body_temp_path /tmp/a 1 2; proxy_temp_path /tmp/b; }`,
+    ],
+  ])("accepts %s", async (_name, text) => {
     const mounts = [written("/etc/nginx/nginx.conf", text.replace("b:80", "127.0.0.1:80"))];
     const { container, error } = cluster().start({ image: NGINX, command: ["nginx", "-t"], mounts });
     expect([await container.exited, error.text]).toEqual([0, expect.stringContaining("test is successful\n")]);

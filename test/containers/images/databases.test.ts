@@ -76,7 +76,7 @@ describe("databases", () => {
       { MARIADB_ROOT_PASSWORD: "x" },
       ["Temporary server stopped", "MariaDB init process done. Ready for start up."],
     ],
-  ])("%s is ready twice: first for the entry point, which makes the database", async (image, env, lines) => {
+  ])("%s logs readiness twice, first for the entrypoint's temporary server", async (image, env, lines) => {
     const { container, out, error } = cluster().start({ image: `docker.io/library/${image}`, env });
     await container.rest();
     expect(error.text.match(/ready (?:to accept|for) connections\b(?!\. (?:Socket|Bind))/g)).toHaveLength(2);
@@ -112,7 +112,7 @@ describe("databases", () => {
       "OK\nmaster_repl_offset:0\r\nrepl_backlog_histlen:0\r\n",
     ],
     ["redis:7", "redis-cli -h localhost ping | grep PONG", 0, "PONG\n"],
-  ])("%s: %s", async (image, line, code, output) => {
+  ])("%s gives the expected output for %s", async (image, line, code, output) => {
     const { container } = cluster().start({ image: `docker.io/library/${image}`, env: { MYSQL_ROOT_PASSWORD: "x" } });
     await container.rest();
     const result = await execute(container, ["sh", "-c", line]);
@@ -121,7 +121,7 @@ describe("databases", () => {
   it.each([
     ["7.4", "* Ready to accept connections tcp", "* User requested shutdown..."],
     ["6.2", "* Ready to accept connections", "# User requested shutdown..."],
-  ])("redis:%s speaks as at its time", async (tag, ready, end) => {
+  ])("redis:%s logs in the format of its version", async (tag, ready, end) => {
     const { container, out } = cluster().start({ image: `docker.io/library/redis:${tag}` });
     await container.rest();
     expect(out.text).toContain(` ${ready}\n`);
@@ -129,7 +129,7 @@ describe("databases", () => {
     await container.exited;
     expect(out.text).toContain(` ${end}\n`);
   });
-  it("every line of PostgreSQL wants one since its release of February 2020", async () => {
+  it("PostgreSQL requires a password from the February 2020 releases on", async () => {
     const starts = async (tag: string): Promise<boolean> => {
       const { container, out } = cluster().start({ image: `docker.io/library/postgres:${tag}` });
       await container.rest();
@@ -148,7 +148,7 @@ describe("databases", () => {
     ["postgres:16", "Error: Database is uninitialized and superuser password is not specified.\n"],
     ["mysql:8.4", "[ERROR] [Entrypoint]: Database is uninitialized and password option is not specified\n"],
     ["mariadb:11", "    - MARIADB_ALLOW_EMPTY_ROOT_PASSWORD\n"],
-  ])("%s wants a password", async (image, text) => {
+  ])("%s exits without a password", async (image, text) => {
     const { container, out, error } = cluster().start({ image: `docker.io/library/${image}` });
     expect(await container.exited).toBe(1);
     expect(out.text + error.text).toContain(text);

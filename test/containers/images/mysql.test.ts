@@ -5,16 +5,28 @@ const TABLE = ["+-------------+", "| @@server_id |", "+-------------+", "|      
   "\n",
 );
 
-describe("which MySQL server answers", () => {
+describe("mysql client", () => {
   it.each([
-    ["SELECT @@server_id", [], 0, "@@server_id\n102\n"],
-    ["SELECT @@server_id", ["-t"], 0, TABLE],
-    ["select @@hostname, 'a, b', 1;", [], 0, "@@hostname\ta, b\t1\nweb-0\ta, b\t1\n"],
-    ["SELECT @@server_id,NOW()", [], 0, "@@server_id\tNOW()\n102\t2026-01-02 03:04:05\n"],
-    ["SELECT * FROM messages", [], 1, ""],
-    ["SELECT 1, message", [], 1, ""],
-    ["SELECT 1", ["--xml"], 1, ""],
-  ])("%s %j", async (statement, flags, code, out) => {
+    ["selects the configured server_id", "SELECT @@server_id", [], 0, "@@server_id\n102\n"],
+    ["prints a table with -t", "SELECT @@server_id", ["-t"], 0, TABLE],
+    [
+      "selects the hostname and literals",
+      "select @@hostname, 'a, b', 1;",
+      [],
+      0,
+      "@@hostname\ta, b\t1\nweb-0\ta, b\t1\n",
+    ],
+    [
+      "selects NOW() from the cluster clock",
+      "SELECT @@server_id,NOW()",
+      [],
+      0,
+      "@@server_id\tNOW()\n102\t2026-01-02 03:04:05\n",
+    ],
+    ["fails for an unknown table", "SELECT * FROM messages", [], 1, ""],
+    ["fails for an unknown column", "SELECT 1, message", [], 1, ""],
+    ["fails for --xml", "SELECT 1", ["--xml"], 1, ""],
+  ])("%s", async (_name, statement, flags, code, out) => {
     const command = ["sh", "-c", "echo server-id=102 > /etc/mysql/conf.d/id.cnf; exec docker-entrypoint.sh mysqld"];
     const { container } = cluster().start({
       image: "docker.io/library/mysql:5.7",
@@ -28,7 +40,7 @@ describe("which MySQL server answers", () => {
     });
   });
 
-  it("a server that says nothing is one that answers", async () => {
+  it("answers SELECT 1 if the port accepts connections but sends no greeting", async () => {
     const { clock, start } = cluster();
     const other = start({ image: "docker.io/library/redis:7", command: ["redis-server", "--port", "3306"] });
     const { container } = start({ image: "docker.io/library/mysql:5.7", command: ["sleep", "1000"] });

@@ -26,29 +26,34 @@ async function pair(config: string, more = "") {
   return { ...all, front, back };
 }
 
-describe("nginx passes requests on", () => {
+describe("nginx proxy_pass", () => {
   it.each([
     [
-      "with the path as it is",
+      "keeps the request path",
       "location /echo { proxy_pass http://10.244.1.3:8080; }",
       "/echo/a%20b?c=1",
       "GET /echo/a%20b?c=1 HTTP/1.0|10.244.1.3:8080|close||",
     ],
     [
-      "with another path",
+      "replaces the location prefix",
       "location /api/ { proxy_pass http://10.244.1.3:8080/echo/; }",
       "/api/a?c=1",
       "GET /echo/a?c=1 HTTP/1.0|10.244.1.3:8080|close||",
     ],
     [
-      "with other headers",
+      "applies proxy_set_header",
       'proxy_set_header Host $host; location / { proxy_http_version 1.1; proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for; proxy_set_header X-Own ""; proxy_pass http://10.244.1.3:8080; }',
       "/echo",
       "GET /echo HTTP/1.1|10.244.1.3:8080|close|127.0.0.1|",
     ],
-    ["to a name of its own", "location / { proxy_pass http://shop; }", "/echo", "GET /echo HTTP/1.0|shop|close||mine"],
     [
-      "to a variable",
+      "routes to an upstream block",
+      "location / { proxy_pass http://shop; }",
+      "/echo",
+      "GET /echo HTTP/1.0|shop|close||mine",
+    ],
+    [
+      "expands variables",
       "set $there 10.244.1.3; location / { proxy_pass http://$there:8080; }",
       "/echo",
       "GET /echo HTTP/1.0|10.244.1.3:8080|close||mine",
@@ -59,13 +64,13 @@ describe("nginx passes requests on", () => {
     expect((await get(path, 80, { headers })).body).toBe(text);
   });
 
-  it("leaves answers as they are, but for places of the other server", async () => {
+  it("passes responses through and rewrites Location", async () => {
     const { get } = await pair("location / { proxy_pass http://10.244.1.3:8080; } error_page 404 /none;");
     expect(await get("/missing")).toMatchObject({ status: 404, body: "not mine", headers: { server: "nginx/1.27.5" } });
     expect((await get("/moved")).headers.location).toBe("http://10.244.1.2/api/there");
   });
 
-  it("says who does not answer", async () => {
+  it("returns 502 and logs a refused connection", async () => {
     const { get, front } = await pair("location / { proxy_pass http://10.244.1.3:1/x/; }");
     expect((await get("/a")).body).toContain("<center><h1>502 Bad Gateway</h1></center>");
     expect(front.error.text).toContain(
@@ -75,13 +80,24 @@ describe("nginx passes requests on", () => {
 
   it.each([
     [
+      "an unknown host",
       "location / { proxy_pass http://nobody:80; }",
       "",
       'host not found in upstream "nobody" in /etc/nginx/conf.d/a.conf:1',
     ],
-    ["", "upstream shop { server nobody:80; }", 'host not found in upstream "nobody:80" in /etc/nginx/conf.d/a.conf:1'],
-    ["location / { proxy_pass nobody; }", "", "invalid URL prefix in /etc/nginx/conf.d/a.conf:1"],
-  ])("does not begin where nobody is: %s %s", async (config, more, text) => {
+    [
+      "an unknown upstream server",
+      "",
+      "upstream shop { server nobody:80; }",
+      'host not found in upstream "nobody:80" in /etc/nginx/conf.d/a.conf:1',
+    ],
+    [
+      "a URL without a scheme",
+      "location / { proxy_pass nobody; }",
+      "",
+      "invalid URL prefix in /etc/nginx/conf.d/a.conf:1",
+    ],
+  ])("fails to start with %s", async (_name, config, more, text) => {
     const { front } = await pair(config, more);
     expect(await front.container.exited).toBe(1);
     expect(front.error.text).toContain(`nginx: [emerg] ${text}\n`);

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { cluster, execute } from "../containers.js";
 
-describe("systems", () => {
+describe("base images", () => {
   it.each([
     ["alpine:3.20", "Alpine Linux v3.20"],
     ["debian:bookworm-slim", "Debian GNU/Linux 12 (bookworm)"],
     ["ubuntu:22.04", "Ubuntu 22.04.5 LTS"],
     ["ubuntu", "Ubuntu 24.04.3 LTS"],
-  ])("%s says what it is", async (image, title) => {
+  ])("%s identifies itself in /etc/os-release", async (image, title) => {
     const { container, out } = cluster().start({
       image: `docker.io/library/${image}`,
       command: ["cat", "/etc/os-release"],
@@ -15,7 +15,7 @@ describe("systems", () => {
     expect(await container.exited).toBe(0);
     expect(out.text).toContain(`PRETTY_NAME="${title}"\n`);
   });
-  it("images without a shell have none", () => {
+  it("pause and hello-world have no shell", () => {
     const { start } = cluster();
     for (const image of ["registry.k8s.io/pause:3.10", "docker.io/library/hello-world:latest"])
       expect(() => start({ image, command: ["sh"] })).toThrow("No such file or directory");
@@ -27,7 +27,7 @@ describe("systems", () => {
     ["registry.k8s.io/busybox:latest", "nslookup: can't resolve '(null)'\n"],
     ["docker.io/library/busybox:1.30", ";; connection timed out; no servers could be reached\n\n"],
     ["docker.io/library/busybox:latest", ";; connection timed out; no servers could be reached\n\n"],
-  ])("%s looks up names as busybox did at its time", async (image, text) => {
+  ])("%s has the nslookup of its BusyBox version", async (image, text) => {
     const { container, out, error } = cluster().start({ image, command: ["nslookup", "web-0.nginx"] });
     expect(await container.exited).toBe(1);
     expect(out.text + error.text).toBe(text);
@@ -37,7 +37,7 @@ describe("systems", () => {
     ["ubuntu:22.04", "sh", "a\nb\n-e c\n"],
     ["debian", "bash", "a\\nb\nc\n"],
     ["alpine", "sh", "a\\nb\nc\n"],
-  ])("%s: echo of %s", async (image, shell, text) => {
+  ])("%s handles echo escapes like the real %s", async (image, shell, text) => {
     const { container, out } = cluster().start({
       image: `docker.io/library/${image}`,
       command: [shell, "-c", "echo 'a\\nb'; echo -e c"],
@@ -50,7 +50,7 @@ describe("systems", () => {
     ["ubuntu", "apt update", 0],
     ["alpine", "apk add curl", 0],
     ["busybox", "apk add curl", 127],
-  ])("%s: %s", async (image, command, code) => {
+  ])("%s exits from %s with %i", async (image, command, code) => {
     const { container, error } = cluster().start({
       image: `docker.io/library/${image}`,
       command: ["sh", "-c", `${command}`],
@@ -62,7 +62,7 @@ describe("systems", () => {
     ["docker.io/library/rabbitmq:3", "rabbitmq"],
     ["localhost:5000/shop@sha256:abc", "shop"],
     ["example.com/etc", "etc"],
-  ])("%s is called as its image", async (image, name) => {
+  ])("names the placeholder for %s after its image", async (image, name) => {
     const { container, out } = cluster().start({ image });
     await container.rest();
     expect(out.text).toBe(`mockube simulates this container: ${name}\n`);
@@ -73,7 +73,7 @@ describe("systems", () => {
     ["docker.io/library/redis:7", "redis-cli", "/usr/local/bin/redis-cli"],
     ["registry.k8s.io/e2e-test-images/agnhost:2.39", "nslookup", "/usr/bin/nslookup"],
     ["docker.io/radial/busyboxplus:curl", "curl", "/usr/bin/curl"],
-  ])("%s has %s at its place", async (image, program, place) => {
+  ])("%s has %s at %s", async (image, program, place) => {
     const { container } = cluster().start({ image, command: ["sleep", "1000"] });
     expect(await execute(container, ["which", program])).toEqual({ code: 0, out: `${place}\n`, error: "" });
   });
@@ -113,25 +113,31 @@ describe("systems", () => {
     ["ubuntu", "apt install vim", "vim"],
     ["alpine", "apk add --no-cache bind-tools~=9", "dig"],
     ["alpine", "apk add busybox-extras", "httpd"],
-  ])("%s: %s brings %s", async (image, line, command) => {
+  ])("%s: %s installs %s", async (image, line, command) => {
     const { container } = cluster().start({ image: `docker.io/library/${image}`, command: ["sleep", "1000"] });
     expect(
       (await execute(container, ["sh", "-c", `command -v ${command}; ${line} && command -v ${command}`])).out,
     ).toBe(`/usr/bin/${command}\n`);
   });
-  it.each<[string, string[], string]>([
+  it.each<[string, string, string[], string]>([
     // the Job that Kubernetes' documentation begins with
     [
+      "computes pi with perl",
       "perl:5.34.0",
       ["perl", "-Mbignum=bpi", "-wle", "print bpi(60)"],
       "3.14159265358979323846264338327950288419716939937510582097494\n",
     ],
-    ["perl", ["perl", "-e", 'print "hello\\n"'], "hello\n"],
-    ["perl", ["perl", "-e", "print 42;"], "42"],
-    ["python:3.13", ["python", "-c", "print('hello')"], "hello\n"],
-    ["node:22", ["node", "-e", 'console.log("hello")'], "hello\n"],
-    ["python:3.13", ["python", "-c", "print(a)"], "mockube simulates this container: python -c print(a)\n"],
-  ])("%s: %j", async (image, command, text) => {
+    ["prints a string with perl", "perl", ["perl", "-e", 'print "hello\\n"'], "hello\n"],
+    ["prints a number with perl", "perl", ["perl", "-e", "print 42;"], "42"],
+    ["prints a string with python", "python:3.13", ["python", "-c", "print('hello')"], "hello\n"],
+    ["prints a string with node", "node:22", ["node", "-e", 'console.log("hello")'], "hello\n"],
+    [
+      "only simulates other python code",
+      "python:3.13",
+      ["python", "-c", "print(a)"],
+      "mockube simulates this container: python -c print(a)\n",
+    ],
+  ])("%s", async (_name, image, command, text) => {
     const { container, out } = cluster().start({ image: `docker.io/library/${image}`, command });
     await container.rest();
     expect(out.text).toBe(text);
@@ -140,14 +146,14 @@ describe("systems", () => {
     ["busybox", "bin dev etc home lib lib64 proc root sys tmp usr var"],
     ["alpine", "bin dev etc home lib media mnt opt proc root run sbin srv sys tmp usr var"],
     ["debian", "bin boot dev etc home lib lib64 media mnt opt proc root run sbin srv sys tmp usr var"],
-  ])("%s: ls /", async (image, names) => {
+  ])("%s has the real image's top-level directories", async (image, names) => {
     const { container } = cluster().start({ image: `docker.io/library/${image}`, command: ["sleep", "1000"] });
     expect((await execute(container, ["ls", "/"])).out).toBe(`${names.replaceAll(" ", "\n")}\n`);
   });
   it.each([
     ["busybox", /^crw-rw-rw- {4}1 root {5}root {8}1, {3}3 .* \/dev\/null\n$/],
     ["debian", /^crw-rw-rw- 1 root root 1, 3 .* \/dev\/null\n$/],
-  ])("%s: ls -l /dev/null", async (image, line) => {
+  ])("%s lists /dev/null as a character device", async (image, line) => {
     const { container } = cluster().start({ image: `docker.io/library/${image}`, command: ["sleep", "1000"] });
     expect((await execute(container, ["ls", "-l", "/dev/null"])).out).toMatch(line);
   });
@@ -159,7 +165,7 @@ describe("systems", () => {
       "E: Could not open lock file /var/lib/dpkg/lock-frontend - open (13: Permission denied)\n",
     ],
     ["alpine", "apk add curl", 99, "ERROR: Unable to lock database: Permission denied\n"],
-  ])("%s: only root installs", async (image, line, code, text) => {
+  ])("%s requires root to install packages", async (image, line, code, text) => {
     const { container, error } = cluster().start({
       image: `docker.io/library/${image}`,
       command: line.split(" "),
@@ -177,7 +183,7 @@ describe("systems", () => {
     ["python:3.12-slim", ["python", "--version"], "Python 3.12.12\n"],
     ["node:22", ["node", "-v"], "v22.21.1\n"],
     ["golang:1.24.3", ["go", "version"], "go version go1.24.3 linux/amd64\n"],
-  ])("%s tells its version, and runs nothing", async (image, command, text) => {
+  ])("%s prints its version but does not run applications", async (image, command, text) => {
     const { container, out } = cluster().start({ image: `docker.io/library/${image}`, command: [command[0], "app"] });
     expect(await execute(container, command)).toEqual({ code: 0, out: text, error: "" });
     expect(await execute(container, [command[0], "app"])).toEqual({

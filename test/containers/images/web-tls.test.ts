@@ -28,7 +28,7 @@ const curl = async ({ container }: ReturnType<typeof nginx>, ...words: readonly 
 };
 
 describe("nginx with TLS", () => {
-  it("serves its folder, and says 400 to those who ask without", async () => {
+  it("serves HTTPS and answers plain HTTP with 400", async () => {
     const all = nginx(
       `server { listen 443 ssl; ${IDENTITY} location / { root /usr/share/nginx/html; } location = /scheme { return 200 "$scheme $https"; } }`,
     );
@@ -42,7 +42,7 @@ describe("nginx with TLS", () => {
     ]);
     expect(all.out.text).toMatch(/"GET \/ HTTP\/1\.1" 400 \d+ "-" "-" "-"\n$/);
   });
-  it("shows each name its own certificate", async () => {
+  it("selects the certificate by SNI", async () => {
     const second =
       "server { listen 443 ssl; server_name localhost; ssl_certificate /tls/2.crt; ssl_certificate_key /tls/2.key; return 200 two; }";
     const tls = { ...TLS, "2.crt": String(OTHER.cert), "2.key": String(OTHER.key) };
@@ -55,34 +55,48 @@ describe("nginx with TLS", () => {
     ["error_page 497 https://$host:8443$request_uri;", "http://localhost:8443/a", "https://localhost:8443/a"],
     ["error_page 497 =301 https://$host$request_uri;", "http://localhost:8443/a", "https://localhost/a"],
     ["return 301 /b; port_in_redirect off;", "-k https://localhost:8443/a", "https://localhost/b"],
-  ])("%s %s leads to %s", async (config, words, to) => {
+  ])("with '%s' redirects %s to %s", async (config, words, to) => {
     const all = nginx(`server { listen 8443 ssl; ${IDENTITY} ${config} }`);
     expect(await curl(all, "-o", "/dev/null", "-w", "%{redirect_url}", ...words.split(" "))).toBe(to);
   });
-  it.each<[config: string, tls: Record<string, string>, text: string]>([
-    ["", TLS, 'no "ssl_certificate" is defined for the "listen ... ssl" directive in /etc/nginx/conf.d/a.conf:2'],
-    ["ssl_certificate /tls/tls.crt;", TLS, 'no "ssl_certificate_key" is defined for certificate "/tls/tls.crt"'],
+  it.each<[name: string, config: string, tls: Record<string, string>, text: string]>([
     [
+      "a missing ssl_certificate directive",
+      "",
+      TLS,
+      'no "ssl_certificate" is defined for the "listen ... ssl" directive in /etc/nginx/conf.d/a.conf:2',
+    ],
+    [
+      "a missing ssl_certificate_key directive",
+      "ssl_certificate /tls/tls.crt;",
+      TLS,
+      'no "ssl_certificate_key" is defined for certificate "/tls/tls.crt"',
+    ],
+    [
+      "a missing certificate file",
       IDENTITY,
       {},
       'cannot load certificate "/tls/tls.crt": BIO_new_file() failed (SSL: error:80000002:system library::No such file or directory:calling fopen(/tls/tls.crt, r) error:10000080:BIO routines::no such file)',
     ],
     [
+      "an invalid certificate",
       IDENTITY,
       { ...TLS, "tls.crt": "x" },
       'cannot load certificate "/tls/tls.crt": PEM_read_bio_X509_AUX() failed (SSL: error:0480006C:PEM routines::no start line:Expecting: TRUSTED CERTIFICATE)',
     ],
     [
+      "an empty key",
       IDENTITY,
       { ...TLS, "tls.key": "" },
       'cannot load certificate key "/tls/tls.key": PEM_read_bio_PrivateKey() failed (SSL: error:1E08010C:DECODER routines::unsupported:No supported data to decode. Input type: PEM)',
     ],
     [
+      "a mismatched key",
       IDENTITY,
       { ...TLS, "tls.key": String(OTHER.key) },
       'SSL_CTX_use_PrivateKey("/tls/tls.key") failed (SSL: error:05800074:x509 certificate routines::key values mismatch)',
     ],
-  ])("ends where it has no certificate: %s %#", async (config, tls, text) => {
+  ])("exits on %s", async (_name, config, tls, text) => {
     const { container, error } = nginx(`\nserver { listen 443 ssl; ${config} }`, tls);
     expect(await container.exited).toBe(1);
     expect(error.text).toContain(`nginx: [emerg] ${text}\n`);
@@ -100,7 +114,7 @@ describe("httpd with TLS", () => {
     ];
     return { ...all, ...all.start({ image: "docker.io/library/httpd:2.4", mounts }) };
   };
-  it("serves its folder on both ports", async () => {
+  it("serves both HTTP and HTTPS", async () => {
     const { container, get, start: more } = start();
     await container.rest();
     const beside = more({ image: "docker.io/nicolaka/netshoot:v0.13", command: ["sleep", "infinity"] });
@@ -110,7 +124,7 @@ describe("httpd with TLS", () => {
       "Reason: You're speaking plain HTTP to an SSL-enabled server port.<br />\n",
     );
   });
-  it("ends where it has no certificate", async () => {
+  it("exits on an empty certificate file", async () => {
     const { container, error } = start({ ...TLS, "tls.crt": "" });
     expect(await container.exited).toBe(1);
     expect(error.text).toBe(

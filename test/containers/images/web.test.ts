@@ -32,7 +32,7 @@ describe("nginx", () => {
   it.each([
     ["1.29", "built by gcc 14.2.0 (Debian 14.2.0-19) ", true],
     ["1.21-alpine", "built by gcc 10.3.1 20210424 (Alpine 10.3.1_git20210424) ", false],
-  ])("%s says how it was built, and what it finds", async (tag, line, hasResolvers) => {
+  ])("logs the build and entrypoint lines of tag %s", async (tag, line, hasResolvers) => {
     const { container, out, error } = cluster().start({ image: `docker.io/library/nginx:${tag}` });
     await container.rest();
     expect(error.text).toContain(`[notice] 1#1: ${line}\n`);
@@ -40,7 +40,7 @@ describe("nginx", () => {
       hasResolvers,
     );
   });
-  it("shows what is written into its folder", async () => {
+  it("serves a mounted document root", async () => {
     const { start, get } = cluster();
     const { container } = start({
       image: "registry.k8s.io/nginx-slim:0.27",
@@ -50,9 +50,14 @@ describe("nginx", () => {
     expect((await get("/index.html")).body).toBe("mine");
   });
   it.each([
-    [{ uid: 1000 }, 'mkdir() "/var/cache/nginx/client_temp" failed (13: Permission denied)'],
-    [{ isRootReadOnly: true }, 'mkdir() "/var/cache/nginx/client_temp" failed (30: Read-only file system)'],
+    ["a non-root user", { uid: 1000 }, 'mkdir() "/var/cache/nginx/client_temp" failed (13: Permission denied)'],
     [
+      "a read-only root file system",
+      { isRootReadOnly: true },
+      'mkdir() "/var/cache/nginx/client_temp" failed (30: Read-only file system)',
+    ],
+    [
+      "an invalid configuration",
       {
         mounts: [
           {
@@ -63,7 +68,7 @@ describe("nginx", () => {
       },
       'unexpected end of file, expecting "}" in /etc/nginx/conf.d/a.conf:2',
     ],
-  ])("ends where it cannot run: %j", async (config, text) => {
+  ])("exits with %s", async (_name, config, text) => {
     const { container, error } = cluster().start({ image: "docker.io/library/nginx:1.27", ...config });
     expect(await container.exited).toBe(1);
     expect(error.text).toContain(`nginx: [emerg] ${text}\n`);
@@ -101,7 +106,7 @@ describe("other servers", () => {
       8080,
       "Hello, world!\nVersion: 2.0.0\nHostname: web-0\n",
     ],
-  ])("%s answers", async (image, args, port, text) => {
+  ])("%s serves its response until it is stopped", async (image, args, port, text) => {
     const { start, get } = cluster();
     const { container } = start({ image, args });
     await container.rest();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { boot } from "../boot.js";
 
-describe("what bash has and mockube lacks", () => {
+describe("unsimulated bash features", () => {
   it.each([
     ["compgen -v; echo on", 127, "bash: line 1: compgen: compgen is not simulated by mockube\n"],
     ["f() { caller; }; f; echo on", 127, "bash: line 1: caller: caller is not simulated by mockube\n"],
@@ -9,18 +9,18 @@ describe("what bash has and mockube lacks", () => {
     [`x=1; echo \${x@A}; echo on`, 127, `bash: line 1: \${…@A} is not simulated by mockube\n`],
     ["coproc cat; echo on", 2, "bash: -c: line 1: coproc is not simulated by mockube\n"],
     ["select x in a b; do echo $x; done", 2, "bash: -c: line 1: select is not simulated by mockube\n"],
-  ])("%s ends the script", async (script, code, error) => {
+  ])("abort the script: %s", async (script, code, error) => {
     expect(await boot().run(["bash", "-c", script])).toEqual({ code, out: "", error });
   });
 });
 
 describe("/dev/tcp in bash", () => {
-  it("is a connection", async () => {
+  it("opens a TCP connection", async () => {
     const script =
       "nc -l -p 81 -e sh -c 'read x; echo got $x' & for i in 1 2; do :; done; exec 3<>/dev/tcp/127.0.0.1/81; echo hi >&3; cat <&3";
     expect(await boot().run(["bash", "-c", script])).toMatchObject({ code: 0, out: "got hi\n" });
   });
-  it("says why there is none", async () => {
+  it("reports refused connections and unknown hosts", async () => {
     const script = "(: < /dev/tcp/127.0.0.1/82) || echo $?; (: < /dev/tcp/no-such-host/82) || echo $?";
     expect(await boot().run(["bash", "-c", script])).toEqual({
       code: 0,
@@ -39,7 +39,7 @@ describe("/dev/tcp in bash", () => {
 });
 
 describe("functions", () => {
-  it("go to other shells with export -f", async () => {
+  it("are inherited by child shells after export -f", async () => {
     expect(
       await boot().run(["bash", "-c", 'f() {\n  echo "f $1"\n}; export -f f; timeout 5 bash -c "f x"; declare -F f']),
     ).toEqual({

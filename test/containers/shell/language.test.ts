@@ -14,8 +14,8 @@ function casesOf(shell: string): readonly { readonly script: string; readonly ou
     });
 }
 
-describe.each(["sh", "bash"])("%s does what others do", (shell) => {
-  it.each(casesOf(shell))("$script", async ({ script, out, code }) => {
+describe.each(["sh", "bash"])("%s language", (shell) => {
+  it.each(casesOf(shell))("matches the real shell for $script", async ({ script, out, code }) => {
     const { run, files } = boot();
     files.makeFolder("/empty");
     files.enter("/empty");

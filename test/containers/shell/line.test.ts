@@ -5,19 +5,19 @@ import { Screen } from "../screen.js";
 
 const TEXTS = ["a", "bc", "한", "글자", "a\nb", "\t", "long text ", "\n", "x".repeat(40)];
 
-describe("a line that is typed", () => {
+describe("LineEditor", () => {
   it.each([
-    ["wide", 80, "ab"],
-    ["without a size", 0, "ab"],
-    ["without a size, as kubectl attach says it", 1, "ab"],
-    ["that is full", 5, "\r/ # a\n\x1b[Jb"],
-  ])("in a terminal %s", (_, columns, sent) => {
+    ["80 columns", 80, "ab"],
+    ["no size", 0, "ab"],
+    ["the width 1 that kubectl attach reports", 1, "ab"],
+    ["a full row", 5, "\r/ # a\n\x1b[Jb"],
+  ])("echoes input on a terminal with %s", (_, columns, sent) => {
     const line = new LineEditor("/ # ", () => columns);
     expect(line.insert("a") + line.insert("b")).toBe(sent);
     expect(line.text).toBe("ab");
   });
 
-  it("looks after any change as if it were drawn anew", () => {
+  it("matches a full redraw after random edits", () => {
     const next = random(3);
     for (let round = 0; round < 100; round++) {
       const width = 8 + next(20);

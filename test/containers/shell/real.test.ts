@@ -44,15 +44,15 @@ const layer = folder({
   etc: folder({ passwd: file("root:x:0:0:root:/root:/bin/sh\n") }),
 });
 
-describe("a shell does what the real one does", () => {
-  it.each(cases)("$shell: $script", async ({ shell, script, code, out, error }) => {
+describe("shell compatibility", () => {
+  it.each(cases)("matches the real $shell for $script", async ({ shell, script, code, out, error }) => {
     const { clock, files, kernel, isAtWork } = boot({ layer, programs: { sh: COMMANDS.dash } });
     files.makeFolder("/tmp/w");
     files.enter("/tmp/w");
     const [stdout, stderr] = [collector(), collector()];
     const descriptors = new Map([given("l1\nl2\n"), stdout, stderr].entries());
     let ended: number | undefined;
-    // the first process of a container ignores signals; the shell is not that
+    // PID 1 ignores signals, so the shell runs as its child
     void kernel
       .start(
         { args: ["init"], program: (init) => init.until(init.run({ args: [shell, "-c", script] }).exited) },

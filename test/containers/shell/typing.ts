@@ -9,11 +9,11 @@ interface TypingOptions extends BootOptions {
   readonly size?: WindowSize;
 }
 
-/** Lets the shell do what it was told, as far as that ever ends. */
+/** Waits until the shell is idle, or for one turn if it runs an endless loop. */
 const settled = (kernel: Kernel, text = ""): Promise<unknown> =>
   text.startsWith("while :") ? new Promise((resolve) => setImmediate(resolve)) : kernel.rest();
 
-/** What a terminal shows when a user types these texts into a program, each after it has come to rest. */
+/** Types each text once the program is idle, and returns the terminal's output. */
 export async function typed(
   command: readonly string[],
   texts: readonly (string | WindowSize)[],

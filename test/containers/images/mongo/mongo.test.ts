@@ -47,7 +47,7 @@ function servers(name: string) {
       for (const { container } of all) await container.rest();
     }
   };
-  /** Sends bytes that no client of MongoDB sends, until the server ends the connection. */
+  /** Sends invalid bytes and waits for the server to close the connection. */
   const disturb = async (address: string, text: string): Promise<void> => {
     const connection = await world.containers.connect(address, 27_017);
     const closed = new Promise((resolve) => connection.once("close", resolve));
@@ -62,7 +62,7 @@ const MEMBERS = [0, 1, 2].map((_id) => `{ _id: ${_id}, host: "10.244.1.${_id + 2
 const STATES = "rs.status().members.map(m => m.stateStr).join(' ')";
 
 describe("mongo: a replica set", () => {
-  it("has one primary, whose data are on all members, and another one when it goes", async () => {
+  it("elects a primary, replicates its data and fails over", async () => {
     const { start, script, pass, run } = servers("set");
     const all = await Promise.all([0, 1, 2].map((i) => start(i, "--replSet", "rs0")));
     const [first, second, third] = all;
@@ -104,7 +104,7 @@ describe("mongo: a replica set", () => {
     for (const { container } of [third, back]) container.kill();
   });
 
-  it("gets and loses members", async () => {
+  it("adds and removes members", async () => {
     const { start, script, pass } = servers("grown");
     const all = await Promise.all([0, 1, 2].map((i) => start(i, "--replSet=rs0")));
     const [first, second, third] = all;
@@ -133,13 +133,13 @@ describe("mongo: a replica set", () => {
     for (const { container } of all) container.kill();
   });
 
-  it("has members that start when another one connects", () => {
+  it("starts members lazily", () => {
     expect(
       cluster().containers.classifyCommand("docker.io/library/mongo:7", ["mongod", "--replSet", "rs0"], undefined),
     ).toBe("waits");
   });
 
-  it("can be named in a file", async () => {
+  it("reads replSetName from a config file", async () => {
     const config = {
       path: "/etc/mongo",
       source: {
@@ -161,7 +161,7 @@ describe("mongo: a replica set", () => {
     expect(other.error.text).toContain("Error opening config file: No such file or directory\n");
   });
 
-  it("is refused when its members do not fit", async () => {
+  it("rejects rs.initiate() with invalid or unreachable members", async () => {
     const { start, script } = servers("refused");
     const [first, other] = [await start(0, "--replSet", "rs0"), await start(1, "--replSet", "rs1")];
     const initiate = (set: string, ...hosts: readonly string[]): Promise<string> =>
@@ -223,7 +223,7 @@ const CASES: Readonly<Record<string, string>> = {
 };
 
 describe("mongosh", () => {
-  it("runs scripts that tutorials have, and says what it does not know", async () => {
+  it("runs common scripts and reports unsimulated features", async () => {
     const { start, script } = servers("alone");
     const server = await start(0);
     const found: Record<string, string> = {};
@@ -238,7 +238,7 @@ describe("mongosh", () => {
     again.container.kill();
   });
 
-  it("talks to users who type", async () => {
+  it("runs an interactive session", async () => {
     const { start, script } = servers("typed");
     const server = await start(0, "--replSet", "rs0");
     await script(server, "rs.initiate()");
@@ -261,7 +261,7 @@ describe("mongosh", () => {
     server.container.kill();
   });
 
-  it("reads lines from a pipe, and ends with the code of the script", async () => {
+  it("reads a script from stdin and exits with its code", async () => {
     const { start, run, disturb } = servers("pipe");
     const server = await start(0);
     const lines =

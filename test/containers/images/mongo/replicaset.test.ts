@@ -7,7 +7,7 @@ interface Options {
   readonly arbiterOnly?: boolean;
 }
 
-/** Members of a set that tell each other their news. */
+/** Replica set members that exchange heartbeats. */
 function members(...options: readonly Options[]) {
   const names = options.map((_, i) => `m${i}:27017`);
   const config = readConfig(
@@ -39,15 +39,15 @@ function members(...options: readonly Options[]) {
   return { views, positions, settle, lose, back: (i: number) => gone.delete(i) };
 }
 
-describe("mongo: what a member knows of its set", () => {
-  it("the first member becomes the primary at once, and keeps this role without timers", () => {
+describe("mongo: replica set elections", () => {
+  it("elects the first member immediately and then needs no timers", () => {
     const { settle, views } = members({}, {}, {});
     expect([settle(0), settle(1000), settle(60_000)]).toEqual(["PSS", "PSS", "PSS"]);
     expect(views.map((view) => view.next(60_000))).toEqual([1, 2, 3].map(() => Number.POSITIVE_INFINITY));
     expect(views[2].primary).toBe("m0:27017");
   });
 
-  it("another member takes over after the timeout, and the old one follows it", () => {
+  it("fails over after the timeout, and the old primary rejoins as a secondary", () => {
     const { settle, lose, back } = members({}, {}, {});
     settle(0);
     lose(0, 1000);
@@ -56,7 +56,7 @@ describe("mongo: what a member knows of its set", () => {
     expect([settle(12_000), settle(30_000)]).toEqual(["SPS", "SPS"]);
   });
 
-  it("a member without all changes is not chosen", () => {
+  it("does not elect a lagging member", () => {
     const { settle, lose, positions } = members({}, {}, {});
     settle(0);
     positions.splice(0, 3, 5, 4, 5);
@@ -64,7 +64,7 @@ describe("mongo: what a member knows of its set", () => {
     expect([settle(10_200), settle(10_400), settle(12_000), settle(12_400)].at(-1)).toBe("-SP");
   });
 
-  it("without most members there is no primary", () => {
+  it("has no primary without a majority", () => {
     const { settle, lose } = members({}, {}, {});
     settle(0);
     lose(1, 0);
@@ -73,14 +73,14 @@ describe("mongo: what a member knows of its set", () => {
     expect([settle(9999), settle(10_000), settle(60_000)]).toEqual(["P--", "S--", "S--"]);
   });
 
-  it("the member with the highest priority takes over, and an arbiter never", () => {
+  it("elects the highest priority and never an arbiter", () => {
     const { settle, lose } = members({ priority: 0.5 }, { priority: 2 }, { arbiterOnly: true });
     expect(settle(0)).toBe("SPA");
     lose(1, 1000);
     expect([settle(11_200), settle(60_000)]).toEqual(["P-A", "P-A"]);
   });
 
-  it("a primary that steps down is not chosen again for a while", () => {
+  it("does not re-elect a primary that has just stepped down", () => {
     const { settle, views } = members({}, {}, {});
     settle(0);
     views[0].stepDown(1000, 60);

@@ -2,19 +2,20 @@ import { inspect } from "node:util";
 import { describe, expect, it } from "vitest";
 import { shown } from "../../../../containers/images/mongo/shell/shown.js";
 
-describe("mongosh: how values look", () => {
+describe("mongosh: value formatting", () => {
   it.each([
-    [{}],
-    [[]],
-    [null],
-    [{ ok: 1 }],
-    [[{ _id: 1, name: "Ann", tags: ["a", "b"] }, { _id: 2 }]],
-    [{ a: { b: { c: {} } } }],
-    [{ a: { b: { c: { d: 1 } } } }],
-    [{ "not-a-name": "it's", quotes: `"'`, lines: "a\nb\\", nothing: undefined }],
-    [{ one: "x".repeat(30), two: "y".repeat(30), three: 1 }],
-    [{ one: "x".repeat(27), two: "y".repeat(25), three: 1 }],
+    ["an empty object", {}],
+    ["an empty array", []],
+    ["null", null],
+    ["a flat object", { ok: 1 }],
+    ["an array of documents", [{ _id: 1, name: "Ann", tags: ["a", "b"] }, { _id: 2 }]],
+    ["an empty nested object", { a: { b: { c: {} } } }],
+    ["four levels of nesting", { a: { b: { c: { d: 1 } } } }],
+    ["quoted keys and strings", { "not-a-name": "it's", quotes: `"'`, lines: "a\nb\\", nothing: undefined }],
+    ["an object above the line width", { one: "x".repeat(30), two: "y".repeat(30), three: 1 }],
+    ["an object near the line width", { one: "x".repeat(27), two: "y".repeat(25), three: 1 }],
     [
+      "a replica set configuration",
       {
         list: [
           { host: "mongo-0.mongo:27017", priority: 1 },
@@ -23,12 +24,12 @@ describe("mongosh: how values look", () => {
         ok: 1,
       },
     ],
-    [{ a: [[[[[[[[1]]]]]]]] }],
-    [{ a: { b: { c: { d: 1 } } }, e: { f: 1 } }],
-  ])("%j looks as Node shows it", (value) => {
+    ["nested arrays", { a: [[[[[[[[1]]]]]]]] }],
+    ["siblings of different depth", { a: { b: { c: { d: 1 } } }, e: { f: 1 } }],
+  ])("matches util.inspect for %s", (_name, value) => {
     expect(shown(value)).toBe(inspect(value, { depth: 6, compact: 3, breakLength: 80 }));
   });
-  it("types that JSON does not have", () => {
+  it("formats ObjectId, ISODate, Long and Timestamp", () => {
     expect(
       shown({
         _id: { $oid: "6b29557e83641e707d4d76d6" },

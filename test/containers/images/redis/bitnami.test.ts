@@ -24,8 +24,8 @@ ARGS+=("--include" "/opt/bitnami/redis/etc/redis.conf")
 exec redis-server "\${ARGS[@]}"
 `;
 
-describe("redis of Bitnami", () => {
-  it("is started by its chart", async () => {
+describe("bitnami/redis", () => {
+  it("starts a primary and a replica with a chart's start script", async () => {
     const { start } = cluster();
     const mounts = [
       files("/opt/bitnami/scripts/start-scripts", { "start.sh": START }),
@@ -50,7 +50,7 @@ describe("redis of Bitnami", () => {
     expect(await ask("INFO replication")).toContain("master_link_status:up");
     for (const { container } of [main, replica]) container.kill();
   });
-  it("does without a chart", async () => {
+  it("starts standalone without a password only with ALLOW_EMPTY_PASSWORD", async () => {
     const { start } = cluster();
     const refused = start({ image: IMAGE });
     expect(await refused.container.exited).toBe(1);

@@ -15,7 +15,7 @@ async function server() {
 }
 
 describe("redis-cli", () => {
-  it("talks to whoever types", async () => {
+  it("runs an interactive session", async () => {
     const { container } = await server();
     expect(
       await typed(
@@ -47,13 +47,13 @@ describe("redis-cli", () => {
     ["redis-cli -n 4 SET a 1; redis-cli -n 4 --scan; redis-cli -u redis://127.0.0.1:6379/4 GET a", 0, "OK\na\n1\n"],
     ["redis-cli -p 1 PING", 1, "Could not connect to Redis at 127.0.0.1:1: Connection refused\n"],
     ["redis-cli --wrong", 1, "option --wrong is not simulated by mockube, or does not exist\n"],
-  ])("%s", async (line, code, text) => {
+  ])("prints the expected output for %s", async (line, code, text) => {
     const { container } = await server();
     const result = await execute(container, ["sh", "-c", line]);
     expect([result.code, result.out + result.error]).toEqual([code, text]);
     container.kill();
   });
-  it("waits for a value as long as it was told", async () => {
+  it("blocks on BLPOP until a push or the timeout", async () => {
     const { clock, container } = await server();
     const waits = execute(container, ["redis-cli", "BLPOP", "jobs", "0"]);
     const late = execute(container, ["redis-cli", "--no-raw", "BLPOP", "others", "5"]);
@@ -65,7 +65,7 @@ describe("redis-cli", () => {
     expect((await execute(container, ["redis-cli", "LRANGE", "jobs", "0", "-1"])).out).toBe("two\n");
     container.kill();
   });
-  it("hears what is published", async () => {
+  it("receives published messages", async () => {
     const { container } = await server();
     const stdout = new PassThrough();
     const listener = container.exec(["redis-cli", "SUBSCRIBE", "news"], { stdout });
@@ -78,8 +78,8 @@ describe("redis-cli", () => {
   });
 });
 
-describe("redis: what it is made of", () => {
-  it("reads its protocol in pieces of any size", () => {
+describe("redis: internals", () => {
+  it("parses RESP in chunks of any size", () => {
     const values: RedisReply[] = ["", "a\r\nb", 12, null, [], ["x", ["y", 1, []], null]];
     const text = Buffer.from(values.map(encode).join(""), "latin1");
     for (const size of [1, 2, 3, 7, text.length]) {
@@ -90,15 +90,15 @@ describe("redis: what it is made of", () => {
     }
   });
   it.each([
-    ["$999999999\r\n", "invalid bulk length"],
-    ["*9999999\r\n", "invalid multibulk length"],
-    ["*-5\r\n", "invalid multibulk length"],
-    ["x".repeat(70_000), "too big inline request"],
-    ["SET a 'b\r\n", "unbalanced quotes in request"],
-  ])("refuses %j", (text, why) => {
+    ["an oversized bulk string", "$999999999\r\n", "invalid bulk length"],
+    ["an oversized array", "*9999999\r\n", "invalid multibulk length"],
+    ["a negative array length", "*-5\r\n", "invalid multibulk length"],
+    ["an oversized inline request", "x".repeat(70_000), "too big inline request"],
+    ["unbalanced quotes", "SET a 'b\r\n", "unbalanced quotes in request"],
+  ])("rejects %s", (_name, text, why) => {
     expect(() => new RedisReader().push(Buffer.from(text))).toThrow(`ERR Protocol error: ${why}`);
   });
-  it("reads words quickly, whatever is typed", () => {
+  it("splits pathological input in linear time", () => {
     // in quadratic time, this would exceed the timeout
     const size = 1_000_000;
     const texts = [
@@ -110,7 +110,7 @@ describe("redis: what it is made of", () => {
     ];
     expect(texts.map((text) => wordsOf(text)?.length)).toEqual([undefined, undefined, 0, undefined, 1]);
   });
-  it("writes what it can read again", () => {
+  it("round-trips all data types through RDB", () => {
     const data: readonly RedisData[] = [
       "x".repeat(20_000),
       ["a", ""],
@@ -129,7 +129,7 @@ describe("redis: what it is made of", () => {
       data.map((one, i) => ({ db: 1, key: `key ${i}`, data: one, ...(i === 1 ? { until: 1e12 } : {}) })),
     );
   });
-  it("always knows how much it holds", async () => {
+  it("returns used_memory_dataset to zero after all keys are deleted", async () => {
     const { container } = await server();
     const fill =
       "SET a 123; APPEND a 4; SETRANGE a 9 x; INCR n; RPUSH l a b cc d; LSET l 0 long; LREM l 0 cc; LTRIM l 1 -1; LMOVE l o LEFT LEFT";
@@ -143,7 +143,7 @@ describe("redis: what it is made of", () => {
     expect(await size()).toBe(0);
     container.kill();
   });
-  it("forgets keys when their time is over", () => {
+  it("expires keys", () => {
     let now = 0;
     const db = new RedisKeyspace(() => now);
     db.put("a", "1", 10);

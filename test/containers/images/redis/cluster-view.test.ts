@@ -41,7 +41,7 @@ function nodes(
   }
   const gone = new Set<string>();
   const present = (): [string, ClusterView][] => [...views].filter(([id]) => !gone.has(id));
-  /** All present nodes tell each other what they know, until there is no more news. */
+  /** Exchanges gossip between all live nodes until it converges. */
   const settle = (now: number): void => {
     for (let round = 0; round < 5; round++) {
       for (const [, view] of present()) view.judge(now);
@@ -66,20 +66,20 @@ function nodes(
 
 const THREE = { a: [0, 5000], b: [5001, 10_000], c: [10_001, 16_383] } as const;
 
-describe("redis: what a node knows of its cluster", () => {
-  it("slots of keys", () => {
+describe("redis: ClusterView", () => {
+  it("hashes keys to slots, honouring hash tags", () => {
     const slots = ["foo", "hello", "123456789", "{user1000}.following", "foo{}{bar}", "foo{{bar}}zap", ""].map(slotOf);
     expect(slots).toEqual([12_182, 866, 12_739, slotOf("user1000"), 8363, slotOf("{bar"), 0]);
     expect(shareSlots(5).map(([from, to]) => to - from + 1)).toEqual([3277, 3277, 3276, 3277, 3277]);
   });
 
-  it("the cluster works when each slot has a master", () => {
+  it("is ok only if all slots are covered, unless full coverage is off", () => {
     expect(nodes(THREE).view("b").state).toBe("ok");
     expect(nodes({ ...THREE, c: [10_001, 16_382] }).view("b").state).toBe("fail");
     expect(nodes({ ...THREE, c: [10_001, 16_382] }, { needsAllSlots: false }).view("b").state).toBe("ok");
   });
 
-  it("a node fails when most masters miss it for the timeout, and no longer when it is back", () => {
+  it("marks a node failed after the timeout, until it returns", () => {
     const { settle, lose, view, back } = nodes(THREE);
     lose("c", 100);
     expect(view("a").next()).toBe(100 + TIMEOUT);
@@ -93,7 +93,7 @@ describe("redis: what a node knows of its cluster", () => {
     expect(view("a").next()).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it("without most masters, the rest fails, and no replica takes over", () => {
+  it("does not fail over without a majority of masters", () => {
     const { settle, lose, view } = nodes({ ...THREE, d: "a" });
     lose("a", 0);
     lose("b", 0);
@@ -103,7 +103,7 @@ describe("redis: what a node knows of its cluster", () => {
     expect(view("d").me.main).toBe("a");
   });
 
-  it("one of two replicas takes over, and the others follow it", () => {
+  it("promotes one of two replicas, which the other nodes then follow", () => {
     const { settle, lose, view, back, logs } = nodes({ ...THREE, d: "a", e: "a" });
     lose("a", 0);
     for (const now of [1000, 1500, 2000]) settle(now);
@@ -119,14 +119,14 @@ describe("redis: what a node knows of its cluster", () => {
     expect(view("a").slots.of("a")).toEqual([]);
   });
 
-  it("two masters with one epoch get different ones", () => {
+  it("resolves a config epoch collision", () => {
     const { view } = nodes(THREE);
     view("a").change("a", { epoch: 3 });
     view("a").hear({ ...view("c").tell(), offset: 0, to: "a" }, 0);
     expect(view("a").me.epoch).toBe(4);
   });
 
-  it("messages for other nodes, and from forgotten ones, are not accepted", () => {
+  it("ignores messages for other nodes and from forgotten ones", () => {
     const { view } = nodes(THREE);
     const message = { ...view("b").tell(), offset: 0 };
     expect([
@@ -140,7 +140,7 @@ describe("redis: what a node knows of its cluster", () => {
     expect(view("a").ownerOf(5001)).toBeUndefined();
   });
 
-  it("the file has all of it", () => {
+  it("writes and parses nodes.conf", () => {
     const id = (letter: string): string => letter.repeat(40);
     const { view } = nodes({ [id("a")]: [0, 5000], [id("b")]: [5001, 16_383], [id("c")]: id("a") });
     const text = writeNodesFile(view(id("c")), 0);

@@ -132,7 +132,7 @@ Waiting for the cluster to join
     end(nodes);
   });
 
-  it("has each key on the node of its slot, and sends clients there", async () => {
+  it("redirects clients to the node that owns a key's slot", async () => {
     const { cli, create, run, pass } = pods("keys");
     const { nodes } = await create(6, 1);
     const [first, , third, , follower] = nodes;
@@ -157,7 +157,7 @@ Waiting for the cluster to join
     end(nodes);
   });
 
-  it("knows a node that comes back with another address, and fails in between", async () => {
+  it("goes down without a master, and recovers when it returns at a new address", async () => {
     const { start, cli, create, pass } = pods("back");
     const { nodes } = await create(3);
     const [first, second, third] = nodes;
@@ -180,7 +180,7 @@ Waiting for the cluster to join
     end([first, second, back]);
   });
 
-  it("replaces a master that is gone by its replica, which it follows when it comes back", async () => {
+  it("promotes a replica, and the old master rejoins as its replica", async () => {
     const { start, cli, create, pass } = pods("replaced");
     const { nodes } = await create(6, 1);
     const [first, second, third, , follower] = nodes;
@@ -205,7 +205,7 @@ Waiting for the cluster to join
     end([...left, back]);
   });
 
-  it("gets and loses nodes, and slots move with their keys", async () => {
+  it("adds a node and reshards slots with their keys", async () => {
     const { start, cli, create } = pods("moved");
     const { nodes } = await create(3);
     const [first] = nodes;
@@ -233,7 +233,7 @@ Waiting for the cluster to join
     end([...nodes, fourth]);
   });
 
-  it("has nodes that run before a client connects, as they must notice that others go", () => {
+  it("starts cluster nodes eagerly", () => {
     const natureOf = (...args: readonly string[]): string =>
       cluster().containers.classifyCommand("docker.io/library/redis:7", undefined, args);
     expect([natureOf("redis-server", "--cluster-enabled", "yes"), natureOf("redis-server", "--save", "")]).toEqual([
@@ -242,7 +242,7 @@ Waiting for the cluster to join
     ]);
   });
 
-  it("says what is wrong", async () => {
+  it("reports invalid commands and configurations", async () => {
     const { start, cli, run, folderOf } = pods("wrong");
     const nodes: Node[] = await Promise.all([start(0), start(1)]);
     const places = nodes.map(({ address }) => `${address}:6379`).join(" ");

@@ -126,7 +126,7 @@ const CASES: Readonly<Record<string, string>> = {
 };
 
 describe("redis: commands", () => {
-  it.each(Object.entries(CASES))("%s", async (_, text) => {
+  it.each(Object.entries(CASES))("returns Redis's replies for the command group '%s'", async (_, text) => {
     const cases = text.split("\n").flatMap((line) => {
       const [command, answer] = line.trimStart().split(/ *\| /);
       return answer === undefined ? [] : [{ command, answer: answer.replaceAll("\\n", "\n").trimEnd() }];

@@ -41,7 +41,7 @@ const end = async ({ container }: Started): Promise<void> => {
 };
 
 describe("redis: replication", () => {
-  it("a replica gets all data and then every change, and refuses writes of its own", async () => {
+  it("syncs a replica fully, streams changes and keeps it read-only", async () => {
     const { start } = servers();
     const main = await start(MAIN, "follow-0");
     await ask(main.container, "SET before 1");
@@ -68,7 +68,7 @@ describe("redis: replication", () => {
     main.container.kill();
     replica.container.kill();
   });
-  it("a replica comes back to a main that was away, and then goes on where it was", async () => {
+  it("resumes with a partial resync after the primary restarts", async () => {
     const { start, clock } = servers();
     const first = await start(MAIN, "back-0");
     const replica = await start(REPLICA, "back-1");
@@ -95,7 +95,7 @@ describe("redis: replication", () => {
     second.container.kill();
     replica.container.kill();
   });
-  it("passwords", async () => {
+  it("enforces requirepass for clients and replicas", async () => {
     const { start } = servers();
     const main = await start(MAIN, "word-0", "--requirepass", "secret");
     expect(await ask(main.container, "GET a")).toBe("NOAUTH Authentication required.");
@@ -113,13 +113,13 @@ describe("redis: replication", () => {
   });
 });
 
-describe("redis: data in its volume", () => {
+describe("redis: persistence", () => {
   it.each([
-    ["redis:7", ["--appendonly", "yes"], "kill"],
-    ["redis:6.2", ["--appendonly", "yes"], "kill"],
-    ["redis:7", [], "end"],
-    ["redis:8", ["--save", "", "--appendonly", "yes"], "end"],
-  ])("%s %j: all is there again after a %s", async (image, args, how) => {
+    ["the AOF after a kill", "redis:7", ["--appendonly", "yes"], "kill"],
+    ["the AOF of Redis 6.2 after a kill", "redis:6.2", ["--appendonly", "yes"], "kill"],
+    ["the RDB file after a shutdown", "redis:7", [], "end"],
+    ["the AOF of Redis 8 after a shutdown", "redis:8", ["--save", "", "--appendonly", "yes"], "end"],
+  ])("restores all data from %s", async (_name, image, args, how) => {
     const { start } = servers(image);
     const name = `kept-${image}-${args.length}-${how}`.replace(":", "-");
     const first = await start(MAIN, name, ...args);
@@ -170,7 +170,7 @@ describe("redis: data in its volume", () => {
     expect(await ask(container, "INFO persistence")).toContain("rdb_changes_since_last_save:0\r\n");
     container.kill();
   });
-  it("lives on where it cannot write", async () => {
+  it("keeps running on a read-only volume", async () => {
     const volume = { path: "/data", source: { kind: "files", files: () => [] } } as const;
     const { container, out } = cluster().start({ image: "docker.io/library/redis:7", mounts: [volume] });
     await container.rest();
@@ -184,7 +184,7 @@ describe("redis: data in its volume", () => {
     expect(out.text).toContain("# Background saving error\n");
     container.kill();
   });
-  it("does not start with a file that it cannot read", async () => {
+  it("exits on a corrupt RDB file", async () => {
     const { start } = servers();
     const first = await start(MAIN, "broken");
     await execute(first.container, ["sh", "-c", "echo nonsense > dump.rdb"]);

@@ -48,16 +48,17 @@ describe("a MySQL replica", () => {
   });
 
   it.each([
-    [FOLLOW.replace("secret", "wrong"), ["--log-bin"], "Access denied for user 'root'"],
-    [FOLLOW, [], "Binary log is not open"],
-    [FOLLOW, ["--log-bin", "--server-id=2"], "equal MySQL server ids"],
-    [`${FOLLOW}, MASTER_LOG_POS=999999`, ["--log-bin"], "impossible position"],
+    ["a wrong password", FOLLOW.replace("secret", "wrong"), ["--log-bin"], "Access denied for user 'root'"],
+    ["a primary without a binary log", FOLLOW, [], "Binary log is not open"],
+    ["equal server IDs", FOLLOW, ["--log-bin", "--server-id=2"], "equal MySQL server ids"],
+    ["an impossible log position", `${FOLLOW}, MASTER_LOG_POS=999999`, ["--log-bin"], "impossible position"],
     [
+      "a conflicting table",
       `SET GLOBAL read_only=0; CREATE DATABASE d; CREATE TABLE d.t (a INT); ${FOLLOW}`,
       ["--log-bin"],
       "Slave_SQL_Running: No",
     ],
-  ])("reports why it cannot replicate: %#", async (sql, args, text) => {
+  ])("reports %s in its status", async (_name, sql, args, text) => {
     const replica = await (await pair({}, args)).startReplica();
     await replica.sql(`${sql}; START SLAVE`);
     await expect.poll(() => replica.sh(STATUS)).toContain(text);

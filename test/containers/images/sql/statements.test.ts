@@ -37,7 +37,7 @@ describe("everyday statements", () => {
   it.each([
     ["mysql", "mariadb:10.11", "mariadb -psecret --table --force"],
     ["postgres", "postgres:15", "psql -U postgres"],
-  ])("%s.sql", async (name, image, client) => {
+  ])("matches the recorded output of %s.sql", async (name, image, client) => {
     const { container } = await databases().server(image);
     const [stdin, stdout] = [new PassThrough(), new PassThrough({ highWaterMark: 1e6 })];
     stdin.end(readFileSync(new URL(`${name}.sql`, import.meta.url)));
@@ -63,11 +63,11 @@ describe("everyday statements", () => {
     ["postgres:16", "SELECT substr('hello', 0, 3), 'a' || true", "he|atrue"],
     ["postgres:16", "SELECT 2147483647 + 1", "integer out of range"],
     ["postgres:16", "SELECT 10 / 3.0", "3.33333333333333"],
-  ])("%s: %s", async (image, sql, output) => {
+  ])("%s gives the expected result for %s", async (image, sql, output) => {
     expect(await (await databases().server(image)).sql(sql)).toContain(output);
   });
 
-  it.each(BOTH)("%s says what is not simulated, and reaches no file", async (image) => {
+  it.each(BOTH)("%s reports unsimulated statements and cannot access host files", async (image) => {
     const { server, state } = databases();
     const { sql } = await server(image);
     await sql(`${TABLE[image]} (a INT PRIMARY KEY)`);
@@ -115,7 +115,7 @@ describe("everyday statements", () => {
   it.each([
     ["mysql:8.4", "SELECT user, plugin FROM mysql.user"],
     ["postgres:16", "SELECT rolname FROM pg_roles r WHERE EXISTS (SELECT 1 WHERE r.rolsuper)"],
-  ])("%s does not deny that a column of a system table exists", async (image, text) => {
+  ])("%s reports a missing system table column as not simulated", async (image, text) => {
     const { sql } = await databases().server(image);
     expect(await sql(text)).toContain("not simulated by mockube");
     expect(await sql("SELECT b FROM (SELECT 1 AS a) x")).not.toContain("not simulated");
@@ -140,11 +140,11 @@ describe("everyday statements", () => {
 describe.each(BOTH)("limits of %s", (image) => {
   const endless = Array.from({ length: 40 }, (_, i) => `(SELECT 1 AS n UNION SELECT 2) t${i}`).join();
   it.each([
-    [`SELECT count(*) FROM ${endless}`, "CPU time"],
-    [`SELECT repeat('x', 100000) FROM ${endless}`, "8 MiB"],
-    ["SELECT repeat('x', 2000000000)", "8 MiB"],
-    [`SELECT ${"(".repeat(20_000)}1${")".repeat(20_000)}`, "nesting"],
-  ])("end a runaway statement: %#", async (text, limit) => {
+    ["a runaway join", `SELECT count(*) FROM ${endless}`, "CPU time"],
+    ["a huge result", `SELECT repeat('x', 100000) FROM ${endless}`, "8 MiB"],
+    ["a huge value", "SELECT repeat('x', 2000000000)", "8 MiB"],
+    ["excessive nesting", `SELECT ${"(".repeat(20_000)}1${")".repeat(20_000)}`, "nesting"],
+  ])("abort a statement with %s", async (_name, text, limit) => {
     const { sql } = await databases().server(image);
     expect(await sql(text)).toMatch(new RegExp(`mockube limits .*${limit}`));
     expect(await sql("SELECT 1 + 1")).toBe("2");

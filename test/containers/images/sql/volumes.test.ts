@@ -73,19 +73,34 @@ describe.each([
   });
 });
 
-describe("a server refuses to start", () => {
+describe("database startup checks", () => {
   it.each([
-    ["postgres:16", "mkdir $PGDATA/lost+found", "It contains a lost+found directory"],
-    ["postgres:18", ":", "/var/lib/postgresql/data (unused mount/volume)"],
-    ["mysql:5.7", "mkdir /var/lib/mysql/lost+found", "the data directory has files in it"],
-  ])("%s after %s", async (image, before, text) => {
+    [
+      "PostgreSQL on a directory with lost+found",
+      "postgres:16",
+      "mkdir $PGDATA/lost+found",
+      "It contains a lost+found directory",
+    ],
+    [
+      "PostgreSQL 18 with a volume at the old path",
+      "postgres:18",
+      ":",
+      "/var/lib/postgresql/data (unused mount/volume)",
+    ],
+    [
+      "MySQL 5.7 on a directory with lost+found",
+      "mysql:5.7",
+      "mkdir /var/lib/mysql/lost+found",
+      "the data directory has files in it",
+    ],
+  ])("stop %s", async (_name, image, before, text) => {
     const { container, log } = await databases().server(image, { before });
     expect(await container.exited).toBe(1);
     expect(log()).toContain(text);
   });
 
   it.each([["mysql:8.4"], ["mariadb:11"], ["mysql:5.7", "--ignore-db-dir=lost+found"]])(
-    "but %s ignores lost+found",
+    "let %s ignore lost+found",
     async (image, ...args) => {
       const { sql } = await databases().server(image, { args, before: "mkdir /var/lib/mysql/lost+found" });
       expect(await sql("SELECT 1")).toBe("1");
@@ -101,13 +116,13 @@ describe("a server refuses to start", () => {
     ["mysql:5.7", "mysql:8.0", "ready for connections"],
     ["mysql:8.4", "mysql:9", "ready for connections"],
     ["mysql:8.0", "mariadb:11", "Unsupported redo log format"],
-  ])("on the data of %s, if %s cannot read it", async (old, next, text) => {
+  ])("check whether data of %s is compatible with %s", async (old, next, text) => {
     const { server } = databases();
     await (await server(old, { volume: "data" })).stop();
     expect((await server(next, { volume: "data" })).log()).toContain(text);
   });
 
-  it("while another one has the data directory", async () => {
+  it("stop a second server on the same data directory", async () => {
     const { server, clock, start, state } = databases();
     await server("postgres:16", { volume: "a" });
     const postgres = await server("postgres:16", { volume: "a" });
