@@ -56,8 +56,8 @@ const corrected = printed.replace(/ {6}volumeMounts:\n( {6}.*\n)( {6}.*\n)/, (te
 );
 const unknown = 'unknown field "spec.template.spec.volumeMounts"';
 
-acceptance("the article's example", (fresh) => {
-  it("as printed is refused, whole object by whole object", async () => {
+acceptance("the StatefulSet example with misplaced volumeMounts", (fresh) => {
+  it("creates the Service but rejects the StatefulSet under strict validation", async () => {
     const kubectl = await fresh("printed");
     const { code, stdout, stderr } = await kubectl.run("apply -f -", printed);
     expect([code, stdout, stderr]).toEqual([
@@ -68,7 +68,7 @@ acceptance("the article's example", (fresh) => {
     expect(await kubectl.names("statefulsets")).toEqual([]);
   });
 
-  it("as printed is accepted with a warning, or silently, when asked so; its pods have the claim and no mount", async () => {
+  it("is accepted without the mount under --validate=warn and ignore", async () => {
     const kubectl = await fresh("lenient");
     const warned = await kubectl.run("apply --validate=warn -f -", printed);
     expect([warned.code, warned.stdout, warned.stderr]).toEqual([
@@ -89,7 +89,7 @@ acceptance("the article's example", (fresh) => {
     ]);
   });
 
-  it("corrected: pods one after another, each with its own volume", async () => {
+  it("creates pods in order, each with its own volume, once corrected", async () => {
     const kubectl = await fresh("corrected");
     const from = await kubectl.revision();
     expect(await kubectl.ok("apply -f -", corrected)).toBe("service/nginx created\nstatefulset.apps/web created");

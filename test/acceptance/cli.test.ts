@@ -27,7 +27,7 @@ acceptance(
         );
       });
 
-    it("up, Ctrl-C and up again: the cluster is as it was, its kubeconfig still good", async () => {
+    it("keeps objects and credentials across Ctrl-C and a restart", async () => {
       const state = path.join(folder, "state");
       const first = new Server(built, state);
       (await first.ready()).close();
@@ -42,7 +42,7 @@ acceptance(
       const before = await identities();
       const token = /token: (\S+)/.exec(await readFile(kubectl.kubeconfig, "utf8"))?.[1];
 
-      // a second one on the same folder is told who is there
+      // a second process cannot use the same folder
       const second = await mockube("up", "--state", state, "--port", "0", "--dns-port", "0");
       expect(second.code).toBe(1);
       expect(second.stderr).toMatch(/^mockube: .*in use/);
@@ -61,7 +61,7 @@ acceptance(
       expect(await again.child.kill("SIGTERM")).toBe(0);
     });
 
-    it("exec gives a command a cluster and returns what it returns", async () => {
+    it("exec runs a command against a new cluster and returns its exit code", async () => {
       const found = await mockube(
         "exec",
         "--environment",
@@ -85,7 +85,7 @@ acceptance(
       expect([nothing.code, nothing.stderr]).toEqual([127, "mockube: no-such-command: command not found\n"]);
     });
 
-    it("says what is wrong with what it was told", async () => {
+    it("explains invalid arguments", async () => {
       expect((await mockube("up", "--environment", "moon")).stderr).toContain(
         "Allowed choices are eks, gke, aks, kind, minikube, k3s, none.",
       );

@@ -88,7 +88,7 @@ acceptance("Deployment", (fresh) => {
     }
   });
 
-  it("is not a StatefulSet: its pods have names by chance, come at once, and do not return by name", async () => {
+  it("creates randomly named pods in parallel and does not reuse their names", async () => {
     const kubectl = await fresh("versus");
     await kubectl.ok("apply -f -", web({ replicas: 3, claims: false }));
     await kubectl.ok("rollout status sts/web --timeout=30s");
@@ -116,7 +116,7 @@ acceptance("Deployment", (fresh) => {
     expect(now).toHaveLength(6);
   });
 
-  it("deleted, it takes ReplicaSets and pods along; orphaned ones stay", async () => {
+  it("honours orphan and foreground cascading deletion", async () => {
     const kubectl = await fresh("cascade");
     await kubectl.ok("create deployment d --image=nginx --replicas=2");
     await done(kubectl, 2);

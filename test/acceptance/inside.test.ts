@@ -38,7 +38,7 @@ const PODS = {
   ],
 };
 
-/** A command line, its input, and what comes of it: exit code, output, and a part of what it complains of. */
+/** A command line, its stdin, and the expected exit code, stdout and part of stderr. */
 type Case = [line: string, input: string | undefined, code: number, stdout: string, stderr?: string];
 
 const CASES: readonly Case[] = [
@@ -102,15 +102,18 @@ acceptance(
     });
     afterAll(() => rm(folder, { recursive: true, force: true }));
 
-    it.each<Case>([...CASES])("%s", async (line, input, code, stdout, stderr = "") => {
-      const said = await kubectl.run(line, input);
-      // what kubectl says of the pod that it removes is no output of it
-      expect([said.code, said.stdout.replace(/^pod ".*" deleted.*\n/m, "")]).toEqual([code, stdout]);
-      expect(said.stderr).toContain(stderr);
-      expect(said.stderr).not.toMatch(/couldn't attach|Unhandled|Encoding/);
-    });
+    it.each<Case>([...CASES])(
+      "returns the expected output and exit code for %s",
+      async (line, input, code, stdout, stderr = "") => {
+        const said = await kubectl.run(line, input);
+        // ignore kubectl's own "pod deleted" line
+        expect([said.code, said.stdout.replace(/^pod ".*" deleted.*\n/m, "")]).toEqual([code, stdout]);
+        expect(said.stderr).toContain(stderr);
+        expect(said.stderr).not.toMatch(/couldn't attach|Unhandled|Encoding/);
+      },
+    );
 
-    it("cp takes files and folders there and back, whatever they are called", async () => {
+    it("cp copies a folder both ways, with spaces and Unicode in names", async () => {
       const [there, back] = [path.join(folder, "a folder"), path.join(folder, "back")];
       await mkdir(path.join(there, "한국어"), { recursive: true });
       const large = randomBytes(20 * 1024 * 1024);
@@ -125,7 +128,7 @@ acceptance(
     });
 
     it.each(["pod/web :80", "pod/web :http", "svc/web :8080"])(
-      "port-forward %s carries connections side by side",
+      "port-forward %s carries concurrent connections",
       async (what) => {
         const child = kubectl.start(`port-forward ${what}`);
         try {

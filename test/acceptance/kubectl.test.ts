@@ -10,7 +10,7 @@ const configMap = (data: object, name = "a"): object => ({
 });
 
 acceptance("kubectl: reading", (fresh) => {
-  it("get prints tables, wide ones, sorted and selected ones", async () => {
+  it("get prints default, wide, sorted and filtered tables", async () => {
     const kubectl = await fresh("tables");
     await kubectl.ok("apply -f -", web({ replicas: 2 }));
     await kubectl.ok("rollout status sts/web --timeout=30s");
@@ -65,7 +65,7 @@ acceptance("kubectl: reading", (fresh) => {
     expect(await kubectl.ok("get pods --chunk-size=1 -o name")).toBe("pod/web-0\npod/web-1");
   });
 
-  it("describe tells a set, a pod, a claim and a node", async () => {
+  it("describe shows a StatefulSet, a pod, a PVC and a node", async () => {
     const kubectl = await fresh("describe");
     await kubectl.ok("apply -f -", web({ replicas: 1 }));
     await kubectl.ok("rollout status sts/web --timeout=30s");
@@ -94,7 +94,7 @@ acceptance("kubectl: reading", (fresh) => {
     expect(node).toMatch(new RegExp(`^ {2}${kubectl.namespace} +web-0 `, "m"));
   });
 
-  it("get -w shows changes as they come, wait ends when they have, delete waits", async () => {
+  it("get -w streams changes, and wait and delete block until they finish", async () => {
     const kubectl = await fresh("watch");
     await kubectl.ok("create cm first");
     const child = kubectl.start(
@@ -115,7 +115,7 @@ acceptance("kubectl: reading", (fresh) => {
       while (lines().length < count)
         await new Promise<void>((resolve) => {
           told = resolve;
-        }); // prettier-ignore
+        });
     };
     await saw(1);
     await kubectl.ok("create cm seen --from-literal=v=1");
@@ -137,7 +137,7 @@ acceptance("kubectl: reading", (fresh) => {
     );
   });
 
-  it("explain, api-resources, api-versions and version speak of what is served", async () => {
+  it("explain, api-resources, api-versions and version describe the API", async () => {
     const kubectl = await fresh("explain");
     const explained = await kubectl.ok("explain sts.spec.updateStrategy");
     expect(explained).toMatch(
@@ -156,7 +156,7 @@ acceptance("kubectl: reading", (fresh) => {
 });
 
 acceptance("kubectl: writing", (fresh) => {
-  it("apply creates, configures, leaves alone, and prunes what the last one set", async () => {
+  it("apply creates, updates, skips unchanged objects and prunes removed fields", async () => {
     const kubectl = await fresh("apply");
     expect(await kubectl.ok("apply -f -", configMap({ a: "1", b: "2" }))).toBe("configmap/a created");
     expect(await kubectl.ok("apply -f -", configMap({ a: "1", b: "2" }))).toBe("configmap/a unchanged");
@@ -175,7 +175,7 @@ acceptance("kubectl: writing", (fresh) => {
     expect(await kubectl.ok("get cm a -o jsonpath={.data.a}")).toBe("9");
   });
 
-  it("server-side apply has owners and conflicts", async () => {
+  it("server-side apply tracks field managers and reports conflicts", async () => {
     const kubectl = await fresh("owners");
     expect(await kubectl.ok("apply --server-side -f -", configMap({ a: "1" }))).toBe("configmap/a serverside-applied");
     expect(await kubectl.fails("apply --server-side --field-manager=other -f -", configMap({ a: "2" }))).toContain(
@@ -191,7 +191,7 @@ acceptance("kubectl: writing", (fresh) => {
     ).toBe("other Apply;");
   });
 
-  it("patches of three kinds, labels, annotations, replace, and typed creates in protobuf", async () => {
+  it("patch, label, annotate, replace and create modify objects", async () => {
     const kubectl = await fresh("patch");
     await kubectl.ok("create cm a --from-literal=x=1");
     await kubectl.ok(`patch cm a --type=json -p '[{"op":"add","path":"/data/y","value":"2"}]'`);
@@ -236,9 +236,9 @@ acceptance(
 );
 
 acceptance(
-  "kubectl: what is not there",
+  "kubectl: unsupported features",
   (fresh) => {
-    it("is refused at once and by name", async () => {
+    it("names an unsupported kubelet endpoint in the error", async () => {
       const kubectl = await fresh("missing");
       const [node] = await kubectl.names("nodes");
       expect(await kubectl.fails(`get --raw /api/v1/nodes/${node}/proxy/checkpoint/a/b/c`)).toContain(

@@ -15,7 +15,7 @@ const taintsOf = (node: string): string =>
 acceptance(
   "kubectl and nodes",
   (fresh) => {
-    it("cordon keeps new pods away and leaves the others; uncordon lets them in", async () => {
+    it("cordon blocks new pods but keeps running ones, until uncordon", async () => {
       const kubectl = await fresh("cordon");
       await kubectl.ok("create -f -", pod("before"));
       await kubectl.ready("before");
@@ -31,7 +31,7 @@ acceptance(
       await kubectl.until(`get node ${node} -o jsonpath={.spec.taints}`, "");
     });
 
-    it("drain asks about pods that nobody would make anew, and waits for budgets", async () => {
+    it("drain requires --force for unmanaged pods and respects PodDisruptionBudgets", async () => {
       const kubectl = await fresh("drain");
       await kubectl.ok("create deployment web --image=nginx --replicas=2");
       await kubectl.ok("rollout status deploy/web --timeout=20s");
@@ -59,7 +59,7 @@ acceptance(
       await kubectl.ok(`uncordon ${node}`);
     });
 
-    it("a node that is stopped is not drained before it is back: kubectl waits for its pods to go", async () => {
+    it("drain waits for the pods of a stopped node until it restarts", async () => {
       const kubectl = await fresh("stopped");
       await kubectl.ok("create deployment web --image=nginx");
       await kubectl.ok("rollout status deploy/web --timeout=20s");
@@ -67,7 +67,7 @@ acceptance(
       const node = await nodeOf(kubectl, name);
       await kubectl.ok(`annotate node ${node} simulate.mockube.dev/stopped=true`);
       expect(await kubectl.fails(`drain ${node} --timeout=1s`)).toContain(`waiting for pod "${name}"`);
-      // the other one runs already
+      // the replacement pod is already running
       await kubectl.ok("rollout status deploy/web --timeout=20s");
       expect(await kubectl.names("pods")).toContain(name);
       await kubectl.ok(`annotate node ${node} simulate.mockube.dev/stopped-`);

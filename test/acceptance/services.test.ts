@@ -15,7 +15,7 @@ async function endpoints(kubectl: Kubectl, service: string): Promise<{ pods: str
 }
 
 acceptance("services", (fresh) => {
-  it("endpoints follow the pods: as they come, are not ready, and go", async () => {
+  it("updates EndpointSlices as pods are added and removed", async () => {
     const kubectl = await fresh("slices");
     await kubectl.ok("apply -f -", web({ replicas: 2, claims: false }));
     await kubectl.ok("rollout status sts/web --timeout=30s");
@@ -33,7 +33,7 @@ acceptance("services", (fresh) => {
     await kubectl.until("get endpointslices -o name", "");
   });
 
-  it("a cluster address is given, kept and unique; a port is named in the complaint", async () => {
+  it("allocates a unique cluster IP and rejects an invalid port", async () => {
     const kubectl = await fresh("address");
     await kubectl.ok("create deployment d --image=nginx --replicas=1");
     expect(await kubectl.ok("expose deploy d --port=80 --target-port=8080")).toBe("service/d exposed");
@@ -65,7 +65,7 @@ acceptance("services", (fresh) => {
 });
 
 acceptance("namespaces", (fresh) => {
-  it("begin with a service account and the CA; deleted, everything in them goes", async () => {
+  it("gets kube-root-ca.crt on creation and removes all content on deletion", async () => {
     const kubectl = await fresh("space");
     await kubectl.until("get cm kube-root-ca.crt -o name", "configmap/kube-root-ca.crt");
     await kubectl.ok("apply -f -", web({ replicas: 2 }));

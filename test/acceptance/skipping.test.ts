@@ -2,9 +2,9 @@ import { expect, it } from "vitest";
 import { acceptance } from "../support/kubectl.js";
 
 acceptance(
-  "kubectl and time that skips",
+  "kubectl with a skipping clock",
   (fresh) => {
-    it("waits for a Job of an hour and for the next run of a CronJob, and neither takes long", async () => {
+    it("skips ahead to the end of an hour-long Job and to a yearly CronJob's next run", async () => {
       const kubectl = await fresh("skipping");
       await kubectl.ok("create job long --image=busybox -- sleep 3600");
       await kubectl.ok("wait --for=condition=Complete job/long --timeout=20s");

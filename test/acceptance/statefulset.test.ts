@@ -5,7 +5,7 @@ import { web } from "../support/manifests.js";
 
 const START = ["web-0 made", "web-0 ready", "web-1 made", "web-1 ready", "web-2 made", "web-2 ready"];
 
-/** A set that is complete, and the revision at which it is. */
+/** Applies the StatefulSet, waits for its rollout and returns the current revision. */
 async function up(kubectl: Kubectl, options: Parameters<typeof web>[0] = {}): Promise<string> {
   await kubectl.ok("apply -f -", web(options));
   await settled(kubectl, options?.replicas ?? 3);
@@ -32,7 +32,7 @@ const identities = async (kubectl: Kubectl, what: string): Promise<Record<string
   );
 
 acceptance("StatefulSet: identity and order", (fresh) => {
-  it("a deleted pod comes back with its name, its host name and its claim", async () => {
+  it("recreates a deleted pod with the same name, hostname and PVC", async () => {
     const kubectl = await fresh("identity");
     await up(kubectl);
     const [pods, claims] = [await identities(kubectl, "pods"), await identities(kubectl, "pvc")];
@@ -53,7 +53,7 @@ acceptance("StatefulSet: identity and order", (fresh) => {
     expect([others["web-0"], others["web-2"]]).toEqual([pods["web-0"], pods["web-2"]]);
   });
 
-  it("scales in from the end, one by one, keeps the claims, and takes them again when it grows", async () => {
+  it("scales down in reverse order, keeps the PVCs and reuses them on scale-up", async () => {
     const kubectl = await fresh("scale");
     const from = await up(kubectl);
     const claims = await identities(kubectl, "pvc");
@@ -75,7 +75,7 @@ acceptance("StatefulSet: identity and order", (fresh) => {
     expect(await identities(kubectl, "pvc")).toEqual(claims);
   });
 
-  it("waits at a pod that is not ready; with podManagementPolicy Parallel it does not", async () => {
+  it("blocks on an unready pod unless podManagementPolicy is Parallel", async () => {
     const nowhere = { nodeSelector: { "example.com/there": "is-none" } };
     const ordered = await fresh("ordered");
     await ordered.ok("apply -f -", web({ claims: false, pod: nowhere }));
@@ -89,13 +89,13 @@ acceptance("StatefulSet: identity and order", (fresh) => {
     await parallel.until("get pods -o name", "pod/web-0\npod/web-1\npod/web-2");
   });
 
-  it("ordinals start where spec.ordinals says", async () => {
+  it("numbers pods from spec.ordinals.start", async () => {
     const kubectl = await fresh("ordinals");
     await up(kubectl, { replicas: 2, claims: false, spec: { ordinals: { start: 5 } } });
     expect(await kubectl.names("pods")).toEqual(["web-5", "web-6"]);
   });
 
-  it("refuses what may not change, in the server's words", async () => {
+  it("rejects changes to immutable fields", async () => {
     const kubectl = await fresh("immutable");
     await kubectl.ok("apply -f -", web({ replicas: 0 }));
     expect(await kubectl.fails(`patch sts web -p '{"spec":{"serviceName":"other"}}'`)).toBe(
@@ -108,7 +108,7 @@ acceptance("StatefulSet: identity and order", (fresh) => {
 });
 
 acceptance("StatefulSet: updates", (fresh) => {
-  it("a rolling update goes from the highest ordinal down and stops at the partition; history and undo follow", async () => {
+  it("rolls out in reverse order down to the partition, and supports history and undo", async () => {
     const kubectl = await fresh("rolling");
     await up(kubectl);
     await kubectl.ok(`patch sts web -p '{"spec":{"updateStrategy":{"rollingUpdate":{"partition":2}}}}'`);
@@ -117,7 +117,7 @@ acceptance("StatefulSet: updates", (fresh) => {
     await kubectl.until("get sts web -o jsonpath={.status.updatedReplicas}/{.status.readyReplicas}", "1/3");
     expect(await images(kubectl)).toEqual(["web-0 nginx:1.25", "web-1 nginx:1.25", "web-2 nginx:1.26"]);
 
-    // below the partition a deleted pod returns as it was
+    // a deleted pod below the partition is recreated at the old revision
     const old = (await identities(kubectl, "pods"))["web-0"];
     await kubectl.ok("delete pod web-0 --wait=false");
     await kubectl.until("get pod web-0 -o jsonpath={.metadata.uid}", (uid) => uid !== old);
@@ -213,8 +213,8 @@ acceptance("StatefulSet: updates", (fresh) => {
   });
 });
 
-acceptance("StatefulSet: what it leaves", (fresh) => {
-  it("claims stay when the set goes, and a new one finds them", async () => {
+acceptance("StatefulSet: deletion", (fresh) => {
+  it("keeps PVCs after deletion and reuses them for a new StatefulSet", async () => {
     const kubectl = await fresh("retain");
     await up(kubectl, { replicas: 2 });
     const claims = await identities(kubectl, "pvc");
@@ -225,7 +225,7 @@ acceptance("StatefulSet: what it leaves", (fresh) => {
     expect(await identities(kubectl, "pvc")).toEqual(claims);
   });
 
-  it("persistentVolumeClaimRetentionPolicy: whenScaled and whenDeleted take claims away", async () => {
+  it("deletes PVCs under the whenScaled and whenDeleted retention policies", async () => {
     const kubectl = await fresh("policy");
     await up(kubectl, {
       replicas: 2,
@@ -242,7 +242,7 @@ acceptance("StatefulSet: what it leaves", (fresh) => {
     await kubectl.until("get pods,pvc -o name", "");
   });
 
-  it("orphans stay as they are and are taken in again", async () => {
+  it("adopts orphaned pods without recreating them", async () => {
     const kubectl = await fresh("orphan");
     await up(kubectl, { replicas: 2 });
     const pods = await identities(kubectl, "pods");
@@ -254,7 +254,7 @@ acceptance("StatefulSet: what it leaves", (fresh) => {
     expect(await kubectl.see("get pod web-0 -o jsonpath={.metadata.ownerReferences[0].kind}")).toBe("StatefulSet");
   });
 
-  it("begins with web-0 and ends with nothing: the whole life in one watch", async () => {
+  it("creates pods in ascending order and deletes them in descending order", async () => {
     const kubectl = await fresh("life");
     const from = await kubectl.revision();
     await up(kubectl);

@@ -8,7 +8,7 @@ const review = (token: string, ...audiences: string[]): object => ({
 });
 
 acceptance("kubectl: tokens of service accounts", (fresh) => {
-  it("are made, and known as their account's", async () => {
+  it("creates a token that a TokenReview authenticates for its audience", async () => {
     const kubectl = await fresh("tokens");
     await kubectl.ok("create serviceaccount robot");
     await kubectl.ok("create secret generic life");
@@ -26,7 +26,7 @@ acceptance("kubectl: tokens of service accounts", (fresh) => {
       'token audiences ["vault"] is invalid for the target audiences ["bank"]',
     );
   });
-  it("are refused where they cannot be", async () => {
+  it("rejects a missing account, a short duration and a missing bound object", async () => {
     const kubectl = await fresh("no-tokens");
     await kubectl.ok("create serviceaccount robot");
     expect(await kubectl.fails("create token nobody")).toBe(
@@ -39,7 +39,7 @@ acceptance("kubectl: tokens of service accounts", (fresh) => {
       'pods "web" not found',
     );
   });
-  it("can stand in a Secret, until the account or the Secret goes", async () => {
+  it("populates a token Secret and revokes it with its service account", async () => {
     const kubectl = await fresh("kept-tokens");
     await kubectl.ok("create serviceaccount robot");
     const metadata = { name: "key", annotations: { "kubernetes.io/service-account.name": "robot" } };

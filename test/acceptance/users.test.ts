@@ -8,7 +8,7 @@ const ORGANISATION = "2.5.4.10";
 const COMMON_NAME = "2.5.4.3";
 const words = (type: string, text: string): Buffer[] => [attribute(type, stringValue("UTF8String", text))];
 
-/** kubectl of who has a certificate. */
+/** A kubectl that authenticates with the certificate. */
 async function as(admin: Kubectl, certificate: string): Promise<Kubectl> {
   const config = JSON.parse(await admin.ok("config view --raw --minify --flatten -o json"));
   config.users[0].user = {
@@ -20,7 +20,7 @@ async function as(admin: Kubectl, certificate: string): Promise<Kubectl> {
   return new Kubectl(file, `${admin.cache}-john`, admin.namespace, admin.cluster);
 }
 
-acceptance("kubectl: a user who asks for a certificate", (fresh) => {
+acceptance("kubectl: CertificateSigningRequests", (fresh) => {
   const spec = {
     request: requestFor([words(ORGANISATION, "developers"), words(COMMON_NAME, "john")]),
     signerName: "kubernetes.io/kube-apiserver-client",
@@ -34,7 +34,7 @@ acceptance("kubectl: a user who asks for a certificate", (fresh) => {
     spec,
   });
 
-  it("logs in when it is approved, and does what roles allow", async () => {
+  it("authenticates the user of an approved CSR, subject to RBAC", async () => {
     const kubectl = await fresh("users");
     const name = `john-${kubectl.namespace}`;
     await kubectl.ok("create -f -", request(name));
@@ -59,7 +59,7 @@ acceptance("kubectl: a user who asks for a certificate", (fresh) => {
     await john.until("get pods", /forbidden/);
     await kubectl.ok(`delete csr ${name}`);
   });
-  it("gets none when it is denied", async () => {
+  it("does not issue or approve a denied CSR", async () => {
     const kubectl = await fresh("denied");
     const name = `john-${kubectl.namespace}`;
     await kubectl.ok("create -f -", request(name));

@@ -17,8 +17,8 @@ const message = (kubectl: Kubectl, about: string, reason: string) =>
     (text) => text !== "",
   );
 
-acceptance("volumes: bound by hand", (fresh) => {
-  it("a claim takes the smallest volume that fits, and a volume serves one claim only", async () => {
+acceptance("volumes: static binding", (fresh) => {
+  it("binds a claim to the smallest matching volume, and each volume only once", async () => {
     const kubectl = await fresh("static");
     const className = unique("hand");
     const [small, big] = [unique("small"), unique("big")];
@@ -68,7 +68,7 @@ acceptance("volumes: bound by hand", (fresh) => {
     await kubectl.ok(`delete pv ${name}`);
   });
 
-  it("what is in use is protected until it is not", async () => {
+  it("protects a PVC and PV from deletion while a pod uses them", async () => {
     const kubectl = await fresh("inuse");
     const className = unique("hand");
     const name = unique("used");
@@ -94,8 +94,8 @@ acceptance("volumes: bound by hand", (fresh) => {
   });
 });
 
-acceptance("volumes: made on demand", (fresh) => {
-  it("WaitForFirstConsumer waits for a pod, says so, and then binds where the pod goes", async () => {
+acceptance("volumes: dynamic provisioning", (fresh) => {
+  it("provisions a WaitForFirstConsumer claim on its pod's node", async () => {
     const kubectl = await fresh("wait");
     await kubectl.ok("create -f -", claim("c"));
     expect(await message(kubectl, "c", "WaitForFirstConsumer")).toBe(
@@ -137,7 +137,7 @@ acceptance("volumes: made on demand", (fresh) => {
     await kubectl.ok(`delete sc ${name}`);
   });
 
-  it("a pod whose claim is not there says which", async () => {
+  it("names the missing PVC in a pod's FailedScheduling event", async () => {
     const kubectl = await fresh("absent");
     await kubectl.ok("create -f -", user("p", "nowhere"));
     expect(await message(kubectl, "p", "FailedScheduling")).toContain('persistentvolumeclaim "nowhere" not found');
@@ -149,7 +149,7 @@ acceptance("volumes: made on demand", (fresh) => {
 acceptance(
   "volumes: real directories",
   (fresh) => {
-    it("one for each volume, named after it; Delete takes it away, Retain leaves it", async () => {
+    it("creates a directory per volume, which Delete removes and Retain keeps", async () => {
       const kubectl = await fresh("dirs");
       const at = kubectl.cluster?.volumesDir as string;
       const keeping = unique("keeping");
@@ -213,7 +213,7 @@ for (const [environment, classes] of ENVIRONMENTS) {
   acceptance(
     `environment ${environment}`,
     (fresh) => {
-      it("ships its classes; a claim without a class gets the default, if there is one", async () => {
+      it("creates its StorageClasses and assigns the default one, if any", async () => {
         const kubectl = await fresh("env");
         const { items } = await kubectl.json("get sc");
         const line = (c: Doc): string =>

@@ -15,8 +15,8 @@ const exec = (...flags: string[]): ReturnType<typeof run> => run(["exec", "--nod
 const POLICY =
   "apiVersion: audit.k8s.io/v1\r\nkind: Policy\r\nrules:\r\n- level: Request\r\n  verbs: [create]\r\n  resources: [{resources: [serviceaccounts]}]\r\n";
 
-describe("the flags of the audit log", () => {
-  it("write a file, as a policy in UTF-16 asks", async () => {
+describe("audit log flags", () => {
+  it("write a log file according to a UTF-16 policy file", async () => {
     const [log, policy] = [path.join(home, "logs", "audit.log"), path.join(home, "policy.yaml")];
     writeFileSync(policy, `\ufeff${POLICY}`, "utf16le");
     expect(await exec("--audit-log-path", log, "--audit-policy-file", policy)).toMatchObject({ code: 0, stderr: "" });
@@ -34,14 +34,14 @@ describe("the flags of the audit log", () => {
     );
   });
 
-  it("write lines of text to standard output", async () => {
+  it("write the legacy format to stdout", async () => {
     const { stdout } = await exec("--audit-log-path", "-", "--audit-log-format", "legacy");
     expect(stdout).toMatch(
       /^\S+Z AUDIT: id="\S+" stage="ResponseComplete" ip="<unknown>" method="create" user="system:serviceaccount:kube-system:service-account-controller" groups="\S+" as="<self>" asgroups="<lookup>" user-agent="kube-controller-manager" namespace="default" uri="\/api\/v1\/namespaces\/default\/serviceaccounts" response="201"$/m,
     );
   });
 
-  it("say what is wrong with a policy, and that one alone has no effect", async () => {
+  it("reject an invalid policy, and warn about a policy without a log path", async () => {
     const policy = path.join(home, "wrong.yaml");
     writeFileSync(policy, POLICY.replace("Request", "All"));
     const problem =

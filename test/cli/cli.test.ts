@@ -43,7 +43,7 @@ function up(...args: string[]): Started {
 const ready = (started: Started): Promise<unknown> => started.shows(/export KUBECONFIG=|no kubeconfig was written/);
 const api = (started: Started): string => /API +(\S+)/.exec(started.output())?.[1] ?? "";
 
-/** A one-line complaint: of `mockube`, nothing on stdout, no stack. */
+/** Asserts a failure with a one-line error, no stack trace and no stdout. */
 function expectLine(end: { code: unknown; stdout: string; stderr: string }, text: RegExp): void {
   expect(end.stderr).toMatch(text);
   expect(end.stderr).not.toMatch(/\n\s+at |node:internal/);
@@ -73,26 +73,21 @@ it("has an ASCII bundle, because one other character doubles the memory that V8 
 
 describe("CLI: help", () => {
   it.each([
-    [["--help"], ["up", "exec", "kubeconfig"]],
+    ["mockube", ["--help"], ["up", "exec", "kubeconfig"]],
     [
+      "mockube up",
       ["up", "--help"],
       ["--state", "--memory", "--port", "--dns-port", "--kubeconfig", "--environment", "--nodes", "--pace", "--images"],
     ],
-    [
-      ["exec", "--help"],
-      ["--environment", "--nodes", "--pace", "--images", "KUBECONFIG"],
-    ],
-    [
-      ["kubeconfig", "--help"],
-      ["--state", "--path"],
-    ],
-  ])("%j", async (args, words) => {
+    ["mockube exec", ["exec", "--help"], ["--environment", "--nodes", "--pace", "--images", "KUBECONFIG"]],
+    ["mockube kubeconfig", ["kubeconfig", "--help"], ["--state", "--path"]],
+  ])("lists options and examples for %s", async (_name, args, words) => {
     const end = await run(args);
     expect(end.code).toBe(0);
     expect(end.stderr).toBe("");
     for (const word of [...words, "Examples:"]) expect(end.stdout).toContain(word);
   });
-  it("says its version", async () => {
+  it("prints its version", async () => {
     const { version } = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8")) as {
       version: string;
     };
@@ -102,41 +97,68 @@ describe("CLI: help", () => {
   });
 });
 
-describe("CLI: mistakes get one clear line", () => {
+describe("CLI: one-line errors", () => {
   it.each([
-    [["up", "--nope"], /unknown option '--nope'/],
-    [["upp"], /unknown command 'upp'/],
-    [["up", "--port", "x"], /'--port <port>' argument 'x' is invalid\. must be a whole number from 0 to 65535/],
-    [["up", "--port", "65536"], /whole number from 0 to 65535/],
-    [["up", "--dns-extra", "verified"], /expected MODE=PORT, with insecure, verified, disabled for MODE/],
-    [["up", "--dns-extra", "verified=1,verified=2"], /verified is given twice/],
-    [["up", "--dns-extra", "verified=x"], /whole number from 0 to 65535/],
-    [["up", "--dns-pods", "maybe"], /Allowed choices are insecure, verified, disabled/],
-    [["up", "--memory", "--grpc-plaintext"], /--grpc-plaintext requires --grpc-port/],
-    [["up", "--dns-port", "-1"], /whole number from 0 to 65535/],
-    [["up", "--nodes", "1.5"], /'--nodes <count>' argument '1\.5' is invalid/],
+    ["an unknown option", ["up", "--nope"], /unknown option '--nope'/],
+    ["an unknown command", ["upp"], /unknown command 'upp'/],
     [
+      "a non-numeric port",
+      ["up", "--port", "x"],
+      /'--port <port>' argument 'x' is invalid\. must be a whole number from 0 to 65535/,
+    ],
+    ["a port out of range", ["up", "--port", "65536"], /whole number from 0 to 65535/],
+    [
+      "--dns-extra without a port",
+      ["up", "--dns-extra", "verified"],
+      /expected MODE=PORT, with insecure, verified, disabled for MODE/,
+    ],
+    ["a duplicate --dns-extra mode", ["up", "--dns-extra", "verified=1,verified=2"], /verified is given twice/],
+    ["an invalid --dns-extra port", ["up", "--dns-extra", "verified=x"], /whole number from 0 to 65535/],
+    ["an unknown --dns-pods mode", ["up", "--dns-pods", "maybe"], /Allowed choices are insecure, verified, disabled/],
+    [
+      "--grpc-plaintext without --grpc-port",
+      ["up", "--memory", "--grpc-plaintext"],
+      /--grpc-plaintext requires --grpc-port/,
+    ],
+    ["a negative DNS port", ["up", "--dns-port", "-1"], /whole number from 0 to 65535/],
+    ["a fractional node count", ["up", "--nodes", "1.5"], /'--nodes <count>' argument '1\.5' is invalid/],
+    [
+      "--nodes with --node-pools",
       ["up", "--nodes", "2", "--node-pools", "pools.yaml"],
       /'--node-pools <file>' cannot be used with option '--nodes <count>'/,
     ],
-    [["exec", "--node-pools", "none.yaml", "--", "true"], /there is no none\.yaml/],
-    [["up", "--pace", "slow"], /Allowed choices are instant, brisk, real/],
-    [["up", "--environment", "moon"], /Allowed choices are eks, gke, aks, kind, minikube, k3s, none/],
+    ["a missing node pool file", ["exec", "--node-pools", "none.yaml", "--", "true"], /there is no none\.yaml/],
+    ["an unknown pace", ["up", "--pace", "slow"], /Allowed choices are instant, brisk, real/],
     [
+      "an unknown environment",
+      ["up", "--environment", "moon"],
+      /Allowed choices are eks, gke, aks, kind, minikube, k3s, none/,
+    ],
+    [
+      "--service without an address",
       ["up", "--service", "hook.default"],
       /expected NAME\.NAMESPACE=HOST:PORT, such as webhook\.default=127\.0\.0\.1:9443/,
     ],
     [
+      "--service without a namespace",
       ["up", "--service", "hook=127.0.0.1:1"],
       /"hook" is not a Service name: use NAME\.NAMESPACE, or NAME\.NAMESPACE:PORT for one of its ports/,
     ],
-    [["up", "--service", "a.b=:1"], /":1" is not a valid address: use HOST:PORT, such as 127\.0\.0\.1:9443/],
-    [["up", "--service", "a.b=localhost:1", "--service", "a.b=localhost:2"], /a\.b is given twice/],
-    [["exec"], /missing required argument 'command'/],
-    [["up", "extra"], /too many arguments/],
-  ])("%j", async (args, text) => expectLine(await run(args), text));
+    [
+      "--service without a host",
+      ["up", "--service", "a.b=:1"],
+      /":1" is not a valid address: use HOST:PORT, such as 127\.0\.0\.1:9443/,
+    ],
+    [
+      "a duplicate --service",
+      ["up", "--service", "a.b=localhost:1", "--service", "a.b=localhost:2"],
+      /a\.b is given twice/,
+    ],
+    ["exec without a command", ["exec"], /missing required argument 'command'/],
+    ["an extra argument", ["up", "extra"], /too many arguments/],
+  ])("reports %s", async (_name, args, text) => expectLine(await run(args), text));
 
-  it("a busy port", async () => {
+  it("reports a port in use", async () => {
     const server = net.createServer().listen(0, "127.0.0.1");
     await new Promise((resolve) => server.once("listening", resolve));
     const { port } = server.address() as net.AddressInfo;
@@ -153,7 +175,7 @@ describe("CLI: mistakes get one clear line", () => {
       server.close();
     }
   });
-  it("a state folder that is a file, or lies below one", async () => {
+  it("reports a state path that is a file or below one", async () => {
     const file = path.join(dir, "file");
     writeFileSync(file, "");
     expectLine(await run(["up", ...FREE, "--state", file]), /^mockube: .*file is not a folder/);
@@ -161,7 +183,7 @@ describe("CLI: mistakes get one clear line", () => {
   });
   // root may write everywhere
   if (process.getuid?.() !== 0)
-    it("a state folder that may not be written", async () => {
+    it("reports a state folder without write permission", async () => {
       const closed = mkdtempSync(path.join(dir, "closed-"));
       chmodSync(closed, 0o500);
       expectLine(
@@ -170,27 +192,24 @@ describe("CLI: mistakes get one clear line", () => {
       );
     });
   if (existsSync("/proc/self"))
-    it.each(["/proc/mockube", "/proc/mockube/deep"])(
-      "a state folder nobody can write, not even root: %s",
-      async (state) => {
-        expectLine(
-          await run(["up", ...FREE, "--state", state]),
-          /^mockube: cannot write \/proc\/mockube: the system does not allow creating it/,
-        );
-      },
-    );
-  it("a state folder that another one uses", async () => {
+    it.each(["/proc/mockube", "/proc/mockube/deep"])("reports that %s cannot be created", async (state) => {
+      expectLine(
+        await run(["up", ...FREE, "--state", state]),
+        /^mockube: cannot write \/proc\/mockube: the system does not allow creating it/,
+      );
+    });
+  it("reports a state folder that is in use", async () => {
     const state = path.join(dir, "taken");
     await ready(up("--state", state));
     expectLine(await run(["up", ...FREE, "--state", state]), /^mockube: .*taken/);
   });
-  it("no cluster to print the kubeconfig of", async () => {
+  it("reports a missing kubeconfig", async () => {
     expectLine(
       await run(["kubeconfig", "--state", path.join(dir, "none")]),
       /^mockube: no kubeconfig in .*none: start a cluster there with/,
     );
   });
-  it("a kubeconfig that cannot be written", async () => {
+  it("reports an unwritable kubeconfig", async () => {
     const file = path.join(dir, "file2");
     writeFileSync(file, "");
     expectLine(
@@ -201,7 +220,7 @@ describe("CLI: mistakes get one clear line", () => {
 });
 
 describe("CLI: up", () => {
-  it("says where things are; Ctrl-C and SIGTERM end it with 0, and the next start finds the same cluster", async () => {
+  it("prints its addresses, exits with 0 on SIGINT and SIGTERM, and keeps its credentials", async () => {
     const state = path.join(dir, "kept");
     const first = up("--state", state);
     await ready(first);
@@ -229,7 +248,7 @@ describe("CLI: up", () => {
     second.kill("SIGTERM");
     expect((await second.ended).code).toBe(0);
   });
-  it("counts the nodes of a new cluster and of an old one", async () => {
+  it("prints the node count of a new and an existing cluster", async () => {
     const state = path.join(dir, "single");
     for (const counted of ["1 node, storage classes of eks", "as it was, 1 node"]) {
       const started = up("--state", state, "--nodes", "1");
@@ -239,25 +258,25 @@ describe("CLI: up", () => {
       await started.ended;
     }
   });
-  it("Ctrl-C while it starts ends it with 0 and leaves nothing", async () => {
+  it("exits with 0 and cleans up on Ctrl-C during startup", async () => {
     const home = mkdtempSync(path.join(dir, "early-"));
     const started = mockube(["up", "--memory", ...FREE, "--log-level", "silent"], {
       env: { HOME: home, TMPDIR: home },
     });
     running.push(started);
-    // its temporary folder is there: it is in the middle of the start
+    // the temporary folder shows that startup is under way
     while (!readdirSync(home).some((name) => name.startsWith("mockube-")))
       await new Promise((resolve) => setImmediate(resolve));
     started.kill("SIGINT");
     expect((await started.ended).code).toBe(0);
     expect(readdirSync(home)).toEqual([]);
   });
-  it("keeps its state in the home folder when nobody says otherwise", async () => {
+  it("keeps its state in ~/.mockube by default", async () => {
     await ready(up());
     expect(existsSync(path.join(dir, ".mockube/store.db"))).toBe(true);
     expect(existsSync(path.join(dir, ".mockube/kubeconfig"))).toBe(true);
   });
-  it("--memory leaves nothing but the kubeconfig it was asked for, written where it was said", async () => {
+  it("leaves only the requested kubeconfig with --memory", async () => {
     const home = mkdtempSync(path.join(dir, "home-"));
     const started = mockube(["up", "--memory", ...FREE, "--kubeconfig", "config/here"], {
       cwd: home,
@@ -272,7 +291,7 @@ describe("CLI: up", () => {
     expect(existsSync(path.join(home, "config/here"))).toBe(true);
     expect(readdirSync(home)).toEqual(["config"]);
   });
-  it("the user of the kubeconfig is admin of system:masters", async () => {
+  it("writes a kubeconfig whose context uses the admin user", async () => {
     const file = path.join(dir, "admin");
     const started = up("--memory", "--kubeconfig", file);
     await ready(started);
@@ -291,15 +310,15 @@ describe("CLI: exec", () => {
     expect((await sh("true")).code).toBe(0);
     expect((await sh("kill -TERM $$")).code).toBe(143);
   });
-  it("hands its own input on, and the words after -- as they are", async () => {
+  it("passes stdin and the arguments after -- unchanged", async () => {
     expect((await run(["exec", "--", "cat"], { input: "given" })).stdout).toBe("given");
     expect((await run(["exec", "--", "printf", "%s|", "a b", "--help", "-x"])).stdout).toBe("a b|--help|-x|");
   });
-  it("a command that is not there is 127, in one line", async () => {
+  it("exits with 127 for an unknown command", async () => {
     const end = await run(["exec", "--", "no-such-command"]);
     expect(end).toEqual({ code: 127, stdout: "", stderr: "mockube: no-such-command: command not found\n" });
   });
-  it("leads to its cluster, whatever leads its caller to another, and leaves nothing behind", async () => {
+  it("overrides variables that point to other clusters, and cleans up", async () => {
     const theirs = {
       KUBECONFIG: "/theirs",
       KUBE_CONFIG_PATH: "/theirs",
@@ -316,7 +335,7 @@ describe("CLI: exec", () => {
     expect(existsSync(config)).toBe(false);
     expect(readdirSync(dir).filter((name) => name.startsWith("mockube-"))).toEqual([]);
   });
-  it.runIf(kubectl)("kubectl finds the cluster, which is as the flags say", async () => {
+  it.runIf(kubectl)("gives kubectl a cluster configured by the flags", async () => {
     const end = await sh("kubectl get nodes,sc -o name", "--nodes", "2", "--environment", "kind");
     expect(end).toEqual({
       code: 0,
@@ -324,7 +343,7 @@ describe("CLI: exec", () => {
       stderr: "",
     });
   });
-  it("two at once do not know of each other", async () => {
+  it("gives concurrent runs separate clusters", async () => {
     const [a, b] = await Promise.all([sh("echo $MOCKUBE_URL"), sh("echo $MOCKUBE_URL")]);
     expect(a.stdout).not.toBe(b.stdout);
   });

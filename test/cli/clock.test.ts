@@ -36,21 +36,21 @@ afterAll(async () => {
 });
 
 describe("mockube clock", () => {
-  it("stands still until it is moved", async () => {
+  it("keeps a manual clock still until it is advanced", async () => {
     const first = await says("now");
     expect(first.rest).toBe("(the clock is manual)");
     expect(await says("now")).toEqual(first);
     expect((await says("advance", "1h30m")).at - first.at).toBe(1.5 * HOUR);
     expect((await says("settle")).rest).toMatch(/^\([\d.]+ s passed, nothing is left to do\)$/);
   });
-  it("refuses what is no time, in the server's words", async () => {
+  it("rejects an invalid duration", async () => {
     expect(await clock("advance", "soon")).toMatchObject({
       code: 1,
       stdout: "",
       stderr: 'mockube: time: invalid duration "soon"\n',
     });
   });
-  it("goes on where it stood after kill -9, and is not taken back by the machine's", async () => {
+  it("keeps the advanced time after kill -9, and refuses to restart on the real clock", async () => {
     const { at } = await says("advance", "100h");
     cluster.kill("SIGKILL");
     await cluster.ended;

@@ -20,7 +20,7 @@ describe("completion", () => {
     ["completion bash ", []],
     ["exec -- kubectl --", []],
     ["nothing ", []],
-  ])("completes %j", async (line, words) => {
+  ])("completes '%s'", async (line, words) => {
     expect(completeWords(await createProgram(), line.split(" ")).map(({ word }) => word)).toEqual(words);
   });
 

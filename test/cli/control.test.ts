@@ -32,7 +32,7 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-it("mockube up --control-port answers over gRPC, as the built package does", async () => {
+it("serves the gRPC control API on --control-port", async () => {
   const [, address] = await cluster.shows(/control +(\S+) \(gRPC\)[\s\S]*export KUBECONFIG=/);
   const { clusters, users } = parse(readFileSync(path.join(home, "config"), "utf8"));
   const ca = Buffer.from(clusters[0].cluster["certificate-authority-data"], "base64").toString();

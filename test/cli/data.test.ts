@@ -32,7 +32,7 @@ describe("mockube up --from, export and import", () => {
   });
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
-  it("writes what is there, and what has changed since", async () => {
+  it("exports objects and skips unchanged files", async () => {
     expect(await call(["export", "out"])).toEqual({
       code: 0,
       stdout: "1 object: 1 file written, 0 removed\n",
@@ -43,30 +43,30 @@ describe("mockube up --from, export and import", () => {
       config("first", "  namespace: default\n"),
     );
   });
-  it("takes the standard input, and makes the namespace", async () => {
+  it("imports from stdin and creates the namespace", async () => {
     expect(await call(["import", "-", "-n", "shop"], config("second"))).toEqual({
       code: 0,
       stdout: "created namespace shop, which no file defines\n1 object created, 0 changed, 0 unchanged\n",
       stderr: "",
     });
   });
-  it("says what is refused, and takes the rest", async () => {
+  it("reports rejected objects and imports the rest", async () => {
     const { code, stdout, stderr } = await call(["import", "-", "a.yaml"], config("third", "dato: {}\n"));
     expect([code, stdout]).toEqual([1, "0 objects created, 0 changed, 1 unchanged\n"]);
     expect(stderr).toMatch(/^mockube: 1 object refused:\nstandard input: ConfigMap third: .*unknown field "dato"\n$/);
   });
-  it("a template is no file with objects", async () => {
+  it("rejects an unrendered template", async () => {
     expect((await call(["import", "-"], config("{{ .Release.Name }}"))).stderr).toContain(
       "standard input, line 4: this is a template: it contains {{ … }}",
     );
   });
-  it("leaves the objects behind when it stops", async () => {
+  it("exports on exit with --export-on-exit", async () => {
     cluster.kill("SIGINT");
     const { code, stderr } = await cluster.ended;
     expect([code, stderr]).toEqual([0, "\nStopping\n3 objects: 3 files written, 0 removed\n"]);
     expect(await readdir(path.join(folder, "left"))).toEqual([".mockube-export", "_cluster", "default", "shop"]);
   });
-  it("mockube exec has both flags, and returns the exit code of its command", async () => {
+  it("supports --from and --export-on-exit in mockube exec", async () => {
     const done = await run(
       [
         "exec",

@@ -28,7 +28,7 @@ const FILES: Readonly<Record<WayName, string>> = {
 };
 /** Those that are installed. */
 const INSTALLED = ["delegate", "link", "macos", "dnsmasq", "networkmanager"] as const;
-/** The files of a machine that does not exist. */
+/** An in-memory stand-in for the host's files. */
 const filesOf = (texts: Readonly<Record<string, string>>): MachineFiles => ({
   read: (file) => texts[file],
   list: (folder) => [
@@ -42,7 +42,7 @@ const filesOf = (texts: Readonly<Record<string, string>>): MachineFiles => ({
 
 let dir: string;
 let count = 0;
-/** A folder that stands for a machine. */
+/** A new folder that acts as the host's root. */
 const fresh = (): string => {
   const root = path.join(dir, `root-${count++}`);
   mkdirSync(root);
@@ -53,18 +53,18 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-describe("dns install: what a resolver is told", () => {
+describe("dns install: resolver configuration", () => {
   it.each<[WayName, string, string[]]>([
     ["delegate", "[Delegate]\nDNS=127.0.0.1:10053\nDomains=~cluster.local\n", ["systemctl restart systemd-resolved"]],
     ["macos", "nameserver 127.0.0.1\nport 10053\n", ["dscacheutil -flushcache", "killall -HUP mDNSResponder"]],
     ["dnsmasq", "server=/cluster.local/127.0.0.1#10053\n", ["systemctl restart dnsmasq"]],
     ["networkmanager", "server=/cluster.local/127.0.0.1#10053\n", ["nmcli general reload dns-full"]],
-  ])("%s", (way, text, commands) => {
+  ])("generates the file and commands for %s", (way, text, commands) => {
     const setup = setupOf({ way }, AT);
     expect(setup.files).toEqual([{ file: FILES[way], text: MARK + text }]);
     expect(setup.commands.map((c) => c.join(" "))).toEqual(commands);
   });
-  it("a link of its own, at each start of systemd-resolved", () => {
+  it("generates a unit that adds a dummy link whenever systemd-resolved starts", () => {
     const { files, commands } = setupOf({ way: "link" }, { ...AT, address: "::1" });
     const [service, wants] = files;
     expect(service?.text.match(/^ExecSt.*$/gm)).toEqual([
@@ -86,7 +86,7 @@ describe("dns install: what a resolver is told", () => {
       "systemctl restart mockube-dns.service",
     ]);
   });
-  it("an IPv6 address, as each has it", () => {
+  it("formats an IPv6 address for each resolver", () => {
     const texts = (["delegate", "macos", "dnsmasq"] as const).map((way) =>
       setupOf({ way }, { ...AT, address: "::1" }).files[0]?.text.replace(MARK, ""),
     );
@@ -96,51 +96,85 @@ describe("dns install: what a resolver is told", () => {
       "server=/cluster.local/::1#10053\n",
     ]);
   });
-  it.each<[string, Record<string, string>, ResolverName | undefined]>([
-    ["darwin", { "/etc/dnsmasq.conf": "" }, "macos"],
-    ["linux", { "/run/systemd/resolve/stub-resolv.conf": "", "/etc/dnsmasq.conf": "" }, "systemd-resolved"],
-    ["linux", { "/etc/dnsmasq.d/README": "" }, "dnsmasq"],
-    ["linux", { "/etc/NetworkManager/conf.d/dns.conf": "[main]\ndns=dnsmasq\n" }, "dnsmasq"],
-    ["linux", { "/etc/resolv.conf": "" }, undefined],
-  ])("found on %s with %j: %s", (platform, there, resolver) => {
+  it.each<[string, string, Record<string, string>, ResolverName | undefined]>([
+    ["macOS", "darwin", { "/etc/dnsmasq.conf": "" }, "macos"],
+    [
+      "systemd-resolved before dnsmasq",
+      "linux",
+      { "/run/systemd/resolve/stub-resolv.conf": "", "/etc/dnsmasq.conf": "" },
+      "systemd-resolved",
+    ],
+    ["dnsmasq", "linux", { "/etc/dnsmasq.d/README": "" }, "dnsmasq"],
+    [
+      "NetworkManager's dnsmasq",
+      "linux",
+      { "/etc/NetworkManager/conf.d/dns.conf": "[main]\ndns=dnsmasq\n" },
+      "dnsmasq",
+    ],
+    ["no supported resolver", "linux", { "/etc/resolv.conf": "" }, undefined],
+  ])("detects %s", (_name, platform, there, resolver) => {
     expect(resolverOf(platform, filesOf(there))).toBe(resolver);
   });
   const UNREAD = {
     fault:
       "dnsmasq has no configuration folder: add the line conf-dir=/etc/dnsmasq.d/,*.conf to /etc/dnsmasq.conf, and run this again",
   };
-  it.each<[ResolverName, Record<string, string>, object]>([
-    ["systemd-resolved", { "/usr/lib/systemd/libsystemd-shared-258.1-1.so": "" }, { way: "delegate" }],
-    ["systemd-resolved", { "/usr/lib/x86_64-linux-gnu/systemd/libsystemd-shared-260.so": "" }, { way: "delegate" }],
-    ["systemd-resolved", { "/usr/lib64/systemd/libsystemd-shared-257.so": "" }, { way: "link" }],
-    ["systemd-resolved", {}, { way: "link" }],
-    ["dnsmasq", {}, { way: "dnsmasq", folder: "/etc/dnsmasq.d" }],
+  it.each<[string, ResolverName, Record<string, string>, object]>([
     [
+      "uses a DNS delegate with systemd 258",
+      "systemd-resolved",
+      { "/usr/lib/systemd/libsystemd-shared-258.1-1.so": "" },
+      { way: "delegate" },
+    ],
+    [
+      "finds systemd in a multiarch directory",
+      "systemd-resolved",
+      { "/usr/lib/x86_64-linux-gnu/systemd/libsystemd-shared-260.so": "" },
+      { way: "delegate" },
+    ],
+    [
+      "uses a dummy link with systemd 257",
+      "systemd-resolved",
+      { "/usr/lib64/systemd/libsystemd-shared-257.so": "" },
+      { way: "link" },
+    ],
+    ["uses a dummy link if the systemd version is unknown", "systemd-resolved", {}, { way: "link" }],
+    ["defaults to /etc/dnsmasq.d", "dnsmasq", {}, { way: "dnsmasq", folder: "/etc/dnsmasq.d" }],
+    [
+      "follows dnsmasq's conf-dir",
       "dnsmasq",
       { "/etc/dnsmasq.conf": "port=53\nconf-dir=/etc/dns.d/,*.conf\n" },
       { way: "dnsmasq", folder: "/etc/dns.d" },
     ],
     [
+      "accepts a conf-dir with excluded suffixes",
       "dnsmasq",
       { "/etc/dnsmasq.conf": "conf-dir=/etc/dnsmasq.d,.rpmnew,.rpmsave\n" },
       { way: "dnsmasq", folder: "/etc/dnsmasq.d" },
     ],
     [
+      "follows Debian's CONFIG_DIR",
       "dnsmasq",
       { "/etc/dnsmasq.conf": "", "/etc/default/dnsmasq": "CONFIG_DIR=/etc/dnsmasq.d,.dpkg-dist\n" },
       { way: "dnsmasq", folder: "/etc/dnsmasq.d" },
     ],
-    ["dnsmasq", { "/etc/dnsmasq.conf": "#conf-dir=/etc/dnsmasq.d\n" }, UNREAD],
-    ["dnsmasq", { "/etc/dnsmasq.conf": "conf-dir=/etc/dnsmasq.d,*.dns\n" }, UNREAD],
+    ["fails if conf-dir is commented out", "dnsmasq", { "/etc/dnsmasq.conf": "#conf-dir=/etc/dnsmasq.d\n" }, UNREAD],
     [
+      "fails if conf-dir excludes .conf files",
+      "dnsmasq",
+      { "/etc/dnsmasq.conf": "conf-dir=/etc/dnsmasq.d,*.dns\n" },
+      UNREAD,
+    ],
+    [
+      "prefers NetworkManager's dnsmasq",
       "dnsmasq",
       { "/etc/NetworkManager/NetworkManager.conf": "[main]\ndns = dnsmasq\n", "/etc/dnsmasq.conf": "" },
       { way: "networkmanager" },
     ],
-  ])("%s with %j: %j", (resolver, there, way) => {
+  ])("%s", (_name, resolver, there, way) => {
     expect(wayOf(resolver, filesOf(there))).toEqual(way);
   });
-  it.each(INSTALLED)("%s: the script that is printed writes what --yes writes", (way) => {
+  it.each(INSTALLED)("prints a script for %s that writes the same files as --yes", (way) => {
     const [byScript, byHand] = [fresh(), fresh()];
     const setup = setupOf({ way }, AT);
     const script = installScript({
@@ -155,11 +189,11 @@ describe("dns install: what a resolver is told", () => {
   });
 });
 
-describe("dns install --yes: the machine", () => {
+describe("dns install --yes", () => {
   const setup = setupOf({ way: "delegate" }, AT);
   const file = FILES.delegate;
   const [place] = oursAmong({ read: () => MARK } as unknown as ResolverMachine, placesOf("cluster.local"));
-  /** A machine that notes what is done to it. */
+  /** A fake host that records writes and commands. */
   function machine(
     texts: Record<string, string> = {},
     failing: Partial<Record<"write" | "remove" | "run", Error>> = {},
@@ -188,25 +222,25 @@ describe("dns install --yes: the machine", () => {
   }
   const denied = Object.assign(new Error("EACCES: permission denied"), { code: "EACCES" });
 
-  it("writes, restarts, and a second time has nothing to do", () => {
+  it("writes the file and restarts the resolver, idempotently", () => {
     const m = machine();
     expect(install(m, setup, "")).toEqual([`wrote ${file}`, "ran systemctl restart systemd-resolved"]);
     expect(install(m, setup, "")).toEqual([`${file} is up to date`]);
     expect([m.texts, m.ran]).toEqual([{ [file]: setup.files[0]?.text }, ["systemctl restart systemd-resolved"]]);
   });
-  it("replaces its own file of another port", () => {
+  it("replaces its own file when the port changes", () => {
     const m = machine({ [file]: setupOf({ way: "delegate" }, { ...AT, port: 53535 }).files[0]?.text ?? "" });
     install(m, setup, "");
     expect(m.texts[file]).toBe(setup.files[0]?.text);
   });
-  it("leaves a file alone that is not its own", () => {
+  it("does not overwrite a file that it did not create", () => {
     const m = machine({ [file]: "[Delegate]\nDNS=192.0.2.1\n" });
     expect(() => install(m, setup, "")).toThrow(
       `${file} was not created by mockube and is left unchanged; move it away, or add these lines yourself: [Delegate]; DNS=127.0.0.1:10053; Domains=~cluster.local`,
     );
     expect([m.texts, m.ran]).toEqual([{ [file]: "[Delegate]\nDNS=192.0.2.1\n" }, []]);
   });
-  it("removes and restarts", () => {
+  it("removes its file and restarts the resolver", () => {
     const m = machine({ [file]: setup.files[0]?.text ?? "" });
     expect(remove(m, place as ResolverRemoval, "")).toEqual([
       `removed ${file}`,
@@ -214,7 +248,7 @@ describe("dns install --yes: the machine", () => {
     ]);
     expect(m.texts).toEqual({});
   });
-  it("stops the service of the link before its files go", () => {
+  it("stops the link's unit before removing its files", () => {
     const link = setupOf({ way: "link" }, AT).files;
     const m = machine(Object.fromEntries(link.map((one) => [one.file, one.text])));
     const [found] = oursAmong(m, placesOf("cluster.local"));
@@ -226,7 +260,7 @@ describe("dns install --yes: the machine", () => {
     ]);
     expect(m.texts).toEqual({});
   });
-  it("says how it may, where it may not", () => {
+  it("suggests sudo if permission is denied", () => {
     expect(() => install(machine({}, { write: denied }), setup, "mockube dns install --yes")).toThrow(
       `cannot write ${file}: permission denied; run with sudo: sudo mockube dns install --yes`,
     );
@@ -234,14 +268,14 @@ describe("dns install --yes: the machine", () => {
       `cannot remove ${file}: permission denied; run with sudo: sudo mockube dns remove --yes`,
     );
   });
-  it("says what is done when a command fails", () => {
+  it("reports the written file when a later command fails", () => {
     expect(() =>
       install(machine({}, { run: new Error("Unit dnsmasq.service not found.") }), setupOf({ way: "dnsmasq" }, AT), ""),
     ).toThrow(
       "wrote /etc/dnsmasq.d/mockube.conf, but `systemctl restart dnsmasq` failed: Unit dnsmasq.service not found.",
     );
   });
-  it("runs commands on the machine itself, and none below another root", () => {
+  it("reports command failures, and runs no commands under another root", () => {
     const here = machineAt("/");
     expect(() => here.run(["sh", "-c", "echo no such unit >&2; exit 5"])).toThrow("no such unit");
     expect(() => here.run(["sh", "-c", "exit 5"])).toThrow("it exited with code 5");
@@ -288,7 +322,7 @@ systemctl restart systemd-resolved
 `);
     expect(existsSync(path.join(root, "etc"))).toBe(false);
   });
-  it("takes away what older versions wrote, which sent every name here", async () => {
+  it("removes the global configuration of older versions", async () => {
     const root = systemd(258);
     const old = path.join(root, FILES.global);
     mkdirSync(path.dirname(old), { recursive: true });
@@ -301,7 +335,7 @@ systemctl restart systemd-resolved
     );
     expect([existsSync(old), existsSync(path.join(root, FILES.delegate))]).toEqual([false, true]);
   });
-  it.each(RESOLVERS)("--yes for %s: there, for the port of the running cluster, and gone again", async (resolver) => {
+  it.each(RESOLVERS)("installs and removes the %s configuration with --yes", async (resolver) => {
     const root = fresh();
     const own = { "systemd-resolved": FILES.link, macos: FILES.macos, dnsmasq: FILES.dnsmasq }[resolver];
     const file = path.join(root, own);
@@ -318,7 +352,7 @@ systemctl restart systemd-resolved
       stderr: "there is nothing to remove\n",
     });
   });
-  it.runIf(process.platform === "linux")("takes the resolver that is there", async () => {
+  it.runIf(process.platform === "linux")("detects the installed resolver", async () => {
     const root = fresh();
     mkdirSync(path.join(root, "etc/dnsmasq.d"), { recursive: true });
     expect((await dns("install", "--root", root, "--dns-port", "53")).stdout).toContain(
@@ -330,7 +364,7 @@ systemctl restart systemd-resolved
       stderr: `mockube: found neither systemd-resolved nor dnsmasq: specify the resolver with --for, or configure yours to query 127.0.0.1 port ${port} for cluster.local\n`,
     });
   });
-  it("leaves what others wrote", async () => {
+  it("neither overwrites nor removes a user's file", async () => {
     const root = fresh();
     const file = path.join(root, FILES.dnsmasq);
     mkdirSync(path.dirname(file), { recursive: true });
@@ -348,7 +382,7 @@ systemctl restart systemd-resolved
     });
     expect(readFileSync(file, "utf8")).toBe("server=/cluster.local/192.0.2.1\n");
   });
-  it("without a cluster asks for the port", async () => {
+  it("asks for --dns-port if no cluster is running", async () => {
     const { code, stderr } = await dns("install", "--for", "macos", "--state", path.join(dir, "nowhere"));
     expect(code).toBe(1);
     expect(stderr).toMatch(/^mockube: no kubeconfig in .*; or specify its DNS port with --dns-port\n$/);

@@ -37,7 +37,7 @@ async function run([first, ...rest]: string[], isDry = false) {
 }
 const required = (command: Command) => command.registeredArguments.filter((argument) => argument.required);
 
-describe("an unset shell variable", () => {
+describe("an empty argument", () => {
   it.each(
     ALL.flatMap(([words, command]) =>
       required(command)
@@ -77,7 +77,7 @@ it.each(
       ["#", "no node #"],
     ].map((row) => [verb, ...row]),
   ),
-)("`node %s node-0 %j` changes no node", async (verb, name, message) => {
+)("rejects `node %s node-0 '%s'` without changing any node", async (verb, name, message) => {
   await expect(run(["node", verb, "node-0", name, "--kubeconfig", path.join(home, "kubeconfig")])).rejects.toThrow(
     message,
   );

@@ -36,24 +36,24 @@ function program(then: string): { readonly end: number | string | null; readonly
   return { end: status ?? signal, output: stdout };
 }
 
-describe("a program with a cluster leaves no folder", () => {
+describe("temporary folder cleanup", () => {
   const send = (signal: string): string => `process.kill(process.pid, "${signal}"); setInterval(() => {}, 1000);`;
   it.each<[how: string, then: string, end: number | string, output?: string]>([
     ["exits without stop()", "process.exit(3)", 3],
     ["throws", "throw new Error()", 1],
-    ["is interrupted", send("SIGINT"), "SIGINT"],
-    ["is told to end", send("SIGTERM"), "SIGTERM"],
+    ["gets SIGINT", send("SIGINT"), "SIGINT"],
+    ["gets SIGTERM", send("SIGTERM"), "SIGTERM"],
     [
-      "ends in its own way",
+      "handles SIGTERM itself",
       `process.once("SIGTERM", async () => { await cluster.stop(); console.log("stopped"); process.exit(); }); ${send("SIGTERM")}`,
       0,
       "stopped\n",
     ],
-  ])("when it %s", (_how, then, end, output = "") => {
+  ])("leaves no folder when the program %s", (_how, then, end, output = "") => {
     expect(program(then)).toEqual({ end, output });
     expect(left()).toEqual([]);
   });
-  it("when it is killed: the next one cleans up", () => {
+  it("removes a killed program's folder on the next start", () => {
     expect(program(send("SIGKILL")).end).toBe("SIGKILL");
     expect(left()).toHaveLength(1);
     expect(
@@ -66,7 +66,7 @@ describe("a program with a cluster leaves no folder", () => {
 });
 
 describe("commands", () => {
-  it("up --end-with-parent ends when whoever started it is killed", async () => {
+  it("up --end-with-parent exits when its parent is killed", async () => {
     const log = path.join(home, "log");
     const flags = "--memory --port 0 --dns-port 0 --nodes 0 --end-with-parent";
     const parent = spawn(

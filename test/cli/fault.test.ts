@@ -29,7 +29,7 @@ describe("mockube fault", () => {
       code: 0,
       stdout: "fault-1\n",
     });
-    // a command that asks for a node is a client, too
+    // faults also affect the CLI's own requests
     expect((await ask("node", "stop", "node-0")).stderr).toContain("apiserver is shutting down");
     expect((await ask("fault", "list")).stdout).toBe("fault-1  1 hit  verb=get resource=nodes error=503 times=1\n");
     expect(JSON.parse((await ask("fault", "list", "--json")).stdout)).toMatchObject([{ id: "fault-1", hits: 1 }]);
@@ -37,7 +37,7 @@ describe("mockube fault", () => {
     expect(await ask("fault", "list")).toMatchObject({ code: 0, stdout: "", stderr: "there are no faults\n" });
   });
 
-  it("says what is wrong", async () => {
+  it("reports an invalid option and an unknown fault", async () => {
     expect(await ask("fault", "add", "error=200")).toMatchObject({
       code: 1,
       stderr: "mockube: error must be a whole number, from 400 to 599\n",

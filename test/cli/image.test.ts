@@ -67,15 +67,19 @@ describe("mockube image", () => {
     });
   });
   it.each([
-    [["load", "My App"], "My App is not a valid image name: invalid reference format"],
-    [["load", "a", "--nodes", "node-0,nope"], "no simulated node nope"],
-    [["load"], "missing required argument 'name'"],
-  ])("%j: %s", async (args, text) => {
+    ["an invalid image name", ["load", "My App"], "My App is not a valid image name: invalid reference format"],
+    ["an unknown node", ["load", "a", "--nodes", "node-0,nope"], "no simulated node nope"],
+    ["a missing image name", ["load"], "missing required argument 'name'"],
+  ])("rejects %s", async (_name, args, text) => {
     const { code, stdout, stderr } = await image(...args);
     expect([code, stdout]).toEqual([1, ""]);
     expect(stderr).toContain(text);
   });
-  it.each([[["--help"]], [["load", "--help"]], [["list", "--help"]]])("%j has examples", async (args) =>
+  it.each([
+    ["image", ["--help"]],
+    ["image load", ["load", "--help"]],
+    ["image list", ["list", "--help"]],
+  ])("shows examples in the help of %s", async (_name, args) =>
     expect((await image(...args)).stdout).toContain("$ mockube image load my-app:1.0\n"),
   );
 });

@@ -17,7 +17,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Starts a pod of the module, lets it answer, and says how it is after that, and why. */
+/** Starts a pod of the module, sends it a request, and prints its log and the other pod's restart count. */
 const STORY = `
 kubectl run own --image=example.com/own --restart=Never > /dev/null
 kubectl run other --image=example.com/other > /dev/null
@@ -32,7 +32,7 @@ describe("mockube exec --image", () => {
   it.runIf(hasTool("kubectl")).each([
     ["mjs", "export default {"],
     ["cjs", "module.exports = {"],
-  ])("an error in a timer ends the container of the module, and nothing else: %s", async (end, first) => {
+  ])("terminates only the container whose .%s module throws in a timer", async (end, first) => {
     const file = module(
       `own.${end}`,
       `${first} fetch() {\n  setTimeout(() => { throw new Error("late"); }, 1);\n  return new Response("hello\\n");\n} };\n`,
@@ -52,7 +52,7 @@ describe("mockube exec --image", () => {
     expect(code).toBe(0);
     expect(stdout).toMatch(/^hello\nError: late\n +at .*own\.[cm]js.*\n0$/);
   });
-  it("says what is wrong with the flag", async () => {
+  it("rejects a malformed value and a missing file", async () => {
     expect((await run(["exec", "--image", "shop", "--", "true"])).stderr).toContain("expected NAME=FILE");
     expect((await run(["exec", "--image", "shop=/nowhere.js", "--", "true"])).stderr).toContain(
       "there is no file /nowhere.js",

@@ -98,22 +98,22 @@ describe("PEM files in UTF-16, as PowerShell's > writes them", () => {
   const utf16 = (pem: string): Promise<string> =>
     saved(Buffer.from(`\ufeff${pem.replaceAll("\n", "\r\n")}`, "utf16le"));
 
-  it("--client-ca-file", async () => {
+  it("are accepted by --client-ca-file", async () => {
     expect(createClientCaProvider("", await utf16(ca.cert), () => {})().certificates).toHaveLength(1);
   });
-  it("--service-account-signing-key-file", async () => {
+  it("are accepted by --service-account-signing-key-file", async () => {
     await expect(tokenSettings({ serviceAccountSigningKeyFile: await utf16(ca.key) }, "")).resolves.toHaveProperty(
       "keys",
     );
   });
 });
 
-describe("an option for one file that is given twice", () => {
+describe("a repeated file option", () => {
   it.each([
     ["up", "--from", ["mockube: --from takes one path, so a is ignored\n"]],
     ["node add", "--node-pools", ["mockube: --node-pools takes one path, so a is ignored\n"]],
     ["up", "--service-account-key-file", []],
-  ])("%s %s", async (words, flag, warnings) => {
+  ])("warns only if it takes a single path: %s %s", async (words, flag, warnings) => {
     const [name, subcommand] = words.split(" ");
     const [command] = await commandsFor(name);
     const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);

@@ -41,7 +41,7 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 const here = (file: string): string => path.join(home, file);
-/** What a shell makes of a text that was printed for it. */
+/** Runs a script in sh and returns its output. */
 const shell = (script: string): string => execFileSync("sh", ["-c", script], { encoding: "utf8" });
 
 async function up(...args: string[]): Promise<Started> {
@@ -57,13 +57,13 @@ describe("mockube up --kubeconfig ~/.kube/config", () => {
     ['"jane@mockube"', /config cannot be read as a kubeconfig/],
     ["prod", /^mockube: no kubeconfig in .*\.mockube: /],
     ["not-mockube", /^mockube: no kubeconfig in .*\.mockube: /],
-  ])("without KUBECONFIG, commands go by the context of kubectl if it is mockube's: %s", async (context, message) => {
+  ])("uses kubectl's current context only if it is mockube's: %s", async (context, message) => {
     const other = here(`of ${context}`);
     mkdirSync(path.join(other, ".kube"), { recursive: true });
     writeFileSync(path.join(other, ".kube/config"), `kind: Config\ncurrent-context: ${context}\n`);
     expect((await run(["clock", "now"], { env: { HOME: other } })).stderr).toMatch(message);
   });
-  it("adds the cluster, says what was current before, and `mockube kubeconfig --remove` takes it out again", async () => {
+  it("merges the cluster into the file, and `kubeconfig --remove` restores it", async () => {
     const file = here(".kube/config");
     writeFileSync(file, MINE);
     const started = await up("--kubeconfig", file);
@@ -75,7 +75,7 @@ describe("mockube up --kubeconfig ~/.kube/config", () => {
     // the lines below the empty one are for a shell
     const [exported, back] = started.output().split("\n\n")[1].split("\n");
     expect(shell(`${exported}; printf %s "$KUBECONFIG"`)).toBe(file);
-    // the state folder has one of its own all the same, by which commands find the cluster
+    // commands find the cluster through the state folder's own kubeconfig
     expect((await run(["clock", "now"], { env: { HOME: home } })).stdout).toMatch(/the clock is real/);
     expect(
       (
@@ -85,7 +85,7 @@ describe("mockube up --kubeconfig ~/.kube/config", () => {
       ).code,
     ).toBe(0);
 
-    // that of the state folder is the cluster's own, whoever names it
+    // the state folder's kubeconfig is never removed
     const own = here(".mockube/kubeconfig");
     const text = readFileSync(own, "utf8");
     expect((await run(["kubeconfig", "--remove", "--kubeconfig", own])).stderr).toBe(
@@ -109,7 +109,7 @@ describe("mockube up --kubeconfig ~/.kube/config", () => {
       `no mockube cluster in ${file}\n`,
     );
   });
-  it("leaves one alone that it cannot read, and says so in one line", async () => {
+  it("reports an invalid kubeconfig and leaves it unchanged", async () => {
     const file = here("broken");
     writeFileSync(file, "clusters: [\n");
     const end = await run(["up", "--memory", "--port", "0", "--dns-port", "0", "--kubeconfig", file]);
@@ -123,7 +123,7 @@ describe("mockube up --kubeconfig ~/.kube/config", () => {
     ["/a b/한글", "'/a b/한글'"],
     ["it's $HOME", "'it'\\''s $HOME'"],
     ["", "''"],
-  ])("words for a shell: %s", (word, quoted) => {
+  ])("quotes '%s' for a shell", (word, quoted) => {
     expect(quote(word)).toBe(quoted);
     expect(shell(`printf %s ${quoted}`)).toBe(word);
   });

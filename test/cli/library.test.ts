@@ -13,7 +13,7 @@ beforeAll(() => {
 const NAMESPACES = { group: "", version: "v1", resource: "namespaces" };
 
 describe("library", () => {
-  it("many clusters in one process, each with its own objects, ports and tokens", async () => {
+  it("runs several clusters in one process with separate objects, ports and tokens", async () => {
     const clusters = await Promise.all([1, 2, 3].map((seed) => startCluster({ seed })));
     try {
       await clusters[0].client.resource(NAMESPACES).create("", { metadata: { name: "only-here" } });
@@ -46,7 +46,7 @@ describe("library", () => {
     const end = spawnSync(process.execPath, [script], { encoding: "utf8", timeout: WAIT_MS });
     expect(end).toMatchObject({ status: 0, stdout: "stopped\n", stderr: "" });
   });
-  it("starts after a test has put other timers in place", async () => {
+  it("works while the global setTimeout is faked", async () => {
     const library = pathToFileURL(path.join(buildOnce(), "../dist/cluster/index.js")).href;
     const script = path.join(buildOnce(), "../timers.mjs");
     const lines = [

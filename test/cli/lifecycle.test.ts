@@ -119,7 +119,7 @@ describe("a cluster in the background", () => {
     expect((await status()).status).toBe("stopped");
   });
 
-  it("is stopped after kill -9, even if another process has its ID now", async () => {
+  it("reports stopped after kill -9, even if its PID was reused", async () => {
     const { pid, url, kubeconfig } = await detach();
     await requireSuccess((await connect(kubeconfig, true)).ask("POST", CONFIG_MAPS, { metadata: { name: "kept" } }));
     process.kill(pid, "SIGKILL");
@@ -133,7 +133,7 @@ describe("a cluster in the background", () => {
     expect([bystander.exitCode, bystander.signalCode]).toEqual([null, null]);
   });
 
-  it("in memory is found by its kubeconfig", async () => {
+  it("is found by its kubeconfig with --memory", async () => {
     expect((await cli(...UP, "--detach", "--memory")).stderr).toContain("requires --kubeconfig");
     const cluster = await detach("--memory", "--kubeconfig", "config");
     expect(await status("--kubeconfig", "config")).toEqual(cluster);
@@ -144,7 +144,7 @@ describe("a cluster in the background", () => {
 });
 
 describe("mockube down", () => {
-  it("stops a cluster in a terminal, whatever has become of its kubeconfig", async () => {
+  it("stops a foreground cluster even if its kubeconfig was deleted", async () => {
     const cluster = mockube([...UP, "--json"], surroundings());
     started.push(cluster.pid);
     expect(JSON.parse((await cluster.shows(/.*\n/))[0])).toEqual(await status());

@@ -34,7 +34,7 @@ async function stopped(started: Started): Promise<string> {
 }
 
 describe("flags that have no effect", () => {
-  it("on a cluster that is there already are named, unless it is like that; another start on its folder is told what to do", async () => {
+  it("warns if --nodes or --environment differ from an existing cluster, and rejects a second start", async () => {
     const state = path.join(home, "state");
     expect(await stopped(await up("--state", state, "--nodes", "2", "--environment", "kind"))).toBe("\nStopping\n");
     expect(await stopped(await up("--state", state, "--nodes", "2", "--environment", "kind"))).toBe("\nStopping\n");
@@ -48,7 +48,7 @@ describe("flags that have no effect", () => {
       "mockube: --nodes 5 has no effect: the cluster already exists and has 2 nodes\nmockube: --environment gke has no effect on storage classes: the cluster already exists and keeps its own\nmockube: for a new cluster, use another folder: --state DIR\n\nStopping\n",
     );
   });
-  it("a file of node pools is one of them, unless the cluster has such pools", async () => {
+  it("warns if --node-pools differs from an existing cluster", async () => {
     const state = path.join(home, "pooled");
     const file = path.join(home, "pools.yaml");
     writeFileSync(file, "nodePools: [{ name: gpu, count: 2 }]");
@@ -61,15 +61,15 @@ describe("flags that have no effect", () => {
       `mockube: --node-pools ${file} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more\nmockube: for a new cluster, use another folder: --state DIR\n\nStopping\n`,
     );
   });
-  it("with --memory are named", async () => {
+  it("warns about --state and --fsync with --memory", async () => {
     expect(await stopped(await up("--memory", "--fsync", "--state", path.join(home, "none")))).toBe(
       "mockube: --state has no effect with --memory: nothing is kept\nmockube: --fsync has no effect with --memory: nothing is kept\n\nStopping\n",
     );
   });
 });
 
-describe("mistakes are explained", () => {
-  it("settings of Pod Security", async () => {
+describe("error messages", () => {
+  it("explains a missing or invalid admission configuration", async () => {
     const file = path.join(home, "admission.yaml");
     const start = () => run([...UP, "--memory", "--admission-control-config-file", file]);
     expect(await start()).toMatchObject({ code: 1, stderr: `mockube: there is no ${file}\n` });
@@ -87,7 +87,7 @@ describe("mistakes are explained", () => {
       'mockube: failed to apply admission: failed to initialize admission plugin "PodSecurity": PodSecurity configuration error: warn: must be one of privileged, baseline, restricted\n',
     );
   });
-  it("exec without --", async () => {
+  it("suggests -- when exec gets an unknown option after the command", async () => {
     const end = await run(["exec", "kubectl", "get", "nodes", "-o", "wide"]);
     expect(end.stderr).toMatch(
       /^error: unknown option '-o'\. Put the command and its options after --: mockube exec -- /,
@@ -97,20 +97,20 @@ describe("mistakes are explained", () => {
   it.each([
     ["missing", /^mockube: cannot read the Corefile .*missing: there is no such file\n$/],
     [".", /^mockube: cannot read the Corefile .*: it is a folder\n$/],
-  ])("--corefile %s", async (file, text) => {
+  ])("explains why --corefile %s cannot be read", async (file, text) => {
     expect((await run([...UP, "--memory", "--corefile", path.join(home, file)])).stderr).toMatch(text);
   });
-  it("a Corefile in UTF-16 is read", async () => {
+  it("accepts a Corefile in UTF-16", async () => {
     const file = path.join(home, "Corefile");
     writeFileSync(file, Buffer.from("\ufeff.:53 {\r\n  errors\r\n}\r\n", "utf16le"));
     await stopped(await up("--memory", "--corefile", file));
   });
-  it.each(["http://localhost", "localhost:6443"])("--host %s", async (host) => {
+  it.each(["http://localhost", "localhost:6443"])("rejects --host %s", async (host) => {
     expect((await run([...UP, "--memory", "--host", host])).stderr).toContain(
       "must be an IP address or a host name, without https:// or a port.",
     );
   });
-  it("a host that nobody knows", () => {
+  it("explains an unresolvable host", () => {
     expect(describeError(Object.assign(new Error("getaddrinfo"), { code: "ENOTFOUND", hostname: "box" }))).toMatch(
       /^cannot resolve host "box"/,
     );
@@ -139,7 +139,7 @@ describe("an unsupported version of Node", () => {
   });
 });
 
-it("ends without a word when its reader has gone", () => {
+it("exits silently when stdout is closed", () => {
   const errors = path.join(home, "errors");
   const script = `"$0" up --memory --port 0 --dns-port 0 2>"$1" | head -1`;
   const env = { ...process.env, HOME: home };

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import * as build from "../support/build.js";
 
-/** The path of a folder with an executable `mockube`: the tree as it is. */
+/** The folder of a `mockube` executable built from the current sources. */
 export const buildOnce = (): string => path.join(build.buildOnce(), "bin");
 
 export interface Ended {
@@ -28,7 +28,7 @@ interface Surroundings {
   readonly input?: string;
 }
 
-/** Starts `mockube ARGS` in a process of its own, in a home of nobody. */
+/** Starts `mockube ARGS` in a child process, isolated from the user's home folder. */
 export function mockube(args: readonly string[], { cwd, env, input }: Surroundings = {}): Started {
   const child = spawn(path.join(buildOnce(), "mockube"), args, {
     cwd: cwd ?? os.tmpdir(),

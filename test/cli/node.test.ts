@@ -53,7 +53,7 @@ const pod = async (): Promise<{ code: number; phase: string | undefined }> => {
 };
 
 describe("mockube node", () => {
-  it("stops nodes and starts them, and says where there was nothing to do", async () => {
+  it("stops and starts nodes, and reports those already in that state", async () => {
     expect(await says(["stop", "node-0", "node-1"])).toBe("node/node-0 stopped\nnode/node-1 stopped\n");
     expect(await annotation("node-0")).toBe("true");
     expect(await says(["stop", "node-1", "node-2"])).toBe("node/node-1 is already stopped\nnode/node-2 stopped\n");
@@ -76,7 +76,7 @@ describe("mockube node", () => {
     );
   });
 
-  it("a stopped node starts and ends no pod, also over kill -9; started again it does both", async () => {
+  it("freezes a stopped node's pods, even across kill -9, until it is started", async () => {
     await says(["stop", "node-0"]);
     const spec = {
       nodeName: "node-0",
@@ -93,7 +93,7 @@ describe("mockube node", () => {
     cluster.kill("SIGKILL");
     await cluster.ended;
     await up();
-    // it is ready when all that was to be done is done
+    // the cluster has settled by the time it reports ready
     expect(await pod()).toEqual({ code: 200, phase: "Pending" });
     expect(await annotation("node-0")).toBe("true");
     await says(["start", "node-0"]);
@@ -108,7 +108,7 @@ describe("mockube node", () => {
     await until(pod, ({ code }) => code === 404);
   });
 
-  it("complains in one line of what is not there, and touches nothing then", async () => {
+  it("reports unknown nodes and bad kubeconfigs in one line, without changes", async () => {
     expect(await complains(["stop", "node-0", "nope"])).toBe(
       "mockube: no node nope; there are node-0, node-1, node-2\n",
     );
@@ -131,7 +131,7 @@ describe("mockube node", () => {
     expect(await complains(["halt", "node-0"])).toMatch(/unknown command 'halt'/);
   });
 
-  it("leaves nodes alone that are somebody else's", async () => {
+  it("refuses to control a real node", async () => {
     const real = { apiVersion: "v1", kind: "Node", metadata: { name: "real", annotations: { [STOPPED]: "true" } } };
     await api.ask("POST", "/api/v1/nodes", real);
     const status = { status: { nodeInfo: { osImage: "Debian GNU/Linux 12" } } };
@@ -142,7 +142,7 @@ describe("mockube node", () => {
     await api.ask("DELETE", "/api/v1/nodes/real");
   });
 
-  it("adds nodes like those of a pool, or with other sizes, each where the fewest are", async () => {
+  it("adds nodes from a pool, with capacity overrides and balanced zones", async () => {
     const file = path.join(home, "pools.yaml");
     writeFileSync(
       file,
@@ -177,7 +177,7 @@ describe("mockube node", () => {
     expect(await complains(["add", "--node-pools", file])).toContain("choose a pool from ");
   });
 
-  it("removes nodes, or none if one is not there; a name is free again when the pods of the old node are gone", async () => {
+  it("removes all named nodes or none, and reuses a name only after its pods are gone", async () => {
     const spec = { nodeName: "node-3", containers: [{ name: "c", image: "nginx" }] };
     expect(
       (
@@ -199,7 +199,7 @@ describe("mockube node", () => {
   });
 
   it.each([["node"], ["node add"], ["node remove"], ["node stop"], ["node start"]])(
-    "%s has examples",
+    "shows examples in %s --help",
     async (words) => {
       const end = await run([...words.split(" "), "--help"]);
       expect(end).toMatchObject({ code: 0, stderr: "" });

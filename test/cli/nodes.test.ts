@@ -125,7 +125,7 @@ it("does not write to a cluster with real nodes unless the user agrees, and remo
   expect(items.map(({ metadata }: { metadata: { name: string } }) => metadata.name)).toEqual(["real"]);
 });
 
-it("complains in one line of what cannot work", async () => {
+it("reports invalid flags in one line", async () => {
   expect((await nodes("--taint", "a=b")).stderr).toContain(
     "expected key=value:effect, with NoSchedule, PreferNoSchedule, NoExecute for the effect.",
   );

@@ -23,7 +23,7 @@ const denied = {
   },
 };
 
-/** What another cluster answers. */
+/** The responses of a fake remote cluster. */
 const ANSWERS: Record<string, object> = {
   "/apis": {
     groups: [
@@ -126,7 +126,7 @@ describe("mockube record", () => {
       env: { KUBECONFIG: path.join(folder, "config") },
     });
 
-  it("only reads, all pages, as the user of the context, and names what it may not read", async () => {
+  it("reads all pages with the context's credentials and reports skipped resources", async () => {
     const { code, stdout, stderr } = await record();
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout.split("\n").sort()).toEqual([
@@ -146,7 +146,7 @@ describe("mockube record", () => {
       "apiVersion: batch/v1beta1\n",
     );
   });
-  it("takes Secrets when it is told to, and keeps the files of what it could not read this time", async () => {
+  it("includes Secrets with --secrets, and keeps the files of unreadable resources", async () => {
     expect((await record("--secrets")).stdout).toMatch(/^5 objects: 1 file written, 0 removed\n/);
     const page = ANSWERS["/api/v1/configmaps?limit=500"];
     ANSWERS["/api/v1/configmaps?limit=500"] = denied;
@@ -154,14 +154,14 @@ describe("mockube record", () => {
     expect(await readFile(path.join(folder, "out/shop/configmaps/c.yaml"), "utf8")).toContain("name: c");
     ANSWERS["/api/v1/configmaps?limit=500"] = page;
   });
-  it("says what is wrong with the kubeconfig", async () => {
+  it("reports an unknown context and a missing credential plugin", async () => {
     expect((await record("--context", "typo")).stderr).toContain('context "typo" does not exist');
     expect((await record("--context", "lost")).stderr).toMatch(
       /getting credentials: exec: executable .*\/none not found\n.*\n\nInstall it\.\n$/s,
     );
     expect(asked).toEqual([]);
   });
-  it("import and export are for mockube's clusters only: nothing is written to others", async () => {
+  it("rejects import and export against a cluster that is not mockube", async () => {
     const env = { KUBECONFIG: path.join(folder, "proxy") };
     const text = (await readFile(path.join(folder, "config"), "utf8")).replace(
       '"current-context":"none"',

@@ -5,7 +5,7 @@ import path from "node:path";
 import { expect, it } from "vitest";
 import { run } from "./mockube.js";
 
-it("mockube up leaves no folder and no kubeconfig where the port of its page is taken", async () => {
+it("leaves no state folder or kubeconfig if the web UI's port is in use", async () => {
   const home = mkdtempSync(path.join(os.tmpdir(), "refused-"));
   const taken = createServer();
   await new Promise<void>((resolve) => taken.listen(0, "127.0.0.1", resolve));

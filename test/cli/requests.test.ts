@@ -33,31 +33,47 @@ const event = (more: Partial<AuditEvent>): AuditEvent => ({
 describe("mockube requests", () => {
   const path = event({ requestURI: "/version", objectRef: undefined, verb: "get" });
   const own = event({ sourceIPs: undefined });
-  it.each<[flags: Parameters<typeof isWanted>[1], wanted: AuditEvent[], others: AuditEvent[]]>([
-    [{}, [event({})], [path, own]],
-    [{ all: true }, [event({}), path, own], [event({ requestURI: "/mockube/requests", objectRef: undefined })]],
-    [{ failed: true }, [event({ responseStatus: { code: 409 } })], [event({})]],
-    [{ writes: true }, [event({})], [event({ verb: "list" })]],
+  it.each<[name: string, flags: Parameters<typeof isWanted>[1], wanted: AuditEvent[], others: AuditEvent[]]>([
+    ["hides non-resource and internal requests by default", {}, [event({})], [path, own]],
     [
+      "shows all but its own request with --all",
+      { all: true },
+      [event({}), path, own],
+      [event({ requestURI: "/mockube/requests", objectRef: undefined })],
+    ],
+    ["filters by --failed", { failed: true }, [event({ responseStatus: { code: 409 } })], [event({})]],
+    ["filters by --writes", { writes: true }, [event({})], [event({ verb: "list" })]],
+    [
+      "filters by --user",
       { user: "operator" },
       [event({})],
       [event({ user: { username: "admin" } }), event({ impersonatedUser: { username: "jane" } })],
     ],
-    [{ namespace: "shop" }, [event({})], [event({ objectRef: { resource: "deployments", namespace: "default" } })]],
-    [{}, [event({ verb: "watch", stage: "ResponseStarted" })], [event({ verb: "watch" })]],
-  ])("%j", (flags, wanted, others) => {
+    [
+      "filters by --namespace",
+      { namespace: "shop" },
+      [event({})],
+      [event({ objectRef: { resource: "deployments", namespace: "default" } })],
+    ],
+    [
+      "shows a watch only when it starts",
+      {},
+      [event({ verb: "watch", stage: "ResponseStarted" })],
+      [event({ verb: "watch" })],
+    ],
+  ])("%s", (_name, flags, wanted, others) => {
     expect(wanted.filter((one) => !isWanted(one, flags))).toEqual([]);
     expect(others.filter((one) => isWanted(one, flags))).toEqual([]);
   });
 
-  it("shows a request in a line, what it brings below, and why it was refused", () => {
+  it("prints one line per request, followed by its error and body", () => {
     expect(shown(event({}))).toBe(`12:00:01.234  200     3 ms  ${OPERATOR}  update deployments/web -n shop\n`);
     expect(shown(event({ responseStatus: { code: 409, message: "try again" }, requestObject: { a: 1 } }))).toBe(
       `12:00:01.234  409     3 ms  ${OPERATOR}  update deployments/web -n shop\n              try again\n              {"a":1}\n`,
     );
   });
 
-  it("a client can write no line of its own, and no codes", () => {
+  it("escapes newlines and control characters from clients", () => {
     const forged = "x\n12:00:00.000  200     3 ms  admin  delete namespaces/shop\x1b[2K";
     for (const more of [
       { objectRef: { resource: "pods", namespace: forged, name: forged } },
@@ -72,7 +88,7 @@ describe("mockube requests", () => {
     );
   });
 
-  it("names the program of a person's request: several may have the same kubeconfig", () => {
+  it("shows the user agent for users but not for service accounts", () => {
     const by = (username: string, userAgent?: string): string | undefined =>
       shown(event({ user: { username }, userAgent }))
         .split("  ")
@@ -82,7 +98,7 @@ describe("mockube requests", () => {
     expect(by(OPERATOR, "manager/v0.0.0 (linux/amd64)")).toBe(OPERATOR);
   });
 
-  it("costs nothing once its reader has gone", async () => {
+  it("unsubscribes from audit events when its reader disconnects", async () => {
     const audience = new AuditBroadcaster();
     const lines = requestRoutes(audience, () => 0, new KindCatalogue())["GET requests"]?.(
       new URLSearchParams(),

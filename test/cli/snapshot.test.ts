@@ -32,7 +32,7 @@ afterAll(async () => {
 });
 
 describe("mockube snapshot", () => {
-  it("saves, lists, restores and removes", async () => {
+  it("saves, lists, restores and removes snapshots", async () => {
     expect(await ask("list")).toMatchObject({ code: 0, stdout: "", stderr: "there are no snapshots\n" });
     expect(await ask("list", "--json")).toEqual({ code: 0, stdout: "[]\n", stderr: "" });
     expect(await ask("save", "lesson-1")).toMatchObject({ code: 0, stdout: "lesson-1 saved\n" });
@@ -45,7 +45,7 @@ describe("mockube snapshot", () => {
       stdout: "lesson-1 removed\ntwo removed\n",
     });
   });
-  it("says what is wrong", async () => {
+  it("reports an unknown snapshot and an invalid name", async () => {
     expect(await ask("restore", "none")).toMatchObject({
       code: 1,
       stderr: 'mockube: snapshots.mockube.dev "none" not found\n',
@@ -54,10 +54,10 @@ describe("mockube snapshot", () => {
       /^mockube: invalid snapshot name "Lesson 1": a lowercase RFC 1123 label must/,
     );
   });
-  it("leaves no half snapshot when it is killed, wherever it is", async () => {
+  it("leaves no partial snapshot if killed during a save", async () => {
     const folder = path.join(state(), "snapshots");
     const files = (): string[] => (existsSync(folder) ? readdirSync(folder, { recursive: true }).map(String) : []);
-    // when the first file is there, when all are, and when it has its name
+    // kill after the first file, after the last file and after the rename
     const moments = ["store.db", "snapshot.json", "cut-2"];
     for (const [round, moment] of moments.entries()) {
       const saving = ask("save", `cut-${round}`);

@@ -11,7 +11,7 @@ const standard = {
 };
 const gp2 = { metadata: { name: "gp2" } };
 
-it("imported claims that want a class of another cluster are told which ones are here", () => {
+it("lists the available StorageClasses for imported claims whose class is missing", () => {
   const claims = [
     claim("a"),
     claim("b", "standard"),

@@ -16,7 +16,7 @@ const here = (name: string): string => path.join(home, name);
 const user = (...args: string[]): Promise<Ended> =>
   run(["user", "add", ...args], { cwd: home, env: { HOME: home, KUBECONFIG: config } });
 
-/** Name and groups of whom a kubeconfig is for, as the server sees them. */
+/** The user name and groups that the server sees for a kubeconfig. */
 async function whoIs(file: string): Promise<string> {
   const api = await connect(file);
   const { body } = await api.ask("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", {});
@@ -44,7 +44,7 @@ describe("mockube user", () => {
     rmSync(home, { recursive: true, force: true });
   });
 
-  it("writes a kubeconfig, and says what the user may do", async () => {
+  it("writes a kubeconfig and lists the user's roles", async () => {
     const { code, stdout } = await user("jane", "--group", "developers", "-g", "ops", "-n", "shop");
     expect([code, stdout]).toEqual([
       0,
@@ -66,7 +66,7 @@ describe("mockube user", () => {
     expect((await user("jane", "-g", "ops")).stdout).toContain("jane has these roles: view in default\n");
   });
 
-  it("gives a role in a namespace", async () => {
+  it("binds a role in a namespace with --role", async () => {
     const add = () => user("rose", "--role", "edit", "-n", "kube-public");
     // a second time, too
     for (const { stdout } of [await add(), await add()])
@@ -76,7 +76,7 @@ describe("mockube user", () => {
     ).toBe(200);
   });
 
-  it("writes to the standard output, or into the kubeconfig of the cluster, which stays as it was else", async () => {
+  it("writes to stdout, or merges into the cluster's kubeconfig without switching context", async () => {
     const { stdout, stderr } = await user("system:kube-scheduler", "-o", "-");
     expect(stderr).toContain("these roles: system:kube-scheduler, ");
     writeFileSync(here("printed"), stdout);
@@ -104,14 +104,14 @@ describe("mockube user", () => {
     writeFileSync(config, before);
   });
 
-  it("is for administrators", async () => {
+  it("requires an administrator", async () => {
     await user("anna");
     expect((await run(["user", "add", "otto", "--kubeconfig", "anna.kubeconfig"], { cwd: home })).stderr).toBe(
       'mockube: forbidden: User "anna" cannot post path "/mockube/users": choose the context of an administrator with `kubectl config use-context`\n',
     );
   });
 
-  it("users of another authority log in where --client-ca-file names it", async () => {
+  it("authenticates certificates from --client-ca-file", async () => {
     const { server, ca } = parse(readFileSync(config, "utf8")).clusters.map(
       ({ cluster: its }: { cluster: Record<string, string> }) => ({
         server: its.server,
@@ -125,21 +125,22 @@ describe("mockube user", () => {
     expect(await whoIs(here("till"))).toBe("till: guests system:authenticated; default");
   });
 
-  it("users of a file log in with their tokens", async () => {
+  it("authenticates tokens from --token-auth-file", async () => {
     writeFileSync(here("token"), readFileSync(config, "utf8").replace(/token: .*/, "token: abc123"));
     expect(await whoIs(here("token"))).toBe("till: guests testers system:authenticated; default");
   });
 
-  it.each<[string[], string]>([
+  it.each<[string, string[], string]>([
     [
+      "an existing output file",
       ["taken"],
       "taken.kubeconfig already exists with different content: choose another file with --output, or --merge",
     ],
-    [["x", "--merge", "-o", "y"], "--merge and --output cannot be used together"],
-    [["x", "--role", "king"], 'clusterroles.rbac.authorization.k8s.io "king" not found'],
-    [["x", "--role", "view", "-n", "nowhere"], 'namespaces "nowhere" not found'],
-    [["x", "--for", "soon"], 'time: invalid duration "soon"'],
-  ])("%j is refused, and nobody is made", async (args, message) => {
+    ["--merge with --output", ["x", "--merge", "-o", "y"], "--merge and --output cannot be used together"],
+    ["an unknown role", ["x", "--role", "king"], 'clusterroles.rbac.authorization.k8s.io "king" not found'],
+    ["an unknown namespace", ["x", "--role", "view", "-n", "nowhere"], 'namespaces "nowhere" not found'],
+    ["an invalid duration", ["x", "--for", "soon"], 'time: invalid duration "soon"'],
+  ])("rejects %s", async (_name, args, message) => {
     writeFileSync(here("taken.kubeconfig"), "mine");
     expect(await user(...args)).toEqual({ code: 1, stdout: "", stderr: `mockube: ${message}\n` });
     expect(readFileSync(here("taken.kubeconfig"), "utf8")).toBe("mine");

@@ -66,14 +66,14 @@ const SENTENCE =
 
 describe("mockube why", () => {
   it.each([
-    [["pod/web-1"]],
-    [["pods/web-1"]],
-    [["po", "web-1"]],
-    [["sts/web"]],
-    [["statefulset", "web"]],
-    [["StatefulSets.v1.apps", "web"]],
-    [["statefulsets.apps/web", "-n", "default"]],
-  ])("%j", async (args) => {
+    ["pod/NAME", ["pod/web-1"]],
+    ["pods/NAME", ["pods/web-1"]],
+    ["po NAME", ["po", "web-1"]],
+    ["sts/NAME", ["sts/web"]],
+    ["statefulset NAME", ["statefulset", "web"]],
+    ["a fully qualified kind", ["StatefulSets.v1.apps", "web"]],
+    ["a group and namespace", ["statefulsets.apps/web", "-n", "default"]],
+  ])("explains a blocked StatefulSet given %s", async (_name, args) => {
     const { code, stdout, stderr } = await why(...args);
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout.split("\n")).toEqual([
@@ -84,7 +84,7 @@ describe("mockube why", () => {
       "",
     ]);
   });
-  it("in Korean, and as JSON only where a user asks for it", async () => {
+  it("follows a Korean locale for text, but needs --language for JSON", async () => {
     const env = { HOME: home, LC_ALL: "ko_KR.UTF-8" };
     const ask = (...args: string[]) => run(["why", "pod/web-1", ...args, "--state", path.join(home, "state")], { env });
     expect((await ask()).stdout).toContain(
@@ -95,19 +95,19 @@ describe("mockube why", () => {
       reasons: [{ state: "생성되지 않았습니다" }],
     });
   });
-  it("an image's name can neither clear the screen nor say anything of another pod", async () => {
+  it("escapes control characters in an image name", async () => {
     const { stdout } = await why("pod/forged");
     expect(stdout).toContain("\\x1b[2Jno\\nweb-0 waits for nothing");
     expect(stdout).not.toMatch(/[^\P{Cc}\n]|^web-0/mu);
   });
-  it("a word of the command line that is wrong is shown as it is", async () => {
+  it("escapes control characters in invalid arguments", async () => {
     expect((await run(["up", "--\x1b[2J\nx"])).stderr).toBe("error: unknown option '--\\x1b[2J\\nx'\n(try --help)\n");
     expect((await run(["snapshots"])).stderr).toBe(
       "error: unknown command 'snapshots'\n(Did you mean snapshot?)\n(try --help)\n",
     );
     expect((await why("pod/a\x1b[2J")).stderr).toMatch(/^mockube: \P{Cc}*\\x1b\[2J\P{Cc}*\n$/u);
   });
-  it("as JSON, with all there is", async () => {
+  it("prints the full explanation as JSON", async () => {
     const told = JSON.parse((await why("pod/web-1", "-o", "json")).stdout) as Explanation;
     expect(told).toMatchObject({
       apiVersion: "mockube.dev/v1",
@@ -132,7 +132,7 @@ describe("mockube why", () => {
     const [{ since, below }] = told.reasons;
     expect(Date.parse(below[0].next?.at ?? "") - Date.parse(since ?? "")).toBe(10_000);
   });
-  it("several objects, a list of them as JSON", async () => {
+  it("explains several objects, as a List in JSON", async () => {
     expect((await why("node", "node-0", "node-1")).stdout).toBe(
       "node node-0 waits for nothing\nnode node-1 waits for nothing\n",
     );
@@ -142,16 +142,16 @@ describe("mockube why", () => {
     });
   });
   it.each([
-    [["pod/web-9"], 'pods "web-9" not found'],
-    [["sts/web", "-n", "kube-system"], 'statefulsets.apps "web" not found'],
-    [["foo/bar"], 'the server doesn\'t have a resource type "foo"'],
-    [["a/b/c"], "arguments in resource/name form may not have more than one slash"],
-    [["pod/"], "arguments in resource/name form must have a single resource and name"],
-    [["pod"], "specify the object as TYPE/NAME, such as pod/web-0"],
-  ])("%j is refused in one line", async (args, text) => {
+    ["a missing pod", ["pod/web-9"], 'pods "web-9" not found'],
+    ["the wrong namespace", ["sts/web", "-n", "kube-system"], 'statefulsets.apps "web" not found'],
+    ["an unknown resource type", ["foo/bar"], 'the server doesn\'t have a resource type "foo"'],
+    ["two slashes", ["a/b/c"], "arguments in resource/name form may not have more than one slash"],
+    ["an empty name", ["pod/"], "arguments in resource/name form must have a single resource and name"],
+    ["a type without a name", ["pod"], "specify the object as TYPE/NAME, such as pod/web-0"],
+  ])("rejects %s in one line", async (_name, args, text) => {
     expect(await why(...args)).toMatchObject({ code: 1, stdout: "", stderr: `mockube: ${text}\n` });
   });
-  it("takes words as kubectl does", () => {
+  it("parses TYPE NAME and TYPE/NAME as kubectl does", () => {
     expect(parseTargetArguments(["pod", "a", "b"])).toEqual(["pod/a", "pod/b"]);
     expect(parseTargetArguments(["pod/a", "sts/b"])).toEqual(["pod/a", "sts/b"]);
     expect(() => parseTargetArguments(["pod", "pod/a"])).toThrow(

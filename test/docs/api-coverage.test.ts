@@ -8,15 +8,15 @@ import { HOME, wired } from "../server/http/support.js";
 
 const DOCUMENT = "docs/API_COVERAGE.md";
 const rows = rowsOf(KINDS);
-// with those who run pods
+// pod subresources need the kubelets
 const server = wired({ controllers: true, nodes: 0 });
 
-describe("what the coverage page says", () => {
-  it("is what the registry says (npm run docs:api-coverage)", () => {
+describe("docs/API_COVERAGE.md", () => {
+  it("matches the kind registry (npm run docs:api-coverage)", () => {
     expect(read(DOCUMENT)).toBe(regenerate(read(DOCUMENT), KINDS));
   });
 
-  it("says of everything that is there that it is as upstream has it", () => {
+  it("lists every kind with upstream's scope and verbs", () => {
     const upstream = new Map(upstreamResources().map((r) => [`${r.group}/${r.version}/${r.name}`, r]));
     for (const { group, version, resource, kind, namespaced, verbs } of KINDS) {
       const found = upstream.get(`${group}/${version}/${resource}`);
@@ -61,7 +61,7 @@ describe("subresources and unknown resources", () => {
     return ["create", "list", "watch", "deletecollection"].includes(verb) ? base : `${base}/there`;
   };
 
-  it.each(rows.filter((r) => r.name.includes("/")))("$id is not refused", async (row) => {
+  it.each(rows.filter((r) => r.name.includes("/")))("serves $id", async (row) => {
     const { code } = await server.ask(
       METHODS[row.verbs[0] as keyof typeof METHODS],
       pathOf(row, ""),
@@ -70,7 +70,7 @@ describe("subresources and unknown resources", () => {
     expect([501, 405]).not.toContain(code);
   });
 
-  it("a group and a resource that nobody has stay as upstream has them", async () => {
+  it("returns upstream's 404s for an unknown group and resource", async () => {
     expect((await server.ask("get", "/apis/shop.example.org/v1/carts")).text).toBe("404 page not found\n");
     expect((await server.ask("get", "/apis/apps/v1/carts")).body.message).toBe(
       "the server could not find the requested resource",

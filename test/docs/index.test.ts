@@ -13,7 +13,7 @@ const linksOf = (page: string): string[] =>
     .map((to) => (to.startsWith("#") ? `${page}${to}` : path.posix.join(path.posix.dirname(page), to)))
     .map((to) => (to.endsWith("/") ? `${to}README.md` : to));
 
-/** The ends of links that lead to the headings of a page, as GitHub makes them. */
+/** The anchors that GitHub generates for a page's headings. */
 const headingsOf = (page: string): string[] =>
   [...read(page).matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
     title
@@ -23,14 +23,14 @@ const headingsOf = (page: string): string[] =>
   );
 
 describe("docs/README.md", () => {
-  it("has every page of the project", () => {
+  it("links to every page of the project", () => {
     const listed = new Set(linksOf("docs/README.md"));
     expect(pages.filter((page) => !["README.md", "docs/README.md"].includes(page) && !listed.has(page))).toEqual([]);
   });
 });
 
 describe("links to headings", () => {
-  it.each(pages)("of %s lead to one", (page) => {
+  it.each(pages)("resolve in %s", (page) => {
     const broken = linksOf(page).filter((to) => {
       const [target, heading] = to.split("#");
       return (
@@ -45,7 +45,7 @@ describe("links to headings", () => {
 
 describe("files and folders", () => {
   const top = new Set(files.map((file) => file.split("/")[0]));
-  it.each(["ARCHITECTURE.md", "CONTRIBUTING.md", "docs/one-apply.md"])("that %s names exist", (page) => {
+  it.each(["ARCHITECTURE.md", "CONTRIBUTING.md", "docs/one-apply.md"])("named in %s exist", (page) => {
     // such as `api/kinds/registry.ts`, and not `api/kinds/<group>/`
     const named = [...read(page).matchAll(/`([\w.-]+\/[\w./-]*)`/g)]
       .map(([, name]) => name.replace(/\/$/, ""))

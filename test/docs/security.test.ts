@@ -56,7 +56,7 @@ describe("SECURITY.md", () => {
       { type: JSON_PATCH, body: Array.from({ length: 10_001 }, () => ({ op: "test", path: "/kind", value: 1 })) },
     ],
   ];
-  it.each(rows)("%s", async (said, code, method, path, more) => {
+  it.each(rows)("documents the real response: %s", async (said, code, method, path, more) => {
     const answer = await server.ask(method, path, more);
     expect(answer.code).toBe(code);
     const [, message] = /^\d+ `(.*)`$/.exec(said) ?? [];

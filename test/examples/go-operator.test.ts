@@ -11,7 +11,7 @@ const database = (size: string) =>
 acceptance(
   "the manifests of examples/go-operator",
   (fresh) => {
-    it("the definition has its rules, without the operator too", async () => {
+    it("enforces the CRD's validation rules without the operator", async () => {
       const kubectl = await fresh("operator");
       await kubectl.ok(`apply -f "${CONFIG}/crd/bases"`);
       await kubectl.ok("wait --for=condition=established crd/databases.data.example.com");
@@ -27,7 +27,7 @@ acceptance(
       await kubectl.ok("scale database/orders --replicas=1");
       expect(await kubectl.ok("get db/orders -o jsonpath={.spec.replicas}")).toBe("1");
     });
-    it("the webhooks are installed, with the rights of the operator", async () => {
+    it("installs the webhooks and the operator's RBAC rules", async () => {
       const kubectl = await fresh("webhooks");
       await kubectl.ok(`apply -k "${CONFIG}/default" --namespace=databases-system`);
       const user = "system:serviceaccount:databases-system:controller-manager";
@@ -42,7 +42,7 @@ acceptance(
         "mdatabase-v2.kb.io",
         "vdatabase-v2.kb.io",
       ]);
-      // what the webhooks would change is not stored without them
+      // writes fail while the webhooks are not running
       expect(await kubectl.fails("apply -f -", database("1Gi"))).toContain(
         'failed calling webhook "mdatabase-v2.kb.io"',
       );

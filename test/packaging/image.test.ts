@@ -7,7 +7,7 @@ import { ROOT, read } from "../repository/files.js";
 import { buildOnce } from "../support/build.js";
 import { project } from "./packages.js";
 
-/** The last stage of the Dockerfile: what each instruction says, in order. */
+/** The instructions of the Dockerfile's last stage, in order. */
 const [, stage] = read("Dockerfile")
   .replace(/\\\n\s*/g, "")
   .split(/^FROM .*-slim$/m);
@@ -63,9 +63,9 @@ function copyBuilt(from: string, to: string): void {
   }
 }
 
-// only root can change the root folder
+// chroot needs root
 if (process.getuid?.() === 0)
-  describe("the image, in an empty root folder", () => {
+  describe("the Docker image, rebuilt in a chroot", () => {
     it("is made by the steps of the Dockerfile, starts as the user node, and answers its health check", async () => {
       const root = baseImage();
       const env = {

@@ -55,17 +55,14 @@ beforeAll(() => {
   told = release(packages, REPOSITORY);
 });
 
-/** Somebody's project, with the packages beside it. */
+/** A user's project, with the release packages in it. */
 function shop(files: Readonly<Record<string, string>> = {}): string {
   const folder = project({ "manifests/shop.yaml": SHOP, ...files });
   symlinkSync(packages, path.join(folder, "packages"));
   return folder;
 }
 
-/**
- * A virtual environment with pytest and no mockube: the machine's packages show through. Making it with a pip of its
- * own takes longer than all else here.
- */
+/** A virtual environment that uses the system's pytest and pip, because installing its own pip is slow. */
 function withPython(folder: string): NodeJS.ProcessEnv {
   const env = surroundings();
   shell("python3 -m venv --without-pip --system-site-packages venv", folder, env);
@@ -77,10 +74,9 @@ function withPython(folder: string): NodeJS.ProcessEnv {
   return { ...env, PATH: `${bin}:${env.PATH}` };
 }
 
-// npm unpacks and packs, and the machine may have other work
-describe("one line for each kind of user, outside the repository", () => {
-  // .ci/install.mjs tries git URLs: npm packs those once more, which takes longer than all else here
-  it("Node: npm install, and npx mockube up", async () => {
+describe("installing a release outside the repository", () => {
+  // .ci/install.mjs covers git URLs, which are slow because npm packs them again
+  it("supports npm install and npx mockube up", async () => {
     const folder = shop({ "package.json": "{}" });
     shell("npm install -D ./packages/mockube-*.tgz", folder, surroundings());
     expect(JSON.parse(readFileSync(path.join(folder, "package.json"), "utf8"))).toHaveProperty(
@@ -98,7 +94,7 @@ describe("one line for each kind of user, outside the repository", () => {
       "--kubeconfig",
       "kubeconfig",
     ];
-    // a group, as in a terminal: Ctrl-C reaches all of it
+    // its own process group, so that SIGINT reaches every process, as Ctrl-C does
     const child = spawn("npx", args, {
       cwd: folder,
       env: surroundings(),
@@ -123,7 +119,7 @@ describe("one line for each kind of user, outside the repository", () => {
   // the machine may have neither Python nor Go: .ci/run says which languages were tried
   const hasPython = works("python3", "-c", "import pip, pytest, venv");
   it.each(Object.keys(jobs).filter((job) => job !== "python" || hasPython))(
-    "GitHub Actions: the steps of the job %s",
+    "runs the steps of the GitHub Actions example job %s",
     (job) => {
       const folder = shop(job === "python" ? { "test_shop.py": IN_PYTHON } : {});
       const env = job === "python" ? withPython(folder) : surroundings();
@@ -131,14 +127,14 @@ describe("one line for each kind of user, outside the repository", () => {
       expect(said.at(-1)).toMatch(/deployment.apps\/shop condition met|1 passed/);
     },
   );
-  it("GitHub Actions: names the version of each action", () => {
+  it("pins the version of each action in the GitHub Actions example", () => {
     const uses = Object.values(jobs).flatMap(({ steps }) => steps.flatMap((step) => step.uses ?? []));
     expect(uses.filter((action) => !/^actions\/[\w-]+@v\d+$/.test(action))).toEqual([]);
   });
 
   if (works("go", "version"))
     // with an empty build cache, Go first compiles its standard library
-    it("Go: go get", { timeout: 600_000 }, () => {
+    it("supports go get and go test", { timeout: 600_000 }, () => {
       const folder = shop({ "shop_test.go": IN_GO, "go.mod": "module example.com/shop\n\ngo 1.22\n" });
       const modules = { GOPROXY: `file://${packages}/go`, GOMODCACHE: path.join(folder, "cache") };
       const env = { ...surroundings(), ...modules, MOCKUBE_COMMAND: path.join(buildOnce(), "bin/mockube") };
@@ -148,7 +144,7 @@ describe("one line for each kind of user, outside the repository", () => {
 });
 
 describe("the release", () => {
-  it("is the same each time, and has checksums", () => {
+  it("is reproducible, and has checksums", () => {
     const again = project({});
     release(again, REPOSITORY);
     const sums = readFileSync(path.join(packages, "SHA256SUMS"), "utf8");
@@ -156,7 +152,7 @@ describe("the release", () => {
     expect(shell("sha256sum --check --strict --quiet SHA256SUMS", packages, process.env)).toBe("");
     expect(sums.match(/\S+\.(tgz|whl|zip)$/gm)).toHaveLength(3);
   });
-  it("says for each package how to publish it", () => {
+  it("prints the publish command for each package", () => {
     const commands = told.split("\n").filter((line) => line.startsWith("  "));
     expect(commands.map((command) => command.trim().split(" /")[0])).toEqual([
       "npm publish",

@@ -83,9 +83,9 @@ beforeAll(() => {
   const installed = path.join(project, "node_modules/mockube");
   mkdirSync(installed, { recursive: true });
   copyFileSync(path.join(ROOT, "package.json"), path.join(installed, "package.json"));
-  // a copy: from where the build lies, packages of this repository are found
+  // a copy, because the build's own location would resolve this repository's packages
   cpSync(path.join(buildOnce(), "dist"), path.join(installed, "dist"), { recursive: true });
-  // the build of a run leaves them out, that of `npm ci` has them
+  // the test build has no type declarations, unlike that of `npm ci`
   if (!existsSync(path.join(installed, "dist/cluster/index.d.ts")))
     execFileSync(process.execPath, [path.join(ROOT, "scripts/types.mjs"), path.join(installed, "dist")], {
       stdio: "ignore",
@@ -107,7 +107,7 @@ describe("the package", () => {
     complaints = stdout.split(/\n(?=\S)/).filter(Boolean);
     if (status !== 0 && complaints.length === 0) throw new Error(`tsc ended with ${status}`);
   });
-  it.each(typed)("has types that need no others: %s", (file) => {
+  it.each(typed)("type-checks %s without other type packages", (file) => {
     const others = typed.filter((other) => other !== file);
     expect(complaints.filter((line) => !others.some((other) => line.startsWith(other)))).toEqual([]);
   });
@@ -118,7 +118,7 @@ describe("the package", () => {
       status: 0,
     });
   });
-  it("exports all that the library does", async () => {
+  it("exports every name of cluster/index.ts", async () => {
     const { stdout } = run(
       "names.mjs",
       'import * as all from "mockube";\nconsole.log(Object.keys(all).sort().join());',
@@ -133,7 +133,7 @@ describe("the package", () => {
     ["esm", "esm"],
     ["cjs", "cjs"],
     ["esm", "cjs"],
-  ] as const)("can be bundled with a program, and goes where that goes: %s to %s", async (source, format) => {
+  ] as const)("works when bundled from %s to %s and run in another directory", async (source, format) => {
     const imports = {
       esm: 'import { startCluster, WaitError } from "mockube";',
       cjs: 'const { startCluster, WaitError } = require("mockube");',

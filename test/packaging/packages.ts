@@ -1,4 +1,4 @@
-/** Packages as people get them, and places outside the repository to try them in. */
+/** Builds the release packages, and creates projects outside the repository to install them in. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import os from "node:os";
@@ -6,9 +6,7 @@ import path from "node:path";
 import { ROOT } from "../repository/files.js";
 import { buildOnce } from "../support/build.js";
 
-/**
- * Makes all packages of the tree as it is. `repository`: where people would find it. Returns what is said about them.
- */
+/** Builds all packages from the working tree for the given repository URL, and returns the script's output. */
 export const release = (out: string, repository: string): string =>
   execFileSync(
     process.execPath,
@@ -38,7 +36,7 @@ function withoutMockube(folder: string): string {
   return mirror;
 }
 
-/** The machine as it is, without a mockube and without what `npm test` says to its children. Nothing is downloaded. */
+/** An offline environment without mockube on the PATH and without the variables that `npm test` sets. */
 export function surroundings(): NodeJS.ProcessEnv {
   const { PATH = "", ...env } = process.env;
   const others = Object.entries(env).filter(([name]) => !/^(npm_|MOCKUBE_|KUBECONFIG$|INIT_CWD$|NODE_)/i.test(name));
@@ -46,16 +44,16 @@ export function surroundings(): NodeJS.ProcessEnv {
     ...Object.fromEntries(others),
     PATH: PATH.split(path.delimiter).map(withoutMockube).join(path.delimiter),
     MOCKUBE_WAIT_TIMEOUT_MS: env.MOCKUBE_WAIT_TIMEOUT_MS,
-    // npm takes FOLDER/FILE for a repository of GitHub, and would ask there: only ./FOLDER/FILE is a file
+    // npm treats FOLDER/FILE as a GitHub repository: only ./FOLDER/FILE is a file
     GIT_ALLOW_PROTOCOL: "file",
     npm_config_offline: "true",
-    // npm would read what it knows of optional packages, and compare their thousands of versions
+    // an empty cache, or npm would compare thousands of cached versions of optional packages
     npm_config_cache: project({}),
     npm_config_omit: "optional",
     npm_config_update_notifier: "false",
     PIP_NO_INDEX: "1",
     PIP_REQUIRE_VIRTUALENV: "1",
-    // in pip's words: no search for conflicts among all packages of the machine
+    // despite the value, this turns off pip's conflict check of all installed packages
     PIP_NO_WARN_CONFLICTS: "0",
     PYTHONDONTWRITEBYTECODE: "1",
     GOPROXY: "off",
@@ -64,7 +62,7 @@ export function surroundings(): NodeJS.ProcessEnv {
   };
 }
 
-/** An empty folder with these files, which goes when the process ends. */
+/** A temporary folder with these files, which is removed when the process exits. */
 export function project(files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-ships-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
@@ -75,7 +73,7 @@ export function project(files: Readonly<Record<string, string>>): string {
   return folder;
 }
 
-/** What a command says. Throws when it fails, with all that it has said. */
+/** The stdout of a command. Throws with its output if it fails. */
 export function shell(command: string, cwd: string, env: NodeJS.ProcessEnv): string {
   // bash would read ~/.bashrc when its input is a socket, and that can put other programs first on the PATH
   const { status, stdout, stderr } = spawnSync("bash", ["--norc", "-eo", "pipefail", "-c", command], {
@@ -87,6 +85,6 @@ export function shell(command: string, cwd: string, env: NodeJS.ProcessEnv): str
   return stdout;
 }
 
-/** Whether a machine can try a language at all. */
+/** Whether a command exists and succeeds. */
 export const works = (command: string, ...args: string[]): boolean =>
   spawnSync(command, args, { stdio: "ignore" }).status === 0;

@@ -25,7 +25,7 @@ const words = (instruction: string): string[] =>
 beforeAll(() => void buildOnce());
 
 describe("Docker", () => {
-  it("publishes on loopback only, the ports the image exposes", () => {
+  it("publishes the exposed ports on loopback only", () => {
     expect(service.ports).toEqual([
       "127.0.0.1:6443:6443",
       "127.0.0.1:6480:6480",
@@ -34,7 +34,7 @@ describe("Docker", () => {
     ]);
     expect(dockerfile).toContain("EXPOSE 6443 6480 10053/tcp 10053/udp");
   });
-  it("starts in compose as alone, with the name by which other services reach it in its certificate", () => {
+  it("uses the image's command in Compose, plus the service name as a SAN", () => {
     const alone = JSON.parse(/^CMD (\[.*\])$/m.exec(dockerfile)?.[1] ?? "[]") as string[];
     expect(service.command).toEqual([...alone, "--san", Object.keys(compose.services)[0]]);
   });
@@ -52,7 +52,7 @@ describe("Docker", () => {
       expect(ignored).not.toContain(needed);
     expect(dockerfile).toMatch(/^USER node$/m);
   });
-  it("its command starts, its health check knows ready from not there", async () => {
+  it("has a health check that passes while the image's command runs, and fails after it stops", async () => {
     const command = /^CMD (\[.*\])$/m.exec(dockerfile)?.[1] ?? "[]";
     expect(words("ENTRYPOINT")).toEqual(["mockube"]);
     expect(JSON.parse(command)).toEqual(["up", "--host", "0.0.0.0", "--page-host", "0.0.0.0", "--state", "/state"]);

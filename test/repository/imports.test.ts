@@ -101,8 +101,8 @@ function loadedWith(file: string, loaded = new Set<string>()): Set<string> {
   return loaded;
 }
 
-describe("import rules", () => {
-  it.each(LAYERS.flat())("%s imports only what it may", (folder) => {
+describe("the import check", () => {
+  it.each(LAYERS.flat())("finds no forbidden import in %s", (folder) => {
     const inside = sources.filter((file) => within(file, folder));
     expect(inside.length).toBeGreaterThan(1);
     const forbidden = (file: string) => importsOf(file).filter((target) => !isAllowed(file, target));
@@ -120,20 +120,22 @@ describe("import rules", () => {
     ["cluster/start.ts", "test/support/http.ts", false],
     ["server/http/app.ts", "better-sqlite3", false],
     ["server/http/app.ts", "fastify", true],
-  ])("%s importing %s is allowed: %s", (file, target, expected) => expect(isAllowed(file, target)).toBe(expected));
+  ])("evaluates an import from %s of %s as allowed=%s", (file, target, expected) =>
+    expect(isAllowed(file, target)).toBe(expected),
+  );
 
-  it("ARCHITECTURE.md lists the same layers", () => {
+  it("lists the same layers as ARCHITECTURE.md", () => {
     const rows = read("ARCHITECTURE.md").match(/^\| `\w+\/`[^|]*/gm) ?? [];
     expect(rows.map((row) => row.match(/\w+/g))).toEqual(LAYERS);
   });
 
-  it("cluster has no import cycle", () => {
+  it("finds no import cycle in cluster/", () => {
     const graph = new Map(sources.filter((file) => within(file, "cluster")).map((file) => [file, importsOf(file)]));
     expect(findCycle(graph)).toBeUndefined();
     expect(findCycle(graph.set("cluster/start.ts", ["cluster/index.ts"]))).toContain("cluster/start.ts");
   });
 
-  it("a command loads the API server only when it needs it", () => {
+  it("requires commands to load the API server lazily", () => {
     const commands = [...read("cli/commands.ts").matchAll(/import\("\.\/(.+)\.js"\)/g)].map(
       ([, file]) => `cli/${file}.ts`,
     );
@@ -143,7 +145,7 @@ describe("import rules", () => {
     expect(loadedWith("cluster/index.ts")).toContain("server/apiserver.ts");
   });
 
-  it("kinds do no I/O, except to load the generated facts", () => {
+  it("forbids I/O in api/kinds, except for loading generated schemas", () => {
     const io = /^node:(?!crypto$|path$)/;
     const kinds = sources.filter(
       (file) => within(file, "api/kinds") && path.posix.dirname(file) !== "api/kinds/schema",
@@ -151,7 +153,7 @@ describe("import rules", () => {
     expect(kinds.filter((file) => importsOf(file).some((target) => io.test(target)))).toEqual([]);
   });
 
-  it("programs in containers reach nothing of the host but the folders of volumes", () => {
+  it("forbids host access in containers/, except for volumes and TLS", () => {
     const programs = sources.filter((file) => within(file, "containers"));
     const host = /^node:(?!buffer$|crypto$|events$|http2?$|path$|stream$|stream\/promises$|zlib$)|^ws$/;
     expect(programs.filter((file) => importsOf(file).some((target) => host.test(target)))).toEqual([
@@ -165,7 +167,7 @@ describe("import rules", () => {
     expect(programs.filter((file) => httpClient.test(read(file)))).toEqual([]);
   });
 
-  it("clusters and tests get their API server from createApiServer", () => {
+  it("requires code outside server/ to use createApiServer", () => {
     const parts = ["server/http/app.ts", "server/http/non-resource.ts"];
     const outside = files.filter((file) => file.endsWith(".ts") && !within(file, "server"));
     expect(outside.filter((file) => importsOf(file).some((target) => parts.includes(target)))).toEqual([]);

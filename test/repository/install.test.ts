@@ -51,10 +51,10 @@ function fits(version: string, range: string): boolean {
   );
 }
 
-describe("presubmit: what npm installs", () => {
-  it("runs on every Node that the README names", () => {
+describe("the dependency tree", () => {
+  it("supports every Node version that the README names", () => {
     const named = /^Needs Node (.+?) and newer\./m.exec(read("README.md"))?.[1] ?? "";
-    // the first of each line: `20 (from 20.19), 22 (from 22.13), or 24`
+    // the oldest version of each release line: `20 (from 20.19), 22 (from 22.13), or 24`
     const first = named.match(/\d+\.\d+|\d+$/g) ?? [];
     const versions = first.map((version) => [...version.split("."), "0", "0"].slice(0, 3).join("."));
     expect(versions.length).toBeGreaterThan(2);
@@ -87,11 +87,11 @@ describe("presubmit: what npm installs", () => {
     }
   });
 
-  it("names no registry", () => {
+  it("has no registry URL in the lock file", () => {
     expect(Object.entries(packages).filter(([, { resolved }]) => resolved?.includes("://"))).toEqual([]);
   });
 
-  it("comes ready-made: no package compiles anything, or downloads it from elsewhere", () => {
+  it("has no install script that compiles or downloads", () => {
     const withScripts = Object.entries(packages).flatMap(([name, { hasInstallScript }]) =>
       hasInstallScript ? [name.replace(/.*node_modules\//, "")] : [],
     );
@@ -100,7 +100,7 @@ describe("presubmit: what npm installs", () => {
     expect(withScripts.filter((name) => !(name in manifest.allowScripts))).toEqual([]);
   });
 
-  it("is not built in the clone that npm makes of a git dependency: it is when that is packed", () => {
+  it("skips the prepare build in npm's clone of a git dependency", () => {
     const { npm_package_resolved: _, ...env } = process.env;
     const { status, stdout, stderr } = spawnSync(process.execPath, ["scripts/prepare.mjs"], {
       cwd: ROOT,
@@ -111,7 +111,7 @@ describe("presubmit: what npm installs", () => {
   });
 });
 
-describe("presubmit: what is built is not built again", () => {
+describe("the incremental build", () => {
   const folder = mkdtempSync(path.join(tmpdir(), "mockube-current-"));
   const at = (name: string, seconds: number): void => utimesSync(path.join(folder, name), seconds, seconds);
   beforeEach(() => {
@@ -123,34 +123,34 @@ describe("presubmit: what is built is not built again", () => {
     at("dist/node-version", 2000);
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
-  it("as long as its sources are older, and Node is the same", () => {
+  it("is up to date while the sources are older and the Node version is the same", () => {
     expect(isCurrent(folder)).toBe(true);
     writeFileSync(path.join(folder, "dist/node-version"), "v1.0.0");
     expect(isCurrent(folder)).toBe(false);
   });
-  it.each(["cli/lab/a.ts", "cli/lab", "package.json"])("but when %s has changed", (name) => {
+  it.each(["cli/lab/a.ts", "cli/lab", "package.json"])("is stale after %s changes", (name) => {
     at(name, 3000);
     expect(isCurrent(folder)).toBe(false);
   });
-  it("also when somebody has saved an example beside them", () => {
+  it("ignores unrelated files in the root folder", () => {
     for (const name of ["shop.yaml", "web.test.js", "kubeconfig", "cluster"])
       writeFileSync(path.join(folder, `my-${name}`), "");
     expect(isCurrent(folder)).toBe(true);
   });
-  it("knows all sources", () => {
+  it("tracks every source folder", () => {
     const folders = new Set(
       projectFiles().flatMap((file) => (file.endsWith(".ts") && file.includes("/") ? [file.split("/")[0]] : [])),
     );
     expect([...folders].filter((name) => !MADE_OF.includes(name)).sort()).toEqual(["examples", "test"]);
   });
-  it("but when nothing is there yet", () => {
+  it("is stale if dist/ is missing", () => {
     rmSync(path.join(folder, "dist"), { recursive: true });
     expect(isCurrent(folder)).toBe(false);
   });
 });
 
-describe("presubmit: the image", () => {
-  it("is given all that the build begins with", () => {
+describe(".dockerignore", () => {
+  it("excludes no entry point of the build", () => {
     const left = read(".dockerignore").split("\n").filter(Boolean);
     const entries = [...read("scripts/build.mjs").matchAll(/: "([\w/]+\.ts)"/g)].map(([, file]) => file ?? "");
     expect(entries.length).toBeGreaterThan(3);

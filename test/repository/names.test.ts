@@ -23,12 +23,12 @@ function declaredTwice(files: readonly (readonly [file: string, text: string])[]
   return [...places].filter(([, all]) => all.length > 1).map(([name, all]) => `${name}: ${all.join(", ")}`);
 }
 
-describe("presubmit: names", () => {
-  it("a type is declared in one place, so that a search for its name finds what it is", () => {
+describe("the type name check", () => {
+  it("finds no type name that is declared in two files", () => {
     expect(sources.length).toBeGreaterThan(1000);
     expect(declaredTwice(sources.map((file) => [file, read(file)]))).toEqual([]);
   });
-  it("notices types with one name, also those that a file keeps to itself", () => {
+  it("detects duplicates, including unexported types", () => {
     const files = [
       ["a.ts", "export interface Place {}\ntype Part = 1;\n"],
       ["b.ts", "type Place = string;\n  type Part = 2;\nexport type { Part } from"],

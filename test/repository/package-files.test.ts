@@ -49,7 +49,7 @@ const linksOf = (page: string): string[] =>
     .map((to) => path.posix.join(path.posix.dirname(page), to).replace(/\/$/, ""));
 
 describe("the package", () => {
-  it("has the files that npm would take", () => {
+  it("contains the same files as npm pack", () => {
     expect(["package.json", ...ours].sort()).toEqual([...packed].sort());
   });
   it("has every page and example that one of its pages links to", () => {
@@ -62,7 +62,7 @@ describe("the package", () => {
     );
     expect(missing).toEqual([]);
   });
-  it("says whose work is in it, and under which licences", () => {
+  it("lists every dependency in its SBOM and third-party licences", () => {
     const at = (file: string): string => readFileSync(path.join(built, file), "utf8");
     const { components } = JSON.parse(at("bom.json")) as {
       components: { name: string; version: string; licenses: object[] }[];

@@ -5,6 +5,6 @@ import { SYSTEM_TESTS } from "../../vitest.config.js";
 import { ROOT } from "./files.js";
 
 // Vitest ignores a path that matches nothing, so a renamed file would move to `npm test` unnoticed
-it("the system project lists only files that exist", () => {
+it("lists only existing files in SYSTEM_TESTS", () => {
   expect(SYSTEM_TESTS.filter((file) => !existsSync(path.join(ROOT, file)))).toEqual([]);
 });

@@ -4,24 +4,24 @@ import { projectFiles, read } from "./files.js";
 const files = projectFiles();
 const texts = files.filter((f) => !/\.(png|gif|ico|gz)$/.test(f));
 const sources = files.filter((f) => /\.(m?ts|mjs|go)$/.test(f));
-/** Files that a program writes. */
+/** Generated files. */
 const GENERATED = /^api\/kinds\/schema\/api\/|\/generated\//;
-/** This file says the words it looks for. */
+/** This file contains the patterns that it searches for. */
 const THIS = "test/repository/tree.test.ts";
 
-describe("presubmit: the tree", () => {
-  it("no file has more than 700 lines", () => {
+describe("the repository", () => {
+  it("has no source file with more than 700 lines", () => {
     expect(sources.filter((f) => !GENERATED.test(f) && read(f).split("\n").length > 701)).toEqual([]);
   });
-  it("the API server reads the message of an unknown error only through api/machinery/engine-errors.ts", () => {
+  it("reads the message of an unknown error in the API server only through api/machinery/engine-errors.ts", () => {
     const server = sources.filter((f) => /^(api|server)\//.test(f));
     expect(server.filter((f) => / as Error\)\.message|instanceof Error \? \w+\.message/.test(read(f)))).toEqual([]);
   });
-  it("nothing speaks of places outside: folders of one machine, hosts of package registries", () => {
+  it("contains no machine-specific paths or package registry hosts", () => {
     const words = [
       /\/work\//,
       /\/root\//,
-      // a colon stands before it in /etc/passwd, which images have
+      // except after a colon, as in the /etc/passwd of simulated images
       /(?<!:)\/home\/(?!you\b|node\b)\w/,
       /\.\.\/shared\b/,
       /registry\.npmjs|registry\.yarnpkg|npmmirror|proxy\.golang\.org|sum\.golang\.org/,
@@ -34,18 +34,18 @@ describe("presubmit: the tree", () => {
       });
     expect(found).toEqual([]);
   });
-  it("commands print in one place, where text of others stays on its line", () => {
+  it("writes CLI output only through cli/print.ts", () => {
     const printing = /process\.std(out|err)\.write|\bconsole\./;
     expect(files.filter((f) => f.startsWith("cli/") && printing.test(read(f)))).toEqual(["cli/print.ts"]);
   });
-  it("the lock file pins everything and names no host", () => {
+  it("has a lock file with pinned versions and no URLs", () => {
     const lock = JSON.parse(read("package-lock.json")) as {
       packages: Record<string, { version?: string; resolved?: string }>;
     };
     expect(Object.values(lock.packages).filter((p) => p.resolved)).toEqual([]);
     expect(Object.entries(lock.packages).filter(([name, p]) => name && !p.version)).toEqual([]);
   });
-  it("every platform's package of an optional dependency is in the lock file, or npm ci refuses", () => {
+  it("locks the optional dependencies of every platform, as npm ci requires", () => {
     const { packages } = JSON.parse(read("package-lock.json")) as {
       packages: Record<string, { optionalDependencies?: Record<string, string> }>;
     };
@@ -56,7 +56,7 @@ describe("presubmit: the tree", () => {
     );
     expect(missing).toEqual([]);
   });
-  it("dependencies are pinned", () => {
+  it("pins dependencies to exact versions", () => {
     const { dependencies, devDependencies } = JSON.parse(read("package.json")) as Record<
       string,
       Record<string, string>
@@ -67,7 +67,7 @@ describe("presubmit: the tree", () => {
       ),
     ).toEqual([]);
   });
-  it("no test is switched off or alone", () => {
+  it("has no skipped, focused or todo tests", () => {
     const tests = files.filter((f) => f.endsWith(".test.ts") && f !== THIS);
     expect(tests.length).toBeGreaterThan(40);
     expect(tests.filter((f) => /\b(describe|it|test)\.(only|skip|todo)\b/.test(read(f)))).toEqual([]);

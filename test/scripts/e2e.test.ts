@@ -8,7 +8,7 @@ import { ROOT } from "../repository/files.js";
 
 const SCRIPT = path.join(ROOT, "scripts/e2e/run.mjs");
 
-/** Stands for Kubernetes' program: it lists tests, and runs the one that `--ginkgo.focus` selects. */
+/** A fake e2e.test binary: it lists tests, and runs the one that `--ginkgo.focus` selects. */
 const PROGRAM = `#!${process.execPath}
 const names = ["[sig-a] one (a+b) [Conformance]", "[sig-a] one (a+b) [Conformance] more", "[sig-a] wrong [Conformance]", "[sig-a] other", "[sig-a] long [Slow]"];
 const flag = (name) => process.argv.find((word) => word.startsWith(name + "="))?.slice(name.length + 1);
@@ -54,8 +54,8 @@ function prepared() {
   return { folder, run, table };
 }
 
-describe("the script that runs Kubernetes' own tests", () => {
-  it("writes a verdict for each, and goes on where it ended", async () => {
+describe("the runner for Kubernetes' e2e tests", () => {
+  it("records a result for each test, and resumes where it stopped", async () => {
     const { folder, run, table } = prepared();
     expect((await run("--focus", "one"))[1]).toBe(0);
     expect(table()).toEqual([
@@ -74,7 +74,7 @@ describe("the script that runs Kubernetes' own tests", () => {
     expect((await run("--again"))[0]).toMatch(/^failed .*wrong/);
     expect(table()).toHaveLength(3);
   });
-  it("knows tests by their labels, or from a file", async () => {
+  it("selects tests by label or from a file", async () => {
     const { folder, run, table } = prepared();
     expect(await run("--list", "presubmit", "--dry-run")).toEqual(["[sig-a] other\n", 0]);
     writeFileSync(path.join(folder, "mine"), "[sig-a] other\n[sig-a] long [Slow]\n");
@@ -82,10 +82,10 @@ describe("the script that runs Kubernetes' own tests", () => {
     expect(table()).toEqual(["passed\t[sig-a] long [Slow]\t", "skipped\t[sig-a] other\tneeds a cloud"]);
   });
   it.each([
-    [["--list", "nothing"], "--list: there is neither a list nor a file nothing\n"],
-    [["--limit", "soon"], '--limit needs a number above 0, not "soon"\n'],
-    [["--focus", "("], "--focus: Invalid regular expression: /(/: Unterminated group\n"],
-  ])("says what is wrong: %j", async (words, text) => {
+    ["an unknown --list", ["--list", "nothing"], "--list: there is neither a list nor a file nothing\n"],
+    ["a --limit that is not a number", ["--limit", "soon"], '--limit needs a number above 0, not "soon"\n'],
+    ["an invalid --focus pattern", ["--focus", "("], "--focus: Invalid regular expression: /(/: Unterminated group\n"],
+  ])("rejects %s", async (_name, words, text) => {
     expect(await prepared().run(...words)).toEqual([text, 2]);
   });
 });

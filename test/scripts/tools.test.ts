@@ -33,7 +33,7 @@ describe("scripts/tools.mjs", () => {
     ]);
   });
 
-  it("says what is missing, and writes no row for it", async () => {
+  it("reports missing files and unknown tools without changing docs/tools.md", async () => {
     const before = read("docs/tools.md");
     expect(await script("--from", "/no/such/folder", "tekton")).toEqual([
       1,

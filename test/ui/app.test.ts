@@ -38,7 +38,7 @@ const COURSE: LabCourse = {
 
 const SOON = { timeout: 60_000, interval: 5 };
 
-/** A server that tells a film, and counts who follows it. */
+/** A fake server that streams changes, and counts its subscribers. */
 class FakeServer implements PageApi {
   answers = new Map<string, object>([["/lab", COURSE]]);
   readonly asked: string[] = [];
@@ -104,8 +104,8 @@ async function showView(name: string): Promise<void> {
   await vi.waitFor(() => expect(one("#view").getAttribute("aria-labelledby")).toBe(`tab-${name}`), SOON);
 }
 
-describe("the page", () => {
-  it("keeps what somebody types, and the picture, while details come and go", async () => {
+describe("the web UI", () => {
+  it("keeps the search text and restores focus when the details open and close", async () => {
     open(pod("web"));
     await shown("Step 1 of 2");
     await shown("web ErrImagePull");
@@ -124,7 +124,7 @@ describe("the page", () => {
     await vi.waitFor(() => expect(page.querySelector(".details")).toBeNull(), SOON);
     expect(document.activeElement).toBe(web);
   });
-  it("lights up what belongs to a chosen object, and names it", async () => {
+  it("highlights and lists the objects related to the selection", async () => {
     const server = open(
       {
         kind: "PersistentVolume",
@@ -156,7 +156,7 @@ describe("the page", () => {
     await showView("nodes");
     expect(lit()).toEqual(["Node//a", "Pod/default/web"]);
     await showView("volumes");
-    // the claim goes, and its volume is kept
+    // the claim is deleted, and its volume is retained
     await server.tell(
       { at: 1000, key: "PersistentVolumeClaim/default/data" },
       {
@@ -207,7 +207,7 @@ describe("the page", () => {
     expect(page.querySelectorAll(".sheet path.allowed")).toHaveLength(2);
     expect(page.querySelectorAll(".sheet .tip")).toHaveLength(1);
   });
-  it("says why a new revision does not come, although all pods are there", async () => {
+  it("explains a stalled rollout although all replicas are ready", async () => {
     const server = open(front, pod("front-new", summaryKey(front)));
     const cause = {
       because: "its image is missing",
@@ -225,7 +225,7 @@ describe("the page", () => {
       "3 of 3 ready\nfront-new is not Ready: its image is missing continues when it is there\ndeployment front has 1 of 3 pods updated: 3 must be (RollingUpdate)\n",
     );
   });
-  it("goes back to what was before the first change, and to now", async () => {
+  it("rewinds the timeline to the start, and returns to live", async () => {
     const server = open(front);
     await shown("front Deployment");
     await server.tell({ at: 1000, key: summaryKey(front) });
@@ -249,7 +249,7 @@ describe("the page", () => {
     await shown("started proxy");
     expect(server.asked).toContain("/api/v1/namespaces/default/pods/web/log?follow=true&tailLines=200&container=proxy");
   });
-  it("begins a pod with its image, its state and where it is", async () => {
+  it("starts a pod's details with its image, state and node", async () => {
     const server = open({ ...pod("web"), status: "Running", ready: true, restarts: 2, node: "a", ip: "10.244.0.2" });
     const ports = [{ containerPort: 80 }, { containerPort: 53, protocol: "UDP" }];
     server.answers.set("/api/v1/namespaces/default/pods/web", {
@@ -262,7 +262,7 @@ describe("the page", () => {
       /Image\n*nginx:1.27\n*State● Running and ready\n*Restarts2\n*Ports80\/TCP, 53\/UDP\n*Nodea\n*Address10.244.0.2[\s\S]*started/,
     );
     await showView("nodes");
-    // what was chosen differs from what belongs to it
+    // the selected object looks different from related ones
     const looks = [...page.querySelectorAll(".view .lit")].map((lit) => [
       lit.getAttribute("data-choose"),
       lit.classList.contains("chosen"),
@@ -280,7 +280,7 @@ describe("the page", () => {
     await showView("nodes");
     await shown("✕ stopped\nThe control plane has not noticed it yet.");
   });
-  it("leaves its connection to other tabs while nobody sees it", async () => {
+  it("closes its connection while the tab is hidden", async () => {
     const server = open(front);
     await shown("front Deployment");
     for (const [hidden, followers] of [
@@ -321,7 +321,7 @@ it("shows a pod's findings, and its commands that were not really run", async ()
 });
 
 describe("a lab on the page", () => {
-  it("offers commands for objects that are there, if it has a terminal", () => {
+  it("offers exec and edit commands for existing objects, if it has a terminal", () => {
     const history = new ClusterHistory({
       at: 0,
       scene: [["Pod/shop/web-0", { ...pod("web-0"), namespace: "shop" }]],
@@ -378,7 +378,7 @@ describe("a lab on the page", () => {
     expect(resets()).toHaveLength(1);
     await shown("mockube did not respond. Try again.");
   });
-  it("forgets what a check has said when the step begins anew, whoever reset it", async () => {
+  it("clears the check results when the step is reset from elsewhere", async () => {
     vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
     try {
       const server = open(front);
@@ -400,7 +400,7 @@ describe("a lab on the page", () => {
 });
 
 describe("an exam on the page", () => {
-  it("shows its result when it is over, and keeps it beside its tasks", async () => {
+  it("shows the final result, and keeps it when another task is opened", async () => {
     const { now, ...course } = COURSE;
     const exam: LabCourse = {
       ...course,
@@ -440,19 +440,19 @@ describe("an exam on the page", () => {
 
 describe("the text of a lab", () => {
   it.each([
-    ["sh", true],
-    ["console", true],
-    ["", true],
-    ["yaml", false],
-    ["text", false],
-  ])("a block of %j can be put into the terminal: %s", (language, can) => {
+    ["offers to paste an sh block", "sh", true],
+    ["offers to paste a console block", "console", true],
+    ["offers to paste a block without a language", "", true],
+    ["does not offer to paste a yaml block", "yaml", false],
+    ["does not offer to paste a text block", "text", false],
+  ])("%s", (_name, language, can) => {
     render(h(Markdown, { text: `\`\`\`${language}\nkubectl get pods\n\`\`\``, onCode: (code) => `[${code}]` }), page);
     expect(readAloud(page)).toBe(`kubectl get pods${can ? "\n[kubectl get pods]" : ""}`);
   });
 });
 
-describe("what comes from objects and labs", () => {
-  it("stays text, and leads only to the page's own server", async () => {
+describe("untrusted text from objects and labs", () => {
+  it("is not rendered as HTML, and causes requests only to the page's own server", async () => {
     const event = (about: string, message: string): ObjectSummary => ({ ...EVENT, name: message, about, message });
     const server = open(event("constructor/default/..", "<img src=x>"), event("__proto__//", "//elsewhere.example"), {
       ...front,
@@ -480,7 +480,7 @@ describe("what comes from objects and labs", () => {
     ["[a](//elsewhere.example)", undefined],
     ["[a]( https://elsewhere.example)", undefined],
     ["<a href='https://elsewhere.example'>a</a>", undefined],
-  ])("a link leads to https only: %s", (text, href) => {
+  ])("becomes a link only for https URLs: %s", (text, href) => {
     render(h(Markdown, { text }), page);
     expect([...page.querySelectorAll("a")].map((link) => link.getAttribute("href"))).toEqual(href ? [href] : []);
   });

@@ -43,12 +43,12 @@ const slice = (of: string, ...pods: string[]): ObjectSummary => ({
 });
 const node = (name: string): ObjectSummary => ({ kind: "Node", namespace: "", name, ready: true });
 
-describe("the picture of volumes", () => {
+describe("the Volumes view", () => {
   const classes: ObjectSummary[] = [
     { kind: "StorageClass", namespace: "", name: "late", waitsForPod: true },
     { kind: "StorageClass", namespace: "", name: "soon" },
   ];
-  it("says of each claim whether it has a volume, and which pods use it", () => {
+  it("shows each claim's binding state and the pods that use it", () => {
     const snapshot = snapshotOf(
       ...classes,
       claim("www-web-10", "pv-10"),
@@ -74,7 +74,7 @@ describe("the picture of volumes", () => {
       "www-web-10 bound",
     ]);
   });
-  it("keeps volumes in sight whose claim is gone, also when a new claim has its name", () => {
+  it("lists volumes whose claim is deleted, even if a new claim has its name", () => {
     const snapshot = snapshotOf(
       claim("www-web-0", "new"),
       volume("new", "Bound", "www-web-0"),
@@ -91,8 +91,8 @@ describe("the picture of volumes", () => {
   });
 });
 
-describe("the picture of Ingresses", () => {
-  it("says where each host and path leads, and what is not there", () => {
+describe("the Ingress view", () => {
+  it("shows the backend of each host and path, and marks missing Services", () => {
     const shop: ObjectSummary = {
       ...named("shop"),
       kind: "Ingress",
@@ -109,7 +109,7 @@ describe("the picture of Ingresses", () => {
   });
 });
 
-describe("what belongs to an object", () => {
+describe("the search for related objects", () => {
   const web: ObjectSummary = { ...named("web"), kind: "StatefulSet", wanted: 2, ready: 2, claims: ["www"] };
   const snapshot = snapshotOf(
     web,
@@ -145,10 +145,10 @@ describe("what belongs to an object", () => {
       "a b door front pv-0 pv-1 pv-2 web web-0 web-1 www-web-0 www-web-1 www-web-2",
     ],
     ["a claim without a pod", claimKey("www-web-2"), "pv-2 web www-web-2"],
-    ["a claim that is not there, but that a pod names", claimKey("missing"), "c early missing"],
+    ["a missing claim that a pod references", claimKey("missing"), "c early missing"],
     ["a volume without a claim", "PersistentVolume//pv-old", "pv-old www-web-7"],
     ["an object that the page does not draw", "Secret/default/x", ""],
-  ])("is found for %s", (_, key, names) => expect(namesOf(key)).toBe(names));
+  ])("finds those of %s", (_, key, names) => expect(namesOf(key)).toBe(names));
 
   const policy: ObjectSummary = {
     ...named("limit"),
@@ -181,7 +181,7 @@ describe("what belongs to an object", () => {
     ["a workload that a policy protects", summaryKey(db), "manages db-x; runsOn b; reachedThrough limit"],
     ["a workload that a policy lets through", summaryKey(api), "manages api-x; runsOn b; leadsTo limit"],
     ["a policy", summaryKey(policy), "leadsTo b db db-x; usedBy api"],
-  ])("says how it belongs to %s", (_, key, told) => {
+  ])("groups them by relation for %s", (_, key, told) => {
     const others = [...relatedTo(limited, key)].filter((one) => one !== key).sort();
     const nameOf = (one: string): string => parseSummaryKey(one).name;
     expect(

@@ -1,7 +1,7 @@
-/** A browser for tests: it has the tree and the events of a page, and draws nothing. */
+/** A happy-dom browser: it has a DOM and events, but no layout. */
 import { BrowserErrorCaptureEnum, type HTMLElement as HappyElement, Window } from "happy-dom";
 
-/** Makes it the browser of this thread, and returns the element that the page is drawn into. */
+/** Installs the DOM globals, and returns the element to render into. */
 export function openBrowser(language = "en"): HTMLElement {
   // happy-dom would only log an exception in an event handler; uncaught, it fails the test
   const window = new Window({ url: "http://page/", settings: { errorCapture: BrowserErrorCaptureEnum.disabled } });
@@ -42,7 +42,7 @@ const BLOCKS = new Set([
   "MAIN",
 ]);
 
-/** What a person reads, line by line: each block of the page on a line of its own. */
+/** The text of an element, with each block element on its own line. */
 export function readAloud(element: Element): string {
   const lines: string[] = [""];
   const read = (node: Node): void => {

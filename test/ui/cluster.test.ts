@@ -116,15 +116,15 @@ async function namesIn(view: string): Promise<string> {
   return [...new Set(keys.map((key) => key.split("/")[2]))].sort().join(" ");
 }
 
-describe("Services on the map", () => {
-  it("say whether they are headless, and give DNS names to their pods", async () => {
+describe("a Service on the map", () => {
+  it("shows whether it is headless, and the DNS names of its pods", async () => {
     await draw(SHOP);
     expect(card("Service/default/db")).toBe("db headless");
     expect(card("Service/default/front")).toBe("front 10.96.0.7 no pod ready");
     expect(card("Pod/default/db-0")).toContain("db-0.db.default.svc.cluster.local");
     expect(one('[data-choose="Pod/default/web-5f7-cdkz9"] .pod-name').textContent).toBe("web-5f7-cdkz9");
   });
-  it("show their selector and the matching labels only while they are selected", async () => {
+  it("shows its selector and the matching labels only while it is selected", async () => {
     await draw(SHOP);
     expect(page.querySelectorAll(".label")).toHaveLength(0);
     await draw(SHOP, "Service/default/front");
@@ -132,19 +132,19 @@ describe("Services on the map", () => {
     expect(card(summaryKey(WEB))).toContain("✓ app=web matches");
     expect(card(summaryKey(DB))).not.toContain("app=");
   });
-  it("show the labels of pods that are folded", async () => {
+  it("shows the labels of collapsed pods", async () => {
     const pods = Array.from({ length: 20 }, (_, i) => pod(`web-${i}`, { labels: { app: "web" } }));
     await draw([...pods, ...service("web", { selector: { app: "web" } }, ...pods)], "Service/default/web");
     expect(readAloud(one(".many"))).toContain("✓ app=web");
   });
-  it("say that nothing matches, and which label differs", async () => {
+  it("shows which label differs when no pod matches", async () => {
     const all = [...SHOP, ...service("typo", { ip: "10.96.0.8", selector: { app: "web", tier: "fron", env: "prod" } })];
     await draw(all, "Service/default/typo");
     expect(card("Service/default/typo")).toContain("no pod matches");
     expect(card(summaryKey(WEB))).toContain("✓ app=web matches ≠ tier=front does not match ≠ env=<none>");
     expect(detailsOf(all, "Service/default/typo")).toMatch(/Matching pods\nNone\..*\nPods with other labels\n- db-0/);
   });
-  it("have an entry in the legend for each style of line", async () => {
+  it("has a legend entry for each line style", async () => {
     const from = [{ podSelector: { matchLabels: { app: "web" } } }];
     const pods = { matchLabels: { app: "db" } };
     await draw([...SHOP, { ...named("limit"), kind: "NetworkPolicy", pods, ingress: [{ from, ports: [] }] }]);
@@ -158,7 +158,7 @@ describe("Services on the map", () => {
   });
 });
 
-describe("the details of a pod", () => {
+describe("the details pane of a pod", () => {
   it.each([
     ["its DNS name", service("db", { selector: { app: "db" } }, DB), "DNS namedb-0.db.default.svc.cluster.local"],
     ["that its Service is missing", [], "there is no Service named db"],
@@ -172,13 +172,13 @@ describe("the details of a pod", () => {
       service("db", { selector: { app: "db" } }, { ...DB, ready: false }),
       "until it is a ready endpoint",
     ],
-  ])("show %s", (_, services, text) => {
+  ])("shows %s", (_, services, text) => {
     expect(detailsOf([DB, ...services], summaryKey(DB)).replaceAll("\n", "")).toContain(text);
   });
 });
 
-describe("the views", () => {
-  it("are tabs that the arrow keys switch", async () => {
+describe("the cluster panel", () => {
+  it("switches tabs with the arrow keys", async () => {
     await draw(SHOP);
     one("#tab-map").focus();
     for (const [key, view] of [
@@ -193,21 +193,24 @@ describe("the views", () => {
       expect(page.querySelectorAll(".map")).toHaveLength(view === "map" ? 1 : 0);
     }
   });
-  it.each(["DB-0", "app=db", "db-0.db", "db.default.svc", "data"])("all follow a search for %s", async (query) => {
-    await draw(SHOP);
-    await searchFor(query);
-    expect(await namesIn("map")).toBe("data db db-0");
-    expect(await namesIn("workloads")).toBe("data db db-0");
-    expect(await namesIn("services")).toBe("db db-0");
-    expect(await namesIn("volumes")).toBe("data db-0");
-    expect(await namesIn("nodes")).toBe("a db-0");
-  });
-  it("find a Service by its own DNS name", async () => {
+  it.each(["DB-0", "app=db", "db-0.db", "db.default.svc", "data"])(
+    "filters every view by a search for %s",
+    async (query) => {
+      await draw(SHOP);
+      await searchFor(query);
+      expect(await namesIn("map")).toBe("data db db-0");
+      expect(await namesIn("workloads")).toBe("data db db-0");
+      expect(await namesIn("services")).toBe("db db-0");
+      expect(await namesIn("volumes")).toBe("data db-0");
+      expect(await namesIn("nodes")).toBe("a db-0");
+    },
+  );
+  it("finds a Service by its DNS name", async () => {
     await draw(SHOP);
     await searchFor("front.default.svc.cluster.local");
     expect(await namesIn("services")).toBe("front web-5f7-cdkz9");
   });
-  it("tell objects with the same name apart by their namespace", async () => {
+  it("distinguishes objects with the same name by namespace", async () => {
     const spaces = ["a", "b", "c", "d", "shop"];
     const all = spaces.map((namespace) =>
       pod("web", { namespace, ...(namespace === "shop" && { status: "ImagePullBackOff", ready: false }) }),
@@ -218,12 +221,12 @@ describe("the views", () => {
     expect(one(".land h3").textContent).toBe("shop");
     expect(detailsOf(all, "Pod/shop/web")).toContain("Pod · shop");
   });
-  it("search Events by object, reason and message", async () => {
+  it("searches Events by object, reason and message", async () => {
     await draw(SHOP);
     await searchFor("started db");
     expect(await namesIn("events")).toBe("db-0");
   });
-  it("all show only problems on request, and say so if there are none", async () => {
+  it("filters every view to problems, and says if there are none", async () => {
     await draw(SHOP);
     await click("[type=checkbox]");
     expect(await namesIn("map")).toBe("front web web-5f7 web-5f7-cdkz9");
@@ -238,7 +241,7 @@ describe("the views", () => {
     await click(".nothing button");
     expect(await namesIn("volumes")).toBe("data db-0");
   });
-  it("do not count a running Job, or its retried pods, as a problem", async () => {
+  it("does not count a running Job, or its retried pods, as a problem", async () => {
     await draw([
       { ...named("runs"), kind: "Job", wanted: 2, ready: 0 },
       { ...named("done"), kind: "Job", wanted: 1, ready: 1 },
@@ -248,7 +251,7 @@ describe("the views", () => {
     await click("[type=checkbox]");
     expect(await namesIn("workloads")).toBe("");
   });
-  it("have one tab stop, which follows the arrow keys and survives a search", async () => {
+  it("has one tab stop, which follows the arrow keys and survives a search", async () => {
     await draw(Array.from({ length: 1000 }, (_, i) => pod(`web-${i + 1000}`, { ready: i < 997 })));
     await click("#tab-workloads");
     const stops = () => [...page.querySelectorAll<HTMLElement>('.view button:not([tabindex="-1"])')];
@@ -266,7 +269,7 @@ describe("the views", () => {
     await searchFor("web-1500");
     expect(stops().map((stop) => stop.getAttribute("data-choose"))).toEqual(["Pod/default/web-1500"]);
   });
-  it("follow changes of the cluster and of the namespace", async () => {
+  it("updates when the cluster or the selected namespace changes", async () => {
     const state = stateOf(SHOP);
     const redraw = (namespace: string) =>
       act(() => render(h(Cluster, { state: { ...state, namespace }, actions }), page));
@@ -277,7 +280,7 @@ describe("the views", () => {
     await redraw("other");
     expect(readAloud(page)).toContain("No pods.");
   });
-  it("show long lists page by page", async () => {
+  it("paginates long lists", async () => {
     await draw(Array.from({ length: 70 }, (_, i) => event(DB, `Reason${i}`)));
     await click("#tab-events");
     expect(page.querySelectorAll(".events li")).toHaveLength(50);

@@ -12,8 +12,8 @@ const change = (at: number, name: string, now?: NodeObjectSummary): HistoryChang
 const names = (snapshot: ReadonlyMap<string, { name: string }>): string =>
   [...snapshot.values()].map(({ name }) => name).join(" ");
 
-describe("a film of what has happened", () => {
-  it("shows any moment again", () => {
+describe("the recorded timeline", () => {
+  it("reconstructs the state at any time", () => {
     const history = new ClusterHistory({ at: 0, scene: [["Node//a", node("a")]], changes: [] });
     history.add([change(10, "b", node("b")), change(20, "a")]);
     history.add([change(30, "c", node("c"))]);
@@ -28,13 +28,13 @@ describe("a film of what has happened", () => {
     ]);
     expect(names(history.now)).toBe("b c");
   });
-  it("another film that begins with it shows the same", () => {
+  it("survives a JSON round trip", () => {
     const history = new ClusterHistory({ at: 0, scene: [], changes: [] });
     history.add([change(10, "a", node("a")), change(20, "b", node("b")), change(30, "a")]);
     const copy = new ClusterHistory(JSON.parse(JSON.stringify(history.start())));
     for (const moment of [5, 10, 20, 30]) expect(names(copy.at(moment))).toBe(names(history.at(moment)));
   });
-  it("forgets the oldest changes, and what follows stays right", () => {
+  it("drops the oldest changes without corrupting later states", () => {
     const history = new ClusterHistory({ at: 0, scene: [], changes: [] });
     for (let i = 1; i <= 20_000; i++) history.add([change(i, `n${i % 7}`, node(`n${i % 7}`, i % 2 === 0))]);
     expect(history.changes.length).toBeLessThanOrEqual(8000);
@@ -42,7 +42,7 @@ describe("a film of what has happened", () => {
     expect(history.at(history.begins).size).toBe(7);
     expect(history.at(19_999).get(`Node//n${19_999 % 7}`)).toMatchObject({ ready: false });
   });
-  it("can be gone through change by change, without what nobody sees", () => {
+  it("steps through changes, skipping Events and hidden namespaces", () => {
     const event = (at: number): HistoryChange => ({ at, key: "Event/default/x" });
     const changes = [
       change(100, "a"),

@@ -13,7 +13,7 @@ const MOST_BYTES = 400_000;
 /** Commands of a lesson wait for pods. */
 const PATIENCE = { timeout: WAIT_MS };
 
-describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
+describe.runIf(CHROMIUM)("the deployment-or-statefulset lesson in a browser", () => {
   let home: string;
   let lab: Started;
   const browser = useChromium();
@@ -43,7 +43,7 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
     const [url = ""] = await lab.shows(/http:\S+/);
     page = await browser.newPage({ colorScheme: "dark" });
     page.on("requestfinished", async (request) => {
-      // the last ones may end with the browser
+      // the last requests may be aborted when the browser closes
       const { responseBodySize, responseHeadersSize } = await request
         .sizes()
         .catch(() => ({ responseBodySize: 0, responseHeadersSize: 0 }));
@@ -60,7 +60,7 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
   const shown = (text: string): Promise<void> => page.getByText(text).first().waitFor(PATIENCE);
   const press = (name: string): Promise<void> => page.getByRole("button", { name, exact: true }).click();
 
-  /** Takes the solution over into the terminal, runs it, and waits for its end. */
+  /** Pastes the solution into the terminal, runs it, and waits until it has finished. */
   async function solve(step: number): Promise<void> {
     await press("Solution");
     await page.locator(".checks .use").last().click();
@@ -68,13 +68,13 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
     await page.locator(".xterm-rows", { hasText: `ended-${step * 7}` }).waitFor(PATIENCE);
   }
 
-  it("is there with its terminal", async () => {
+  it("loads with its terminal within the download budget", async () => {
     await shown("Step 1 of 3");
     await page.locator(".xterm-rows", { hasText: /[$#]/ }).waitFor(PATIENCE);
     await page.locator(".xterm-helper-textarea").focus();
     await page.keyboard.press("Shift+Tab");
     expect(await page.evaluate("document.activeElement.closest('.terminal')")).toBeNull();
-    // it covers nothing, however far the picture is scrolled
+    // the terminal does not overlap the scrolled view
     await page.evaluate("document.querySelector('main').scrollTo(0, 200)");
     expect(
       await page.evaluate(
@@ -84,7 +84,7 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
     expect(loaded).toBeGreaterThan(50_000);
     expect(loaded).toBeLessThan(MOST_BYTES);
   });
-  it("begins one more shell when the first has ended, however fast somebody types", async () => {
+  it("starts exactly one new shell when the user types after an exit", async () => {
     let shells = 0;
     page.on("websocket", () => shells++);
     await page.locator(".xterm-helper-textarea").focus();
@@ -94,12 +94,12 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
     await page.locator(".xterm-rows", { hasText: "again-42" }).waitFor(PATIENCE);
     expect(shells).toBe(1);
   });
-  it("says what is missing, and has no barriers", async () => {
+  it("shows a failed check, and has no accessibility violations", async () => {
     await press("Check");
     await shown("✕ The db Deployment does not have two ready pods.");
     expect(await barriersOn(page)).toEqual([]);
   });
-  it("goes from the first step to the last", async () => {
+  it("can be completed with its solutions", async () => {
     for (const step of [1, 2, 3]) {
       await shown(`Step ${step} of 3`);
       await solve(step);

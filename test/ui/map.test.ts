@@ -69,7 +69,7 @@ const linesOf = ({ tracks }: DrawnMap): string[] =>
   ].sort();
 
 describe("the map of a namespace", () => {
-  it("leads from the Ingress to the volumes, and leaves out columns without content", () => {
+  it("links the Ingress through to the volumes, and omits empty columns", () => {
     const door: ObjectSummary = { ...named("door"), kind: "Ingress", routes: [{ from: "*/", service: "front" }] };
     const whole = mapOf(
       door,
@@ -119,11 +119,11 @@ describe("the map of a namespace", () => {
     expect(topOf.get("log")).toBeLessThan(topOf.get("db-1") as number);
     expect(new Set(topOf.values()).size).toBe(topOf.size - 2);
   });
-  it("shows the place of a pod that a StatefulSet no longer has, with the claim that it keeps", () => {
+  it("shows the slot and retained claim of a scaled-down StatefulSet pod", () => {
     const map = mapOf(SET, ofSet(0), ofSet(1), claim("data-db-0"), claim("data-db-1"), claim("data-db-2"));
     expect(linesOf(map)).toContain("db-2 data-db-2 silent");
   });
-  it("marks the way to a pod that does not answer, and has no Service that leads out of the cluster", () => {
+  it("marks the line to an unready pod, and omits Services with only external endpoints", () => {
     const outside: ObjectSummary[] = [
       { ...named("kubernetes"), kind: "Service", type: "ClusterIP", ports: [] },
       {
@@ -153,7 +153,7 @@ describe("the map of a namespace", () => {
       ["ReplicaSet/default/shop-new", "ReplicaSet/default/shop-old"],
     ]);
   });
-  it("folds many pods, until the user unfolds them", () => {
+  it("collapses many pods until the user expands them", () => {
     const pods = Array.from({ length: 50 }, (_, i) => ({ ...ofSet(i), node: `node-${i % 3}` }));
     const all = [
       SET,
@@ -169,7 +169,7 @@ describe("the map of a namespace", () => {
     const [unfolded] = sheetsOf(all, toggled);
     expect(unfolded?.cards.claims).toHaveLength(50);
   });
-  it("says which workload a broken pod holds up, but not that a complete one keeps an old failure", () => {
+  it("marks a workload with a failing pod, but not a complete Job with an old failure", () => {
     const [broken, done] = [named("broken"), named("done")].map(
       (name): ObjectSummary => ({ ...name, kind: "Job", wanted: 1, ready: name.name === "done" ? 1 : 0 }),
     );
@@ -188,7 +188,7 @@ describe("the map of a namespace", () => {
       ": alone crashes",
     ]);
   });
-  it("begins with what the first Ingress leads to, then has what this reaches, also while pods are gone", () => {
+  it("orders workloads by traffic flow from the first Ingress, with or without pods", () => {
     const app = (name: string) => ({ matchLabels: { app: name } });
     const names = ["alone", "api", "cart", "db", "web"];
     const workloads = names.map(
@@ -272,7 +272,7 @@ describe("the map of a namespace", () => {
       [130, 0],
     ]);
   });
-  it("leaves out namespaces, and says how many", () => {
+  it("shows at most 20 namespaces, and counts the rest", () => {
     const pods = Array.from({ length: 30 }, (_, i) => ({ ...pod("web"), namespace: `team-${i}` }));
     const { maps, hidden } = mapsOf({ model: viewModelOf(snapshotOf(...pods), everywhere), ...NOTHING });
     expect([maps.length, hidden]).toEqual([20, 10]);
@@ -287,7 +287,7 @@ describe("the map of a namespace", () => {
   });
 });
 
-describe("NetworkPolicies", () => {
+describe("a NetworkPolicy on the map", () => {
   const to = (pods: object, ingress: PolicySummary["ingress"]): PolicySummary => ({
     ...named("limit"),
     kind: "NetworkPolicy",
@@ -326,26 +326,26 @@ describe("NetworkPolicies", () => {
     ],
     ["Exists", { matchExpressions: [{ key: "tier", operator: "Exists" }] }, ["api"]],
     ["DoesNotExist", { matchExpressions: [{ key: "tier", operator: "DoesNotExist" }] }, ["db"]],
-  ])("select pods of their namespace with %s", (_, pods, names) => expect(found(to(pods, [])).pods).toEqual(names));
+  ])("selects pods of its namespace with %s", (_, pods, names) => expect(found(to(pods, [])).pods).toEqual(names));
 
   it.each<[string, PolicySummary["ingress"], string[] | undefined, boolean]>([
-    ["no connection", [], [], false],
-    ["all connections", [{ ports: [] }], [], true],
-    ["pods", [{ from: [{ podSelector: app("api") }], ports: ["80/TCP"] }], ["api 80/TCP"], false],
+    ["no rules", [], [], false],
+    ["an allow-all rule", [{ ports: [] }], [], true],
+    ["a podSelector", [{ from: [{ podSelector: app("api") }], ports: ["80/TCP"] }], ["api 80/TCP"], false],
     [
-      "pods of another namespace",
+      "a namespaceSelector",
       [{ from: [{ podSelector: app("api"), namespaceSelector: { matchLabels: { team: "b" } } }], ports: [] }],
       ["other/probe"],
       false,
     ],
-    ["pods that are not there", [{ from: [{ podSelector: app("new") }], ports: [] }], ["app=new"], false],
-    ["addresses", [{ from: [{ ipBlock: { cidr: "10.0.0.0/8" } }], ports: [] }], ["10.0.0.0/8"], false],
-    ["all that others allow, if they are only about egress", undefined, undefined, false],
-  ])("let %s in", (_, ingress, sources, isOpen) =>
+    ["a podSelector that matches no pod", [{ from: [{ podSelector: app("new") }], ports: [] }], ["app=new"], false],
+    ["an ipBlock", [{ from: [{ ipBlock: { cidr: "10.0.0.0/8" } }], ports: [] }], ["10.0.0.0/8"], false],
+    ["an egress-only policy", undefined, undefined, false],
+  ])("shows the allowed sources for %s", (_, ingress, sources, isOpen) =>
     expect(found(to(app("db"), ingress))).toEqual({ pods: ["db"], sources, isOpen }),
   );
 
-  it("belong to the pods that they select", () => {
+  it("is related to the pods that it selects", () => {
     const policy = to(app("db"), []);
     const all = new Map([...snapshot, [summaryKey(policy), policy]]);
     expect([...relatedTo(all, summaryKey(policy))].sort()).toEqual([

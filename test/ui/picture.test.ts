@@ -43,20 +43,20 @@ const drawn = (...all: ObjectSummary[]): string[] =>
     ({ name, slots }) => `${name}: ${slots.map((slot) => `${slot.name} ${slot.look}`).join(", ")}`,
   );
 
-describe("the picture of workloads", () => {
-  it.each<[string, Partial<PodSummary>]>([
-    ["ready", {}],
-    ["starting", { ready: false, status: "ContainerCreating" }],
-    ["starting", { ready: false, status: "Running" }],
-    ["starting", { ready: false, status: "Init:0/1" }],
-    ["failing", { ready: false, status: "CrashLoopBackOff" }],
-    ["failing", { ready: false, status: "ErrImagePull" }],
-    ["failing", { ready: false, ended: true, status: "Error" }],
-    ["ended", { ready: false, ended: true, status: "Completed" }],
-    ["leaving", { deleting: true, status: "Terminating" }],
-  ])("a pod that is %s", (look, more) => expect(displayStateOf(pod("web", more))).toBe(look));
+describe("the Workloads view", () => {
+  it.each<[string, string, Partial<PodSummary>]>([
+    ["a ready pod", "ready", {}],
+    ["a pod in ContainerCreating", "starting", { ready: false, status: "ContainerCreating" }],
+    ["a Running pod that is not ready", "starting", { ready: false, status: "Running" }],
+    ["a pod in Init:0/1", "starting", { ready: false, status: "Init:0/1" }],
+    ["a pod in CrashLoopBackOff", "failing", { ready: false, status: "CrashLoopBackOff" }],
+    ["a pod in ErrImagePull", "failing", { ready: false, status: "ErrImagePull" }],
+    ["a failed pod", "failing", { ready: false, ended: true, status: "Error" }],
+    ["a Completed pod", "ended", { ready: false, ended: true, status: "Completed" }],
+    ["a Terminating pod", "leaving", { deleting: true, status: "Terminating" }],
+  ])("draws %s as %s", (_name, look, more) => expect(displayStateOf(pod("web", more))).toBe(look));
 
-  it("a StatefulSet has a place for each pod, in the order in which they come, and knows what is kept", () => {
+  it("has a slot for each StatefulSet ordinal, and lists retained claims", () => {
     const web = workload("StatefulSet", "web", { wanted: 12, ready: 1, first: 0, claims: ["www"] });
     const own = { owner: summaryKey(web) };
     const [group] = groupsOf(
@@ -77,11 +77,11 @@ describe("the picture of workloads", () => {
       "web-10 ready",
       "web-11 missing",
     ]);
-    // the claim of a pod that comes back waits at its place
+    // the claim of a missing pod is shown in its slot
     expect(group?.slots[2]?.claims.map(({ name }) => name)).toEqual(["www-web-2"]);
     expect(group?.kept.map(({ name }) => name)).toEqual(["www-web-12"]);
   });
-  it("shows pods with who they belong to in the end", () => {
+  it("groups pods by their top-level owner", () => {
     const shop = workload("Deployment", "shop", { wanted: 2 });
     const set = workload("ReplicaSet", "shop-1", { wanted: 2, owner: summaryKey(shop) });
     expect(
@@ -94,21 +94,21 @@ describe("the picture of workloads", () => {
       ),
     ).toEqual(["shop: shop-1-a ready, shop-1-b ready", ": alone ready"]);
   });
-  it("shows a workload whose own owner is of a kind that it does not know", () => {
+  it("shows a workload whose owner is of an unknown kind", () => {
     const set = workload("StatefulSet", "db", { wanted: 1, owner: "Database/default/db" });
     expect(drawn(set, pod("db-0", { owner: summaryKey(set) }), pod("job", { owner: "Database/default/db" }))).toEqual([
       "db: db-0 ready",
       "db: job ready",
     ]);
   });
-  it("ends with objects that own each other", () => {
+  it("terminates on an ownership cycle", () => {
     const [a, b] = [workload("Job", "a", { owner: "Job/default/b" }), workload("Job", "b", { owner: "Job/default/a" })];
     expect(drawn(a, b, pod("x", { owner: "Job/default/a" }))).toHaveLength(1);
   });
 });
 
-describe("the picture of nodes and Services", () => {
-  it("shows what runs where, and what runs nowhere yet", () => {
+describe("the node and Service overview", () => {
+  it("groups pods by node, and lists unscheduled pods", () => {
     const snapshot = snapshotOf(pod("b", { node: "n2" }), pod("c"), pod("done", { node: "n1", ended: true }), {
       kind: "Node",
       namespace: "",
@@ -121,7 +121,7 @@ describe("the picture of nodes and Services", () => {
       ": c",
     ]);
   });
-  it("shows who answers, and whose address it is", () => {
+  it("lists a Service's endpoints, and finds a pod by IP", () => {
     const service: ObjectSummary = {
       kind: "Service",
       namespace: "default",
@@ -148,8 +148,8 @@ describe("the picture of nodes and Services", () => {
   });
 });
 
-describe("what is waited for", () => {
-  it("asks workloads that lack something or have a pod that does not come, and pods on their own", () => {
+describe("the display of pending workloads", () => {
+  it("selects workloads with missing or failing pods, and unready standalone pods", () => {
     const [done, short, stuck] = [
       workload("Deployment", "a", { wanted: 1, ready: 1 }),
       workload("Deployment", "b", { wanted: 1 }),
@@ -169,11 +169,11 @@ describe("what is waited for", () => {
       "Pod/default/alone",
     ]);
   });
-  it("draws no more places than somebody can look at", () => {
+  it("draws at most 1,000 pod slots", () => {
     const [group] = groupsOf(snapshotOf(workload("StatefulSet", "web", { wanted: 2_000_000_000 })), everywhere);
     expect(group?.slots).toHaveLength(1000);
   });
-  it("says the cause first, then by which rule it holds up the others", () => {
+  it("shows the root cause first, then the rule that blocks other pods", () => {
     const image: ReasonSummary = {
       because: "its image is missing.",
       unblocks: "it is there",

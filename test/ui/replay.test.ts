@@ -23,7 +23,7 @@ const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
 const at = (time: number, one: ObjectSummary): HistoryChange => ({ at: time, key: summaryKey(one), now: one });
 const everywhere = () => true;
 
-describe("what happened at a moment", () => {
+describe("the replay caption", () => {
   const set = { ...named("web"), kind: "StatefulSet", wanted: 2 } as const;
   const slice = (...pods: string[]): ObjectSummary => ({
     ...named("web-x"),
@@ -45,7 +45,7 @@ describe("what happened at a moment", () => {
     at: 0,
     scene: start.map((one) => [summaryKey(one), one]),
     changes: [
-      // an address is nothing to see
+      // a new IP address is not a visible change
       at(10, pod("a", { ip: "10.1.0.1" })),
       at(20, pod("a", { deleting: true, status: "Terminating" })),
       at(20, event),
@@ -60,7 +60,7 @@ describe("what happened at a moment", () => {
     [10, 20, ["a leaving Terminating", "Killing"]],
     [20, 30, ["a", "web 1/2", "web 1 answers"]],
     [30, 40, ["c starting Pending"]],
-  ])("between %i and %i", (from, moment, texts) => {
+  ])("lists the visible changes between %i and %i ms", (from, moment, texts) => {
     const { changes, events } = summarizeChanges(history, { from, moment, isShown: everywhere });
     const said = changes.map(({ name, look, status, answers }) =>
       [name, look, status, answers !== undefined && `${answers} answers`].filter(Boolean).join(" "),
@@ -71,10 +71,10 @@ describe("what happened at a moment", () => {
 
 describe("a replay", () => {
   it.each([
-    ["the whole film, if there was no pause", [0, 1, 2, 3], 0],
+    ["the first change, if there was no pause", [0, 1, 2, 3], 0],
     ["the last series of changes", [0, 1, 20_000, 20_001, 20_002, 20_003, 20_004], 1],
     [
-      "the one before, if the last is only another attempt",
+      "the previous series, if the last is only a retry",
       [0, 20_000, 20_001, 20_002, 20_003, 20_004, 60_000, 60_001],
       0,
     ],
@@ -87,7 +87,7 @@ describe("a replay", () => {
     vi.useRealTimers();
   });
 
-  it("shows one change after the other at the chosen speed, and ends with now", () => {
+  it("plays the changes at the chosen speed, and ends live", () => {
     const history = new ClusterHistory({
       at: 0,
       scene: [],
@@ -125,7 +125,7 @@ describe("a replay", () => {
   });
 });
 
-describe("the reasons of the past", () => {
+describe("a wait reason in a replay", () => {
   const starting = pod("web", { ready: false, status: "ContainerCreating" });
   const sceneWith = (one: PodSummary) => new Map<string, ObjectSummary>([[summaryKey(one), one]]);
   const reason = (sentence: string) =>
@@ -138,12 +138,12 @@ describe("the reasons of the past", () => {
       appendReasons(all, { at: time, waits: new Map([["Pod/default/web", reason(`web is not Ready ${i}`)]]) }),
     [] as ReturnType<typeof appendReasons>,
   );
-  it("are the last ones that the server gave before", () => {
+  it("is the last one that the server sent before that time", () => {
     expect(recordedAt(told, 99).size).toBe(0);
     expect(recordedAt(told, 150).get("Pod/default/web")?.text).toBe("web is not Ready 1");
     expect(recordedAt(told).get("Pod/default/web")?.text).toBe("web is not Ready 2");
   });
-  it("never contradict the picture: a text is old as soon as its pod changes", () => {
+  it("is marked stale as soon as its pod changes", () => {
     const key = "Pod/default/web";
     expect(reasonsAt(told, sceneWith(starting), undefined).get(key)).toEqual({
       text: "web is not Ready 2",
@@ -156,9 +156,9 @@ describe("the reasons of the past", () => {
   });
 });
 
-describe("the marks on the time slider", () => {
+describe("the time slider", () => {
   const failing = { ready: false, status: "CrashLoopBackOff" };
-  it("show where an object began to fail, in the namespaces that are shown", () => {
+  it("marks where an object began to fail, in the visible namespaces", () => {
     const history = new ClusterHistory({
       at: 0,
       scene: [["Pod/default/old", pod("old", failing)]],
@@ -177,7 +177,7 @@ describe("the marks on the time slider", () => {
     const marks = marksOf(stops.length, failuresOf(history, stops, isShown));
     expect(marks.map(({ failed = "" }) => failed)).toEqual(["", "web", "", "", "web", "node-0"]);
   });
-  it("are limited in number, and keep the exact place of a failure", () => {
+  it("limits the number of marks, and keeps the exact position of a failure", () => {
     const marks = marksOf(8000, new Map([[4321, "web"]]));
     expect(marks).toHaveLength(MAX_MARKS);
     expect(marks.filter(({ failed }) => failed)).toEqual([{ place: 4321, failed: "web" }]);

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 
 const css = readFileSync(new URL("../../ui/style.css", import.meta.url), "utf8");
-/** By name: the colour in the light, and in the dark. */
+/** The light and dark value of each colour, by name. */
 const colours = new Map(
   [...css.matchAll(/--([\w-]+): light-dark\((#\w{6}), (#\w{6})\)/g)].map(([, name = "", light = "", dark = ""]) => [
     name,
@@ -23,10 +23,10 @@ const contrast = (a: string, b: string): number => {
   return (light + 0.05) / (dark + 0.05);
 };
 
-describe("colours", () => {
+describe("the colour scheme", () => {
   const texts = ["text", "quiet", "accent", "ready", "starting", "failing", "leaving"];
   it.each(texts.flatMap((text) => ["ground", "paper"].map((behind) => [text, behind])))(
-    "%s can be read on %s, in the light and in the dark",
+    "meets WCAG AA contrast for --%s on --%s in both themes",
     (text, behind) => {
       for (const theme of [0, 1])
         expect(contrast(colours.get(text)?.[theme] ?? "", colours.get(behind)?.[theme] ?? "")).toBeGreaterThanOrEqual(
@@ -34,7 +34,7 @@ describe("colours", () => {
         );
     },
   );
-  it("the main button can be read", () => {
+  it("meets WCAG AA contrast for the primary button", () => {
     for (const theme of [0, 1])
       expect(
         contrast(colours.get("on-accent")?.[theme] ?? "", colours.get("accent")?.[theme] ?? ""),

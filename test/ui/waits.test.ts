@@ -8,8 +8,8 @@ import { createWaitPoller } from "../../ui/waits.js";
 afterEach(() => void vi.useRealTimers());
 
 it.each([
-  ["a cause that stays is stuck after a moment", undefined, true],
-  ["a cause that passes by itself is not", { what: "next try" }, false],
+  ["marks a persistent wait reason as stuck after a delay", undefined, true],
+  ["does not mark a wait reason with a scheduled retry as stuck", { what: "next try" }, false],
 ])("%s", async (_, next, isStuck) => {
   vi.useFakeTimers();
   const web: ObjectSummary = { kind: "Deployment", namespace: "default", name: "web", wanted: 1, ready: 0 };

@@ -4,19 +4,19 @@ import { readable } from "../../../cli/lab/text.js";
 import { wrap } from "../../../cli/lab/wrap.js";
 import { written } from "../../../cli/print.js";
 
-describe("lines in a terminal", () => {
+describe("lab text in a terminal", () => {
   it.each([
     ["one two three", 7, ["one two", "three"]],
     ["- run `kubectl get pods` now, then look", 20, ["- run", "  `kubectl get pods`", "  now, then look"]],
     ["파드가 준비될 때까지", 14, ["파드가 준비될", "때까지"]],
     ["https://example.com/a/long/path", 10, ["https://example.com/a/long/path"]],
     ["", 10, [""]],
-  ])("%j in %d columns", (line, width, lines) => expect(wrap(line, width)).toEqual(lines));
+  ])("wraps '%s' at %d columns", (line, width, lines) => expect(wrap(line, width)).toEqual(lines));
   it.each([
-    ["Type `ls`:\n```sh\nls\n```", ["Type ls:", "    ls"]],
-    ["```sh\ncat <<END\na\nEND\n```\n```sh\nls\n```", ["cat <<END", "a", "END", "    ls"]],
-    ["```yaml\nspec:\n  a: 1\n```", ["spec:", "  a: 1"]],
-  ])("%j can be copied from there", (markdown, lines) => {
+    ["a command", "Type `ls`:\n```sh\nls\n```", ["Type ls:", "    ls"]],
+    ["a here-document", "```sh\ncat <<END\na\nEND\n```\n```sh\nls\n```", ["cat <<END", "a", "END", "    ls"]],
+    ["a YAML block", "```yaml\nspec:\n  a: 1\n```", ["spec:", "  a: 1"]],
+  ])("renders %s so that it can be copied", (_name, markdown, lines) => {
     expect(readable(markdown).map((line) => stripVTControlCharacters(written(line)))).toEqual(lines);
   });
 });

@@ -33,10 +33,7 @@ export function stepsOf(markdown: string): Step[] {
   return steps;
 }
 
-/**
- * What differs from run to run, each by a name: ages, uids, addresses, random ends of names; runs of spaces count as
- * one.
- */
+/** Replaces ages, UIDs, addresses and generated name suffixes with placeholders, and collapses spaces. */
 export const normal = (line: string): string =>
   line
     .replace(/\bpvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, "pvc-UID")

@@ -36,7 +36,7 @@ describe("README", () => {
       info === "js run" ? [{ document, code: lines.join("\n"), output: blocks[at + 1].lines }] : [],
     );
   });
-  it.for(programs)("a program in $document runs as it is", async ({ code, output: shown }, { skip }) => {
+  it.for(programs)("runs the example program in $document", async ({ code, output: shown }, { skip }) => {
     skip(code.includes("kubectl ") && !hasTool("kubectl"));
     const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-library-"));
     try {
@@ -52,7 +52,7 @@ describe("README", () => {
       rmSync(folder, { recursive: true, force: true });
     }
   });
-  it("`mockube up --help` says what every flag does, and its page names only flags that exist", () => {
+  it("describes every flag of `mockube up`, and docs/clusters.md names only existing ones", () => {
     const options = upCommand().options.filter(({ hidden }) => !hidden);
     expect(options.length).toBeGreaterThan(8);
     expect(options.filter(({ description }) => !description)).toEqual([]);
@@ -61,7 +61,7 @@ describe("README", () => {
     );
     expect(named.filter((flag) => !options.some(({ long }) => long === flag))).toEqual([]);
   });
-  it.each(DOCUMENTS)("links of %s lead somewhere", (document) => {
+  it.each(DOCUMENTS)("has no broken links in %s", (document) => {
     const files = projectFiles();
     const broken = [...read(document).matchAll(/\]\((?!https?:|#)([^)#]+)/g)]
       .map((m) => path.posix.normalize(path.posix.join(path.posix.dirname(document), m[1])))

@@ -14,7 +14,7 @@ import { type RunningWatch, startWatch } from "./watch.js";
 
 export const DOCUMENTS = projectFiles().filter((f) => f.endsWith(".md"));
 
-/** The port for Ingresses in the documents. Somebody may have it where the tests run. */
+/** The Ingress port that the documents use. It may be taken on the test machine. */
 const INGRESS = "18080";
 
 /** Matches the commands that run a program on this machine, directly or through an example's script. */
@@ -35,7 +35,7 @@ interface Stage {
   readonly cluster: Started;
   readonly dns: string;
   readonly ingress: string;
-  /** Brings back what was there at first. */
+  /** Restores the initial state. */
   restore(): Promise<void>;
 }
 
@@ -58,10 +58,7 @@ async function build(flags: readonly string[]): Promise<Stage> {
   return { home, cluster, dns, ingress, restore };
 }
 
-/**
- * The clusters of one test file, by their flags: documents that start the same one have it in common, each as it was at
- * first.
- */
+/** The clusters of one test file. Documents with the same flags share a cluster, which is restored between them. */
 class Stages {
   private readonly built = new Map<string, Promise<Stage>>();
 
@@ -77,7 +74,7 @@ class Stages {
   async end(): Promise<void> {
     const codes: unknown[] = [];
     for (const building of this.built.values()) {
-      // its documents have said already why one did not start
+      // a failed start was already reported by its tests
       const stage = await building.catch(() => undefined);
       if (!stage) continue;
       stage.cluster.kill("SIGINT");
@@ -88,10 +85,7 @@ class Stages {
   }
 }
 
-/**
- * Runs the commands of a document on the cluster that it talks about, in the shell it shows: one after the other, in
- * one home.
- */
+/** Runs a document's commands in order, against a cluster with the document's flags. */
 function tour(document: string, stages: Stages): void {
   const text = read(document);
   const flags = (marked(text, "sh cluster") ?? "mockube up").split(" ").slice(2);
@@ -111,7 +105,7 @@ function tour(document: string, stages: Stages): void {
 
   const start = blocksOf(text).findIndex((b) => b.info === "sh start");
   if (start >= 0)
-    it("says what the start says", () => {
+    it("shows the real startup output", () => {
       expect(blocksOf(text)[start + 1].lines.map(normal)).toEqual(
         stage.cluster.output().trimEnd().split("\n").map(normal),
       );
@@ -123,7 +117,7 @@ function tour(document: string, stages: Stages): void {
   for (const [index, { command, output }] of steps.entries()) {
     const missing = missingFor(command);
     isBlocked ||= missing.some(blocksLaterCommands);
-    it.skipIf(isBlocked || missing.length > 0)(`$ ${command}`, async () => {
+    it.skipIf(isBlocked || missing.length > 0)(`shows the real output of: ${command}`, async () => {
       if (isWatch(command)) {
         // a watch shows more states than the page does: those of the page, in its order
         await waitFor(() => expectInOrder(watch?.lines() ?? [], output.map(normal)));
@@ -183,10 +177,7 @@ export function shell(command: string, env: NodeJS.ProcessEnv): Promise<string[]
   });
 }
 
-/**
- * Files that stand side by side, because tours mostly wait for pods: each has some of the documents, and one has those
- * that are left.
- */
+/** Splits the documents across test files, which run in parallel. The last pattern takes the rest. */
 const TOURS = {
   readme: /^(README|docs\/getting-started)\.md$/,
   tutorials: /\/(tutorials|teaching)\b/,
@@ -202,5 +193,5 @@ export function tours(name: keyof typeof TOURS): void {
   const documents = DOCUMENTS.filter((document) => first(document) === name && stepsOf(read(document)).length > 0);
   const stages = new Stages();
   afterAll(() => stages.end());
-  describe.each(documents)("%s does as it says", (document) => tour(document, stages));
+  describe.each(documents)("%s", (document) => tour(document, stages));
 }

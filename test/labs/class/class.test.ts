@@ -65,7 +65,7 @@ afterAll(async () => {
 });
 
 describe("a class", () => {
-  it("shows the teacher how far everybody is, and resets a step", async () => {
+  it("shows each learner's progress on the board, and resets a step", async () => {
     const page = at(learner("Ana").link);
     expect(await page.ask<LabCourse>("/lab")).toMatchObject({ title: "Maps", step: 0, steps: 2, terminal: false });
     expect((await page.ask<CheckResult>("/lab/check", {})).missing.map(({ text }) => text)).toEqual(["no first"]);
@@ -79,7 +79,7 @@ describe("a class", () => {
     expect(await createMap(kubeconfigOf(folder, "ana"), "extra")).toBe(201);
     const { begun } = await page.ask<LabCourse>("/lab");
     await at(opened.link).ask("/board/reset?learner=ana", {});
-    // by which the page of the learner forgets what it has been told
+    // the new start time makes the learner's page clear its check results
     expect((await page.ask<LabCourse>("/lab")).begun).toBeGreaterThan(begun);
     expect(await createMap(kubeconfigOf(folder, "ana"), "extra")).toBe(201);
     expect(await createMap(kubeconfigOf(folder, "ana"), "first")).toBe(409);
@@ -94,7 +94,7 @@ describe("a class", () => {
     expect(await page.ask<LabCourse>("/lab/reset", {})).toMatchObject({ step: 1 });
     expect(await createMap(kubeconfigOf(folder, "ana"), "first")).toBe(409);
   });
-  it("gives a learner what he needs on his own machine", async () => {
+  it("serves a learner's kubeconfig and lab files for download", async () => {
     expect(await at(learner("김민수").link).ask<Kit>("/kit")).toEqual({
       learner: "김민수",
       kubeconfig: learner("김민수").kubeconfig,
@@ -126,24 +126,24 @@ describe("a class folder that stores the path of a lesson as labs/NAME", () => {
   });
 });
 
-describe("who may see what", () => {
-  it("the teacher opens each page, and is not taken for the learner", async () => {
+describe("access control in a class", () => {
+  it("lets the teacher open any learner's page", async () => {
     const [base] = opened.link.split("/#");
     const second = (await board())[1];
     expect(await at(base + second.page).ask<Kit>("/kit")).toMatchObject({ learner: "김민수" });
     expect(await at(`${opened.link}/nobody`).ask("/kit").catch(String)).toContain("does not work");
   });
-  it("a learner opens his own page, and neither the board nor a terminal on this machine", async () => {
+  it("denies a learner the board and running commands on the host", async () => {
     for (const [route, body] of [["/board"], ["/board/reset?learner=ana", {}], ["/lab/run", { line: "date" }]] as const)
       expect(await at(learner("Ana").link).ask(route, body).catch(String)).toContain("there is nothing here");
   });
-  it("a learner's kubeconfig does not open another's cluster", async () => {
+  it("rejects a learner's token in another learner's cluster", async () => {
     const [ana, other] = [await connect(kubeconfigOf(folder, "ana")), await connect(kubeconfigOf(folder, "김민수"))];
     const api = new Api(other.access.url, { ca: String(other.access.ca), token: ana.access.token ?? "" });
     expect((await api.get("/api/v1/nodes")).code).toBe(401);
     api.close();
   });
-  it("a learner cannot say which commands run here", async () => {
+  it("ignores a lab path that a learner writes into the progress ConfigMap", async () => {
     const own = path.join(folder, "own");
     cpSync(lab, own, { recursive: true });
     writeFileSync(
@@ -164,7 +164,7 @@ describe("who may see what", () => {
 });
 
 describe("a learner's cluster", () => {
-  it("reaches nothing of the teacher's machine", async () => {
+  it("cannot call a webhook on the teacher's machine", async () => {
     let heard = 0;
     const program = createServer((socket) => {
       heard++;
@@ -187,7 +187,7 @@ describe("a learner's cluster", () => {
 });
 
 describe("mockube class", () => {
-  it("goes on after kill -9: the same links, kubeconfigs and progress", async () => {
+  it("resumes after kill -9 with the same links, kubeconfigs and progress", async () => {
     const state = path.join(folder, "killed");
     const flags = ["class", "--state", state, "--pace", "instant", "--language", "en"];
     const ready = /^ana +\S+ +(\S+)\n[\s\S]*board +(\S+)[\s\S]*kubectl +port (\d+)/m;
@@ -212,7 +212,7 @@ describe("mockube class", () => {
       stderr: expect.stringContaining("only this machine can open these links"),
     });
   });
-  it("says why the web UI has no terminal, which learners can do without", async () => {
+  it("starts without kubectl, and explains why the web UI has no terminal", async () => {
     const programs = path.join(folder, "programs");
     mkdirSync(programs);
     symlinkSync(process.execPath, path.join(programs, "node"));
@@ -237,7 +237,7 @@ describe("mockube class", () => {
       "the web UI has no terminal, so learners need kubectl on their own machines: kubectl is not installed on this machine\n",
     );
   });
-  it("says when names would not stay what they are", async () => {
+  it("rejects a names file that is not valid UTF-8", async () => {
     const file = path.join(folder, "names.txt");
     writeFileSync(file, Buffer.from([0xb1, 0xe8, 0x0a]));
     expect(
@@ -254,7 +254,7 @@ describe("mockube class", () => {
     started.kill("SIGINT");
     expect((await started.ended).stderr).toContain(`Read 1 name from ${file} (column 2, CP949): 김민수\n`);
   });
-  it("throws away what learners have done only with --again, and never their links", async () => {
+  it("discards progress only with --again, and keeps the links", async () => {
     const state = path.join(folder, "killed");
     const settings = { address: { listen: "127.0.0.1", host: "127.0.0.1" }, language: "en", pace: "instant" } as const;
     await expect(openClass({ ...settings, folder: path.join(folder, "none") })).rejects.toThrow(/specify the learners/);

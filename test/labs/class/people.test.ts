@@ -6,8 +6,8 @@ import { readClassList } from "../../../labs/class/list/index.js";
 import { learnersOf, numbered } from "../../../labs/class/names.js";
 import { emptyNotes, type LearnerNotes, recordCheck, recordStep, recordVisit } from "../../../labs/class/notes.js";
 
-describe("who learns", () => {
-  it("comes from a file as people save it", () => {
+describe("the learner list", () => {
+  it("is read from a file with a byte order mark, CRLF and blank lines", () => {
     const saved = Buffer.from("\ufeffAna García\r\n\r\n  김민수 \r\nO'Brien\n\n");
     expect(learnersOf(readClassList(decodeText(saved), "names.txt").names)).toEqual([
       { name: "Ana García", id: "ana-garcía" },
@@ -15,42 +15,42 @@ describe("who learns", () => {
       { name: "O'Brien", id: "o-brien" },
     ]);
   });
-  it("has names that can be files", () => {
+  it("derives IDs that are safe as file names", () => {
     expect(learnersOf(["../../etc", "a/b", ".x"]).map(({ id }) => id)).toEqual(["etc", "a-b", "x"]);
   });
   it.each([
-    [["..."], '"..." is not a valid name'],
-    [["x".repeat(61)], "is too long for a name"],
-    [["Ana", "ben", "ana "], '"Ana" and "ana " are too similar'],
-  ])("refuses %j", (names, why) => {
+    ["a name of only dots", ["..."], '"..." is not a valid name'],
+    ["a name of 61 characters", ["x".repeat(61)], "is too long for a name"],
+    ["two names with the same ID", ["Ana", "ben", "ana "], '"Ana" and "ana " are too similar'],
+  ])("rejects %s", (_name, names, why) => {
     expect(() => learnersOf(names)).toThrow(why);
   });
-  it("has a number where nobody gives names", () => {
+  it("numbers the learners if no names are given", () => {
     expect(numbered(2)).toEqual(["learner-1", "learner-2"]);
   });
 });
 
-describe("where a class listens", () => {
+describe("the address of a class", () => {
   it.each([
     ["127.0.0.1", "127.0.0.1"],
     ["192.0.2.7", "192.0.2.7"],
-    // a router leads it here
+    // not a local address: a router forwards it
     ["198.51.100.1", "0.0.0.0"],
     ["teacher.example", "0.0.0.0"],
     ["2001:db8::1", "::"],
-  ])("%s: at %s", (host, listen) => {
+  ])("serves the host %s by listening on %s", (host, listen) => {
     expect(addressOf(host, ["192.0.2.7"])).toEqual({ host, listen });
   });
-  it("is an address that somebody else can open", () => {
+  it("rejects --host 0.0.0.0, and suggests a reachable address", () => {
     expect(() => addressOf("0.0.0.0", ["192.0.2.7"])).toThrow(
       "the links need an address at which learners can reach this machine: --host 192.0.2.7",
     );
   });
 });
 
-describe("what the board knows", () => {
+describe("a learner's progress record", () => {
   const notes: LearnerNotes = { ...emptyNotes(0, 100), step: 1, begun: 50, hasCome: true };
-  it("to lack less is a step forward", () => {
+  it("counts fewer failed checks as progress", () => {
     const first = recordCheck(notes, ["a", "b"], 200);
     expect(first).toEqual({ ...notes, missing: ["a", "b"], vain: 1 });
     expect(recordCheck(first, ["b", "c"], 300)).toMatchObject({ vain: 2, since: 100 });
@@ -59,8 +59,8 @@ describe("what the board knows", () => {
   });
   it.each([
     ["a new step", { step: 2, begun: 250 }],
-    ["a step that begins anew", { step: 1, begun: 250 }],
-  ])("%s has not been checked", (_, now) => {
+    ["a restarted step", { step: 1, begun: 250 }],
+  ])("clears the check results for %s", (_, now) => {
     expect(recordStep(recordCheck(notes, ["a"], 200), now, 300)).toEqual({
       ...notes,
       ...now,
@@ -70,14 +70,14 @@ describe("what the board knows", () => {
     });
     expect(recordStep(notes, { step: 1, begun: 50 }, 300)).toBe(notes);
   });
-  it("time begins when the learner comes", () => {
+  it("starts the timer at the learner's first visit", () => {
     expect(recordVisit({ ...notes, hasCome: false }, 300)).toEqual({ ...notes, since: 300 });
     expect(recordVisit(notes, 300)).toBe(notes);
   });
 });
 
-describe("commands of a class", () => {
-  it("run two at a time, in the order in which they were asked for", async () => {
+describe("createLimiter", () => {
+  it("runs two commands at a time, in FIFO order", async () => {
     const schedule = createLimiter(2);
     const [begun, ends]: [number[], (() => void)[]] = [[], []];
     const work = [0, 1, 2, 3].map((i) =>

@@ -37,11 +37,11 @@ describe("the results of a class as CSV", () => {
   it.each([
     ...["=A1", "+a", "-a", "@SUM(A1)", "\ta", "\ra", "  =A1", "\u3000=A1", "\u200b=A1", "＝A1", "＋a", "－a", "＠a"],
     ...["007", "1e5", "3-1", "1/2", "12:30", ".5", "$5", "(5)", "０７", "3월 1일", "Mar 1", "june-5", "TRUE", "#N/A"],
-  ])("marks %j as text", (name) => {
+  ])("escapes the name %o, which a spreadsheet would interpret", (name) => {
     expect(cellOf(name)).toBe(`'${name}`);
   });
   it.each(["김민수", "learner-1", "O'Brien", "May", "Mark 2", "Kim, Minsu", 'Ana "A" Lee', "a\n=1", 'a",=1', "a;=1"])(
-    "keeps %j as it is, in one cell",
+    "keeps the name %o unchanged, in one cell",
     (name) => {
       expect(cellOf(name)).toBe(name);
     },

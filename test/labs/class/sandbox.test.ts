@@ -61,7 +61,7 @@ describeSandboxed("a learner's kubectl", () => {
   };
   const editor = createHttpServer(({ url = "" }, response) => {
     const file = path.join(source, path.relative(HOME, url));
-    // some versions first ask for that of the server
+    // some kubectl versions first request the server's version
     if (!existsSync(file)) return void response.writeHead(404).end();
     writeFileSync(
       file,
@@ -96,7 +96,7 @@ describeSandboxed("a learner's kubectl", () => {
 
   const start = (line: string, { env, ...options }: Partial<SandboxedCommand> = {}): Promise<SandboxedProcess> =>
     sandbox.run({ args: line.split(" "), folder: HOME, env: { HOME, ...env }, ...options });
-  /** All that a command writes, and its exit code. */
+  /** The output and exit code of a command. */
   async function kubectl(
     line: string,
     options: Partial<SandboxedCommand> & { readonly input?: string } = {},
@@ -126,14 +126,14 @@ describeSandboxed("a learner's kubectl", () => {
     expect(nice).toBe(getPriority());
     expect(session).not.toMatch(/nice [^0]/);
   });
-  it("works with the learner's cluster and files, in the folder where the learner is", async () => {
+  it("uses the learner's cluster, files and working directory", async () => {
     expect(await kubectl("get pods -o name")).toEqual({ text: "pod/web\n", code: 0 });
     expect(await kubectl("create -f -", { input: MAP })).toEqual({ text: "configmap/map created\n", code: 0 });
     expect(await kubectl("delete -f map.yaml", { folder: `${HOME}/in` })).toMatchObject({ code: 0 });
     // the shell has folders that the sandbox does not have
     expect(await kubectl("get pods -o name", { folder: "/var/log" })).toEqual({ text: "pod/web\n", code: 0 });
   });
-  it("has a terminal of the learner's size, which ends with Ctrl-C", async () => {
+  it("gets a TTY of the requested size, and exits on Ctrl-C", async () => {
     const terminal = { columns: 81, rows: 21 };
     expect(await kubectl("exec -it web -- stty size", { terminal })).toEqual({ text: "21 81\r\n", code: 0 });
     const shell = await start("exec -it web -- sh", { terminal });
@@ -166,20 +166,16 @@ describeSandboxed("a learner's kubectl", () => {
   const missing = `error: the path "${outside}" does not exist\n`;
   it.each<[what: string, line: string, says: string | RegExp, options?: Partial<SandboxedCommand>]>([
     ["a manifest", `create -f ${outside}`, missing],
-    ["a link that leads out", "create -f link.yaml", missing.replace(outside, "link.yaml")],
+    ["a symlink to an outside file", "create -f link.yaml", missing.replace(outside, "link.yaml")],
     [
-      "a folder behind such a link",
+      "a working directory behind a symlink",
       "create -f outside.yaml",
       missing.replace(outside, "outside.yaml"),
       { folder: `${HOME}/out` },
     ],
+    ["a path with ..", `create -f ../../../..${outside}`, missing.replace(outside, `../../../..${outside}`)],
     [
-      "a path that leads up and out",
-      `create -f ../../../..${outside}`,
-      missing.replace(outside, `../../../..${outside}`),
-    ],
-    [
-      "such a path on a terminal",
+      "a path with .., on a TTY",
       `create -f ../../../..${outside}`,
       /does not exist/,
       { terminal: { columns: 80, rows: 24 } },
@@ -199,7 +195,7 @@ describeSandboxed("a learner's kubectl", () => {
     expect([folder, source].map((place) => existsSync(path.join(place, "copied")))).toEqual([false, true]);
   });
 
-  it("starts no program: an editor, diff, a plugin, or one that a kubeconfig names", async () => {
+  it("cannot start an editor, diff, a plugin or a credential plugin", async () => {
     const proof = path.join(source, "proof");
     const plugin = path.join(source, "kubectl-hello");
     writeFileSync(plugin, `#!/bin/sh\necho hello >${proof}\n`);
@@ -218,7 +214,7 @@ describeSandboxed("a learner's kubectl", () => {
     expect((await kubectl("get pods --kubeconfig exec.yaml")).text).toContain("permission denied");
     expect(existsSync(proof)).toBe(false);
   });
-  it("can edit all the same: kubectl itself asks mockube to open the file in an editor", async () => {
+  it("supports kubectl edit through mockube's editor endpoint", async () => {
     const command = `kubectl --server=http://127.0.0.1:${EDITOR_PORT} get --raw`;
     expect(await kubectl("edit pod web", { env: { KUBE_EDITOR: command, TMPDIR: HOME } })).toEqual({
       text: "pod/web edited\n",
@@ -226,7 +222,7 @@ describeSandboxed("a learner's kubectl", () => {
     });
     expect(await kubectl("get pod web -o jsonpath={.metadata.annotations.edited}")).toEqual({ text: "yes", code: 0 });
   });
-  it("keeps variables that are not for kubectl from the programs that start it", async () => {
+  it("does not pass LD_PRELOAD to the programs that set up the sandbox", async () => {
     expect(await kubectl("get pods -o name", { env: { LD_PRELOAD: `${HOME}/missing.so` } })).toEqual({
       text: "pod/web\n",
       code: 0,
@@ -250,7 +246,7 @@ describeSandboxed("a learner's kubectl", () => {
     server.close();
     expect(visits).toBe(0);
   });
-  it("forwards ports, which only its own sandbox knows", async () => {
+  it("forwards ports only inside its own sandbox", async () => {
     const forward = await start("port-forward pod/web 8080:80");
     expect(await speaks(forward)).toContain("127.0.0.1:8080");
     const connection = await sandbox.connect(8080);
@@ -263,7 +259,7 @@ describeSandboxed("a learner's kubectl", () => {
     expect(await forward.exited).toBe(0);
   });
 
-  it("has limits: for its arguments, memory and time, and eight commands at once", async () => {
+  it("is limited in argument size, memory, run time and concurrent commands", async () => {
     writeFileSync(path.join(source, "big"), "");
     truncateSync(path.join(source, "big"), 2e9);
     expect(await kubectl("create configmap big --from-file=big")).toMatchObject({
@@ -289,7 +285,7 @@ describeSandboxed("a learner's kubectl", () => {
     }
     expect(await kubectl("get pods -o name")).toEqual({ text: "pod/web\n", code: 0 });
   });
-  it("ends with the sandbox, of which nothing is left", async () => {
+  it("leaves no process behind when the sandbox closes", async () => {
     const watch = await start("get pods --watch");
     expect(left().length).toBeGreaterThan(2);
     await sandbox.close();
@@ -315,9 +311,9 @@ describeSandboxed("a learner's kubectl", () => {
   });
 });
 
-describe("the end of a command on a terminal", () => {
+describe("createEndFinder", () => {
   const [mark, output] = ["\u001eend:", "a\u001eb\u001ee"];
-  it("is found wherever its mark is cut in two", () => {
+  it("finds the exit marker wherever a chunk boundary splits it", () => {
     const all = Buffer.from(`${output}${mark}130;`);
     for (let at = 0; at < all.length; at++) {
       const find = createEndFinder(mark);
@@ -326,15 +322,15 @@ describe("the end of a command on a terminal", () => {
       expect(found.map(({ code }) => code).filter((code) => code !== undefined)).toEqual([130]);
     }
   });
-  it("holds up no output that only begins like it", () => {
+  it("does not hold back output that only starts like the marker", () => {
     const find = createEndFinder(mark);
     expect(find(Buffer.from("$ ")).bytes.toString()).toBe("$ ");
     expect(find(Buffer.from("\u001eenough")).bytes.toString()).toBe("\u001eenough");
   });
 });
 
-describe("a class", () => {
-  it("runs only as many commands as the machine bears", () => {
+describe("the command scheduler of a class", () => {
+  it("rejects commands above the class-wide limit", () => {
     const placesOf = createCommandSlots(3);
     const [ana, ben] = [placesOf(), placesOf()];
     const leave = [ana.take(), ana.take(), ben.take()];
@@ -356,7 +352,7 @@ describe("a class", () => {
     await started[atOnce];
     expect(ends).toHaveLength(atOnce + 1);
   });
-  it("lowers the priority of commands only while they crowd, and never so far that they starve", async () => {
+  it("lowers the priority of commands only under load, to nice 10 at most", async () => {
     const { schedule } = createCommandSlots()();
     const levels: number[] = [];
     const start = async (nice: number): Promise<SandboxedProcess> => {
@@ -373,7 +369,7 @@ describe("a class", () => {
 });
 
 describeSandboxed("a machine with another kubectl", () => {
-  it("says which kubectl cannot run there", async () => {
+  it("rejects a kubectl that is a wrapper script", async () => {
     const script = path.join(folder, "kubectl");
     writeFileSync(script, "#!/bin/sh\nexec kubectl\n", { mode: 0o755 });
     expect(await sandboxFor(script)).toBe(

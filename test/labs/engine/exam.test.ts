@@ -44,7 +44,7 @@ describe("an exam", () => {
       env: { HOME: folder },
     }).ended;
 
-  it("keeps its result, whatever the learner does after it, until it is begun again", async () => {
+  it("keeps its final result until it is restarted with --again", async () => {
     const first = await play(`
       mockube lab next; kubectl create configmap b; mockube lab step 1; mockube lab finish
       mockube lab solution; kubectl create configmap a; mockube lab check; mockube lab reset; mockube lab finish`);
@@ -71,7 +71,7 @@ describe("an exam", () => {
     );
   });
 
-  it("says at its last task that it was the last, and which ones were not begun", async () => {
+  it("lists the tasks that were not started after the last one", async () => {
     const { stdout } = await play("mockube lab step 3; mockube lab next", "--again");
     expect(stdout).toMatch(
       /3\/3, 5 min The third[\s\S]*This was the last task\.[^\n]*\nTasks you have not started: 2\n$/,
@@ -80,7 +80,7 @@ describe("an exam", () => {
 });
 
 describe("a lesson", () => {
-  it("that mockube solves shows the commands and why they work, and its end names the next one", async () => {
+  it("prints the solution and its explanation for next --anyway, and names the next lab at the end", async () => {
     const home = mkdtempSync(path.join(os.tmpdir(), "lesson-"));
     try {
       const script = "for i in 1 2 3 4; do mockube lab next --anyway; done; mockube lab next";

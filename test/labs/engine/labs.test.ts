@@ -27,7 +27,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-describe("the labs of mockube", () => {
+describe("each built-in lab", () => {
   const names = readdirSync(LABS);
   // .ci/run plays the others
   const played = [
@@ -38,15 +38,15 @@ describe("the labs of mockube", () => {
   beforeAll(async () => {
     plays = playAll(await Promise.all(played.map((name) => readLab(path.join(LABS, name)))), { isQuick: true });
   });
-  it.each(played)("%s: checks fail before the solution and hold after it", async (name) => {
+  it.each(played)("fails its checks before the solution and passes them after it: %s", async (name) => {
     expect(await plays[played.indexOf(name)]).toEqual([]);
   });
-  it.each(names)("%s can be solved with the sed of every system", async (name) => {
+  it.each(names)("uses only portable sed syntax: %s", async (name) => {
     const { steps } = await readLab(path.join(LABS, name));
-    // only GNU's makes a new line of \n in a replacement, appends text in one line, and takes -i alone
+    // only GNU sed supports \n in a replacement, a one-line `a` command, and -i without a suffix
     for (const { solution } of steps) expect(solution).not.toMatch(/\bsed\b.*(\\n|\$a|-i )/);
   });
-  it.each(names)("%s has its words in all languages", async (name) => {
+  it.each(names)("has its text and hints in every language: %s", async (name) => {
     const { texts } = await readLab(path.join(LABS, name));
     expect([...texts.keys()]).toEqual(LANGUAGES);
     const [english, korean] = LANGUAGES.map((language) => texts.get(language)?.steps.map((step) => step.hints.length));
@@ -54,12 +54,12 @@ describe("the labs of mockube", () => {
   });
 });
 
-it("a percent sign in the name of a lab's folder is not an escape", async () => {
+it("is looked up without URL-decoding a percent sign in the path", async () => {
   await expect(findLab("/gone/100% done")).rejects.toThrow('there is no lab "/gone/100% done"');
 });
 
-describe("a lab that has begun, when mockube has moved", () => {
-  it("is found by its name, also where an earlier version wrote down its folder", async () => {
+describe("a lab in progress after mockube has moved", () => {
+  it("is found by name, even if an earlier version stored its folder", async () => {
     const lab = await findLab("volumes");
     expect(firstStep(lab, "/desk", "en").lab).toBe("volumes");
     expect(firstStep({ ...lab, folder: "/mine/volumes" }, "/desk", "en").lab).toBe("/mine/volumes");
@@ -75,7 +75,7 @@ describe("a lab that has begun, when mockube has moved", () => {
 });
 
 describe("mockube lab", () => {
-  it("leads through a lab: what is missing, hints, the next step, and back to its beginning", async () => {
+  it("runs check, hint, next and reset, and resumes at the saved step", async () => {
     const script = `
       mockube lab check; mockube lab hint; mockube lab hint
       kubectl apply -f deployment.yaml; kubectl rollout status deployment/db --timeout=60s; kubectl delete $(kubectl get pods -l app=db -o name | head -1)
@@ -100,7 +100,7 @@ describe("mockube lab", () => {
     ).ended;
     expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining("2/3 서버가 알려 주는 실수") });
   });
-  it("lists the labs, and says which there are", async () => {
+  it("lists the labs, also in the error for an unknown lab", async () => {
     expect((await mockube(["lab", "list", "--language", "ko"]).ended).stdout).toContain(
       "데이터베이스에 디플로이먼트만으로는 부족한 이유",
     );
@@ -111,7 +111,7 @@ describe("mockube lab", () => {
 });
 
 describe("the shell of a lab", () => {
-  it.each(["bash", "sh"])("%s finds the lab's cluster, whatever the learner's own files say", async (name) => {
+  it.each(["bash", "sh"])("keeps the lab's KUBECONFIG and PATH in %s despite the user's rc files", async (name) => {
     const home = path.join(folder, `home-${name}`);
     mkdirSync(home);
     writeFileSync(path.join(home, ".bashrc"), "export KUBECONFIG=/other PATH=/usr/bin:/bin\n");
@@ -130,8 +130,8 @@ describe("the shell of a lab", () => {
   });
 });
 
-describe("exams", () => {
-  it("help nobody until they are finished, take tasks in any order, and count points", async () => {
+describe("an exam", () => {
+  it("withholds checks and hints, allows tasks in any order, and scores them", async () => {
     const script = `
       mockube lab check; mockube lab hint; mockube lab next
       kubectl create -n paint -f - <<'POD'
@@ -159,7 +159,7 @@ POD
     expect(stdout).toMatch(
       /1\/8, 45 min[\s\S]*2\/8, 4\d min Configure a pod[\s\S]*6\/8, 4\d min Schedule a nightly task/,
     );
-    // the task that began again is empty, and the work on the other is there
+    // the reset task is empty, and the other task keeps its pod
     expect(stdout).toMatch(/6\/8, 4\d min Schedule a nightly task[^/]*\n(?:mockube[^\n]*\n)?pod\/painter\n/);
     expect(stdout).toMatch(
       /✗ 0\/2 {2}Deploy a web server[\s\S]*✓ 2\/2 {2}Configure a pod[\s\S]*mockube lab start first-service[\s\S]*not passed: 2 of 20 points in \d+ of 45 minutes/,
@@ -168,10 +168,10 @@ POD
   });
 });
 
-describe("commands of a lab", () => {
-  it("are ended at a limit, with all that they have started", async () => {
+describe("a lab command", () => {
+  it("is killed with its children at the timeout", async () => {
     const desk = { folder, env: process.env };
-    // its output is only over when the last one that could write there has gone
+    // the output closes only when the last process that inherited it has exited
     const cutOff = { stdout: "", stderr: "the command timed out after 0.3 s\n", isCutOff: true };
     expect(await run("sleep 60 & sleep 60", desk, 300)).toMatchObject(cutOff);
     const listeners = process.listenerCount("SIGINT");
@@ -183,7 +183,7 @@ describe("commands of a lab", () => {
   });
 });
 
-describe("what a check gets", () => {
+describe("the `get` of a check", () => {
   it.each<[string, GetRequest | undefined]>([
     ["deployment/web -n shop", { type: "deployment", name: "web", namespace: "shop" }],
     ["pod web-0 --namespace=shop", { type: "pod", name: "web-0", namespace: "shop" }],
@@ -193,10 +193,10 @@ describe("what a check gets", () => {
     ["pods -l 'app in (web)'", undefined],
     ["pods --field-selector spec.nodeName=a", { type: "pods", fields: "spec.nodeName=a" }],
     ["pods --sort-by=.metadata.name", undefined],
-  ])("%s is asked for without kubectl where that is as good", (text, wish) => {
+  ])("parses '%s' into an API request, or leaves it to kubectl if unsupported", (text, wish) => {
     expect(parseGetArgs(text)).toEqual(wish);
   });
-  it("is also what the cluster is asked about when the check fails", async () => {
+  it("names the object for mockube why when the check fails", async () => {
     const asked: string[] = [];
     const ask = async (_: string, route: string) => ({
       code: 200,
@@ -211,7 +211,7 @@ describe("what a check gets", () => {
       ),
     );
   });
-  it("is looked at again only while something happens in the cluster", async () => {
+  it("is retried only while the cluster's revision changes", async () => {
     const revisions = ["1", "2", "3"];
     const ask = async (_: string, route: string) => {
       if (!route.endsWith("?limit=1")) return { code: 404, body: { message: "not there" } };
@@ -225,7 +225,7 @@ describe("what a check gets", () => {
     expect(await failuresOf(step, place, 600_000, 0)).toHaveLength(1);
     expect(revisions).toEqual(["3"]);
   });
-  it("is what kubectl would print", async () => {
+  it("returns the same objects and errors as kubectl get", async () => {
     const cluster = await startCluster({ kubeconfig: path.join(folder, "get"), environment: "kind" });
     try {
       const api = await connect(path.join(folder, "get"));
@@ -255,14 +255,14 @@ describe("what a check gets", () => {
   });
 });
 
-describe("labs of others", () => {
-  it("begin with one that works", async () => {
+describe("a custom lab", () => {
+  it("passes its own test as created by mockube lab new", async () => {
     const own = path.join(folder, "mine");
     expect((await mockube(["lab", "new", own]).ended).code).toBe(0);
     expect(await playLab(await readLab(own))).toEqual([]);
     expect((await mockube(["lab", "new", own]).ended).stderr).toBe(`mockube: ${own} already exists\n`);
   });
-  it("are told what is wrong with them, all at once", async () => {
+  it("reports all validation errors at once", async () => {
     const own = path.join(folder, "own");
     mkdirSync(own);
     writeFileSync(
@@ -274,18 +274,22 @@ describe("labs of others", () => {
     );
   });
   it.each([
-    ["steps:\n- checks:\n\t- name: a\n", "line 5: Tabs are not allowed as indentation"],
-    ["level: advanced\n", "line 3: Map keys must be unique"],
-    ["steps:\n- *first\n", "line 4: there is no anchor &first"],
-    ["steps:\n- solution: x\n  hints:\n  - a\n", "line 5: steps[0].hints is not a known field"],
-    ["steps:\r\n- solution: x\r\n  checks:\r\n  - run: date\r\n", "line 6: steps[0].checks[0].name is missing"],
-    ["", "line 1: steps must be a list of steps"],
-  ])("get the line of an error in lab.yaml: %j", async (rest, message) => {
+    ["a tab as indentation", "steps:\n- checks:\n\t- name: a\n", "line 5: Tabs are not allowed as indentation"],
+    ["a duplicate key", "level: advanced\n", "line 3: Map keys must be unique"],
+    ["an unknown anchor", "steps:\n- *first\n", "line 4: there is no anchor &first"],
+    ["an unknown field", "steps:\n- solution: x\n  hints:\n  - a\n", "line 5: steps[0].hints is not a known field"],
+    [
+      "a missing field, with CRLF",
+      "steps:\r\n- solution: x\r\n  checks:\r\n  - run: date\r\n",
+      "line 6: steps[0].checks[0].name is missing",
+    ],
+    ["missing steps", "", "line 1: steps must be a list of steps"],
+  ])("reports the line in lab.yaml of %s", async (_name, rest, message) => {
     const own = mkdtempSync(path.join(folder, "line-"));
     writeFileSync(path.join(own, "lab.yaml"), `level: beginner\nminutes: 5\n${rest}`);
     await expect(readLab(own)).rejects.toThrow(`${own} is not a valid lab:\n  lab.yaml, ${message}`);
   });
-  it("fail where a check proves nothing, or the solution does not solve it", async () => {
+  it("fails its test if a check fails after the solution", async () => {
     const own = path.join(folder, "bad");
     cpSync(path.join(LABS, "volumes"), own, { recursive: true });
     const name = path.join(own, "lab.yaml");
@@ -310,7 +314,7 @@ describe("labs of others", () => {
     const wrong = await playLab(await readLab(own), { timeoutMs: 2000 });
     expect(wrong).toEqual(['bad, step 1: the check "running" fails after the solution']);
   });
-  it("fail where a check accepts what is wrong, or refuses what is right", async () => {
+  it("fails its test if a check accepts a wrong answer or rejects a correct one", async () => {
     const own = path.join(folder, "tried");
     mkdirSync(own);
     const create = (count: number): string => `kubectl create configmap web --from-literal=count=${count}`;
@@ -339,10 +343,10 @@ describe("labs of others", () => {
   it.each([
     ["object.items.size() == 2", { items: [1, 2] }, true],
     ["object.status.ready == 2", {}, "no such key: status"],
-  ])("%s of %j is %s", (expression, object, wanted) => {
+  ])("evaluates the CEL expression %s", (expression, object, wanted) => {
     expect(holds(expression, object)).toBe(wanted);
   });
-  it("have words in Markdown, whose code may hold what looks like a heading", () => {
+  it("has Markdown text in which a # inside a code block is not a heading", () => {
     const texts = parseLabTexts(
       "# A\nintro\n## One\ntext\n```sh\n# comment\n```\n### More\nof it\n### Hint\nh\n### Missing: x\nm\n",
     );

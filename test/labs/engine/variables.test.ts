@@ -73,11 +73,11 @@ it.each([
   ["30 3 * * 1-6", ""],
   ["30 3 1-30 * *", ""],
   ["30 3 31 2 *", ""],
-])("the schedule %s is daily at %j", (schedule, time) => {
+])("maps the cron schedule '%s' to the daily time '%s'", (schedule, time) => {
   expect(dailyTime(schedule)).toBe(time);
 });
 
-it("a workload is not rolled out while it is paused, has no replicas, or has a pod that was edited", async () => {
+it("sets `rolledOut` to false for a workload that is paused, has no replicas, or has an edited pod", async () => {
   await create(`${APPS}/deployments`, "shop", workload("shop"));
   await eventually("deployment/shop", "rolledOut && pods.size() == 2");
   await patch(`${APPS}/deployments/shop`, { spec: { paused: true } });
@@ -91,7 +91,7 @@ it("a workload is not rolled out while it is paused, has no replicas, or has a p
   await eventually("statefulset/db", "object.status.readyReplicas == 2 && !rolledOut");
 });
 
-it("a Service has a backend only if it would also select replacement pods", async () => {
+it("sets `backend` only if the Service would also select replacement pods", async () => {
   await create(`${APPS}/statefulsets`, "web", workload("web"));
   await create(`${CORE}/services`, "web", {
     spec: { selector: { app: "web" }, ports: [{ port: 81, targetPort: "http" }] },
@@ -105,7 +105,7 @@ it("a Service has a backend only if it would also select replacement pods", asyn
   expect(await passes("service/web", 'pods.size() == 2 && backend == ""')).toBe(true);
 });
 
-it("traffic includes clients that a policy would admit, although they do not exist", async () => {
+it("includes in `ingress` the clients that a NetworkPolicy would admit, even if they do not exist", async () => {
   const policies = "/apis/networking.k8s.io/v1/namespaces/default/networkpolicies";
   await create(`${APPS}/deployments`, "vault", workload("vault"));
   await eventually("deployment/vault", 'rolledOut && ingress.exists(from, from.namespace == "")');
@@ -126,7 +126,7 @@ it("traffic includes clients that a policy would admit, although they do not exi
   }
 });
 
-it("permissions are those that were added to the default policy, also through a default binding", async () => {
+it("lists in `permissions` what was added to the default RBAC policy, also through a default binding", async () => {
   const rbac = "/apis/rbac.authorization.k8s.io/v1";
   expect(await passes("namespace/default", "permissions.size() == 0")).toBe(true);
   await create(`${rbac}/clusterroles`, "reader", {
@@ -147,7 +147,7 @@ it("permissions are those that were added to the default policy, also through a 
   expect(await passes("namespace/default", `${grants} == ${JSON.stringify(expected)}`)).toBe(true);
 });
 
-it("a role that expands to millions of actions counts as allowing everything", () => {
+it("treats a role that expands to millions of actions as allowing everything", () => {
   const texts = Array.from({ length: 1000 }, (_, i) => `word${i}`);
   const role = {
     kind: "ClusterRole",
@@ -164,7 +164,7 @@ it("a role that expands to millions of actions counts as allowing everything", (
   ]);
 });
 
-describe("before", () => {
+describe("the check variable `before`", () => {
   const kept = (name: string): LabCheck[] => [
     { name: "kept", get: `configmap/${name}`, holds: "object.metadata.uid in before" },
   ];
@@ -197,7 +197,7 @@ describe("before", () => {
   });
 });
 
-it("checks with the same name are reported once", async () => {
+it("reports checks with the same name once", async () => {
   const check = { name: "never", get: "namespace/default", holds: "false" };
   expect(await waitForStep(sessionFor([[check, { ...check }]]), 0)).toHaveLength(1);
 });

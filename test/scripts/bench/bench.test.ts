@@ -14,10 +14,7 @@ const exec = promisify(execFile);
 describe("bench", () => {
   let built: Built;
   let main: string;
-  /**
-   * What every API server can be measured by has one in common here: to start one for each takes longer than all of
-   * them.
-   */
+  /** Shared by the measurements that work on any API server, because starting one takes longer than they do. */
   let server: Server;
   let target: string;
   beforeAll(async () => {
@@ -72,7 +69,7 @@ describe("bench", () => {
     (name) => ![...BESIDE_CEILING, ...SHARED, "page"].includes(name),
   );
 
-  it("measures mockube, beside the ceiling", async () => {
+  it("reports mockube's figures together with the baseline server's", async () => {
     const report = await bench("--only", own.join(), "--pods", "40");
     wellFormed(report);
     expect(report.settings).toEqual({ runs: 1, scale: 0.002, workers: 16, minutes: 1, pods: [40] });
@@ -104,7 +101,7 @@ describe("bench", () => {
   }, 300_000);
 
   it.runIf(hasTool("chromium"))(
-    "measures the page",
+    "measures the web UI",
     async () => {
       const report = await onTarget(["page"]);
       wellFormed(report);

@@ -5,8 +5,8 @@ import { startUpstream } from "../../../scripts/bench/beside/upstream.js";
 import { besideTable } from "../../../scripts/bench/table.js";
 import { ROOT } from "../../repository/files.js";
 
-describe("bench beside kube-apiserver and etcd", () => {
-  it("counts rates and durations so that more is better", () => {
+describe("the benchmark against kube-apiserver and etcd", () => {
+  it("computes ratios of rates and durations so that higher is better", () => {
     const ratios = ratiosOf(
       { create: { perSecond: 3000, cpuMs: 0.3 }, list: { ms: 20 }, patch: { perSecond: 1 } },
       { create: { perSecond: 1000, cpuMs: 1.5 }, list: { ms: 100 } },
@@ -19,12 +19,12 @@ describe("bench beside kube-apiserver and etcd", () => {
     expect(ratios[0]).toMatchObject({ unit: "/s", cpuMs: [0.3, 1.5], client: 9000 });
   });
 
-  it("takes the median of the rounds, of each figure by itself", () => {
+  it("takes the median of each figure over the rounds", () => {
     const rounds = [3, 1, 2].map((n) => ({ get: { perSecond: n * 100, cpuMs: 4 - n }, list: { ms: n } }));
     expect(mediansOf(rounds)).toEqual({ get: { perSecond: 200, cpuMs: 2 }, list: { ms: 2 } });
   });
 
-  it("shows them in columns", () => {
+  it("formats the ratios as a table", () => {
     const text = besideTable(
       ratiosOf({ get: { perSecond: 7000.4, cpuMs: 0.1 } }, { get: { perSecond: 2000, cpuMs: 1.5 } }, {}),
     );
@@ -34,7 +34,7 @@ describe("bench beside kube-apiserver and etcd", () => {
     ]);
   });
 
-  it("says what is missing where the programs do not lie in the folder", async () => {
+  it("names the missing binary", async () => {
     await expect(startUpstream(path.join(ROOT, "no-such-folder"))).rejects.toThrow(
       /no-such-folder\/etcd is not there: .*README/,
     );

@@ -3,8 +3,8 @@ import { seededRandom } from "../../../cluster/random.js";
 import { compareWithCoreDns } from "../../../scripts/bench/beside/coredns.js";
 import { namesOf } from "../../../scripts/bench/beside/names.js";
 
-describe("bench: a CoreDNS on mockube's API", () => {
-  it("is asked what the same random numbers say, of services of all kinds", () => {
+describe("the comparison with CoreDNS", () => {
+  it("generates the same queries from the same seed, for all Service types", () => {
     const names = namesOf(seededRandom(1), 200);
     expect(namesOf(seededRandom(1), 200)).toEqual(names);
     const specs = names.services.map(
@@ -18,12 +18,13 @@ describe("bench: a CoreDNS on mockube's API", () => {
   });
 
   it.each([
-    ["/nowhere/coredns", "/nowhere/coredns is not there, or no program"],
+    ["a missing binary", "/nowhere/coredns", "/nowhere/coredns is not there, or no program"],
     [
+      "a binary that is not CoreDNS",
       process.platform === "win32" ? "C:\\Windows\\System32\\where.exe" : "/bin/false",
       /does not answer with "pods insecure"$/,
     ],
-  ])("%s is a clear error, and nothing is left running", async (program, message) => {
+  ])("fails with a clear error for %s", async (_name, program, message) => {
     await expect(compareWithCoreDns({ program, questions: 1, seed: 1 })).rejects.toThrow(message);
   });
 });

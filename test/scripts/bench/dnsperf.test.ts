@@ -16,8 +16,8 @@ const STATISTICS = [
   "  Average Latency (s):  0.000100 (min 0.000001, max 0.000200)",
 ].join("\n");
 
-describe("bench: names under load, beside CoreDNS", () => {
-  it("reads what dnsperf says, and the latency of each answer where it tells", () => {
+describe("the DNS load benchmark", () => {
+  it("parses dnsperf's statistics and per-query latencies", () => {
     expect(readDnsperf(STATISTICS)).toEqual({ perSecond: 1980.5, sent: 200, lost: 2 });
     const told = Array.from(
       { length: 100 },
@@ -32,7 +32,7 @@ describe("bench: names under load, beside CoreDNS", () => {
     );
   });
 
-  it("shows both in a row", () => {
+  it("formats mockube and CoreDNS in one table row", () => {
     const heard = (perSecond: number) => ({
       perSecond,
       lost: 0,
@@ -53,7 +53,7 @@ describe("bench: names under load, beside CoreDNS", () => {
     ]);
   });
 
-  it("needs both programs", async () => {
+  it("fails if dnsperf is missing", async () => {
     const none = { cli: "main.js", scale: 1, coredns: process.execPath, dnsperf: "/nowhere/dnsperf" };
     await expect(compareUnderLoad(none)).rejects.toThrow("/nowhere/dnsperf is not there, or no program");
   });

@@ -30,7 +30,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-/** With our folder as the temporary one, and a user who may do everything. */
+/** Starts a suite with the test's folder as TMPDIR and an admin token. */
 const suite = (flags: readonly string[] = [], env: NodeJS.ProcessEnv = {}): Promise<Suite> =>
   startSuite(assets, certificates, [`--token-auth-file=${dir}/tokens`, ...flags], { TMPDIR: dir, ...env });
 
@@ -45,13 +45,13 @@ function isAlive(pid: number): boolean {
 const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 
 describe("mockube envtest-assets", () => {
-  it("prints the folder, and can be repeated", async () => {
+  it("prints the folder, and is idempotent", async () => {
     const { stdout, code } = await run(["envtest-assets", "some where"], { cwd: dir });
     expect([code, stdout]).toEqual([0, `${path.join(dir, "some where")}\n`]);
     expect(readdirSync(path.join(dir, "some where"))).toEqual(["etcd", "kube-apiserver", "kubectl"]);
     expect((await run(["envtest-assets", "some where"], { cwd: dir })).code).toBe(0);
   });
-  it("--latency delays the reads of a suite, and not its writes", async () => {
+  it("delays reads but not writes with --latency", async () => {
     const slow = path.join(dir, "slow");
     expect((await run(["envtest-assets", slow, "--latency", "5"])).stderr).toContain("such as 5ms");
     await run(["envtest-assets", slow, "--latency", "5ms"]);
@@ -63,11 +63,11 @@ describe("mockube envtest-assets", () => {
     expect(await hits()).toBe(before + 1);
     await running.stop();
   });
-  it("explains a folder that is none", async () => {
+  it("rejects a path that is not a folder", async () => {
     writeFileSync(path.join(dir, "file"), "");
     expect((await run(["envtest-assets", "file"], { cwd: dir })).stderr).toMatch(/file is not a folder/);
   });
-  it("leaves real programs alone", async () => {
+  it("does not overwrite real binaries", async () => {
     const kubectl = path.join(dir, "downloaded/kubectl");
     mkdirSync(path.dirname(kubectl));
     writeFileSync(kubectl, "real");
@@ -81,19 +81,19 @@ describe("mockube envtest-assets", () => {
   it.each([
     ["kube-apiserver", /^ {6}--secure-port/m],
     ["etcd", /^ +--data-dir/m],
-  ])("%s --help exits with 0", (name, shown) => {
+  ])("writes a %s whose --help exits with 0", (name, shown) => {
     const help = execFileSync(path.join(assets, name), ["--help"], { encoding: "utf8" });
     expect(help).toMatch(shown);
-    // envtest would pass it
+    // envtest passes this flag if the help lists it
     expect(help).not.toMatch(/^\s*--insecure-port/m);
   });
-  it("etcd and kube-apiserver say which version they stand for", () => {
+  it("writes an etcd and a kube-apiserver that print upstream versions", () => {
     const versions = ["etcd", "kube-apiserver"].map((name) =>
       execFileSync(path.join(assets, name), ["--version"], { encoding: "utf8" }),
     );
     expect(versions).toEqual(["etcd Version: 3.6.5\n", "Kubernetes v1.36.3\n"]);
   });
-  it("says what to do where mockube has gone", () => {
+  it("writes scripts that explain the fix when mockube has moved", () => {
     const moved = path.join(dir, "moved");
     const text = execFileSync("sed", ["s#^main=.*#main=/gone/main.js#", path.join(assets, "etcd")], {
       encoding: "utf8",
@@ -103,7 +103,7 @@ describe("mockube envtest-assets", () => {
       /mockube is no longer at .*run `mockube envtest-assets` again/,
     );
   });
-  it("kubectl is the first on the PATH that is none of these scripts", async () => {
+  it("writes a kubectl that runs the first real kubectl on the PATH", async () => {
     const places = ["other", "real"].map((name) => path.join(dir, name));
     await run(["envtest-assets", places[0]], { env: { PATH: process.env.PATH } });
     mkdirSync(places[1]);
@@ -115,19 +115,19 @@ describe("mockube envtest-assets", () => {
 });
 
 describe("a control plane for envtest", () => {
-  it("starts with its flags, answers, and ends with code 0", async () => {
+  it("starts with envtest's flags, serves requests, and exits with 0", async () => {
     const there = await suite();
     expect((await there.ask("GET", "/api/v1/namespaces/default/services/kubernetes")).body.spec.clusterIP).toBe(
       "10.0.0.1",
     );
-    // no ServiceAccount is needed, and nobody makes one
+    // pods need no ServiceAccount, and no controller creates one
     const pod = { metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "web" }] } };
     expect((await there.ask("POST", "/api/v1/namespaces/default/pods", pod)).code).toBe(201);
     expect((await there.ask("GET", "/api/v1/nodes")).body.items).toEqual([]);
     expect(await there.stop()).toEqual([0, 0]);
     expect([there.stderr(), there.pids.filter(isAlive)]).toEqual(["", []]);
   });
-  it("is the version of Kubernetes that its folder was made for", async () => {
+  it("serves the --kubernetes-version of its assets", async () => {
     const older = path.join(dir, "older");
     expect((await run(["envtest-assets", older, "--kubernetes-version", "1.32"])).stderr).toContain(
       "supported versions: 1.33, 1.34, 1.35, 1.36",
@@ -137,7 +137,7 @@ describe("a control plane for envtest", () => {
     expect((await there.ask("GET", "/version")).body.minor).toBe("33");
     expect(await there.stop()).toEqual([0, 0]);
   });
-  it("has its objects when it is started again on the same folder", async () => {
+  it("keeps its objects after a restart with the same data directory", async () => {
     const env = { DATA_DIR: path.join(dir, "data") };
     const first = await suite([], env);
     await first.ask("POST", CONFIG_MAPS, { metadata: { name: "kept" } });
@@ -146,7 +146,7 @@ describe("a control plane for envtest", () => {
     expect((await second.ask("GET", `${CONFIG_MAPS}/kept`)).code).toBe(200);
     await second.stop();
   });
-  it("signs tokens and writes an audit log, as its flags say", async () => {
+  it("signs tokens and writes an audit log as configured by flags", async () => {
     const policy = path.join(dir, "policy.yaml");
     writeFileSync(
       policy,
@@ -168,16 +168,16 @@ describe("a control plane for envtest", () => {
       "admin create",
     ]);
   });
-  it("MOCKUBE_CONTROLLERS starts some", async () => {
+  it("starts the controllers listed in MOCKUBE_CONTROLLERS", async () => {
     const there = await suite([], { MOCKUBE_CONTROLLERS: "gc, namespace" });
     await there.ask("POST", "/api/v1/namespaces", { metadata: { name: "going" } });
     await there.ask("DELETE", "/api/v1/namespaces/going");
     await expect.poll(async () => (await there.ask("GET", "/api/v1/namespaces/going")).code).toBe(404);
-    // nobody needs any
+    // these controllers need no nodes
     expect((await there.ask("GET", "/api/v1/nodes")).body.items).toEqual([]);
     await there.stop();
   });
-  it("MOCKUBE_CONTROLLERS=all lets pods run", async () => {
+  it("runs pods with MOCKUBE_CONTROLLERS=all", async () => {
     const there = await suite([], { MOCKUBE_CONTROLLERS: "all" });
     const pod = { metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "nginx" }] } };
     await there.ask("POST", "/api/v1/namespaces/default/pods", pod);
@@ -187,19 +187,24 @@ describe("a control plane for envtest", () => {
     await there.stop();
   });
   it.each([
-    [["--insecure-port=0"], /^Error: unknown flag: --insecure-port\n$/],
+    ["an unknown flag", ["--insecure-port=0"], /^Error: unknown flag: --insecure-port\n$/],
     [
+      "an unknown admission plugin",
       ["--disable-admission-plugins=Webhooks"],
       /"command failed" err="disable-admission-plugins plugin \\"Webhooks\\" is unknown"\n$/,
     ],
-    [["--service-cluster-ip-range=here"], /err="service-cluster-ip-range\[0\] is not a valid cidr"\n$/],
-  ])("refuses %j in upstream's words", async (flags, expected) => {
+    [
+      "an invalid service CIDR",
+      ["--service-cluster-ip-range=here"],
+      /err="service-cluster-ip-range\[0\] is not a valid cidr"\n$/,
+    ],
+  ])("rejects %s with kube-apiserver's message", async (_name, flags, expected) => {
     const there = (await suite(flags)) as unknown as { failed: string; code: number; stderr(): string; stop(): void };
     expect([there.failed, there.code]).toEqual(["kube-apiserver", 1]);
     expect(there.stderr()).toMatch(expected);
     there.stop();
   });
-  it("leaves no process and no folder of envtest's when the suite is killed", async () => {
+  it("cleans up its processes and envtest's folders when the suite is killed", async () => {
     const env = { DATA_DIR: path.join(dir, "own") };
     const killed = await Promise.all([suite(), suite(), suite([], env)]);
     for (const { pid } of killed) process.kill(pid, "SIGKILL");
@@ -208,7 +213,10 @@ describe("a control plane for envtest", () => {
     // envtest did not make this one
     expect(existsSync(env.DATA_DIR)).toBe(true);
   });
-  it.each([0, 1])("nor when one of the programs is killed with it", async (which) => {
+  it.each([
+    ["etcd", 0],
+    ["kube-apiserver", 1],
+  ])("cleans up when %s is killed together with the suite", async (_name, which) => {
     const there = await suite();
     process.kill(there.pids[which], "SIGKILL");
     process.kill(there.pid, "SIGKILL");
@@ -217,8 +225,8 @@ describe("a control plane for envtest", () => {
   });
 });
 
-describe("the launcher's flags", () => {
-  it("set the node port range, and are named in the output and the first response if they are ignored", async () => {
+describe("the envtest launcher", () => {
+  it("applies the node port range, and warns about ignored flags on stderr and in the first response", async () => {
     const running = await suite([
       "--service-node-port-range=8000-8000",
       "--feature-gates=WatchList=true,MaxUnavailableStatefulSet=true",

@@ -11,35 +11,30 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-describe("the folder for the certificate of envtest's webhooks", () => {
+describe("finding envtest's webhook certificate folder", () => {
   const SEEN = 1_000_000;
   it.each([
     [
-      "the one that was made then",
+      "picks the folder that was created when the suite started",
       { "envtest-serving-certs-1": 30, "envtest-serving-certs-2": -5000 },
       60_000,
       ["envtest-serving-certs-1"],
     ],
     [
-      "none where there are two",
+      "picks none if two are candidates",
       { "envtest-serving-certs-1": 30, "envtest-serving-certs-2": 200, k8s_test_framework_8: 0 },
       60_000,
       [],
     ],
-    ["none that somebody else made", { "serving-certs-1": 30, "envtest-serving-certs-mine": 30 }, 60_000, []],
+    ["ignores folders with other names", { "serving-certs-1": 30, "envtest-serving-certs-mine": 30 }, 60_000, []],
+    ["picks none while another suite is starting", { "envtest-serving-certs-1": 30, k8s_test_framework_8: 0 }, 40, []],
     [
-      "none of a suite that may not have made it yet",
-      { "envtest-serving-certs-1": 30, k8s_test_framework_8: 0 },
-      40,
-      [],
-    ],
-    [
-      "also one that was just made, where no other suite starts",
+      "picks a new folder if no other suite is starting",
       { "envtest-serving-certs-1": 30, k8s_test_framework_7: 0 },
       40,
       ["envtest-serving-certs-1"],
     ],
-  ])("is %s", async (_, folders, age, expected) => {
+  ])("%s", async (_, folders, age, expected) => {
     for (const [name, after] of Object.entries(folders)) {
       mkdirSync(path.join(dir, name));
       utimesSync(path.join(dir, name), new Date(SEEN + after), new Date(SEEN + after));
@@ -52,8 +47,8 @@ describe("the folder for the certificate of envtest's webhooks", () => {
   });
 });
 
-describe("what a killed envtest leaves", () => {
-  it("goes, but only what envtest made itself, where it makes it", async () => {
+describe("removeLeftovers", () => {
+  it("removes only envtest's own folders in the temporary directory", async () => {
     const [own, chosen, elsewhere] = [`k8s_test_framework_${process.pid}`, "certificates", "k8s_test_framework_1"];
     const made = path.join(os.tmpdir(), own);
     mkdirSync(path.join(made, "below"), { recursive: true });

@@ -15,10 +15,10 @@ export interface Suite {
   readonly url: string;
   readonly pids: readonly number[];
   readonly folders: readonly string[];
-  /** What was said on stderr. */
+  /** The stderr output so far. */
   stderr(): string;
   ask(method: string, route: string, body?: object): Promise<Answer>;
-  /** Ends it as a suite ends; the exit codes of both programs. */
+  /** Stops the suite normally, and returns the exit codes of both programs. */
   stop(): Promise<readonly unknown[]>;
 }
 

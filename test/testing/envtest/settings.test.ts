@@ -7,7 +7,7 @@ import { parsePortRange } from "../../../testing/envtest/port-range.js";
 const ignored = (flag: string, version: KubernetesVersion = "1.36"): string[] =>
   describeIgnoredSettings(readArguments([flag]), version);
 
-describe("settings that the launcher ignores", () => {
+describe("the envtest launcher", () => {
   it.each([
     "--feature-gates=MaxUnavailableStatefulSet=true",
     "--feature-gates=kube:WatchList=false",
@@ -18,7 +18,7 @@ describe("settings that the launcher ignores", () => {
     "--enable-admission-plugins=AlwaysPullImages",
     "--allow-privileged=false",
     "--oidc-client-id=shop",
-  ])("include %s", (flag) => {
+  ])("warns that it ignores %s", (flag) => {
     expect(ignored(flag)).toEqual([expect.stringContaining(`mockube ignores ${flag}`)]);
   });
 
@@ -30,11 +30,11 @@ describe("settings that the launcher ignores", () => {
     "--allow-privileged",
     "--oidc-signing-algs=RS256",
     "--profiling=false",
-  ])("do not include %s", (flag) => {
+  ])("does not warn about %s", (flag) => {
     expect(ignored(flag)).toEqual([]);
   });
 
-  it("depend on the default gates of the cluster's version", () => {
+  it("compares feature gates with the defaults of the cluster's version", () => {
     const flag = "--feature-gates=DynamicResourceAllocation=true";
     expect([ignored(flag, "1.33").length, ignored(flag, "1.34").length]).toEqual([1, 0]);
   });

@@ -60,7 +60,7 @@ describe("the file of an audit log", () => {
     ["UTF-16 without a byte order mark", Buffer.from(LOG, "utf16le"), ": this file contains NUL bytes"],
     ["other JSON lines", '{"level":"info"}\n', ": this file contains no audit events"],
     [
-      "a line without end",
+      "an overlong line",
       gzipSync(Buffer.alloc(33 << 20, "x"), { level: 1 }),
       ", line 1: this line has more than 32 million characters",
     ],

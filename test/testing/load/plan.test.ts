@@ -21,7 +21,7 @@ const planOf = async (more: object, batchSize?: number): Promise<LoadStep[]> => 
 const told = ({ at, verb, name, namespace, body }: LoadStep): string =>
   JSON.stringify([at, verb, name, namespace, body]);
 
-describe("the plan of a load", () => {
+describe("a load plan", () => {
   const busy = {
     seed: 7,
     namespaces: 3,
@@ -30,22 +30,22 @@ describe("the plan of a load", () => {
     objects: [{ count: 40, scale: "30%", update: "150%", delete: "25%", template: DEPLOYMENT }],
   };
 
-  it("is the same for the same seed, and another for another one", async () => {
+  it("is deterministic for a seed, and differs between seeds", async () => {
     const first = (await planOf(busy)).map(told);
     expect((await planOf(busy)).map(told)).toEqual(first);
     expect((await planOf({ ...busy, seed: 8 })).map(told)).not.toEqual(first);
   });
   it.each([undefined, 20, 1])(
-    "has exactly the shares of the description, in each round (batch size %s)",
+    "has exactly the configured percentages in each round (batch size %s)",
     async (batchSize) => {
       const steps = await planOf(busy, batchSize);
       const count = (verb: string): number => steps.filter((step) => step.verb === verb).length;
-      // each round makes anew what the last one has deleted
+      // each round recreates what the previous one deleted
       expect(["create", "scale", "update", "delete"].map(count)).toEqual([60, 36, 180, 30]);
     },
   );
   it.each([undefined, 20])(
-    "changes only objects that exist, and gives no name twice (batch size %s)",
+    "changes only existing objects, and never reuses a name (batch size %s)",
     async (batchSize) => {
       const living = new Set<string>();
       const ever = new Set<string>();
@@ -62,7 +62,7 @@ describe("the plan of a load", () => {
       expect(new Set([...living].map((object) => object.split("/")[0]))).toEqual(new Set(["1", "2", "3"]));
     },
   );
-  it("begins without planning all of a billion requests, and with every template", async () => {
+  it("is generated lazily, and interleaves the templates", async () => {
     const objects = [
       { template: { apiVersion: "v1", kind: "Secret" } },
       { count: 1_000_000, update: "99999%", template: DEPLOYMENT },
@@ -70,7 +70,7 @@ describe("the plan of a load", () => {
     const [first, second] = planLoad(await describeLoad({ objects }, AT));
     expect([first.name, second.name]).toEqual(["secret-1", "web-1"]);
   });
-  it("scales from half of the size to one and a half of it", async () => {
+  it("scales to between 50 and 150 percent of the original replicas", async () => {
     const sizes = new Map<string, number>();
     for (const { verb, name, body } of await planOf({ ...busy, rounds: 20 })) {
       const { replicas = 0 } = (body as { spec?: { replicas: number } } | undefined)?.spec ?? {};
@@ -80,10 +80,10 @@ describe("the plan of a load", () => {
     }
     expect(sizes.size).toBe(230);
   });
-  it("ends when there is nothing left to do, even if it may go on for ever", async () => {
+  it("ends with `rounds: forever` when there is nothing left to do", async () => {
     expect(await planOf({ rounds: "forever", objects: [{ count: 5, template: DEPLOYMENT }] })).toHaveLength(5);
   });
-  it("marks its objects, and names them after the template", async () => {
+  it("labels its objects, and names them after the template", async () => {
     const [{ name, body }] = await planOf({
       objects: [
         { template: { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "other", labels: { a: "b" } } } },
@@ -98,7 +98,7 @@ describe("the plan of a load", () => {
       },
     ]);
   });
-  it("takes an object as kubectl get prints it", async () => {
+  it("strips status and server-set metadata from a template", async () => {
     const metadata = {
       name: "a",
       namespace: "b",
@@ -118,7 +118,7 @@ describe("the plan of a load", () => {
       spec: { replicas: 2 },
     });
   });
-  it("chooses as many as a share says", () => {
+  it("spreads a percentage evenly over the objects", () => {
     for (const [share, count, sum] of [
       [0.3, 10, 3],
       [1, 4, 4],
@@ -132,17 +132,17 @@ describe("the plan of a load", () => {
   });
 });
 
-describe("the moments of requests", () => {
+describe("the request schedule", () => {
   const first = (rate: Partial<LoadRate>, count: number): number[] => {
     const moments: number[] = [];
     for (const at of momentsOf({ rate: 0, burst: 1, stages: [], ...rate }))
       if (moments.push(Math.round(at)) === count) break;
     return moments;
   };
-  it("follow the rate", () => expect(first({ rate: 10 }, 4)).toEqual([0, 100, 200, 300]));
-  it("come together in bursts, at the same rate", () =>
+  it("follows a constant rate", () => expect(first({ rate: 10 }, 4)).toEqual([0, 100, 200, 300]));
+  it("groups requests into bursts at the same average rate", () =>
     expect(first({ rate: 10, burst: 3 }, 7)).toEqual([0, 0, 0, 300, 300, 300, 600]));
-  it("ramp up, stay, and end when the rate is 0", () => {
+  it("ramps through the stages, and ends at rate 0", () => {
     const ramps = [
       { seconds: 10, target: 10 },
       { seconds: 5, target: 10 },
@@ -154,13 +154,13 @@ describe("the moments of requests", () => {
     expect([within(0, 5), within(5, 10), within(10, 15), within(15, 20), within(20, 25)]).toEqual([13, 37, 50, 38, 12]);
     expect(moments).toEqual(moments.toSorted((a, b) => a - b));
   });
-  it("go on at the last rate", () =>
+  it("continues at the rate of the last stage", () =>
     expect(first({ rate: 1, stages: [{ seconds: 1, target: 3 }] }, 5)).toEqual([0, 618, 1000, 1333, 1667]));
 });
 
-describe("placeholders", () => {
+describe("compileTemplate", () => {
   const fill = (value: unknown) => compileTemplate(value)(4, seededRandom(1));
-  it("are numbers where they stand alone, and text within text", () => {
+  it("fills a lone placeholder with a number, and an embedded one with text", () => {
     expect(fill({ a: "{{index}}", b: "no {{ index }} of {{3..3}}", c: [{ d: "{{x|x}}" }], e: 1 })).toEqual({
       a: 4,
       b: "no 4 of 3",
@@ -168,7 +168,7 @@ describe("placeholders", () => {
       e: 1,
     });
   });
-  it("leave the templates of other programs as they are", () => {
+  it("leaves the template syntax of other tools unchanged", () => {
     for (const text of [
       "{{ .Value | humanize }}",
       '{{ $labels.pod }}: {{ printf "a" | quote }}',
@@ -178,13 +178,13 @@ describe("placeholders", () => {
       expect(fill(text)).toBe(text);
     expect(fill("{{ .Value }} of {{index}}")).toBe("{{ .Value }} of 4");
   });
-  it.each(["{{name}}", "{{5..1}}", "{{}}"])("%s is refused", (text) =>
+  it.each(["{{name}}", "{{5..1}}", "{{}}"])("rejects the placeholder %s", (text) =>
     expect(() => fill(text)).toThrow(/is not a valid placeholder: use \{\{index\}\}/),
   );
 });
 
-describe("a description with a mistake", () => {
-  it("is told with its file, as a template with several documents is", async () => {
+describe("an invalid load description", () => {
+  it("is reported with file and line if a template has several documents", async () => {
     const folder = await mkdtemp(path.join(os.tmpdir(), "load-"));
     const file = path.join(folder, "shop.yaml");
     try {
@@ -201,18 +201,38 @@ describe("a description with a mistake", () => {
     }
   });
   const one = { template: DEPLOYMENT };
-  it.each<[given: unknown, message: string]>([
-    [[], "the description: needs fields"],
-    [{ objects: [] }, "objects: name at least one template"],
-    [{ rat: 3, objects: [one] }, "the description: unknown field rat; valid fields: name, seed,"],
-    [{ rate: 0, objects: [one] }, "rate: must be a number of requests per second"],
-    [{ stages: [{ duration: 30, target: 5 }], objects: [one] }, "stages[0].duration: must be a duration such as 30s"],
-    [{ objects: [{ ...one, scale: 30 }] }, "objects[0].scale: must be a percentage of the objects, such as 30%"],
-    [{ objects: [{ ...one, delete: "200%" }] }, "objects[0].delete: an object can be deleted only once"],
-    [{ objects: [{ template: { kind: "Pod" } }] }, "objects[0].template: needs an apiVersion and a kind"],
-    [{ objects: [{ template: { ...DEPLOYMENT, spec: "{{x}}" } }] }, "objects[0]: {{x}} is not a valid placeholder"],
-    [{ name: "Shop", objects: [one] }, "name: must be at most 50 lowercase letters"],
-  ])("%j", async (given, message) => {
+  it.each<[name: string, given: unknown, message: string]>([
+    ["a list at the top level", [], "the description: needs fields"],
+    ["no objects", { objects: [] }, "objects: name at least one template"],
+    ["an unknown field", { rat: 3, objects: [one] }, "the description: unknown field rat; valid fields: name, seed,"],
+    ["a rate of 0", { rate: 0, objects: [one] }, "rate: must be a number of requests per second"],
+    [
+      "a duration without a unit",
+      { stages: [{ duration: 30, target: 5 }], objects: [one] },
+      "stages[0].duration: must be a duration such as 30s",
+    ],
+    [
+      "a scale that is not a percentage",
+      { objects: [{ ...one, scale: 30 }] },
+      "objects[0].scale: must be a percentage of the objects, such as 30%",
+    ],
+    [
+      "deleting more than all objects",
+      { objects: [{ ...one, delete: "200%" }] },
+      "objects[0].delete: an object can be deleted only once",
+    ],
+    [
+      "a template without apiVersion",
+      { objects: [{ template: { kind: "Pod" } }] },
+      "objects[0].template: needs an apiVersion and a kind",
+    ],
+    [
+      "an unknown placeholder",
+      { objects: [{ template: { ...DEPLOYMENT, spec: "{{x}}" } }] },
+      "objects[0]: {{x}} is not a valid placeholder",
+    ],
+    ["an upper-case name", { name: "Shop", objects: [one] }, "name: must be at most 50 lowercase letters"],
+  ])("is rejected for %s", async (_name, given, message) => {
     await expect(describeLoad(given, AT)).rejects.toThrow(message);
   });
 });

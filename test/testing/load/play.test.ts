@@ -82,7 +82,7 @@ describe("mockube load on a cluster", () => {
   const namesOf = async (resource: string, namespace?: string): Promise<(string | undefined)[]> =>
     (await cluster.list(resource, { namespace })).map(({ metadata }) => metadata.name).sort();
 
-  it("does what the description says, and counts requests and pods", async () => {
+  it("sends the described requests, and counts requests and pods", async () => {
     const source = await describedSource(await describeLoad(DESCRIPTION, { folder, name: "" }), target);
     const summary = await run(source);
     expect(summary.errors).toEqual([]);
@@ -98,7 +98,7 @@ describe("mockube load on a cluster", () => {
     expect([...(await namesOf("deployments", "shop-1")), ...(await namesOf("deployments", "shop-2"))]).toHaveLength(3);
   });
 
-  it("does not begin on what an earlier run has left, unless it may delete that", async () => {
+  it("refuses to start on the leftovers of an earlier run without --clean", async () => {
     const description = await describeLoad(DESCRIPTION, { folder, name: "" });
     await expect(describedSource(description, { ...target, isCleaned: false })).rejects.toThrow(
       /an earlier run of shop left namespaces\/shop-1 behind: --clean/,
@@ -108,7 +108,7 @@ describe("mockube load on a cluster", () => {
     expect(await removeOwned(api, await source.owned(), signal)).toBe(2);
   });
 
-  it("leaves a namespace of others alone, and takes its own back", async () => {
+  it("refuses a namespace that it did not create, and rolls back its own", async () => {
     await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop-2" } });
     const description = await describeLoad(DESCRIPTION, { folder, name: "" });
     await expect(describedSource(description, target)).rejects.toThrow(
@@ -120,7 +120,7 @@ describe("mockube load on a cluster", () => {
     expect(await namesOf("clusterroles")).not.toContain("reader-1");
   });
 
-  it("neither changes nor deletes an object of others that has the name of one of its own", async () => {
+  it("neither updates nor deletes an existing object with a conflicting name", async () => {
     const role = {
       apiVersion: "rbac.authorization.k8s.io/v1",
       kind: "ClusterRole",
@@ -141,7 +141,7 @@ describe("mockube load on a cluster", () => {
     expect((await cluster.get("clusterrole/writer-1")).metadata.resourceVersion).toBe(metadata.resourceVersion);
   });
 
-  it("plays an audit log, also into another namespace that is gone, and deletes only what it has made", async () => {
+  it("replays an audit log, recreates its missing namespace, and deletes only what it created", async () => {
     events.length = 0;
     const config = { apiVersion: "v1", kind: "ConfigMap", data: { a: "b" } };
     const agent = { "content-type": "application/json" };
@@ -210,10 +210,10 @@ describe("mockube load on a cluster", () => {
   });
 });
 
-describe("a cluster that is not mockube's", () => {
+describe("mockube load on a foreign cluster", () => {
   const answering = (code: number) =>
     ({ access: { url: "https://prod:6443" }, ask: async () => ({ code, body: {} }) }) as unknown as ClusterApi;
-  it("is only written to with --yes, where there is no terminal to ask on", async () => {
+  it("requires --yes without a TTY", async () => {
     await expect(confirmTarget(answering(404), false, false)).rejects.toThrow(
       "https://prod:6443 is not a mockube cluster: add --yes to write to it",
     );

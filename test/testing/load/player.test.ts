@@ -37,7 +37,7 @@ const turns = async (): Promise<void> => {
 };
 
 describe("sending requests", () => {
-  it("waits for the answer about an object before the next request about it, or in its namespace", async () => {
+  it("serializes requests for the same object, and waits for their namespace", async () => {
     const { server, open } = slowServer();
     const report = new LoadReport();
     const all = [
@@ -61,7 +61,7 @@ describe("sending requests", () => {
       [{ reason: "404 NotFound", count: 1, message: "gone" }],
     ]);
   });
-  it("has at most 50 requests without an answer, and ends at the signal", async () => {
+  it("keeps at most 50 requests in flight, and stops on abort", async () => {
     const { server, open } = slowServer();
     const stop = new AbortController();
     const report = new LoadReport();
@@ -79,7 +79,7 @@ describe("sending requests", () => {
     await done;
     expect(report.requests).toBe(51);
   });
-  it("notices the signal while it only skips requests", async () => {
+  it("stops on abort while it only skips requests", async () => {
     const stop = new AbortController();
     let skipped = 0;
     function* requests() {
@@ -93,15 +93,15 @@ describe("sending requests", () => {
   });
 });
 
-describe("what a run measures", () => {
-  it("is exact to a few percent, however many there are", () => {
+describe("load measurement", () => {
+  it("estimates latency quantiles within 2 percent", () => {
     const latencies = new Latencies();
     expect(latencies.quantile(0.5)).toBeUndefined();
     for (let ms = 1; ms <= 1000; ms++) latencies.add(ms);
     expect(Math.abs((latencies.quantile(0.5) ?? 0) / 500 - 1)).toBeLessThan(0.02);
     expect(Math.abs((latencies.quantile(0.99) ?? 0) / 990 - 1)).toBeLessThan(0.02);
   });
-  it("follows each pod until it runs or is gone", () => {
+  it("tracks each pod until it is Running or deleted", () => {
     const times = new PodTimes();
     const pod = (uid: string, nodeName?: string, phase = "Pending"): Fixture => ({
       metadata: { uid },

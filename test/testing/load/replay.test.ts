@@ -16,8 +16,8 @@ const event = (more: Partial<AuditEvent>): AuditEvent => ({
   ...more,
 });
 
-describe("an audit log", () => {
-  it("is played as far as clients have changed something", () => {
+describe("audit log replay", () => {
+  it("includes only successful writes by users and operators", () => {
     const deployments = { resource: "deployments", namespace: "shop", name: "web" };
     const played = [
       event({}),
@@ -50,11 +50,11 @@ describe("an audit log", () => {
       "application/apply-patch+yaml",
       { requestObject: { apiVersion: "apps/v1", kind: "Deployment" }, requestURI: `${PATH}/web?fieldManager=kubectl` },
     ],
-  ])("a patch is %s by its form", (type, more) => {
+  ])("infers the content type %s from a patch", (type, more) => {
     expect(replayed(event(more), 0)).toMatchObject({ type, method: "PATCH", object: `${PATH}/web` });
   });
 
-  it("brings nothing that fits only the recorded cluster", () => {
+  it("strips UIDs, resourceVersions and preconditions, and reuses generated names", () => {
     const bodyOf = (more: Partial<AuditEvent>): unknown => JSON.parse(replayed(event(more), 0)?.body ?? "null");
     expect(
       bodyOf({ verb: "update", requestObject: { metadata: { name: "web", uid: "1", resourceVersion: "2" } } }),
@@ -78,7 +78,7 @@ describe("an audit log", () => {
     });
   });
 
-  it("cannot be played without the objects of requests, except for deletions", () => {
+  it("skips events without a requestObject, except for deletions", () => {
     expect(replayed(event({ requestObject: undefined }), 0)).toBeUndefined();
     expect(replayed(event({ verb: "delete", requestObject: undefined }), 0)).toMatchObject({
       method: "DELETE",

@@ -9,9 +9,9 @@ describe("on Windows", () => {
     ["web", "web"],
     ["C:\\Users\\a b\\.mockube", '"C:\\Users\\a b\\.mockube"'],
     ["C:\\$it's", "'C:\\$it''s'"],
-  ])("%s is quoted as %s", (word, expected) => expect(quote(word, "win32")).toBe(expected));
+  ])("quotes %s as %s", (word, expected) => expect(quote(word, "win32")).toBe(expected));
 
-  it("a variable is set in the syntax of the user's shell", () => {
+  it("sets a variable in the syntax of the user's shell", () => {
     expect(setVariableCommands("K", "C:\\it's", { platform: "win32", env: {} })).toEqual([
       "PowerShell:  $env:K = 'C:\\it''s'",
       'cmd.exe:     set "K=C:\\it\'s"',
@@ -22,12 +22,12 @@ describe("on Windows", () => {
     expect(setVariableCommands("K", "/a", { platform: "darwin", env: {} })).toEqual(["export K=/a"]);
   });
 
-  it("a command that needs sh is refused by name", () => {
+  it("rejects a command that needs a POSIX shell", () => {
     expect(() => requirePosixShell("mockube class", "win32")).toThrow("mockube class does not work on Windows");
     expect(() => requirePosixShell("mockube class", "darwin")).not.toThrow();
   });
 
-  it("a process is an orphan when its parent has ended, whatever ppid says", () => {
+  it("detects an orphan by its parent's exit, regardless of ppid", () => {
     const { pid: ended } = spawnSync(process.execPath, ["--version"]);
     expect([isOrphan(process.pid, "win32"), isOrphan(ended, "win32")]).toEqual([false, true]);
   });

@@ -4,8 +4,8 @@ import { buildOnce, mockube } from "../../cli/mockube.js";
 
 beforeAll(() => void buildOnce());
 
-describe.skipIf(process.platform === "win32")("after kill -9 of mockube exec", () => {
-  it("its command and the command's children get SIGTERM, and then SIGKILL", async () => {
+describe.skipIf(process.platform === "win32")("the watchdog of mockube exec", () => {
+  it("sends SIGTERM and then SIGKILL to the command and its children after kill -9", async () => {
     // once mockube has answered a request, it has also told the watchdog about the command
     const script = `"$@" >/dev/null && trap 'echo terminated; exit' TERM; (trap '' TERM; echo ready; exec sleep 60) & wait`;
     const request = [process.execPath, path.join(buildOnce(), "mockube"), "clock", "now"];

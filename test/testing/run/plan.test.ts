@@ -9,32 +9,30 @@ import { HOSTS } from "../../support/hosts.js";
 const folder = scratch();
 afterAll(() => folder.remove());
 
-describe("the command line of the process", () => {
+describe("the command line for mockube run", () => {
   it.each([
-    [["/manager", "--a"], ["--b"], ["--a", "--b"]],
-    [[], ["--b"], ["--b"]],
-    [[], ["/usr/local/bin/server", "--b"], ["--b"]],
-    [["/manager"], ["/etc/config"], ["/etc/config"]],
-  ])("of command %j and args %j ends with %j", (command, args, wanted) =>
-    expect(argumentsOf({ command, args })).toEqual(wanted),
-  );
+    ["drops the executable of `command`, and appends `args`", ["/manager", "--a"], ["--b"], ["--a", "--b"]],
+    ["uses `args` if there is no `command`", [], ["--b"], ["--b"]],
+    ["drops an executable path at the start of `args`", [], ["/usr/local/bin/server", "--b"], ["--b"]],
+    ["keeps a path in `args` if there is a `command`", ["/manager"], ["/etc/config"], ["/etc/config"]],
+  ])("%s", (_name, command, args, wanted) => expect(argumentsOf({ command, args })).toEqual(wanted));
 
   it.each([
     ["--dir=/certs", "--dir=/place/certs"],
     ["/certs/a,/certs/b,/other", "/place/certs/a,/place/certs/b,/other"],
     ["/certs-old", "/certs-old"],
     ["https://example.com/certs", "https://example.com/certs"],
-  ])("has %s as %s where volumes are not mounted", (text, wanted) =>
+  ])("maps %s to %s if volumes are not mounted", (text, wanted) =>
     expect(withRoot(text, "/place", ["/certs"])).toBe(wanted),
   );
 });
 
-describe("the variables of the process", () => {
+describe("the environment for mockube run", () => {
   const env = { PATH: "/of/image", A: "pod", KUBERNETES_SERVICE_HOST: "10.96.0.1" };
   const container = { pod: "p", hostname: "p", address: "", command: [], args: [], mounts: [], ports: [], env };
   const own = { PATH: "/mine", A: "shell", B: "shell", KUBECONFIG: "/real/cluster", HTTPS_PROXY: "http://proxy" };
 
-  it("are the container's on top of the user's, and never lead to another cluster", () => {
+  it("overlays the container's variables on the user's, and replaces KUBECONFIG", () => {
     expect(
       variablesOf(own, container, {
         root: "/r",
@@ -48,7 +46,7 @@ describe("the variables of the process", () => {
     });
   });
 
-  it("keep the cluster's names away from a proxy in the pod's network", () => {
+  it("adds cluster names to NO_PROXY in the pod's network", () => {
     expect(variablesOf(own, container, { root: "/r", unmounted: [], kubeconfig: "/k" }).NO_PROXY).toBe(
       ".svc,.cluster.local,.internal,10.96.0.1",
     );
@@ -58,7 +56,7 @@ describe("the variables of the process", () => {
 describe("a volume on this machine", () => {
   const file = (path: string, text: string) => ({ path, mode: 0o644, content: Buffer.from(text).toString("base64") });
 
-  it("changes as a whole, and no name leads out of it", () => {
+  it("is replaced atomically, and confines paths with .. to itself", () => {
     const volume = folder.path("volume");
     writeVolume(volume, [file("a", "1"), file("sub/b", "2")]);
     writeVolume(volume, [file("a", "3"), file("../../c", "4")]);
@@ -87,8 +85,8 @@ describe("a volume on this machine", () => {
   });
 });
 
-describe("volumes that are not mounted", () => {
-  it("show one within another, and leave the outer one as it is", () => {
+describe("linkVolumes", () => {
+  it("nests one volume in another without changing the outer one", () => {
     const [outer, inner, root] = ["outer", "inner", "root"].map((name) => folder.path(name));
     for (const made of [`${outer}/server/certs`, inner]) mkdirSync(made, { recursive: true });
     writeFileSync(`${outer}/server/own`, "outer");
@@ -105,8 +103,8 @@ describe("volumes that are not mounted", () => {
   });
 });
 
-describe("names in the pod's network", () => {
-  /** A question for an address, and the same bytes as an answer with this response code. */
+describe("DNS in the pod's network", () => {
+  /** A DNS query for an A record, or the response to it with this code. */
   const message = (name: string, code?: number): Buffer =>
     Buffer.concat([
       Buffer.from([0, 1, code === undefined ? 1 : 0x81, code ?? 0, 0, 1, 0, 0, 0, 0, 0, 0]),
@@ -116,7 +114,7 @@ describe("names in the pod's network", () => {
   const answer = (name: string, code: number) =>
     createNames(async () => message(name, code), ["cluster.local"]).answer(message(name));
 
-  it("are the cluster's first; those of this machine lead to the gateway", async () => {
+  it("prefers the cluster's answer, and resolves the host's names to the gateway", async () => {
     expect(await answer("host.mockube.internal", 0)).toEqual(message("host.mockube.internal", 0));
     expect(await answer("localhost.cluster.local", 3)).toEqual(message("localhost.cluster.local", 3));
     for (const name of ["host.mockube.internal", "localhost"])

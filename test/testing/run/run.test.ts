@@ -134,12 +134,17 @@ async function install(
 
 describe("mockube run", () => {
   it.each([
-    [["deploy/missing", "--", "true"], 1, 'deployments.apps "missing" not found'],
-    [["service/kubernetes", "--", "true"], 1, "service/kubernetes is a Service: name a Deployment"],
-    [["deployment", "web", "--", "true"], 1, "specify the workload as TYPE/NAME"],
-    [["deploy/missing", "--", "./operator.mjs"], 126, "./operator.mjs: permission denied"],
-    [["deploy/missing", "--", "no-such-program"], 127, "no-such-program: command not found"],
-  ])("refuses %j", async (words, code, said) => {
+    ["a missing Deployment", ["deploy/missing", "--", "true"], 1, 'deployments.apps "missing" not found'],
+    ["a Service", ["service/kubernetes", "--", "true"], 1, "service/kubernetes is a Service: name a Deployment"],
+    ["a workload that is not TYPE/NAME", ["deployment", "web", "--", "true"], 1, "specify the workload as TYPE/NAME"],
+    [
+      "a file that is not executable",
+      ["deploy/missing", "--", "./operator.mjs"],
+      126,
+      "./operator.mjs: permission denied",
+    ],
+    ["a missing program", ["deploy/missing", "--", "no-such-program"], 127, "no-such-program: command not found"],
+  ])("fails for %s", async (_name, words, code, said) => {
     expect(await run(...words).ended).toMatchObject({ code, stderr: expect.stringContaining(said) });
   });
 
@@ -148,7 +153,7 @@ describe("mockube run", () => {
     expect((await wired.api.ask("POST", "/mockube/run?workload=deploy/a", { headers })).code).toBe(403);
   });
 
-  it("without namespaces: the process is the pod of each replica, moves to another pod, and ends with its exit code", async () => {
+  it("serves all replicas with --no-mounts, moves on when its pod is deleted, and passes on the exit code", async () => {
     const { cluster, api } = wired;
     const { ask, podOf, refusal, self } = await install("plain", { replicas: 2, isRooted: true });
     const process = run("deploy/plain", "--no-mounts", "--", ...OPERATOR, "--own");
@@ -182,7 +187,7 @@ describe("mockube run", () => {
     expect(simulated?.status?.containerStatuses?.[0].lastState?.terminated?.exitCode).toBe(7);
   });
 
-  it("a rollout stops the old process, also behind a wrapper, and waits while the new one fails its probe", async () => {
+  it("restarts a wrapped process on a rollout, which waits while the readiness probe fails", async () => {
     const { cluster, api } = wired;
     const { podOf } = await install("rolling", { isRooted: true });
     const process = run(
@@ -212,7 +217,7 @@ describe("mockube run", () => {
     expect((await cluster.get(`pod/${old}`)).metadata.deletionTimestamp).toBeUndefined();
   });
 
-  it("does not take another program of the machine for the process", async () => {
+  it("does not route probes to another program that holds the port", async () => {
     const other = createServer((_, response) => response.end("ok")).listen(0, "127.0.0.1");
     await once(other, "listening");
     const { port } = other.address() as AddressInfo;
@@ -238,36 +243,33 @@ describe("mockube run", () => {
     other.close();
   });
 
-  it.runIf(hasNamespaces())(
-    "shows volumes at their paths, and their changes; with --restart, the kubelet starts the process again",
-    async () => {
-      const { ask, podOf, self } = await install("mounted");
-      const process = run("deploy/mounted", "--restart", "--", ...OPERATOR);
-      const pod = await podOf(process);
-      expect(await self()).toMatchObject({
-        args: [`--pod=${pod}`, "--settings=/settings/colour"],
-        cwd: HERE,
-        uid: globalThis.process.getuid?.(),
-      });
-      expect(await ask("/api?/version")).toContain("gitVersion");
-      await wired.cluster.apply({
-        apiVersion: "v1",
-        kind: "ConfigMap",
-        metadata: { name: "mounted" },
-        data: { colour: "red" },
-      });
-      await until(
-        () => ask("/file?/settings/colour"),
-        (text) => text === "red",
-      );
-      await ask("/exit?1");
-      await process.shows(/listens\n.* listens\n/);
-      await wired.cluster.wait(`pod/${pod}`, (one) => one?.status?.containerStatuses?.[0].restartCount === 1);
-    },
-  );
+  it.runIf(hasNamespaces())("mounts and updates volumes, and restarts the process with --restart", async () => {
+    const { ask, podOf, self } = await install("mounted");
+    const process = run("deploy/mounted", "--restart", "--", ...OPERATOR);
+    const pod = await podOf(process);
+    expect(await self()).toMatchObject({
+      args: [`--pod=${pod}`, "--settings=/settings/colour"],
+      cwd: HERE,
+      uid: globalThis.process.getuid?.(),
+    });
+    expect(await ask("/api?/version")).toContain("gitVersion");
+    await wired.cluster.apply({
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: "mounted" },
+      data: { colour: "red" },
+    });
+    await until(
+      () => ask("/file?/settings/colour"),
+      (text) => text === "red",
+    );
+    await ask("/exit?1");
+    await process.shows(/listens\n.* listens\n/);
+    await wired.cluster.wait(`pod/${pod}`, (one) => one?.status?.containerStatuses?.[0].restartCount === 1);
+  });
 
   it.runIf(hasNamespaces())(
-    "--network pod: processes have the same ports, and reach Services, the API server and this machine",
+    "isolates ports with --network pod, and reaches Services, the API server and the host",
     async () => {
       const machine = createServer((_, response) => response.end("on loopback")).listen(0, "127.0.0.1");
       const [first, second] = await Promise.all(["first", "second"].map((name) => install(name, { ports: [80, 443] })));

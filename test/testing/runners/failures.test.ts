@@ -7,7 +7,7 @@ import { installedProject, like, VITEST } from "./project.js";
 const { run } = installedProject();
 const canTerminate = existsSync("/proc/thread-self/children");
 
-describe.skipIf(!hasTool("kubectl"))("operator tests that fail on purpose", () => {
+describe.skipIf(!hasTool("kubectl"))("a failing operator test", () => {
   let output: string;
   beforeAll(() => {
     output = run("operator.test.mjs", read("test/testing/runners/failing-operator.mjs"), ...VITEST);
@@ -23,11 +23,11 @@ describe.skipIf(!hasTool("kubectl"))("operator tests that fail on purpose", () =
     ["unbound claim", /Not ready in this test's cluster:\n.*"?fast"? (does not exist|not found)/s],
     ["fake timers", /did not satisfy the predicate.*status: \{"phase":"WaitingForRequeue"\}.*timers are fake/s],
     ["execSync", /Command failed: kubectl get deployments.*blocked the cluster's thread.*threadCluster/s],
-  ])("name the cause: %s", (name, cause) => {
+  ])("names the cause: %s", (name, cause) => {
     expect(failureOf(name)).toMatch(cause);
   });
 
-  it.runIf(canTerminate)("all end before their timeout", () => {
+  it.runIf(canTerminate)("fails before its timeout", () => {
     expect(output).toMatch(/Tests {2}5 failed \(5\)/);
     expect(output).not.toContain("timed out");
     expect(failureOf("execSync")).toContain("so mockube terminated the command");
@@ -41,7 +41,7 @@ describe("a test that blocks its thread", () => {
     const cluster = require("mockube/jest").clusterPerTest({ nodes: 0, dnsPort: false });
     const client = () => ["-e", \`require("node:net").connect(\${cluster.port}, "127.0.0.1"); setTimeout(process.exit, 8000)\`];`;
 
-  it("keeps its other processes, and the command if that does not use the cluster", () => {
+  it("keeps its background processes, and a blocking command that does not use the cluster", () => {
     const text = `${prelude}
       test("builds", () => {
         const operator = spawn(process.execPath, client());
@@ -55,7 +55,7 @@ describe("a test that blocks its thread", () => {
     expect(run("blocks.cjs", text, like("jest.cjs"))).toBe("passed builds\nfailed fails otherwise broken\n");
   });
 
-  it("is told so if the command gave up by itself", () => {
+  it("gets a hint to use `thread: true` if the blocking command fails by itself", () => {
     const text = `${prelude}
       test("gives up", () => {
         const script = \`require("node:net").connect(\${cluster.port}, "127.0.0.1", () => setTimeout(() => process.exit(1), 1000))\`;

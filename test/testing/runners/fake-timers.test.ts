@@ -34,15 +34,15 @@ const ORDERS = [
   ["before", (fake: string, load: string) => `${fake}; const mockube = ${load};`],
 ] as const;
 
-describe.each(ORDERS)("a cluster ignores timers that are faked %s mockube is imported", (when, prepare) => {
-  it("in Vitest", () => {
+describe.each(ORDERS)("a cluster with timers faked %s mockube is imported", (when, prepare) => {
+  it("uses real timers in Vitest", () => {
     const text = `import { test, vi } from "vitest"; ${SCENARIO}
       ${prepare("vi.useFakeTimers({ now: 0 })", 'await import("mockube")')}
       test("fake", () => scenario(mockube), 100_000);`;
     expect(run(`${when}.test.mjs`, text, ...VITEST)).toContain(RESULT);
   });
 
-  it("in node:test", () => {
+  it("uses real timers in node:test", () => {
     // Node's own TLS for streams, which pods use, keeps the setImmediate that it finds when it is loaded
     const text = `import { mock } from "node:test"; import "node:tls"; ${SCENARIO}
       ${prepare("mock.timers.enable()", 'await import("mockube")')}
@@ -50,7 +50,7 @@ describe.each(ORDERS)("a cluster ignores timers that are faked %s mockube is imp
     expect(run(`${when}.mjs`, text)).toContain(RESULT);
   });
 
-  it("in Jest's sandbox", () => {
+  it("uses real timers in Jest's sandbox", () => {
     const fake = `
       for (const name of ["setTimeout", "setInterval", "setImmediate", "queueMicrotask"])
         Object.defineProperty(globalThis, name, { value: () => ({ ref() {}, unref() {} }) });

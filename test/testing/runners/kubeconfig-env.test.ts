@@ -9,7 +9,7 @@ const shown = (): unknown[] => NAMES.map((name) => process.env[name]);
 const NO_CLUSTER = "/dev/null/none-because-no-test-with-a-cluster-runs";
 const THEIRS = ["/theirs", "10.96.0.1", "https://production"];
 
-describe("what a test starts finds the cluster of the test", () => {
+describe("KUBECONFIG during tests", () => {
   const before = shown() as (string | undefined)[];
   let pushKubeconfig: typeof import("../../../testing/runners/kubeconfig-env.js").pushKubeconfig;
   let hideUserKubeconfig: typeof import("../../../testing/runners/kubeconfig-env.js").hideUserKubeconfig;
@@ -19,7 +19,7 @@ describe("what a test starts finds the cluster of the test", () => {
       else process.env[name] = values[index];
     }
   };
-  /** It begins with the environment as it is now. */
+  /** Imports a fresh copy of the module, which captures the current environment. */
   const load = async (): Promise<void> => {
     const fresh = `../../../testing/runners/kubeconfig-env.ts?${randomUUID()}`;
     ({ pushKubeconfig, hideUserKubeconfig } = await import(fresh));
@@ -30,7 +30,7 @@ describe("what a test starts finds the cluster of the test", () => {
   });
   afterEach(() => set(before));
 
-  it("and no other, however the environment leads there; afterwards all is as before", () => {
+  it("points to the test's cluster, hides other cluster variables, and is restored afterwards", () => {
     const leave = pushKubeconfig("/first");
     expect(shown()).toEqual(["/first", undefined, undefined]);
     const leaveInner = pushKubeconfig("/second");
@@ -41,7 +41,7 @@ describe("what a test starts finds the cluster of the test", () => {
     leave();
     expect(shown()).toEqual(THEIRS);
   });
-  it("none, while several run at the same time", () => {
+  it("points to no cluster while tests run concurrently", () => {
     const [leaveOne, leaveOther] = [pushKubeconfig("/one", 1), pushKubeconfig("/other", 2)];
     expect(readFileSync(String(process.env.KUBECONFIG), "utf8")).toContain(
       "current-context: none-because-several-tests-run",
@@ -51,7 +51,7 @@ describe("what a test starts finds the cluster of the test", () => {
     leaveOther();
     expect(shown()).toEqual(THEIRS);
   });
-  it("none, while no test has one, until the tests of mockube have ended", () => {
+  it("points to no cluster between tests, and is restored after the last one", () => {
     const comeBack = hideUserKubeconfig();
     expect(shown()).toEqual([NO_CLUSTER, undefined, undefined]);
     const leave = pushKubeconfig("/first");
@@ -61,7 +61,12 @@ describe("what a test starts finds the cluster of the test", () => {
     comeBack();
     expect(shown()).toEqual(THEIRS);
   });
-  it.each([undefined, "", NO_CLUSTER, "/first"])("the next one, where a test leaves %j behind", (left) => {
+  it.each([
+    ["unset", undefined],
+    ["empty", ""],
+    ["at the no-cluster path", NO_CLUSTER],
+    ["at the first cluster", "/first"],
+  ])("points to the next test's cluster after a test leaves it %s", (_name, left) => {
     const comeBack = hideUserKubeconfig();
     for (const name of ["/first", "/second"]) {
       const leave = pushKubeconfig(name);
@@ -73,7 +78,7 @@ describe("what a test starts finds the cluster of the test", () => {
     comeBack();
     expect(shown()).toEqual(THEIRS);
   });
-  it("that of mockube exec, while no test has one", async () => {
+  it("points to the cluster of mockube exec between tests", async () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "leading-"));
     const file = path.join(folder, "kubeconfig");
     const url = "https://127.0.0.1:1";
@@ -87,7 +92,7 @@ describe("what a test starts finds the cluster of the test", () => {
     vi.unstubAllEnvs();
     rmSync(folder, { recursive: true });
   });
-  it("the one that the test's author names", () => {
+  it("keeps a value that the test sets", () => {
     const leave = pushKubeconfig("/first");
     process.env.KUBECONFIG = "/mine";
     pushKubeconfig("/second")();

@@ -8,7 +8,7 @@ import { installedProject, like, VITEST } from "./project.js";
 const { folder: project, run } = installedProject();
 const NO_CLUSTER = "/dev/null/none-because-no-test-with-a-cluster-runs";
 
-/** The same tests for each runner: hooks write for all of them, tests for themselves, and the last one fails. */
+/** The same suite for each runner: a hook's objects are shared, a test's are isolated, and the last test fails. */
 const tests = (before: string, test: string, options = ""): string => `
 const named = (name) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } });
 const names = async () => (await cluster.list("configmaps")).map(({ metadata }) => metadata.name).join();
@@ -30,13 +30,16 @@ ${test}("fails", async () => {
 const TROUBLE = "web is not Ready: its container is in ImagePullBackOff";
 
 describe("clusterPerTest", () => {
-  it.each(["", ", thread: true"])("in Jest, which says what is not ready%s", (options) => {
+  it.each([
+    ["in the test's thread", ""],
+    ["in a worker thread", ", thread: true"],
+  ])("isolates tests and reports unready objects in Jest, %s", (_name, options) => {
     const text = `const { clusterPerTest } = require("mockube/jest");\nconst { beforeAll, test } = require("@jest/globals");\n${tests("beforeAll", "test", options)}`;
     expect(run("jest.cjs", text, like("jest.cjs"))).toContain(
       `passed writes\npassed sees nothing of others\nfailed fails broken\n\nNot ready in this test's cluster:\n  ${TROUBLE}`,
     );
   });
-  it("in Mocha, which says what is not ready", () => {
+  it("isolates tests and reports unready objects in Mocha", () => {
     const output = run(
       "mocha.mjs",
       `import { clusterPerTest } from "mockube/mocha";\n${tests("before", "it")}`,
@@ -53,12 +56,12 @@ describe("clusterPerTest", () => {
       "node.cjs",
       `const { clusterPerTest } = require("mockube/node-test");\nconst { before, test } = require("node:test");`,
     ],
-  ])("in node:test, which says what is not ready: %s", (file, imports) => {
+  ])("isolates tests and reports unready objects in node:test: %s", (file, imports) => {
     const output = run(file, `${imports}\n${tests("before", "test")}`, "--test-reporter=tap");
     expect(output).toMatch(/^ok 1 - writes\n[\s\S]*^ok 2 - sees nothing of others\n[\s\S]*^not ok 3 - fails\n/m);
     expect(output).toContain(`#   ${TROUBLE}`);
   });
-  it("subtests of node:test share the cluster of their test; tests that run together are told what to do", () => {
+  it("shares a cluster with subtests of node:test, and rejects concurrent tests", () => {
     const output = run(
       "together.mjs",
       `import { clusterPerTest } from "mockube/node-test";
@@ -75,13 +78,13 @@ describe("clusterPerTest", () => {
     expect(output).toMatch(/^ok 1 - steps\n/m);
     expect(output).toContain("concurrent tests cannot share the cluster from clusterPerTest");
   });
-  it("outside of tests it says when there is one", () => {
+  it("throws if the cluster is used before the first test", () => {
     const output = run("early.mjs", 'import { clusterPerTest } from "mockube/node-test";\nclusterPerTest().url;');
     expect(output).toContain(
       "cluster.url: there is no cluster yet. It starts before the first test: use it in tests and hooks",
     );
   });
-  it("in Vitest, which says what is not ready", () => {
+  it("reports unready objects and provides threadCluster in Vitest", () => {
     const text = `import { execFileSync } from "node:child_process";
       import { test } from "mockube/vitest";
       test("fails", async ({ cluster }) => {
@@ -98,7 +101,7 @@ describe("clusterPerTest", () => {
     expect(output).toContain(`Error: broken\n\nNot ready in this test's cluster:\n  ${TROUBLE}`);
     expect(output).toMatch(/1 failed \| 2 passed/);
   });
-  it("hooks, and tests that ask for no cluster, find none", () => {
+  it("points KUBECONFIG to no cluster in hooks and tests that have none", () => {
     const show = "const show = (when) => console.log(when + ': ' + process.env.KUBECONFIG + '.');";
     const inNode = run(
       "hooks.mjs",
@@ -131,10 +134,10 @@ describe("clusterPerTest", () => {
     expect(found(inNode)).toEqual(["top", "before", "clean-up"]);
     expect(found(inVitest)).toEqual(["top", "before", "each", "each", "other", "clean-up"]);
   });
-  it("their kubeconfigs go with the processes", () => {
+  it("removes its kubeconfig files when the process exits", () => {
     expect(readdirSync(path.join(project, "tmp")).filter((name) => name.startsWith("mockube-"))).toEqual([]);
   });
-  it("as the page about tests shows it", () => {
+  it("passes the examples in docs/testing.md", () => {
     const page = read("docs/testing.md");
     expect(run("page.test.mjs", marked(page, "js vitest") ?? "", ...VITEST, "page")).toMatch(/Tests +1 passed/);
     expect(run("page.mjs", marked(page, "js node-test") ?? "", "--test-reporter=tap")).toMatch(/# pass 2\n# fail 0/);

@@ -8,29 +8,32 @@ const settings = (colour: string) => ({
   data: { colour },
 });
 
-describe("Vitest: a cluster for each test", () => {
+describe("the cluster fixture for Vitest", () => {
   const seen: number[] = [];
-  clusterTest.concurrent.for(["red", "green", "blue"])("%s", async (colour, { cluster }) => {
-    await cluster.apply(settings(colour));
-    seen.push(cluster.port);
-    expect((await cluster.get("configmap/settings")).data).toEqual({ colour });
-    expect(await cluster.list("configmaps")).toHaveLength(2);
-  });
-  clusterTest("all of them were others", () => expect(new Set(seen).size).toBe(3));
+  clusterTest.concurrent.for(["red", "green", "blue"])(
+    "isolates the concurrent test that writes %s",
+    async (colour, { cluster }) => {
+      await cluster.apply(settings(colour));
+      seen.push(cluster.port);
+      expect((await cluster.get("configmap/settings")).data).toEqual({ colour });
+      expect(await cluster.list("configmaps")).toHaveLength(2);
+    },
+  );
+  clusterTest("gives each concurrent test a different port", () => expect(new Set(seen).size).toBe(3));
   const ended: object[] = [];
-  clusterTest("one is used", ({ cluster, task }) => {
+  clusterTest("starts a cluster for a test that uses it", ({ cluster, task }) => {
     expect(cluster.port).toBeGreaterThan(0);
     ended.push(task.context);
   });
-  clusterTest("what it starts finds its cluster", ({ cluster }) =>
+  clusterTest("points KUBECONFIG to the test's cluster", ({ cluster }) =>
     expect(process.env.KUBECONFIG).toBe(cluster.kubeconfigFile),
   );
-  clusterTest("nothing keeps it afterwards", () =>
+  clusterTest("removes the cluster from the context of a finished test", () =>
     expect(ended.map((context) => "cluster" in context)).toEqual([false]),
   );
 });
 
-describe("Vitest: what beforeAll writes is there in every test that follows", () => {
+describe("the cluster fixture with beforeAll hooks", () => {
   clusterTest.beforeAll(async ({ cluster }) => {
     await cluster.apply(settings("red"));
   });
@@ -38,17 +41,17 @@ describe("Vitest: what beforeAll writes is there in every test that follows", ()
     await cluster.apply({ ...settings("grey"), metadata: { name: "second" } });
     expect(await cluster.list("configmaps")).toHaveLength(3);
   });
-  clusterTest("changes it", async ({ cluster }) => {
+  clusterTest("lets a test change the hook's objects", async ({ cluster }) => {
     expect((await cluster.get("configmap/settings")).data).toEqual({ colour: "red" });
     await cluster.apply(settings("blue"));
   });
-  clusterTest("has what the hook wrote, and nothing of other tests", async ({ cluster }) => {
+  clusterTest("contains the hook's objects, without the changes of other tests", async ({ cluster }) => {
     expect((await cluster.get("configmap/settings")).data).toEqual({ colour: "red" });
   });
-  describe("inside", () => {
+  describe("in a nested describe", () => {
     const inner = clusterTest.extend({ clusterOptions: { nodes: 0 } });
     inner.beforeAll(({ cluster }) => cluster.apply({ ...settings("green"), metadata: { name: "more" } }));
-    inner("has both, with options of its own", async ({ cluster }) => {
+    inner("contains the objects of outer and inner hooks, and applies its own options", async ({ cluster }) => {
       expect((await cluster.list("configmaps")).map(({ metadata }) => metadata.name)).toEqual([
         "kube-root-ca.crt",
         "more",
@@ -59,7 +62,7 @@ describe("Vitest: what beforeAll writes is there in every test that follows", ()
     });
   });
 });
-clusterTest("Vitest: outside of its describe a hook has written nothing", async ({ cluster }) => {
+clusterTest("does not leak a hook's objects out of its describe block", async ({ cluster }) => {
   expect(await cluster.list("configmaps")).toHaveLength(1);
 });
 
@@ -73,13 +76,13 @@ const test = one.extend<{ shop: string }>({
   },
 });
 
-describe("Vitest: a test that was extended", () => {
-  test("has what it was extended with, and its options", async ({ cluster, shop }) => {
+describe("an extended cluster fixture", () => {
+  test("provides the added fixture and applies clusterOptions", async ({ cluster, shop }) => {
     expect((await cluster.get(`namespace/${shop}`)).status?.phase).toBe("Active");
     expect(await cluster.list("nodes")).toHaveLength(1);
     expect((await cluster.wait("statefulset/web", "ready")).status?.readyReplicas).toBe(3);
   });
-  test("has what the origin has, and nothing of other tests", async ({ cluster }) => {
+  test("contains the `from` manifests, but no objects of other tests", async ({ cluster }) => {
     await expect(cluster.get("namespace/shop")).rejects.toThrow('"shop" not found');
     expect((await cluster.get("statefulset/web")).spec?.replicas).toBe(3);
   });

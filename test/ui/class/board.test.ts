@@ -12,7 +12,7 @@ afterEach(() => {
   end = new AbortController();
 });
 
-/** A server that answers with what `answer` says; returns the page, and what was asked. */
+/** Opens the board against a fake server. Returns the page and the requested paths. */
 function open(answer: (path: string) => unknown) {
   const asked: string[] = [];
   const page = openBrowser();
@@ -25,7 +25,7 @@ function open(answer: (path: string) => unknown) {
 }
 
 describe("the board in a browser", () => {
-  it("resets a step when the teacher is sure", async () => {
+  it("resets a step only after the teacher confirms", async () => {
     const { page, asked, shown } = open((path) => (path === "/board" ? board : {}));
     await shown("1 learner, 0 done, 0 stuck");
     const confirm = vi.fn().mockReturnValueOnce(false).mockReturnValue(true);
@@ -50,7 +50,7 @@ describe("the board in a browser", () => {
     page.querySelector<HTMLElement>("[role=alert] button")?.click();
     await shown("a lab is already starting");
   });
-  it("says that nobody answers, and that a link is wrong", async () => {
+  it("reports an unreachable server and an invalid link", async () => {
     const lost = open(() => {
       throw new TypeError("fetch failed");
     });

@@ -12,7 +12,7 @@ import { boardWith, row } from "./samples.js";
 const MINUTE = 60_000;
 const lab = { steps: 3, minutes: 15 };
 
-/** What somebody sees of it. */
+/** Renders a view into a new page. */
 function show(view: ComponentChild): HTMLElement {
   const page = openBrowser();
   render(view, page);
@@ -21,17 +21,17 @@ function show(view: ComponentChild): HTMLElement {
 const press = (page: HTMLElement, label: string): void =>
   [...page.querySelectorAll("button")].find((one) => one.textContent === label)?.click();
 
-describe("who is stuck", () => {
+describe("isStuck", () => {
   it.each<[string, Partial<LearnerRow>, boolean]>([
-    ["has checked twice in vain", { vain: 2, missing: ["a"] }, false],
-    ["has checked three times in vain", { vain: 3, missing: ["a"] }, true],
-    ["works as long as two steps take", { quietMs: 10 * MINUTE }, false],
-    ["works longer", { quietMs: 10 * MINUTE + 1 }, true],
-    ["has not come", { quietMs: 99 * MINUTE, hasCome: false }, false],
-    ["has done the step", { quietMs: 99 * MINUTE, missing: [] }, false],
-    ["has finished an exam", { quietMs: 99 * MINUTE, exam: { points: 1, all: 2, passed: false } }, false],
-    ["has done all steps", { quietMs: 99 * MINUTE, step: 3 }, false],
-  ])("who %s", (_, learner, stuck) => {
+    ["is false after two failed checks", { vain: 2, missing: ["a"] }, false],
+    ["is true after three failed checks", { vain: 3, missing: ["a"] }, true],
+    ["is false after the time planned for two steps", { quietMs: 10 * MINUTE }, false],
+    ["is true after more than the time planned for two steps", { quietMs: 10 * MINUTE + 1 }, true],
+    ["is false for a learner who has not opened the page", { quietMs: 99 * MINUTE, hasCome: false }, false],
+    ["is false when the step is done", { quietMs: 99 * MINUTE, missing: [] }, false],
+    ["is false when the exam is finished", { quietMs: 99 * MINUTE, exam: { points: 1, all: 2, passed: false } }, false],
+    ["is false when all steps are done", { quietMs: 99 * MINUTE, step: 3 }, false],
+  ])("%s", (_, learner, stuck) => {
     expect(isStuck(row(learner), lab)).toBe(stuck);
   });
 });
@@ -54,7 +54,7 @@ describe("the board", () => {
       }),
     );
 
-  it("says who is where, and who is stuck", () => {
+  it("shows each learner's step, and marks those who are stuck", () => {
     const page = boardIn("en");
     expect(page.textContent).toContain("3 learners, 1 done, 1 stuck");
     expect(
@@ -65,20 +65,20 @@ describe("the board", () => {
       ["Eve abc-def", " 1 of 3", "has not opened the page yet", "", "", "ViewReset"],
     ]);
   });
-  it("leads to a learner's page, and resets a step", () => {
+  it("links to a learner's page, and resets a step", () => {
     const page = boardIn("en");
     expect(page.querySelector("a")?.outerHTML).toContain('href="/#x"');
     expect(page.querySelector("a")?.getAttribute("aria-label")).toBe("View Ana's page");
     press(page, "Reset");
     expect(reset).toEqual(["ana"]);
   });
-  it("is there in Korean", () => {
+  it("is translated into Korean", () => {
     expect(boardIn("ko-KR").textContent).toContain("막힘 1명");
   });
 });
 
-describe("a learner's own machine", () => {
-  it("gets the kubeconfig and the files of the lab", () => {
+describe("the panel for a learner's own kubectl", () => {
+  it("downloads the kubeconfig and the lab files", () => {
     const saved: string[] = [];
     const kit = {
       learner: "Ana",
@@ -95,15 +95,15 @@ describe("a learner's own machine", () => {
   });
 });
 
-describe("tokens of a class", () => {
+describe("token routing in a class", () => {
   it.each([
-    [boardToken("x"), true, false],
-    [visitToken(boardToken("x"), "김민수"), false, true],
-    [learnerToken("x"), false, true],
-    ["of-one-cluster", false, false],
-  ])("%s", (token, board, kit) => {
+    ["opens the board for the teacher's token", boardToken("x"), true, false],
+    ["opens a learner's page for a visit token", visitToken(boardToken("x"), "김민수"), false, true],
+    ["opens a learner's page for a learner's token", learnerToken("x"), false, true],
+    ["opens neither for a single cluster's token", "of-one-cluster", false, false],
+  ])("%s", (_name, token, board, kit) => {
     expect([opensBoard(token), hasKit(token)]).toEqual([board, kit]);
-    // browsers send nothing else in a header
+    // browsers allow only these characters in a header
     expect(token).toMatch(/^[\x21-\x7e]+$/);
   });
 });

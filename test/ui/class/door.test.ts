@@ -6,7 +6,7 @@ import { openBrowser, readAloud } from "../browser.js";
 
 afterEach(() => void vi.useRealTimers());
 
-it("a learner types the code until the page opens, and waits when others have guessed", async () => {
+it("rejects a wrong login code, and retries a rate-limited one after the delay", async () => {
   vi.useFakeTimers();
   const answers: JoinResponse[] = [{}, { waitMs: 5000 }, { token: "learner.x" }];
   const [asked, opened]: [string[], string[]] = [[], []];

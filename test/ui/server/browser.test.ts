@@ -16,7 +16,7 @@ const LOOSE_LINES = `(() => {
   return { lines: lines.length, loose: ends.filter((end) => !isAtCard(end) && !goesOn(end)).length };
 })()`;
 
-/** Its second pod cannot come: the class of its volume is not there. */
+/** Its pods cannot start, because the StorageClass does not exist. */
 const WEB = {
   apiVersion: "apps/v1",
   kind: "StatefulSet",
@@ -77,10 +77,10 @@ describe.runIf(CHROMIUM)("the page in a browser", () => {
 
   it.each([
     ["a phone", 360, "light"],
-    ["a phone at night", 360, "dark"],
+    ["a phone in dark mode", 360, "dark"],
     ["a laptop", 1280, "light"],
-    ["a projector in a dark room", 1920, "dark"],
-  ] as const)("says on %s why a pod is not there, and has no barriers", async (_, width, colorScheme) => {
+    ["a wide screen in dark mode", 1920, "dark"],
+  ] as const)("explains a missing pod on %s, without accessibility violations", async (_, width, colorScheme) => {
     const page = await browser.newPage({ viewport: { width, height: 800 }, colorScheme });
     await page.goto(opened.url);
     await page.getByText('storageclass.storage.k8s.io "slow" not found').first().waitFor();
@@ -91,7 +91,7 @@ describe.runIf(CHROMIUM)("the page in a browser", () => {
     expect(await page.evaluate<number>("document.documentElement.scrollWidth")).toBe(width);
     await page.close();
   });
-  it("draws lines that meet their cards, however the page is wrapped and scrolled, and leads along them", async () => {
+  it("connects lines to their cards at every width, and follows them with keys and hover", async () => {
     await cluster.apply(FRONT);
     await cluster.wait("deployment/front", "available");
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, reducedMotion: "reduce" });
@@ -111,10 +111,10 @@ describe.runIf(CHROMIUM)("the page in a browser", () => {
       await page.keyboard.press(key);
       expect(await page.evaluate<string>("document.activeElement.dataset.choose")).toMatch(`${kind}/`);
     }
-    // the pointer lights up the way from the Ingress to both pods, and the node
+    // hovering highlights the path from the Ingress to both pods, and the node
     await page.locator(".map [data-choose='Ingress/default/door']").hover();
     await page.locator(".map .lit-line").nth(2).waitFor();
-    // a log and a replay have no barriers, either
+    // the log and the replay have no accessibility violations either
     await page.locator(".map .tile.ready").first().click();
     await page.locator(".log", { hasText: "nginx" }).waitFor();
     await page.locator(".play").click();

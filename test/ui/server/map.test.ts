@@ -56,7 +56,7 @@ const CUT_TEXTS = `[...document.querySelectorAll(".map :is(.pod-name, .status, .
   return inner.right > Math.min(outer.right, innerWidth) + 1 || inner.bottom > outer.bottom + 3;
 }).map((one) => one.textContent)`;
 
-describe.runIf(CHROMIUM)("the views in a browser", () => {
+describe.runIf(CHROMIUM)("the cluster panel in a browser", () => {
   const browser = useChromium();
   let cluster: Cluster;
   let opened: ClusterPage;
@@ -136,7 +136,7 @@ describe.runIf(CHROMIUM)("the views in a browser", () => {
     await page.close();
   });
 
-  it("cuts no name or status on a phone, and has no barriers in any view", async () => {
+  it("truncates no name or status on a phone, and has no accessibility violations in any view", async () => {
     const page = await open("broken", 390, 844);
     for (const status of [/ImagePull/, "CreateContainerConfigError"])
       await page.locator(".status", { hasText: status }).waitFor();

@@ -28,7 +28,7 @@ const ask = (
   method = "GET",
 ): Promise<Response> => fetch(base + path, { method, headers });
 
-/** What the API itself answers. */
+/** The status code from the API server itself. */
 async function codeOf(path: string, { url, ca, token }: Pick<Cluster, "url" | "ca" | "token">): Promise<number> {
   const api = new Api(url, { ca, token });
   const { code } = await api.ask("GET", path);
@@ -36,8 +36,8 @@ async function codeOf(path: string, { url, ca, token }: Pick<Cluster, "url" | "c
   return code;
 }
 
-describe("the page's server", () => {
-  it("tells what is there, and then what changes", async () => {
+describe("the web UI server", () => {
+  it("streams the current state and then changes", async () => {
     const lines = createPageApi(token, base).lines("/film")[Symbol.asyncIterator]();
     const start = JSON.parse((await lines.next()).value) as HistoryStart;
     expect(start.scene.find(([key]) => key === "Node//node-0")?.[1]).toMatchObject({ kind: "Node", ready: true });
@@ -64,21 +64,21 @@ describe("the page's server", () => {
     });
     await lines.return?.();
   });
-  it("reads objects, and what they wait for", async () => {
+  it("proxies object reads and /mockube/why", async () => {
     expect(await (await ask("/api/v1/nodes/node-0")).json()).toMatchObject({ kind: "Node" });
     expect(await (await ask("/mockube/why?object=node/node-0")).json()).toMatchObject({ kind: "Explanation" });
   });
-  it("is found by those who ask the cluster", async () => {
+  it("publishes its URL at /mockube/page, except in forks", async () => {
     expect(await (await ask("/mockube/page")).json()).toEqual({ url: page.url });
-    // the page shows the first cluster, not its copies
+    // the page shows the original cluster, not its forks
     const fork = await cluster.fork();
     expect(await codeOf("/mockube/page", fork)).toBe(400);
     await fork.stop();
   });
 });
 
-describe("the page is safe", () => {
-  it("shows its files to everybody, and nothing else without the token", async () => {
+describe("access control of the web UI", () => {
+  it("returns 401 for data requests without the page's token", async () => {
     for (const path of ["/film", "/lab", "/api/v1/nodes", "/mockube/page"])
       for (const headers of [
         {},
@@ -88,7 +88,7 @@ describe("the page is safe", () => {
       ])
         expect((await ask(path, headers as Record<string, string>)).status, path).toBe(401);
   });
-  it("answers to addresses and to names of this machine, and to no other", async () => {
+  it("accepts only IP addresses and this machine's names as the Host header", async () => {
     const { port } = new URL(base);
     const as = (host: string, path: string): Promise<number> =>
       new Promise((resolve, reject) => {
@@ -105,19 +105,19 @@ describe("the page is safe", () => {
     }
   });
   it.each([
-    ["vm", "vm:6480", true],
-    ["vm", "VM.", true],
-    ["vm", "[::1]:6480", true],
-    ["vm", "vm.elsewhere.example", false],
-    ["127.0.0.1", "elsewhere.example:6480", false],
+    ["accepts its host name with a port", "vm", "vm:6480", true],
+    ["accepts its host name in upper case with a trailing dot", "vm", "VM.", true],
+    ["accepts an IPv6 address as the host", "vm", "[::1]:6480", true],
+    ["rejects a domain that only starts with its host name", "vm", "vm.elsewhere.example", false],
+    ["rejects a foreign host name on loopback", "127.0.0.1", "elsewhere.example:6480", false],
     // a user who opens the page to other machines does not know all names that they have for this one
-    ["0.0.0.0", "box.example:6480", true],
-    ["127.0.0.1", "", false],
-  ])("a page at %s, asked as %j: %s", (host, asked, is) => expect(isAllowedHost(host, asked)).toBe(is));
-  it("has a token that the API does not know", async () => {
+    ["accepts any host name on 0.0.0.0", "0.0.0.0", "box.example:6480", true],
+    ["rejects an empty Host header", "127.0.0.1", "", false],
+  ])("%s", (_name, host, asked, is) => expect(isAllowedHost(host, asked)).toBe(is));
+  it("uses a token that the API server rejects", async () => {
     expect(await codeOf("/api/v1/nodes", { ...cluster, token })).toBe(401);
   });
-  it("gives other origins nothing, even with the token", async () => {
+  it("rejects cross-origin requests, even with the token", async () => {
     const answer = await ask("/film", { authorization: `Bearer ${token}`, origin: "http://elsewhere.example" });
     expect(answer.status).toBe(403);
     expect(answer.headers.get("access-control-allow-origin")).toBeNull();
@@ -131,11 +131,11 @@ describe("the page is safe", () => {
       ).status,
     ).toBe(401);
   });
-  it("changes nothing", async () => {
+  it("rejects writes with 405", async () => {
     for (const method of ["POST", "PUT", "PATCH", "DELETE"])
       expect((await ask("/api/v1/nodes/node-0", undefined, method)).status).toBe(405);
   });
-  it("lets the page load only what comes from its own server", async () => {
+  it("sets a same-origin Content-Security-Policy and Cross-Origin-Resource-Policy", async () => {
     const { headers } = await ask("/film", {});
     expect(headers.get("content-security-policy")).toMatch(
       /^default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; connect-src 'self'/,

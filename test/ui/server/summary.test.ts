@@ -9,8 +9,8 @@ const summarize = (resource: string, spec: object, more: object = {}) =>
     ...more,
   } as Fixture);
 
-describe("what the page knows of objects", () => {
-  it("is where the hosts and paths of an Ingress lead", () => {
+describe("an object summary for the web UI", () => {
+  it("includes the backends of an Ingress's hosts and paths", () => {
     const to = (name: string, port: object) => ({ service: { name, port } });
     const rules = [
       {
@@ -32,7 +32,7 @@ describe("what the page knows of objects", () => {
       ],
     });
   });
-  it("is which connections a NetworkPolicy lets in, but not those that it lets out", () => {
+  it("includes a NetworkPolicy's ingress rules, but not egress", () => {
     const podSelector = { matchLabels: { app: "db" } };
     const from = [{ ipBlock: { cidr: "10.0.0.0/8" } }];
     const ports = [{ port: 5432 }, { protocol: "UDP", port: 8000, endPort: 8100 }];
@@ -47,7 +47,7 @@ describe("what the page knows of objects", () => {
     });
     expect(summarize("networkpolicies", { podSelector: {}, policyTypes: ["Egress"] })).not.toHaveProperty("ingress");
   });
-  it("is which pods a Service selects, and which labels a workload gives to its pods, because the order of the map follows from both", () => {
+  it("includes a Service's selector and a workload's pod labels", () => {
     const labels = { app: "db" };
     expect(summarize("services", { selector: labels })).toMatchObject({ selector: labels });
     expect(summarize("services", {})).not.toHaveProperty("selector");
@@ -56,7 +56,7 @@ describe("what the page knows of objects", () => {
       labels,
     });
   });
-  it("is that a node was stopped, and which containers a pod has", () => {
+  it("includes whether a node is stopped, and a pod's containers", () => {
     const metadata = { name: "one", annotations: { "simulate.mockube.dev/stopped": "true" } };
     expect(summarize("nodes", {}, { metadata })).toMatchObject({ stopped: true });
     expect(summarize("nodes", {})).not.toHaveProperty("stopped");
@@ -65,7 +65,7 @@ describe("what the page knows of objects", () => {
     });
     expect(summarize("pods", { containers: [{ name: "web" }] })).not.toHaveProperty("containers");
   });
-  it("is which StorageClass waits for a pod", () => {
+  it("includes whether a StorageClass is WaitForFirstConsumer", () => {
     expect(summarize("storageclasses", {}, { volumeBindingMode: "WaitForFirstConsumer" })).toMatchObject({
       waitsForPod: true,
     });

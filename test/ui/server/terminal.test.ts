@@ -26,7 +26,7 @@ const connect = (token: string, origin = `http://${base}`, path = "/terminal"): 
   new WebSocket(`ws://${base}${path}`, ["mockube", token], { origin });
 
 const say = (socket: WebSocket, said: TerminalMessage): void => socket.send(JSON.stringify(said));
-/** What a shell has printed so far. `isSlow`: nothing has been shown yet. */
+/** Collects the shell's output. While `isSlow` returns true, it is not acknowledged. */
 function reading(socket: WebSocket, isSlow: () => boolean = () => false): () => string {
   let text = "";
   let unread = 0;
@@ -41,7 +41,7 @@ function reading(socket: WebSocket, isSlow: () => boolean = () => false): () => 
 }
 
 describe("the terminal of the page", () => {
-  it("is a shell that knows how large it is", async () => {
+  it("runs a shell with the requested window size", async () => {
     const socket = connect("own");
     const text = reading(socket);
     await new Promise((resolve) => socket.once("open", resolve));
@@ -51,7 +51,7 @@ describe("the terminal of the page", () => {
     say(socket, { keys: "exit\r" });
     await new Promise((resolve) => socket.once("close", resolve));
   });
-  it("prints more than anybody reads at once, whole and in order", async () => {
+  it("delivers long output completely and in order", async () => {
     const socket = connect("own");
     const text = reading(socket);
     await new Promise((resolve) => socket.once("open", resolve));
@@ -62,7 +62,7 @@ describe("the terminal of the page", () => {
     const first = lines.indexOf("1");
     expect(lines.slice(first, first + 200_000)).toEqual(Array.from({ length: 200_000 }, (_, i) => String(i + 1)));
   });
-  it("waits for a page that does not keep up, so that Ctrl-C is seen soon", async () => {
+  it("applies backpressure for a slow page, so that Ctrl-C takes effect quickly", async () => {
     const socket = connect("own");
     let isSlow = true;
     const text = reading(socket, () => isSlow);
@@ -76,7 +76,7 @@ describe("the terminal of the page", () => {
     expect(text().length).toBeLessThan(2 * 1024 * 1024);
     socket.close();
   });
-  it("answers under a name of this machine, and under no other", async () => {
+  it("rejects a Host header that is not a name of this machine", async () => {
     const under = (host: string): WebSocket =>
       new WebSocket(`ws://${base}/terminal`, ["mockube", "own"], { origin: `http://${host}`, headers: { host } });
     const socket = under(hostname());
@@ -85,7 +85,7 @@ describe("the terminal of the page", () => {
     const [error] = await once(under("elsewhere.example"), "error");
     expect(error).toMatchObject({ message: "Unexpected server response: 403" });
   });
-  it("ends with the page, and what it has begun, too", async () => {
+  it("kills its processes when the WebSocket closes", async () => {
     const socket = connect("own");
     const text = reading(socket);
     await new Promise((resolve) => socket.once("open", resolve));
@@ -95,11 +95,11 @@ describe("the terminal of the page", () => {
     await waitFor(() => expect(() => process.kill(pid, 0)).toThrow("ESRCH"));
   });
   it.each([
-    ["no JSON", "{"],
-    ["nothing that it knows", "null"],
-    ["no size", '{"columns":0,"rows":-1}'],
-    ["too much", JSON.stringify({ keys: "x".repeat(2 ** 20) })],
-  ])("ends when it is sent %s, and the next one works", async (_, message) => {
+    ["invalid JSON", "{"],
+    ["an unknown message", "null"],
+    ["an invalid size", '{"columns":0,"rows":-1}'],
+    ["an oversized message", JSON.stringify({ keys: "x".repeat(2 ** 20) })],
+  ])("closes on %s, and accepts a new connection", async (_, message) => {
     const socket = connect("own");
     await new Promise((resolve) => socket.once("open", resolve));
     socket.send(message);
@@ -112,11 +112,11 @@ describe("the terminal of the page", () => {
     next.close();
   });
   it.each([
-    ["without its token", () => connect("guessed")],
-    ["of a visitor's page", () => connect("visitor")],
-    ["of another site", () => connect("own", "http://elsewhere.example")],
+    ["with a wrong token", () => connect("guessed")],
+    ["with a visitor's token", () => connect("visitor")],
+    ["from another origin", () => connect("own", "http://elsewhere.example")],
     ["at another path", () => connect("own", undefined, "/film")],
-  ])("there is none for a page %s", async (_, open) => {
+  ])("rejects a connection %s with 403", async (_, open) => {
     const error = await new Promise<Error>((resolve) => open().once("error", resolve));
     expect(error.message).toContain("403");
   });

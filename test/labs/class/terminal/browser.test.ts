@@ -68,7 +68,7 @@ async function play(page: Page): Promise<void> {
       rmSync(folder, { recursive: true, force: true });
     });
 
-    it("lets learners in who type their codes, and nobody else", async () => {
+    it("logs learners in by code, and rejects a wrong code", async () => {
       for (const { code } of opened.learners) {
         const page = await browser.newPage();
         pages.push(page);
@@ -82,12 +82,12 @@ async function play(page: Page): Promise<void> {
         await onScreen(page, "~$");
       }
     });
-    it("goes from the first step to the last", async () => {
+    it("lets two learners complete the lab independently", async () => {
       await Promise.all(pages.slice(0, 2).map(play));
       // the third learner has done nothing
       await shown(pages[2], `Step 1 of ${STEPS}`);
     }, 150_000);
-    it("leads back to one's place in another tab, with what was typed", async () => {
+    it("restores progress and shell history in a new tab", async () => {
       const page = await browser.newPage();
       await page.goto(pages[0].url());
       await shown(page, "✓ All steps are done.");
@@ -109,7 +109,7 @@ async function play(page: Page): Promise<void> {
       await page.keyboard.type("echo teacher-$((6 * 7))\n");
       await onScreen(page, "teacher-42");
     });
-    it("is on the board of the teacher, also on a phone", async () => {
+    it("shows progress on the teacher's board at phone width", async () => {
       const page = await browser.newPage({ viewport: { width: 360, height: 700 } });
       await page.goto(opened.link);
       await shown(page, "3 learners, 2 done, 0 stuck");

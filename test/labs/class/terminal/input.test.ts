@@ -3,7 +3,7 @@ import { filesIn, needsTerminal, readsInput } from "../../../../labs/class/termi
 
 const words = (line: string): readonly string[] => line.split(" ");
 
-describe("what kubectl reads", () => {
+describe("parsing a kubectl command line", () => {
   it.each([
     ["get pods", false, false],
     ["apply -f -", true, false],
@@ -16,7 +16,7 @@ describe("what kubectl reads", () => {
     ["exec web -- grep -i -t x -", false, false],
     ["create secret generic one --from-file=/dev/stdin", true, false],
     ["get pods --tail=-1", false, false],
-  ])("%s", (line, input, terminal) => {
+  ])("detects whether '%s' needs stdin and a TTY", (line, input, terminal) => {
     expect([readsInput(words(line)), needsTerminal(words(line))]).toEqual([input, terminal]);
   });
   it.each([
@@ -26,5 +26,7 @@ describe("what kubectl reads", () => {
     ["apply -f - -f https://example.com/web.yaml", []],
     ["exec web -- tail -f /var/log", []],
     ["get pods -o name", []],
-  ])("%s: %j", (line, files) => expect([...filesIn(words(line))].sort()).toEqual([...files].sort()));
+  ])("finds the local files that '%s' reads", (line, files) =>
+    expect([...filesIn(words(line))].sort()).toEqual([...files].sort()),
+  );
 });

@@ -14,5 +14,5 @@ const REASONS =
 
 export function describeSandboxed(name: string, tests: () => void): void {
   if (SANDBOX) describe(name, tests);
-  else it(`${name}: not on this machine, and mockube says why`, () => expect(made).toMatch(REASONS));
+  else it(`${name}: reports why this machine has no sandbox`, () => expect(made).toMatch(REASONS));
 }

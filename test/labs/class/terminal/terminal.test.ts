@@ -15,7 +15,7 @@ const LAB =
 const WORDS = "# Maps\n\n## One\n\nCreate it.\n\n### Missing: note\nno note\n";
 const MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: first}\n";
 
-/** Colours, modes of the terminal, and returns. */
+/** Colour codes, terminal modes and carriage returns. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the shell writes them
 const CONTROL = /\x1b\[[?\d;]*[A-Za-z]|\r/g;
 
@@ -40,7 +40,7 @@ class Screen {
   private say(said: TerminalMessage): void {
     this.socket.send(JSON.stringify(said));
   }
-  /** Resolves when the screen shows it after what was waited for last, with all text up to there. */
+  /** Waits for the pattern to appear after the previous match, and returns the text up to its end. */
   shows(pattern: RegExp): Promise<string> {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => reject(new Error(`no ${pattern} in ${JSON.stringify(this.text)}`)), WAIT_MS);
@@ -111,13 +111,13 @@ describeSandboxed("a learner's terminal", () => {
     screen.type("kubectl apply -f - <<END\rkind: ConfigMap\rapiVersion: v1\rmetadata: {name: second}\rEND\r");
     await screen.shows(/configmap\/second created[\s\S]*\$ /);
   });
-  it("leaves the input of the shell to those who read it", async () => {
+  it("runs kubectl in pipelines without consuming the shell's stdin", async () => {
     const loop = "kubectl get cm first second -o name | while read one; do kubectl get $one -o name; done";
     expect(await screen.run(loop)).toBe("configmap/first\nconfigmap/second\n=0=");
     expect(await screen.run("kubectl get --raw /openapi/v2 | wc -c")).toMatch(/^\d{7,}\n=0=$/);
     expect(await screen.run("kubectl get --raw /openapi/v2 | head -c 1")).toBe("{=0=");
   });
-  it("completes what kubectl knows", async () => {
+  it("completes object names with Tab", async () => {
     screen.type("k get configmaps fi\t-o name\r");
     await screen.shows(/\nconfigmap\/first\n/);
   });
@@ -157,7 +157,7 @@ describeSandboxed("a learner's terminal", () => {
       /name: first[\s\S]*Edit cancelled/,
     );
   });
-  it("has the files that a check looks at", async () => {
+  it("shares its files with the lab's checks", async () => {
     const { origin, hash } = new URL(opened.learners[0].link);
     const page = createPageApi(hash.slice(1), origin);
     expect((await page.ask<CheckResult>("/lab/check", {})).missing).toMatchObject([
@@ -166,7 +166,7 @@ describeSandboxed("a learner's terminal", () => {
     await screen.run("echo kept > note");
     expect(await page.ask<CheckResult>("/lab/check", {})).toEqual({ missing: [] });
   });
-  it("shows what apply would change", async () => {
+  it("supports kubectl diff", async () => {
     expect(await screen.run("kubectl diff -f map.yaml")).toBe("=0=");
     const changed = await screen.run(
       "(cat map.yaml; echo 'data: {color: red}') | kubectl diff --server-side --field-manager=kubectl-client-side-apply -f -",
@@ -176,7 +176,7 @@ describeSandboxed("a learner's terminal", () => {
       '"nothing.yaml" does not exist\n=0=',
     );
   });
-  it("enters a container with raw keys, the size of the window and the exit code", async () => {
+  it("passes Ctrl-C, the window size and the exit code through kubectl exec -it", async () => {
     expect(await screen.run("kubectl run web --image nginx && kubectl wait pod/web --for=condition=Ready")).toContain(
       "met\n=0=",
     );
@@ -190,7 +190,7 @@ describeSandboxed("a learner's terminal", () => {
     await screen.shows(/you:~\$ /);
     expect(await screen.run("(exit $?)")).toBe("=7=");
   });
-  it("ends with ^C what does not end by itself", async () => {
+  it("interrupts a watch and logs -f with Ctrl-C", async () => {
     for (const [line, sign] of [
       ["kubectl get pods -w", /web .*Running/],
       ["kubectl logs -f web", /start worker/],
@@ -202,7 +202,7 @@ describeSandboxed("a learner's terminal", () => {
       expect(await screen.run("(exit $?)")).toBe("=130=");
     }
   });
-  it("reaches what it forwards, and no Service by its name", async () => {
+  it("reaches forwarded ports, but does not resolve Service names", async () => {
     screen.type("kubectl port-forward pod/web 8080:80 > forwarded &\r");
     await screen.run("until grep -q 127.0.0.1:8080 forwarded; do sleep 0.1; done");
     expect(await screen.run("curl -s localhost:8080 | grep -c Welcome")).toBe("2\n=0=");
@@ -216,7 +216,7 @@ describeSandboxed("a learner's terminal", () => {
       "kubectl: only files in /home/you can be used\n=0=",
     );
   });
-  it("has its files and lines after a reload", async () => {
+  it("keeps its files and history after a reload", async () => {
     await screen.run("echo kept > note; rm map.yaml forwarded");
     await screen.close();
     screen = new Screen(opened.learners[0].link);
@@ -227,7 +227,7 @@ describeSandboxed("a learner's terminal", () => {
     screen.type("\x03");
     await screen.shows(/you:~\$ /);
   });
-  it("ends with the page, and what it has begun, too", async () => {
+  it("kills its commands when the page closes", async () => {
     // more than a learner may run at once
     for (let i = 0; i < 9; i++) {
       const other = new Screen(opened.learners[0].link);
@@ -238,7 +238,7 @@ describeSandboxed("a learner's terminal", () => {
     }
     expect(await screen.run("kubectl get namespace default -o name")).toBe("namespace/default\n=0=");
   });
-  it("stops soon when its learner has seen enough", async () => {
+  it("interrupts endless output with Ctrl-C, and delivers long output intact", async () => {
     screen.type("yes\r");
     await screen.shows(/(y\n){1000}/);
     screen.type("\x03");
@@ -250,7 +250,7 @@ describeSandboxed("a learner's terminal", () => {
   it.each([
     ["rm -r ~/.kube", "/lab/reset"],
     [": > ~/.kube/config", "/board/reset?learner=you"],
-  ])("has a kubeconfig again after %s and %s", async (line, route) => {
+  ])("restores the kubeconfig that '%s' destroyed on %s", async (line, route) => {
     const { origin, hash } = new URL(route === "/lab/reset" ? opened.learners[0].link : opened.link);
     const reset = () => createPageApi(hash.slice(1), origin).ask(route, {});
     await screen.run(line);
@@ -260,7 +260,7 @@ describeSandboxed("a learner's terminal", () => {
     await reset();
     expect(await screen.run("tail -n 1 ~/.kube/config")).toBe("# mine\n=0=");
   });
-  it("is another machine for each learner", async () => {
+  it("has separate files and a separate cluster for each learner", async () => {
     const other = new Screen(opened.learners[1].link);
     await other.shows(/김민수:~\$ /);
     expect(await other.run("ls; kubectl get configmap first")).toContain(
